@@ -17,7 +17,7 @@ use axum::routing::{get, post};
 use holdfast_replication::{Change, Node};
 use holdfast_server::config::{self, Config, Flags, LOG_FILTER_DEFAULT, LogFormat, Shares};
 use holdfast_server::serve::{self, StopSignal};
-use holdfast_server::telemetry;
+use holdfast_server::{memory, telemetry};
 
 use crate::figures::{durable, search};
 use crate::stopwatch::now;
@@ -35,8 +35,8 @@ pub struct Child {
 
 impl Child {
     /// The product on a data directory, started as `holdfast serve` does.
-    pub fn server(data_dir: &Path) -> anyhow::Result<Self> {
-        Self::spawn("server", &[&data_dir.display().to_string()])
+    pub fn server(data_dir: &Path, reserve_mib: u64) -> anyhow::Result<Self> {
+        Self::spawn("server", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
     }
 
     /// A member of a cluster, by its configuration file.
@@ -45,8 +45,8 @@ impl Child {
     }
 
     /// Two axum handlers, `POST` and `GET`, that read the body and answer with this many bytes.
-    pub fn bare(post_bytes: usize, get_bytes: usize) -> anyhow::Result<Self> {
-        Self::spawn("bare", &[&post_bytes.to_string(), &get_bytes.to_string()])
+    pub fn bare(bytes: usize) -> anyhow::Result<Self> {
+        Self::spawn("bare", &[&bytes.to_string()])
     }
 
     /// A node of a cluster without certificates; its keys are in `keys` beside its directory. If it
@@ -85,17 +85,6 @@ impl Child {
         let address = line.trim().parse().with_context(|| format!("the {role} did not start"))?;
         Ok(Self { process, address })
     }
-
-    /// Processor time used so far, user and system.
-    pub fn cpu(&self) -> Duration {
-        let path = format!("/proc/{}/stat", self.process.id());
-        let text = std::fs::read_to_string(path).unwrap_or_default();
-        // Fields 14 and 15, counted after the name in parentheses; in ticks of 10 ms.
-        let after_name = text.rsplit(") ").next().unwrap_or_default();
-        let ticks =
-            after_name.split(' ').skip(11).take(2).filter_map(|field| field.parse::<u64>().ok());
-        Duration::from_millis(ticks.sum::<u64>() * 10)
-    }
 }
 
 impl Drop for Child {
@@ -121,12 +110,15 @@ pub fn run_role() -> anyhow::Result<bool> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     match (role.as_str(), arguments.as_slice()) {
-        ("server", [data_dir]) => runtime.block_on(server(data_dir))?,
+        ("server", [data_dir, reserve_mib]) => {
+            memory::reserve(reserve_mib.parse()?)?.wait()?;
+            runtime.block_on(server(data_dir))?;
+        }
         ("node", [data_dir, node, listen, voters, learner @ ..]) => {
             runtime.block_on(one_of(Path::new(data_dir), (node, listen), voters, learner))?;
         }
         ("member", [file]) => runtime.block_on(member(file))?,
-        ("bare", [post, get]) => runtime.block_on(bare(post.parse()?, get.parse()?))?,
+        ("bare", [bytes]) => runtime.block_on(bare(bytes.parse()?))?,
         (role, arguments) => anyhow::bail!("no role {role} with {arguments:?}"),
     }
     Ok(true)
@@ -187,7 +179,8 @@ async fn one_of(
     server.run(&mut stop).await.map(drop)
 }
 
-/// Becomes the leader, loads the world into the log, and waits until a learner has all of it.
+/// Becomes the leader, loads the world into the log, and waits until another node has all of it.
+/// That node is added as a learner unless it is a member.
 async fn fill(node: &Node, (learner, address): (u64, &str)) -> anyhow::Result<()> {
     let give_up = now() + FILLED_WITHIN;
     let wait = async |what: &str| {
@@ -205,8 +198,10 @@ async fn fill(node: &Node, (learner, address): (u64, &str)) -> anyhow::Result<()
     }
     let first = durable::tomorrow(node.now_ms());
     durable::load(node, search::world(first)).await?;
-    let added = Change::AddLearner { node: learner, address: address.to_owned() };
-    node.membership().change(added).await?;
+    if node.membership().list().await.iter().all(|member| member.node != learner) {
+        let added = Change::AddLearner { node: learner, address: address.to_owned() };
+        node.membership().change(added).await?;
+    }
     let wanted = node.status().applied;
     let has = async || {
         node.membership().list().await.iter().any(|it| it.node == learner && it.matched >= wanted)
@@ -217,11 +212,11 @@ async fn fill(node: &Node, (learner, address): (u64, &str)) -> anyhow::Result<()
     Ok(())
 }
 
-async fn bare(post_bytes: usize, get_bytes: usize) -> anyhow::Result<()> {
+async fn bare(bytes: usize) -> anyhow::Result<()> {
     let json = [(header::CONTENT_TYPE, "application/json")];
     let json_too = json.clone();
-    let answer = |bytes: usize| Bytes::from(vec![b' '; bytes]);
-    let (made, found) = (answer(post_bytes), answer(get_bytes));
+    let made = Bytes::from(vec![b' '; bytes]);
+    let found = made.clone();
     let router = Router::new()
         .route(
             "/v1/holds",

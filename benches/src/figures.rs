@@ -34,6 +34,11 @@ pub struct Scale {
 }
 
 impl Scale {
+    /// The numbers of the rounds of a comparison.
+    pub const fn rounds(self) -> std::ops::RangeInclusive<u32> {
+        1..=if self.quick { 1 } else { 3 }
+    }
+
     /// A tenth in a quick run.
     pub const fn of(self, full: usize) -> usize {
         if self.quick { full / 10 } else { full }

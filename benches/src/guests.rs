@@ -2,23 +2,25 @@
 //! after the other.
 
 use std::fmt::Write as _;
+use std::io::Write as _;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread::available_parallelism;
+use std::time::Duration;
 
 use holdfast_engine::command::Hold;
 use holdfast_engine::ids::{HotelId, HotelIx, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx};
-use holdfast_server::auth::{Keys, Role};
 
 use crate::dice::Dice;
 use crate::http_load::Maker;
+use crate::tokens::Tokens;
 use crate::world::{CITY, Requests, World};
 
 /// Holds per guest; below the limit of ten.
 pub const HOLDS_OF_A_GUEST: usize = 8;
-const TOKEN_TTL_S: u64 = 86_400;
-/// Tokens created before the load starts, to save processor time of the client; further ones are
-/// created as needed.
-const TOKENS_AHEAD: usize = 256;
+/// The rate of holds for which tokens are signed before a load.
+const HOLDS_PER_S_PREPARED: usize = 100_000;
 /// More rooms in one line than any room type here has.
 const TOO_MANY_ROOMS: u16 = 1_000;
 /// Nights from which hot holds choose their stays.
@@ -43,35 +45,66 @@ pub enum What {
     TooMuch,
 }
 
-/// Where the guests are, and the keys that sign their tokens.
+/// Where the guests are, and who they are.
 #[derive(Clone)]
 pub struct Place {
     pub world: World,
-    pub keys: Arc<Keys>,
+    pub guest: Guest,
     pub address: SocketAddr,
+}
+
+/// Who comes after a guest.
+#[derive(Clone)]
+pub enum Guest {
+    /// One whom the server has not seen yet.
+    New(Arc<Tokens>),
+    /// Always this token; for a server that does not read it.
+    Same(String),
+}
+
+impl Place {
+    /// Signs the tokens for a load of this length.
+    pub fn prepare(&self, time: Duration) {
+        if let Guest::New(tokens) = &self.guest {
+            tokens.prepare(guests_within(time));
+        }
+    }
+
+    /// The token of the next guest.
+    pub fn token(&self) -> String {
+        match &self.guest {
+            Guest::New(tokens) => tokens.take(),
+            Guest::Same(token) => token.clone(),
+        }
+    }
+}
+
+/// How many guests a load of this length is expected to need at most. Faster machines mostly have
+/// more cores.
+pub fn guests_within(time: Duration) -> usize {
+    let pairs = available_parallelism().map_or(1, |cores| cores.get().div_ceil(2).min(4));
+    time.as_secs().max(1) as usize * pairs * HOLDS_PER_S_PREPARED / HOLDS_OF_A_GUEST
 }
 
 /// One connection's guests, one after the other.
 struct Guests {
     place: Place,
-    nth: usize,
-    salt: u64,
+    host: String,
     requests: Requests,
     dice: Dice,
-    ready: Vec<String>,
     held: usize,
     token: String,
     body: String,
 }
 
 /// Holds by one guest after the other, each kept until it expires.
-pub fn holder(place: &Place, nth: usize) -> Maker {
-    guests(place, nth, (What::Any, Then::Keep))
+pub fn holder(place: &Place) -> Maker {
+    guests(place, What::Any, Then::Keep)
 }
 
 /// Holds, and what comes after each.
-pub fn guests(place: &Place, nth: usize, (what, then): (What, Then)) -> Maker {
-    let mut guests = Guests::new(place, nth);
+pub fn guests(place: &Place, what: What, then: Then) -> Maker {
+    let mut guests = Guests::new(place);
     let mut held = false;
     Box::new(move |out, reply| {
         held = !held;
@@ -88,32 +121,25 @@ pub fn guests(place: &Place, nth: usize, (what, then): (What, Then)) -> Maker {
 }
 
 impl Guests {
-    fn new(place: &Place, nth: usize) -> Self {
-        let mut dice = Dice::new(2_000 + nth as u64);
-        let mut new = Self {
+    fn new(place: &Place) -> Self {
+        static SEED: AtomicU64 = AtomicU64::new(1_000);
+        // Relaxed: only needs to be unique.
+        let seed = SEED.fetch_add(1, Ordering::Relaxed);
+        Self {
             place: place.clone(),
-            nth,
-            salt: dice.next(),
-            requests: Requests::new(place.world, 1_000 + nth as u64, 1),
-            dice,
-            ready: Vec::new(),
-            held: 0,
-            token: String::new(),
+            host: place.address.to_string(),
+            requests: Requests::new(place.world, seed, 1),
+            dice: Dice::new(!seed),
+            // Connections change their guests at different moments.
+            held: seed as usize % HOLDS_OF_A_GUEST,
+            token: place.token(),
             body: String::new(),
-        };
-        new.ready = (0..TOKENS_AHEAD).map(|guest| new.mint(guest)).collect();
-        new
-    }
-
-    fn mint(&self, guest: usize) -> String {
-        let guest = format!("guest-{}-{guest}-{}", self.nth, self.salt);
-        self.place.keys.mint(Role::Guest, &guest, TOKEN_TTL_S).expect("a short name")
+        }
     }
 
     fn hold(&mut self, out: &mut Vec<u8>, what: What) {
         if self.held.is_multiple_of(HOLDS_OF_A_GUEST) {
-            let guest = self.held / HOLDS_OF_A_GUEST;
-            self.token = self.ready.get(guest).cloned().unwrap_or_else(|| self.mint(guest));
+            self.token = self.place.token();
         }
         self.held += 1;
         let mut hold = self.requests.draw();
@@ -153,16 +179,16 @@ impl Guests {
     }
 
     fn send(&mut self, out: &mut Vec<u8>, call: &str) {
-        let Self { token, body, dice, place, .. } = self;
-        let head = format!(
-            "{call} HTTP/1.1\r\nhost: {}\r\ncontent-type: application/json\r\n\
+        let Self { token, body, dice, host, .. } = self;
+        // Writing to memory cannot fail.
+        let _ = write!(
+            out,
+            "{call} HTTP/1.1\r\nhost: {host}\r\ncontent-type: application/json\r\n\
              authorization: Bearer {token}\r\nidempotency-key: {:032x}\r\n\
              content-length: {}\r\n\r\n{body}",
-            place.address,
             dice.wide(),
             body.len(),
         );
-        out.extend_from_slice(head.as_bytes());
     }
 }
 
@@ -173,28 +199,40 @@ fn hold_in(reply: &[u8]) -> &str {
     id.map_or("", |(id, _)| id)
 }
 
-/// One generator of city searches per connection; `age_max_ms` is the maximum age of a reply.
-pub fn searchers(
-    world: World,
-    address: SocketAddr,
-    connections: usize,
-    age_max_ms: Option<u64>,
-) -> Vec<Maker> {
-    let age = age_max_ms.map_or(String::new(), |ms| format!("max-engine-age: {ms}\r\n"));
-    let maker = |nth| -> Maker {
+/// Searches of one province, each for another stay.
+#[derive(Debug, Clone, Copy)]
+pub struct Searches {
+    pub world: World,
+    pub province: u8,
+    /// The maximum age of a reply.
+    pub age_max_ms: Option<u64>,
+}
+
+impl Searches {
+    pub fn of_city(world: World) -> Self {
+        Self { world, province: CITY, age_max_ms: None }
+    }
+
+    /// One generator per connection.
+    pub fn makers(self, address: SocketAddr, connections: usize) -> Vec<Maker> {
+        (0..connections).map(|nth| self.maker(address, nth)).collect()
+    }
+
+    pub fn maker(self, address: SocketAddr, nth: usize) -> Maker {
+        let Self { world, province, age_max_ms } = self;
+        let age = age_max_ms.map_or(String::new(), |ms| format!("max-engine-age: {ms}\r\n"));
         let mut requests = Requests::new(world, 3_000 + nth as u64, 1);
-        let age = age.clone();
         Box::new(move |out, _| {
             let stay = requests.draw().stay;
-            let head = format!(
-                "GET /v1/search?destination=prv_{CITY}&check_in={}&check_out={}&rooms=1&adults=2&limit=20 \
+            // Writing to memory cannot fail.
+            let _ = write!(
+                out,
+                "GET /v1/search?destination=prv_{province}&check_in={}&check_out={}&rooms=1&adults=2&limit=20 \
                  HTTP/1.1\r\nhost: {address}\r\n{age}\r\n",
                 stay.check_in, stay.check_out,
             );
-            out.extend_from_slice(head.as_bytes());
         })
-    };
-    (0..connections).map(maker).collect()
+    }
 }
 
 /// The body of a request to hold.

@@ -4,9 +4,11 @@
 //! shares the machine with the server, so it does as little as possible.
 
 use std::net::SocketAddr;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use memchr::memmem::Finder;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
@@ -52,7 +54,7 @@ pub fn load(
     makers: Vec<Maker>,
     pace: Pace,
     time: Duration,
-) -> anyhow::Result<(Done, Vec<Maker>)> {
+) -> anyhow::Result<Done> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(connections(address, makers, pace, time))
 }
@@ -62,7 +64,7 @@ async fn connections(
     makers: Vec<Maker>,
     pace: Pace,
     time: Duration,
-) -> anyhow::Result<(Done, Vec<Maker>)> {
+) -> anyhow::Result<Done> {
     let count = makers.len();
     let mut streams = Vec::with_capacity(count);
     for _ in 0..count {
@@ -83,9 +85,8 @@ async fn connections(
         ));
     }
     let mut done = Done { latencies: Latencies::new(), time, failed: Vec::new() };
-    let mut makers = Vec::new();
     while let Some(one) = tasks.join_next().await {
-        let (latencies, failed, maker) = one??;
+        let (latencies, failed) = one??;
         done.latencies.add(&latencies);
         for (status, count) in failed {
             match done.failed.iter_mut().find(|known| known.0 == status) {
@@ -93,13 +94,12 @@ async fn connections(
                 None => done.failed.push((status, count)),
             }
         }
-        makers.push(maker);
     }
     done.time = start.elapsed();
-    Ok((done, makers))
+    Ok(done)
 }
 
-type OneDone = (Latencies, Vec<(u16, u64)>, Maker);
+type OneDone = (Latencies, Vec<(u16, u64)>);
 
 async fn connection(
     mut wire: Wire,
@@ -112,7 +112,7 @@ async fn connection(
     loop {
         let start = pacer.next().await;
         if start >= until {
-            return Ok((latencies, failed, maker));
+            return Ok((latencies, failed));
         }
         request.clear();
         maker(&mut request, wire.body());
@@ -211,17 +211,14 @@ impl Wire {
 
 /// Status, start of the body, and total length of a reply whose head is complete.
 fn head(bytes: &[u8]) -> anyhow::Result<Option<(u16, usize, usize)>> {
-    let Some(end) = bytes.windows(4).position(|window| window == b"\r\n\r\n") else {
-        return Ok(None);
-    };
+    static END: LazyLock<Finder> = LazyLock::new(|| Finder::new("\r\n\r\n"));
+    // hyper writes names in lower case.
+    static LENGTH: LazyLock<Finder> = LazyLock::new(|| Finder::new("\ncontent-length: "));
+    let Some(end) = END.find(bytes) else { return Ok(None) };
     let text = std::str::from_utf8(&bytes[..end])?;
     let status = text.get(9..12).context("no status")?.parse()?;
-    let length = text
-        .lines()
-        .find_map(|line| {
-            line.split_once(':').filter(|parts| parts.0.eq_ignore_ascii_case("content-length"))
-        })
-        .context("a reply without Content-Length")?;
-    let body = end + 4;
-    Ok(Some((status, body, body + length.1.trim().parse::<usize>()?)))
+    let at = LENGTH.find(text.as_bytes()).context("a reply without Content-Length")?;
+    let length = text[at + LENGTH.needle().len()..].lines().next().unwrap_or_default();
+    let body = end + END.needle().len();
+    Ok(Some((status, body, body + length.parse::<usize>()?)))
 }

@@ -17,7 +17,14 @@ pub fn resident_bytes() -> usize {
     pages * 4_096
 }
 
-fn field<'a>(text: &'a str, name: &str) -> &'a str {
+/// The memory that programs can still get, in MiB.
+pub fn available_mib() -> u64 {
+    let text = fs::read_to_string("/proc/meminfo").unwrap_or_default();
+    field(&text, "MemAvailable").trim_end_matches(" kB").parse().unwrap_or(0) / 1_024
+}
+
+/// A value from a file of `/proc` with lines of `name: value`.
+pub fn field<'a>(text: &'a str, name: &str) -> &'a str {
     text.lines()
         .find(|line| line.starts_with(name))
         .and_then(|line| line.split(':').nth(1))

@@ -6,10 +6,13 @@
 
 #![cfg_attr(not(feature = "node"), allow(dead_code))] // Some of it needs a node.
 
+mod aims;
 #[cfg(feature = "node")]
 mod child;
 #[cfg(feature = "node")]
 mod cpu_share;
+#[cfg(feature = "node")]
+mod cpu_time;
 mod dice;
 mod engine_run;
 mod figures;
@@ -24,7 +27,11 @@ mod peers;
 mod plot;
 mod report;
 mod stopwatch;
+#[cfg(feature = "node")]
+mod tokens;
 mod world;
+#[cfg(feature = "node")]
+mod wrk;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -53,7 +60,8 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   drill     a large cluster lost and restored from its backup: seconds of each step, and what is lost; four
             nodes' memory on one machine (20 GiB), so only where it is named
   replay    start-up time over a million log entries
-  http      holds and searches through the door, beside a bare handler
+  http      holds and searches through the door, beside a bare handler; or one of its parts:
+            http-holds, http-mixed, http-search, http-cluster
   overload  three times more searches than one core can answer, and bookings meanwhile
   reads     searches a second that a follower and a learner add, each node with a share of a core
   peers     the same holds in PostgreSQL and Redis
@@ -77,10 +85,26 @@ const FIGURES: &[&str] = &[
 ];
 /// Benchmarks with a node, HTTP or a competitor; they run after the others.
 const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
-    &["durable", "feed", "cluster", "drill", "replay", "http", "overload", "reads", "peers"]
+    &[
+        "durable",
+        "feed",
+        "cluster",
+        "drill",
+        "replay",
+        "http-holds",
+        "http-mixed",
+        "http-search",
+        "http-cluster",
+        "overload",
+        "reads",
+        "peers",
+    ]
 } else {
     &[]
 };
+
+/// Benchmarks that run a node in this process.
+const IN_PROCESS: &[&str] = &["durable", "feed", "cluster", "replay", "peers"];
 
 /// It needs most of a machine's memory, so it runs alone.
 const DRILL: &str = "drill";
@@ -127,12 +151,13 @@ fn run() -> anyhow::Result<ExitCode> {
     machine::print(scratch.path())?;
     let mut reserved = false;
     for name in &asked.names {
-        if !reserved && name != DRILL && NODE_FIGURES.contains(&name.as_str()) {
+        if !reserved && IN_PROCESS.contains(&name.as_str()) {
             reserve(asked.scale)?;
             reserved = true;
         }
         figure(name, asked.scale, scratch.path())?;
     }
+    aims::print();
     Ok(ExitCode::SUCCESS)
 }
 
@@ -148,10 +173,13 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
                 plot::write_into(Path::new(&arguments.next().ok_or("--plots needs a directory")?));
             }
             "--dir" => asked.dir = arguments.next().ok_or("--dir needs a directory")?.into(),
-            name if FIGURES.iter().chain(NODE_FIGURES).any(|known| *known == name) => {
-                asked.names.push(name.to_owned());
+            name => {
+                let is_meant =
+                    |known: &&&str| **known == name || known.split('-').next() == Some(name);
+                let mut meant = FIGURES.iter().chain(NODE_FIGURES).filter(is_meant).peekable();
+                meant.peek().ok_or_else(|| format!("unknown benchmark or option: {name}"))?;
+                asked.names.extend(meant.copied().map(str::to_owned));
             }
-            other => return Err(format!("unknown benchmark or option: {other}")),
         }
     }
     if asked.names.is_empty() {
@@ -206,7 +234,10 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "cluster" => runtime()?.block_on(figures::cluster::run(scale, scratch))?,
         "drill" => runtime()?.block_on(figures::drill::run(scale, scratch))?,
         "replay" => runtime()?.block_on(figures::replay::run(scale, scratch))?,
-        "http" => figures::http::run(scale, scratch)?,
+        "http-holds" => figures::http::holds::run(scale, scratch)?,
+        "http-mixed" => figures::http::mixed::run(scale, scratch)?,
+        "http-search" => figures::http::searches::run(scale, scratch)?,
+        "http-cluster" => figures::http::cluster::run(scale, scratch)?,
         "overload" => figures::overload::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,

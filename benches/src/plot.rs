@@ -20,10 +20,22 @@ const TOP: u32 = 58;
 
 /// One bar.
 pub struct Bar<'a> {
-    pub label: &'a str,
-    pub value: f64,
+    label: &'a str,
+    value: f64,
     /// The product's.
-    pub ours: bool,
+    ours: bool,
+}
+
+impl<'a> Bar<'a> {
+    /// A figure of the product.
+    pub fn ours(label: &'a str, value: f64) -> Self {
+        Self { label, value, ours: true }
+    }
+
+    /// A figure to compare it with.
+    pub fn other(label: &'a str, value: f64) -> Self {
+        Self { label, value, ours: false }
+    }
 }
 
 /// Where to write plots from now on.
@@ -33,7 +45,7 @@ pub fn write_into(directory: &Path) {
 }
 
 /// Writes `NAME.svg`, with one bar for each value in `unit`.
-pub fn bars(name: &str, (title, unit): (&str, &str), bars: &[Bar<'_>]) -> std::io::Result<()> {
+pub fn bars(name: &str, title: &str, unit: &str, bars: &[Bar<'_>]) -> std::io::Result<()> {
     let Some(directory) = DIRECTORY.get() else { return Ok(()) };
     std::fs::create_dir_all(directory)?;
     std::fs::write(directory.join(format!("{name}.svg")), draw(title, unit, bars))

@@ -17,6 +17,8 @@ pub enum Includes {
     Quorum,
     /// Over HTTP, in addition to the log.
     Http,
+    /// Over HTTP, in addition to the logs of three nodes.
+    QuorumHttp,
 }
 
 impl Includes {
@@ -26,6 +28,7 @@ impl Includes {
             Self::Fsync => "engine + fsync",
             Self::Quorum => "engine + fsync + quorum",
             Self::Http => "engine + fsync + HTTP",
+            Self::QuorumHttp => "engine + fsync + quorum + HTTP",
         }
     }
 }
@@ -68,13 +71,22 @@ pub fn short(time: Duration) -> String {
     }
 }
 
+/// The median of each figure over all rounds.
+pub fn medians<const N: usize>(rounds: &[[f64; N]]) -> [f64; N] {
+    std::array::from_fn(|figure| {
+        let mut values: Vec<f64> = rounds.iter().map(|round| round[figure]).collect();
+        values.sort_by(f64::total_cmp);
+        values.get(values.len() / 2).copied().unwrap_or(f64::NAN)
+    })
+}
+
 /// Latencies of one load, in nanoseconds.
 pub struct Latencies(Histogram<u64>);
 
 impl Latencies {
-    /// Three digits, up to a minute.
+    /// Two digits, up to a minute. Each client has one; with three digits they fill the caches.
     pub fn new() -> Self {
-        let histogram = Histogram::new_with_bounds(1, 60_000_000_000, 3);
+        let histogram = Histogram::new_with_bounds(1, 60_000_000_000, 2);
         Self(histogram.expect("these bounds are in order"))
     }
 

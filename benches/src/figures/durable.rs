@@ -10,8 +10,9 @@ use holdfast_replication::{Node, Options};
 use tokio::task::JoinSet;
 
 use super::Scale;
+use crate::aims;
 use crate::machine::sync_latency;
-use crate::report::{Includes, Latencies, per_s, row, short, title};
+use crate::report::{Includes, Latencies, medians, per_s, row, short, title};
 use crate::stopwatch::{now, rate};
 use crate::world::{self, Requests, World};
 
@@ -59,29 +60,29 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     ));
     let time = Duration::from_secs(if scale.quick { 1 } else { 4 });
     let bytes = hold_bytes(&loaded.node, loaded.world);
-    for round in 1..=if scale.quick { 1 } else { 3 } {
-        for callers in [1, 64, 1_024] {
+    let mut rounds = Vec::new();
+    for round in scale.rounds() {
+        let measure = async |callers| {
             let load = loaded.load(callers, time).await?;
-            row(
-                &format!("round {round}: {callers} callers"),
-                &per_s(load.rate()),
-                &load.latencies.summary(),
-            );
+            let name = format!("round {round}: {callers} callers");
+            row(&name, &per_s(load.rate()), &load.latencies.summary());
             let batch = usize::try_from(load.commands / load.entries.max(1)).unwrap_or(1).max(1);
-            let syncs =
-                sync_latency(scratch, batch * bytes, if scale.quick { 200 } else { 1_000 })?;
-            let floor = rate(batch as u64, syncs.at(0.5));
-            row(
-                "  floor: fdatasync of the same bytes",
-                &per_s(floor),
-                &format!(
-                    "{batch} holds of {bytes} bytes a sync, p50 {}; the node reaches {:.2} of it",
-                    short(syncs.at(0.5)),
-                    load.rate() / floor,
-                ),
+            let sync = sync_latency(scratch, batch * bytes, scale.of(1_000))?.at(0.5);
+            let floor = rate(batch as u64, sync);
+            let remark = format!(
+                "{batch} holds of {bytes} bytes a sync, p50 {}; the node reaches {:.2} of it",
+                short(sync),
+                load.rate() / floor,
             );
-        }
+            row("  floor: fdatasync of the same bytes", &per_s(floor), &remark);
+            anyhow::Ok((load, sync))
+        };
+        let (alone, sync) = measure(1).await?;
+        let syncs = alone.latencies.at(0.5).div_duration_f64(sync);
+        rounds.push([syncs, measure(64).await?.0.rate(), measure(1_024).await?.0.rate()]);
     }
+    let aims = [aims::ONE_CALLER, aims::DURABLE_64, aims::DURABLE_1024];
+    aims.into_iter().zip(medians(&rounds)).for_each(|(aim, value)| aim.measured(value));
     loaded.shutdown().await;
     Ok(())
 }

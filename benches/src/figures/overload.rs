@@ -14,8 +14,9 @@ use holdfast_server::config::Shares;
 use super::Scale;
 use super::http::Door;
 use crate::dice::Dice;
-use crate::guests::{searchers, write_body};
+use crate::guests::{HOLDS_OF_A_GUEST, Searches, write_body};
 use crate::http_load::{Done, Maker, Pace, Wire, load};
+use crate::machine;
 use crate::report::{Includes, per_s, row, short, title};
 use crate::world::Requests;
 
@@ -30,8 +31,6 @@ const GOODPUT_MIN: f64 = 0.7;
 const BOOKINGS_P99_MAX: f64 = 5.0;
 /// Bookings per second, from holds created in advance.
 const BOOKINGS_PER_S: f64 = 20.0;
-/// Holds per guest; below the limit of ten.
-const HOLDS_OF_A_GUEST: usize = 8;
 
 pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title("overload", Includes::Http, &format!(
@@ -42,8 +41,9 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
          below {GOODPUT_MIN} of the peak, or bookings take more than {BOOKINGS_P99_MAX} x as long as on an idle server.",
         Shares::LOAD,
     ));
-    let door = Door::open(scratch)?;
-    if let Err(why) = pin(door.server.id(), 0).and_then(|()| pin(std::process::id(), 1)) {
+    let door = Door::open(scratch, 0)?;
+    let _cores = OwnCores::note()?;
+    if let Err(why) = pin(door.server.id(), "0").and_then(|()| pin(std::process::id(), "1")) {
         row("SKIPPED: cannot bind processes to a core", "", &format!("{why:#}"));
         return Ok(());
     }
@@ -56,17 +56,17 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         &short(unloaded.latencies.at(0.99)),
         &unloaded.latencies.summary(),
     );
-    let (peak, _) =
-        load(address, searchers(door.world, address, CONNECTIONS, None), Pace::Closed, time)?;
+    let city = Searches::of_city(door.world);
+    let peak = load(address, city.makers(address, CONNECTIONS), Pace::Closed, time)?;
     ensure!(peak.failed.is_empty(), "shed at its own pace: {:?}", peak.failed);
     row("searches, closed loop", &per_s(peak.rate()), &peak.latencies.summary());
     let (over, booked) = std::thread::scope(|scope| {
         let pace = Pace::Open(peak.rate() * OVER);
-        let makers = searchers(door.world, address, CONNECTIONS_OVER, None);
+        let makers = city.makers(address, CONNECTIONS_OVER);
         let searches = scope.spawn(move || load(address, makers, pace, time));
         let booked = bookings(address, &mut held, time);
         let over = searches.join().map_err(|_| anyhow::anyhow!("the load panicked"))?;
-        anyhow::Ok((over?.0, booked?))
+        anyhow::Ok((over?, booked?))
     })?;
     let share = goodput(&over) / peak.rate();
     row(
@@ -110,10 +110,27 @@ fn goodput(done: &Done) -> f64 {
     done.latencies.count().saturating_sub(failed) as f64 / done.time.as_secs_f64()
 }
 
-/// Binds a process with all its threads to one core.
-fn pin(process: u32, core: u32) -> anyhow::Result<()> {
+/// The cores that this process may use. Dropping it gives them back, for the benchmarks that follow.
+struct OwnCores(String);
+
+impl OwnCores {
+    fn note() -> anyhow::Result<Self> {
+        let status = std::fs::read_to_string("/proc/self/status")?;
+        Ok(Self(machine::field(&status, "Cpus_allowed_list").to_owned()))
+    }
+}
+
+impl Drop for OwnCores {
+    fn drop(&mut self) {
+        // Where this fails, binding the process has failed too.
+        let _ = pin(std::process::id(), &self.0);
+    }
+}
+
+/// Binds a process with all its threads to a list of cores.
+fn pin(process: u32, cores: &str) -> anyhow::Result<()> {
     let said = Command::new("taskset")
-        .args(["-a", "-c", "-p", &core.to_string(), &process.to_string()])
+        .args(["-a", "-c", "-p", cores, &process.to_string()])
         .output()
         .context("taskset")?;
     ensure!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr).trim());
@@ -156,7 +173,7 @@ fn bookings(address: SocketAddr, held: &mut Vec<Held>, time: Duration) -> anyhow
         let held = mine.next().unwrap_or_default();
         out.extend_from_slice(&book(address, &held, dice.wide(), "tok_ok"));
     });
-    Ok(load(address, vec![maker], Pace::Open(BOOKINGS_PER_S), time)?.0)
+    load(address, vec![maker], Pace::Open(BOOKINGS_PER_S), time)
 }
 
 fn book(address: SocketAddr, (token, hold): &Held, key: u128, payment: &str) -> Vec<u8> {

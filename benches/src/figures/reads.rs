@@ -16,10 +16,10 @@ use super::durable::tomorrow;
 use super::{Scale, search};
 use crate::child::Child;
 use crate::cpu_share::CpuShare;
-use crate::guests::{Place, holder, searchers};
+use crate::guests::{Guest, Place, Searches, holder};
 use crate::http_load::{Done, Maker, Pace, load};
 use crate::report::{Includes, big, per_s, row, title};
-use crate::world::World;
+use crate::tokens::Tokens;
 
 /// The share of a processor for each node, in per cent.
 const SHARE_PERCENT: u64 = 20;
@@ -30,11 +30,10 @@ const CONNECTIONS: usize = 8;
 /// Maximum age of a reply in milliseconds; an older state is refused.
 const AGE_MAX_MS: u64 = 3_000;
 
-/// Two voters and a learner, each in its own process, with the same world. The first leads.
+/// Three nodes, each in its own process, with the same world. The first leads.
 pub struct Cluster {
     pub nodes: [Child; 3],
-    pub world: World,
-    pub keys: Arc<Keys>,
+    pub at_leader: Place,
 }
 
 pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
@@ -55,7 +54,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         }
     };
     let dir = tempfile::tempdir_in(scratch)?;
-    let Cluster { nodes, world, keys } = Cluster::start(dir.path())?;
+    let Cluster { nodes, at_leader } = Cluster::start(dir.path(), 2)?;
     // Limited only now that the world is loaded.
     for (node, share) in nodes.iter().zip(&shares) {
         share.take(node.id())?;
@@ -63,12 +62,12 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let time = Duration::from_secs(if scale.quick { 2 } else { 6 });
     let all: Vec<SocketAddr> = nodes.iter().map(|node| node.address).collect();
     // A discarded first round, so that memory and caches are warm.
-    measure(&all, world, &keys, time / 3)?;
+    measure(&all, &at_leader, time / 3)?;
     for round in 1..=if scale.quick { 1 } else { 2 } {
         let mut alone = None;
         for count in 1..=nodes.len() {
             let asked = &all[..count];
-            let (searched, held) = measure(asked, world, &keys, time)?;
+            let (searched, held) = measure(asked, &at_leader, time)?;
             let rates: Vec<f64> = searched.iter().map(Done::rate).collect();
             let sum: f64 = rates.iter().sum();
             let first = *alone.get_or_insert(sum);
@@ -91,7 +90,8 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
 }
 
 impl Cluster {
-    pub fn start(dir: &Path) -> anyhow::Result<Self> {
+    /// With three `voters`, or with two and a learner.
+    pub fn start(dir: &Path, voters: usize) -> anyhow::Result<Self> {
         let keys = dir.join("keys");
         std::fs::create_dir(&keys)?;
         for name in ["signing.key", "deployment.key"] {
@@ -102,42 +102,42 @@ impl Cluster {
         let at: Vec<SocketAddr> =
             ports.iter().map(TcpListener::local_addr).collect::<Result<_, _>>()?;
         drop(ports);
-        let voters = [at[0], at[1]];
+        let voters = at[..voters].to_vec();
         let data = |node: usize| dir.join(format!("node-{node}"));
         // The first one starts last: it needs the second one's vote, and copies its data to the third.
         let second = Child::node(&data(2), (2, at[1]), &voters, None)?;
         let third = Child::node(&data(3), (3, at[2]), &voters, None)?;
         let first = Child::node(&data(1), (1, at[0]), &voters, Some((3, at[2])))?;
         let (identity, seed) = peek_signing(&data(1))?;
-        let keys = Arc::new(Keys::new(&identity.cluster_id, &seed));
+        let guest = Guest::New(Arc::new(Tokens::new(Keys::new(&identity.cluster_id, &seed))));
         let world = search::world(tomorrow(LogTimeMs(clock::wall_clock_ms())));
-        Ok(Self { nodes: [first, second, third], world, keys })
+        let at_leader = Place { world, guest, address: first.address };
+        Ok(Self { nodes: [first, second, third], at_leader })
     }
 }
 
 /// Searches at all these nodes at once, and holds at the first; returns the results of each.
 fn measure(
     asked: &[SocketAddr],
-    world: World,
-    keys: &Arc<Keys>,
+    at_leader: &Place,
     time: Duration,
 ) -> anyhow::Result<(Vec<Done>, Done)> {
     let one = |address, makers: Vec<Maker>, pace| {
-        let (done, _) = load(address, makers, pace, time)?;
+        let done = load(address, makers, pace, time)?;
         ensure!(done.failed.is_empty(), "unsuccessful replies, by status: {:?}", done.failed);
         anyhow::Ok(done)
     };
     let failed = || anyhow::anyhow!("a load panicked");
-    let place = Place { world, keys: Arc::clone(keys), address: asked[0] };
+    let searches = Searches { age_max_ms: Some(AGE_MAX_MS), ..Searches::of_city(at_leader.world) };
     std::thread::scope(|scope| {
         let loads: Vec<_> = asked
             .iter()
             .map(|address| {
-                let makers = searchers(world, *address, CONNECTIONS, Some(AGE_MAX_MS));
+                let makers = searches.makers(*address, CONNECTIONS);
                 scope.spawn(move || one(*address, makers, Pace::Closed))
             })
             .collect();
-        let held = one(asked[0], vec![holder(&place, 0)], Pace::Open(HOLDS_PER_S))?;
+        let held = one(asked[0], vec![holder(at_leader)], Pace::Open(HOLDS_PER_S))?;
         let searched: anyhow::Result<Vec<Done>> =
             loads.into_iter().map(|load| load.join().map_err(|_| failed())?).collect();
         Ok((searched?, held))

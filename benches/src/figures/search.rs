@@ -30,7 +30,13 @@ const LINE: usize = 64;
 
 /// The marketplace that contains the city.
 pub const fn world(first: Night) -> World {
-    World { hotels: HOTELS * 4, rate_plans: 2, in_city: HOTELS, ..World::of(0, first) }
+    World {
+        hotels: HOTELS * 4,
+        rate_plans: 2,
+        in_city: HOTELS,
+        in_town: SMALL,
+        ..World::of(0, first)
+    }
 }
 
 pub fn run(scale: Scale) {

@@ -19,9 +19,16 @@ use crate::dice::Dice;
 use crate::report::Latencies;
 use crate::stopwatch::{now, rate};
 
+/// All data in memory, no checkpoint during a load, and each statement planned once.
+pub const SETTINGS: &str = "-c fsync=on -c synchronous_commit=on -c max_connections=100 \
+    -c shared_buffers=1GB -c wal_buffers=64MB -c max_wal_size=8GB -c checkpoint_timeout=1h \
+    -c jit=off -c random_page_cost=1.1 -c enable_seqscan=off -c plan_cache_mode=force_generic_plan";
+
+/// Pages of `inventory` have room, so that its updates need not touch the index.
 const SCHEMA: &str = "
     CREATE TABLE inventory (room_type int, night int, allotment int NOT NULL, held int NOT NULL,
-        sold int NOT NULL, price bigint NOT NULL, PRIMARY KEY (room_type, night));
+        sold int NOT NULL, price bigint NOT NULL, PRIMARY KEY (room_type, night))
+        WITH (fillfactor = 80);
     CREATE TABLE holds (id bigint PRIMARY KEY, guest bigint NOT NULL, room_type int NOT NULL,
         check_in int NOT NULL, check_out int NOT NULL, quantity int NOT NULL, total bigint NOT NULL,
         expires_at timestamptz NOT NULL);
@@ -97,11 +104,8 @@ impl Postgres {
             "initdb",
             &["--no-sync", "-A", "trust", "-U", "bench", "-E", "UTF8", "--locale=C"],
         )?;
-        let options = format!(
-            "-k {} -c listen_addresses= -c fsync=on -c synchronous_commit=on -c max_connections=100 \
-             -c shared_buffers=1GB -c max_wal_size=8GB",
-            cluster.dir.path().display(),
-        );
+        let options =
+            format!("-k {} -c listen_addresses= {SETTINGS}", cluster.dir.path().display());
         cluster.run("pg_ctl", &["start", "-w", "-o", &options, "-l", &cluster.path("log")])?;
         let client = cluster.connect().await?;
         client.batch_execute(SCHEMA).await?;

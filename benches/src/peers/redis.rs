@@ -34,6 +34,11 @@ const SCRIPT: &str = "
     redis.call('SET', KEYS[1], ARGV[1], 'EX', 86400)
     return ARGV[1]";
 
+/// Nothing forks during a load: the file is never rewritten, and there are no snapshots.
+/// A year of nights would otherwise be one packed list, which every access scans.
+pub const SETTINGS: [&str; 3] =
+    ["--appendonly yes", "--auto-aof-rewrite-percentage 0", "--hash-max-ziplist-entries 16"];
+
 /// When the append-only file is synced.
 #[derive(Debug, Clone, Copy)]
 pub enum Sync {
@@ -67,23 +72,22 @@ pub fn installed() -> Option<PathBuf> {
     std::env::split_paths(&path).map(|dir| dir.join("redis-server")).find(|file| file.exists())
 }
 
+/// `Redis 7.0.15` and the like.
+pub fn version(program: &Path) -> anyhow::Result<String> {
+    let said = String::from_utf8(Command::new(program).arg("--version").output()?.stdout)?;
+    let number = said.split(' ').find_map(|word| word.strip_prefix("v="));
+    Ok(format!("Redis {}", number.unwrap_or("of unknown version")))
+}
+
 impl Redis {
     pub async fn start(program: &Path, scratch: &Path, sync: Sync) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
         let socket = dir.path().join("socket");
         let process = Command::new(program)
             .current_dir(dir.path())
-            .args([
-                "--port",
-                "0",
-                "--save",
-                "",
-                "--appendonly",
-                "yes",
-                "--appendfsync",
-                sync.option(),
-            ])
-            .args(["--daemonize", "no", "--unixsocket"])
+            .args(SETTINGS.iter().flat_map(|setting| setting.split(' ')))
+            .args(["--save", "", "--appendfsync", sync.option()])
+            .args(["--port", "0", "--daemonize", "no", "--unixsocket"])
             .arg(&socket)
             .stdin(Stdio::null())
             .stdout(Stdio::null())

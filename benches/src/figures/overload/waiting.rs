@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::{Held, book, bookings, hold_ahead, ratio};
 use crate::dice::Dice;
 use crate::figures::http::Door;
+use crate::guests::holder;
 use crate::http_load::{Done, Maker, Pace, load};
 use crate::report::{row, short};
 
@@ -30,11 +31,11 @@ pub(super) fn run(door: &Door, time: Duration) -> anyhow::Result<()> {
     let payers = hold_ahead(door, "payer", WAITING / 2)?;
     let mut others = || {
         thread::scope(|scope| {
-            let makers = door.holders(address, HOLDERS);
+            let makers = (0..HOLDERS).map(|_| holder(&door.place())).collect();
             let holds = scope.spawn(move || load(address, makers, Pace::Open(HOLDS_PER_S), time));
             let booked = bookings(address, &mut held, time);
             let holds = holds.join().map_err(|_| anyhow::anyhow!("the load panicked"))?;
-            anyhow::Ok([holds?.0, booked?])
+            anyhow::Ok([holds?, booked?])
         })
     };
     let before = others()?;
@@ -49,7 +50,7 @@ pub(super) fn run(door: &Door, time: Duration) -> anyhow::Result<()> {
         }
         let during = others();
         let waited = waiting.join().map_err(|_| anyhow::anyhow!("the load panicked"))?;
-        anyhow::Ok((during?, waited?.0))
+        anyhow::Ok((during?, waited?))
     })?;
     row(
         &format!("waiting requests, {WAITING} at any moment"),

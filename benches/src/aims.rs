@@ -1,0 +1,88 @@
+//! The figures that the project aims at, and the table of them that ends a run.
+//!
+//! A missed aim is printed like one that is met, and does not fail the run.
+
+use std::sync::{Mutex, PoisonError};
+
+use self::Bound::{AtLeast, AtMost};
+use crate::report::big;
+
+/// A figure, and the value that it should reach.
+#[derive(Debug, Clone, Copy)]
+pub struct Aim(&'static str, Bound);
+
+#[derive(Debug, Clone, Copy)]
+enum Bound {
+    AtLeast(f64),
+    AtMost(f64),
+}
+
+pub const HOLD: Aim = Aim("hold over HTTP ÷ empty handler", AtLeast(0.55));
+pub const HOLD_BY_WRK: Aim = Aim("the same with wrk as the client", AtLeast(0.55));
+pub const HOLD_CPU: Aim = Aim("server's processor time per hold, µs", AtMost(25.0));
+pub const TAIL: Aim = Aim("p99 at half of the peak ÷ empty handler's", AtMost(2.5));
+pub const HOT: Aim = Aim("holds of one room type and week ÷ of any", AtLeast(0.9));
+pub const REFUSED: Aim = Aim("refused hold ÷ empty handler", AtLeast(0.75));
+pub const BOOKED: Aim = Aim("hold and book, per request ÷ empty handler", AtLeast(0.5));
+pub const CITY: Aim = Aim("search of 500 hotels, own time, µs", AtMost(70.0));
+pub const TOWN: Aim = Aim("search of 100 hotels, own time, µs", AtMost(25.0));
+pub const SEARCHES: Aim = Aim("searches of 500 hotels ÷ empty handler", AtLeast(0.5));
+pub const THREE_NODES: Aim = Aim("three nodes on this machine ÷ one", AtLeast(0.5));
+pub const REDIS_ALWAYS: Aim = Aim("hold over HTTP ÷ Redis, fsync always", AtLeast(2.7));
+pub const REDIS_EVERYSEC: Aim = Aim("hold over HTTP ÷ Redis, fsync everysec", AtLeast(2.2));
+pub const POSTGRES: Aim = Aim("hold over HTTP ÷ PostgreSQL function", AtLeast(5.5));
+pub const ONE_CALLER: Aim = Aim("one caller, p50 ÷ fdatasync", AtMost(1.6));
+pub const DURABLE_64: Aim = Aim("durable holds/s in process, 64 callers", AtLeast(120e3));
+pub const DURABLE_1024: Aim = Aim("durable holds/s in process, 1,024 callers", AtLeast(350e3));
+pub const ENGINE_HOLDS: Aim = Aim("holds/s in the engine", AtLeast(1.2e6));
+pub const ENGINE_BOOKINGS: Aim = Aim("holds confirmed per second in the engine", AtLeast(0.6e6));
+pub const ARI: Aim = Aim("ARI cells/s in the engine", AtLeast(200e6));
+pub const HOLD_BYTES: Aim = Aim("resident bytes of a live hold with its key", AtMost(600.0));
+pub const BOOKING_BYTES: Aim = Aim("resident bytes of a booking with its key", AtMost(900.0));
+
+static MEASURED: Mutex<Vec<(Aim, f64)>> = Mutex::new(Vec::new());
+
+impl Aim {
+    /// Keeps the value for [`print()`].
+    pub fn measured(self, value: f64) {
+        MEASURED.lock().unwrap_or_else(PoisonError::into_inner).push((self, value));
+    }
+
+    fn row(self, value: f64) -> String {
+        let (sign, bound, is_met) = match self.1 {
+            AtLeast(bound) => ('≥', bound, value >= bound),
+            AtMost(bound) => ('≤', bound, value <= bound),
+        };
+        let verdict = if is_met { "met" } else { "missed" };
+        format!("{:<46} {:>10}  {sign} {:<9} {verdict}", self.0, big(value), big(bound))
+    }
+}
+
+/// Prints those that this run has measured.
+pub fn print() {
+    let measured = MEASURED.lock().unwrap_or_else(PoisonError::into_inner);
+    if !measured.is_empty() {
+        println!("\n== aims  [medians of the rounds above; docs/performance.md explains them]");
+    }
+    for (aim, value) in &*measured {
+        println!("   {}", aim.row(*value));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_aim_is_met_only_by_a_number_on_the_right_side_of_its_bound() {
+        for (aim, value, verdict) in [
+            (HOLD, 0.55, "met"),
+            (HOLD, 0.549, "missed"),
+            (TAIL, 2.5, "met"),
+            (TAIL, 2.51, "missed"),
+            (TAIL, f64::NAN, "missed"),
+        ] {
+            assert!(aim.row(value).ends_with(verdict), "{}", aim.row(value));
+        }
+    }
+}

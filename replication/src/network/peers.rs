@@ -34,7 +34,7 @@ use crate::peer::hello::Identity;
 use crate::peer::link::{Call, Dial, Link, Target};
 use crate::peer::message::{self, Request};
 use crate::raft_types::{Snapshot, SnapshotFile, TypeConfig, Vote};
-use crate::runtime::{self, timeout};
+use crate::runtime::{self, Handle, timeout};
 use crate::snapshots::Snapshots;
 
 type Rpc<T> = Result<T, RPCError<TypeConfig>>;
@@ -43,12 +43,14 @@ type Rpc<T> = Result<T, RPCError<TypeConfig>>;
 pub(crate) struct Peers {
     me: Identity,
     dial: Arc<dyn Dial>,
+    runtime: Handle,
     links: Mutex<HashMap<(u64, Purpose), Link>>,
 }
 
 impl Peers {
+    /// All connections will run on the current runtime.
     pub fn new(me: Identity, dial: Arc<dyn Dial>) -> Arc<Self> {
-        Arc::new(Self { me, dial, links: Mutex::default() })
+        Arc::new(Self { me, dial, runtime: Handle::current(), links: Mutex::default() })
     }
 
     /// The link to a node. If its address or disk has changed, this is a new link.
@@ -58,7 +60,7 @@ impl Peers {
             return link.clone();
         }
         let target = Target { node: to, member: member.clone(), purpose };
-        let link = Link::new(self.me, target, self.dial.clone());
+        let link = Link::new(self.me, target, self.dial.clone(), self.runtime.clone());
         links.insert((to, purpose), link.clone());
         link
     }

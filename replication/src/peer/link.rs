@@ -25,7 +25,7 @@ use crate::limits::{
     FRAMES_QUEUED_MAX, PEER_CONNECT_WAIT_MAX, PEER_RETRY_AFTER_MAX, PEER_RETRY_AFTER_MIN,
 };
 use crate::member::Member;
-use crate::runtime::{self, AbortHandle, Elapsed, Instant, timeout};
+use crate::runtime::{self, AbortHandle, Elapsed, Handle, Instant, timeout};
 
 /// A connected byte stream, plain or encrypted.
 pub(crate) trait Io: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -52,6 +52,8 @@ struct Shared {
     me: Identity,
     target: Target,
     dial: Arc<dyn Dial>,
+    /// Runs the connection, whoever needed it first: a caller's own runtime may be busy, or end.
+    runtime: Handle,
     /// Held while connecting, so that all who wait share one attempt.
     state: tokio::sync::Mutex<State>,
 }
@@ -65,9 +67,9 @@ struct State {
 }
 
 impl Link {
-    pub fn new(me: Identity, target: Target, dial: Arc<dyn Dial>) -> Self {
+    pub fn new(me: Identity, target: Target, dial: Arc<dyn Dial>, runtime: Handle) -> Self {
         let state = tokio::sync::Mutex::default();
-        Self(Arc::new(Shared { me, target, dial, state }))
+        Self(Arc::new(Shared { me, target, dial, runtime, state }))
     }
 
     pub fn member(&self) -> &Member {
@@ -104,7 +106,11 @@ impl Link {
         {
             return Err(io::Error::new(io::ErrorKind::NotConnected, why.clone()));
         }
-        match timeout(PEER_CONNECT_WAIT_MAX, self.connect()).await.unwrap_or_else(too_slow) {
+        let link = self.clone();
+        let connected = self.0.runtime.spawn(async move {
+            timeout(PEER_CONNECT_WAIT_MAX, link.connect()).await.unwrap_or_else(too_slow)
+        });
+        match connected.await.unwrap_or_else(|_| Err(io::Error::other("this node is stopping"))) {
             Ok(connection) => {
                 tracing::info!(peer = node, ?purpose, "connected");
                 *state = State { live: Some(connection.clone()), failures: 0, wait: None };

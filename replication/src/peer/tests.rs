@@ -50,7 +50,7 @@ fn link(answers_as: Identity, handler: impl Handler) -> (Link, Arc<Pipe>) {
     let pipe = Arc::new(Pipe { answers_as, handler, dialled, cut });
     let member = Member { address: "pipe".into(), disk: 20 };
     let target = Target { node: 2, member, purpose: Purpose::Entries };
-    (Link::new(ONE, target, pipe.clone()), pipe)
+    (Link::new(ONE, target, pipe.clone(), crate::runtime::Handle::current()), pipe)
 }
 
 /// Answers each request with itself, until one says `fail`.
@@ -74,6 +74,20 @@ impl Handler for Echo {
             Ok(())
         })
     }
+}
+
+#[tokio::test]
+async fn a_connection_outlives_the_runtime_of_the_caller_that_needed_it_first() {
+    let (link, pipe) = link(TWO, Echo);
+    let first = link.clone();
+    let elsewhere = tokio::task::spawn_blocking(move || {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        runtime.expect("a runtime").block_on(first.disk()).expect("connected");
+    });
+    elsewhere.await.expect("no panic");
+    let call = link.call(GROUP).await.expect("a call");
+    assert_eq!(call.ask(Bytes::from_static(b"still")).await.expect("answered"), "still");
+    assert_eq!(pipe.dialled.load(Ordering::Relaxed), 1);
 }
 
 #[tokio::test]

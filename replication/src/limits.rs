@@ -77,6 +77,9 @@ pub const READ_BYTES_MAX: usize = 2 * 1024 * 1024;
 pub const WAL_REQUESTS_MAX: usize = 1_024;
 /// Bytes after which the WAL thread takes no further request before it syncs.
 pub const WAL_BYTES_SOFT_MAX: usize = 16 * 1024 * 1024;
+/// Bytes of entries that a standalone node writes on Raft's own thread. Larger ones go to the WAL
+/// thread, so that earlier entries are applied meanwhile.
+pub const WAL_INLINE_BYTES_MAX: usize = 32 * 1024;
 /// Requests that may wait for the WAL thread. The limit of entries in flight is reached before.
 pub const WAL_QUEUE_MAX: usize = 65_536;
 /// Bytes of one RocksDB write buffer.
@@ -100,8 +103,9 @@ pub const REPLAY_PROGRESS_EVERY: u64 = 1_024;
 /// Commands applied before the state machine lets other tasks of its thread run.
 pub const APPLY_COMMANDS_PER_TURN: usize = 512;
 
-/// Threads of the runtime that runs Raft, besides the WAL and guard threads.
-pub const RAFT_THREADS_DEFAULT: usize = 2;
+/// Threads that run Raft on a node of a cluster: one sends heartbeats while the other applies a
+/// long entry. A standalone node has one.
+pub const RAFT_THREADS: usize = 2;
 /// Longest time that an orderly shutdown waits for commands in flight.
 pub const SHUTDOWN_WAIT_MAX: Duration = Duration::from_secs(10);
 /// How long a standalone node may take to win its own election at a start.
@@ -209,6 +213,9 @@ pub const ARCHIVE_FILTER_BITS: f64 = 10.0;
 
 /// Applied entries that may wait to be written to the change feed. If there are more, apply waits.
 pub const FEED_ENTRIES_QUEUED_MAX: usize = 64;
+/// How long the writer of the change feed lets entries gather once it has written all. Waking it
+/// for each entry would cost more than its work.
+pub const FEED_GATHER: Duration = Duration::from_millis(2);
 /// How long changes are kept at least, unless the change feed is too large, in milliseconds of log
 /// time: 7 days.
 pub const FEED_KEPT_MS: u64 = 7 * 24 * 3_600 * 1_000;

@@ -49,6 +49,9 @@ pub(crate) struct LogOptions {
     pub dir: PathBuf,
     /// Start with what is left of a log that lost acknowledged entries.
     pub accept_loss: bool,
+    /// The node has no peers and Raft has a thread of its own, so no heartbeat is late if Raft
+    /// waits for the disk. It then writes small entries itself (ADR 0028).
+    pub standalone: bool,
     /// Only used to measure the guard's lag.
     pub time: Arc<dyn TimeSource>,
     pub on_disk_failure: OnDiskFailure,

@@ -13,9 +13,7 @@ use holdfast_engine::limits::ARCHIVE_DAYS_DEFAULT;
 use crate::GroupId;
 use crate::clock::{SystemTimeSource, TimeSource};
 use crate::disk::{OnDiskFailure, abort_process};
-use crate::limits::{
-    DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, LOG_KEPT_ENTRIES_DEFAULT, RAFT_THREADS_DEFAULT,
-};
+use crate::limits::{DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, LOG_KEPT_ENTRIES_DEFAULT};
 use crate::peer::tls::TlsFiles;
 use crate::state_machine::Follower;
 
@@ -62,9 +60,9 @@ pub struct Options {
     pub accept_loss: bool,
     /// Start although the wall clock is more than `CLOCK_AHEAD_MS_MAX` past the log's last entry.
     pub accept_clock: bool,
-    /// Threads of a runtime for the log alone, so that load from HTTP cannot starve it. `None`: use
-    /// the runtime that opens the node.
-    pub threads: Option<usize>,
+    /// Whether Raft has a runtime of its own, so that load from HTTP cannot starve it. Otherwise it
+    /// uses the runtime that opens the node.
+    pub own_threads: bool,
     pub on_disk_failure: OnDiskFailure,
     /// The versions that this node can write and apply: those of the build.
     pub able: Able,
@@ -93,7 +91,7 @@ impl Options {
             follower: None,
             accept_loss: false,
             accept_clock: false,
-            threads: Some(RAFT_THREADS_DEFAULT),
+            own_threads: true,
             on_disk_failure: abort_process(),
             able: Able::default(),
             disk_reserve: DISK_RESERVE_BYTES_DEFAULT,

@@ -16,6 +16,9 @@ use holdfast_engine::{Batch, Command, Encoding, codec};
 /// commands.
 const HEAD_BYTES: usize = 1 + 8 + 8;
 
+/// Room for most encoded commands, in bytes.
+const COMMAND_BYTES: usize = 512;
+
 #[derive(Clone)]
 pub(crate) struct Payload(Arc<Forms>);
 
@@ -34,7 +37,7 @@ pub(crate) struct Part {
 impl Part {
     /// `encoding` is the one that the log names.
     pub fn new(command: Command, encoding: Encoding) -> Self {
-        let mut encoded = Vec::with_capacity(128);
+        let mut encoded = Vec::with_capacity(COMMAND_BYTES);
         encoding.put_command(&command, &mut encoded);
         Self { command, encoded, encoding }
     }
@@ -64,12 +67,9 @@ impl Part {
 
 impl Payload {
     /// Joins encoded commands into an entry. Encodes only those again that are in another encoding.
-    pub fn assemble(
-        at_ms: u64,
-        encoding: Encoding,
-        parts: impl ExactSizeIterator<Item = Part>,
-    ) -> Self {
-        let mut bytes = Vec::with_capacity(HEAD_BYTES + parts.len() * 128);
+    pub fn assemble(at_ms: u64, encoding: Encoding, parts: Vec<Part>) -> Self {
+        let encoded: usize = parts.iter().map(|part| part.encoded.len()).sum();
+        let mut bytes = Vec::with_capacity(HEAD_BYTES + encoded);
         let mut commands = Vec::with_capacity(parts.len());
         let at_ms = LogTimeMs(at_ms);
         encoding.begin_batch(at_ms, parts.len(), &mut bytes);
@@ -148,7 +148,7 @@ mod tests {
             let sent = commands.iter().map(|command| Part::new(command.clone(), from).versioned());
             let parts: Vec<_> =
                 sent.map(|bytes| Part::from_versioned(&bytes).expect("readable")).collect();
-            let payload = Payload::assemble(7, to, parts.into_iter());
+            let payload = Payload::assemble(7, to, parts);
             let batch = Batch { at_ms: LogTimeMs(7), commands: commands.clone() };
             assert_eq!(payload.bytes().as_ref(), to.write(&batch));
             assert_eq!(payload.at_ms(), Some(7));

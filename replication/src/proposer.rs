@@ -170,15 +170,17 @@ impl<L: Log> Proposer<L> {
             parts.push(own(Verb::Sweep(Sweep::default())));
         }
         let own = parts.len();
-        let mut waiters = Vec::new();
-        for item in self.queue.take(ENTRY_COMMANDS_MAX, ENTRY_BYTES_SOFT_MAX) {
+        let items = self.queue.take(ENTRY_COMMANDS_MAX, ENTRY_BYTES_SOFT_MAX);
+        parts.reserve(items.len());
+        let mut waiters = Vec::with_capacity(items.len());
+        for item in items {
             parts.extend(item.parts);
             waiters.push((item.waiter, item.owed));
         }
         if parts.is_empty() {
             return;
         }
-        let payload = Payload::assemble(at_ms, encoding, parts.into_iter());
+        let payload = Payload::assemble(at_ms, encoding, parts);
         let (responder, reply) = ProgressResponder::complete_only();
         let sweep = sweep.then_some(at_ms);
         let in_flight = InFlight { own, sweep, waiters, reply, slot };

@@ -30,6 +30,17 @@ mod machine {
         answer.blocking_recv().ok()
     }
 
+    /// Drops `value` after the tasks that are ready on this thread have had their turn; at once
+    /// outside a runtime.
+    pub(crate) fn drop_after_ready_tasks(value: impl Send + 'static) {
+        if let Ok(runtime) = Handle::try_current() {
+            runtime.spawn(async move {
+                yield_now().await;
+                drop(value);
+            });
+        }
+    }
+
     /// What openraft's own tasks run on.
     pub(crate) type RaftRuntime = openraft::impls::TokioRuntime;
 

@@ -13,7 +13,7 @@ const CLUSTER: u128 = 0xC1;
 const GROUP: GroupId = GroupId(0);
 
 async fn node(dir: &TempDir) -> Node {
-    Node::open(Options { threads: None, ..Options::alone(dir.path()) }).await.expect("opened")
+    Node::open(Options { own_threads: false, ..Options::alone(dir.path()) }).await.expect("opened")
 }
 
 fn start(first: u64, previous: Hash) -> Start {
@@ -110,7 +110,7 @@ fn history(node: &Node) -> Vec<(StoredEntry, Digest)> {
 async fn a_node_rebuilt_at_any_entry_has_the_state_of_the_log_there() {
     let dir = tempfile::tempdir().expect("a directory");
     let driven = |dir: &TempDir| Options {
-        threads: None,
+        own_threads: false,
         time: crate::fixture::time(),
         ..Options::alone(dir.path())
     };
@@ -173,7 +173,7 @@ async fn a_rebuild_refuses_a_missing_entry_another_group_and_a_directory_with_fi
     drop(rebuild);
     let again = begin(&Home::alone(GROUP));
     assert!(matches!(again.err(), Some(RebuildError::NotEmpty { .. })));
-    let unfinished = Node::open(Options { threads: None, ..Options::alone(new.path()) }).await;
+    let unfinished = Node::open(Options { own_threads: false, ..Options::alone(new.path()) }).await;
     assert!(unfinished.is_err(), "what was not finished does not start");
     node.shutdown().await;
 }

@@ -1,6 +1,6 @@
 //! openraft's log storage for one Raft group: appends, votes and reads.
 //!
-//! Keeps the newest entries and the vote in memory, and sends all writes to the WAL thread.
+//! Keeps the newest entries and the vote in memory, and sends all writes to the log's writer.
 //!
 //! **Invariant**: every reader can read an entry as soon as `append` has returned.
 

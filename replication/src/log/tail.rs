@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn entries_given_to_apply_stay_in_memory_as_bytes() {
         let mut tail = Tail::new(None, None);
-        let payload = Payload::assemble(7, Encoding::BASE, std::iter::empty());
+        let payload = Payload::assemble(7, Encoding::BASE, Vec::new());
         let bytes = payload.bytes().clone();
         assert!(tail.push(Entry { log_id: id(0), payload: EntryPayload::Normal(payload) }));
         let handed = tail.read_to_apply(0..1, usize::MAX).in_memory;

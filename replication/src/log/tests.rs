@@ -23,6 +23,7 @@ fn options(dir: &Path) -> LogOptions {
     LogOptions {
         dir: dir.to_owned(),
         accept_loss: false,
+        standalone: false,
         time: crate::fixture::time(),
         on_disk_failure: Arc::new(|failure| panic!("{failure}")),
     }

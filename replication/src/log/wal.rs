@@ -1,4 +1,4 @@
-//! The WAL thread, the only writer of the log's RocksDB: writes a batch, syncs once, then runs the
+//! The only writer of the log's RocksDB: writes a batch, syncs once, then runs the
 //! callbacks in order.
 //!
 //! Entries and votes of all groups take this path. Requests that arrive during a sync go into
@@ -30,7 +30,7 @@ use super::tail::weight;
 use super::{keys, record, rocks};
 use crate::bug::Bug;
 use crate::disk::{DiskFailure, OnDiskFailure};
-use crate::limits::{WAL_BYTES_SOFT_MAX, WAL_QUEUE_MAX, WAL_REQUESTS_MAX};
+use crate::limits::{WAL_BYTES_SOFT_MAX, WAL_INLINE_BYTES_MAX, WAL_QUEUE_MAX, WAL_REQUESTS_MAX};
 use crate::raft_types::{Entry, LogId, TypeConfig, Vote};
 
 /// Smaller in the simulation, because every start allocates the queue.
@@ -70,6 +70,8 @@ pub(crate) enum Request {
 pub(crate) struct Wal {
     requests: Sender<Request>,
     driver: Driver,
+    /// As in [`LogOptions`](super::LogOptions).
+    standalone: bool,
 }
 
 impl Wal {
@@ -77,16 +79,27 @@ impl Wal {
         db: Arc<Database>,
         guard: Arc<Guard>,
         on_failure: OnDiskFailure,
+        standalone: bool,
     ) -> io::Result<Self> {
         let (requests, inbox) = bounded(QUEUE_MAX);
         let writer = Writer { db, guard, on_failure, inbox, failed: None, value: Vec::new() };
-        Ok(Self { requests, driver: Driver::start(writer)? })
+        Ok(Self { requests, driver: Driver::start(writer)?, standalone })
     }
 
-    /// Sends `request` to the WAL thread. Fails only if that has stopped.
+    /// Queues `request` for the writer. Fails only if that has stopped.
     pub fn send(&self, request: Request) -> io::Result<()> {
+        let is_small =
+            |entries: &[Entry]| entries.iter().map(weight).sum::<usize>() <= WAL_INLINE_BYTES_MAX;
+        let write: fn(&Driver) = match &request {
+            Request::Append { entries, .. } if self.standalone && is_small(entries) => {
+                Driver::write_here
+            }
+            // Written with the next request: a standalone node commits its whole log at a start.
+            Request::Committed { .. } if self.standalone => |_| {},
+            _ => Driver::wake,
+        };
         self.requests.send(request).map_err(|_| stopped())?;
-        self.driver.wake();
+        write(&self.driver);
         Ok(())
     }
 
@@ -136,8 +149,9 @@ enum After {
 }
 
 impl Writer {
-    /// Collects `first` and the requests that are waiting, up to the limits of one batch.
-    fn gather(&mut self, first: Request) -> Round {
+    /// Collects the requests that are waiting, up to the limits of one batch.
+    fn next_round(&mut self) -> Option<Round> {
+        let first = self.inbox.try_recv().ok()?;
         let mut round = Round::default();
         self.take(first, &mut round);
         for _ in 1..WAL_REQUESTS_MAX {
@@ -147,7 +161,7 @@ impl Writer {
             let Ok(request) = self.inbox.try_recv() else { break };
             self.take(request, &mut round);
         }
-        round
+        Some(round)
     }
 
     fn take(&mut self, request: Request, round: &mut Round) {

@@ -256,6 +256,8 @@ fn config(group: u16) -> Result<Config, openraft::ConfigError> {
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: u64::MAX,
         enable_pre_vote: Some(true),
+        // Every start has an election, whose first entry commits the whole log. The stored commit
+        // position may be older than what was acknowledged.
         enable_leader_restore: Some(false),
         ..Config::default()
     };

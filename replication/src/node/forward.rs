@@ -292,6 +292,9 @@ impl Forwarder {
 
     /// Waits until the leader is known. `None` if that takes longer than `until`.
     async fn wait_for_leader(&self, until: Duration) -> Option<LeaderAt> {
+        if let Some(leads) = self.leads() {
+            return Some(leads);
+        }
         let mut leadership = self.replica.leadership.clone();
         let too_late = self.replica.time.sleep(until.saturating_sub(self.replica.time.elapsed()));
         tokio::pin!(too_late);

@@ -34,6 +34,8 @@ pub(super) struct Recovery {
     pub follower: Option<Follower>,
     pub on_progress: Option<OnProgress>,
     pub accept_loss: bool,
+    /// As in [`LogOptions`].
+    pub standalone: bool,
     pub on_disk_failure: OnDiskFailure,
     /// The versions that this node supports.
     pub able: Able,
@@ -67,6 +69,7 @@ impl Recovery {
         let log = Log::open(LogOptions {
             dir: dir.clone(),
             accept_loss: self.accept_loss,
+            standalone: self.standalone,
             time: time.clone(),
             on_disk_failure: self.on_disk_failure.clone(),
         })?;

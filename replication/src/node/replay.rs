@@ -131,6 +131,7 @@ mod tests {
         let options = LogOptions {
             dir: dir.path().to_owned(),
             accept_loss: false,
+            standalone: false,
             time: crate::fixture::time(),
             on_disk_failure: Arc::new(|failure| panic!("{failure}")),
         };

@@ -13,7 +13,7 @@ use super::{Node, join};
 use crate::applied::AppliedLog;
 use crate::archive::ArchiveError;
 use crate::leadership::Leadership;
-use crate::limits::{CLOCK_AHEAD_MS_MAX, LEADERSHIP_WAIT_MAX};
+use crate::limits::{CLOCK_AHEAD_MS_MAX, LEADERSHIP_WAIT_MAX, RAFT_THREADS};
 use crate::log::LogError;
 use crate::member::Member;
 use crate::options::{Cluster, Options};
@@ -95,14 +95,22 @@ impl OpenError {
 }
 
 pub(super) async fn open(options: Options) -> Result<Node, OpenError> {
-    let runtime = match options.threads {
-        Some(threads) => Some(runtime::own(threads, "holdfast-raft").map_err(OpenError::Thread)?),
-        None => None,
-    };
+    let threads = if options.cluster.is_some() { RAFT_THREADS } else { 1 };
+    let runtime = options.own_threads.then(|| runtime::own(threads, "holdfast-raft"));
+    let runtime = runtime.transpose().map_err(OpenError::Thread)?;
     let handle = runtime.as_ref().map_or_else(Handle::current, |runtime| runtime.handle().clone());
-    let opened = handle.spawn(open_on(options)).await;
+    let opened = spawn_opening(&handle, options).await;
     let opened = opened.unwrap_or_else(|error| Err(OpenError::Raft(error.to_string())));
     opened.inspect(|node| *node.0.runtime.lock() = runtime)
+}
+
+/// Not `async`: such a function is compiled in every crate that awaits it, here with all of Raft.
+#[inline(never)]
+fn spawn_opening(
+    handle: &Handle,
+    options: Options,
+) -> runtime::JoinHandle<Result<Node, OpenError>> {
+    handle.spawn(open_on(options))
 }
 
 async fn open_on(options: Options) -> Result<Node, OpenError> {
@@ -117,6 +125,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         follower: options.follower,
         on_progress: options.on_progress,
         accept_loss: options.accept_loss,
+        standalone: cluster.is_none() && options.own_threads,
         on_disk_failure: options.on_disk_failure,
         able: options.able.clone(),
         feed_bytes_max: options.feed_bytes_max,

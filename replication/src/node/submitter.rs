@@ -10,6 +10,7 @@ use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX};
 use crate::payload::Part;
 use crate::proposer::Item;
 use crate::replica::Replica;
+use crate::runtime;
 use crate::submit::{Deadline, ManySubmission, Pending, Submission, SubmitError};
 
 #[derive(Clone)]
@@ -36,8 +37,15 @@ impl Submitter {
             return Pending::refused(SubmitError::DiskFull);
         }
         let (answer, pending) = oneshot::channel();
-        match queue.push(Item::one(part, ticket, answer)) {
-            Ok(()) => Pending::queued(pending, Deadline::from_now(time.clone())),
+        match queue.push_quietly(Item::one(part, ticket, answer)) {
+            Ok(announcement) => {
+                // An entry costs as much as several commands, so requests that have arrived
+                // together share one. On an idle node there is nothing to wait for.
+                if let Some(announcement) = announcement {
+                    runtime::drop_after_ready_tasks(announcement);
+                }
+                Pending::queued(pending, Deadline::from_now(time.clone()))
+            }
             Err(error) => Pending::refused(error),
         }
     }

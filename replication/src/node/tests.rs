@@ -18,7 +18,7 @@ use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX, TICK_EVERY};
 use holdfast_engine::civil::LogTimeMs;
 
 fn options(dir: &TempDir) -> Options {
-    Options { time: time(), threads: None, ..Options::alone(dir.path()) }
+    Options { time: time(), own_threads: false, ..Options::alone(dir.path()) }
 }
 
 fn directory() -> TempDir {
@@ -141,7 +141,7 @@ async fn a_start_loads_the_newest_intact_snapshot_and_applies_the_rest_of_the_lo
 #[tokio::test]
 async fn a_node_on_a_runtime_of_its_own_serves_callers_of_another() {
     let dir = directory();
-    let options = Options { threads: Some(1), ..options(&dir) };
+    let options = Options { own_threads: true, ..options(&dir) };
     let node = Node::open(options).await.expect("opened");
     node.submit(add_partner(7), None).await.expect("applied");
     let status = node.status();

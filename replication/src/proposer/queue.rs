@@ -7,9 +7,10 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::thread::{self, ThreadId};
 
 use holdfast_engine::Ticket;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Notify, Semaphore};
 
 use crate::limits::{
@@ -111,6 +112,25 @@ struct Waiting {
     commands: usize,
     bytes: usize,
     closed: bool,
+    /// Whether the proposer should take the items.
+    announced: bool,
+    /// The threads that have an [`Announcement`] to make.
+    announcers: Vec<ThreadId>,
+}
+
+/// Lets the proposer take what is queued. It does so when it is dropped, so it cannot get lost.
+#[must_use]
+pub(crate) struct Announcement {
+    queue: Arc<Queue>,
+    thread: ThreadId,
+}
+
+impl Drop for Announcement {
+    fn drop(&mut self) {
+        let mut waiting = self.queue.waiting.lock();
+        waiting.announcers.retain(|thread| *thread != self.thread);
+        self.queue.announce(waiting);
+    }
 }
 
 impl Queue {
@@ -126,7 +146,31 @@ impl Queue {
     }
 
     /// Queues `item`. On an error, the item and its ticket are dropped.
-    pub fn push(&self, mut item: Item) -> Result<(), SubmitError> {
+    pub fn push(&self, item: Item) -> Result<(), SubmitError> {
+        self.add(item).map(|waiting| self.announce(waiting))
+    }
+
+    /// Like [`Queue::push`], but the item waits for an announcement, so that more can join it.
+    /// Returns one, unless this thread has one already.
+    pub fn push_quietly(self: &Arc<Self>, item: Item) -> Result<Option<Announcement>, SubmitError> {
+        let thread = thread::current().id();
+        let mut waiting = self.add(item)?;
+        if waiting.announced || waiting.announcers.contains(&thread) {
+            return Ok(None);
+        }
+        waiting.announcers.push(thread);
+        Ok(Some(Announcement { queue: self.clone(), thread }))
+    }
+
+    fn announce(&self, mut waiting: MutexGuard<'_, Waiting>) {
+        if !waiting.items.is_empty() {
+            waiting.announced = true;
+            drop(waiting);
+            self.work.notify_one();
+        }
+    }
+
+    fn add(&self, mut item: Item) -> Result<MutexGuard<'_, Waiting>, SubmitError> {
         if let Parts::One(Some(part)) = &item.parts {
             let Some(place) = self.shares.claim(part) else {
                 return Err(SubmitError::Busy { retry_after: BUSY_RETRY_AFTER });
@@ -142,9 +186,7 @@ impl Queue {
                 waiting.commands += commands;
                 waiting.bytes += bytes;
                 waiting.items.push_back(item);
-                drop(waiting);
-                self.work.notify_one();
-                return Ok(());
+                return Ok(waiting);
             }
             if waiting.closed {
                 SubmitError::ShuttingDown
@@ -175,6 +217,7 @@ impl Queue {
         let (mut commands, mut bytes, mut bulk) = (0, 0, 0);
         {
             let mut waiting = self.waiting.lock();
+            taken.reserve(waiting.items.len().min(commands_max));
             while let Some(item) = waiting.items.front() {
                 let (more_commands, more_bytes) = (item.waiter.commands(), item.bytes());
                 let full =
@@ -191,6 +234,7 @@ impl Queue {
             }
             waiting.commands -= commands;
             waiting.bytes -= bytes;
+            waiting.announced = !waiting.items.is_empty();
         }
         if bulk > 0 {
             self.bulk_room.add_permits(bulk);
@@ -205,11 +249,11 @@ impl Queue {
                 let waiting = self.waiting.lock();
                 // Relaxed: the flag protects no other data, and seeing it late only delays a sweep
                 // until the next tick.
-                if !waiting.items.is_empty() || self.sweep_again.load(Ordering::Relaxed) {
+                if waiting.announced || self.sweep_again.load(Ordering::Relaxed) {
                     return true;
                 }
                 if waiting.closed {
-                    return false;
+                    return !waiting.items.is_empty();
                 }
             }
             self.work.notified().await;

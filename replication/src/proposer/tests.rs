@@ -1,5 +1,6 @@
 //! The proposer's invariants, against a log that answers when the test says so.
 
+mod announcements;
 mod ticks;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -178,7 +179,8 @@ fn an_assembled_entry_is_the_encoded_batch() {
     for count in [0, 1, 7] {
         let commands: Vec<_> = (0..count).map(add_partner).collect();
         let batch = Batch { at_ms: LogTimeMs(START_MS), commands: commands.clone() };
-        let payload = Payload::assemble(START_MS, Encoding::BASE, commands.into_iter().map(part));
+        let payload =
+            Payload::assemble(START_MS, Encoding::BASE, commands.into_iter().map(part).collect());
         assert_eq!(payload.bytes().as_ref(), codec::encode(&batch));
         assert_eq!(payload.batch().expect("ours"), &batch);
         let read = Payload::from_bytes(payload.bytes().clone());

@@ -226,7 +226,7 @@ fn options(life: &Arc<Life>, time: Arc<MachineTime>) -> Options {
         group: GroupId(0),
         cluster: Some(cluster),
         time,
-        threads: None,
+        own_threads: false,
         disk_reserve: 0,
         log_kept: world().log_kept(),
         on_disk_failure: Arc::new(failure),

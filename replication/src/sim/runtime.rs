@@ -101,6 +101,11 @@ impl Handle {
     }
 }
 
+/// Tasks run in the order in which they became ready, so a new one comes after all others.
+pub(crate) fn drop_after_ready_tasks(value: impl Send + 'static) {
+    spawn(async move { drop(value) });
+}
+
 /// A node of a simulation has no threads of its own.
 pub(crate) struct Runtime(Handle);
 

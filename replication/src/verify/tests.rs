@@ -14,7 +14,7 @@ use crate::fixture::{add_partner, night, small_hotel, time};
 use crate::{Node, Options};
 
 fn options(dir: &TempDir) -> Options {
-    Options { time: time(), threads: Some(1), ..Options::alone(dir.path()) }
+    Options { time: time(), own_threads: true, ..Options::alone(dir.path()) }
 }
 
 async fn node_with_traffic(dir: &TempDir) -> Node {

@@ -39,8 +39,12 @@ fn tonight() -> Night {
 /// Options for a node whose clock the test drives. The clock begins `days_on` days after the start.
 pub fn options(dir: &Path, days_on: u64) -> (Options, Arc<DrivenTime>) {
     let time = Arc::new(DrivenTime::new(START_MS + days_on * DAY_MS));
-    let options =
-        Options { time: time.clone(), threads: Some(1), archive_days: DAYS, ..Options::alone(dir) };
+    let options = Options {
+        time: time.clone(),
+        own_threads: true,
+        archive_days: DAYS,
+        ..Options::alone(dir)
+    };
     (options, time)
 }
 

@@ -147,7 +147,7 @@ impl Making {
 }
 
 async fn open(dir: &Path, time: &Arc<DrivenTime>) -> Node {
-    let options = Options { threads: None, time: time.clone(), ..Options::alone(dir) };
+    let options = Options { own_threads: false, time: time.clone(), ..Options::alone(dir) };
     Node::open(options).await.unwrap()
 }
 

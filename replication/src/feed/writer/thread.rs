@@ -1,13 +1,13 @@
 //! The thread that writes the feed, and the bounded queue before it.
 
 use std::io;
-use std::thread::{self, JoinHandle};
+use std::thread::{self, JoinHandle, Thread};
 
 use crossbeam_channel::{Receiver, Sender, bounded};
 use parking_lot::Mutex;
 
 use super::{Entry, Recorder};
-use crate::limits::FEED_ENTRIES_QUEUED_MAX;
+use crate::limits::{FEED_ENTRIES_QUEUED_MAX, FEED_GATHER};
 
 enum Work {
     Record(Entry),
@@ -17,6 +17,7 @@ enum Work {
 
 pub(in crate::feed) struct Writer {
     work: Sender<Work>,
+    pausing: Thread,
     thread: Mutex<Option<JoinHandle<()>>>,
 }
 
@@ -25,10 +26,14 @@ impl Writer {
         let (work, inbox) = bounded(FEED_ENTRIES_QUEUED_MAX);
         let name = thread::Builder::new().name("holdfast-feed".into());
         let thread = name.spawn(move || run(recorder, &inbox))?;
-        Ok(Self { work, thread: Mutex::new(Some(thread)) })
+        Ok(Self { work, pausing: thread.thread().clone(), thread: Mutex::new(Some(thread)) })
     }
 
     pub fn record(&self, entry: Entry) -> io::Result<()> {
+        if self.work.len() >= FEED_ENTRIES_QUEUED_MAX / 2 {
+            // Ends its pause before the queue is full.
+            self.pausing.unpark();
+        }
         self.work.send(Work::Record(entry)).map_err(|_| stopped())
     }
 
@@ -71,6 +76,9 @@ fn run(mut recorder: Recorder, inbox: &Receiver<Work>) {
             // The caller may have given up.
             Work::Sync(reply) => drop(reply.send(sync(&mut recorder))),
             Work::Stop => return,
+        }
+        if inbox.is_empty() {
+            thread::park_timeout(FEED_GATHER);
         }
     }
 }

@@ -4,7 +4,9 @@ use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;
 
 use super::super::guard;
+use super::super::tail::weight;
 use super::*;
+use crate::limits::WAL_INLINE_BYTES_MAX;
 
 #[tokio::test]
 async fn a_dropped_log_has_every_acknowledged_entry_and_the_vote() {
@@ -125,4 +127,32 @@ async fn a_bounded_read_gives_the_first_entries_from_disk_and_from_memory() {
     append(&mut store, [entry(6)]).await;
     assert_eq!(indexes(&store.limited_get_log_entries(2, 7).await.expect("read")), [2]);
     assert_eq!(store.try_get_log_entries(2..7).await.expect("read").len(), 5);
+}
+
+#[tokio::test]
+async fn a_standalone_log_keeps_its_order_whichever_thread_writes() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let standalone = LogOptions { standalone: true, ..options(dir.path()) };
+    let (log, mut store) = open_with(standalone).expect("opened");
+    store.save_vote(&vote(1)).await.expect("voted");
+    let overhead = weight(&Entry { payload: EntryPayload::Blank, ..entry(0) });
+    let mut syncs = Vec::new();
+    for index in 0..60 {
+        // Every third is one byte too large for the caller's thread.
+        let bytes = WAL_INLINE_BYTES_MAX - overhead + usize::from(index % 3 == 0);
+        let payload = EntryPayload::Normal(Payload::from_bytes(vec![7; bytes].into()));
+        let (flushed, synced) = TypeConfig::oneshot();
+        let entry = Entry { log_id: id(index), payload };
+        store.append([entry], IOFlushed::signal(flushed)).await.expect("appended");
+        store.save_committed(Some(id(index))).await.expect("queued");
+        syncs.push(synced);
+    }
+    for synced in syncs {
+        synced.await.expect("answered").expect("synced");
+    }
+    assert_eq!(log.guard.mark(GROUP).last, Some(id(59)));
+    drop((store, log));
+    let (_log, store) = open(dir.path()).expect("opened again");
+    assert_eq!(indexes(&store.entries(0..60).expect("read")), Vec::from_iter(0..60));
+    assert_eq!(store.committed(), Some(id(59)));
 }

@@ -41,6 +41,11 @@ impl Driver {
         self.shared.bell.notify_one();
     }
 
+    /// Nothing may block in a simulation, so the task writes these too.
+    pub fn write_here(&self) {
+        self.wake();
+    }
+
     /// Writes all pending requests. After a simulated crash, when drop calls this, the disk
     /// ignores them.
     pub fn stop(&self) {
@@ -52,16 +57,9 @@ impl Driver {
         if let Some(round) = state.at_work.take() {
             state.writer.flush(round);
         }
-        while let Some(round) = state.next_round() {
+        while let Some(round) = state.writer.next_round() {
             state.writer.flush(round);
         }
-    }
-}
-
-impl State {
-    fn next_round(&mut self) -> Option<Round> {
-        let first = self.writer.inbox.try_recv().ok()?;
-        Some(self.writer.gather(first))
     }
 }
 
@@ -74,7 +72,7 @@ async fn run(shared: Arc<Shared>) {
                 if state.stopped {
                     return;
                 }
-                let Some(round) = state.next_round() else { break };
+                let Some(round) = state.writer.next_round() else { break };
                 // After a failure nothing more reaches the disk.
                 let db = state.writer.db.get().filter(|_| state.writer.failed.is_none());
                 let pause = db.map(|db| db.begin(&round.batch, round.needs_sync));

@@ -55,7 +55,7 @@ impl Group {
         let cluster = Cluster { id: 7, disk, listen, tls: None, voters: self.voters.clone() };
         let dir = self.dirs[&id].path();
         let options = Options { node: id, cluster: Some(cluster), ..Options::alone(dir) };
-        (self.with)(Options { threads: None, disk_reserve: 0, ..options })
+        (self.with)(Options { own_threads: false, disk_reserve: 0, ..options })
     }
 
     /// Waits until one of the running nodes leads, and returns it.

@@ -31,7 +31,15 @@ pub const WHOLE_BP: i64 = 10_000;
 /// `amount × numerator / denominator`, half-up (away from zero at the half), in 128 bits. `None` if
 /// the denominator is not positive or the result does not fit.
 #[must_use]
+#[inline]
 pub fn ratio(amount: Amount, numerator: i64, denominator: i64) -> Option<Amount> {
+    // Nearly all amounts are positive and small, and dividing 128 bits is slow.
+    let product = amount.0.checked_mul(numerator).filter(|product| *product >= 0);
+    if denominator > 0
+        && let Some(raised) = product.and_then(|product| product.checked_add(denominator / 2))
+    {
+        return Some(Amount(raised / denominator));
+    }
     wide_ratio(i128::from(amount.0).checked_mul(i128::from(numerator))?, i128::from(denominator))
 }
 
@@ -99,6 +107,20 @@ pub fn split(amount: Amount, weights: &[Amount]) -> Option<Vec<Amount>> {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+
+    #[test]
+    fn a_ratio_is_the_same_in_64_and_in_128_bits() {
+        let edges =
+            [i64::MIN, -15, -1, 0, 1, 2, 5, 15, 10_000, i64::MAX / 2, i64::MAX - 1, i64::MAX];
+        for (amount, numerator) in edges.into_iter().flat_map(|one| edges.map(|other| (one, other)))
+        {
+            for denominator in edges {
+                let wide =
+                    wide_ratio(i128::from(amount) * i128::from(numerator), denominator.into());
+                assert_eq!(ratio(Amount(amount), numerator, denominator), wide);
+            }
+        }
+    }
 
     #[test]
     fn halves_go_away_from_zero() {

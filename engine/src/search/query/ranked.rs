@@ -16,6 +16,9 @@ use crate::search::places::{Entry, List};
 use crate::search::summary::NightSummaries;
 use crate::state::Reader;
 
+/// Room for the hotels of most cities, so that their lists are not copied as they grow.
+const RANKED: usize = 512;
+
 impl Reader {
     /// The summaries of the stay's nights, if they help.
     pub(super) fn summaries_for(&self, asked: &SearchRequest<'_>) -> Option<NightSummaries<'_>> {
@@ -38,7 +41,7 @@ impl Reader {
         nights: &NightSummaries<'_>,
     ) -> Option<Best> {
         let (mut best, mut ahead) = (Best::of(asked.query), Ahead::default());
-        let (mut candidates, mut ranks) = (Vec::new(), Vec::new());
+        let (mut candidates, mut ranks) = (Vec::with_capacity(RANKED), Vec::with_capacity(RANKED));
         for chunk in lists.iter().flat_map(|list| list.iter()) {
             for (entry, offerings) in chunk.hotels() {
                 let Some(distance_m) = asked.admits(entry) else { continue };

@@ -29,9 +29,10 @@ pub struct TooFew {
     needed: usize,
 }
 
-/// Raises the limit as far as allowed and shares it out. `peers`: connections from other nodes.
-pub fn take(peers: usize) -> Result<Budget, TooFew> {
-    share_out(raise(), peers)
+/// Raises the limit as far as allowed and shares it out. `peers`: connections from other nodes;
+/// `of_threads`: descriptors that the threads of the doors keep open.
+pub fn take(peers: usize, of_threads: usize) -> Result<Budget, TooFew> {
+    share_out(raise(), peers + of_threads).map(|budget| Budget { peers, ..budget })
 }
 
 /// Raises the soft limit to the hard one; returns the limit in force.

@@ -20,6 +20,7 @@ use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
+use holdfast_http::door_threads::DoorThreads;
 use holdfast_http::lanes::Lanes;
 use holdfast_http::listen::Listener;
 use holdfast_http::state::AppState;
@@ -194,7 +195,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
 /// Opens both listeners, with as many connections as the limit of open files allows.
 async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
     let peers = if config.cluster.is_some() { PEER_CONNECTIONS_MAX } else { 0 };
-    let budget = descriptors::take(peers)?;
+    let threads = DoorThreads::start().map_err(Error::Threads)?;
+    let budget = descriptors::take(peers, threads.descriptors())?;
     tracing::info!(
         descriptors = budget.descriptors,
         public = budget.public,
@@ -205,6 +207,7 @@ async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
     let transport = &config.transport;
     let http = Listener::bind(config.http, budget.public).await?;
     let http = http
+        .on(threads)
         .behind(transport.trusted_proxies.clone())
         .per_address(config.limits.connections_per_address)
         .paced(transport.pace);

@@ -2,7 +2,6 @@
 
 mod request;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_engine::catalogue::Hotel;
@@ -73,13 +72,20 @@ type Kind = (Option<RoomTypeId>, Option<RatePlanId>, u8, Vec<u8>);
 
 /// The meaning of the lines, independent of the order of lines, rooms and ages.
 pub fn meaning_of(lines: &[LineDraft]) -> Vec<(Kind, u32)> {
-    let mut rooms: BTreeMap<Kind, u32> = BTreeMap::new();
-    for line in lines {
+    let of_line = |line: &LineDraft| {
         let children = by_age(&line.children).to_vec();
-        let kind = (line.room_type, line.rate_plan, line.adults, children);
-        *rooms.entry(kind).or_default() += u32::from(line.quantity);
-    }
-    rooms.into_iter().collect()
+        ((line.room_type, line.rate_plan, line.adults, children), u32::from(line.quantity))
+    };
+    let mut rooms: Vec<_> = lines.iter().map(of_line).collect();
+    rooms.sort_unstable();
+    rooms.dedup_by(|(kind, more), (kept, quantity)| {
+        let is_same = kind == kept;
+        if is_same {
+            *quantity += *more;
+        }
+        is_same
+    });
+    rooms
 }
 
 impl HoldDraft {

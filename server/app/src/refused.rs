@@ -80,7 +80,7 @@ pub struct Quote {
     /// The hotel's time zone, for deadlines.
     pub zone: Zone,
     /// Room type and rate plan of each line.
-    pub products: Vec<(String, String)>,
+    pub products: Vec<ProductIds>,
 }
 
 /// A stay that can be booked.
@@ -156,16 +156,19 @@ impl Quote {
     }
 }
 
-/// The public ids of a room type and a rate plan.
-pub fn product_ids(
-    reader: &Reader,
-    room_type: RoomTypeIx,
-    rate_plan: RatePlanIx,
-) -> (String, String) {
-    // Indexes come from the state itself and never become invalid.
-    let room_type = reader.room_type(room_type).map(|found| found.id.to_string());
-    let rate_plan = reader.rate_plan(rate_plan).map(|found| found.id.to_string());
-    (room_type.unwrap_or_default(), rate_plan.unwrap_or_default())
+/// The public ids of a room type and a rate plan. Both are there for indexes that come from the
+/// state, because those never become invalid.
+#[derive(Debug, Clone, Copy)]
+pub struct ProductIds {
+    pub room_type: Option<RoomTypeId>,
+    pub rate_plan: Option<RatePlanId>,
+}
+
+pub fn product_ids(reader: &Reader, room_type: RoomTypeIx, rate_plan: RatePlanIx) -> ProductIds {
+    ProductIds {
+        room_type: reader.room_type(room_type).map(|found| found.id),
+        rate_plan: reader.rate_plan(rate_plan).map(|found| found.id),
+    }
 }
 
 impl NearestStay {

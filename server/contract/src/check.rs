@@ -1,5 +1,7 @@
 //! Collects field errors: a request is checked to its end, and every invalid field is reported.
 
+use std::fmt::Display;
+
 use crate::problem::{FieldError, Problem};
 
 /// Collects errors; [`Check::finish`] turns them into one problem.
@@ -20,10 +22,15 @@ impl Check {
         self.errors.len()
     }
 
-    /// Adds an error.
-    pub fn fault(&mut self, pointer: &str, code: &str, detail: impl Into<String>) {
+    /// Adds an error. Pointers are formatted only here, so a valid request pays for none.
+    pub fn fault(
+        &mut self,
+        pointer: &(impl Display + ?Sized),
+        code: &str,
+        detail: impl Into<String>,
+    ) {
         self.errors.push(FieldError {
-            pointer: pointer.to_owned(),
+            pointer: pointer.to_string(),
             code: code.to_owned(),
             detail: detail.into(),
         });
@@ -37,9 +44,14 @@ impl Check {
 
     /// Returns `value` if it is within `bounds`; otherwise adds an error and returns the lower
     /// bound, so that checking can continue.
-    pub fn range<T>(&mut self, pointer: &str, value: T, bounds: std::ops::RangeInclusive<T>) -> T
+    pub fn range<T>(
+        &mut self,
+        pointer: &(impl Display + ?Sized),
+        value: T,
+        bounds: std::ops::RangeInclusive<T>,
+    ) -> T
     where
-        T: PartialOrd + Copy + std::fmt::Display,
+        T: PartialOrd + Copy + Display,
     {
         if bounds.contains(&value) {
             return value;

@@ -3,21 +3,26 @@
 //! A page has hundreds of texts. None is copied to write it: results borrow from the catalogue, and
 //! ids and words are written straight into the reply.
 
+mod cards;
+
 use std::fmt::{self, Display, Formatter};
 
+use holdfast_app::instant::Local;
 use holdfast_app::search::{FoundOffer as AppOffer, SearchRequest, SearchResult};
-use holdfast_engine::catalogue::Text as EngineText;
+use holdfast_engine::catalogue::{Hotel, Text as EngineText};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::party::Share;
 use serde::{Serialize, Serializer};
 use utoipa::ToSchema;
 
+pub use self::cards::{Card, Cards};
 use super::language::Language;
 use super::money::Money;
 use super::quote::{average_night, free_until};
 use super::rate_plan::MealPlan;
 use super::search::SearchParams;
+use super::shown::Shown;
 use super::stay::RoomsView;
 use super::text::Text;
 use super::words;
@@ -26,17 +31,15 @@ use super::words::{Amenity, PropertyType};
 /// A hotel in a search result.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct FoundHotel<'a> {
-    #[serde(serialize_with = "shown")]
     #[schema(value_type = String)]
-    pub id: HotelId,
+    pub id: Shown<HotelId>,
     #[serde(serialize_with = "in_both")]
     #[schema(value_type = Text)]
     pub name: &'a EngineText,
     /// The name in the requested language.
     pub display_name: &'a str,
-    #[serde(serialize_with = "shown")]
     #[schema(value_type = String, example = "TH-83")]
-    pub province: Province,
+    pub province: Shown<Province>,
     pub stars: u8,
     pub lat: f64,
     pub lon: f64,
@@ -50,13 +53,11 @@ pub struct FoundHotel<'a> {
 /// The hotel's cheapest available offer.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct FoundOffer<'a> {
-    #[serde(serialize_with = "shown")]
     #[schema(value_type = String)]
-    pub room_type_id: RoomTypeId,
+    pub room_type_id: Shown<RoomTypeId>,
     pub room_type_name: &'a str,
-    #[serde(serialize_with = "shown")]
     #[schema(value_type = String)]
-    pub rate_plan_id: RatePlanId,
+    pub rate_plan_id: Shown<RatePlanId>,
     pub meal_plan: MealPlan,
     pub nights: u16,
     /// Rooms of this type that are available on every night.
@@ -70,14 +71,15 @@ pub struct FoundOffer<'a> {
     /// `total` divided by `nights`.
     pub average_night: Money,
     /// `null` if free cancellation is not, or no longer, possible.
-    #[schema(format = DateTime)]
-    pub free_cancellation_until: Option<String>,
+    #[schema(value_type = Option<String>, format = DateTime)]
+    pub free_cancellation_until: Option<Shown<Local>>,
 }
 
 /// One hotel with rooms for the stay.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct FoundItem<'a> {
-    pub hotel: FoundHotel<'a>,
+    #[schema(value_type = FoundHotel<'a>)]
+    pub hotel: Card,
     pub offer: FoundOffer<'a>,
     /// Distance from the centre of the search; `null` if it has none.
     #[schema(example = 1.734)]
@@ -94,18 +96,42 @@ pub struct SearchPage<'a> {
     pub next_cursor: Option<String>,
 }
 
+/// How results are written.
+#[derive(Clone, Copy)]
+pub struct Wording<'a> {
+    pub language: Language,
+    pub cards: &'a Cards,
+}
+
 impl<'a> SearchPage<'a> {
     pub fn of(
         params: &SearchParams,
         asked: &'a SearchRequest,
         found: &'a SearchResult,
-        language: Language,
+        wording: Wording<'_>,
     ) -> Self {
         let items = found.items.iter();
         Self {
-            items: items.map(|one| FoundItem::of(one, asked, found.now_ms, language)).collect(),
+            items: items.map(|one| FoundItem::of(one, asked, found.now_ms, wording)).collect(),
             total: found.total,
             next_cursor: found.next_after.map(|last| params.cursor_after(last)),
+        }
+    }
+}
+
+impl<'a> FoundHotel<'a> {
+    fn of(hotel: &'a Hotel, language: Language) -> Self {
+        let draft = &hotel.draft;
+        Self {
+            id: Shown(hotel.id),
+            name: &draft.name,
+            display_name: language.of(&draft.name),
+            province: Shown(Province(draft.province)),
+            stars: draft.stars,
+            lat: f64::from(draft.lat_e6) / 1e6,
+            lon: f64::from(draft.lon_e6) / 1e6,
+            property_type: words::property_type_word(draft.property_type),
+            amenities: draft.amenities,
         }
     }
 }
@@ -115,27 +141,17 @@ impl<'a> FoundItem<'a> {
         one: &'a AppOffer,
         asked: &'a SearchRequest,
         now_ms: LogTimeMs,
-        language: Language,
+        Wording { language, cards }: Wording<'_>,
     ) -> Self {
         let AppOffer { found, hotel, room_type, rate_plan } = one;
         let (draft, nights) = (&hotel.draft, asked.stay.nights());
         let until = free_until(&rate_plan.draft.policy, hotel, asked.stay.check_in, now_ms);
         Self {
-            hotel: FoundHotel {
-                id: found.id,
-                name: &draft.name,
-                display_name: language.of(&draft.name),
-                province: Province(draft.province),
-                stars: draft.stars,
-                lat: f64::from(draft.lat_e6) / 1e6,
-                lon: f64::from(draft.lon_e6) / 1e6,
-                property_type: words::property_type_word(draft.property_type),
-                amenities: draft.amenities,
-            },
+            hotel: cards.of(hotel, language),
             offer: FoundOffer {
-                room_type_id: room_type.id,
+                room_type_id: Shown(room_type.id),
                 room_type_name: language.of(&room_type.draft.name),
-                rate_plan_id: rate_plan.id,
+                rate_plan_id: Shown(rate_plan.id),
                 meal_plan: rate_plan.draft.meal_plan.into(),
                 nights,
                 available: found.available,
@@ -157,10 +173,6 @@ impl Display for Province {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "TH-{:02}", self.0)
     }
-}
-
-fn shown<S: Serializer>(value: &impl Display, to: S) -> Result<S::Ok, S::Error> {
-    to.collect_str(value)
 }
 
 fn in_both<S: Serializer>(text: &EngineText, to: S) -> Result<S::Ok, S::Error> {

@@ -1,17 +1,18 @@
 //! Hold requests and replies.
 
 use std::borrow::Cow;
+use std::fmt;
 
-use holdfast_engine::Reader;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::{Hold, Status as EngineStatus, Terms};
-use holdfast_engine::ids::HotelId;
+use holdfast_engine::ids::{HoldId, HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::limits::{
     ADULT_AGE, CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_DEFAULT, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
     REFERENCE_BYTES_MAX,
 };
 use holdfast_engine::zone::Zone;
+use holdfast_engine::{Night, Reader};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -19,12 +20,13 @@ use super::check::Check;
 use super::money::{Money, MoneyBody, check_expected};
 use super::promo::check_code;
 use super::quote::QuoteView;
+use super::shown::Shown;
 use super::stay;
 use super::text::check_line;
 use crate::problem::Problem;
 use holdfast_app::holds::{HoldDraft, LineDraft, NamedBlock};
-use holdfast_app::instant;
-use holdfast_app::refused::product_ids;
+use holdfast_app::instant::Local;
+use holdfast_app::refused::{ProductIds, product_ids};
 
 /// Rooms to hold: all lines on all nights, or nothing.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -137,7 +139,8 @@ pub fn check_lines(bodies: &[LineBody], check: &mut Check) -> Vec<LineDraft> {
     }
     let mut lines = Vec::with_capacity(bodies.len().min(HOLD_LINES_MAX));
     for (position, line) in bodies.iter().take(HOLD_LINES_MAX).enumerate() {
-        let at = |field: &str| format!("/lines/{position}/{field}");
+        let at =
+            |field: &'static str| fmt::from_fn(move |f| write!(f, "/lines/{position}/{field}"));
         if line.children_ages.len() > CHILDREN_MAX {
             let detail = format!("at most {CHILDREN_MAX} per room");
             check.fault(&at("children_ages"), "list.too_long", detail);
@@ -205,8 +208,10 @@ pub enum HoldStatus {
 /// One line of a hold or booking.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct LineView {
-    pub room_type_id: String,
-    pub rate_plan_id: String,
+    #[schema(value_type = String)]
+    pub room_type_id: Option<Shown<RoomTypeId>>,
+    #[schema(value_type = String)]
+    pub rate_plan_id: Option<Shown<RatePlanId>>,
     pub quantity: u16,
     /// Adults per room.
     pub adults: u8,
@@ -219,20 +224,21 @@ pub struct LineView {
 /// A hold.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct HoldView {
-    #[schema(example = "hold_06f2k9d0c5xk7v8zq1m3n4p5r6")]
-    pub id: String,
+    #[schema(value_type = String, example = "hold_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: Shown<HoldId>,
     pub status: HoldStatus,
-    pub hotel_id: String,
-    #[schema(format = Date)]
-    pub check_in: String,
-    #[schema(format = Date)]
-    pub check_out: String,
+    #[schema(value_type = String)]
+    pub hotel_id: Shown<HotelId>,
+    #[schema(value_type = String, format = Date)]
+    pub check_in: Shown<Night>,
+    #[schema(value_type = String, format = Date)]
+    pub check_out: Shown<Night>,
     pub lines: Vec<LineView>,
     /// The guaranteed price of a booking made from this hold.
     pub quote: QuoteView,
     /// When the hold expires; while `confirming`, the payment's deadline.
-    #[schema(format = DateTime)]
-    pub expires_at: String,
+    #[schema(value_type = String, format = DateTime)]
+    pub expires_at: Shown<Local>,
     pub extensions_left: u8,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub booking_id: Option<String>,
@@ -244,8 +250,8 @@ pub struct HoldView {
     /// The block that the rooms are taken from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub block_id: Option<String>,
-    #[schema(format = DateTime)]
-    pub created_at: String,
+    #[schema(value_type = String, format = DateTime)]
+    pub created_at: Shown<Local>,
 }
 
 /// Public ids and other data that a hold refers to.
@@ -255,7 +261,7 @@ pub struct Names<'a> {
     /// The time zone of the hotel.
     pub zone: Cow<'a, Zone>,
     /// Room type and rate plan of each line, in order.
-    pub lines: Vec<(String, String)>,
+    pub lines: Vec<ProductIds>,
     /// How often a hold may be extended under the current settings.
     pub extensions_max: u8,
 }
@@ -272,9 +278,9 @@ impl<'a> Names<'a> {
     pub fn lines_of(&self, terms: &Terms) -> Vec<LineView> {
         let named = terms.lines.iter().zip(&self.lines);
         named
-            .map(|(line, (room_type_id, rate_plan_id))| LineView {
-                room_type_id: room_type_id.clone(),
-                rate_plan_id: rate_plan_id.clone(),
+            .map(|(line, ids)| LineView {
+                room_type_id: ids.room_type.map(Shown),
+                rate_plan_id: ids.rate_plan.map(Shown),
                 quantity: line.quantity,
                 adults: line.adults,
                 children_ages: line.children.to_vec(),
@@ -291,20 +297,20 @@ impl HoldView {
     /// A new hold.
     pub fn new(terms: &Terms, expires_ms: LogTimeMs, names: &Names<'_>) -> Self {
         Self {
-            id: terms.id.to_string(),
+            id: Shown(terms.id),
             status: HoldStatus::Active,
-            hotel_id: names.hotel.to_string(),
-            check_in: terms.check_in.to_string(),
-            check_out: terms.check_out.to_string(),
+            hotel_id: Shown(names.hotel),
+            check_in: Shown(terms.check_in),
+            check_out: Shown(terms.check_out),
             lines: names.lines_of(terms),
             quote: QuoteView::of(terms.into(), &names.zone, &names.lines),
-            expires_at: instant::local(expires_ms, &names.zone),
+            expires_at: Shown(Local::of(expires_ms, &names.zone)),
             extensions_left: names.extensions_max,
             booking_id: None,
             client_reference: terms.client_reference.clone(),
             promo_code: terms.promo.as_ref().map(|taken| taken.code.to_string()),
             block_id: terms.block.as_ref().map(ToString::to_string),
-            created_at: instant::local(terms.created_ms, &names.zone),
+            created_at: Shown(Local::of(terms.created_ms, &names.zone)),
         }
     }
 

@@ -36,6 +36,7 @@ pub mod quote;
 pub mod rate_plan;
 pub mod room_type;
 pub mod search;
+pub mod shown;
 pub mod snapshot;
 pub mod stay;
 mod stay_rules;

@@ -51,3 +51,6 @@ pub const PROBLEM_TEXT_CHARS_MAX: usize = 400;
 
 /// Invalid fields that one problem lists.
 pub const PROBLEM_ERRORS_MAX: usize = 100;
+
+/// Hotels whose part of a search result is kept as JSON; further ones take turns with them.
+pub const HOTEL_CARDS_MAX: usize = 32_768;

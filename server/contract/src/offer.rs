@@ -1,6 +1,7 @@
 //! Offers: every room type and rate plan of a hotel for one stay, with its price or the reasons
 //! against it.
 
+use holdfast_app::instant::Local;
 use holdfast_app::offers::{Offers, OffersPage};
 use holdfast_app::{instant, refused};
 use holdfast_engine::Reader;
@@ -19,6 +20,7 @@ use super::language::Language;
 use super::promo::asked_code;
 use super::quote::{Priceable, StayQuote, free_until};
 use super::rate_plan::MealPlan;
+use super::shown::Shown;
 use super::stay::{PartyParams, RoomsView, check_asked};
 use super::text::Text;
 use crate::problem::{Blocker, Problem};
@@ -103,8 +105,8 @@ pub struct OfferView {
     pub party: Vec<RoomsView>,
     /// The end of free cancellation. Present with a quote.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schema(format = DateTime)]
-    pub free_cancellation_until: Option<String>,
+    #[schema(value_type = Option<String>, format = DateTime)]
+    pub free_cancellation_until: Option<Shown<Local>>,
     /// For `held_out`: the earliest time at which a hold at the hotel expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(format = DateTime)]

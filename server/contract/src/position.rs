@@ -3,7 +3,7 @@
 /// Formats a log index as an opaque text.
 pub fn position_text(index: u64) -> String {
     // The leading 0 is the Raft group.
-    format!("0.{index}")
+    ["0.", itoa::Buffer::new().format(index)].concat()
 }
 
 pub fn parse_position(text: &str) -> Option<u64> {

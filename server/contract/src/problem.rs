@@ -16,6 +16,9 @@ use utoipa::ToSchema;
 use self::members::Members;
 use crate::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
 
+/// Room for the body of most problems, in bytes.
+const BODY_BYTES: usize = 1_024;
+
 /// An error reply before it is sent. Boxed, so that a door's `Result` stays small.
 #[derive(Debug, Clone)]
 pub struct Problem(Box<Document>);
@@ -241,7 +244,8 @@ impl Problem {
     /// The complete body, for errors without a request to reply to.
     pub fn body(&mut self, trace_id: &str) -> Vec<u8> {
         trace_id.clone_into(&mut self.trace_id);
-        serde_json::to_vec(&*self.0).unwrap_or_default()
+        let mut body = Vec::with_capacity(BODY_BYTES);
+        serde_json::to_writer(&mut body, &*self.0).map(|()| body).unwrap_or_default()
     }
 
     fn head(&self, response: &mut Response) {

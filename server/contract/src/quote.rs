@@ -9,6 +9,7 @@ use holdfast_engine::catalogue::policy::Priced as PricedNights;
 use holdfast_engine::catalogue::{Deposit, Hotel, Policy};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::{Line, Terms};
+use holdfast_engine::ids::{RatePlanId, RoomTypeId};
 use holdfast_engine::money::{Amount, Currency, ratio};
 use holdfast_engine::quote::RoomQuote;
 use holdfast_engine::zone::Zone;
@@ -17,13 +18,15 @@ use utoipa::ToSchema;
 
 use super::money::Money;
 use super::rate_plan::Penalty;
-use holdfast_app::instant;
+use super::shown::Shown;
+use holdfast_app::instant::Local;
+use holdfast_app::refused::ProductIds;
 
 /// One night of a line, for all its rooms.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct NightView {
-    #[schema(example = "2027-04-13", format = Date)]
-    pub night: String,
+    #[schema(value_type = String, example = "2027-04-13", format = Date)]
+    pub night: Shown<Night>,
     /// Before service charge and taxes; includes charges for children, but not the discount of a
     /// promotion.
     pub room: Money,
@@ -52,8 +55,8 @@ pub struct Amounts {
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct TierView {
     /// The last moment at which this fee applies, RFC 3339.
-    #[schema(format = DateTime)]
-    pub until: String,
+    #[schema(value_type = String, format = DateTime)]
+    pub until: Shown<Local>,
     pub penalty: Penalty,
     pub fee: Money,
 }
@@ -74,8 +77,10 @@ pub struct StayQuote {
 /// The price of one line of a hold or booking, for all its rooms.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct LineQuote {
-    pub room_type_id: String,
-    pub rate_plan_id: String,
+    #[schema(value_type = String)]
+    pub room_type_id: Option<Shown<RoomTypeId>>,
+    #[schema(value_type = String)]
+    pub rate_plan_id: Option<Shown<RatePlanId>>,
     pub quantity: u16,
     #[serde(flatten)]
     pub quote: StayQuote,
@@ -124,8 +129,8 @@ pub struct PolicyView {
 /// Cancelling until `until` costs `fee`.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct PolicyTier {
-    #[schema(format = DateTime)]
-    pub until: String,
+    #[schema(value_type = String, format = DateTime)]
+    pub until: Shown<Local>,
     pub fee: Money,
 }
 
@@ -178,7 +183,7 @@ impl StayQuote {
         Self {
             nights: nights
                 .map(|((room, total), night)| NightView {
-                    night: Night(night).to_string(),
+                    night: Shown(Night(night)),
                     room: money(*room),
                     total: money(*total),
                 })
@@ -223,7 +228,7 @@ fn tiers(total: Amount, nightly: &[Amount], about: Priceable<'_>) -> Vec<TierVie
     let priced = PricedNights { total, nightly };
     let tiers = about.policy.tiers.iter().zip(about.deadlines);
     let one = |(tier, &deadline): (&holdfast_engine::catalogue::Tier, &LogTimeMs)| TierView {
-        until: instant::local(deadline, about.zone),
+        until: Shown(Local::of(deadline, about.zone)),
         penalty: tier.penalty.into(),
         fee: Money::new(about.policy.fee(priced, deadline, about.deadlines), about.currency),
     };
@@ -248,11 +253,11 @@ impl<'a> From<&'a Terms> for Priced<'a> {
 
 impl QuoteView {
     /// The price of all lines. `ids` has the room type and rate plan of each line, in order.
-    pub fn of(priced: Priced<'_>, zone: &Zone, ids: &[(String, String)]) -> Self {
+    pub fn of(priced: Priced<'_>, zone: &Zone, ids: &[ProductIds]) -> Self {
         let Priced { check_in, currency, tax_version, .. } = priced;
         let (mut sums, mut due) = ([Amount::ZERO; PARTS], Amount::ZERO);
         let mut lines = Vec::with_capacity(priced.lines.len());
-        for (line, (room_type_id, rate_plan_id)) in priced.lines.iter().zip(ids) {
+        for (line, ids) in priced.lines.iter().zip(ids) {
             due = due.saturating_add(line.deposit_due());
             for (sum, part) in sums.iter_mut().zip(parts(&line.quote, line.quantity)) {
                 *sum = sum.saturating_add(part);
@@ -267,8 +272,8 @@ impl QuoteView {
                 zone,
             };
             lines.push(LineQuote {
-                room_type_id: room_type_id.clone(),
-                rate_plan_id: rate_plan_id.clone(),
+                room_type_id: ids.room_type.map(Shown),
+                rate_plan_id: ids.rate_plan.map(Shown),
                 quantity: line.quantity,
                 quote: StayQuote::of(&line.quote, about),
             });
@@ -293,7 +298,7 @@ impl PolicyView {
             fee_after: fee(after),
             tiers: deadlines
                 .into_iter()
-                .map(|at| PolicyTier { until: instant::local(at, zone), fee: fee(at) })
+                .map(|at| PolicyTier { until: Shown(Local::of(at, zone)), fee: fee(at) })
                 .collect(),
         }
     }
@@ -305,8 +310,8 @@ pub fn free_until(
     hotel: &Hotel,
     check_in: Night,
     now: LogTimeMs,
-) -> Option<String> {
-    policy.free_until(check_in, &hotel.zone, now).map(|until| instant::local(until, &hotel.zone))
+) -> Option<Shown<Local>> {
+    policy.free_until(check_in, &hotel.zone, now).map(|until| Shown(Local::of(until, &hotel.zone)))
 }
 
 /// A total divided by the number of nights, rounded half up.

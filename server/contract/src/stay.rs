@@ -3,6 +3,8 @@
 //!
 //! It checks the format of the query; the engine's rules decide whether the stay can be booked.
 
+use std::fmt::Display;
+
 use holdfast_engine::Night;
 use holdfast_engine::limits::{ADULT_AGE, CHILDREN_MAX, HOLD_LINES_MAX, LINE_QUANTITY_MAX};
 use holdfast_engine::party::{Guests, Party, Share};
@@ -61,7 +63,7 @@ impl From<&Share> for RoomsView {
 }
 
 /// Reads a night; adds an error and returns 1970-01-01 if it is invalid.
-pub fn check_night(pointer: &str, text: &str, check: &mut Check) -> Night {
+pub fn check_night(pointer: &(impl Display + ?Sized), text: &str, check: &mut Check) -> Night {
     text.parse().unwrap_or_else(|error: holdfast_engine::civil::Error| {
         check.fault(pointer, "date.invalid", error.to_string());
         Night(0)
@@ -71,8 +73,8 @@ pub fn check_night(pointer: &str, text: &str, check: &mut Check) -> Night {
 /// Reads both dates of a stay.
 pub fn check_stay(prefix: &str, dates: (&str, &str), check: &mut Check) -> Stay {
     Stay {
-        check_in: check_night(&format!("{prefix}check_in"), dates.0, check),
-        check_out: check_night(&format!("{prefix}check_out"), dates.1, check),
+        check_in: check_night(&format_args!("{prefix}check_in"), dates.0, check),
+        check_out: check_night(&format_args!("{prefix}check_out"), dates.1, check),
     }
 }
 

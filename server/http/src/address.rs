@@ -35,7 +35,7 @@ pub fn parse_networks(texts: &[String]) -> Result<Networks, String> {
     texts.iter().map(parse).collect::<Result<_, _>>().map(Networks)
 }
 
-/// The client address of a request, stored in its extensions on every listener.
+/// The client address of a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct ClientAddress(pub IpAddr);
 

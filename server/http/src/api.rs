@@ -1,9 +1,10 @@
 //! The public listener: all doors and their description.
 
-use axum::Router;
 use utoipa::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
+use super::connection::Routes;
+use super::direct::Direct;
 use super::envelope::{self, Envelope};
 use super::operations::Operations;
 use super::query::known::Known;
@@ -22,8 +23,8 @@ pub fn document() -> serde_json::Value {
     describe::finish(&all().into_openapi())
 }
 
-/// The router of the public listener.
-pub fn router(state: AppState) -> Router {
+/// The router of the public listener, and the short path beside it.
+pub fn router(state: AppState) -> Routes {
     let (router, document) = all().split_for_parts();
     let described = describe::finish(&document);
     let operations = Operations::of(&described);
@@ -34,9 +35,17 @@ pub fn router(state: AppState) -> Router {
         .merge(docs::router(described, move || clock.now_ms()))
         .fallback(envelope::no_such_route)
         .method_not_allowed_fallback(envelope::no_such_method)
-        .layer(envelope)
+        .layer(envelope.clone())
         .with_state(state);
-    origins.layered(router)
+    let router = Routes::from(origins.layered(router));
+    if !origins.is_empty() {
+        // Every reply must pass the layer for other origins.
+        return router;
+    }
+    Routes::new(move |request| match Direct::of(&request) {
+        Some(door) => envelope.answer(request, door),
+        None => router.answer(request),
+    })
 }
 
 #[cfg(test)]

@@ -30,8 +30,8 @@ use self::apply::{Applier, Terms};
 use self::bounds::Bounds;
 use self::inflate::Encoding;
 use self::lines::LineReader;
+use super::arrival::pace_of;
 use super::body;
-use super::connection::Pace;
 use super::query::Query;
 use super::reply::Reply;
 use crate::auth::Partner;
@@ -97,7 +97,7 @@ pub async fn stream_lines(
     // A client that waits for `100 Continue` must get it before the reply begins; the first read of
     // the body sends it.
     let expects = request.headers().contains_key(header::EXPECT);
-    let pace = Pace::of(request.extensions());
+    let pace = pace_of(request.extensions());
     let streams = state.streams();
     let place = streams.open(partner.org)?;
     let bounds = Bounds { idle: pace.line, ..Bounds::default() };
@@ -108,10 +108,11 @@ pub async fn stream_lines(
         begun.map_err(|_elapsed| body::too_late("No part of the body arrived in time"))?;
     }
     let (replies, body) = replies::channel(&bounds, place);
-    tokio::spawn(reader.run(sender));
+    let runtime = state.shared_runtime().clone();
+    runtime.spawn(reader.run(sender));
     let terms = Terms { stop_on_error: params.stop_on_error, idle: bounds.idle };
     let applier = Applier::new(state, source, terms, replies);
-    tokio::spawn(applier.run(receiver));
+    runtime.spawn(applier.run(receiver));
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(NDJSON))], body).into_response())
 }
 

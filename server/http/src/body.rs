@@ -8,6 +8,8 @@ use std::future::poll_fn;
 use std::pin::pin;
 use std::task::Poll;
 
+use axum::BoxError;
+use axum::body::{Body, Bytes};
 use axum::extract::{FromRequest, Request};
 use holdfast_app::waits;
 use holdfast_contract::problem::Problem;
@@ -16,7 +18,7 @@ use http_body_util::{BodyExt, LengthLimitError, Limited};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_path_to_error::Segment;
 
-use super::connection::Pace;
+use super::arrival::pace_of;
 use crate::limits::BODY_BYTES_MAX;
 use crate::shape::{Shaped, UNREADABLE, worded};
 
@@ -78,8 +80,8 @@ fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
     }
 }
 
-async fn read(request: Request) -> Result<bytes::Bytes, Problem> {
-    let limit = Pace::of(request.extensions()).body;
+async fn read(request: Request) -> Result<Bytes, Problem> {
+    let limit = pace_of(request.extensions()).body;
     let announced = request.headers().get(header::CONTENT_LENGTH);
     let announced = announced.and_then(|value| value.to_str().ok()?.parse::<u64>().ok());
     // No need to read the body.
@@ -87,7 +89,7 @@ async fn read(request: Request) -> Result<bytes::Bytes, Problem> {
         return Err(too_large());
     }
     let body = request.into_body();
-    let mut whole = pin!(Limited::new(body, BODY_BYTES_MAX).collect());
+    let mut whole = pin!(whole(Limited::new(body, BODY_BYTES_MAX)));
     // Most bodies have arrived together with the head.
     let read = match poll_fn(|context| Poll::Ready(whole.as_mut().poll(context))).await {
         Poll::Ready(read) => read,
@@ -101,10 +103,24 @@ async fn read(request: Request) -> Result<bytes::Bytes, Problem> {
         }
     };
     match read {
-        Ok(collected) => Ok(collected.to_bytes()),
+        Ok(bytes) => Ok(bytes),
         Err(error) if error.is::<LengthLimitError>() => Err(too_large()),
         Err(_) => Err(Problem::bad_request("request.malformed", "The body is incomplete.")),
     }
+}
+
+/// All data of a body; without a copy if it has come in one piece.
+async fn whole(mut body: Limited<Body>) -> Result<Bytes, BoxError> {
+    let mut first = Bytes::new();
+    let mut rest = Vec::new();
+    while let Some(frame) = body.frame().await {
+        match frame?.into_data() {
+            Ok(data) if first.is_empty() => first = data,
+            Ok(data) => rest.extend_from_slice(&data),
+            Err(_trailers) => {}
+        }
+    }
+    Ok(if rest.is_empty() { first } else { [&first, rest.as_slice()].concat().into() })
 }
 
 /// 408, with the reason.
@@ -139,8 +155,9 @@ pub fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
 
 /// Parses `bytes` as `T`. Objects must be objects, not lists of their values.
 pub fn parse_as<T: DeserializeOwned>(bytes: &[u8], what: Read) -> Result<T, Problem> {
-    let mut reader = serde_json::Deserializer::from_slice(bytes);
-    if let Ok(value) = T::deserialize(Shaped(&mut reader))
+    // Checking all of it at once is faster than string by string.
+    if let Ok(mut reader) = str::from_utf8(bytes).map(serde_json::Deserializer::from_str)
+        && let Ok(value) = T::deserialize(Shaped(&mut reader))
         && reader.end().is_ok()
     {
         return Ok(value);

@@ -37,10 +37,14 @@ impl Origins {
         texts.iter().map(parse).collect::<Result<Vec<_>, _>>().map(|all| Self(all.into()))
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Allows pages of these origins to send requests and read the headers that clients need.
     /// Without origins, the router does not change.
     pub fn layered(&self, router: Router) -> Router {
-        if self.0.is_empty() {
+        if self.is_empty() {
             return router;
         }
         let methods =
@@ -80,8 +84,12 @@ fn origin(text: &str) -> Option<HeaderValue> {
 }
 
 /// Compresses a reply that is worth it, if its client accepts one of our codings.
-pub async fn compressed(accepted: &[HeaderValue], response: Response) -> Response {
+pub async fn compressed(accepted: &[HeaderValue], mut response: Response) -> Response {
     if !Worthwhile.should_compress(&response) {
+        return response;
+    }
+    if accepted.is_empty() {
+        response.headers_mut().append(header::VARY, header::ACCEPT_ENCODING.into());
         return response;
     }
     // Boxed, because it is large and most replies are short.

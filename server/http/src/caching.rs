@@ -24,10 +24,10 @@ pub enum Keep {
 
 impl Keep {
     pub fn header(self) -> HeaderValue {
-        HeaderValue::from_static(match self {
-            Self::Minute => "public, max-age=60",
-            Self::Reader => "private, no-cache",
-        })
+        match self {
+            Self::Minute => const { HeaderValue::from_static("public, max-age=60") },
+            Self::Reader => const { HeaderValue::from_static("private, no-cache") },
+        }
     }
 }
 
@@ -72,7 +72,7 @@ pub fn wants_freshness(request: &HeaderMap) -> bool {
 /// request that requires a fresh state, and a reply to such a request is valid only for that
 /// request.
 pub fn settle(headers: &mut HeaderMap, fresh: bool) {
-    let no_store = HeaderValue::from_static("no-store");
+    let no_store = const { HeaderValue::from_static("no-store") };
     let kept = headers.entry(header::CACHE_CONTROL).or_insert(no_store);
     if *kept != Keep::Minute.header() {
         return;
@@ -87,6 +87,9 @@ pub fn settle(headers: &mut HeaderMap, fresh: bool) {
 
 /// The final reply: with a tag for its form, and without a body if the client already has it.
 pub fn leave(asked: &Asked, response: Response) -> Response {
+    if !response.headers().contains_key(header::ETAG) {
+        return response;
+    }
     let (mut parts, body) = response.into_parts();
     let headers = &mut parts.headers;
     if let (Some(tag), Some(coding)) =

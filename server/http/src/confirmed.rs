@@ -8,35 +8,30 @@
 //! **Invariant:** in a cluster, no write is refused because of data that its node did not have yet.
 //! If no leader confirms the state, the reply is 503 `engine.no_leader`, and nothing was changed.
 
-use std::convert::Infallible;
-
 use axum::body::Body;
 use axum::extract::{MatchedPath, Request};
 use axum::response::{IntoResponse, Response};
+use axum::routing::Route;
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
 use holdfast_contract::problem::{Problem, Unrendered};
 use http::{Method, StatusCode};
-use tower::{Service, ServiceExt};
+use tower::ServiceExt;
 
 use super::ari;
-use super::envelope::Position;
 use super::kept::Kept;
 use crate::state::AppState;
 
-/// A handler with its route, as the envelope calls it.
-pub trait Door:
-    Service<Request, Response = Response, Error = Infallible, Future: Send + 'static>
-    + Clone
-    + Send
-    + 'static
-{
+/// A handler, as the envelope calls it.
+pub trait Door: Clone + Send + 'static {
+    /// The door's own reply. Nothing of the handler runs before the future is polled.
+    fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response>;
 }
 
-impl<D> Door for D where
-    D: Service<Request, Response = Response, Error = Infallible, Future: Send + 'static>
-        + Clone
-        + Send
-        + 'static
-{
+impl Door for Route {
+    fn answer(self, request: Request, _: &AppState) -> BoxFuture<'static, Response> {
+        Box::pin(self.oneshot(request).map(|Ok(response)| response))
+    }
 }
 
 /// Answers a request that [`may_change`] something, so that counts and limits see one request.
@@ -44,7 +39,7 @@ pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Re
     let (head, body) = request.into_parts();
     let body = Kept::new(body);
     let first = Request::from_parts(head.clone(), Body::new(body.play()));
-    let judged = answer(door.clone(), first).await;
+    let judged = door.clone().answer(first, &state).await;
     if !rests_on_this_node(&judged) {
         return judged;
     }
@@ -57,20 +52,16 @@ pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Re
     };
     match again.await {
         Ok((point, body)) => {
-            let mut judged = answer(door, Request::from_parts(head, Body::new(body))).await;
-            if rests_on_this_node(&judged) {
-                judged.extensions_mut().insert(Position(point.index));
+            let mut judged = door.answer(Request::from_parts(head, Body::new(body)), &state).await;
+            if rests_on_this_node(&judged)
+                && let Some(Unrendered(problem)) = judged.extensions_mut().get_mut()
+            {
+                problem.index = Some(point.index);
             }
             judged
         }
         Err(problem) => Problem::into_response(problem),
     }
-}
-
-/// The door's own reply.
-pub async fn answer<D: Door>(door: D, request: Request) -> Response {
-    let Ok(response) = door.oneshot(request).await;
-    response
 }
 
 /// Whether a refusal of this request may need confirmation. Streams confirm rejections line by line.

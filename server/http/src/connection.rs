@@ -7,9 +7,9 @@
 
 mod exchange;
 mod frames;
-mod pace;
 mod progress;
 mod reply;
+mod routes;
 mod socket;
 mod stream;
 mod upload;
@@ -19,15 +19,15 @@ use std::net::IpAddr;
 use std::pin::pin;
 use std::sync::Arc;
 
-use axum::Router;
-use axum::response::Response;
+use axum::body::Body;
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
 use holdfast_app::clock;
 use http::{Request, Version};
 use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
-use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::watch;
@@ -39,39 +39,50 @@ use self::socket::Socket;
 use self::stream::Streams;
 use self::upload::Upload;
 use super::address::{Networks, client_address};
+use super::arrival::Arrival;
+use super::pace::Pace;
 use super::tls::Tls;
 use crate::limits::{
     HEAD_BYTES_MAX, HEADERS_MAX, HTTP2_PING_EVERY, HTTP2_SEND_BUFFER_BYTES, HTTP2_STREAMS_MAX,
     HTTP2_WINDOW_BYTES,
 };
 
-pub use self::pace::Pace;
 pub(super) use self::progress::Progress;
+pub use self::routes::{Answering, Routes};
 
 /// What all connections of a listener share.
 #[derive(Clone)]
 pub(super) struct Server {
-    pub router: Router,
+    routes: Routes,
     pub trusted: Arc<Networks>,
     pub pace: Pace,
     tls: Option<Arc<Tls>>,
     builder: auto::Builder<Streams>,
 }
 
+/// What a connection must attend to besides its requests.
+enum Interruption {
+    Evicted,
+    Stop,
+    /// It is time to check its timeouts.
+    Look,
+}
+
 impl Server {
-    pub fn new(router: Router, trusted: Arc<Networks>, pace: Pace, tls: Option<Arc<Tls>>) -> Self {
-        Self { router, trusted, pace, tls, builder: builder() }
+    pub fn new(routes: Routes, trusted: Arc<Networks>, pace: Pace, tls: Option<Arc<Tls>>) -> Self {
+        Self { routes, trusted, pace, tls, builder: builder() }
     }
 
     /// Serves an accepted connection, with TLS if there is a certificate; the handshake has the
     /// same timeout as a head.
     pub async fn take(
         &self,
-        stream: TcpStream,
+        stream: std::net::TcpStream,
         peer: IpAddr,
         progress: &Arc<Progress>,
         stop: watch::Receiver<bool>,
     ) -> Option<&'static str> {
+        let Ok(stream) = TcpStream::from_std(stream) else { return Some("resources") };
         let Some(tls) = &self.tls else {
             return self.serve(stream, peer, progress, stop).await;
         };
@@ -110,7 +121,16 @@ impl Server {
         look.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let (mut leaving, mut closed) = (false, None);
         loop {
-            tokio::select! {
+            // A set polls a future only after its own wake-up, not after each of the connection's.
+            let mut next = FuturesUnordered::from_iter([async {
+                tokio::select! {
+                    biased;
+                    () = progress.evicted() => Interruption::Evicted,
+                    _ = stop.wait_for(|stop| *stop), if !leaving => Interruption::Stop,
+                    _ = look.tick() => Interruption::Look,
+                }
+            }]);
+            let interruption = tokio::select! {
                 biased;
                 ended = connection.as_mut() => {
                     if let Err(error) = ended {
@@ -118,12 +138,16 @@ impl Server {
                     }
                     return closed;
                 }
-                () = progress.evicted() => return Some("evicted"),
-                _ = stop.wait_for(|stop| *stop), if !leaving => {
+                interruption = next.select_next_some() => interruption,
+            };
+            drop(next);
+            match interruption {
+                Interruption::Evicted => return Some("evicted"),
+                Interruption::Stop => {
                     leaving = true;
                     connection.as_mut().graceful_shutdown();
                 }
-                _ = look.tick() => match self.look_after(progress) {
+                Interruption::Look => match self.look_after(progress) {
                     None => {}
                     Some(Overdue::Age) if leaving => {}
                     Some(Overdue::Age) => {
@@ -136,7 +160,7 @@ impl Server {
                         progress.end_with_timeout();
                     }
                     Some(overdue) => return Some(overdue.name()),
-                }
+                },
             }
         }
     }
@@ -162,20 +186,19 @@ impl Server {
         Error = Infallible,
         Future: Send + 'static,
     > + use<> {
-        let service = TowerToHyperService::new(self.router.clone());
+        let routes = self.routes.clone();
         let (trusted, progress) = (self.trusted.clone(), progress.clone());
         let pace = self.pace;
         service_fn(move |mut request: Request<Incoming>| {
             let address = client_address(peer, request.headers(), &trusted);
-            request.extensions_mut().insert(address);
-            request.extensions_mut().insert(pace);
+            request.extensions_mut().insert(Arrival { address, pace, principal: None });
             let http2 = request.version() == Version::HTTP_2;
             let running = progress.begin(http2);
-            let request = request.map(|body| Upload::new(body, || running.sending()));
-            let service = service.clone();
+            let request = request.map(|body| Body::new(Upload::new(body, || running.sending())));
+            let answering = routes.answer(request);
             async move {
                 running.room().await;
-                let response: Response = service.call(request).await?;
+                let response = answering.await?;
                 Ok(response.map(|body| Reply::new(body, running, http2)))
             }
         })
@@ -183,7 +206,7 @@ impl Server {
 }
 
 fn builder() -> auto::Builder<Streams> {
-    let mut builder = auto::Builder::new(Streams);
+    let mut builder = auto::Builder::new(Streams::here());
     // `Progress` enforces the timeouts. A head with too many lines gets a problem document; one
     // with twice as many is rejected by hyper.
     builder

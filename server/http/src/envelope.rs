@@ -10,7 +10,7 @@
 
 use std::convert::Infallible;
 use std::future::poll_fn;
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
@@ -26,9 +26,11 @@ use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, head
 use tokio::time::timeout;
 use tower::{Layer, Service};
 
-use super::address::ClientAddress;
+use super::arrival::Arrival;
 use super::caching::Asked;
 use super::confirmed::{self, Door};
+use super::connection::Answering;
+use super::direct::Direct;
 use super::lanes::Class;
 use super::operations::{self, Operation, Operations};
 use super::query::known::Known;
@@ -37,7 +39,7 @@ use super::trace::{TRACEPARENT, Trace};
 use super::{browser, caching, head};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
-use crate::limits::{FRESH_WAIT, REQUEST_TIMEOUT};
+use crate::limits::{FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
 use crate::state::AppState;
 
 pub const ENGINE_INDEX: HeaderName = HeaderName::from_static("engine-index");
@@ -50,14 +52,6 @@ pub const ENGINE_READ: HeaderName = HeaderName::from_static("engine-read");
 
 /// Tells browsers to trust the content type of every reply.
 pub const NOSNIFF: HeaderValue = HeaderValue::from_static("nosniff");
-
-/// The position that a reply reflects, if it is later than at the start of the request.
-#[derive(Debug, Clone, Copy)]
-pub struct Position(pub u64);
-
-/// Marks a reply as the stored answer of an earlier request.
-#[derive(Debug, Clone, Copy)]
-pub struct Replayed;
 
 /// The layer around every door of the public listener. There is only this one, because each layer
 /// costs an allocation and a copy of the layers below it.
@@ -76,7 +70,7 @@ struct Front {
 /// A door in its envelope.
 #[derive(Clone)]
 pub struct Enveloped<D> {
-    front: Arc<Front>,
+    envelope: Envelope,
     door: D,
 }
 
@@ -87,29 +81,33 @@ impl Envelope {
         let in_cluster = state.node().in_cluster();
         Self(Arc::new(Front { state, operations, known, in_cluster }))
     }
+
+    /// Answers a request at this door.
+    pub fn answer<D: Door>(&self, request: Request, door: D) -> Answering {
+        Box::pin(Arc::clone(&self.0).answer(request, door))
+    }
 }
 
 impl<D> Layer<D> for Envelope {
     type Service = Enveloped<D>;
 
     fn layer(&self, door: D) -> Enveloped<D> {
-        Enveloped { front: Arc::clone(&self.0), door }
+        Enveloped { envelope: self.clone(), door }
     }
 }
 
 impl<D: Door> Service<Request> for Enveloped<D> {
     type Response = Response;
     type Error = Infallible;
-    type Future = Pin<Box<dyn Future<Output = Result<Response, Infallible>> + Send>>;
+    type Future = Answering;
 
-    /// Always: [`confirmed::answer`] waits for the door.
+    /// Always: [`Door::answer`] waits for the door.
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
-        let (front, door) = (Arc::clone(&self.front), self.door.clone());
-        Box::pin(async move { Ok(front.answer(request, door).await) })
+        self.envelope.answer(request, self.door.clone())
     }
 }
 
@@ -119,6 +117,7 @@ struct Passage<'a> {
     /// Only for paths without a described operation.
     path: Option<MatchedPath>,
     method: Method,
+    class: Class,
     started: Instant,
     trace: Trace,
 }
@@ -128,24 +127,19 @@ struct Stamp {
     told: Told,
     wants_freshness: bool,
     whole_as_of: Option<Duration>,
+    /// The position before the door read the state, if it got that far.
+    index: Option<u64>,
 }
 
 impl Front {
-    async fn answer<D: Door>(&self, mut request: Request, door: D) -> Response {
-        let started = clock::instant();
-        let trace = Trace::of(request.headers());
+    async fn answer<D: Door>(
+        self: Arc<Self>,
+        mut request: Request,
+        door: D,
+    ) -> Result<Response, Infallible> {
+        let passage = Passage::of(&request, &self.operations);
+        let Passage { operation, class, .. } = passage;
         let asked = Asked::of(&request);
-        let operation = self.operations.of_call(&request);
-        let path = match operation {
-            Some(_) => None,
-            None => request.extensions().get::<MatchedPath>().cloned(),
-        };
-        let method = request.method().clone();
-        let passage = Passage { operation, path, method, started, trace };
-        let class = operation.map_or_else(
-            || Class::of(&passage.method, passage.path.as_ref().map_or("", MatchedPath::as_str)),
-            |operation| operation.class,
-        );
         let wants_freshness = caching::wants_freshness(request.headers());
         let (told, refused) = within_rate(class, &mut request, &self.state);
         let admitted = refused.map_or_else(|| self.admitted(&request, operation), Err);
@@ -159,21 +153,15 @@ impl Front {
         };
         // Read this first: entries applied later only make the reply fresher than it says.
         let whole_as_of = self.state.node().freshness().whole_as_of();
-        let response = match fresh {
-            Err(problem) => problem.into_response(),
-            Ok(index) => {
-                let mut response = self.guarded(class, request, door).await;
-                if response.extensions().get::<Position>().is_none_or(|shown| shown.0 < index) {
-                    response.extensions_mut().insert(Position(index));
-                }
-                response
-            }
+        let (response, index) = match fresh {
+            Err(problem) => (problem.into_response(), None),
+            Ok(index) => (self.guarded(&passage, request, door).await, Some(index)),
         };
-        let stamp = Stamp { told, wants_freshness, whole_as_of };
+        let stamp = Stamp { told, wants_freshness, whole_as_of, index };
         let response = self.finish(response, &passage.trace, stamp);
         let response = caching::leave(&asked, browser::compressed(&asked.codings, response).await);
         passage.record(response.status());
-        response
+        Ok(response)
     }
 
     /// The checks before the state is read: first the head, then the caller. Without an operation
@@ -185,12 +173,14 @@ impl Front {
     }
 
     /// Runs the door in a place of its class. Its panics and timeouts become problems.
-    async fn guarded<D: Door>(&self, class: Class, request: Request, door: D) -> Response {
-        let place = match self.state.lanes().enter(class).await {
+    async fn guarded<D: Door>(&self, passage: &Passage<'_>, request: Request, door: D) -> Response {
+        let place = match self.state.lanes().enter(passage.class).await {
             Ok(place) => place,
             Err(problem) => return problem.into_response(),
         };
-        if let Err(problem) = self.known.check(&request) {
+        if let Some(operation) = passage.operation
+            && let Err(problem) = self.known.check(&operation.path, &request)
+        {
             return problem.into_response();
         }
         let http2 = request.version() == Version::HTTP_2;
@@ -199,9 +189,9 @@ impl Front {
             if self.in_cluster && confirmed::may_change(&request) {
                 Box::pin(confirmed::refusals(self.state.clone(), request, door))
             } else {
-                Box::pin(confirmed::answer(door, request))
+                door.answer(request, &self.state)
             };
-        let answered = in_time(place.run(answered), REQUEST_TIMEOUT, http2).await;
+        let answered = in_time(pin!(place.run(answered)), REQUEST_TIMEOUT, http2).await;
         match answered {
             Some(Some(response)) => in_our_words(response),
             Some(None) => {
@@ -220,11 +210,10 @@ impl Front {
     }
 
     fn finish(&self, mut response: Response, trace: &Trace, stamp: Stamp) -> Response {
-        let mut index = response.extensions_mut().remove::<Position>().map(|position| position.0);
-        let mut replayed = response.extensions_mut().remove::<Replayed>().is_some();
+        let Stamp { told, wants_freshness, whole_as_of, mut index } = stamp;
+        let mut replayed = false;
         if let Some(Unrendered(problem)) = response.extensions_mut().remove::<Unrendered>() {
-            index = index.max(problem.index);
-            replayed |= problem.replayed;
+            (index, replayed) = (index.max(problem.index), problem.replayed);
             // Keep what the router added (Allow on 405).
             let mut rendered = problem.render(&trace.id());
             for (name, value) in response.headers() {
@@ -237,14 +226,10 @@ impl Front {
         let headers = response.headers_mut();
         headers.insert(TRACEPARENT, trace.header());
         headers.insert(header::X_CONTENT_TYPE_OPTIONS, NOSNIFF);
-        let index = index.unwrap_or_else(|| self.state.reader().applied_index());
-        if let Ok(value) = HeaderValue::from_str(&position_text(index)) {
-            headers.insert(ENGINE_INDEX, value);
+        // The reply to a command has the position of its entry.
+        if !headers.contains_key(ENGINE_INDEX) {
+            mark(headers, index.unwrap_or_else(|| self.state.reader().applied_index()), replayed);
         }
-        if replayed {
-            headers.insert(REPLAYED, HeaderValue::from_static("true"));
-        }
-        let Stamp { told, wants_freshness, whole_as_of } = stamp;
         caching::settle(headers, wants_freshness);
         told.write(headers);
         if let Some(whole_as_of) = whole_as_of {
@@ -255,17 +240,27 @@ impl Front {
     }
 }
 
+/// Says which position a reply reflects, and whether it is the stored answer of an earlier request.
+pub fn mark(headers: &mut HeaderMap, index: u64, replayed: bool) {
+    if let Ok(value) = HeaderValue::try_from(position_text(index)) {
+        headers.insert(ENGINE_INDEX, value);
+    }
+    if replayed {
+        headers.insert(REPLAYED, HeaderValue::from_static("true"));
+    }
+}
+
 /// Checks the rate limits. The principal is stored with the request, so that its token is checked
 /// only once.
 fn within_rate(class: Class, request: &mut Request, state: &AppState) -> (Told, Option<Problem>) {
-    let address = request.extensions().get::<ClientAddress>().copied();
+    let address = request.extensions().get::<Arrival>().map(|arrival| arrival.address);
     let mut known = None;
     let verdict = state.rates().admit(class, address, || {
         known = extract::known(request.headers(), state);
-        known.as_ref().map_or(Who::Nobody, |known| Who::from(known.principal()))
+        known.as_deref().map_or(Who::Nobody, Who::from)
     });
-    if let Some(known) = known {
-        request.extensions_mut().insert(known);
+    if let Some(arrival) = request.extensions_mut().get_mut::<Arrival>() {
+        arrival.principal = known;
     }
     verdict
 }
@@ -309,14 +304,13 @@ pub fn millis_up(age: Duration) -> u64 {
 }
 
 async fn read_index(state: &AppState) -> Result<u64, Problem> {
-    let point = state.node().freshness().read_index().await.map_err(|error| {
-        tracing::warn!(
-            %error,
-            "no leader confirmed a linearizable read in time: it was answered 503"
-        );
-        Problem::unavailable("engine.no_leader", "No node can confirm a read right now.", 1)
-    })?;
-    Ok(point.index)
+    let error = match timeout(LINEARIZABLE_WAIT, state.node().freshness().read_index()).await {
+        Ok(Ok(point)) => return Ok(point.index),
+        Ok(Err(error)) => error.to_string(),
+        Err(elapsed) => elapsed.to_string(),
+    };
+    tracing::warn!(error, "no leader confirmed a linearizable read in time: it was answered 503");
+    Err(Problem::unavailable("engine.no_leader", "No node can confirm a read right now.", 1))
 }
 
 /// Waits until this node has the position that the client has seen; returns the minimum position
@@ -386,7 +380,18 @@ pub fn in_our_words(response: Response) -> Response {
     problem
 }
 
-impl Passage<'_> {
+impl<'a> Passage<'a> {
+    fn of(request: &Request, operations: &'a Operations) -> Self {
+        let (started, method) = (clock::instant(), request.method().clone());
+        let matched = request.extensions().get::<MatchedPath>();
+        let direct = || Direct::of(request).map_or("", |_| request.uri().path());
+        let door = matched.map_or_else(direct, MatchedPath::as_str);
+        let operation = operations.of_call(&method, door);
+        let class = operation.map_or_else(|| Class::of(&method, door), |operation| operation.class);
+        let path = matched.filter(|_| operation.is_none()).cloned();
+        Self { operation, path, method, class, started, trace: Trace::of(request.headers()) }
+    }
+
     fn record(&self, status: StatusCode) {
         let Self { operation, method, trace, .. } = self;
         let elapsed = self.started.elapsed();
@@ -454,8 +459,8 @@ mod tests {
     use tokio::sync::watch;
 
     use super::*;
-    use crate::connection::Pace;
     use crate::listen::Listener;
+    use crate::pace::Pace;
 
     #[tokio::test]
     async fn a_request_without_a_timer_times_out_because_its_connection_polls_it() {

@@ -9,8 +9,8 @@ use holdfast_contract::digest::first_128;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::codec::Encode;
 use holdfast_engine::{Idempotency, codec};
-use http::HeaderName;
 use http::request::Parts;
+use http::{HeaderName, HeaderValue};
 
 use crate::auth::Principal;
 use crate::limits::IDEMPOTENCY_KEY_CHARS_MAX;
@@ -26,9 +26,9 @@ const MEANINGS: u8 = 1;
 /// The client's key with its scope. Required: without it the reply is 400.
 #[derive(Debug, Clone)]
 pub struct IdempotencyKey {
-    key: String,
+    key: HeaderValue,
     method: http::Method,
-    path: String,
+    uri: http::Uri,
 }
 
 impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
@@ -55,11 +55,7 @@ impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
                 ),
             ));
         }
-        Ok(Self {
-            key: key.to_owned(),
-            method: parts.method.clone(),
-            path: parts.uri.path().to_owned(),
-        })
+        Ok(Self { key: value.clone(), method: parts.method.clone(), uri: parts.uri.clone() })
     }
 }
 
@@ -91,9 +87,10 @@ impl IdempotencyKey {
         let role = principal.role.name();
         let mut hasher = blake3::Hasher::new();
         hasher.update(&scope.to_be_bytes());
-        for part in [role, self.method.as_str(), &self.path, &self.key] {
+        let texts = [role, self.method.as_str(), self.uri.path()].map(str::as_bytes);
+        for part in texts.into_iter().chain([self.key.as_bytes()]) {
             hasher.update(&(part.len() as u64).to_be_bytes());
-            hasher.update(part.as_bytes());
+            hasher.update(part);
         }
         // It is stored for a day, possibly after the guest's data was erased, so it is keyed:
         // nobody can guess personal data from it.

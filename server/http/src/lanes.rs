@@ -6,90 +6,46 @@
 //! waits (for its body, for a payment provider) occupies no place. **Invariant:** a class never
 //! takes places of another, and a shed request has changed nothing.
 
+mod class;
+mod shedding;
+
 use std::future::poll_fn;
 use std::io;
 use std::num::NonZero;
 use std::panic::AssertUnwindSafe;
 use std::pin::pin;
-use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use holdfast_app::{clock, waits};
+use holdfast_app::waits;
 use holdfast_contract::problem::Problem;
-use http::Method;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::timeout;
 
-use crate::limits::{
-    LAG_BOOKINGS_MAX, LAG_BUSY_PERCENT, LAG_HOLDS_MAX, LAG_LOOK_EVERY, LAG_LOOKS, LAG_READS_MAX,
-    LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_PER_PROCESSOR, SHED_LESS, SHED_MAX,
-    SHED_MORE,
-};
+pub use self::class::Class;
+pub(crate) use self::shedding::Shedding;
+use crate::limits::{LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_PER_PROCESSOR};
 use crate::readers::Readers;
-
-/// The class of a request; the first is shed first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Class {
-    /// Searches, offers and everything else that changes nothing.
-    Read,
-    /// Holds, and changes by partners and admins.
-    Hold,
-    /// Confirming, changing or cancelling a booking.
-    Booking,
-}
-
-impl Class {
-    /// The class by method and path.
-    pub fn of(method: &Method, door: &str) -> Self {
-        if matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) {
-            Self::Read
-        } else if door == "/v1/bookings" || door.starts_with("/v1/bookings/") {
-            Self::Booking
-        } else {
-            Self::Hold
-        }
-    }
-
-    fn name(self) -> &'static str {
-        match self {
-            Self::Read => "read",
-            Self::Hold => "hold",
-            Self::Booking => "booking",
-        }
-    }
-
-    /// The lag above which this class is shed.
-    fn lag_max(self) -> Duration {
-        match self {
-            Self::Read => LAG_READS_MAX,
-            Self::Hold => LAG_HOLDS_MAX,
-            Self::Booking => LAG_BOOKINGS_MAX,
-        }
-    }
-}
 
 /// The lanes of a node.
 pub struct Lanes {
     reads: Lane,
     holds: Lane,
     bookings: Lane,
-    /// The lag at the last checks.
-    looks: Mutex<[Duration; LAG_LOOKS]>,
+    /// For requests on the shared runtime.
+    shared: Shedding,
     readers: Readers,
 }
 
 struct Lane {
-    class: Class,
-    /// How many of a thousand requests are shed.
-    shed: AtomicU32,
-    /// Sum of `shed` over all requests; each time it passes a thousand, one request is shed.
-    dealt: AtomicU32,
     places: Arc<Semaphore>,
+    /// The places that are free while there is one request for each processor.
+    spare: usize,
     waiting: AtomicUsize,
     queue_max: usize,
     wait_max: Duration,
@@ -106,8 +62,7 @@ pub struct Place {
 impl Lanes {
     /// Fails if the system cannot create more threads.
     pub fn open() -> io::Result<Self> {
-        let processors = thread::available_parallelism().map_or(1, NonZero::get);
-        let reads = READS_PER_PROCESSOR * processors;
+        let reads = READS_PER_PROCESSOR * processors();
         Self::within([reads, LANE_PLACES, LANE_PLACES], LANE_QUEUE_MAX, LANE_WAIT_MAX)
     }
 
@@ -117,16 +72,17 @@ impl Lanes {
         queue_max: usize,
         wait_max: Duration,
     ) -> io::Result<Self> {
-        let lane = |class, places| {
+        let lane = |places: usize| {
+            let spare = places.saturating_sub(processors());
             let places = Arc::new(Semaphore::new(places));
-            let (shed, dealt, waiting) = Default::default();
-            Lane { class, shed, dealt, places, waiting, queue_max, wait_max }
+            let waiting = AtomicUsize::new(0);
+            Lane { places, spare, waiting, queue_max, wait_max }
         };
         Ok(Self {
-            reads: lane(Class::Read, reads),
-            holds: lane(Class::Hold, holds),
-            bookings: lane(Class::Booking, bookings),
-            looks: Mutex::default(),
+            reads: lane(reads),
+            holds: lane(holds),
+            bookings: lane(bookings),
+            shared: Shedding::default(),
             readers: Readers::start()?,
         })
     }
@@ -138,61 +94,29 @@ impl Lanes {
             Class::Hold => &self.holds,
             Class::Booking => &self.bookings,
         };
-        if lane.sheds() {
+        if self.shared.sheds(class) {
             return Err(shed(class));
         }
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
-        let threads = if class == Class::Read && (waited || lane.has_others().await) {
-            self.readers.handle().cloned()
-        } else {
-            None
-        };
+        let threads =
+            if class == Class::Read && (waited || lane.is_crowded() || lane.has_others().await) {
+                self.readers.handle().cloned()
+            } else {
+                None
+            };
         Ok(Place { class, place: waits::Place::new(Arc::clone(&lane.places), permit), threads })
     }
 
-    /// Measures the lag of this runtime while it is polled.
+    /// Measures the lag of the shared runtime while it is polled there.
     pub async fn watch(&self) {
-        loop {
-            let (begun, used) = (clock::timer(), clock::cpu());
-            let due = begun + LAG_LOOK_EVERY;
-            tokio::time::sleep_until(due).await;
-            let (now, used) = (clock::timer(), clock::cpu().saturating_sub(used));
-            // Without much processor use, the lag is the machine's, not ours.
-            let busy = used * 100 >= now.duration_since(begun) * LAG_BUSY_PERCENT;
-            let late = now.saturating_duration_since(due);
-            self.saw(if busy { late } else { Duration::ZERO });
-        }
-    }
-
-    /// Records a lag: how long a new request would wait before it is processed. A class is shed
-    /// more while the smallest of the last values is above its limit, and less otherwise.
-    fn saw(&self, late: Duration) {
-        let standing = {
-            let mut looks = self.looks.lock().unwrap_or_else(PoisonError::into_inner);
-            looks.rotate_right(1);
-            if let Some(first) = looks.first_mut() {
-                *first = late;
-            }
-            looks.iter().min().copied().unwrap_or_default()
-        };
-        for lane in [&self.reads, &self.holds, &self.bookings] {
-            lane.adjust(standing > lane.class.lag_max());
-        }
+        self.shared.watch().await;
     }
 }
 
 impl Lane {
-    fn adjust(&self, late: bool) {
-        // Relaxed, here and below: there is a single writer, and it publishes one number.
-        let shed = self.shed.load(Ordering::Relaxed);
-        let shed = if late { shed + SHED_MORE } else { shed.saturating_sub(SHED_LESS) };
-        self.shed.store(shed.min(SHED_MAX), Ordering::Relaxed);
-    }
-
-    /// Whether to shed this request; spread evenly over a thousand.
-    fn sheds(&self) -> bool {
-        let shed = self.shed.load(Ordering::Relaxed);
-        shed > 0 && self.dealt.fetch_add(shed, Ordering::Relaxed) % 1_000 + shed >= 1_000
+    /// Whether more requests have a place than there are processors.
+    fn is_crowded(&self) -> bool {
+        self.places.available_permits() < self.spare
     }
 
     /// Whether others wait, after everything that is ready has had its turn. Moving to another
@@ -200,7 +124,7 @@ impl Lane {
     async fn has_others(&self) -> bool {
         yield_now().await;
         // Relaxed: as in `enter`.
-        self.waiting.load(Ordering::Relaxed) > 0
+        self.is_crowded() || self.waiting.load(Ordering::Relaxed) > 0
     }
 
     /// Returns a place, and whether it had to wait.
@@ -261,6 +185,10 @@ impl Place {
     }
 }
 
+fn processors() -> usize {
+    thread::available_parallelism().map_or(1, NonZero::get)
+}
+
 async fn caught<F: Future>(door: F) -> Option<F::Output> {
     AssertUnwindSafe(door).catch_unwind().await.ok()
 }
@@ -274,7 +202,11 @@ fn shed(class: Class) -> Problem {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::READS_NICE;
+    use crate::limits::{
+        LAG_BOOKINGS_MAX, LAG_HOLDS_MAX, LAG_LOOKS, LAG_READS_MAX, READS_NICE, SHED_LESS, SHED_MAX,
+        SHED_MORE,
+    };
+    use http::Method;
     use rustix::process::getpriority_process;
     use rustix::thread::gettid;
 
@@ -319,7 +251,7 @@ mod tests {
             (LAG_BOOKINGS_MAX + more, [SHED_MAX; 3]),
         ] {
             let lanes = Lanes::open().unwrap();
-            (0..100).for_each(|_| lanes.saw(late));
+            (0..100).for_each(|_| lanes.shared.saw(late));
             assert_eq!(shed_of_each(&lanes).await, most, "{late:?}");
         }
     }
@@ -328,18 +260,31 @@ mod tests {
     async fn shedding_increases_during_an_overload_and_decreases_afterwards() {
         let lanes = Lanes::open().unwrap();
         // A single long task is not a lag.
-        lanes.saw(LAG_BOOKINGS_MAX * 2);
-        lanes.saw(Duration::ZERO);
+        lanes.shared.saw(LAG_BOOKINGS_MAX * 2);
+        lanes.shared.saw(Duration::ZERO);
         assert_eq!(shed_of_each(&lanes).await, [0; 3]);
-        let late = || lanes.saw(LAG_READS_MAX * 2);
+        let late = || lanes.shared.saw(LAG_READS_MAX * 2);
         (0..LAG_LOOKS).for_each(|_| late());
         assert_eq!(shed_of_each(&lanes).await, [SHED_MORE, 0, 0]);
         (0..9).for_each(|_| late());
         assert_eq!(shed_of_each(&lanes).await, [SHED_MORE * 10, 0, 0]);
-        lanes.saw(Duration::ZERO);
+        lanes.shared.saw(Duration::ZERO);
         assert_eq!(shed_of_each(&lanes).await, [SHED_MORE * 10 - SHED_LESS, 0, 0]);
-        (0..SHED_MAX / SHED_LESS).for_each(|_| lanes.saw(Duration::ZERO));
+        (0..SHED_MAX / SHED_LESS).for_each(|_| lanes.shared.saw(Duration::ZERO));
         assert_eq!(shed_of_each(&lanes).await, [0; 3]);
+    }
+
+    #[test]
+    fn a_thread_of_the_doors_sheds_by_its_own_lag() {
+        let lanes = Lanes::open().unwrap();
+        for (late, shed) in [(LAG_READS_MAX * 2, SHED_MAX), (Duration::ZERO, 0)] {
+            let door = || {
+                (0..100).for_each(|_| Shedding::of_this_thread().saw(late));
+                let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+                runtime.block_on(shed_of_each(&lanes))
+            };
+            assert_eq!(thread::scope(|scope| scope.spawn(door).join().unwrap()), [shed, 0, 0]);
+        }
     }
 
     #[tokio::test]
@@ -378,6 +323,17 @@ mod tests {
                 second.run(async move { priority() }).await,
                 Some((priority() + nice).min(19))
             );
+        }
+    }
+
+    #[tokio::test]
+    async fn reads_beyond_one_for_each_processor_run_on_the_low_priority_threads() {
+        let lanes = Lanes::open().unwrap();
+        let mut places = Vec::new();
+        for nth in 0..=processors() {
+            let place = lanes.enter(Class::Read).await.ok().unwrap();
+            assert_eq!(place.threads.is_some(), nth == processors());
+            places.push(place);
         }
     }
 

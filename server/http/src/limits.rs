@@ -124,6 +124,9 @@ pub const HTTP2_REPLY_BYTES_ASSUMED: usize = 64 * 1024;
 /// Interval of pings to an HTTP/2 client.
 pub const HTTP2_PING_EVERY: Duration = Duration::from_secs(30);
 
+/// How long `Engine-Read: linearizable` waits for a read index, also while a disk hangs.
+pub const LINEARIZABLE_WAIT: Duration = Duration::from_secs(15);
+
 /// How long a request waits for this node to catch up to `Min-Engine-Index`, or for a confirmation
 /// of the state for `Max-Engine-Age`.
 pub const FRESH_WAIT: Duration = Duration::from_secs(2);
@@ -232,8 +235,12 @@ pub const RATE_BURST_S: u32 = 5;
 /// Callers that one rate limit remembers; a new one replaces the least active.
 pub const RATE_CALLERS_MAX: usize = 65_536;
 
-/// Reads per processor that run at once; the others queue.
-pub const READS_PER_PROCESSOR: usize = 1;
+/// Threads that serve the connections of the public listener: one for each processor, up to this.
+pub const DOOR_THREADS_MAX: usize = 32;
+
+/// Reads per processor that have a place; the others queue. A thread runs one at a time, and goes
+/// on to the next without waiting to be woken.
+pub const READS_PER_PROCESSOR: usize = 32;
 
 /// The `nice` value of the threads that run reads.
 pub const READS_NICE: i32 = 10;

@@ -3,17 +3,19 @@
 //! It can run on another runtime than the one it was bound on. **Invariant:** after
 //! [`Listener::run`] returns, no connection is being served.
 
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Router;
-use tokio::net::{TcpListener, TcpStream};
+use futures_util::future::BoxFuture;
+use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 
 use super::address::Networks;
 use super::admission::{Admission, Place};
-use super::connection::{Pace, Server};
+use super::connection::{Routes, Server};
+use super::door_threads::DoorThreads;
+use super::pace::Pace;
 use super::tls::Tls;
 use crate::limits::DRAIN_TIMEOUT;
 
@@ -37,6 +39,7 @@ pub struct Listener {
     trusted: Arc<Networks>,
     pace: Pace,
     tls: Option<Arc<Tls>>,
+    threads: DoorThreads,
 }
 
 impl Listener {
@@ -54,6 +57,7 @@ impl Listener {
             trusted: Arc::default(),
             pace: Pace::default(),
             tls: None,
+            threads: DoorThreads::default(),
         })
     }
 
@@ -90,6 +94,13 @@ impl Listener {
         self
     }
 
+    /// Serves connections on these threads, instead of the runtime that runs the listener.
+    #[must_use]
+    pub fn on(mut self, threads: DoorThreads) -> Self {
+        self.threads = threads;
+        self
+    }
+
     /// Sets the timeouts for its clients.
     #[must_use]
     pub fn paced(mut self, pace: Pace) -> Self {
@@ -99,9 +110,19 @@ impl Listener {
 
     /// Serves until `stop` turns true, then finishes requests in flight, for at most
     /// [`DRAIN_TIMEOUT`].
-    pub async fn run(self, router: Router, mut stop: watch::Receiver<bool>) {
-        let Self { address, name, connections_max, per_address, trusted, pace, tls, socket } = self;
-        let socket = match TcpListener::from_std(socket) {
+    pub async fn run(self, routes: impl Into<Routes>, stop: watch::Receiver<bool>) {
+        self.boxed(routes.into(), stop).await;
+    }
+
+    /// An `async` function is compiled in every crate that awaits it, here with all of hyper.
+    #[inline(never)]
+    fn boxed(self, routes: Routes, stop: watch::Receiver<bool>) -> BoxFuture<'static, ()> {
+        Box::pin(self.serve(routes, stop))
+    }
+
+    async fn serve(self, routes: Routes, mut stop: watch::Receiver<bool>) {
+        let Self { address, name, connections_max, per_address, trusted, pace, tls, .. } = self;
+        let socket = match TcpListener::from_std(self.socket) {
             Ok(socket) => socket,
             Err(error) => {
                 tracing::error!(
@@ -114,7 +135,7 @@ impl Listener {
             }
         };
         let admission = Admission::new(name, connections_max, per_address, trusted.clone());
-        let server = Server::new(router, trusted, pace, tls);
+        let server = Server::new(routes, trusted, pace, tls);
         // Closed when every connection has ended.
         let (running, mut ended) = mpsc::channel::<()>(1);
         loop {
@@ -126,7 +147,7 @@ impl Listener {
                 Ok(Some((stream, peer, place))) => {
                     let (server, stop) = (server.clone(), stop.clone());
                     let (running, admission) = (running.clone(), admission.clone());
-                    tokio::spawn(async move {
+                    self.threads.spawn(async move {
                         let closed = server.take(stream, peer.ip(), &place.progress, stop).await;
                         if let Some(why) = closed {
                             admission.closed(why);
@@ -163,6 +184,8 @@ async fn accept(
 ) -> std::io::Result<Option<(TcpStream, SocketAddr, Place)>> {
     let (stream, peer) = socket.accept().await?;
     stream.set_nodelay(true)?;
+    // Registered later with the runtime that serves it.
+    let stream = stream.into_std()?;
     match admission.admit(peer.ip()).await {
         Ok(place) => Ok(Some((stream, peer, place))),
         Err(_too_many) => {

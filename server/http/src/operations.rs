@@ -9,7 +9,6 @@ use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use axum::extract::{MatchedPath, Request};
 use http::{Method, StatusCode};
 use metrics::{Counter, Histogram};
 use parking_lot::RwLock;
@@ -51,13 +50,11 @@ impl Operations {
         Self(paths.map(|(path, item)| (path.clone(), operations(path, item))).collect())
     }
 
-    /// The operation of a request; `None` for unknown paths, and for pages without state.
-    pub fn of_call(&self, request: &Request) -> Option<&Operation> {
-        let path = request.extensions().get::<MatchedPath>()?;
+    /// The operation of a path as the description has it; `None` for pages without state.
+    pub fn of_call(&self, method: &Method, path: &str) -> Option<&Operation> {
         // The router answers HEAD if it answers GET.
-        let method =
-            if *request.method() == Method::HEAD { &Method::GET } else { request.method() };
-        self.0.get(path.as_str())?.iter().find(|operation| operation.method == *method)
+        let method = if *method == Method::HEAD { &Method::GET } else { method };
+        self.0.get(path)?.iter().find(|operation| operation.method == *method)
     }
 }
 

@@ -8,7 +8,6 @@ mod buckets;
 mod busiest;
 
 use std::hash::{BuildHasher, RandomState};
-use std::io::Write as _;
 use std::num::NonZeroU32;
 use std::time::Duration;
 
@@ -28,8 +27,6 @@ use crate::settings::Shares;
 
 const POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
 const LEFT: HeaderName = HeaderName::from_static("ratelimit");
-/// Longest value of `RateLimit`: a name and two numbers of ten digits.
-const LEFT_BYTES_MAX: usize = 64;
 
 /// Whose bucket a request uses in addition to its address's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -122,7 +119,7 @@ impl<C: Clock> Rates<C> {
     ) -> (Told, Option<Problem>) {
         let lane = if class == Class::Booking { &self.bookings } else { &self.others };
         let mut left = None;
-        let mut told = Told { policy: lane.for_nobody.clone(), left: None };
+        let mut described = &lane.for_nobody;
         let mut refused = lane.address.as_ref().zip(address).and_then(|(policy, address)| {
             let address = address.subscriber();
             let refused = self.take(policy, self.hasher.hash_one(address), &mut left);
@@ -133,18 +130,18 @@ impl<C: Clock> Rates<C> {
             let (policy, id) = match who() {
                 Who::Nobody => (None, 0),
                 Who::Principal(id) => {
-                    told.policy.clone_from(&lane.for_principals);
+                    described = &lane.for_principals;
                     (lane.principal.as_ref(), id)
                 }
                 Who::Partner(id) => {
-                    told.policy.clone_from(&lane.for_partners);
+                    described = &lane.for_partners;
                     (lane.partner.as_ref(), id)
                 }
             };
             refused =
                 policy.and_then(|policy| self.take(policy, self.hasher.hash_one(id), &mut left));
         }
-        told.left = left.as_ref().and_then(Left::header);
+        let told = Told { policy: described.clone(), left: left.as_ref().and_then(Left::header) };
         (told, refused)
     }
 
@@ -251,12 +248,9 @@ struct Left {
 impl Left {
     /// For `RateLimit`.
     fn header(&self) -> Option<HeaderValue> {
-        let mut text = [0u8; LEFT_BYTES_MAX];
-        let mut rest = text.as_mut_slice();
-        let Self { name, remaining, full_in_s } = self;
-        write!(rest, "\"{name}\";r={remaining};t={full_in_s}").ok()?;
-        let length = LEFT_BYTES_MAX - rest.len();
-        HeaderValue::from_bytes(text.get(..length)?).ok()
+        let [remaining, full_in_s] = &mut [itoa::Buffer::new(); 2];
+        let (r, t) = (remaining.format(self.remaining), full_in_s.format(self.full_in_s));
+        HeaderValue::try_from(["\"", self.name, "\";r=", r, ";t=", t].concat()).ok()
     }
 }
 

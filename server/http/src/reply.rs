@@ -1,42 +1,44 @@
 //! Replies: status, position, tag, language, replay mark, and caching.
 
+use std::cell::Cell;
+
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use holdfast_app::Done;
 use holdfast_contract::language::Language;
-use http::{HeaderValue, StatusCode, header};
+use http::{HeaderMap, HeaderValue, StatusCode, header};
 use serde::Serialize;
 
 use super::caching::Keep;
-use super::envelope::{Position, Replayed};
+use super::envelope::mark;
 use super::etag;
 
-/// Room for the body of most replies, in bytes.
-const BODY_BYTES: usize = 2_048;
+/// The largest buffer that a thread keeps for its next reply, in bytes.
+const BUFFER_BYTES_KEPT: usize = 256 * 1024;
 /// Room for the header lines of most replies, those of the envelope included.
 const HEADERS: usize = 12;
 
 /// A JSON reply under construction.
 pub struct Reply {
-    /// The bytes from which tags are computed.
     body: Bytes,
+    /// Without its body.
     response: Response,
 }
 
 impl Reply {
     pub fn new(status: StatusCode, body: &impl Serialize) -> Self {
-        let mut bytes = Vec::with_capacity(BODY_BYTES);
-        let Ok(body) = serde_json::to_writer(&mut bytes, body).map(|()| Bytes::from(bytes)) else {
+        let Ok(body) = json(body) else {
             // Serializing our own types cannot fail.
             let response = holdfast_contract::problem::Problem::internal().into_response();
             return Self { body: Bytes::new(), response };
         };
-        let mut response = Response::new(Body::from(body.clone()));
+        let mut response = Response::default();
         *response.status_mut() = status;
         let headers = response.headers_mut();
-        headers.reserve(HEADERS);
-        headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        *headers = HeaderMap::with_capacity(HEADERS);
+        headers
+            .insert(header::CONTENT_TYPE, const { HeaderValue::from_static("application/json") });
         Self { body, response }
     }
 
@@ -47,10 +49,7 @@ impl Reply {
     /// Sets the position of the entry, and marks a stored answer.
     #[must_use]
     pub fn done<T>(mut self, applied: &Done<T>) -> Self {
-        self.response.extensions_mut().insert(Position(applied.index));
-        if applied.replayed {
-            self.response.extensions_mut().insert(Replayed);
-        }
+        mark(self.response.headers_mut(), applied.index, applied.replayed);
         self
     }
 
@@ -107,6 +106,20 @@ impl Reply {
 
 impl IntoResponse for Reply {
     fn into_response(self) -> Response {
-        self.response
+        self.response.map(|_| Body::from(self.body))
     }
+}
+
+/// Written in a buffer of this thread, which is in the cache and need not grow, then copied once.
+fn json(value: &impl Serialize) -> serde_json::Result<Bytes> {
+    thread_local!(static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) });
+    let mut buffer = BUFFER.take();
+    serde_json::to_writer(&mut buffer, value)?;
+    if buffer.capacity() > BUFFER_BYTES_KEPT {
+        return Ok(buffer.into());
+    }
+    let bytes = Bytes::copy_from_slice(&buffer);
+    buffer.clear();
+    BUFFER.set(buffer);
+    Ok(bytes)
 }

@@ -8,11 +8,13 @@ use holdfast_app::seal::{Sealer, key_name};
 use holdfast_app::{App, OnBehalfOf};
 use holdfast_backup::archiver::Source;
 use holdfast_backup::keeper::Told;
+use holdfast_contract::found::Cards;
 use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
+use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use zeroize::Zeroizing;
 
@@ -40,10 +42,12 @@ pub struct AppState(Arc<Inner>);
 struct Inner {
     app: App,
     keys: Keys,
+    cards: Cards,
     operator_token: Zeroizing<String>,
     streams: Arc<Streams>,
     rates: Rates,
     lanes: Lanes,
+    shared_runtime: Handle,
     readiness: Readiness,
     /// Held during a verification of the log.
     verifying: Arc<Semaphore>,
@@ -55,7 +59,7 @@ struct Inner {
 }
 
 impl AppState {
-    /// `app` must use the deployment key in `secrets`.
+    /// `app` must use the deployment key in `secrets`. The current runtime becomes the shared one.
     pub fn new(
         app: App,
         lanes: Lanes,
@@ -67,10 +71,12 @@ impl AppState {
         Self(Arc::new(Inner {
             app,
             keys: Keys::new(cluster_id, &secrets.signing_seed),
+            cards: Cards::default(),
             operator_token: secrets.operator_token.clone(),
             streams: Arc::default(),
             rates: Rates::new(&settings.limits),
             lanes,
+            shared_runtime: Handle::current(),
             readiness,
             verifying: Arc::new(Semaphore::new(1)),
             settings,
@@ -110,6 +116,11 @@ impl AppState {
         &self.0.keys
     }
 
+    /// Hotels as search results show them.
+    pub fn cards(&self) -> &Cards {
+        &self.0.cards
+    }
+
     pub fn sealer(&self) -> &Sealer {
         self.0.app.sealer()
     }
@@ -131,6 +142,11 @@ impl AppState {
     /// The overload protection.
     pub fn lanes(&self) -> &Lanes {
         &self.0.lanes
+    }
+
+    /// For long work, which would keep the other connections of a door's thread waiting.
+    pub fn shared_runtime(&self) -> &Handle {
+        &self.0.shared_runtime
     }
 
     pub fn readiness(&self) -> &Readiness {

@@ -6,7 +6,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use holdfast_server::client::Request;
+use holdfast_server::client::{Limits, Request};
+use holdfast_testkit::hotel::Hotel;
+use holdfast_testkit::server::{Server, binary};
+use http::HeaderName;
 use serde_json::json;
 
 use crate::nodes::{Nodes, until};
@@ -221,4 +224,26 @@ async fn all_full<'a>(trial: &mut Trial, disk: impl Fn(u64) -> &'a Small) {
     }
     trial.writes_continue("all disks low, until there is room again").await;
     trial.nodes.all_ready().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_standalone_node_whose_disk_hangs_acknowledges_nothing_and_answers_all() {
+    let mut nodes = Nodes::new(1);
+    let Some(orders) = Orders::load(&mut nodes, 1) else { return };
+    let dir = tempfile::tempdir().unwrap();
+    let mut command = Command::new(binary());
+    command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]);
+    command.envs(nodes.environment[&1].clone());
+    let server = Server::run(command, dir.path()).unwrap_or_else(|ended| panic!("{}", ended.said));
+    let admin = server.client("admin", "a", Limits::default());
+    let partner = server.client("partner", "p", Limits::default());
+    let hotel = Hotel::open(&partner, &admin, &[1], 1).await;
+    orders.sync_us(1, 100 * HANGS_US);
+    let write = Request::post(format!("/v1/admin/hotels/{}/suspend", hotel.id)).key("k");
+    assert_eq!(admin.send(&write).await.unwrap().code(), "engine.outcome_unknown");
+    let read = Request::get(format!("/v1/hotels/{}", hotel.id));
+    assert_eq!(admin.send(&read).await.unwrap().field("status").as_deref(), Some("live"));
+    let fresh = read.header(HeaderName::from_static("engine-read"), "linearizable");
+    assert_eq!(admin.send(&fresh).await.unwrap().code(), "engine.no_leader");
+    server.kill();
 }

@@ -146,3 +146,23 @@ async fn a_compressed_reply_has_its_own_etag_for_reads_and_changes() {
     partner.send(change).await.refuses(412, "precondition.failed");
     house.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_next_search_shows_a_changed_hotel_in_each_language() {
+    let house = House::open().await;
+    let hotel = house.hotel("First", (1, 5), |_| {}).await;
+    let (partner, path) = (house.partner("chain"), format!("/v1/hotels/{}", hotel.id));
+    for (th, en) in [("บ้านทะเล", "Sea \"House\""), ("บ้านสวน", "Garden House")]
+    {
+        let mut body = body_of(&partner.get(&path).await.expect(200).body);
+        body["name"] = serde_json::json!({"th": th, "en": en});
+        partner.send(Request::put(&path).json(&body).if_match("*")).await.expect(200);
+        for (lang, name) in [("th", th), ("en", en), ("th", th)] {
+            let stay = "check_in=2027-01-20&check_out=2027-01-22";
+            let search = format!("/v1/search?destination=prv_83&{stay}&lang={lang}");
+            let found = house.nobody().get(&search).await.expect(200);
+            assert_eq!(found.body["items"][0]["hotel"]["display_name"], name);
+        }
+    }
+    house.close().await;
+}

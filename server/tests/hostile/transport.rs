@@ -177,3 +177,27 @@ fn tls_works_with_both_protocols_and_accepts_only_a_valid_new_certificate() {
     wait_until("the alarm is over", || node.metric("holdfast_tls_reload_failing") == Some(0.0));
     assert_eq!(shake(&node, &third, &["http/1.1"]), http1);
 }
+
+#[test]
+fn the_short_path_answers_like_the_router() {
+    // With other origins, every request passes the router.
+    let nodes = [Node::start(), Node::with_http("cors_origins = [\"https://app.example\"]\n", "")];
+    let [short, routed] = nodes.map(|node| {
+        let token = format!("Authorization: Bearer {}\r\n", node.token("guest", "a"));
+        let keyed = format!("{token}Idempotency-Key: a\r\nContent-Type: application/json\r\n");
+        let mut answers = Vec::new();
+        for call in ["POST /v1/holds", "POST /v1/bookings", "GET /v1/search"] {
+            for query in ["", "?", "?unknown=1"] {
+                for lines in ["", "Authorization: no\r\n", "Engine-Read: no\r\n", &token, &keyed] {
+                    let head = format!("{call}{query} HTTP/1.1\r\nHost: a.example\r\n{lines}");
+                    let answer = ask(&node, &format!("{head}Content-Length: 2\r\n\r\n{{}}"));
+                    let headers = ["content-length", "ratelimit-policy", "cache-control"]
+                        .map(|name| answer.header(name).expect(name).to_owned());
+                    answers.push((call, query, answer.status, answer.code(), headers));
+                }
+            }
+        }
+        answers
+    });
+    assert_eq!(short, routed);
+}

@@ -127,9 +127,9 @@ impl Purchase<'_> {
             Started::Waiting { intent, amount } => (intent, amount),
         };
         let token = self.draft.payment.token.clone();
-        // Does not occupy a place while it waits for the provider.
+        // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
         let charge = Charge { intent, amount, currency, token };
-        match waits::outside(waits::in_turn(provider.ask(&charge))).await {
+        match waits::outside(waits::in_turn(Box::pin(provider.ask(&charge)))).await {
             Some(Authorisation::Granted { reference }) => {
                 let payment = Payment {
                     intent,

@@ -171,8 +171,14 @@ impl HoldRequest {
             Admission::Refused => {}
         }
         // The leader gives the log index and time, once a quorum has confirmed its leadership; this
-        // node applies up to there before it checks again.
-        let point = app.confirmed().await?;
+        // node applies up to there before it checks again. A standalone node is its own quorum, and
+        // has applied all that it has acknowledged.
+        let index = if app.node().in_cluster() {
+            // Boxed: its timers are large, and most holds are not refused.
+            Box::pin(app.confirmed()).await?.index
+        } else {
+            reader.applied_index()
+        };
         // A retry may meet the rooms that its own first attempt has taken; the log knows the key.
         let answered = reader.stored(key.key).is_some();
         if answered || reader.still_short(hold.hotel, &demand, app.now_ms()).is_none() {
@@ -181,7 +187,7 @@ impl HoldRequest {
         match stay::check_lines(reader, &self.hotel, hold, app.now_ms()) {
             Err(refusal) if refusal.code == Code::InventoryInsufficient => {
                 let refused = Refused::new(refusal, reader).ok_or(Error::Internal)?;
-                let decided = Some(Decided { index: point.index, replayed: false });
+                let decided = Some(Decided { index, replayed: false });
                 Err(Error::Refused(Refused { decided, ..refused }.into()))
             }
             // Other reasons than missing rooms, or none any more: the log decides, and stores the

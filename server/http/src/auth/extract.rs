@@ -12,6 +12,7 @@ use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 
 use super::{Principal, Role};
+use crate::arrival::Arrival;
 use crate::state::AppState;
 
 /// A signed-in guest.
@@ -86,20 +87,10 @@ impl Access {
     }
 }
 
-/// The principal that was found in the token before the request reached its door.
-#[derive(Debug, Clone)]
-pub struct Known(Arc<Principal>);
-
-impl Known {
-    pub fn principal(&self) -> &Principal {
-        &self.0
-    }
-}
-
 /// The principal of a valid token. The door reports errors of an invalid one.
-pub fn known(headers: &HeaderMap, state: &AppState) -> Option<Known> {
+pub fn known(headers: &HeaderMap, state: &AppState) -> Option<Arc<Principal>> {
     let token = bearer(headers).ok().flatten()?;
-    state.keys().verify(token).ok().map(Known)
+    state.keys().verify(token).ok()
 }
 
 fn bearer(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
@@ -123,7 +114,7 @@ fn optional(
     extensions: &Extensions,
     state: &AppState,
 ) -> Result<Option<Arc<Principal>>, Problem> {
-    if let Some(Known(principal)) = extensions.get() {
+    if let Some(Arrival { principal: Some(principal), .. }) = extensions.get() {
         return Ok(Some(Arc::clone(principal)));
     }
     let Some(token) = bearer(headers)? else { return Ok(None) };

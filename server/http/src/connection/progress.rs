@@ -4,6 +4,7 @@
 //! has no timer of its own.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use futures_util::future::AbortHandle;
@@ -12,9 +13,9 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::exchange::{Body, Exchange, Stage};
-use super::pace::Pace;
 use super::stream;
 use crate::limits::{HTTP2_REPLIES_BYTES_MAX, HTTP2_REPLY_BYTES_ASSUMED, TAKEN_BYTES_PER_S_MIN};
+use crate::pace::Pace;
 
 /// Why a client is disconnected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -65,7 +66,6 @@ struct State {
     /// Earlier time without progress, less what was read since.
     debt: Duration,
     next: u64,
-    ending: bool,
 }
 
 impl State {
@@ -85,7 +85,7 @@ impl State {
         }
         let assumed = (computing + 1) * HTTP2_REPLY_BYTES_ASSUMED;
         let nothing = computing == 0 && owed == 0;
-        !self.http2 || nothing || owed.saturating_add(assumed) <= HTTP2_REPLIES_BYTES_MAX
+        nothing || owed.saturating_add(assumed) <= HTTP2_REPLIES_BYTES_MAX
     }
 
     /// Since when all requests have been waiting for the client; `None` if this node has something
@@ -102,6 +102,7 @@ impl State {
 pub(crate) struct Progress {
     accepted: Instant,
     state: Mutex<State>,
+    ending: AtomicBool,
     evicted: Notify,
     room: Notify,
 }
@@ -117,10 +118,15 @@ impl Progress {
             blocked: None,
             debt: Duration::ZERO,
             next: 0,
-            ending: false,
         };
         let (evicted, room) = (Notify::new(), Notify::new());
-        Arc::new(Self { accepted, state: Mutex::new(state), evicted, room })
+        Arc::new(Self {
+            accepted,
+            state: Mutex::new(state),
+            ending: AtomicBool::new(false),
+            evicted,
+            room,
+        })
     }
 
     /// Bytes have arrived; `left_open`: whether they leave an HTTP/2 request's head incomplete.
@@ -216,11 +222,12 @@ impl Progress {
 
     /// Makes the socket send 408 and end.
     pub fn end_with_timeout(&self) {
-        self.state.lock().ending = true;
+        // Relaxed, here and below: the task of the connection both sets and reads it.
+        self.ending.store(true, Ordering::Relaxed);
     }
 
     pub fn is_ending(&self) -> bool {
-        self.state.lock().ending
+        self.ending.load(Ordering::Relaxed)
     }
 
     /// A request has arrived.
@@ -231,9 +238,10 @@ impl Progress {
         state.phase = Phase::Busy;
         let key = state.next;
         state.next = state.next.wrapping_add(1);
-        state.exchanges.push(Exchange { key, stage: Stage::Waiting, body: Body::Over, end: None });
+        let stage = if http2 { Stage::Waiting } else { Stage::Computing };
+        state.exchanges.push(Exchange { key, stage, body: Body::Over, end: None });
         drop(state);
-        Running { progress: self.clone(), key }
+        Running { progress: self.clone(), key, http2 }
     }
 
     /// For tests: the number of current requests, and of unread bytes.
@@ -253,11 +261,16 @@ impl Progress {
 pub(crate) struct Running {
     progress: Arc<Progress>,
     key: u64,
+    /// Otherwise it has the connection to itself, and nothing waits for room.
+    http2: bool,
 }
 
 impl Running {
     /// Waits while the connection's unread replies fill its limit.
     pub async fn room(&self) {
+        if !self.http2 {
+            return;
+        }
         loop {
             let freed = self.progress.room.notified();
             {
@@ -295,7 +308,13 @@ impl Running {
             exchange.stage = Stage::Answering { owed: left(owed), untaken };
         }
         drop(state);
-        self.progress.room.notify_one();
+        self.made_room();
+    }
+
+    fn made_room(&self) {
+        if self.http2 {
+            self.progress.room.notify_one();
+        }
     }
 
     /// The client waits for more of it.
@@ -325,7 +344,7 @@ impl Drop for Running {
             state.phase = Phase::Idle(clock::instant());
         }
         drop(state);
-        self.progress.room.notify_one();
+        self.made_room();
     }
 }
 

@@ -6,15 +6,23 @@
 
 use futures_util::future::{AbortHandle, Abortable};
 use hyper::rt::Executor;
+use tokio::runtime::Handle;
 
 tokio::task_local! {
     /// Ends the stream of the current task.
     static END: AbortHandle;
 }
 
-/// Runs each stream as a task that can be aborted.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Streams;
+/// Runs each stream as a task that can be aborted. The tasks are the listener's runtime's, so that
+/// the single connection of a proxy can use all processors.
+#[derive(Debug, Clone)]
+pub(super) struct Streams(Handle);
+
+impl Streams {
+    pub fn here() -> Self {
+        Self(Handle::current())
+    }
+}
 
 impl<F> Executor<F> for Streams
 where
@@ -22,7 +30,7 @@ where
 {
     fn execute(&self, stream: F) {
         let (end, ends) = AbortHandle::new_pair();
-        tokio::spawn(END.scope(end, Abortable::new(stream, ends)));
+        self.0.spawn(END.scope(end, Abortable::new(stream, ends)));
     }
 }
 

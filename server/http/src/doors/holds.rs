@@ -47,7 +47,7 @@ pub async fn create(
     let Held { terms, expires_ms } = &held.made;
     let hotel = state.app().hotel_of(terms)?;
     let view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));
-    let place = format!("/v1/holds/{}", view.id);
+    let place = format!("/v1/holds/{}", terms.id);
     Ok(Reply::new(StatusCode::CREATED, &view).location(&place).done(&held))
 }
 

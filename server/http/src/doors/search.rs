@@ -1,11 +1,10 @@
 //! Search: the engine scans the area once, and one page of the result is formatted.
 
-use axum::extract::State;
-use holdfast_contract::found::SearchPage;
+use axum::extract::{Request, State};
+use holdfast_contract::found::{SearchPage, Wording};
 use holdfast_contract::language::Language;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::search::SearchParams;
-use http::HeaderMap;
 
 use crate::auth::MaybePrincipal;
 use crate::caching::Keep;
@@ -23,12 +22,12 @@ use crate::state::AppState;
 pub async fn search(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,
-    headers: HeaderMap,
     Query(params): Query<SearchParams>,
+    request: Request,
 ) -> Result<Reply, Problem> {
     let asked = params.check()?;
     let found = state.app().search(principal.as_deref(), &asked)?;
-    let language = Language::choose(params.lang, &headers);
-    let page = SearchPage::of(&params, &asked, &found, language);
+    let language = Language::choose(params.lang, request.headers());
+    let page = SearchPage::of(&params, &asked, &found, Wording { language, cards: state.cards() });
     Ok(Reply::ok(&page).language(language).by_caller().kept(Keep::Reader))
 }

@@ -7,8 +7,9 @@ use holdfast_app::refused::product_ids;
 use holdfast_contract::check::Check;
 use holdfast_contract::hold::{HoldBody, WaitBody};
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_contract::shown::Shown;
 use holdfast_engine::command::HoldLine;
-use holdfast_engine::ids::WaitId;
+use holdfast_engine::ids::{RatePlanId, RoomTypeId, WaitId};
 use holdfast_engine::limits::{HOLD_TTL_S_MIN, WAITLIST_OFFER_S_MAX};
 use holdfast_engine::waitlist::{Entry, Status};
 use http::StatusCode;
@@ -70,8 +71,10 @@ enum WaitlistStatus {
 /// A number of requested rooms; their price is set with the offer.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct WaitlistLine {
-    pub room_type_id: String,
-    pub rate_plan_id: String,
+    #[schema(value_type = String)]
+    pub room_type_id: Option<Shown<RoomTypeId>>,
+    #[schema(value_type = String)]
+    pub rate_plan_id: Option<Shown<RatePlanId>>,
     pub quantity: u16,
     /// Per room.
     pub adults: u8,
@@ -81,8 +84,8 @@ pub struct WaitlistLine {
 
 fn lines(state: &AppState, entry: &Entry) -> Vec<WaitlistLine> {
     let line = |line: &HoldLine| {
-        let (room_type_id, rate_plan_id) =
-            product_ids(state.reader(), line.room_type, line.rate_plan);
+        let ids = product_ids(state.reader(), line.room_type, line.rate_plan);
+        let (room_type_id, rate_plan_id) = (ids.room_type.map(Shown), ids.rate_plan.map(Shown));
         let (quantity, adults) = (line.quantity, line.adults);
         let children_ages = line.children.clone();
         WaitlistLine { room_type_id, rate_plan_id, quantity, adults, children_ages }

@@ -39,17 +39,17 @@ impl Known {
         Self(Arc::new(known))
     }
 
-    /// Refuses a request with unknown query parameters.
-    pub fn check(&self, request: &Request) -> Result<(), Problem> {
-        let query = request.uri().query().unwrap_or_default();
-        let path = request.extensions().get::<MatchedPath>().filter(|_| !query.is_empty());
-        path.map_or(Ok(()), |path| self.check_query(path.as_str(), request.method(), query))
-    }
-
-    fn check_query(&self, path: &str, method: &Method, query: &str) -> Result<(), Problem> {
+    /// Refuses a request with unknown query parameters; `path` as the description has it.
+    pub fn check(&self, path: &str, request: &Request) -> Result<(), Problem> {
+        let (Some(query), method) = (request.uri().query(), request.method()) else {
+            return Ok(());
+        };
         // The router answers other methods with 405.
         let call = self.0.get(path).and_then(|calls| calls.iter().find(|(one, _)| one == method));
         let Some((_, known)) = call else { return Ok(()) };
+        if form_urlencoded::parse(query.as_bytes()).all(|(name, _)| is_known(&name, known)) {
+            return Ok(());
+        }
         let pairs = Pairs::of(query);
         let unknown: Vec<FieldError> = pairs
             .names()
@@ -60,7 +60,7 @@ impl Known {
                 detail: refusal(known),
             })
             .collect();
-        if unknown.is_empty() { Ok(()) } else { Err(Problem::invalid(unknown)) }
+        Err(Problem::invalid(unknown))
     }
 }
 
@@ -103,8 +103,13 @@ fn names(parameters: Option<&[RefOr<Parameter>]>) -> Vec<String> {
 }
 
 /// The check as a layer, for the operations listener.
-pub async fn refuse_unknown(State(known): State<Known>, request: Request, next: Next) -> Response {
-    match known.check(&request) {
+pub async fn refuse_unknown(
+    State(known): State<Known>,
+    path: MatchedPath,
+    request: Request,
+    next: Next,
+) -> Response {
+    match known.check(path.as_str(), &request) {
         Ok(()) => next.run(request).await,
         Err(problem) => problem.into_response(),
     }

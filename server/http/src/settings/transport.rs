@@ -15,9 +15,9 @@ use serde::de::{Error as _, MapAccess, Visitor};
 
 use crate::address::{Networks, parse_networks};
 use crate::browser::Origins;
-use crate::connection::Pace;
 use crate::head::host_name;
 use crate::limits::{REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
+use crate::pace::Pace;
 use crate::tls;
 use crate::tls::{Files, Tls};
 

@@ -2,14 +2,12 @@
 
 use std::time::Duration;
 
-use http::Extensions;
-
 use crate::limits::{
     BODY_READ_TIMEOUT, CONNECTION_AGE_MAX, CONNECTION_IDLE_MAX, CONNECTION_LOOK_EVERY,
     HEAD_READ_TIMEOUT, STREAM_IDLE_TIMEOUT, WRITE_STALL_MAX,
 };
 
-/// The timeouts of a listener; in the extensions of every request.
+/// The timeouts of a listener.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pace {
     /// For a request's head; for the first one, from the accept on.
@@ -40,13 +38,8 @@ impl Default for Pace {
 }
 
 impl Pace {
-    /// The timeouts of a request's listener.
-    pub fn of(request: &Extensions) -> Self {
-        request.get().copied().unwrap_or_default()
-    }
-
     /// How often a connection is checked; rare compared to its shortest timeout.
-    pub(super) fn look_every(&self) -> Duration {
+    pub(crate) fn look_every(&self) -> Duration {
         let shortest = self.head.min(self.idle).min(self.stall).min(self.age);
         (shortest / 4).clamp(Duration::from_millis(1), CONNECTION_LOOK_EVERY)
     }

@@ -1,0 +1,89 @@
+//! How many requests one runtime sheds, by how late its timers fire.
+//!
+//! **Invariant:** a thread of the doors sheds by its own lag. Idle threads do not hide a busy one,
+//! and a busy one does not make the others shed.
+
+use std::cell::OnceCell;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use holdfast_app::clock;
+
+use super::class::Class;
+use crate::limits::{LAG_BUSY_PERCENT, LAG_LOOK_EVERY, LAG_LOOKS, SHED_LESS, SHED_MAX, SHED_MORE};
+
+thread_local!(static OWN: OnceCell<Arc<Shedding>> = const { OnceCell::new() });
+
+#[derive(Default)]
+pub(crate) struct Shedding {
+    /// The lag at the last checks.
+    looks: Mutex<[Duration; LAG_LOOKS]>,
+    /// By class.
+    shares: [Share; Class::ALL.len()],
+}
+
+#[derive(Default)]
+struct Share {
+    /// How many of a thousand requests are shed.
+    shed: AtomicU32,
+    /// Sum of `shed` over all requests; each time it passes a thousand, one request is shed.
+    dealt: AtomicU32,
+}
+
+impl Shedding {
+    /// From now on, requests on this thread are shed by the returned value and by no other.
+    pub fn of_this_thread() -> Arc<Self> {
+        OWN.with(|own| Arc::clone(own.get_or_init(Arc::default)))
+    }
+
+    /// Whether to shed a request; by this thread's own lag, if that is measured.
+    pub(super) fn sheds(&self, class: Class) -> bool {
+        OWN.with(|own| own.get().map_or(self, Arc::as_ref).shares[class as usize].sheds())
+    }
+
+    /// Measures the lag of this runtime while it is polled.
+    pub async fn watch(&self) {
+        loop {
+            let (begun, used) = (clock::timer(), clock::cpu());
+            let due = begun + LAG_LOOK_EVERY;
+            tokio::time::sleep_until(due).await;
+            let (now, used) = (clock::timer(), clock::cpu().saturating_sub(used));
+            // Without much processor use, the lag is the machine's, not ours.
+            let busy = used * 100 >= now.duration_since(begun) * LAG_BUSY_PERCENT;
+            let late = now.saturating_duration_since(due);
+            self.saw(if busy { late } else { Duration::ZERO });
+        }
+    }
+
+    /// Records a lag: how long a new request would wait before it is processed. A class is shed
+    /// more while the smallest of the last values is above its limit, and less otherwise.
+    pub(super) fn saw(&self, late: Duration) {
+        let standing = {
+            let mut looks = self.looks.lock().unwrap_or_else(PoisonError::into_inner);
+            looks.rotate_right(1);
+            if let Some(first) = looks.first_mut() {
+                *first = late;
+            }
+            looks.iter().min().copied().unwrap_or_default()
+        };
+        for (share, class) in self.shares.iter().zip(Class::ALL) {
+            share.adjust(standing > class.lag_max());
+        }
+    }
+}
+
+impl Share {
+    fn adjust(&self, late: bool) {
+        // Relaxed, here and below: there is a single writer, and it publishes one number.
+        let shed = self.shed.load(Ordering::Relaxed);
+        let shed = if late { shed + SHED_MORE } else { shed.saturating_sub(SHED_LESS) };
+        self.shed.store(shed.min(SHED_MAX), Ordering::Relaxed);
+    }
+
+    /// Whether to shed this request; spread evenly over a thousand.
+    fn sheds(&self) -> bool {
+        let shed = self.shed.load(Ordering::Relaxed);
+        shed > 0 && self.dealt.fetch_add(shed, Ordering::Relaxed) % 1_000 + shed >= 1_000
+    }
+}

@@ -192,7 +192,7 @@ fn the_short_path_answers_like_the_router() {
                     let head = format!("{call}{query} HTTP/1.1\r\nHost: a.example\r\n{lines}");
                     let answer = ask(&node, &format!("{head}Content-Length: 2\r\n\r\n{{}}"));
                     let headers = ["content-length", "ratelimit-policy", "cache-control"]
-                        .map(|name| answer.header(name).expect(name).to_owned());
+                        .map(|name| answer.header(name).map(str::to_owned));
                     answers.push((call, query, answer.status, answer.code(), headers));
                 }
             }

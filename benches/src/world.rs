@@ -151,13 +151,14 @@ impl World {
                 lines.push(line);
             }
         }
-        for (seq, line) in (1u64..).zip(lines.iter_mut()) {
+        // One source for all hotels, because a partner's sources are limited; so `seq` keeps rising.
+        for (seq, line) in ((u64::from(hotel) << 32) + 1..).zip(lines.iter_mut()) {
             line.seq = seq;
         }
         verbs.push(Verb::Allot(Allot {
             principal,
             partner: PartnerId(PARTNER),
-            source: format!("benches-{hotel}"),
+            source: "benches-world".into(),
             lines,
         }));
         verbs.into_iter().map(Command::plain).collect()
@@ -282,6 +283,7 @@ impl Requests {
     pub fn keyed(&mut self, verb: Verb) -> Command {
         let principal = match &verb {
             Verb::Hold(hold) => hold.principal,
+            Verb::Confirm(confirm) => confirm.principal,
             _ => Principal::Partner(PARTNER),
         };
         let idempotency = Idempotency::of(principal, self.dice.wide(), self.dice.wide());

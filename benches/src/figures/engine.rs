@@ -70,7 +70,7 @@ fn print_steady(spent: &Spent) {
     row(
         "holds made, one core (apply)",
         &per_s(rate(spent.holds, spent.holding)),
-        &format!("{} per hold; {} refused", each(spent.holding), spent.refused),
+        &format!("aim: 1.2 M/s; {} per hold; {} refused", each(spent.holding), spent.refused),
     );
     row(
         "holds made and ended, one core",
@@ -85,15 +85,21 @@ fn print_steady(spent: &Spent) {
 /// A hold, and its confirmation in the next entry.
 fn pairs(run: &mut Run, requests: &mut Requests, scale: Scale) {
     let rounds = scale.of(400_000) / ENTRY;
-    let mut time = Duration::ZERO;
+    let (mut time, mut refused) = (Duration::ZERO, 0);
     for _ in 0..rounds {
         let holds = run.holds(requests, ENTRY, LIFE_S);
         let (commands, living) = entry(requests, holds);
-        time += run.apply(commands).0;
+        let held = run.apply(commands);
         let confirms = living.into_iter().map(|hold| confirm(requests, hold)).collect();
-        time += run.apply(confirms).0;
+        let booked = run.apply(confirms);
+        time += held.0 + booked.0;
+        refused += held.1 + booked.1;
     }
-    row("hold + confirm pairs, one core (apply)", &per_s(rate((rounds * ENTRY) as u64, time)), "");
+    row(
+        "hold + confirm pairs, one core (apply)",
+        &per_s(rate((rounds * ENTRY) as u64, time)),
+        &format!("aim: 600 k/s; {refused} refused"),
+    );
 }
 
 /// One thread does everything: creates a request, admits, prices and applies it, and returns the

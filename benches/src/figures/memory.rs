@@ -1,10 +1,17 @@
-//! Memory per cell, and per active hold.
+//! Memory per cell, per live hold and per booking.
+
+use holdfast_engine::Principal;
+use holdfast_engine::ids::HoldId;
 
 use super::Scale;
-use crate::engine_run::{ENTRY, FIRST, Run, START_MS, confirm, entry};
+use crate::engine_run::{ENTRY, FIRST, Living, Run, START_MS, confirm, entry};
 use crate::machine::resident_bytes;
 use crate::report::{Includes, big, row, title};
 use crate::world::{Requests, World};
+
+/// The aims, in resident bytes.
+const HOLD_AIM: usize = 600;
+const BOOKING_AIM: usize = 900;
 
 pub fn run(scale: Scale) {
     let hotels = u32::try_from(scale.of(8_000)).unwrap_or(800);
@@ -24,28 +31,41 @@ pub fn run(scale: Scale) {
         &format!("{:.1}", ratio(loaded - before, cells)),
         "18 of them are cell, rate word and escrow",
     );
-    let holds = scale.of(500_000);
+    stays(&mut run, world, scale.of(500_000));
+}
+
+/// Makes holds, nearly all for different guests, and then confirms them.
+fn stays(run: &mut Run, world: World, holds: usize) {
     let mut requests = Requests::new(world, 1, 4_000_000);
-    let mut all = Vec::with_capacity(holds);
-    for _ in 0..holds / ENTRY {
-        let drawn = run.holds(&mut requests, ENTRY, 900);
+    // Filled in advance, so that this list is not counted as the engine's memory.
+    let mut all = vec![Living { id: HoldId(1), principal: Principal::Guest(1) }; holds];
+    let empty = resident_bytes();
+    for some in all.chunks_mut(ENTRY) {
+        let drawn = run.holds(&mut requests, some.len(), 900);
         let (commands, living) = entry(&mut requests, drawn);
-        run.apply(commands);
-        all.extend(living);
+        assert_eq!(run.apply(commands).1, 0, "holds were refused");
+        some.copy_from_slice(&living);
     }
-    let with_holds = resident_bytes();
-    row(
-        "resident bytes per active hold with its key",
-        &format!("{:.0}", ratio(with_holds - loaded, holds)),
-        "",
-    );
+    let held = resident_bytes();
     for some in all.chunks(ENTRY) {
         let confirms = some.iter().map(|hold| confirm(&mut requests, *hold)).collect();
-        run.apply(confirms);
+        assert_eq!(run.apply(confirms).1, 0, "confirmations were refused");
     }
+    let booked = resident_bytes();
+    let each = |bytes| format!("{:.0}", ratio(bytes, holds));
     row(
-        "resident bytes per booking with its key, in addition to its hold",
-        &format!("{:.0}", ratio(resident_bytes() - with_holds, holds)),
+        "resident bytes per live hold with its key",
+        &each(held - empty),
+        &format!("aim: at most {HOLD_AIM}"),
+    );
+    row(
+        "resident bytes per booking with its key",
+        &each(booked - held),
+        &format!("aim: at most {BOOKING_AIM}; in addition to its hold, whose terms it shares"),
+    );
+    row(
+        "  with its hold and both keys",
+        &each(booked - empty),
         "120 of them are encrypted guest data",
     );
 }

@@ -3,10 +3,13 @@
 //! An id is a UUIDv7 whose last 16 bits name its Raft group. Clients see it as a prefix and 26
 //! Crockford base32 digits. An index is a position in an append-only table. It is assigned in log
 //! order and never reused, so it is the same on every node.
+//!
+//! Ids are aligned to 8 bytes, not to the 16 of a `u128`, which would pad most records and queue
+//! entries that contain one. So their number can be copied (`{ id.0 }`), but not borrowed.
 
 use std::{fmt, str::FromStr};
 
-use crate::codec::{Decode, Encode};
+use crate::codec::{Decode, Encode, encoded_as};
 
 const DIGITS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
 const LENGTH: usize = 26;
@@ -92,8 +95,11 @@ fn read_digits(text: &str) -> Option<u128> {
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident, $prefix:literal) => {
         $(#[$doc])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[repr(C, packed(8))]
         pub struct $name(pub u128);
+
+        encoded_as!($name, u128, |id| id.0, |bits| Some(Self(bits)));
 
         impl $name {
             /// The text before the underscore, as clients see it.

@@ -123,7 +123,7 @@ impl World {
         let mut world = Self::unborn_within(bounds);
         world.run(Verb::Genesis(genesis()));
         for id in [PARTNER, RIVAL] {
-            world.run(Verb::AddPartner(AddPartner { id, name: format!("Partner {}", id.0) }));
+            world.run(Verb::AddPartner(AddPartner { id, name: format!("Partner {}", { id.0 }) }));
         }
         world
     }

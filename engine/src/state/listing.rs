@@ -204,7 +204,7 @@ mod tests {
     fn all(list: &Listing, live: &BTreeSet<u128>, limit: usize) -> Vec<u128> {
         let (mut found, mut before) = (Vec::new(), None);
         loop {
-            let page = list.page(before, limit, |id| live.contains(&id.0));
+            let page = list.page(before, limit, |id| live.contains(&{ id.0 }));
             assert!(page.bookings.len() <= limit);
             found.extend(page.bookings.iter().map(|id| id.0));
             before = page.next;
@@ -229,13 +229,13 @@ mod tests {
             for leaver in leavers {
                 let Some(&id) = live.iter().nth(leaver.index(live.len().max(1))) else { break };
                 live.remove(&id);
-                let stays = list.leave(|id| live.contains(&id.0));
+                let stays = list.leave(|id| live.contains(&{ id.0 }));
                 prop_assert_eq!(stays, !live.is_empty());
                 prop_assert_eq!(list.live(), live.len());
             }
             let expected: Vec<_> = live.iter().rev().copied().collect();
             prop_assert_eq!(all(&list, &live, limit), expected);
-            let page = list.page(before, 300, |id| live.contains(&id.0));
+            let page = list.page(before, 300, |id| live.contains(&{ id.0 }));
             let older: Vec<_> = live.iter().rev().filter(|&&id| id < 200).map(|&id| BookingId(id)).collect();
             prop_assert_eq!(page.bookings, older, "a position keeps its meaning");
         }

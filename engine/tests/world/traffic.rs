@@ -127,7 +127,7 @@ impl Traffic {
         let mut verbs =
             vec![Verb::Genesis(Genesis { horizon_nights: HORIZON, quota: self.quota() })];
         for id in [PARTNER, RIVAL] {
-            verbs.push(Verb::AddPartner(AddPartner { id, name: format!("Partner {}", id.0) }));
+            verbs.push(Verb::AddPartner(AddPartner { id, name: format!("Partner {}", { id.0 }) }));
         }
         for (at, (zone, _)) in (0u32..).zip(ZONES) {
             let partner = if at == 2 { RIVAL } else { PARTNER };

@@ -114,7 +114,7 @@ mod tests {
     fn a_subject_has_one_organisation_and_separate_ids_per_role() {
         assert_eq!(org_of("chain-a"), org_of("chain-a"));
         assert_ne!(org_of("chain-a"), org_of("chain-b"));
-        assert_ne!(user_of(Role::Guest, "a").0, user_of(Role::Admin, "a").0);
+        assert_ne!({ user_of(Role::Guest, "a").0 }, { user_of(Role::Admin, "a").0 });
         assert_eq!(org_of("chain-a").group(), 0);
     }
 }

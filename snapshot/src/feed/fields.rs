@@ -114,7 +114,7 @@ macro_rules! ids {
         impl Field for $id {
             #[inline]
             fn put(&self, out: &mut Vec<u8>) {
-                self.0.put(out);
+                { self.0 }.put(out);
             }
 
             #[inline]

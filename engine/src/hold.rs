@@ -2,8 +2,12 @@
 
 mod basis;
 mod form;
+mod lines;
+mod links;
 
 pub use basis::Basis;
+pub use lines::Lines;
+pub use links::Links;
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -13,10 +17,9 @@ use crate::civil::{LogTimeMs, Night};
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
 use crate::few::{Few, Rare};
-use crate::ids::{BlockId, BookingId, HoldId, HotelIx, RatePlanIx, RoomTypeIx, WaitId};
+use crate::ids::{BookingId, HoldId, HotelIx, RatePlanIx, RoomTypeIx};
 use crate::limits::{HOLD_LIFE_S_MAX, WAITLIST_OFFER_S_MAX};
 use crate::money::{Amount, Currency};
-use crate::promo::Taken;
 use crate::quote::RoomQuote;
 use crate::stay::Stay;
 use crate::zone::Zone;
@@ -97,30 +100,27 @@ pub struct Terms {
     pub principal: Principal,
     pub check_in: Night,
     pub check_out: Night,
-    pub lines: Few<Line, 1>,
+    pub lines: Lines,
     /// All lines with service charge and taxes, minor units.
     pub total: Amount,
     pub currency: Currency,
     pub tax_version: u32,
-    pub client_reference: Option<String>,
-    /// The block from which its rooms are picked up. Boxed, like the next two, because most holds
-    /// have none.
-    pub block: Option<Box<BlockId>>,
-    /// The waitlist entry that it is an offer for.
-    pub waitlist: Option<Box<WaitId>>,
-    /// What it uses of a promotion.
-    pub promo: Option<Box<Taken>>,
+    /// Made by [`Links::boxed`].
+    pub links: Option<Box<Links>>,
     pub created_ms: LogTimeMs,
     /// The terms of the hotel when the hold was made. `None` in old records: the hotel's current
     /// terms apply to them.
     pub basis: Option<Arc<Basis>>,
 }
 
+// With the counts of their `Arc`, terms fill 256 bytes. The allocator's next size is 320.
+const _: () = assert!(size_of::<Terms>() <= 240);
+
 impl Terms {
     /// The latest possible expiry, however often the hold is extended or paused.
     #[must_use]
     pub fn latest_ms(&self) -> LogTimeMs {
-        let life_s = if self.waitlist.is_some() { WAITLIST_OFFER_S_MAX } else { HOLD_LIFE_S_MAX };
+        let life_s = if self.waitlist().is_some() { WAITLIST_OFFER_S_MAX } else { HOLD_LIFE_S_MAX };
         self.created_ms + u64::from(life_s) * 1_000
     }
 

@@ -7,9 +7,11 @@
 //! up to its total.
 
 mod form;
+mod nightly;
 pub mod runs;
 pub mod tax;
 
+pub use nightly::{Breakdown, Nightly};
 pub use tax::Taxes;
 
 use crate::codec::{Decode, Encode};
@@ -20,17 +22,11 @@ use tax::VatOn;
 /// The price of one room for the whole stay, in minor units. Its encoding leaves out `runs`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RoomQuote {
-    /// The price of each night for the adults, as the rate plan gives it.
-    pub prices: Few<Amount, 4>,
-    /// What children add to each night; empty if nothing.
-    pub extras: Rare<Amount, 4>,
-    /// Whether prices and extras include service charge and taxes.
-    pub inclusive: bool,
+    /// Prices, extras, discounts and tax rates of the nights.
+    pub nightly: Nightly,
     /// The promotion's discount on prices and extras, before service charge and taxes; 0 to their
     /// sum.
     pub discount: Amount,
-    /// The discount of each night; empty if it is divided in proportion to the listed prices.
-    pub discounts: Rare<Amount, 4>,
     /// The room line: prices and extras without the discount, service charge and taxes.
     pub room: Amount,
     pub service: Amount,
@@ -38,9 +34,6 @@ pub struct RoomQuote {
     pub fee: Amount,
     /// `room + service + vat + fee`.
     pub total: Amount,
-    /// Empty if all nights have the tax rates of the original booking. After a change that brings
-    /// other rates: all nights, grouped by their rates.
-    pub runs: Box<[runs::Run]>,
 }
 
 /// The listed price of one room, night by night, in minor units: what a quote is made from.
@@ -158,20 +151,9 @@ pub fn room(
         None => Amount::ZERO,
     };
     let Parts { room, service, vat, fee, total } = parts(listed - discount, inclusive, taxes)?;
-    let discounts = Rare::default();
-    Some(RoomQuote {
-        prices,
-        extras: extras.into_iter().collect(),
-        inclusive,
-        discount,
-        discounts,
-        room,
-        service,
-        vat,
-        fee,
-        total,
-        runs: Box::default(),
-    })
+    let extras = extras.into_iter().collect();
+    let nightly = Breakdown { prices, extras, inclusive, ..Breakdown::default() }.into();
+    Some(RoomQuote { nightly, discount, room, service, vat, fee, total })
 }
 
 impl RoomQuote {
@@ -181,16 +163,13 @@ impl RoomQuote {
     pub fn is_whole(&self, nights: u16) -> bool {
         let parts = [self.room, self.service, self.vat, self.fee];
         let total = Amount::checked_sum(parts);
-        self.prices.len() == usize::from(nights)
-            && (self.extras.is_empty() || self.extras.len() == self.prices.len())
-            && self
-                .prices
-                .iter()
-                .chain(&self.extras)
-                .chain(&parts)
-                .all(|&amount| amount >= Amount::ZERO)
+        let (nights, extras) = (usize::from(nights), self.nightly.extras());
+        self.nightly.nights() == nights
+            && (extras.is_empty() || extras.len() == nights)
+            && self.nightly.prices().all(|price| price >= Amount::ZERO)
+            && extras.iter().chain(&parts).all(|&amount| amount >= Amount::ZERO)
             && self.discount >= Amount::ZERO
-            && self.runs.is_empty()
+            && self.nightly.runs().is_empty()
             && total == Some(self.total)
     }
 
@@ -198,41 +177,46 @@ impl RoomQuote {
     /// inclusive prices, or `discount` plus `room` for exclusive ones.
     #[must_use]
     pub fn nightly_listed(&self) -> Vec<Amount> {
-        if self.extras.is_empty() {
-            return self.prices.to_vec();
+        if self.nightly.extras().is_empty() {
+            return self.nightly.prices().collect();
         }
-        let both = self.prices.iter().zip(&self.extras);
+        let both = self.nightly.prices().zip(self.nightly.extras());
         both.map(|(price, extra)| price.saturating_add(*extra)).collect()
     }
 
     /// The same quote with these discounts per night, which sum to `discount`.
     #[must_use]
-    pub fn with_discounts(self, discounts: Vec<Amount>) -> Self {
+    pub fn with_discounts(mut self, discounts: Vec<Amount>) -> Self {
         let even = split(self.discount, &self.nightly_listed());
         let is_even = even.as_ref() == Some(&discounts);
         let discounts = if is_even { Rare::default() } else { discounts.into() };
-        Self { discounts, ..self }
+        self.nightly.change(|full| full.discounts = discounts);
+        self
     }
 
     /// The discount of each night; sums to `discount`.
     #[must_use]
     pub fn nightly_discount(&self) -> Vec<Amount> {
-        if self.discounts.is_empty() {
+        if self.nightly.discounts().is_empty() {
             return split(self.discount, &self.nightly_listed()).unwrap_or_default();
         }
-        self.discounts.to_vec()
+        self.nightly.discounts().to_vec()
     }
 
     /// The room part of each night; sums to `room`.
     #[must_use]
     pub fn nightly_room(&self) -> Vec<Amount> {
-        if self.inclusive { self.by_night(|all| all.room) } else { self.as_listed(|all| all.room) }
+        if self.nightly.inclusive() {
+            self.by_night(|all| all.room)
+        } else {
+            self.as_listed(|all| all.room)
+        }
     }
 
     /// Each night with its share of service charge and taxes; sums to `total`.
     #[must_use]
     pub fn nightly_total(&self) -> Vec<Amount> {
-        if self.inclusive {
+        if self.nightly.inclusive() {
             self.as_listed(|all| all.total)
         } else {
             self.by_night(|all| all.total)
@@ -242,7 +226,7 @@ impl RoomQuote {
     /// The part of the listed price that is for children.
     #[must_use]
     pub fn extras_listed(&self) -> Amount {
-        self.extras.iter().fold(Amount::ZERO, |sum, &extra| sum.saturating_add(extra))
+        self.nightly.extras().iter().fold(Amount::ZERO, |sum, &extra| sum.saturating_add(extra))
     }
 
     /// A part that equals the listed prices minus the discount, by night.
@@ -252,7 +236,7 @@ impl RoomQuote {
 
     fn by_night(&self, part: impl Fn(&Parts) -> Amount) -> Vec<Amount> {
         let mut weights = self.nightly_listed();
-        for (weight, off) in weights.iter_mut().zip(&self.discounts) {
+        for (weight, off) in weights.iter_mut().zip(self.nightly.discounts()) {
             *weight = weight.saturating_sub(*off);
         }
         self.split_part(part, &weights)

@@ -209,14 +209,14 @@ impl Touched {
     /// changes too.
     fn add_owner(&mut self, owner: Owner, terms: &Terms) {
         self.owners.insert(owner);
-        self.owners.extend(terms.block.as_deref().copied().map(Owner::Block));
+        self.owners.extend(terms.block().map(Owner::Block));
     }
 
     /// Adds what an event changes. An event that moves rooms must name their [`Owner`].
     fn add(&mut self, event: &Event) {
         match event {
             Event::Held(terms, _) => {
-                self.promos.given.extend(terms.promo.as_deref().map(|taken| taken.promo));
+                self.promos.given.extend(terms.promo().map(|taken| taken.promo));
                 self.add_owner(Owner::Hold(terms.id), terms);
             }
             Event::HoldChanged(hold) => {

@@ -32,7 +32,7 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{Period, PromoCode, PromoDraft, PromoRequest};
 use holdfast_engine::quote::Discount;
 use holdfast_engine::quote::tax::{Rates, Scope, VatOn};
-use holdfast_engine::quote::{RoomQuote, Version};
+use holdfast_engine::quote::{Breakdown, RoomQuote, Version};
 use holdfast_engine::rates::{CutOff, OccupancyPrices};
 use holdfast_engine::stay::{Stay, StayRequest};
 use holdfast_engine::{
@@ -211,17 +211,20 @@ fn lines() -> Vec<Line> {
 
 fn hold() -> Hold {
     let quote = RoomQuote {
-        prices: vec![Amount(100_000), Amount(200_000)].into(),
-        extras: vec![Amount::ZERO, Amount(5_000)].into(),
-        inclusive: false,
+        nightly: Breakdown {
+            prices: vec![Amount(100_000), Amount(200_000)].into(),
+            extras: vec![Amount::ZERO, Amount(5_000)].into(),
+            inclusive: false,
+            discounts: vec![Amount(4_998), Amount(1)].into(),
+            runs: Box::default(),
+        }
+        .into(),
         discount: Amount(4_999),
-        discounts: vec![Amount(4_998), Amount(1)].into(),
         room: Amount(300_001),
         service: Amount(30_000),
         vat: Amount(23_100),
         fee: Amount(1),
         total: Amount(353_102),
-        runs: Box::default(),
     };
     Hold {
         id: HoldId(0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10),

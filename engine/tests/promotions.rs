@@ -117,7 +117,7 @@ fn fifteen_percent_off_three_nights_is_555_55_and_twice_that_of_two_rooms() {
     assert_eq!((one.lines[0].quote.discount, one.total), (Amount(55_555), Amount(370_535)));
     let two = held(&world.run(Verb::Hold(two))).clone();
     assert_eq!(two.total, one.total + one.total);
-    assert_eq!(two.promo.unwrap().off, Amount(111_110));
+    assert_eq!(two.promo().unwrap().off, Amount(111_110));
     // A hold is one use, however many rooms it has.
     assert_eq!(used(&world), [(2, 166_665), (0, 0)]);
 }
@@ -151,7 +151,7 @@ fn a_fixed_discount_is_for_each_room_and_never_more_than_the_room() {
     let mut wish = wish(&mut world, product, 1, 1);
     wish.lines = vec![hold_line(product, 3)];
     let terms = held(&world.run(Verb::Hold(wish))).clone();
-    assert_eq!((terms.total, terms.promo.unwrap().off), (Amount::ZERO, Amount(300_000)));
+    assert_eq!((terms.total, terms.promo().unwrap().off), (Amount::ZERO, Amount(300_000)));
     let terms = hold(&mut world, product, 1, 2);
     assert_eq!(world.reader.hold(terms).unwrap().terms.lines[0].quote.discount, Amount(150_000));
 }
@@ -339,7 +339,7 @@ fn changed(world: &mut World, verb: Verb) -> Booking {
 
 /// The booking's discount, and what the promotion counts as committed.
 fn kept(world: &World, booking: &Booking) -> (Option<i64>, (u64, i64)) {
-    (booking.terms.promo.as_ref().map(|taken| taken.off.0), used(world)[1])
+    (booking.terms.promo().map(|taken| taken.off.0), used(world)[1])
 }
 
 #[test]
@@ -453,7 +453,7 @@ fn an_offer_is_made_without_a_promotion_that_is_no_longer_valid() {
     change(&mut world, PromoDraft { uses_max: Some(0), ..drafts::promo() });
     world.run(cancel_by_owner(booking.id));
     let offer = world.reader.hold(two).unwrap();
-    assert_eq!((offer.terms.total, offer.terms.promo.clone()), (Amount(117_700), None));
+    assert_eq!((offer.terms.total, offer.terms.promo()), (Amount(117_700), None));
 }
 
 #[test]

@@ -7,14 +7,14 @@ use holdfast_engine::catalogue::{
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::few::Few;
-use holdfast_engine::hold::{Basis, Line, Terms};
+use holdfast_engine::hold::{Basis, Line, Links, Terms};
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelIx, PromoId, RatePlanIx, RoomTypeIx, WaitId,
 };
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{PromoCode, Taken};
 use holdfast_engine::quote::runs::Run;
-use holdfast_engine::quote::{Parts, RoomQuote, Taxes};
+use holdfast_engine::quote::{Breakdown, Parts, RoomQuote, Taxes};
 use holdfast_engine::{Night, Principal, codec};
 
 /// A booking that stores the hotel's terms, as all new ones do.
@@ -24,17 +24,20 @@ const GOLDEN_BEFORE: &str = include_str!("fixtures/record.hex");
 
 fn booking_before() -> Booking {
     let quote = RoomQuote {
-        prices: vec![Amount(100_000), Amount(200_000)].into(),
-        extras: vec![Amount::ZERO, Amount(5_000)].into(),
-        inclusive: false,
+        nightly: Breakdown {
+            prices: vec![Amount(100_000), Amount(200_000)].into(),
+            extras: vec![Amount::ZERO, Amount(5_000)].into(),
+            inclusive: false,
+            discounts: vec![Amount(4_998), Amount(1)].into(),
+            runs: Box::default(),
+        }
+        .into(),
         discount: Amount(4_999),
-        discounts: vec![Amount(4_998), Amount(1)].into(),
         room: Amount(300_001),
         service: Amount(30_000),
         vat: Amount(23_100),
         fee: Amount(1),
         total: Amount(353_102),
-        runs: Box::default(),
     };
     let tier = Tier { until_days: 7, until_minute: 1_080, penalty: Penalty::Nights(1) };
     let line = Line {
@@ -58,15 +61,18 @@ fn booking_before() -> Booking {
         total: Amount(706_204),
         currency: Currency::THB,
         tax_version: 6,
-        client_reference: Some("my-1".to_owned()),
-        block: Some(BlockId(7).into()),
-        waitlist: Some(WaitId(8).into()),
-        promo: Some(Box::new(Taken {
-            promo: PromoId(9),
-            code: PromoCode::new("SAVE").unwrap(),
-            off: Amount(9_998),
-            min_nights: 2,
-        })),
+        links: Links {
+            client_reference: Some("my-1".to_owned()),
+            block: Some(BlockId(7)),
+            waitlist: Some(WaitId(8)),
+            promo: Some(Box::new(Taken {
+                promo: PromoId(9),
+                code: PromoCode::new("SAVE").unwrap(),
+                off: Amount(9_998),
+                min_nights: 2,
+            })),
+        }
+        .boxed(),
         created_ms: LogTimeMs(1_795_315_200_000),
         basis: None,
     };
@@ -113,7 +119,8 @@ fn booking() -> Booking {
     };
     let mut terms = before.terms.as_ref().clone();
     terms.lines[0].deadlines = vec![LogTimeMs(1_794_700_000_000)].into();
-    terms.lines[0].quote.runs = [run(1, 700, Amount(10)), run(1, 0, Amount(11))].into();
+    let runs = [run(1, 700, Amount(10)), run(1, 0, Amount(11))].into();
+    terms.lines[0].quote.nightly.change(|full| full.runs = runs);
     terms.basis = Some(basis.into());
     Booking { terms: terms.into(), ..before }
 }

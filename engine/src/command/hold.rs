@@ -7,8 +7,7 @@ use crate::catalogue::Hotel;
 use crate::codec::{Decode, Encode};
 use crate::command::{Due, Principal, Steps, Stop};
 use crate::event::Event;
-use crate::few::Few;
-use crate::hold::{self, Line, Status, Terms};
+use crate::hold::{self, Line, Lines, Links, Status, Terms};
 use crate::ids::{BlockId, HoldId, HotelIx, RatePlanIx, RoomTypeIx, WaitId};
 use crate::limits::{
     CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_MAX, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
@@ -63,7 +62,7 @@ pub struct HoldLine {
 
 /// The lines of a request that passed all checks, and their total price.
 pub(crate) struct Priced {
-    lines: Few<Line, 1>,
+    lines: Lines,
     currency: Currency,
     pub(super) total: Amount,
     promo: Option<Box<Taken>>,
@@ -129,9 +128,9 @@ impl Hold {
             lines: terms.lines.iter().map(line).collect(),
             ttl_s,
             expected_total: None,
-            client_reference: terms.client_reference.clone(),
-            block: terms.block.as_deref().copied(),
-            promo: terms.promo.as_ref().map(|taken| promo::PromoRequest::of(&taken.code)),
+            client_reference: terms.client_reference().map(str::to_owned),
+            block: terms.block(),
+            promo: terms.promo().map(|taken| promo::PromoRequest::of(&taken.code)),
         }
     }
 
@@ -165,6 +164,7 @@ impl Hold {
         waitlist: Option<WaitId>,
     ) -> hold::Hold {
         let Priced { lines, currency, total, promo } = priced;
+        let client_reference = self.client_reference.clone();
         let terms = Arc::new(Terms {
             id: self.id,
             hotel: self.hotel,
@@ -175,10 +175,7 @@ impl Hold {
             total,
             currency,
             tax_version: writer.shared.tax_version(),
-            client_reference: self.client_reference.clone(),
-            block: self.block.map(Box::new),
-            waitlist: waitlist.map(Box::new),
-            promo,
+            links: Links { client_reference, block: self.block, waitlist, promo }.boxed(),
             created_ms: writer.now_ms,
             basis: writer.basis_of(self.hotel),
         });
@@ -259,9 +256,9 @@ impl Hold {
         shared: &Shared,
         hotel: &Hotel,
         promo: Option<&Promo>,
-    ) -> Result<(Few<Line, 1>, Amount), Refusal> {
+    ) -> Result<(Lines, Amount), Refusal> {
         let mut total = Amount::ZERO;
-        let mut lines = Few::default();
+        let mut lines = Lines::default();
         let discount = promo.map(|promo| promo.draft.discount);
         let quoted = self.promo.as_deref().and_then(|asked| asked.quoted);
         let is_quoted = quoted == promo.map(|promo| (promo.id, promo.version));

@@ -5,7 +5,7 @@
 //! then for each line its `deadlines` and its quote's `runs`. Other terms are read and written as
 //! ever.
 
-use super::{Line, Terms};
+use super::{Line, Links, Terms};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
 use crate::codec::{Decode, Encode};
 use crate::few::Few;
@@ -47,7 +47,8 @@ impl Terms {
     /// Whether something in it does not fit into the earlier form.
     #[must_use]
     pub fn is_later_form(&self) -> bool {
-        let is_later = |line: &Line| !(line.deadlines.is_empty() && line.quote.runs.is_empty());
+        let is_later =
+            |line: &Line| !(line.deadlines.is_empty() && line.quote.nightly.runs().is_empty());
         self.basis.is_some() || self.lines.iter().any(is_later)
     }
 }
@@ -55,11 +56,10 @@ impl Terms {
 impl Encode for Terms {
     fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
         let Self { id, hotel, principal, check_in, check_out, lines, total, currency, .. } = self;
-        let Self {
-            tax_version, client_reference, block, waitlist, promo, created_ms, basis, ..
-        } = self;
-        (id, hotel, principal, check_in, check_out, lines, total, currency).encode(encoder)?;
-        (tax_version, client_reference, block, waitlist).encode(encoder)?;
+        let Self { tax_version, links: _, created_ms, basis, .. } = self;
+        (id, hotel, principal, check_in, check_out, &**lines, total, currency).encode(encoder)?;
+        (tax_version, self.client_reference(), self.block(), self.waitlist()).encode(encoder)?;
+        let promo = self.promo();
         let is_later = self.is_later_form();
         let tag = u8::from(promo.is_some()) * PROMO + u8::from(is_later) * LATER;
         tag.encode(encoder)?;
@@ -70,7 +70,7 @@ impl Encode for Terms {
         if is_later {
             basis.encode(encoder)?;
             for line in lines {
-                (&line.deadlines, &line.quote.runs).encode(encoder)?;
+                (&line.deadlines, line.quote.nightly.runs()).encode(encoder)?;
             }
         }
         Ok(())
@@ -94,21 +94,22 @@ impl<C> Decode<C> for Terms {
             principal,
             check_in,
             check_out,
-            lines,
+            lines: Vec::<Line>::into(lines),
             total,
             currency,
             tax_version,
-            client_reference,
-            block,
-            waitlist,
-            promo,
+            links: Links { client_reference, block, waitlist, promo }.boxed(),
             created_ms,
             basis: None,
         };
         if tag & LATER != 0 {
             terms.basis = Decode::decode(decoder)?;
             for line in terms.lines.iter_mut() {
-                (line.deadlines, line.quote.runs) = Decode::decode(decoder)?;
+                line.deadlines = Decode::decode(decoder)?;
+                let runs: Box<[_]> = Decode::decode(decoder)?;
+                if !runs.is_empty() {
+                    line.quote.nightly.change(|full| full.runs = runs);
+                }
             }
         }
         Ok(terms)

@@ -1,15 +1,17 @@
 //! The encoding of a quote. It leaves out `runs`: only the terms of a changed booking have them,
 //! and encode them separately.
 
-use super::RoomQuote;
+use super::{Breakdown, RoomQuote};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
 use crate::codec::{Decode, Encode};
 
 impl Encode for RoomQuote {
     fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
-        let Self { prices, extras, inclusive, discount, discounts, .. } = self;
-        let Self { room, service, vat, fee, total, runs: _, .. } = self;
-        (prices, extras, inclusive, discount, discounts).encode(encoder)?;
+        let Self { nightly, discount, room, service, vat, fee, total } = self;
+        // The prices, like any list.
+        nightly.nights().encode(encoder)?;
+        nightly.prices().try_for_each(|price| price.encode(encoder))?;
+        (nightly.extras(), nightly.inclusive(), discount, nightly.discounts()).encode(encoder)?;
         (room, service, vat, fee, total).encode(encoder)
     }
 }
@@ -19,19 +21,8 @@ impl<C> Decode<C> for RoomQuote {
         let (prices, extras, inclusive, discount, discounts) = Decode::decode(decoder)?;
         let (room, service, vat, fee, total) = Decode::decode(decoder)?;
         let runs = Box::default();
-        Ok(Self {
-            prices,
-            extras,
-            inclusive,
-            discount,
-            discounts,
-            room,
-            service,
-            vat,
-            fee,
-            total,
-            runs,
-        })
+        let nightly = Breakdown { prices, extras, inclusive, discounts, runs }.into();
+        Ok(Self { nightly, discount, room, service, vat, fee, total })
     }
 }
 

@@ -4,7 +4,7 @@
 //! Adjacent nights with the same rates form a run, which is rounded like a stay of its own.
 //! **Invariant**: the parts of the runs add up to those of the quote.
 
-use super::{Nights, Parts, RoomQuote, Taxes, parts};
+use super::{Breakdown, Nights, Parts, RoomQuote, Taxes, parts};
 use crate::codec::{Decode, Encode};
 use crate::money::{Amount, split};
 
@@ -69,18 +69,15 @@ pub fn in_runs(
         total: Amount::ZERO,
     };
     let discount = Amount::checked_sum(discounts.iter().copied())?;
-    let quote = RoomQuote {
-        prices,
-        extras: extras.into_iter().collect(),
-        inclusive,
+    let extras = extras.into_iter().collect();
+    let mut quote = RoomQuote {
+        nightly: Breakdown { prices, extras, inclusive, ..Breakdown::default() }.into(),
         discount,
-        discounts: Vec::new().into(),
         room: Amount::ZERO,
         service: Amount::ZERO,
         vat: Amount::ZERO,
         fee: Amount::ZERO,
         total: Amount::ZERO,
-        runs: Box::default(),
     };
     let listed = quote.nightly_listed();
     let (mut left, mut off) = (listed.as_slice(), discounts.as_slice());
@@ -102,7 +99,8 @@ pub fn in_runs(
         return None;
     }
     let Parts { room, service, vat, fee, total } = whole;
-    let quote = RoomQuote { room, service, vat, fee, total, runs: runs.into(), ..quote };
+    quote.nightly.change(|full| full.runs = runs.into());
+    let quote = RoomQuote { room, service, vat, fee, total, ..quote };
     Some(quote.with_discounts(discounts))
 }
 
@@ -111,8 +109,8 @@ impl RoomQuote {
     #[must_use]
     pub fn shares(&self, usual: Taxes) -> Shares {
         let mut shares = Shares::default();
-        match &*self.runs {
-            [] => shares.push(u16::try_from(self.prices.len()).unwrap_or(u16::MAX), usual),
+        match self.nightly.runs() {
+            [] => shares.push(u16::try_from(self.nightly.nights()).unwrap_or(u16::MAX), usual),
             runs => runs.iter().for_each(|run| shares.push(run.nights, run.taxes)),
         }
         shares
@@ -125,13 +123,13 @@ impl RoomQuote {
         weights: &[Amount],
     ) -> Vec<Amount> {
         let Self { room, service, vat, fee, total, .. } = *self;
-        if self.runs.is_empty() {
+        if self.nightly.runs().is_empty() {
             let whole = Parts { room, service, vat, fee, total };
             return split(part(&whole), weights).unwrap_or_default();
         }
         let mut nights = Vec::with_capacity(weights.len());
         let mut left = weights;
-        for run in &self.runs {
+        for run in self.nightly.runs() {
             let (these, later) = left.split_at(left.len().min(usize::from(run.nights)));
             nights.extend(split(part(&run.parts), these).unwrap_or_default());
             left = later;

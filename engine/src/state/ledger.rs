@@ -125,7 +125,7 @@ impl Writer {
         change: impl Fn(Cell, u32) -> Cell,
     ) {
         for line in &terms.lines {
-            let (block, room_type) = (terms.block.as_deref().copied(), line.room_type);
+            let (block, room_type) = (terms.block(), line.room_type);
             let rooms = u32::from(line.quantity);
             self.give_back(Returned { block, room_type, stay, rooms }, |cell| change(cell, rooms));
         }
@@ -146,7 +146,7 @@ impl Writer {
         if let Principal::Guest(guest) = principal {
             self.add_usage(guest, terms);
         }
-        self.put_reference(principal, terms.client_reference.as_deref(), Reference::live(id));
+        self.put_reference(principal, terms.client_reference(), Reference::live(id));
         self.reserve_promo(terms);
         // A revived hold already has a record.
         if self.shared.holds.insert(id, hold).is_none() {

@@ -112,7 +112,7 @@ impl Writer {
 
     /// Stops the change of a booking while a due hold reserves limited money of its promotion.
     pub(crate) fn check_promo_settled(&self, booking: &Booking) -> Result<(), Due> {
-        let Some(taken) = booking.terms.promo.as_deref() else { return Ok(()) };
+        let Some(taken) = booking.terms.promo() else { return Ok(()) };
         let counts = |promo: &Promo| promo.draft.money_max.is_some() && promo.reserved.uses > 0;
         let partner = |promo: &Promo| counts(promo).then_some(promo.partner);
         match self.shared.promos.look(&taken.promo, partner).flatten() {
@@ -133,7 +133,7 @@ impl Writer {
     }
 
     fn promo_carries(&self, terms: &Terms, counter: impl Fn(&Promo) -> Tally) -> bool {
-        let Some(taken) = terms.promo.as_deref() else { return true };
+        let Some(taken) = terms.promo() else { return true };
         let carries = |promo: &Promo| counter(promo).minus(taken.tally()).is_some();
         self.shared.promos.look(&taken.promo, carries).unwrap_or(true)
     }
@@ -146,7 +146,7 @@ impl Writer {
 
     /// Reserves the use of a hold.
     pub(super) fn reserve_promo(&self, terms: &Terms) {
-        self.count_promo(terms.promo.as_deref(), |promo, one| {
+        self.count_promo(terms.promo(), |promo, one| {
             promo.reserved = promo.reserved.plus(one).unwrap_or(promo.reserved);
             promo.last_check_out = promo.last_check_out.max(terms.check_out);
         });
@@ -154,14 +154,14 @@ impl Writer {
 
     /// Returns the use of a hold that ended without a booking.
     pub(super) fn return_reserved_promo(&self, terms: &Terms) {
-        self.count_promo(terms.promo.as_deref(), |promo, one| {
+        self.count_promo(terms.promo(), |promo, one| {
             promo.reserved = promo.reserved.minus(one).unwrap_or_default();
         });
     }
 
     /// Commits the use of a hold that became a booking.
     pub(super) fn commit_promo(&self, terms: &Terms) {
-        self.count_promo(terms.promo.as_deref(), |promo, one| {
+        self.count_promo(terms.promo(), |promo, one| {
             promo.reserved = promo.reserved.minus(one).unwrap_or_default();
             promo.committed = promo.committed.plus(one).unwrap_or(promo.committed);
         });
@@ -169,7 +169,7 @@ impl Writer {
 
     /// Returns the use of a cancelled booking.
     pub(super) fn return_committed_promo(&self, terms: &Terms) {
-        self.count_promo(terms.promo.as_deref(), |promo, one| {
+        self.count_promo(terms.promo(), |promo, one| {
             promo.committed = promo.committed.minus(one).unwrap_or_default();
         });
     }
@@ -177,7 +177,7 @@ impl Writer {
     /// Replaces the use of a booking whose terms have changed.
     pub(super) fn move_promo(&self, before: &Terms, after: &Terms) {
         self.return_committed_promo(before);
-        self.count_promo(after.promo.as_deref(), |promo, one| {
+        self.count_promo(after.promo(), |promo, one| {
             promo.committed = promo.committed.plus(one).unwrap_or(promo.committed);
             promo.last_check_out = promo.last_check_out.max(after.check_out);
         });

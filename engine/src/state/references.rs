@@ -79,7 +79,7 @@ impl Writer {
     /// Keeps the reference of a booking, or of a hold that ended without one.
     pub(super) fn keep_reference(&mut self, terms: &Terms, booking: Option<BookingId>) {
         let kept = Reference::kept(terms.id, booking, terms.check_out);
-        self.put_reference(terms.principal, terms.client_reference.as_deref(), kept);
+        self.put_reference(terms.principal, terms.client_reference(), kept);
     }
 
     /// Refuses a reference that is taken, unless `hold` itself had it before it ended, and one that

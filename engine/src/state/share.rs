@@ -60,7 +60,7 @@ impl Writer {
             let terms = |hold: &crate::hold::Hold| Arc::clone(&hold.terms);
             self.shared.holds.look(id, terms)
         });
-        terms.filter(|terms| terms.hotel == wish.hotel && terms.block.is_none()).collect()
+        terms.filter(|terms| terms.hotel == wish.hotel && terms.block().is_none()).collect()
     }
 }
 

@@ -128,7 +128,7 @@ impl Waiting {
 fn hotel_of(writer: &Writer, event: &Event) -> Option<HotelIx> {
     match event {
         // An offer frees nothing.
-        Event::Held(terms, _) => terms.waitlist.is_none().then_some(terms.hotel),
+        Event::Held(terms, _) => terms.waitlist().is_none().then_some(terms.hotel),
         Event::HoldChanged(hold) => Some(hold.terms.hotel),
         Event::Booked(booking)
         | Event::BookingCancelled(booking)
@@ -320,7 +320,7 @@ impl Writer {
             },
             _ => return,
         };
-        let entry = terms.waitlist.as_ref().and_then(|id| self.shared.waitlist.get(id));
+        let entry = terms.waitlist().and_then(|id| self.shared.waitlist.get(&id));
         if let Some(entry) = entry {
             self.end_waiting(&entry, status);
         }

@@ -71,7 +71,7 @@ pub fn check_change(
     let other_rooms = are_other_rooms(&portions, &terms.lines);
     let moves = stay != terms.stay() || other_rooms;
     if (arrived && (stay.check_in != terms.check_in || other_rooms))
-        || (terms.block.is_some() && moves)
+        || (terms.block().is_some() && moves)
     {
         return Err(Code::BookingState.into());
     }
@@ -94,7 +94,9 @@ pub fn check_change(
     }
     let (check_in, check_out) = (stay.check_in, stay.check_out);
     let promo = change.taken(going, &lines);
-    Ok(Terms { check_in, check_out, lines, total, promo, ..terms.clone() })
+    let mut changed = Terms { check_in, check_out, lines, total, ..terms.clone() };
+    changed.set_promo(promo);
+    Ok(changed)
 }
 
 /// A requested change: the booking's terms, the new stay, and the current time.

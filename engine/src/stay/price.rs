@@ -9,7 +9,7 @@ use super::{Pricing, Stay};
 use crate::catalogue::{Hotel, RatePlan};
 use crate::command::HoldLine;
 use crate::few::{Few, Rare};
-use crate::hold::Line;
+use crate::hold::{Line, Lines};
 use crate::ids::RatePlanIx;
 use crate::money::Amount;
 use crate::quote::{self, Discount, Nights, RoomQuote, Version};
@@ -90,7 +90,7 @@ pub fn by_age(children: &[u8]) -> Rare<u8, 16> {
 
 /// Adds a line to those of a hold or booking. Equal rooms become one line, however they were
 /// requested.
-pub(crate) fn join(lines: &mut Few<Line, 1>, line: Line) {
+pub(crate) fn join(lines: &mut Lines, line: Line) {
     match lines.iter_mut().find(|known| known.is_alike(&line)) {
         Some(known) => known.quantity = known.quantity.saturating_add(line.quantity),
         None => lines.push(line),

@@ -68,9 +68,9 @@ impl Archive {
     fn keep(&mut self, booking: &Booking) {
         self.listed.insert(booking.id);
         let terms = &booking.terms;
-        if let Some(reference) = &terms.client_reference {
+        if let Some(reference) = terms.client_reference() {
             let known = (terms.id, booking.id, terms.check_out);
-            self.named.insert((terms.principal, reference.clone()), known);
+            self.named.insert((terms.principal, reference.to_owned()), known);
         }
     }
 

@@ -280,7 +280,7 @@ fn claim_of_hold(hold: &Hold) -> Option<Claim> {
         Principal::Partner(_) | Principal::Admin(_) => None,
     };
     let live = LiveHold { hotel: terms.hotel, expires_ms: hold.expires_ms, guest };
-    let (kind, rooms, block) = (Kind::Held, rooms_of(terms), terms.block.as_deref().copied());
+    let (kind, rooms, block) = (Kind::Held, rooms_of(terms), terms.block());
     hold.is_live().then_some(Claim { kind, rooms, hold: Some(live), block })
 }
 
@@ -302,5 +302,5 @@ fn claim_of_booking(booking: &Booking, first: Night) -> Option<Claim> {
     for part in &mut rooms {
         part.2 = until;
     }
-    Some(Claim { kind: Kind::Sold, rooms, hold: None, block: terms.block.as_deref().copied() })
+    Some(Claim { kind: Kind::Sold, rooms, hold: None, block: terms.block() })
 }

@@ -250,7 +250,7 @@ impl fmt::Display for Shown<'_> {
 }
 
 fn claim(terms: &Terms, committed: bool) -> Option<Claim> {
-    let taken = terms.promo.as_deref()?;
+    let taken = terms.promo()?;
     Some(Claim { promo: taken.promo, off: taken.off, committed, check_out: terms.check_out })
 }
 

@@ -54,21 +54,21 @@ fn expected(archive: &Archive, writer: &Writer) -> Expected {
         .bookings
         .iter()
         .map(|(_, booking)| booking)
-        .filter(|booking| booking.terms.client_reference.is_some())
+        .filter(|booking| booking.terms.client_reference().is_some())
         .map(|booking| (booking.created_ms, booking.id, booking.terms.clone()))
         .collect();
     // The newest booking has the reference: that of an earlier one was forgotten.
     named.sort_unstable_by_key(|booking| (booking.0, booking.1));
     for (_, booking, terms) in named {
-        if let Some(name) = &terms.client_reference {
+        if let Some(name) = terms.client_reference() {
             let target = ((terms.id, Some(booking)), Some(terms.check_out));
-            expected.insert((terms.principal, name.clone()), target);
+            expected.insert((terms.principal, name.to_owned()), target);
         }
     }
     for (_, hold) in shared.holds.iter().filter(|(_, hold)| hold.is_live()) {
-        if let Some(name) = &hold.terms.client_reference {
+        if let Some(name) = hold.terms.client_reference() {
             let target = ((hold.terms.id, None), None);
-            expected.insert((hold.terms.principal, name.clone()), target);
+            expected.insert((hold.terms.principal, name.to_owned()), target);
         }
     }
     for (_, entry) in shared.waitlist.iter().filter(|(_, entry)| entry.status == Status::Waiting) {

@@ -124,7 +124,7 @@ fn check_turn(offered: &Entry, writer: &Writer, findings: &mut Findings) {
 /// An offered entry has a live hold that names it; a used entry has a booking that names it.
 fn check_entry(entry: &Entry, writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
-    let says_so = |terms: &Terms| terms.waitlist.as_deref() == Some(&entry.id);
+    let says_so = |terms: &Terms| terms.waitlist() == Some(entry.id);
     match entry.status {
         Status::Offered(id) => {
             let is_offer = |hold: &Hold| hold.is_live() && says_so(&hold.terms);
@@ -151,14 +151,14 @@ fn check_offers(writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
     let status = |id: WaitId| shared.waitlist.get(&id).map(|entry| entry.status);
     for (id, hold) in shared.holds.iter().filter(|(_, hold)| hold.is_live()) {
-        let Some(wait) = hold.terms.waitlist.as_deref().copied() else { continue };
+        let Some(wait) = hold.terms.waitlist() else { continue };
         if status(wait) != Some(Status::Offered(id)) {
             let found = format!("{:?}", status(wait));
             findings.add(named(wait, "of a hold"), format!("offered as {id}"), found);
         }
     }
     for (id, booking) in shared.bookings.iter() {
-        let Some(wait) = booking.terms.waitlist.as_deref().copied() else { continue };
+        let Some(wait) = booking.terms.waitlist() else { continue };
         // The entry is forgotten after some time.
         if status(wait).is_some_and(|status| status != Status::Used(id)) {
             let found = format!("{:?}", status(wait));

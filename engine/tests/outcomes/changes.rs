@@ -143,7 +143,7 @@ fn kept_nights_keep_their_price_and_new_ones_cost_what_they_cost_today() {
     world.offer(product, 0, 30, 4, 200_000);
     let longer = changed(&mut world, change(booking, to(4, 8)));
     assert_eq!(
-        longer.terms.lines[0].quote.prices,
+        longer.terms.lines[0].quote.nightly.prices().collect::<Vec<_>>(),
         [Amount(200_000), Amount(100_000), Amount(100_000), Amount(200_000)]
     );
     assert_eq!(longer.terms.total, Amount(6 * NIGHT_TOTAL));

@@ -7,7 +7,7 @@ use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::command::{Confirm, Extend, Hold, HoldLine, Release, Sweep};
 use holdfast_engine::ids::{HoldId, HotelIx, RatePlanIx, RoomTypeIx};
 use holdfast_engine::money::Amount;
-use holdfast_engine::quote::RoomQuote;
+use holdfast_engine::quote::{Breakdown, RoomQuote};
 use holdfast_engine::refusal::{Blocker, Layer, Reason};
 use holdfast_engine::stay::{RoomRequest, Stay, quote_room, standing_version};
 use holdfast_engine::{Code, Outcome, Principal, Refusal, Verb};
@@ -45,17 +45,20 @@ fn refusals_of_holds() -> BTreeSet<&'static str> {
     };
     let dates = |from: u16, to: u16| Stay { check_in: night(from), check_out: night(to) };
     let dear = RoomQuote {
-        prices: vec![Amount::MAX].into(),
-        extras: Vec::new().into(),
-        inclusive: true,
+        nightly: Breakdown {
+            prices: vec![Amount::MAX].into(),
+            extras: Vec::new().into(),
+            inclusive: true,
+            discounts: Vec::new().into(),
+            runs: Box::default(),
+        }
+        .into(),
         discount: Amount::ZERO,
-        discounts: Vec::new().into(),
         room: Amount::MAX,
         service: Amount::ZERO,
         vat: Amount::ZERO,
         fee: Amount::ZERO,
         total: Amount::MAX,
-        runs: Box::default(),
     };
     let version = standing_version(&world.reader, product.rate_plan);
     let rows = vec![

@@ -190,7 +190,7 @@ fn kept_nights_keep_their_taxes_and_new_ones_have_todays() {
     let one = changed(&mut world, change(booking, to(6, 7)));
     assert_eq!(one.terms.total, Amount(2 * NIGHT_TOTAL));
     assert_eq!(one.terms.lines.len(), 1, "both rooms are alike again");
-    assert!(one.terms.lines[0].quote.runs.is_empty());
+    assert!(one.terms.lines[0].quote.nightly.runs().is_empty());
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn golden_three_nights_that_are_taxed_alike_are_still_rounded_as_one_stay() {
     let booking = world.book(product, stay(5, 2), 1);
     let longer = changed(&mut world, change(booking, to(5, 8)));
     assert_eq!(longer.terms.total, Amount(435_923));
-    assert!(longer.terms.lines[0].quote.runs.is_empty());
+    assert!(longer.terms.lines[0].quote.nightly.runs().is_empty());
 }
 
 #[test]

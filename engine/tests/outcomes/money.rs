@@ -107,7 +107,7 @@ fn an_inconsistent_quote_is_recomputed() {
         |quote| quote.total = Amount(1),
         |quote| (quote.room, quote.total) = (Amount(-117_700), Amount(-100_000)),
         |quote| (quote.vat, quote.total) = (Amount::MAX, Amount::MIN),
-        |quote| quote.prices = vec![Amount(100_000); 2].into(),
+        |quote| quote.nightly.change(|full| full.prices = vec![Amount(100_000); 2].into()),
     ];
     for spoil in spoil {
         let mut spoilt = quote.clone();
@@ -203,7 +203,7 @@ fn room_and_extras(
     let plan = world.reader.rate_plan(product.rate_plan)?;
     let asked = RoomRequest::of(stay(3, 2), line);
     let (_, quote) = quote_room(&world.reader, &hotel, &plan, asked)?;
-    Some((quote.prices.to_vec(), quote.extras_listed()))
+    Some((quote.nightly.prices().collect(), quote.extras_listed()))
 }
 
 #[test]

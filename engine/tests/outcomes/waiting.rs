@@ -199,7 +199,7 @@ fn offers_are_made_in_order_of_arrival() {
     let hold = offer(&world, first).expect("in the same step");
     assert_eq!(status(&world, second), Status::Waiting);
     let terms = world.reader.hold(hold).unwrap();
-    assert_eq!((terms.terms.principal, terms.terms.waitlist.as_deref()), (SECOND, Some(&first)));
+    assert_eq!((terms.terms.principal, terms.terms.waitlist()), (SECOND, Some(first)));
     assert_eq!(terms.expires_ms, world.now + OFFER_MS);
     assert_eq!(world.cell(product.room_type, night(3)).held(), 1);
     // An offer that is not used lapses in time, and the next guest gets one.

@@ -307,9 +307,9 @@ impl HoldView {
             expires_at: Shown(Local::of(expires_ms, &names.zone)),
             extensions_left: names.extensions_max,
             booking_id: None,
-            client_reference: terms.client_reference.clone(),
-            promo_code: terms.promo.as_ref().map(|taken| taken.code.to_string()),
-            block_id: terms.block.as_ref().map(ToString::to_string),
+            client_reference: terms.client_reference().map(str::to_owned),
+            promo_code: terms.promo().map(|taken| taken.code.to_string()),
+            block_id: terms.block().map(|block| block.to_string()),
             created_at: Shown(Local::of(terms.created_ms, &names.zone)),
         }
     }

@@ -153,7 +153,7 @@ impl PublicIds {
                 nightly: if nightly { line.nightly_total() } else { Vec::new() },
             });
         }
-        let promo = terms.promo.as_ref().map(|taken| Taken { promo: taken.promo, off: taken.off });
+        let promo = terms.promo().map(|taken| Taken { promo: taken.promo, off: taken.off });
         Ok(TermsRecord {
             hold: terms.id,
             owner: terms.principal.into(),
@@ -163,9 +163,9 @@ impl PublicIds {
             total: terms.total,
             currency: terms.currency,
             tax_version: terms.tax_version,
-            client_reference: terms.client_reference.clone(),
-            block: terms.block.as_deref().copied(),
-            waitlist: terms.waitlist.as_deref().copied(),
+            client_reference: terms.client_reference().map(str::to_owned),
+            block: terms.block(),
+            waitlist: terms.waitlist(),
             promo,
         })
     }
@@ -271,7 +271,7 @@ impl Applied<'_> {
 /// command's principal.
 fn is_consequence(event: &Event) -> bool {
     match event {
-        Event::Held(terms, _) => terms.waitlist.is_some(),
+        Event::Held(terms, _) => terms.waitlist().is_some(),
         Event::HoldChanged(hold) => hold.status == hold::Status::Expired,
         Event::WaitlistChanged(entry) => {
             !matches!(entry.status, waitlist::Status::Waiting | waitlist::Status::Cancelled)

@@ -10,8 +10,7 @@ use super::portions::Portion;
 use super::promotion::Going;
 use crate::catalogue::RatePlan;
 use crate::civil::Night;
-use crate::few::Few;
-use crate::hold::Line;
+use crate::hold::{Line, Lines};
 use crate::money::{Amount, split};
 use crate::quote::runs::{Shares, in_runs};
 use crate::quote::{self, Discount, Nights, RoomQuote, Taxes};
@@ -23,8 +22,8 @@ pub(super) fn price(
     change: &Change<'_>,
     portions: &[Portion<'_>],
     going: Going,
-) -> Result<(Few<Line, 1>, Amount), Refusal> {
-    let mut lines = Few::default();
+) -> Result<(Lines, Amount), Refusal> {
+    let mut lines = Lines::default();
     let mut total = Amount::ZERO;
     for portion in portions {
         let line = price_portion(change, portion, going)?;
@@ -96,13 +95,13 @@ impl Rooms<'_> {
         let until = before.check_out.clamp(from, stay.check_out);
         let ahead = Stay { check_in: stay.check_in, check_out: from };
         let behind = Stay { check_in: until, check_out: stay.check_out };
-        let mut nights = self.list_on_basis(ahead, quote.inclusive)?;
+        let mut nights = self.list_on_basis(ahead, quote.nightly.inclusive())?;
         let first = usize::from(from.0.saturating_sub(before.check_in.0));
         let count = usize::from(until.0 - from.0);
-        let prices = quote.prices.iter().skip(first).take(count).copied().collect();
-        let extras = quote.extras.iter().skip(first).take(count).copied().collect();
+        let prices = quote.nightly.prices().skip(first).take(count).collect();
+        let extras = quote.nightly.extras().iter().skip(first).take(count).copied().collect();
         append(&mut nights, Nights { prices, extras });
-        append(&mut nights, self.list_on_basis(behind, quote.inclusive)?);
+        append(&mut nights, self.list_on_basis(behind, quote.nightly.inclusive())?);
         if nights.extras.iter().all(|&extra| extra == Amount::ZERO) {
             // None of the remaining nights has extras: leave the list empty.
             nights.extras.clear();
@@ -118,7 +117,7 @@ impl Rooms<'_> {
         let had = quote.shares(change.taxes_made(before.check_in));
         shares.push_part(&had, from.0.saturating_sub(before.check_in.0), until.0 - from.0);
         shares.push(behind.nights(), change.taxes_today());
-        change.quote(nights, quote.inclusive, discounts, &shares)
+        change.quote(nights, quote.nightly.inclusive(), discounts, &shares)
     }
 
     /// Today's prices of some nights, converted to the basis of the booking: with or without taxes.

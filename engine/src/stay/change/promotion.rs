@@ -21,14 +21,14 @@ pub(super) struct Going {
 
 impl Change<'_> {
     fn promo(&self) -> Option<Promo> {
-        let taken = self.terms.promo.as_deref()?;
+        let taken = self.terms.promo()?;
         self.shared.promos.get(&taken.promo)
     }
 
     /// How the booking's promotion applies after the change, without regard to the money it has
     /// left.
     pub(super) fn going(&self) -> Going {
-        let Some(taken) = self.terms.promo.as_deref() else { return Going::default() };
+        let Some(taken) = self.terms.promo() else { return Going::default() };
         let stay = self.moment.stay;
         if stay.nights() < taken.min_nights && stay.nights() < self.terms.nights() {
             return Going { lost: true, discount: None };
@@ -44,7 +44,7 @@ impl Change<'_> {
 
     /// Whether the promotion has enough money for the discounts of these lines.
     pub(super) fn affords(&self, lines: &[Line]) -> bool {
-        let (Some(taken), Some(promo)) = (self.terms.promo.as_deref(), self.promo()) else {
+        let (Some(taken), Some(promo)) = (self.terms.promo(), self.promo()) else {
             return true;
         };
         let more = promo::off(lines).and_then(|off| off.checked_sub(taken.off));
@@ -54,7 +54,7 @@ impl Change<'_> {
     /// What the changed booking has of the promotion; `None` if nothing, or if the promotion was
     /// forgotten.
     pub(super) fn taken(&self, going: Going, lines: &[Line]) -> Option<Box<Taken>> {
-        let taken = self.terms.promo.as_deref().filter(|_| !going.lost)?;
+        let taken = self.terms.promo().filter(|_| !going.lost)?;
         self.promo()?;
         let off = promo::off(lines)?;
         (off > Amount::ZERO || going.discount.is_some())

@@ -56,7 +56,7 @@ fn a_promotion_that_is_miscounted_overdrawn_or_lost_is_found() {
     found("list", unlist, &named("promos", format!("{id} in a list"), "SAVE", "nowhere"));
     let forget = |house: &mut House| {
         give(house);
-        let forget = |hold: &mut crate::hold::Hold| Arc::make_mut(&mut hold.terms).promo = None;
+        let forget = |hold: &mut crate::hold::Hold| Arc::make_mut(&mut hold.terms).set_promo(None);
         house.writer.shared.holds.change(&HoldId(901), forget).unwrap();
     };
     let was = format!("10000 reserved of {id} until {}", NIGHT.plus(1));

@@ -123,12 +123,13 @@ impl Writer {
             rates: Self::words(shared.rate_plans.len(), |row| shared.rates.row(row))
                 .wrapping_add(self.digest_overlays()),
             catalogue: self.digest_catalogue(),
-            holds: Sum::of_table(&shared.holds, |_, hold| {
-                let terms = Arc::clone(&hold.terms);
-                (terms, hold.status, hold.expires_ms, hold.extensions, hold.ended_ms)
+            holds: Sum::of_table(&shared.holds, |_, record| {
+                let hold = record.unpack();
+                (hold.terms, hold.status, hold.expires_ms, hold.extensions, hold.ended_ms)
             }),
             bookings: self.digest_bookings(),
-            keys: Sum::of_table(&shared.keys, |key, stored| {
+            keys: Sum::of_table(&shared.keys, |key, answer| {
+                let stored = answer.unpack();
                 (*key, stored.fingerprint, stored.at_ms, digest_outcome(&stored.outcome))
             }),
             references: self.digest_references(),

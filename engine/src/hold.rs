@@ -4,10 +4,12 @@ mod basis;
 mod form;
 mod lines;
 mod links;
+mod record;
 
 pub use basis::Basis;
 pub use lines::Lines;
 pub use links::Links;
+pub(crate) use record::Record;
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -192,6 +194,12 @@ pub enum Status {
     Expired,
 }
 
+impl Status {
+    const fn is_live(self) -> bool {
+        matches!(self, Self::Active | Self::Confirming(_))
+    }
+}
+
 /// The payment that a hold waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Confirming {
@@ -228,6 +236,6 @@ impl Hold {
     /// Whether its rooms are still counted as held in the cells.
     #[must_use]
     pub const fn is_live(&self) -> bool {
-        matches!(self.status, Status::Active | Status::Confirming(_))
+        self.status.is_live()
     }
 }

@@ -4,6 +4,8 @@
 //! one without a value.
 #![allow(unsafe_code)] // One intrinsic, which reads nothing.
 
+use std::sync::Arc;
+
 /// Loads the cache line with the first byte of `value`.
 #[inline(always)]
 pub fn prefetch<T: ?Sized>(value: *const T) {
@@ -15,6 +17,12 @@ pub fn prefetch<T: ?Sized>(value: *const T) {
     }
     #[cfg(not(target_arch = "x86_64"))]
     let _ = value;
+}
+
+/// Loads the reference count of a shared value, which lies two words before the value.
+#[inline(always)]
+pub fn prefetch_count<T>(value: &Arc<T>) {
+    prefetch(Arc::as_ptr(value).cast::<usize>().wrapping_sub(2));
 }
 
 /// Bytes of a cache line.

@@ -26,6 +26,7 @@ mod retirement;
 mod share;
 pub(crate) mod shared;
 mod standing;
+mod usage;
 mod versions;
 mod waitlist;
 mod writer;

@@ -94,7 +94,7 @@ impl Steps for LeaveWaitlist {
         let entry = writer.waitlist_entry_for(self.id, self.principal).ok_or(Code::NotFound)?;
         let offer = match entry.status {
             Status::Waiting => None,
-            Status::Offered(hold) => writer.shared.holds.get(&hold),
+            Status::Offered(hold) => writer.shared.hold(hold),
             Status::Used(_) => return Err(Code::WaitlistState.into()),
             Status::Lapsed | Status::Cancelled | Status::Closed => {
                 return Err(Outcome::Waitlist(entry).into());

@@ -1,7 +1,8 @@
 //! Read access to the writer's data, for verification.
 
 use super::Writer;
-use super::ledger::Usage;
+#[cfg(test)]
+use super::usage::Usage;
 #[cfg(test)]
 use crate::archive::Archived;
 use crate::civil::{LogTimeMs, Night};
@@ -10,13 +11,9 @@ use crate::ids::{BookingId, HoldId, HotelIx};
 use crate::limits::REFERENCE_DAYS_KEPT;
 
 impl Writer {
-    pub(crate) fn usage_of(&self, guest: u128) -> Option<Usage> {
-        self.usage.get(&guest)
-    }
-
     /// In no order.
     pub(crate) fn guests_with_usage(&self) -> impl Iterator<Item = u128> {
-        self.usage.iter().map(|(guest, _)| guest)
+        self.usage.iter().map(|(guest, _)| guest.0)
     }
 
     /// Every client reference with its hold and booking, in no order.
@@ -30,7 +27,7 @@ impl Writer {
     pub(crate) fn is_of_ended_hold(&self, name: &(Principal, String)) -> bool {
         let kept = self.references.look(name, |known| (known.hold, known.booking, known.until));
         kept.is_some_and(|(hold, booking, until)| {
-            let is_live = self.shared.holds.look(&hold, crate::hold::Hold::is_live);
+            let is_live = self.shared.holds.look(&hold, crate::hold::Record::is_live);
             booking.is_none() && until.is_some() && is_live != Some(true)
         })
     }
@@ -93,10 +90,16 @@ impl Writer {
 /// Corruptions that only a defect of the writer could cause, to test the checks that find them.
 #[cfg(test)]
 impl Writer {
+    pub(crate) fn plant_hold(&mut self, id: HoldId, change: impl FnOnce(&mut crate::hold::Hold)) {
+        let mut hold = self.shared.hold(id).unwrap();
+        change(&mut hold);
+        self.shared.holds.insert(id, hold.into());
+    }
+
     pub(crate) fn plant_usage(&mut self, guest: u128, change: impl FnOnce(&mut Usage)) {
-        let mut usage = self.usage.get(&guest).unwrap_or_default();
+        let mut usage = self.usage_of(guest).unwrap_or_default();
         change(&mut usage);
-        self.usage.insert(guest, usage);
+        self.usage.insert(crate::ids::UserId(guest), usage.into());
     }
 
     pub(crate) fn plant_reference(&mut self, name: (Principal, &str), hold: Option<HoldId>) {

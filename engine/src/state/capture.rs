@@ -22,9 +22,10 @@ pub use load::{Decoded, LoadError, Loading};
 pub use part::Part;
 
 use super::expiry;
-use super::ledger::Usage;
+use super::keys::Key;
 use super::listing::Listing;
 use super::references::Reference;
+use super::usage::Usages;
 use super::{Shared, Writer};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::{Encode, encode_into};
@@ -49,12 +50,12 @@ pub struct Capture {
     head: Head,
     versions: Vec<(Versioned, u32)>,
     shared: Arc<Shared>,
-    usage: Arc<Table<u128, Usage>>,
+    usage: Arc<Usages>,
     references: Arc<Table<Name, Reference, RandomState>>,
     quote_versions: Vec<u64>,
     promised_at: Vec<u64>,
     closures: Closures,
-    keys_by_age: Kept<(LogTimeMs, u128)>,
+    keys_by_age: Kept<(LogTimeMs, Key)>,
     references_until: BTreeMap<Night, Kept<Name>>,
     expiry: expiry::Kept,
     ended: Kept<(LogTimeMs, HoldId)>,
@@ -267,8 +268,8 @@ impl Capture {
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
         let (n, shared) = (self.number, &self.shared);
-        shared.holds.captured(n, |_, hold| out.put(Part::Holds, hold))?;
-        shared.keys.captured(n, |key, stored| out.put(Part::Keys, &(key, stored)))?;
+        shared.holds.captured(n, |_, hold| out.put(Part::Holds, &hold.unpack()))?;
+        shared.keys.captured(n, |key, stored| out.put(Part::Keys, &(key, stored.unpack())))?;
         shared.bookings.captured(n, |_, booking| out.put(Part::Bookings, booking))?;
         shared.bookings_of.captured(n, |of, list: &Listing| {
             let first = u64::try_from(list.first()).unwrap_or(u64::MAX);
@@ -286,7 +287,7 @@ impl Capture {
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
         let (n, shared) = (self.number, &self.shared);
-        self.usage.captured(n, |guest, usage| out.put(Part::Usage, &(guest, usage)))?;
+        self.usage.captured(n, |guest, usage| out.put(Part::Usage, &(guest, usage.unpack())))?;
         self.references.captured(n, |name, known| out.put(Part::References, &(name, known)))?;
         shared.sources.captured(n, |name, seq| out.put(Part::Sources, &(name, seq)))?;
         shared.guest_keys.captured(n, |guest, keys| out.put(Part::GuestKeys, &(guest, keys)))?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Writer;
 use crate::command::Due;
-use crate::hold::Hold;
+use crate::hold::Record;
 use crate::ids::{HoldId, HotelIx, PartnerId};
 use crate::limits::ENDED_HOLD_MS_SURE;
 
@@ -40,7 +40,7 @@ impl Writer {
         match due {
             Due::Hotel(hotel) => in_hotel(&hotel),
             Due::Guest(guest) => {
-                let is_due = |hold: &Hold| hold.is_live() && hold.expires_ms <= now;
+                let is_due = |hold: &Record| hold.is_due(now);
                 let mut holds = self.holds_of(guest).into_iter();
                 holds.any(|hold| self.shared.holds.look(&hold, is_due) == Some(true))
             }
@@ -53,8 +53,7 @@ impl Writer {
 
     /// The live holds of a guest.
     fn holds_of(&self, guest: u128) -> Vec<HoldId> {
-        let holds = |usage: &super::ledger::Usage| usage.holds.to_vec();
-        self.usage.look(&guest, holds).unwrap_or_default()
+        self.usage_of(guest).unwrap_or_default().holds.to_vec()
     }
 
     fn hotels_of(&self, partner: PartnerId) -> Arc<Vec<HotelIx>> {

@@ -11,7 +11,7 @@ use std::collections::{BinaryHeap, VecDeque};
 use super::Writer;
 use super::prefetching::COMMANDS_AHEAD;
 use crate::civil::LogTimeMs;
-use crate::hold::{Hold, Status};
+use crate::hold::{Record, Status};
 use crate::ids::{HoldId, HotelIx};
 use crate::prefetch::{prefetch, prefetch_lines};
 
@@ -163,7 +163,7 @@ impl Writer {
     /// Expires the hold if it is live and due. Returns whether it was.
     pub(crate) fn expire_if_due(&mut self, id: HoldId) -> bool {
         let now = self.now_ms;
-        let is_due = |hold: &Hold| (hold.is_live() && hold.expires_ms <= now).then(|| hold.clone());
+        let is_due = |hold: &Record| hold.is_due(now).then(|| hold.unpack());
         let Some(hold) = self.shared.holds.look(&id, is_due).flatten() else { return false };
         self.end_hold(hold, Status::Expired);
         true

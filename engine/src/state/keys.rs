@@ -3,16 +3,17 @@
 //! Doors read the table while apply writes it. **Invariant**: an answer is kept for at least
 //! [`KEY_MS_SURE`]; a command that needs its place sooner is refused.
 
-use std::sync::Arc;
+mod answer;
+
+pub(crate) use answer::Answer;
 
 use super::owners::{Kept as Share, Owners};
 use super::prefetching::COMMANDS_AHEAD;
 use crate::civil::LogTimeMs;
-use crate::codec::{Decode, Encode};
+use crate::codec::{Decode, Encode, encoded_as};
 use crate::command::Idempotency;
 use crate::limits::{KEY_MS_KEPT, KEY_MS_SURE};
 use crate::outcome::Outcome;
-use crate::prefetch::prefetch;
 use crate::storage::{Kept, Queue, Table};
 
 /// A stored answer.
@@ -24,13 +25,20 @@ pub struct Stored {
     pub at_ms: LogTimeMs,
 }
 
+/// An idempotency key, aligned like an id so that records and queue entries have no padding.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[repr(C, packed(8))]
+pub(crate) struct Key(pub u128);
+
+encoded_as!(Key, u128, |key| key.0, |bits| Some(Self(bits)));
+
 /// The part that doors read.
-pub type Keys = Table<u128, Stored>;
+pub(crate) type Keys = Table<Key, Answer>;
 
 /// The writer's part: which keys to forget, oldest first.
 #[derive(Debug, Default)]
 pub struct Forgetting {
-    by_age: Queue<(LogTimeMs, u128)>,
+    by_age: Queue<(LogTimeMs, Key)>,
 }
 
 impl Forgetting {
@@ -53,17 +61,17 @@ impl Forgetting {
         if let Some(owner) = Idempotency::owner_of(key) {
             owners.add(owner, Share::Keys);
         }
-        self.by_age.push((stored.at_ms, key));
-        keys.add(key, stored);
+        self.by_age.push((stored.at_ms, Key(key)));
+        keys.add(Key(key), stored.into());
     }
 
     /// When each answer was given, and its key, oldest first.
     pub fn by_age(&self) -> impl Iterator<Item = (LogTimeMs, u128)> {
-        self.by_age.iter().copied()
+        self.by_age.iter().map(|&(at, key)| (at, key.0))
     }
 
     /// The current order of ages, for a capture.
-    pub(super) fn keep(&mut self) -> Kept<(LogTimeMs, u128)> {
+    pub(super) fn keep(&mut self) -> Kept<(LogTimeMs, Key)> {
         self.by_age.keep()
     }
 
@@ -72,7 +80,7 @@ impl Forgetting {
         if let Some(owner) = Idempotency::owner_of(key) {
             owners.add(owner, Share::Keys);
         }
-        self.by_age.push((at, key));
+        self.by_age.push((at, Key(key)));
     }
 
     /// Forgets at most `max` answers that are old enough. Returns how many.
@@ -92,14 +100,7 @@ impl Forgetting {
         next().for_each(|(_, key)| keys.prefetch(key));
         next().for_each(|(_, key)| keys.prefetch_record::<3>(key));
         for (_, key) in next() {
-            keys.look(key, |stored| match &stored.outcome {
-                Outcome::Held { terms, .. } => prefetch(Arc::as_ptr(terms)),
-                Outcome::Booked(booking) | Outcome::Cancelled(booking) => {
-                    prefetch(Arc::as_ptr(booking));
-                }
-                Outcome::HoldChanged(hold) => prefetch(Arc::as_ptr(hold)),
-                _ => {}
-            });
+            keys.look(key, Answer::prefetch);
         }
     }
 
@@ -113,7 +114,7 @@ impl Forgetting {
                 self.prefetch_oldest(keys);
             }
             keys.remove(&key);
-            if let Some(owner) = Idempotency::owner_of(key) {
+            if let Some(owner) = Idempotency::owner_of(key.0) {
                 owners.remove(owner, Share::Keys);
             }
             self.by_age.pop();

@@ -4,37 +4,27 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::Writer;
 use super::blocks::Returned;
 use super::owners::Kept;
 use super::references::Reference;
+use super::{Writer, usage};
 use crate::admission::Demand;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::Hotel;
-use crate::codec::{Decode, Encode};
 use crate::command::{self, Due, Principal, Stop};
 use crate::event::Event;
-use crate::few::Few;
 use crate::hold::{Hold, Line, Status, Terms};
-use crate::ids::{HoldId, RoomTypeIx};
+use crate::ids::{HoldId, RoomTypeIx, UserId};
 use crate::inventory::Cell;
 use crate::limits::ROOMS_PER_CELL_MAX;
 use crate::outcome::Outcome;
 use crate::refusal::{Cap, Code, Refusal};
 use crate::stay::Stay;
 
-/// What one guest has in live holds.
-#[derive(Debug, Clone, Default, Encode, Decode)]
-pub(crate) struct Usage {
-    pub(crate) holds: Few<HoldId, 2>,
-    pub(crate) rooms: u64,
-    pub(crate) room_nights: u64,
-}
-
 impl Writer {
     /// The hold, if the principal may access it.
     pub(crate) fn hold_for(&self, id: HoldId, principal: Principal) -> Option<Hold> {
-        let hold = self.shared.holds.get(&id)?;
+        let hold = self.shared.hold(id)?;
         let partner = self.shared.hotels.get(hold.terms.hotel.0)?.as_ref()?.partner;
         principal.may_touch(hold.terms.principal, partner).then_some(hold)
     }
@@ -144,47 +134,20 @@ impl Writer {
         let Terms { id, hotel, principal, .. } = *terms;
         self.track(hotel, hold.expires_ms, id);
         if let Principal::Guest(guest) = principal {
-            self.add_usage(guest, terms);
+            self.add_usage(UserId(guest), terms);
         }
         self.put_reference(principal, terms.client_reference(), Reference::live(id));
         self.reserve_promo(terms);
         // A revived hold already has a record.
-        if self.shared.holds.insert(id, hold).is_none() {
+        if self.shared.holds.insert(id, hold.into()).is_none() {
             self.holds_count += 1;
             self.owners.add(principal.owner(), Kept::Holds);
         }
     }
 
-    fn add_usage(&self, guest: u128, terms: &Terms) {
-        let (rooms, nights) = (u64::from(terms.rooms()), u64::from(terms.nights()));
-        let add = |usage: &mut Usage| {
-            usage.holds.push(terms.id);
-            usage.rooms += rooms;
-            usage.room_nights += rooms * nights;
-        };
-        if self.usage.change(&guest, add).is_none() {
-            let mut usage = Usage::default();
-            add(&mut usage);
-            self.usage.add(guest, usage);
-        }
-    }
-
-    fn subtract_usage(&self, guest: u128, terms: &Terms) {
-        let (rooms, nights) = (u64::from(terms.rooms()), u64::from(terms.nights()));
-        let is_left = self.usage.change(&guest, |usage| {
-            usage.holds.retain(|id| *id != terms.id);
-            usage.rooms = self.less_usage(usage.rooms, rooms);
-            usage.room_nights = self.less_usage(usage.room_nights, rooms * nights);
-            !usage.holds.is_empty()
-        });
-        if is_left == Some(false) {
-            self.usage.remove(&guest);
-        }
-    }
-
     /// Stores the new status or expiry of a hold that stays live.
     pub(crate) fn put_live_hold(&mut self, hold: &Hold) {
-        self.shared.holds.insert(hold.terms.id, hold.clone());
+        self.shared.holds.insert(hold.terms.id, hold.clone().into());
         // Add the new entry before the old one is dropped: so the published earliest expiry is
         // never later than the real one.
         self.track(hold.terms.hotel, hold.expires_ms, hold.terms.id);
@@ -217,11 +180,11 @@ impl Writer {
     fn close_hold(&mut self, hold: &mut Hold) {
         hold.ended_ms = Some(self.now_ms);
         let terms = &hold.terms;
-        self.shared.holds.insert(terms.id, hold.clone());
+        self.shared.holds.insert(terms.id, hold.clone().into());
         self.ended.push((self.now_ms, terms.id));
         self.untrack(terms.hotel);
         if let Principal::Guest(guest) = terms.principal {
-            self.subtract_usage(guest, terms);
+            self.subtract_usage(UserId(guest), terms);
         }
     }
 
@@ -275,17 +238,15 @@ impl Writer {
         let room_nights = rooms * u64::from(wish.stay.nights());
         let quota = settings.quota;
         let room_nights_max = quota.room_nights.max(hotel.draft.max_stay.into());
-        let passed = |usage: &Usage| {
-            if usage.holds.len() >= quota.holds as usize {
-                Some(Cap::Holds)
-            } else if usage.rooms + rooms > u64::from(quota.rooms) {
-                Some(Cap::Rooms)
-            } else {
-                let sum = usage.room_nights + room_nights;
-                (sum > u64::from(room_nights_max)).then_some(Cap::RoomNights)
-            }
+        let used = self.usage.look(&UserId(guest), usage::Packed::counts);
+        let (holds, rooms_used, room_nights_used) = used.unwrap_or_default();
+        let cap = if holds >= quota.holds as usize {
+            Some(Cap::Holds)
+        } else if rooms_used + rooms > u64::from(quota.rooms) {
+            Some(Cap::Rooms)
+        } else {
+            (room_nights_used + room_nights > u64::from(room_nights_max)).then_some(Cap::RoomNights)
         };
-        let cap = self.usage.look(&guest, passed).unwrap_or_else(|| passed(&Usage::default()));
         if let Some(cap) = cap {
             self.check_settled(Due::Guest(guest))?;
             return Err(Refusal { cap: Some(cap), ..Code::QuotaExceeded.into() }.into());

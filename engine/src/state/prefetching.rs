@@ -9,9 +9,10 @@ use std::sync::Arc;
 
 use super::Writer;
 use super::hotel_holds::HotelHolds;
+use super::keys::Key;
 use crate::command::{Command, Principal, Verb};
 use crate::hold::Terms;
-use crate::ids::{HoldId, HotelIx};
+use crate::ids::{HoldId, HotelIx, UserId};
 use crate::prefetch::{prefetch, prefetch_lines};
 use crate::stay::Stay;
 
@@ -36,7 +37,7 @@ impl Writer {
         }
         for command in commands {
             if let Some(idempotency) = &command.idempotency {
-                self.shared.keys.prefetch(&idempotency.key);
+                self.shared.keys.prefetch(&Key(idempotency.key));
             }
             match &command.verb {
                 Verb::Hold(hold) => {
@@ -75,7 +76,7 @@ impl Writer {
                     self.shared.rate_plans.prefetch_record::<4>(line.rate_plan.0);
                 }
                 if let Principal::Guest(guest) = hold.principal {
-                    self.usage.prefetch_record::<2>(&guest);
+                    self.usage.prefetch_record::<2>(&UserId(guest));
                 }
             }
             if let Verb::Confirm(confirm) = &command.verb {
@@ -176,7 +177,7 @@ impl Writer {
         for hold in holds() {
             self.with_terms(hold, |terms| {
                 if let Principal::Guest(guest) = terms.principal {
-                    self.usage.prefetch_record::<2>(&guest);
+                    self.usage.prefetch_record::<2>(&UserId(guest));
                 }
                 let stay = Stay { check_in: terms.check_in, check_out: terms.check_out };
                 for line in &terms.lines {
@@ -237,7 +238,7 @@ impl Writer {
 
     fn prefetch_usage(&self, principal: Principal) {
         if let Principal::Guest(guest) = principal {
-            self.usage.prefetch(&guest);
+            self.usage.prefetch(&UserId(guest));
         }
     }
 }

@@ -6,15 +6,14 @@ use std::sync::atomic::Ordering;
 
 use super::Shared;
 use super::arrivals::Dates;
-use super::keys::Stored;
+use super::keys::{Answer, Key, Stored};
 use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
 use crate::civil::Night;
-use crate::hold::Hold;
 use crate::ids::{
-    BlockId, BookingId, HoldId, HotelId, HotelIx, PartnerId, PromoId, RatePlanId, RatePlanIx,
-    RoomTypeId, RoomTypeIx, WaitId,
+    BlockId, BookingId, HotelId, HotelIx, PartnerId, PromoId, RatePlanId, RatePlanIx, RoomTypeId,
+    RoomTypeIx, WaitId,
 };
 use crate::inventory::Cell;
 use crate::promo::{Promo, PromoCode};
@@ -107,11 +106,6 @@ impl Reader {
     }
 
     #[must_use]
-    pub fn hold(&self, id: HoldId) -> Option<Hold> {
-        self.shared.holds.get(&id)
-    }
-
-    #[must_use]
     pub fn booking(&self, id: BookingId) -> Option<Arc<Booking>> {
         self.shared.bookings.get(&id)
     }
@@ -149,7 +143,7 @@ impl Reader {
     /// The stored answer of an idempotency key.
     #[must_use]
     pub fn stored(&self, key: u128) -> Option<Stored> {
-        self.shared.keys.get(&key)
+        self.shared.keys.look(&Key(key), Answer::unpack)
     }
 
     /// A wrapped key of a guest.

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::Writer;
-use super::ledger::Usage;
 use crate::command::Hold;
 use crate::hold::Terms;
 use crate::ids::RoomTypeIx;
@@ -54,10 +53,9 @@ impl Writer {
 
     /// The guest's live holds that took free rooms of this hotel.
     fn held_by(&self, guest: u128, wish: &Hold) -> Vec<Arc<Terms>> {
-        let holds = |usage: &Usage| usage.holds.clone();
-        let holds = self.usage.look(&guest, holds).unwrap_or_default();
+        let holds = self.usage_of(guest).unwrap_or_default().holds;
         let terms = holds.iter().filter_map(|id| {
-            let terms = |hold: &crate::hold::Hold| Arc::clone(&hold.terms);
+            let terms = |hold: &crate::hold::Record| Arc::clone(&hold.terms);
             self.shared.holds.look(id, terms)
         });
         terms.filter(|terms| terms.hotel == wish.hotel && terms.block().is_none()).collect()

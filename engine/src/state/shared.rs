@@ -20,7 +20,7 @@ use crate::catalogue::{Hotel, Partner, RatePlan, RoomType, TaxProfile};
 use crate::civil::{LogTimeMs, Night};
 use crate::command::{Genesis, Principal};
 use crate::hash::BuildFolded;
-use crate::hold::Hold;
+use crate::hold::{Hold, Record};
 use crate::ids::{
     BlockId, BookingId, HoldId, HotelIx, PartnerId, PromoId, RatePlanIx, RoomTypeIx, WaitId,
 };
@@ -74,7 +74,7 @@ pub struct Shared {
     pub(crate) rate_plan_ids: Ids,
     pub(crate) places: Places,
     pub(crate) summaries: Summaries,
-    pub(crate) holds: Table<HoldId, Hold>,
+    pub(crate) holds: Table<HoldId, Record>,
     pub(crate) bookings: Table<BookingId, Arc<Booking>>,
     pub(crate) bookings_of: Table<Principal, Listing>,
     pub(crate) arrivals: Arrivals,
@@ -321,9 +321,15 @@ impl Shared {
         self.earliest_expiries.set(hotel.0, at.unwrap_or_default().0);
     }
 
+    /// A hold in its current state.
+    #[must_use]
+    pub fn hold(&self, id: HoldId) -> Option<Hold> {
+        self.holds.look(&id, Record::unpack)
+    }
+
     /// Whether a hold is live and has this expiry.
     pub(crate) fn stands(&self, hold: HoldId, at: LogTimeMs) -> bool {
-        let is_so = |hold: &Hold| hold.is_live() && hold.expires_ms == at;
+        let is_so = |hold: &Record| hold.live_until() == Some(at);
         self.holds.look(&hold, is_so) == Some(true)
     }
 

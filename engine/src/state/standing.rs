@@ -46,7 +46,7 @@ impl Writer {
         found.bookings.sort_unstable();
         found.bookings.truncate(NAMED_BOOKINGS_MAX);
         let live = |(at, id)| {
-            let hold = self.shared.holds.get(&id)?;
+            let hold = self.shared.hold(id)?;
             (hold.is_live() && hold.expires_ms == at).then_some(hold)
         };
         let entries = self.hotel_holds.get(hotel.at()).into_iter().flat_map(HotelHolds::entries);

@@ -17,19 +17,19 @@ use super::closures::Closures;
 use super::damage::Damage;
 use super::expiry::Expiry;
 use super::hotel_holds::HotelHolds;
-use super::keys::{Forgetting, Stored};
-use super::ledger::Usage;
+use super::keys::{Answer, Forgetting, Key, Stored};
 use super::owners::{Kept, Owners};
 use super::prefetching::COMMANDS_AHEAD;
 use super::references::{NamesOf, Reference};
 use super::retirement::Pass;
+use super::usage::Usages;
 use super::waitlist::Waiting;
 use crate::archive::Archived;
 use crate::catalogue::{Hotel, Offering, RoomType};
 use crate::civil::{LogTimeMs, Night};
 use crate::command::{Batch, Command, Due, Principal, Steps, Stop, Verb};
 use crate::event::{Before, Event, Position};
-use crate::hold::Hold;
+use crate::hold::Record;
 use crate::ids::{HoldId, HotelIx, PartnerId, RatePlanIx, RoomTypeIx};
 use crate::limits::{ENDED_HOLD_MS_KEPT, FORGET_MAX, LOG_TIME_MS_MAX};
 use crate::outcome::Outcome;
@@ -59,7 +59,7 @@ pub struct Writer {
     pub(crate) closures: Closures,
     pub(super) keys: Forgetting,
     pub(super) hotel_holds: Vec<HotelHolds>,
-    pub(super) usage: Arc<Table<u128, Usage>>,
+    pub(super) usage: Arc<Usages>,
     /// Derived from the records.
     pub(crate) owners: Owners,
     /// Hashed with a secret, because clients choose the names.
@@ -190,14 +190,15 @@ impl Writer {
         let Some(idempotency) = command.idempotency else {
             return self.run(&command.verb);
         };
-        let replay = |stored: &Stored| {
+        let replay = |answer: &Answer| {
+            let stored = answer.unpack();
             if idempotency.repeats(stored.fingerprint) {
-                Outcome::Replayed(Arc::new(stored.outcome.clone()))
+                Outcome::Replayed(Arc::new(stored.outcome))
             } else {
                 Code::KeyReused.into()
             }
         };
-        if let Some(outcome) = self.shared.keys.look(&idempotency.key, replay) {
+        if let Some(outcome) = self.shared.keys.look(&Key(idempotency.key), replay) {
             return outcome;
         }
         if let Err(refusal) = self.check_key_share(idempotency) {
@@ -294,7 +295,8 @@ impl Writer {
             }
             self.ended.pop();
             // A hold that was revived since has another end, or none, and stays.
-            let whose = |hold: &Hold| (hold.ended_ms == Some(at)).then_some(hold.terms.principal);
+            let whose =
+                |hold: &Record| (hold.ended_ms() == Some(at)).then_some(hold.terms.principal);
             if let Some(principal) = self.shared.holds.look(&hold, whose).flatten() {
                 self.shared.holds.remove(&hold);
                 self.owners.remove(principal.owner(), Kept::Holds);

@@ -91,7 +91,7 @@ impl<K: Eq + Hash, V, S: BuildHasher> Table<K, V, S> {
         places.fresh as usize - places.free.len()
     }
 
-    #[must_use]
+    #[cfg(test)]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -109,7 +109,7 @@ impl Books {
         let first = shared.window().map_or(Night(0), |window| window.0);
         let mut books = Self { first, ..Self::default() };
         let mut unused = BTreeSet::new();
-        for (id, hold) in shared.holds.iter() {
+        for (id, hold) in shared.holds.iter().map(|(id, record)| (id, record.unpack())) {
             books.put(Owner::Hold(id), claim_of_hold(&hold), &mut unused);
         }
         for (id, booking) in shared.bookings.iter() {
@@ -127,7 +127,7 @@ impl Books {
     /// to `touched`.
     pub fn refresh(&mut self, owner: Owner, shared: &Shared, touched: &mut BTreeSet<CellKey>) {
         let claim = match owner {
-            Owner::Hold(id) => shared.holds.get(&id).and_then(|hold| claim_of_hold(&hold)),
+            Owner::Hold(id) => shared.hold(id).and_then(|hold| claim_of_hold(&hold)),
             Owner::Booking(id) => {
                 let booking = shared.bookings.get(&id);
                 booking.and_then(|booking| claim_of_booking(&booking, self.first))

@@ -22,6 +22,7 @@ use crate::ids::{
     UserId,
 };
 use crate::inventory::Cell;
+use crate::state::keys::Key;
 use crate::stay::Stay;
 use crate::{Night, Verb};
 
@@ -105,7 +106,7 @@ fn a_pickup_that_is_miscounted_and_a_block_that_is_lost_are_found() {
             release_on: None,
         };
         house.run(Verb::AddBlock(AddBlock { id, hotel: HotelIx(0), principal: OWNER, draft }));
-        let terms = house.writer.shared.holds.get(&HoldId(511)).unwrap().terms.clone();
+        let terms = house.writer.shared.hold(HoldId(511)).unwrap().terms.clone();
         let line = HoldLine {
             room_type,
             rate_plan: RatePlanIx(1),
@@ -191,7 +192,7 @@ fn bookings_whose_terms_were_swapped_are_found() {
 #[test]
 fn a_record_lost_from_its_table_is_found() {
     let house = House::new();
-    let until = house.writer.shared.holds.get(&HELD).unwrap().expires_ms;
+    let until = house.writer.shared.hold(HELD).unwrap().expires_ms;
     let to = NIGHT.plus(2);
     let held = format!("1 held of room type 0 {NIGHT} to {to} until {until} ms");
     let lose = |house: &mut House| drop(house.writer.shared.holds.remove(&HELD));
@@ -211,9 +212,9 @@ fn a_record_lost_from_its_table_is_found() {
 #[test]
 fn a_hold_that_lives_longer_than_any_event_said_is_found() {
     let later = |house: &mut House| {
-        house.writer.shared.holds.change(&HELD, |hold| hold.expires_ms += 1).unwrap();
+        house.writer.plant_hold(HELD, |hold| hold.expires_ms += 1);
     };
-    let until = House::new().writer.shared.holds.get(&HELD).unwrap().expires_ms;
+    let until = House::new().writer.shared.hold(HELD).unwrap().expires_ms;
     let words =
         |until| format!("1 held of room type 0 {NIGHT} to {} until {until} ms", NIGHT.plus(2));
     found("later", later, &named("holds", HELD, words(until), words(until + 1)));
@@ -221,7 +222,7 @@ fn a_hold_that_lives_longer_than_any_event_said_is_found() {
 
 #[test]
 fn a_hold_missing_from_an_expiry_index_is_found() {
-    let until = House::new().writer.shared.holds.get(&HELD).unwrap().expires_ms;
+    let until = House::new().writer.shared.hold(HELD).unwrap().expires_ms;
     let id = format!("{HELD} in the sweep's index");
     let lose = |house: &mut House| house.writer.expiry = crate::state::expiry::Expiry::default();
     found("sweep's entry", lose, &named("expiry", id, until, "no entry"));
@@ -287,7 +288,7 @@ fn counters_and_queues_that_do_not_fit_their_tables_are_found() {
     found("holds", count, &named("holds", "count", 6, 7));
     let count = |house: &mut House| house.writer.bookings_count -= 1;
     found("bookings", count, &named("bookings", "count", 2, 1));
-    let lose = |house: &mut House| drop(house.writer.shared.keys.remove(&1));
+    let lose = |house: &mut House| drop(house.writer.shared.keys.remove(&Key(1)));
     let house = House::new();
     let keys = house.writer.shared.keys.len();
     found("a key", lose, &named("keys", "count", keys - 1, keys));
@@ -403,7 +404,7 @@ fn nothing_is_checked_before_the_index_it_was_asked_from() {
 
 #[test]
 fn an_altered_part_is_named_by_its_digest() {
-    let house = House::new();
+    let mut house = House::new();
     let before = house.writer.digest();
     let names = |house: &House| -> Vec<_> {
         house.writer.digest().differences(&before).map(|part| part.0).collect()
@@ -411,10 +412,10 @@ fn an_altered_part_is_named_by_its_digest() {
     assert_eq!(names(&house), [""; 0]);
     house.change_cell(0, NIGHT, |it| it.with_held(it.held() + 1));
     assert_eq!(names(&house), ["cells"]);
-    house.writer.shared.holds.change(&HELD, |hold| hold.extensions += 1).unwrap();
+    house.writer.plant_hold(HELD, |hold| hold.extensions += 1);
     assert_eq!(names(&house), ["cells", "holds"]);
     house.writer.shared.rates.row(0).unwrap().slot(NIGHT).unwrap().fetch_add(1, Relaxed);
-    house.writer.shared.keys.remove(&1);
+    house.writer.shared.keys.remove(&Key(1));
     house.writer.shared.bookings.remove(&SOLD);
     assert_eq!(names(&house), ["cells", "rates", "holds", "bookings", "keys"]);
 }
@@ -424,9 +425,9 @@ fn a_counter_too_low_for_its_hold_stays_at_zero_and_counts_as_damage() {
     let mut house = House::new();
     assert_eq!(house.writer.damage(), 0);
     house.change_cell(0, NIGHT, |it| it.with_held(0));
-    let hold = house.writer.shared.holds.get(&HELD).unwrap();
+    let hold = house.writer.shared.hold(HELD).unwrap();
     house.pass(hold.expires_ms);
     // Each hold has ended; of their four nights one had lost its room.
-    assert!(!house.writer.shared.holds.get(&HELD).unwrap().is_live());
+    assert!(!house.writer.shared.hold(HELD).unwrap().is_live());
     assert_eq!((house.cell(0).held(), house.writer.damage()), (0, 1));
 }

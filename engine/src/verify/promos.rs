@@ -67,7 +67,7 @@ impl Promos {
     /// Counts everything from the tables alone.
     fn recount(shared: &Shared) -> Self {
         let mut promos = Self::default();
-        for (id, hold) in shared.holds.iter() {
+        for (id, hold) in shared.holds.iter().map(|(id, record)| (id, record.unpack())) {
             promos.put(Owner::Hold(id), claim_of_hold(&hold));
         }
         for (id, booking) in shared.bookings.iter() {
@@ -88,7 +88,7 @@ impl Promos {
         for &owner in owners {
             let shared = &writer.shared;
             let claim = match owner {
-                Owner::Hold(id) => shared.holds.get(&id).and_then(|hold| claim_of_hold(&hold)),
+                Owner::Hold(id) => shared.hold(id).and_then(|hold| claim_of_hold(&hold)),
                 Owner::Booking(id) => {
                     shared.bookings.get(&id).and_then(|booking| claim_of_booking(&booking))
                 }

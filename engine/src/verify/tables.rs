@@ -9,6 +9,7 @@ use crate::command::Principal;
 use crate::ids::{BookingId, HoldId, HotelIx};
 use crate::state::Writer;
 use crate::state::arrivals::Dates;
+use crate::state::keys::Key;
 
 pub(super) fn check_all(archive: &Archive, writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
@@ -35,7 +36,8 @@ fn check_keys(writer: &Writer, findings: &mut Findings) {
     }
     let stored = writer.shared.keys.len();
     findings.expect(Subject::new("keys", "count"), stored, queued);
-    for (key, entry) in writer.shared.keys.iter() {
+    for (Key(key), answer) in writer.shared.keys.iter() {
+        let entry = answer.unpack();
         let about = || Subject::new("keys", format!("{key:032x}"));
         match by_age.get(&key) {
             Some(&at) if at == entry.at_ms => {}
@@ -48,16 +50,16 @@ fn check_keys(writer: &Writer, findings: &mut Findings) {
 fn check_ended(writer: &Writer, findings: &mut Findings) {
     // A hold that was revived leaves behind the entry of its first end.
     let stands = |&(at, id): &(LogTimeMs, HoldId)| {
-        writer.shared.holds.look(&id, |hold| hold.ended_ms == Some(at)) != Some(false)
+        writer.shared.holds.look(&id, |hold| hold.ended_ms() == Some(at)) != Some(false)
     };
     let queued: BTreeMap<HoldId, LogTimeMs> =
         writer.ended_holds().filter(stands).map(|(at, hold)| (hold, at)).collect();
     let mut ended = 0usize;
     for (id, hold) in writer.shared.holds.iter().filter(|(_, hold)| !hold.is_live()) {
         ended += 1;
-        if queued.get(&id).copied() != hold.ended_ms {
+        if queued.get(&id).copied() != hold.ended_ms() {
             let about = Subject::new("holds", format!("{id} ended"));
-            findings.add(about, format!("{:?}", hold.ended_ms), format!("{:?}", queued.get(&id)));
+            findings.add(about, format!("{:?}", hold.ended_ms()), format!("{:?}", queued.get(&id)));
         }
     }
     findings.expect(Subject::new("holds", "ended count"), ended, queued.len());

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use super::finding::{Findings, Subject};
 use crate::command::Principal;
 use crate::event::Event;
-use crate::hold::{Hold, Terms};
+use crate::hold::{Record, Terms};
 use crate::ids::{HotelIx, WaitId};
 use crate::state::Writer;
 use crate::waitlist::{Entry, Status};
@@ -127,7 +127,7 @@ fn check_entry(entry: &Entry, writer: &Writer, findings: &mut Findings) {
     let says_so = |terms: &Terms| terms.waitlist() == Some(entry.id);
     match entry.status {
         Status::Offered(id) => {
-            let is_offer = |hold: &Hold| hold.is_live() && says_so(&hold.terms);
+            let is_offer = |hold: &Record| hold.is_live() && says_so(&hold.terms);
             if shared.holds.look(&id, is_offer) != Some(true) {
                 findings.add(named(entry.id, "offer"), format!("live hold {id}"), "none");
             }

@@ -17,15 +17,15 @@ use crate::codec::{self, Decode, decode_first};
 use crate::command::Principal;
 use crate::event::Position;
 use crate::hold::Hold;
-use crate::ids::{BlockId, BookingId, HoldId, HotelIx, PartnerId, WaitId};
+use crate::ids::{BlockId, BookingId, HoldId, HotelIx, PartnerId, UserId, WaitId};
 use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
-use crate::state::keys::Stored;
-use crate::state::ledger::Usage;
+use crate::state::keys::{Key, Stored};
 use crate::state::listing::Listing;
 use crate::state::owners::{Kept, Stock};
 use crate::state::references::Reference;
+use crate::state::usage::Usage;
 use crate::state::{Bounds, Reader, State, Writer};
 use crate::version::{Able, Lacking, Versioned};
 use crate::waitlist::Entry;
@@ -107,7 +107,8 @@ impl Loading {
             Form::Holds(list) => list.into_iter().all(|hold| writer.load_hold(hold)),
             Form::Bookings(list) => list.into_iter().all(|booking| writer.load_booking(booking)),
             Form::Keys(list) => {
-                list.into_iter().for_each(|(key, stored)| writer.shared.keys.add(key, stored));
+                list.into_iter()
+                    .for_each(|(key, stored)| writer.shared.keys.add(key, stored.into()));
                 true
             }
             Form::Bytes(bytes) => return self.put_bytes(part, &bytes),
@@ -214,8 +215,8 @@ impl Loading {
         let writer = &mut self.writer;
         let shared = Arc::clone(&writer.shared);
         match from.part {
-            Part::Usage => from.put(|(guest, usage): (u128, Usage)| {
-                writer.usage.add(guest, usage);
+            Part::Usage => from.put(|(guest, usage): (UserId, Usage)| {
+                writer.usage.add(guest, usage.into());
                 true
             }),
             Part::References => from.put(|(name, known): (Name, Reference)| {
@@ -307,7 +308,7 @@ pub struct Decoded {
 #[derive(Debug)]
 enum Form {
     Holds(Vec<Hold>),
-    Keys(Vec<(u128, Stored)>),
+    Keys(Vec<(Key, Stored)>),
     Bookings(Vec<Arc<Booking>>),
     /// Decoded when they are added: they are few or cheap.
     Bytes(Vec<u8>),
@@ -389,7 +390,7 @@ impl Writer {
         }
         self.holds_count += 1;
         self.owners.add(hold.terms.principal.owner(), Kept::Holds);
-        self.shared.holds.add(hold.terms.id, hold);
+        self.shared.holds.add(hold.terms.id, hold.into());
         true
     }
 

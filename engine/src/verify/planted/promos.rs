@@ -56,7 +56,8 @@ fn a_promotion_that_is_miscounted_overdrawn_or_lost_is_found() {
     found("list", unlist, &named("promos", format!("{id} in a list"), "SAVE", "nowhere"));
     let forget = |house: &mut House| {
         give(house);
-        let forget = |hold: &mut crate::hold::Hold| Arc::make_mut(&mut hold.terms).set_promo(None);
+        let forget =
+            |hold: &mut crate::hold::Record| Arc::make_mut(&mut hold.terms).set_promo(None);
         house.writer.shared.holds.change(&HoldId(901), forget).unwrap();
     };
     let was = format!("10000 reserved of {id} until {}", NIGHT.plus(1));
@@ -85,7 +86,7 @@ fn a_promotion_that_is_miscounted_overdrawn_or_lost_is_found() {
     let draft = |it: &mut Promo| Arc::make_mut(&mut it.draft).uses_max = Some(2);
     house.writer.shared.promos.change(&id, draft).unwrap();
     assert_eq!(house.verifier.findings(), []);
-    let terms = Arc::clone(&house.writer.shared.holds.get(&HoldId(903)).unwrap().terms);
+    let terms = Arc::clone(&house.writer.shared.hold(HoldId(903)).unwrap().terms);
     house.verifier.after(&house.writer, &[crate::Event::Held(terms, LogTimeMs(0))]);
     assert_eq!(house.verifier.findings()[0].expected, "at most 2");
 }

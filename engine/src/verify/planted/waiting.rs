@@ -75,8 +75,7 @@ fn change(house: &House, id: WaitId, change: impl FnOnce(&mut Entry)) {
 fn an_offer_that_is_no_live_hold_is_found() {
     let release = |house: &mut House| {
         offer(house);
-        let holds = &house.writer.shared.holds;
-        holds.change(&OFFER, |hold| hold.status = crate::hold::Status::Released).unwrap();
+        house.writer.plant_hold(OFFER, |hold| hold.status = crate::hold::Status::Released);
     };
     let (id, expected) = (format!("{FIRST} offer"), format!("live hold {OFFER}"));
     found("released", release, &named("waitlist", id, expected, "none"));

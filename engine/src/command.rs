@@ -125,10 +125,11 @@ impl Owner {
         self.0 & Self::GUEST != 0
     }
 
-    /// Which of `parts` parts it belongs to, if owners are divided evenly. A power of two.
-    #[allow(clippy::cast_possible_truncation)] // Only the lower bits count.
-    pub(crate) const fn part(self, parts: usize) -> usize {
-        self.0 as usize & (parts - 1)
+    /// Its lowest `LOW` bits, and all the others.
+    #[allow(clippy::cast_possible_truncation)] // Both fit, as the compiler checks.
+    pub(crate) const fn split<const LOW: u32>(self) -> (usize, u32) {
+        const { assert!(LOW < u32::BITS && Self::BITS - LOW <= u32::BITS) };
+        (self.0 as usize & ((1 << LOW) - 1), (self.0 >> LOW) as u32)
     }
 }
 

@@ -3,9 +3,11 @@
 //! The counts are derived from the records, counted again when a state is loaded, and in no digest.
 //! **Invariant**: a count changes with the records it counts, and with nothing else.
 
-use std::collections::HashMap;
-use std::collections::hash_map::Entry;
+mod counts;
 
+use std::collections::HashMap;
+
+use self::counts::Counts;
 use super::bounds::{Share, Shares};
 use super::{Shared, Writer};
 use crate::catalogue::{Hotel, HotelStatus};
@@ -78,51 +80,22 @@ impl Stock {
     }
 }
 
-/// How many maps share the principals. A map that grows moves this part of them.
-const MAPS: usize = 1_024;
-
 /// The counts.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Owners {
-    /// Plain maps, because only the writer uses them: a third of the instructions of a [`Table`],
-    /// and no lock. An owner's lower bits select its map.
-    ///
-    /// [`Table`]: crate::storage::Table
-    kept: Box<[HashMap<Owner, [u32; 3], BuildFolded>]>,
+    kept: Counts,
     stock: HashMap<PartnerId, [u32; 4], BuildFolded>,
     /// Overlay entries of each partner's plans.
     overlay_nights: HashMap<PartnerId, usize, BuildFolded>,
 }
 
-impl Default for Owners {
-    fn default() -> Self {
-        let kept = (0..MAPS).map(|_| HashMap::default()).collect();
-        Self { kept, stock: HashMap::default(), overlay_nights: HashMap::default() }
-    }
-}
-
 impl Owners {
     pub(crate) fn add(&mut self, owner: Owner, kept: Kept) {
-        let Some(map) = self.kept.get_mut(owner.part(MAPS)) else { return };
-        if let Some(count) = map.entry(owner).or_default().get_mut(kept.at()) {
-            *count = count.saturating_add(1);
-        }
+        self.kept.add(owner, kept);
     }
 
     pub(crate) fn remove(&mut self, owner: Owner, kept: Kept) {
-        let Some(map) = self.kept.get_mut(owner.part(MAPS)) else { return };
-        let Entry::Occupied(mut counts) = map.entry(owner) else { return };
-        if let Some(count) = counts.get_mut().get_mut(kept.at()) {
-            *count = count.saturating_sub(1);
-        }
-        if *counts.get() == [0; 3] {
-            counts.remove();
-        }
-    }
-
-    fn kept(&self, owner: Owner, kept: Kept) -> usize {
-        let counts = self.kept.get(owner.part(MAPS)).and_then(|map| map.get(&owner));
-        counts.and_then(|counts| counts.get(kept.at())).copied().unwrap_or(0) as usize
+        self.kept.remove(owner, kept);
     }
 
     pub(crate) fn stock_up(&mut self, partner: PartnerId, stock: Stock) {
@@ -145,12 +118,10 @@ impl Owners {
         *count = (*count + now).saturating_sub(before);
     }
 
-    /// Loads the counts of these principals into the cache. The map cannot be prefetched, but the
-    /// processor overlaps lookups that do not depend on each other.
-    pub(super) fn warm(&self, principals: impl Iterator<Item = Principal>) {
-        for principal in principals {
-            std::hint::black_box(self.kept(principal.owner(), Kept::Keys));
-        }
+    /// Prefetches the counts of an owner.
+    #[inline]
+    pub(super) fn prefetch(&self, owner: Owner) {
+        self.kept.prefetch(owner);
     }
 }
 
@@ -177,7 +148,7 @@ impl Writer {
     fn check_owner(&self, owner: Owner, kept: Kept) -> Result<(), Refusal> {
         let share = kept.share(&self.bounds.shares);
         let most = if owner.is_guest() { share.guest } else { share.organisation };
-        if self.owners.kept(owner, kept) < most {
+        if (self.owners.kept.get(owner, kept) as usize) < most {
             return Ok(());
         }
         let code = match kept {

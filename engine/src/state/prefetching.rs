@@ -44,6 +44,7 @@ impl Writer {
                     self.shared.holds.prefetch(&hold.id);
                     self.prefetch_hotel(hold.hotel);
                     self.prefetch_usage(hold.principal);
+                    self.owners.prefetch(hold.principal.owner());
                     self.shared.hotels.prefetch(hold.hotel.0);
                     self.shared.prefetch_marks(hold.hotel, None);
                     self.bases.prefetch::<false>(hold.hotel);
@@ -58,6 +59,7 @@ impl Writer {
                 }
                 Verb::Confirm(confirm) => {
                     self.shared.bookings.prefetch(&confirm.booking);
+                    self.owners.prefetch(confirm.principal.owner());
                     self.shared.bookings_of.prefetch(&confirm.principal);
                 }
                 _ => {}
@@ -85,10 +87,6 @@ impl Writer {
         }
         self.prefetch_policies::<false>(commands);
         self.prefetch_policies::<true>(commands);
-        self.owners.warm(commands.iter().filter_map(|command| match &command.verb {
-            Verb::Hold(hold) => Some(hold.principal),
-            _ => None,
-        }));
         self.prefetch_queue_fronts(|| {
             commands.iter().filter_map(|command| self.hotel_due(command))
         });

@@ -12,6 +12,8 @@ use crate::world::{Requests, World};
 /// The aims, in resident bytes.
 const HOLD_AIM: usize = 600;
 const BOOKING_AIM: usize = 900;
+/// Log time from one entry of holds to the next: 85,000 holds a second.
+const ENTRY_MS: u64 = 3;
 
 pub fn run(scale: Scale) {
     let hotels = u32::try_from(scale.of(8_000)).unwrap_or(800);
@@ -41,6 +43,7 @@ fn stays(run: &mut Run, world: World, holds: usize) {
     let mut all = vec![Living { id: HoldId(1), principal: Principal::Guest(1) }; holds];
     let empty = resident_bytes();
     for some in all.chunks_mut(ENTRY) {
+        run.now_ms += ENTRY_MS;
         let drawn = run.holds(&mut requests, some.len(), 900);
         let (commands, living) = entry(&mut requests, drawn);
         assert_eq!(run.apply(commands).1, 0, "holds were refused");

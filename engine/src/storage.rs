@@ -5,6 +5,7 @@
 
 mod arena;
 mod aside;
+mod growth;
 mod ids;
 pub mod index;
 mod marks;
@@ -15,6 +16,7 @@ mod table;
 
 pub(crate) use arena::{Arena, Slot};
 pub(crate) use aside::{Aside, Marked};
+pub(crate) use growth::growth;
 pub(crate) use ids::Ids;
 pub(crate) use marks::Marks;
 pub(crate) use pages::Pages;

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::civil::LogTimeMs;
 use crate::ids::HoldId;
 use crate::limits::SWEEP_LOOKS_MAX;
+use crate::storage::growth;
 
 /// Base-2 logarithm of the milliseconds of a bucket.
 const BUCKET_MS_BITS: u32 = 4;
@@ -106,6 +107,7 @@ impl Expiry {
     pub fn add(&mut self, at: LogTimeMs, hold: HoldId) {
         let (span, bucket) = (self.spans.entry(span_of(at)).or_default(), bucket_of(at));
         if let Some(entries) = span.own().get_mut(bucket) {
+            entries.reserve_exact(growth(entries.len(), entries.capacity()));
             entries.push((at, hold));
         }
         span.is_sorted &= bucket > span.first;

@@ -13,7 +13,8 @@ use super::prefetching::COMMANDS_AHEAD;
 use crate::civil::LogTimeMs;
 use crate::hold::{Record, Status};
 use crate::ids::{HoldId, HotelIx};
-use crate::prefetch::{prefetch, prefetch_lines};
+use crate::prefetch::prefetch_lines;
+use crate::storage::growth;
 
 type Entry = (LogTimeMs, HoldId);
 
@@ -51,6 +52,7 @@ impl HotelHolds {
     }
 
     fn add(&mut self, entry: Entry) {
+        self.run.reserve_exact(growth(self.run.len(), self.run.capacity()));
         if self.run.back().is_none_or(|last| *last <= entry) {
             return self.run.push_back(entry);
         }
@@ -87,10 +89,10 @@ impl HotelHolds {
         self.run.len() + self.strays.len()
     }
 
-    /// Prefetches the place of the next entry.
+    /// Prefetches the last entry and the place of the next.
     pub(super) fn prefetch_tail(&self) {
         if let Some(last) = self.run.back() {
-            prefetch(std::ptr::from_ref(last).wrapping_add(1));
+            prefetch_lines::<[Entry; 2], 1>(std::ptr::from_ref(last).cast());
         }
     }
 

@@ -16,6 +16,8 @@ use crate::ids::BookingId;
 /// Bits of the hash that select a booking's part of a night.
 const PART_BITS: u32 = 6;
 const PARTS: usize = 1 << PART_BITS;
+/// New bookings of a night that are put into their parts together.
+const NEW_MAX: usize = 64;
 /// The multiplier of Fibonacci hashing: 2⁶⁴ divided by the golden ratio.
 const SPREAD: u64 = 0x9E37_79B9_7F4A_7C15;
 
@@ -31,12 +33,26 @@ pub(crate) struct CheckOuts {
 #[derive(Debug)]
 struct Bookings {
     len: usize,
+    /// Not in their parts yet. Each part lies elsewhere in memory, and waiting for many of them
+    /// together takes little longer than waiting for one.
+    new: Vec<BookingId>,
     parts: Box<[Vec<BookingId>; PARTS]>,
 }
 
 impl Default for Bookings {
     fn default() -> Self {
-        Self { len: 0, parts: Box::new([const { Vec::new() }; PARTS]) }
+        Self { len: 0, new: Vec::new(), parts: Box::new([const { Vec::new() }; PARTS]) }
+    }
+}
+
+impl Bookings {
+    /// Moves the new bookings into their parts.
+    fn distribute(&mut self) {
+        for id in self.new.drain(..) {
+            if let Some(ids) = self.parts.get_mut(part_of(id)) {
+                ids.push(id);
+            }
+        }
     }
 }
 
@@ -49,17 +65,19 @@ const fn part_of(id: BookingId) -> usize {
 
 impl CheckOuts {
     pub(crate) fn add(&mut self, night: Night, id: BookingId) {
-        let (bookings, part) = (self.nights.entry(night).or_default(), part_of(id));
-        if let Some(ids) = bookings.parts.get_mut(part) {
-            ids.push(id);
-            bookings.len += 1;
+        let bookings = self.nights.entry(night).or_default();
+        if bookings.new.len() >= NEW_MAX {
+            bookings.distribute();
         }
-        self.spoil(night, part);
+        bookings.new.push(id);
+        bookings.len += 1;
+        self.spoil(night, part_of(id));
     }
 
     /// Removes a booking that no longer checks out on this night.
     pub(crate) fn remove(&mut self, night: Night, id: BookingId) {
         let Some(bookings) = self.nights.get_mut(&night) else { return };
+        bookings.distribute();
         let part = part_of(id);
         let Some(ids) = bookings.parts.get_mut(part) else { return };
         let Some(at) = ids.iter().position(|&known| known == id) else { return };
@@ -87,6 +105,7 @@ impl CheckOuts {
         let mut entry = self.nights.first_entry().filter(|entry| *entry.key() <= last)?;
         let night = *entry.key();
         let bookings = entry.get_mut();
+        bookings.distribute();
         let (part, ids) = bookings.parts.iter_mut().enumerate().find(|(_, ids)| !ids.is_empty())?;
         if self.sorted != Some((night, part)) {
             ids.sort_unstable_by(|a, b| b.cmp(a));
@@ -108,7 +127,7 @@ impl CheckOuts {
     pub(crate) fn entries(&self) -> impl Iterator<Item = (Night, BookingId)> {
         let of = |(&night, bookings): (&Night, _)| (night, bookings);
         self.nights.iter().map(of).flat_map(|(night, bookings): (_, &Bookings)| {
-            bookings.parts.iter().flatten().map(move |&id| (night, id))
+            bookings.parts.iter().flatten().chain(&bookings.new).map(move |&id| (night, id))
         })
     }
 }

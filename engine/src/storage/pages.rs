@@ -5,23 +5,24 @@
 
 use std::sync::OnceLock;
 
-/// Items of one page.
-pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 512 };
+/// Items of one page. With twice as many, the allocator would take them from its large blocks,
+/// which leave megabytes unused.
+pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 1_024 };
 /// Pages of one chapter, and number of chapters.
 const CHAPTER: usize = 512;
-const CHAPTERS: usize = 256;
+const CHAPTERS: usize = 128;
 
 type Page<T> = OnceLock<Box<[T; PAGE]>>;
-type Chapter<T> = OnceLock<Box<[Page<T>]>>;
+type Chapter<T> = OnceLock<Box<[Page<T>; CHAPTER]>>;
 
 /// The array. Items exist once [`Self::reach`] has created their page.
 pub struct Pages<T> {
-    chapters: Box<[Chapter<T>]>,
+    chapters: Box<[Chapter<T>; CHAPTERS]>,
 }
 
 impl<T> Default for Pages<T> {
     fn default() -> Self {
-        Self { chapters: (0..CHAPTERS).map(|_| OnceLock::new()).collect() }
+        Self { chapters: Box::new([const { OnceLock::new() }; CHAPTERS]) }
     }
 }
 
@@ -45,7 +46,7 @@ impl<T: Default> Pages<T> {
     #[inline(never)]
     fn create(&self, at: usize) -> Option<&T> {
         let chapter = self.chapters.get(at / (CHAPTER * PAGE))?;
-        let pages = chapter.get_or_init(|| (0..CHAPTER).map(|_| OnceLock::new()).collect());
+        let pages = chapter.get_or_init(|| Box::new([const { OnceLock::new() }; CHAPTER]));
         let page = pages.get(at / PAGE % CHAPTER)?;
         let made = match page.get() {
             Some(made) => made,

@@ -33,9 +33,10 @@ const LINE: usize = 64;
 #[inline(always)]
 pub fn prefetch_lines<T, const LINES: usize>(value: *const T) {
     let bytes = size_of::<T>().min(LINES * LINE);
-    let before = value.addr() % LINE;
-    let first = value.cast::<u8>().wrapping_sub(before);
-    for line in 0..(before + bytes).div_ceil(LINE) {
+    let first = value.cast::<u8>();
+    // The last byte separately, so that the number of steps does not depend on the address.
+    for line in 0..bytes.div_ceil(LINE) {
         prefetch(first.wrapping_add(line * LINE));
     }
+    prefetch(first.wrapping_add(bytes.saturating_sub(1)));
 }

@@ -27,7 +27,7 @@ impl Sweep {
         let stands = |hold, at| shared.stands(hold, at);
         let ask = |hold, step| match step {
             Step::Index => shared.holds.prefetch(&hold),
-            Step::Record => shared.holds.prefetch_record::<3>(&hold),
+            Step::Record => shared.holds.prefetch_record(&hold),
         };
         let due = expiry.take_due(*now_ms, self.holds_max.min(SWEEP_MAX), stands, ask);
         // Any live hold that was due before `next` is in `due` and expires now.

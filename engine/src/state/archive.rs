@@ -59,7 +59,7 @@ impl Writer {
     fn prefetch_bookings(&self, bookings: &[BookingId]) {
         let table = &self.shared.bookings;
         bookings.iter().for_each(|id| table.prefetch(id));
-        bookings.iter().for_each(|id| table.prefetch_record::<1>(id));
+        bookings.iter().for_each(|id| table.prefetch_record(id));
         for id in bookings {
             table.look(id, |booking| crate::prefetch::prefetch(Arc::as_ptr(booking)));
         }

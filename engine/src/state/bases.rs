@@ -9,7 +9,7 @@ use super::Writer;
 use crate::catalogue::Hotel;
 use crate::hold::{Basis, Terms};
 use crate::ids::HotelIx;
-use crate::prefetch::prefetch;
+use crate::prefetch::{prefetch, prefetch_count};
 
 /// The latest copy of each hotel's terms.
 #[derive(Debug, Default)]
@@ -46,7 +46,7 @@ impl Bases {
     /// Prefetches the hotel's copy; called twice, because the second call follows a pointer.
     pub(super) fn prefetch<const AGAIN: bool>(&self, hotel: HotelIx) {
         match self.0.get(hotel.at()) {
-            Some(Some(known)) if AGAIN => prefetch(Arc::as_ptr(&known.basis)),
+            Some(Some(known)) if AGAIN => prefetch_count(&known.basis),
             Some(known) => prefetch(known),
             None => {}
         }

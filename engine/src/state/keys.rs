@@ -95,12 +95,15 @@ impl Forgetting {
     }
 
     /// Prefetches the answers that are forgotten next.
-    fn prefetch_oldest(&self, keys: &Keys) {
+    fn prefetch_oldest(&self, keys: &Keys, owners: &Owners) {
         let next = || self.by_age.iter().take(COMMANDS_AHEAD);
         next().for_each(|(_, key)| keys.prefetch(key));
-        next().for_each(|(_, key)| keys.prefetch_record::<3>(key));
+        next().for_each(|(_, key)| keys.prefetch_record(key));
         for (_, key) in next() {
             keys.look(key, Answer::prefetch);
+            if let Some(owner) = Idempotency::owner_of(key.0) {
+                owners.prefetch(owner);
+            }
         }
     }
 
@@ -111,7 +114,7 @@ impl Forgetting {
                 break;
             }
             if max > 1 && (forgotten as usize).is_multiple_of(COMMANDS_AHEAD) {
-                self.prefetch_oldest(keys);
+                self.prefetch_oldest(keys, owners);
             }
             keys.remove(&key);
             if let Some(owner) = Idempotency::owner_of(key.0) {

@@ -25,6 +25,10 @@ impl Writer {
     /// The hold, if the principal may access it.
     pub(crate) fn hold_for(&self, id: HoldId, principal: Principal) -> Option<Hold> {
         let hold = self.shared.hold(id)?;
+        // The usual case needs no look at the hotel.
+        if principal == hold.terms.principal {
+            return Some(hold);
+        }
         let partner = self.shared.hotels.get(hold.terms.hotel.0)?.as_ref()?.partner;
         principal.may_touch(hold.terms.principal, partner).then_some(hold)
     }

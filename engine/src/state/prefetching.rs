@@ -10,17 +10,18 @@ use std::sync::Arc;
 use super::Writer;
 use super::hotel_holds::HotelHolds;
 use super::keys::Key;
+use crate::catalogue::Tier;
 use crate::command::{Command, Principal, Verb};
 use crate::hold::Terms;
 use crate::ids::{HoldId, HotelIx, UserId};
-use crate::prefetch::{prefetch, prefetch_lines};
+use crate::prefetch::{prefetch, prefetch_count, prefetch_lines};
 use crate::stay::Stay;
 
 /// Commands prefetched together. Their lines (about 30 each) must fit into the two nearest caches.
 pub(super) const COMMANDS_AHEAD: usize = 48;
 
 /// Cache lines of the terms of a hold that has one line.
-const TERMS_LINES: usize = 6;
+const TERMS_LINES: usize = 4;
 
 impl Writer {
     /// Prefetches what these commands will touch.
@@ -35,41 +36,62 @@ impl Writer {
                 prefetch_lines::<_, 3>(hold.lines.as_ptr());
             }
         }
-        for command in commands {
-            if let Some(idempotency) = &command.idempotency {
-                self.shared.keys.prefetch(&Key(idempotency.key));
-            }
-            match &command.verb {
-                Verb::Hold(hold) => {
-                    self.shared.holds.prefetch(&hold.id);
-                    self.prefetch_hotel(hold.hotel);
-                    self.prefetch_usage(hold.principal);
-                    self.owners.prefetch(hold.principal.owner());
-                    self.shared.hotels.prefetch(hold.hotel.0);
-                    self.shared.prefetch_marks(hold.hotel, None);
-                    self.bases.prefetch::<false>(hold.hotel);
-                    for line in &hold.lines {
-                        let calendars = (line.room_type, line.rate_plan);
-                        self.shared.prefetch_marks(hold.hotel, Some(calendars));
-                        self.prefetch_cells(line.room_type.0, hold.stay);
-                        self.prefetch_rates(line.rate_plan.0, hold.stay);
-                        self.shared.room_types.prefetch(line.room_type.0);
-                        self.shared.rate_plans.prefetch(line.rate_plan.0);
-                    }
-                }
-                Verb::Confirm(confirm) => {
-                    self.shared.bookings.prefetch(&confirm.booking);
-                    self.owners.prefetch(confirm.principal.owner());
-                    self.shared.bookings_of.prefetch(&confirm.principal);
-                }
-                _ => {}
-            }
-            if let Some(hold) = hold_named(&command.verb) {
-                self.shared.holds.prefetch(&hold);
-            }
+        commands.iter().for_each(|command| self.prefetch_named(command));
+        commands.iter().for_each(|command| self.prefetch_pointed_to(command));
+        self.prefetch_policies::<false>(commands);
+        self.prefetch_policies::<true>(commands);
+        self.prefetch_queue_fronts(|| {
+            commands.iter().filter_map(|command| self.hotel_due(command))
+        });
+        let named = self.prefetch_ends(commands.iter().filter_map(|it| hold_named(&it.verb)));
+        if commands.iter().any(|command| matches!(command.verb, Verb::Confirm(_))) {
+            named.iter().for_each(|terms| self.shared.arrivals.prefetch::<false>(terms.hotel));
+            named.iter().for_each(|terms| self.shared.arrivals.prefetch::<true>(terms.hotel));
         }
-        for command in commands {
-            if let Verb::Hold(hold) = &command.verb {
+    }
+
+    /// The first round: places that follow from the command alone.
+    fn prefetch_named(&self, command: &Command) {
+        if let Some(idempotency) = &command.idempotency {
+            self.shared.keys.prefetch(&Key(idempotency.key));
+        }
+        match &command.verb {
+            Verb::Hold(hold) => {
+                self.shared.holds.prefetch(&hold.id);
+                self.prefetch_hotel(hold.hotel);
+                self.prefetch_usage(hold.principal);
+                self.owners.prefetch(hold.principal.owner());
+                self.shared.hotels.prefetch(hold.hotel.0);
+                self.shared.prefetch_marks(hold.hotel, None);
+                self.bases.prefetch::<false>(hold.hotel);
+                for line in &hold.lines {
+                    self.shared.prefetch_marks(hold.hotel, Some((line.room_type, line.rate_plan)));
+                    self.prefetch_cells(line.room_type.0, hold.stay);
+                    self.prefetch_rates(line.rate_plan.0, hold.stay);
+                    self.shared.room_types.prefetch(line.room_type.0);
+                    self.shared.rate_plans.prefetch(line.rate_plan.0);
+                }
+            }
+            Verb::Confirm(confirm) => {
+                self.shared.bookings.prefetch(&confirm.booking);
+                self.owners.prefetch(confirm.principal.owner());
+                self.shared.bookings_of.prefetch(&confirm.principal);
+            }
+            _ => {}
+        }
+        if let Some(hold) = hold_named(&command.verb) {
+            self.shared.holds.prefetch(&hold);
+        }
+    }
+
+    /// The second round: what the places of the first point to.
+    fn prefetch_pointed_to(&self, command: &Command) {
+        if let Some(idempotency) = &command.idempotency {
+            self.shared.keys.prefetch_record(&Key(idempotency.key));
+        }
+        match &command.verb {
+            Verb::Hold(hold) => {
+                self.shared.holds.prefetch_record(&hold.id);
                 self.prefetch_hotel_tail(hold.hotel);
                 self.shared.hotels.prefetch_record::<8>(hold.hotel.0);
                 self.bases.prefetch::<true>(hold.hotel);
@@ -78,30 +100,14 @@ impl Writer {
                     self.shared.rate_plans.prefetch_record::<4>(line.rate_plan.0);
                 }
                 if let Principal::Guest(guest) = hold.principal {
-                    self.usage.prefetch_record::<2>(&UserId(guest));
+                    self.usage.prefetch_record(&UserId(guest));
                 }
             }
-            if let Verb::Confirm(confirm) = &command.verb {
-                self.shared.bookings_of.prefetch_record::<2>(&confirm.principal);
+            Verb::Confirm(confirm) => {
+                self.shared.bookings.prefetch_record(&confirm.booking);
+                self.shared.bookings_of.prefetch_record(&confirm.principal);
             }
-        }
-        self.prefetch_policies::<false>(commands);
-        self.prefetch_policies::<true>(commands);
-        self.prefetch_queue_fronts(|| {
-            commands.iter().filter_map(|command| self.hotel_due(command))
-        });
-        self.prefetch_records(|| commands.iter().filter_map(|command| hold_named(&command.verb)));
-        self.prefetch_arrivals::<false>(commands);
-        self.prefetch_arrivals::<true>(commands);
-    }
-
-    /// Prefetches where new bookings are listed. Called twice: the second call follows a pointer.
-    fn prefetch_arrivals<const AGAIN: bool>(&self, commands: &[Command]) {
-        for command in commands {
-            if let Verb::Confirm(confirm) = &command.verb {
-                let arrivals = &self.shared.arrivals;
-                self.with_terms(confirm.hold, |terms| arrivals.prefetch::<AGAIN>(terms.hotel));
-            }
+            _ => {}
         }
     }
 
@@ -110,9 +116,12 @@ impl Writer {
         let count = |is_one: fn(&&Command) -> bool| commands.iter().filter(is_one).count();
         let holds = count(|command| matches!(command.verb, Verb::Hold(_)));
         let keys = count(|command| command.idempotency.is_some());
-        self.shared.keys.prefetch_free::<2>(keys);
-        self.shared.holds.prefetch_free::<2>(holds);
-        self.usage.prefetch_free::<2>(holds);
+        self.shared.keys.prefetch_free(keys);
+        self.shared.holds.prefetch_free(holds);
+        self.usage.prefetch_free(holds);
+        let bookings = count(|command| matches!(command.verb, Verb::Confirm(_)));
+        self.shared.bookings.prefetch_free(bookings);
+        self.shared.bookings_of.prefetch_free(bookings);
     }
 
     /// The hotel of a hold command, if holds are due there, which are ended before validation.
@@ -131,7 +140,7 @@ impl Writer {
         holds().for_each(HotelHolds::prefetch_front);
         let fronts = || holds().flat_map(HotelHolds::front);
         fronts().for_each(|hold| self.shared.holds.prefetch(&hold));
-        fronts().for_each(|hold| self.shared.holds.prefetch_record::<2>(&hold));
+        fronts().for_each(|hold| self.shared.holds.prefetch_record(&hold));
     }
 
     /// Prefetches holds that are about to end.
@@ -139,54 +148,46 @@ impl Writer {
         for hold in holds {
             self.shared.holds.prefetch(hold);
         }
-        self.prefetch_records(|| holds.iter().copied());
+        self.prefetch_ends(holds.iter().copied());
     }
 
     /// Prefetches the ended holds that are forgotten next, and what they refer to.
     pub(super) fn prefetch_forgotten(&self) {
         let next = || self.ended.iter().take(COMMANDS_AHEAD).map(|ended| ended.1);
         next().for_each(|hold| self.shared.holds.prefetch(&hold));
-        next().for_each(|hold| self.shared.holds.prefetch_record::<3>(&hold));
-        for hold in next() {
-            self.with_terms(hold, |terms| prefetch_lines::<_, TERMS_LINES>(Arc::as_ptr(terms)));
-        }
-        for hold in next() {
-            self.with_terms(hold, |terms| {
-                for line in &terms.lines {
-                    prefetch(Arc::as_ptr(&line.policy));
-                }
-            });
+        for terms in &self.prefetch_terms(next()) {
+            self.owners.prefetch(terms.principal.owner());
+            terms.basis.iter().for_each(prefetch_count);
+            terms.lines.iter().for_each(|line| prefetch_count(&line.policy));
         }
     }
 
-    fn prefetch_records<I: Iterator<Item = HoldId>>(&self, holds: impl Fn() -> I) {
-        for hold in holds() {
-            self.shared.holds.prefetch_record::<3>(&hold);
+    /// Prefetches what the end of these holds changes, and returns their terms.
+    fn prefetch_ends(&self, holds: impl Iterator<Item = HoldId> + Clone) -> Vec<Arc<Terms>> {
+        let all = self.prefetch_terms(holds);
+        for terms in &all {
+            self.prefetch_hotel(terms.hotel);
+            self.prefetch_usage(terms.principal);
+            for line in &terms.lines {
+                self.prefetch_cells(line.room_type.0, terms.stay());
+            }
         }
-        for hold in holds() {
-            self.with_terms(hold, |terms| prefetch_lines::<_, TERMS_LINES>(Arc::as_ptr(terms)));
+        for terms in &all {
+            if let Principal::Guest(guest) = terms.principal {
+                self.usage.prefetch_record(&UserId(guest));
+            }
         }
-        for hold in holds() {
-            self.with_terms(hold, |terms| {
-                self.prefetch_hotel(terms.hotel);
-                self.prefetch_usage(terms.principal);
-            });
-        }
-        for hold in holds() {
-            self.with_terms(hold, |terms| {
-                if let Principal::Guest(guest) = terms.principal {
-                    self.usage.prefetch_record::<2>(&UserId(guest));
-                }
-                let stay = Stay { check_in: terms.check_in, check_out: terms.check_out };
-                for line in &terms.lines {
-                    self.prefetch_cells(line.room_type.0, stay);
-                }
-            });
-        }
+        all
     }
 
-    fn with_terms(&self, hold: HoldId, ask: impl FnOnce(&Arc<Terms>)) {
-        self.shared.holds.look(&hold, |hold| ask(&hold.terms));
+    /// Loads the terms of holds whose index was prefetched. Later rounds need no lookup with them.
+    fn prefetch_terms(&self, ids: impl Iterator<Item = HoldId> + Clone) -> Vec<Arc<Terms>> {
+        let holds = &self.shared.holds;
+        ids.clone().for_each(|id| holds.prefetch_record(&id));
+        for id in ids.clone() {
+            holds.look(&id, |hold| prefetch_lines::<_, TERMS_LINES>(Arc::as_ptr(&hold.terms)));
+        }
+        ids.filter_map(|id| holds.look(&id, |hold| Arc::clone(&hold.terms))).collect()
     }
 
     fn prefetch_cells(&self, room_type: u32, stay: Stay) {
@@ -213,9 +214,10 @@ impl Writer {
                 let Some(Some(rate_plan)) = rate_plan.as_deref() else { continue };
                 let policy = &rate_plan.draft.policy;
                 if AGAIN {
-                    prefetch(policy.tiers.as_ptr());
+                    prefetch_lines::<[Tier; 2], 1>(policy.tiers.as_ptr().cast());
                 } else {
-                    prefetch(Arc::as_ptr(policy));
+                    prefetch_count(policy);
+                    prefetch_lines::<_, 1>(Arc::as_ptr(policy));
                 }
             }
         }
@@ -223,7 +225,7 @@ impl Writer {
 
     fn prefetch_hotel(&self, hotel: HotelIx) {
         if let Some(holds) = self.hotel_holds.get(hotel.at()) {
-            prefetch(holds);
+            prefetch_lines::<_, 1>(std::ptr::from_ref(holds));
         }
     }
 

@@ -22,6 +22,9 @@ const BUCKETS_MIN: u32 = 16;
 /// A bucket is split above this ratio of entries to buckets: 7 to 2, half full.
 const SPLIT_ABOVE: (usize, usize) = (7, 2);
 
+/// How many splits ahead their buckets are prefetched.
+const SPLITS_AHEAD: usize = 3;
+
 /// Tag in the upper half, place plus one in the lower; 0 if empty.
 type Entry = u64;
 
@@ -68,6 +71,24 @@ const fn bucket_of(tag: u32, buckets: u32) -> u32 {
     if bucket < buckets { bucket } else { tag & (mask >> 1) }
 }
 
+impl Bucket {
+    /// The entries that `selects` accepts. All seven are tested without a branch, because no
+    /// processor can predict which of them are taken.
+    #[inline]
+    fn select(&self, selects: impl Fn(Entry) -> bool) -> impl Iterator<Item = &AtomicU64> {
+        let mut found = 0u32;
+        for (at, entry) in self.entries.iter().enumerate() {
+            // Acquire: if an entry has moved away, the new shape is visible.
+            found |= u32::from(selects(entry.load(Ordering::Acquire))) << at;
+        }
+        std::iter::from_fn(move || {
+            let entry = self.entries.get(found.trailing_zeros() as usize)?;
+            found &= found - 1;
+            Some(entry)
+        })
+    }
+}
+
 impl Default for Index {
     fn default() -> Self {
         Self {
@@ -112,13 +133,18 @@ impl Index {
         self.chain(head).flat_map(|bucket| &bucket.entries)
     }
 
-    /// The first result of `look` for an entry of a chain. Two plain loops: every lookup runs them,
-    /// and the iterators above take twice as many instructions.
+    /// The first result of `look` for a selected entry of a chain. Two plain loops: every lookup
+    /// runs them, and the iterators above take twice as many instructions.
     #[inline]
-    fn search<R>(&self, head: u32, mut look: impl FnMut(&AtomicU64) -> Option<R>) -> Option<R> {
+    fn search<R>(
+        &self,
+        head: u32,
+        selects: impl Fn(Entry) -> bool,
+        mut look: impl FnMut(&AtomicU64) -> Option<R>,
+    ) -> Option<R> {
         let mut next = self.heads.get(head as usize);
         while let Some(bucket) = next {
-            for entry in &bucket.entries {
+            for entry in bucket.select(&selects) {
                 let found = look(entry);
                 if found.is_some() {
                     return found;
@@ -134,11 +160,12 @@ impl Index {
     pub fn find<R>(&self, tag: u32, mut look: impl FnMut(u32) -> Option<R>) -> Option<R> {
         let (mut shape, mut buckets) = self.buckets();
         loop {
-            let found = self.search(bucket_of(tag, buckets), |entry| {
+            let has_tag = |entry| tag_of(entry) == tag;
+            let found = self.search(bucket_of(tag, buckets), has_tag, |entry| {
                 // Acquire: if the entry has moved away, the new shape is visible; if it is here,
                 // its record is.
                 let entry = entry.load(Ordering::Acquire);
-                if entry != 0 && tag_of(entry) == tag { look(place_of(entry)) } else { None }
+                if entry != 0 && has_tag(entry) { look(place_of(entry)) } else { None }
             });
             if found.is_some() {
                 return found;
@@ -159,6 +186,26 @@ impl Index {
         }
     }
 
+    /// Prefetches the overflow bucket of a tag, and returns a place with the tag if its first bucket
+    /// has one. That bucket must have been prefetched before.
+    #[inline]
+    pub fn prefetch_further(&self, tag: u32) -> Option<u32> {
+        let bucket = self.prefetch_after(bucket_of(tag, self.buckets().1))?;
+        // Relaxed: a hint.
+        let entry = bucket.select(|entry| tag_of(entry) == tag).next()?.load(Ordering::Relaxed);
+        (entry != 0).then(|| place_of(entry))
+    }
+
+    /// Prefetches the second bucket of a chain, and returns the first.
+    #[inline]
+    fn prefetch_after(&self, head: u32) -> Option<&Bucket> {
+        let bucket = self.heads.get(head as usize)?;
+        if let Some(next) = self.after(bucket) {
+            prefetch(next);
+        }
+        Some(bucket)
+    }
+
     /// Adds an entry. Writer only. False if the bounds of memory are reached.
     pub fn insert(&self, growth: &mut Growth, tag: u32, place: u32) -> bool {
         let (_, buckets) = self.buckets();
@@ -177,10 +224,11 @@ impl Index {
     pub fn remove(&self, growth: &mut Growth, tag: u32, place: u32) {
         let (_, buckets) = self.buckets();
         let entry = u64::from(tag) << 32 | (u64::from(place) + 1);
-        let removed = self.search(bucket_of(tag, buckets), |known| {
-            // Relaxed: only the writer stores entries. Release: as in `enter`.
-            let is_it = known.load(Ordering::Relaxed) == entry;
-            is_it.then(|| known.store(0, Ordering::Release))
+        let is_it = |known| known == entry;
+        let removed = self.search(bucket_of(tag, buckets), is_it, |known| {
+            // Release: as in `enter`.
+            known.store(0, Ordering::Release);
+            Some(())
         });
         if removed.is_some() {
             growth.entries -= 1;
@@ -191,13 +239,12 @@ impl Index {
     fn enter(&self, growth: &mut Growth, head: u32, entry: Entry) -> bool {
         let Some(mut bucket) = self.heads.reach(head as usize) else { return false };
         loop {
-            // Relaxed: only the writer stores entries and links.
-            let gap = bucket.entries.iter().find(|known| known.load(Ordering::Relaxed) == 0);
-            if let Some(gap) = gap {
+            if let Some(gap) = bucket.select(|known| known == 0).next() {
                 // Release: pairs with the Acquire in `find`: what was published before is visible.
                 gap.store(entry, Ordering::Release);
                 return true;
             }
+            // Relaxed: only the writer stores links.
             let next = match bucket.link.load(Ordering::Relaxed).checked_sub(1) {
                 Some(number) => number,
                 None => match self.link_overflow(growth, bucket) {
@@ -228,14 +275,14 @@ impl Index {
     fn split(&self, growth: &mut Growth, buckets: u32) {
         let Some(after) = buckets.checked_add(1) else { return };
         let sibling = bucket_of(buckets, buckets);
-        // `bucket_of(tag, after) == buckets`, for the last bucket.
+        // `bucket_of(tag, after) == buckets`, for the last bucket. Never true of an empty entry.
         let mask = after.next_power_of_two() - 1;
-        let moves = |entry: Entry| entry != 0 && tag_of(entry) & mask == buckets;
+        let moves = |entry: Entry| tag_of(entry) & mask == buckets;
         // Fill the new bucket first, while readers do not look there.
-        let failed = self.search(sibling, |known| {
+        let failed = self.search(sibling, moves, |known| {
             // Relaxed: only the writer stores entries.
             let entry = known.load(Ordering::Relaxed);
-            (moves(entry) && !self.enter(growth, buckets, entry)).then_some(())
+            (!self.enter(growth, buckets, entry)).then_some(())
         });
         if failed.is_some() {
             // No memory for it: continue with fuller buckets.
@@ -243,14 +290,19 @@ impl Index {
             return;
         }
         self.publish(after);
-        self.search(sibling, |known| {
-            if moves(known.load(Ordering::Relaxed)) {
-                // Release: pairs with the Acquire in `find`: who misses it sees the new shape.
-                known.store(0, Ordering::Release);
-            }
+        self.search(sibling, moves, |known| {
+            // Release: pairs with the Acquire in `find`: who misses it sees the new shape.
+            known.store(0, Ordering::Release);
             None::<()>
         });
         self.close_up(growth, sibling, after);
+        // Buckets are split in order, so the next ones are known.
+        self.prefetch_after(sibling + 1);
+        for head in [sibling, buckets] {
+            if let Some(bucket) = self.heads.get(head as usize + SPLITS_AHEAD) {
+                prefetch(bucket);
+            }
+        }
     }
 
     /// Moves entries from overflow buckets into earlier gaps, and frees buckets that become empty.

@@ -160,7 +160,7 @@ impl<T> Queue<T> {
     }
 
     /// Oldest first.
-    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + Clone {
         let front = self.front.items().iter().skip(self.taken - self.front.start);
         front.chain(self.behind.iter().flat_map(Block::items))
     }

@@ -125,25 +125,26 @@ impl<K: Eq + Hash, V, S: BuildHasher> Table<K, V, S> {
         self.index.prefetch(self.tag(id));
     }
 
-    /// Prefetches the first `LINES` lines of the places of the next `count` records. Writer only.
-    pub(crate) fn prefetch_free<const LINES: usize>(&self, count: usize) {
+    /// Prefetches the places of the next `count` records. Writer only.
+    pub(crate) fn prefetch_free(&self, count: usize) {
         let places = lock(&self.places);
-        for &place in places.free.iter().take(count) {
-            if let Some(record) = self.records.get(place as usize) {
-                prefetch_lines::<_, LINES>(std::ptr::from_ref(record));
-            }
+        let next = places.free.iter().copied().chain(places.fresh..u32::MAX);
+        next.take(count).for_each(|place| self.prefetch_place(place));
+    }
+
+    /// Prefetches what a lookup reads after the line of [`Self::prefetch`], which comes first.
+    #[inline]
+    pub(crate) fn prefetch_record(&self, id: &K) {
+        if let Some(place) = self.index.prefetch_further(self.tag(id)) {
+            self.prefetch_place(place);
         }
     }
 
-    /// Prefetches the first `LINES` lines of an id's record, if the index has one with its tag. The
-    /// index must have been prefetched before.
     #[inline]
-    pub(crate) fn prefetch_record<const LINES: usize>(&self, id: &K) {
-        self.index.find(self.tag(id), |place| {
-            let record: *const _ = self.records.get(place as usize)?;
-            prefetch_lines::<_, LINES>(record);
-            Some(())
-        });
+    fn prefetch_place(&self, place: u32) {
+        if let Some(record) = self.records.get(place as usize) {
+            prefetch_lines::<_, 2>(std::ptr::from_ref(record));
+        }
     }
 }
 

@@ -69,7 +69,7 @@ impl Writer {
                 crate::prefetch::prefetch_lines::<_, 3>(Arc::as_ptr(terms));
                 crate::prefetch::prefetch(Arc::as_ptr(guest));
                 crate::prefetch::prefetch(Arc::as_ptr(payment));
-                self.shared.bookings_of.prefetch(principal);
+                self.shared.bookings_of.prefetch(&(*principal).into());
             });
         }
     }

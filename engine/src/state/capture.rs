@@ -273,7 +273,7 @@ impl Capture {
         shared.bookings.captured(n, |_, booking| out.put(Part::Bookings, booking))?;
         shared.bookings_of.captured(n, |of, list: &Listing| {
             let first = u64::try_from(list.first()).unwrap_or(u64::MAX);
-            out.list(Part::BookingsOf, &(*of, first), list.entries().copied())
+            out.list(Part::BookingsOf, &(of.principal(), first), list.entries().copied())
         })?;
         shared.blocks.captured(n, |_, block| out.put(Part::Blocks, block))?;
         shared

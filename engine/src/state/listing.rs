@@ -7,77 +7,55 @@
 
 use super::shared::Shared;
 use crate::command::Principal;
-use crate::ids::BookingId;
+use crate::ids::{BookingId, PartnerId, UserId};
 use crate::limits::{GAPS_DROPPED_MAX, LISTING_LOOKS_MAX};
 use crate::storage::Queue;
 
+/// A [`Principal`] as the key of its list: 24 bytes instead of 32, and aligned to 8.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Booker {
+    Guest(UserId),
+    Partner(PartnerId),
+    Admin(UserId),
+}
+
+impl From<Principal> for Booker {
+    fn from(principal: Principal) -> Self {
+        match principal {
+            Principal::Guest(id) => Self::Guest(UserId(id)),
+            Principal::Partner(id) => Self::Partner(PartnerId(id)),
+            Principal::Admin(id) => Self::Admin(UserId(id)),
+        }
+    }
+}
+
+impl Booker {
+    pub(crate) const fn principal(self) -> Principal {
+        match self {
+            Self::Guest(id) => Principal::Guest(id.0),
+            Self::Partner(id) => Principal::Partner(id.0),
+            Self::Admin(id) => Principal::Admin(id.0),
+        }
+    }
+}
+
 /// The bookings of one principal.
+#[derive(Debug, Clone)]
+pub enum Listing {
+    /// What most guests have: one booking, in memory and at the first position.
+    One(BookingId),
+    Other(Box<List>),
+}
+
+/// A list in full.
 #[derive(Debug, Default, Clone)]
-pub struct Listing {
-    entries: Entries,
+pub struct List {
+    /// Oldest first.
+    entries: Queue<BookingId>,
     /// The position of the first entry: the number of entries dropped before it.
     first: usize,
     /// Number of bookings in memory.
     live: usize,
-}
-
-/// The entries of a list, oldest first. Most guests have one, which needs no allocation.
-#[derive(Debug, Default, Clone)]
-enum Entries {
-    #[default]
-    None,
-    One(BookingId),
-    More(Box<Queue<BookingId>>),
-}
-
-impl Entries {
-    fn push(&mut self, booking: BookingId) {
-        *self = match std::mem::take(self) {
-            Self::None => Self::One(booking),
-            Self::One(first) => {
-                let mut queue = Box::<Queue<_>>::default();
-                queue.push(first);
-                queue.push(booking);
-                Self::More(queue)
-            }
-            Self::More(mut queue) => {
-                queue.push(booking);
-                Self::More(queue)
-            }
-        };
-    }
-
-    fn pop(&mut self) {
-        match self {
-            Self::None | Self::One(_) => *self = Self::None,
-            Self::More(queue) => drop(queue.pop()),
-        }
-    }
-
-    fn len(&self) -> usize {
-        match self {
-            Self::None => 0,
-            Self::One(_) => 1,
-            Self::More(queue) => queue.len(),
-        }
-    }
-
-    fn get(&self, at: usize) -> Option<&BookingId> {
-        match self {
-            Self::One(booking) if at == 0 => Some(booking),
-            Self::None | Self::One(_) => None,
-            Self::More(queue) => queue.get(at),
-        }
-    }
-
-    fn iter(&self) -> impl Iterator<Item = &BookingId> {
-        let (one, more) = match self {
-            Self::None => (None, None),
-            Self::One(booking) => (Some(booking), None),
-            Self::More(queue) => (None, Some(queue.iter())),
-        };
-        one.into_iter().chain(more.into_iter().flatten())
-    }
 }
 
 /// A page of a list.
@@ -90,15 +68,65 @@ pub struct Listed {
     pub next: Option<usize>,
 }
 
+impl From<List> for Listing {
+    fn from(list: List) -> Self {
+        match (list.entries.first(), list.entries.len(), list.first, list.live) {
+            (Some(&booking), 1, 0, 1) => Self::One(booking),
+            _ => Self::Other(Box::new(list)),
+        }
+    }
+}
+
 impl Listing {
     /// Oldest first, gaps included.
     pub(crate) fn entries(&self) -> impl Iterator<Item = &BookingId> {
-        self.entries.iter()
+        let (one, other) = match self {
+            Self::One(booking) => (Some(booking), None),
+            Self::Other(list) => (None, Some(list.entries.iter())),
+        };
+        one.into_iter().chain(other.into_iter().flatten())
     }
 
     /// The position of the first entry.
-    pub(super) const fn first(&self) -> usize {
-        self.first
+    pub(super) fn first(&self) -> usize {
+        match self {
+            Self::One(_) => 0,
+            Self::Other(list) => list.first,
+        }
+    }
+
+    pub(crate) fn live(&self) -> usize {
+        match self {
+            Self::One(_) => 1,
+            Self::Other(list) => list.live,
+        }
+    }
+
+    fn look<R>(&self, look: impl FnOnce(&List) -> R) -> R {
+        match self {
+            Self::One(booking) => look(&List::of(*booking)),
+            Self::Other(list) => look(list),
+        }
+    }
+
+    fn change<R>(&mut self, change: impl FnOnce(&mut List) -> R) -> R {
+        match self {
+            Self::One(booking) => {
+                let mut list = List::of(*booking);
+                let result = change(&mut list);
+                *self = list.into();
+                result
+            }
+            Self::Other(list) => change(list),
+        }
+    }
+}
+
+impl List {
+    fn of(booking: BookingId) -> Self {
+        let mut list = Self::default();
+        list.push(booking);
+        list
     }
 
     /// An empty list that begins at this position, for a state that is being loaded.
@@ -110,10 +138,6 @@ impl Listing {
     pub(super) fn load_entry(&mut self, booking: BookingId, is_live: bool) {
         self.push(booking);
         self.live -= usize::from(!is_live);
-    }
-
-    pub(crate) const fn live(&self) -> usize {
-        self.live
     }
 
     fn push(&mut self, booking: BookingId) {
@@ -156,19 +180,20 @@ impl Listing {
 impl Shared {
     /// Adds a new booking to the end of its principal's list.
     pub(super) fn list_booking(&self, principal: Principal, booking: BookingId) {
-        if self.bookings_of.change(&principal, |list| list.push(booking)).is_none() {
-            let mut list = Listing::default();
-            list.push(booking);
-            self.bookings_of.add(principal, list);
+        let push = |listing: &mut Listing| listing.change(|list| list.push(booking));
+        if self.bookings_of.change(&principal.into(), push).is_none() {
+            self.bookings_of.add(principal.into(), Listing::One(booking));
         }
     }
 
     /// Notes that a booking of the principal has left the table of bookings.
     pub(super) fn unlist_booking(&self, principal: Principal) {
         // Lock order, here and in readers: first the list, then a booking.
-        let leave = |list: &mut Listing| list.leave(|id| self.bookings.contains(id));
-        if self.bookings_of.change(&principal, leave) == Some(false) {
-            self.bookings_of.remove(&principal);
+        let leave = |list: &mut List| list.leave(|id| self.bookings.contains(id));
+        if self.bookings_of.change(&principal.into(), |listing| listing.change(leave))
+            == Some(false)
+        {
+            self.bookings_of.remove(&principal.into());
         }
     }
 
@@ -176,8 +201,8 @@ impl Shared {
     /// `before` if given. Positions do not change while any of them is in memory.
     #[must_use]
     pub fn bookings_of(&self, principal: Principal, before: Option<usize>, limit: usize) -> Listed {
-        let page = |list: &Listing| list.page(before, limit, |id| self.bookings.contains(id));
-        self.bookings_of.look(&principal, page).unwrap_or_default()
+        let page = |list: &List| list.page(before, limit, |id| self.bookings.contains(id));
+        self.bookings_of.look(&principal.into(), |listing| listing.look(page)).unwrap_or_default()
     }
 }
 
@@ -185,12 +210,14 @@ impl Shared {
 #[cfg(test)]
 impl Listing {
     pub(crate) fn plant_lost(&mut self, booking: BookingId) {
-        let entries = std::mem::take(&mut self.entries);
-        entries.iter().filter(|&&id| id != booking).for_each(|&id| self.entries.push(id));
+        self.change(|list| {
+            let entries = std::mem::take(&mut list.entries);
+            entries.iter().filter(|&&id| id != booking).for_each(|&id| list.entries.push(id));
+        });
     }
 
     pub(crate) fn plant_twice(&mut self, booking: BookingId) {
-        self.push(booking);
+        self.change(|list| list.push(booking));
     }
 }
 
@@ -201,7 +228,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn all(list: &Listing, live: &BTreeSet<u128>, limit: usize) -> Vec<u128> {
+    fn all(list: &List, live: &BTreeSet<u128>, limit: usize) -> Vec<u128> {
         let (mut found, mut before) = (Vec::new(), None);
         loop {
             let page = list.page(before, limit, |id| live.contains(&{ id.0 }));
@@ -220,7 +247,7 @@ mod tests {
             leavers in proptest::collection::vec(any::<prop::sample::Index>(), 0..300),
             limit in 1usize..40,
         ) {
-            let (mut list, mut live) = (Listing::default(), BTreeSet::new());
+            let (mut list, mut live) = (List::default(), BTreeSet::new());
             for id in 0..300u128 {
                 list.push(BookingId(id));
                 live.insert(id);
@@ -231,7 +258,7 @@ mod tests {
                 live.remove(&id);
                 let stays = list.leave(|id| live.contains(&{ id.0 }));
                 prop_assert_eq!(stays, !live.is_empty());
-                prop_assert_eq!(list.live(), live.len());
+                prop_assert_eq!(list.live, live.len());
             }
             let expected: Vec<_> = live.iter().rev().copied().collect();
             prop_assert_eq!(all(&list, &live, limit), expected);
@@ -243,7 +270,7 @@ mod tests {
 
     #[test]
     fn a_page_skips_a_limited_number_of_gaps_and_says_where_to_continue() {
-        let mut list = Listing::default();
+        let mut list = List::default();
         for id in 0..=LISTING_LOOKS_MAX as u128 {
             list.push(BookingId(id));
         }
@@ -255,7 +282,7 @@ mod tests {
 
     #[test]
     fn one_call_drops_a_limited_number_of_gaps() {
-        let mut list = Listing::default();
+        let mut list = List::default();
         let many = 3 * GAPS_DROPPED_MAX as u128;
         (0..many).for_each(|id| list.push(BookingId(id)));
         list.live = 3;

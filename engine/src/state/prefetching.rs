@@ -75,7 +75,7 @@ impl Writer {
             Verb::Confirm(confirm) => {
                 self.shared.bookings.prefetch(&confirm.booking);
                 self.owners.prefetch(confirm.principal.owner());
-                self.shared.bookings_of.prefetch(&confirm.principal);
+                self.shared.bookings_of.prefetch(&confirm.principal.into());
             }
             _ => {}
         }
@@ -105,7 +105,7 @@ impl Writer {
             }
             Verb::Confirm(confirm) => {
                 self.shared.bookings.prefetch_record(&confirm.booking);
-                self.shared.bookings_of.prefetch_record(&confirm.principal);
+                self.shared.bookings_of.prefetch_record(&confirm.principal.into());
             }
             _ => {}
         }

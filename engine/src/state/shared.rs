@@ -10,7 +10,7 @@ use dashmap::DashMap;
 use super::arrivals::Arrivals;
 use super::bounds::Bounds;
 use super::keys::Keys;
-use super::listing::Listing;
+use super::listing::{Booker, Listing};
 use super::promos::Codes;
 use super::versions::Versions;
 use crate::admission::escrow::{Escrow, Leases};
@@ -18,7 +18,7 @@ use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType, TaxProfile};
 use crate::civil::{LogTimeMs, Night};
-use crate::command::{Genesis, Principal};
+use crate::command::Genesis;
 use crate::hash::BuildFolded;
 use crate::hold::{Hold, Record};
 use crate::ids::{
@@ -76,7 +76,7 @@ pub struct Shared {
     pub(crate) summaries: Summaries,
     pub(crate) holds: Table<HoldId, Record>,
     pub(crate) bookings: Table<BookingId, Arc<Booking>>,
-    pub(crate) bookings_of: Table<Principal, Listing>,
+    pub(crate) bookings_of: Table<Booker, Listing>,
     pub(crate) arrivals: Arrivals,
     /// Archived bookings that the archive has not confirmed yet.
     pub(crate) leaving: Live<BookingId, Arc<Booking>>,

@@ -304,12 +304,17 @@ fn counters_and_queues_that_do_not_fit_their_tables_are_found() {
 fn a_list_without_its_record_or_a_record_without_its_list_is_found() {
     let lose = |house: &mut House| {
         let lists = &house.writer.shared.bookings_of;
-        lists.change(&GUEST, |list| list.plant_lost(SOLD)).unwrap();
+        lists.change(&GUEST.into(), |list| list.plant_lost(SOLD)).unwrap();
     };
     let expected = named("bookings", format!("{SOLD} in its list"), "once", 0);
     found("listing", lose, &expected);
     let twice = |house: &mut House| {
-        house.writer.shared.bookings_of.change(&GUEST, |list| list.plant_twice(SOLD)).unwrap();
+        house
+            .writer
+            .shared
+            .bookings_of
+            .change(&GUEST.into(), |list| list.plant_twice(SOLD))
+            .unwrap();
     };
     let expected = named("bookings", format!("{SOLD} in its list"), "once", 2);
     found("listing", twice, &expected);

@@ -69,9 +69,9 @@ fn check_ended(writer: &Writer, findings: &mut Findings) {
 fn check_listings(archive: &Archive, writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
     let mut listed: BTreeMap<BookingId, (u32, Principal)> = BTreeMap::new();
-    shared.bookings_of.for_each(|&principal, list| {
+    shared.bookings_of.for_each(|booker, list| {
         for &booking in list.entries() {
-            listed.entry(booking).or_insert((0, principal)).0 += 1;
+            listed.entry(booking).or_insert((0, booker.principal())).0 += 1;
         }
     });
     let mut live: BTreeMap<Principal, usize> = BTreeMap::new();
@@ -89,8 +89,9 @@ fn check_listings(archive: &Archive, writer: &Writer, findings: &mut Findings) {
             findings.add(about, "nothing", "an entry");
         }
     }
-    shared.bookings_of.for_each(|principal, list| {
-        let expected = live.remove(principal).unwrap_or(0);
+    shared.bookings_of.for_each(|booker, list| {
+        let principal = booker.principal();
+        let expected = live.remove(&principal).unwrap_or(0);
         let about = Subject::new("bookings", format!("in the list of {principal:?}"));
         findings.expect(about, expected, list.live());
     });

@@ -22,7 +22,7 @@ use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
 use crate::state::keys::{Key, Stored};
-use crate::state::listing::Listing;
+use crate::state::listing::List;
 use crate::state::owners::{Kept, Stock};
 use crate::state::references::Reference;
 use crate::state::usage::Usage;
@@ -54,7 +54,7 @@ pub struct Loading {
     last: Option<Part>,
     retiring: Option<(Night, Night, u32)>,
     /// By principal; put into the table at the end.
-    bookings_of: BTreeMap<Principal, Listing>,
+    bookings_of: BTreeMap<Principal, List>,
     blocks_of: BTreeMap<HotelIx, Vec<BlockId>>,
 }
 
@@ -191,7 +191,7 @@ impl Loading {
             Part::BookingsOf => {
                 from.put(|((of, first), some): ((Principal, u64), Vec<BookingId>)| {
                     let first = usize::try_from(first).unwrap_or(usize::MAX);
-                    let list = self.bookings_of.entry(of).or_insert_with(|| Listing::load(first));
+                    let list = self.bookings_of.entry(of).or_insert_with(|| List::load(first));
                     for booking in some {
                         list.load_entry(booking, shared.bookings.contains(&booking));
                     }
@@ -287,7 +287,7 @@ impl Loading {
         let mut writer = self.writer;
         writer.retiring = self.retiring.map(Into::into);
         for (of, list) in self.bookings_of {
-            writer.shared.bookings_of.add(of, list);
+            writer.shared.bookings_of.add(of.into(), list.into());
         }
         for (hotel, list) in self.blocks_of {
             writer.shared.blocks_of.add(hotel, list);

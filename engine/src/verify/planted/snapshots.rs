@@ -89,7 +89,12 @@ fn names_and_lists_of_what_was_archived_before_the_snapshot_are_known_and_strays
     found_in(archived().begun_anew(), "name lost", lose, &gone);
     let stray = BookingId(77);
     let list = |house: &mut House| {
-        house.writer.shared.bookings_of.change(&GUEST, |list| list.plant_twice(stray)).unwrap();
+        house
+            .writer
+            .shared
+            .bookings_of
+            .change(&GUEST.into(), |list| list.plant_twice(stray))
+            .unwrap();
     };
     let expected = named("bookings", format!("{stray} in a list"), "nothing", "an entry");
     found_in(archived().begun_anew(), "stray in a list", list, &expected);

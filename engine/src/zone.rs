@@ -86,6 +86,7 @@ impl Zone {
 
     /// Seconds east of UTC at an instant.
     #[must_use]
+    #[inline]
     pub fn offset_s(&self, at: LogTimeMs) -> i32 {
         match self.steady_s {
             Some(steady_s) if at >= STEADY_FROM => steady_s,
@@ -95,6 +96,7 @@ impl Zone {
 
     /// The local date at an instant.
     #[must_use]
+    #[inline]
     pub fn night_at(&self, at: LogTimeMs) -> Night {
         let shift_ms = i64::from(self.offset_s(at)) * 1_000;
         // The instant at which the UTC clock shows what the local one shows now.
@@ -105,6 +107,7 @@ impl Zone {
     /// clocks show it twice, this is the later one; if they skip it, it is later by the length of
     /// the gap.
     #[must_use]
+    #[inline]
     pub fn last_instant(&self, night: Night, minute_of_day: u16) -> LogTimeMs {
         if let Some(steady_s) = self.steady_s {
             let local_ms =

@@ -25,7 +25,11 @@ impl Demand {
     #[must_use]
     #[inline]
     pub fn of(stay: Stay, lines: impl IntoIterator<Item = (RoomTypeIx, u32)>) -> Self {
-        let mut rooms = Rooms::Inline { len: 0, rooms: [(RoomTypeIx(0), 0); INLINE] };
+        const NONE: (RoomTypeIx, u32) = (RoomTypeIx(0), 0);
+        // The first line by itself: most requests have no other.
+        let mut lines = lines.into_iter();
+        let (len, first) = lines.next().map_or((0, NONE), |line| (1, line));
+        let mut rooms = Rooms::Inline { len, rooms: [first, NONE, NONE, NONE] };
         for (room_type, quantity) in lines {
             match rooms.as_mut_slice().iter_mut().find(|known| known.0 == room_type) {
                 Some(known) => known.1 = known.1.saturating_add(quantity),

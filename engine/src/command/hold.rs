@@ -103,6 +103,7 @@ impl Steps for Hold {
 impl Hold {
     /// The rooms that the request takes per room type, summed over its lines.
     #[must_use]
+    #[inline]
     pub fn demand(&self) -> Demand {
         Demand::of(
             self.stay,

@@ -338,7 +338,13 @@ impl<'a, A> Row<'a, A> {
         from: Night,
         count: u16,
     ) -> impl Iterator<Item = &'a A> + Clone + use<'a, A> {
-        self.parts(from, count).flatten()
+        // Slot by slot: for the few nights of a stay, this is much less work than flattening parts.
+        let Self { slots, ring } = *self;
+        let first = usize::from(from.0) % ring;
+        (first..first + usize::from(count).min(ring)).map_while(move |at| {
+            let at = if at < ring { at } else { at - ring };
+            slots.get(at / TILE * STRIDE + at % TILE)
+        })
     }
 }
 

@@ -30,6 +30,8 @@ pub(crate) struct HotelHolds {
 
 /// Stale entries are dropped when they outnumber the live holds by this many.
 const STALE_ENTRIES: usize = 32;
+/// Entries whose holds are prefetched before stale ones are dropped: what fits into the cache.
+const STALE_AHEAD: usize = 2_048;
 /// How many places before the end of `run` an entry may still be inserted.
 const LATE_MAX: usize = 8;
 /// Entries of a hotel that are prefetched before they are read.
@@ -134,6 +136,9 @@ impl Writer {
         holds.live = holds.live.saturating_sub(1);
         if holds.len() > 2 * holds.live + STALE_ENTRIES {
             let shared = &self.shared;
+            let ahead = || holds.run.iter().take(STALE_AHEAD);
+            ahead().for_each(|(_, id)| shared.holds.prefetch(id));
+            ahead().for_each(|(_, id)| shared.holds.prefetch_record(id));
             holds.run.retain(|&(at, id)| shared.stands(id, at));
             holds.strays.retain(|&Reverse((at, id))| shared.stands(id, at));
         }

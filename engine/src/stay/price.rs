@@ -12,6 +12,7 @@ use crate::few::{Few, Rare};
 use crate::hold::{Line, Lines};
 use crate::ids::RatePlanIx;
 use crate::money::Amount;
+use crate::prefetch::prefetch_lines;
 use crate::quote::{self, Discount, Nights, RoomQuote, Version};
 use crate::rates::RateWord;
 use crate::refusal::{Code, Refusal};
@@ -47,6 +48,7 @@ impl<'a> RoomRequest<'a> {
 
 /// The line with its fixed price, and the total of all its rooms. An earlier quote is used if its
 /// data are still current.
+#[inline]
 pub fn price_line(
     shared: &Shared,
     hotel: &Hotel,
@@ -82,6 +84,7 @@ pub fn price_line(
 
 /// Ages in sorted order, because a party is a multiset.
 #[must_use]
+#[inline]
 pub fn by_age(children: &[u8]) -> Rare<u8, 16> {
     let mut ages: Rare<u8, 16> = children.iter().copied().collect();
     ages.sort_unstable();
@@ -90,6 +93,7 @@ pub fn by_age(children: &[u8]) -> Rare<u8, 16> {
 
 /// Adds a line to those of a hold or booking. Equal rooms become one line, however they were
 /// requested.
+#[inline]
 pub(crate) fn join(lines: &mut Lines, line: Line) {
     match lines.iter_mut().find(|known| known.is_alike(&line)) {
         Some(known) => known.quantity = known.quantity.saturating_add(line.quantity),
@@ -112,6 +116,12 @@ pub fn quote_room(
     rate_plan: &RatePlan,
     asked: RoomRequest<'_>,
 ) -> Option<(Version, RoomQuote)> {
+    // These are far apart in memory: wait for them together.
+    if let Some(row) = shared.rates.row(rate_plan.ix.0) {
+        row.prefetch(asked.stay.check_in, asked.stay.nights());
+    }
+    prefetch_lines::<_, 8>(std::ptr::from_ref(hotel));
+    prefetch_lines::<_, 4>(std::ptr::from_ref(rate_plan));
     // Read the version first, then the data: if a write comes in between, apply sees the old
     // version and quotes again. Read the records again here, because the caller's may be older than
     // the version.

@@ -5,9 +5,13 @@
 /// The least that a list grows by.
 const STEP_MIN: usize = 8;
 
-/// What to pass to `reserve_exact` before an item is added: a quarter of the last power of two if
-/// the list is full, otherwise nothing.
+/// What to pass to `reserve_exact` before an item is added: nothing unless the list is full. Then
+/// it grows by about a fifth, to just below a round number, which the allocator would round up.
 #[inline]
 pub fn growth(len: usize, capacity: usize) -> usize {
-    if len < capacity { 0 } else { ((len + 1).next_power_of_two() / 8).max(STEP_MIN) }
+    if len < capacity {
+        return 0;
+    }
+    let step = ((len + 2).next_power_of_two() / 8).max(STEP_MIN);
+    (len + 2).next_multiple_of(step) - 1 - len
 }

@@ -5,12 +5,12 @@
 
 use std::sync::OnceLock;
 
-/// Items of one page. With twice as many, the allocator would take them from its large blocks,
-/// which leave megabytes unused.
-pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 1_024 };
+/// Items of one page. One less than a round number: the allocator adds the alignment to the size,
+/// and would round a full page up by a quarter (ADR 0009).
+pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 511 };
 /// Pages of one chapter, and number of chapters.
 const CHAPTER: usize = 512;
-const CHAPTERS: usize = 128;
+const CHAPTERS: usize = 256;
 
 type Page<T> = OnceLock<Box<[T; PAGE]>>;
 type Chapter<T> = OnceLock<Box<[Page<T>; CHAPTER]>>;
@@ -30,7 +30,7 @@ impl<T> Pages<T> {
     /// The item, if its page exists.
     #[inline]
     pub fn get(&self, at: usize) -> Option<&T> {
-        let chapter = self.chapters.get(at / (CHAPTER * PAGE))?.get()?;
+        let chapter = self.chapters.get(at / PAGE / CHAPTER)?.get()?;
         chapter.get(at / PAGE % CHAPTER)?.get()?.get(at % PAGE)
     }
 }
@@ -45,7 +45,7 @@ impl<T: Default> Pages<T> {
     #[cold]
     #[inline(never)]
     fn create(&self, at: usize) -> Option<&T> {
-        let chapter = self.chapters.get(at / (CHAPTER * PAGE))?;
+        let chapter = self.chapters.get(at / PAGE / CHAPTER)?;
         let pages = chapter.get_or_init(|| Box::new([const { OnceLock::new() }; CHAPTER]));
         let page = pages.get(at / PAGE % CHAPTER)?;
         let made = match page.get() {

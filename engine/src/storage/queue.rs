@@ -1,14 +1,14 @@
 //! A first-in, first-out queue in blocks. Neither growing it nor keeping it copies items.
 //!
 //! Its blocks are shared with the captures that keep the queue as it was. **Invariant**: adding,
-//! taking or keeping moves at most the list of blocks, 1/4,096 of the items, and a shared block
+//! taking or keeping moves at most the list of blocks, 1/4,095 of the items, and a shared block
 //! never changes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Items of one block.
-const BLOCK: usize = 4_096;
+/// Items of one block. Not a round number, for the same reason as the items of a page.
+const BLOCK: usize = 4_095;
 
 /// The queue.
 #[derive(Debug, Clone)]

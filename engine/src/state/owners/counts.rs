@@ -12,7 +12,7 @@ use crate::prefetch::prefetch_lines;
 const PART_BITS: u32 = 10;
 /// A part grows before more than three in four of its slots are taken.
 const FULL: (usize, usize) = (3, 4);
-const SLOTS_MIN: usize = 4;
+const SLOTS_MIN: usize = 3;
 
 /// The map. An owner whose counts are all zero has no entry.
 #[derive(Debug)]
@@ -121,12 +121,12 @@ impl Part {
         }
     }
 
-    /// Grows to the next of 4, 6, 8, 12, 16 … slots, sizes that allocators do not round up.
+    /// Grows to the next of 3, 5, 7, 11, 15 … slots, just below the allocator's sizes.
     #[cold]
     fn grow(&mut self) {
-        let len = self.slots.len();
+        let len = self.slots.len() + 1;
         let len = if len.is_power_of_two() { len + len / 2 } else { len.next_power_of_two() };
-        let empty = vec![Slot::default(); len.max(SLOTS_MIN)].into();
+        let empty = vec![Slot::default(); (len - 1).max(SLOTS_MIN)].into();
         let old = std::mem::replace(&mut self.slots, empty);
         for entry in old.iter().filter(|slot| slot.name != 0) {
             if let Some(slot) = self.slots.get_mut(self.place_of(entry.name)) {

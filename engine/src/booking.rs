@@ -96,7 +96,7 @@ pub struct Booking {
     pub terms: Arc<Terms>,
     pub status: Status,
     pub guest: Arc<Sealed>,
-    pub payment: Arc<Payment>,
+    pub payment: Payment,
     pub version: u32,
     /// The least that cancelling costs, minor units: the fee at the time of the last change. A
     /// change does not reduce a fee that was already due.
@@ -105,6 +105,9 @@ pub struct Booking {
     /// When it last changed.
     pub changed_ms: LogTimeMs,
 }
+
+// With the counts of its `Arc`, a booking fits into 256 bytes. The allocator's next size is 320.
+const _: () = assert!(size_of::<Booking>() <= 240);
 
 impl Booking {
     /// The nights whose rooms are sold to it: the whole stay while it is active, the first night

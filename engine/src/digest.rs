@@ -241,7 +241,7 @@ impl Writer {
                 (booking.created_ms, booking.changed_ms),
                 booking.fee_floor,
             );
-            let parts = (Arc::clone(&booking.guest), Arc::clone(&booking.payment));
+            let parts = (Arc::clone(&booking.guest), booking.payment.clone());
             (names, Arc::clone(&booking.terms), booking.status, parts)
         })
     }

@@ -92,8 +92,7 @@ fn booking_before() -> Booking {
             method: "mock".to_owned(),
             provider_reference: "p-1".to_owned(),
             amount: Amount(19),
-        }
-        .into(),
+        },
         version: 2,
         fee_floor: Amount(1),
         created_ms: LogTimeMs(1_795_315_250_000),

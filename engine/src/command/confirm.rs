@@ -103,7 +103,7 @@ impl Steps for WithHold<'_, Confirm> {
             terms: Arc::clone(&hold.terms),
             status: booking::Status::Confirmed,
             guest: Arc::new(verb.guest.clone()),
-            payment: Arc::new(verb.payment.clone()),
+            payment: verb.payment.clone(),
             version: 1,
             fee_floor: Amount::ZERO,
             created_ms: writer.now_ms,

@@ -61,14 +61,14 @@ impl Writer {
         bookings.iter().for_each(|id| table.prefetch(id));
         bookings.iter().for_each(|id| table.prefetch_record(id));
         for id in bookings {
-            table.look(id, |booking| crate::prefetch::prefetch(Arc::as_ptr(booking)));
+            table.look(id, |booking| crate::prefetch::prefetch_lines::<_, 4>(Arc::as_ptr(booking)));
         }
         for id in bookings {
             table.look(id, |booking| {
                 let Booking { terms, guest, payment, principal, .. } = booking.as_ref();
                 crate::prefetch::prefetch_lines::<_, 3>(Arc::as_ptr(terms));
                 crate::prefetch::prefetch(Arc::as_ptr(guest));
-                crate::prefetch::prefetch(Arc::as_ptr(payment));
+                crate::prefetch::prefetch(payment.provider_reference.as_ptr());
                 self.shared.bookings_of.prefetch(&(*principal).into());
             });
         }

@@ -35,7 +35,27 @@ pub struct Expiry {
     spans: BTreeMap<u64, Span>,
 }
 
-type Entry = (LogTimeMs, HoldId);
+/// A hold in a bucket, in 17 bytes. Entries are ordered by expiry, then id.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[repr(C, packed)]
+struct Entry {
+    /// From the beginning of the bucket to the expiry.
+    after_ms: u8,
+    hold: HoldId,
+}
+
+impl Entry {
+    const fn of(at: LogTimeMs, hold: HoldId) -> Self {
+        let [lowest, ..] = at.0.to_le_bytes();
+        Self { after_ms: lowest % (1 << BUCKET_MS_BITS), hold }
+    }
+
+    /// The expiry and the hold, for the bucket that it lies in.
+    fn unpack(self, span: u64, bucket: usize) -> (LogTimeMs, HoldId) {
+        (begin_of(span, bucket) + u64::from(self.after_ms), self.hold)
+    }
+}
+
 type Buckets = [Vec<Entry>; BUCKETS];
 
 /// The entries of 1,024 ms.
@@ -54,6 +74,7 @@ struct Span {
 /// whose bit is set in `left`.
 #[derive(Debug, Clone)]
 struct Layer {
+    span: u64,
     buckets: Arc<Buckets>,
     left: u64,
 }
@@ -68,8 +89,8 @@ impl Layer {
         self.buckets.get(at).map_or(&[], Vec::as_slice)
     }
 
-    fn entries(&self) -> impl Iterator<Item = Entry> {
-        (0..BUCKETS).flat_map(|at| self.bucket(at)).copied()
+    fn entries(&self) -> impl Iterator<Item = (LogTimeMs, HoldId)> {
+        entries_of(self.span, (0..BUCKETS).map(|at| self.bucket(at)))
     }
 }
 
@@ -103,12 +124,22 @@ const fn begin_of(span: u64, bucket: usize) -> LogTimeMs {
     LogTimeMs((span << BUCKETS_BITS | bucket as u64) << BUCKET_MS_BITS)
 }
 
+/// The entries of all buckets of a span.
+fn entries_of<'a>(
+    span: u64,
+    buckets: impl Iterator<Item = &'a [Entry]>,
+) -> impl Iterator<Item = (LogTimeMs, HoldId)> {
+    buckets
+        .enumerate()
+        .flat_map(move |(at, bucket)| bucket.iter().map(move |it| it.unpack(span, at)))
+}
+
 impl Expiry {
     pub fn add(&mut self, at: LogTimeMs, hold: HoldId) {
         let (span, bucket) = (self.spans.entry(span_of(at)).or_default(), bucket_of(at));
         if let Some(entries) = span.own().get_mut(bucket) {
             entries.reserve_exact(growth(entries.len(), entries.capacity()));
-            entries.push((at, hold));
+            entries.push(Entry::of(at, hold));
         }
         span.is_sorted &= bucket > span.first;
         span.first = span.first.min(bucket);
@@ -116,16 +147,16 @@ impl Expiry {
 
     /// Every entry, valid or stale.
     pub fn entries(&self) -> impl Iterator<Item = (LogTimeMs, HoldId)> {
-        self.spans.values().flat_map(Span::entries)
+        self.spans.iter().flat_map(|(&number, span)| span.entries(number))
     }
 
     /// The current entries, for a capture. Copies none of them.
     pub fn keep(&mut self) -> Kept {
         let mut layers = Vec::new();
-        for span in self.spans.values_mut() {
+        for (&number, span) in &mut self.spans {
             if let Some(buckets) = span.buckets.take() {
                 span.is_sorted = false;
-                span.kept.push(Layer { buckets: Arc::from(buckets), left: 0 });
+                span.kept.push(Layer { span: number, buckets: Arc::from(buckets), left: 0 });
             }
             layers.extend_from_slice(&span.kept);
         }
@@ -153,11 +184,13 @@ impl Expiry {
         while let Some(mut span) = self.spans.first_entry() {
             let begin = *span.key();
             while span.get().first < BUCKETS {
-                if begin_of(begin, span.get().first) > now {
+                let bucket = span.get().first;
+                if begin_of(begin, bucket) > now {
                     return due;
                 }
                 let Some(entries) = span.get_mut().first_in_order() else { return due };
-                while let Some(&(at, hold)) = entries.last() {
+                while let Some(entry) = entries.last() {
+                    let (at, hold) = entry.unpack(begin, bucket);
                     if at > now || due.len() >= max as usize || looks == 0 {
                         return due;
                     }
@@ -165,8 +198,8 @@ impl Expiry {
                     for (ahead, step) in [(INDEX_AHEAD, Step::Index), (RECORD_AHEAD, Step::Record)]
                     {
                         let later = entries.len().checked_sub(ahead);
-                        if let Some(&(_, later)) = later.and_then(|at| entries.get(at)) {
-                            ask(later, step);
+                        if let Some(later) = later.and_then(|at| entries.get(at)) {
+                            ask(later.hold, step);
                         }
                     }
                     if stands(hold, at) {
@@ -187,9 +220,9 @@ impl Span {
         self.buckets.get_or_insert_with(|| Box::new([const { Vec::new() }; BUCKETS]))
     }
 
-    fn entries(&self) -> impl Iterator<Item = Entry> {
-        let own = self.buckets.iter().flat_map(|buckets| buckets.iter().flatten()).copied();
-        own.chain(self.kept.iter().flat_map(Layer::entries))
+    fn entries(&self, number: u64) -> impl Iterator<Item = (LogTimeMs, HoldId)> {
+        let own = self.buckets.iter().flat_map(|buckets| buckets.iter().map(Vec::as_slice));
+        entries_of(number, own).chain(self.kept.iter().flat_map(Layer::entries))
     }
 
     /// The first bucket, sorted latest first, so that the next entry is popped from the end.

@@ -98,8 +98,9 @@ impl<T> Queue<T> {
         let last = self.behind.back_mut().unwrap_or(&mut self.front);
         match &mut last.items {
             Items::Own(own) if own.len() < BLOCK => {
-                if own.capacity() == 0 {
-                    own.reserve_exact(1);
+                if own.len() == own.capacity() {
+                    // Doubles, but not past the size of a block.
+                    own.reserve_exact(own.len().clamp(1, BLOCK - own.len()));
                 }
                 return own.push_back(item);
             }

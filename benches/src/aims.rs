@@ -38,7 +38,7 @@ pub const ENGINE_HOLDS: Aim = Aim("holds/s in the engine", AtLeast(1.2e6));
 pub const ENGINE_BOOKINGS: Aim = Aim("holds confirmed per second in the engine", AtLeast(0.6e6));
 pub const ARI: Aim = Aim("ARI cells/s in the engine", AtLeast(200e6));
 pub const HOLD_BYTES: Aim = Aim("resident bytes of a live hold with its key", AtMost(600.0));
-pub const BOOKING_BYTES: Aim = Aim("resident bytes of a booking with its key", AtMost(900.0));
+pub const BOOKING_BYTES: Aim = Aim("further bytes of a booking with its key", AtMost(900.0));
 
 static MEASURED: Mutex<Vec<(Aim, f64)>> = Mutex::new(Vec::new());
 

@@ -149,16 +149,19 @@ fn run() -> anyhow::Result<ExitCode> {
     let open = std::os::unix::fs::PermissionsExt::from_mode(0o755);
     std::fs::set_permissions(scratch.path(), open)?;
     machine::print(scratch.path())?;
-    let mut reserved = false;
+    let (mut reserved, mut code) = (false, ExitCode::SUCCESS);
     for name in &asked.names {
         if !reserved && IN_PROCESS.contains(&name.as_str()) {
             reserve(asked.scale)?;
             reserved = true;
         }
-        figure(name, asked.scale, scratch.path())?;
+        if let Err(error) = figure(name, asked.scale, scratch.path()) {
+            eprintln!("bench: {name}: {error:#}");
+            code = ExitCode::FAILURE;
+        }
     }
     aims::print();
-    Ok(ExitCode::SUCCESS)
+    Ok(code)
 }
 
 fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {

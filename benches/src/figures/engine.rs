@@ -8,6 +8,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Admission, Batch, Ticket, Verb};
 
 use super::Scale;
+use crate::aims;
 use crate::engine_run::{ENTRY, FIRST, Run, START_MS, Spent, Steady, confirm, entry};
 use crate::machine::touch;
 use crate::report::{Includes, big, per_s, row, short, title};
@@ -67,10 +68,11 @@ fn big_count(count: usize) -> String {
 
 fn print_steady(spent: &Spent) {
     let each = |time: Duration| short(time / u32::try_from(spent.holds).unwrap_or(u32::MAX));
+    aims::ENGINE_HOLDS.measured(rate(spent.holds, spent.holding));
     row(
         "holds made, one core (apply)",
         &per_s(rate(spent.holds, spent.holding)),
-        &format!("aim: 1.2 M/s; {} per hold; {} refused", each(spent.holding), spent.refused),
+        &format!("{} per hold; {} refused", each(spent.holding), spent.refused),
     );
     row(
         "holds made and ended, one core",
@@ -95,11 +97,9 @@ fn pairs(run: &mut Run, requests: &mut Requests, scale: Scale) {
         time += held.0 + booked.0;
         refused += held.1 + booked.1;
     }
-    row(
-        "hold + confirm pairs, one core (apply)",
-        &per_s(rate((rounds * ENTRY) as u64, time)),
-        &format!("aim: 600 k/s; {refused} refused"),
-    );
+    let pairs = rate((rounds * ENTRY) as u64, time);
+    aims::ENGINE_BOOKINGS.measured(pairs);
+    row("hold + confirm pairs, one core (apply)", &per_s(pairs), &format!("{refused} refused"));
 }
 
 /// One thread does everything: creates a request, admits, prices and applies it, and returns the

@@ -4,14 +4,12 @@ use holdfast_engine::Principal;
 use holdfast_engine::ids::HoldId;
 
 use super::Scale;
+use crate::aims;
 use crate::engine_run::{ENTRY, FIRST, Living, Run, START_MS, confirm, entry};
 use crate::machine::resident_bytes;
 use crate::report::{Includes, big, row, title};
 use crate::world::{Requests, World};
 
-/// The aims, in resident bytes.
-const HOLD_AIM: usize = 600;
-const BOOKING_AIM: usize = 900;
 /// Log time from one entry of holds to the next: 85,000 holds a second.
 const ENTRY_MS: u64 = 3;
 
@@ -55,16 +53,14 @@ fn stays(run: &mut Run, world: World, holds: usize) {
         assert_eq!(run.apply(confirms).1, 0, "confirmations were refused");
     }
     let booked = resident_bytes();
+    aims::HOLD_BYTES.measured(ratio(held - empty, holds));
+    aims::BOOKING_BYTES.measured(ratio(booked - held, holds));
     let each = |bytes| format!("{:.0}", ratio(bytes, holds));
-    row(
-        "resident bytes per live hold with its key",
-        &each(held - empty),
-        &format!("aim: at most {HOLD_AIM}"),
-    );
+    row("resident bytes per live hold with its key", &each(held - empty), "");
     row(
         "resident bytes per booking with its key",
         &each(booked - held),
-        &format!("aim: at most {BOOKING_AIM}; in addition to its hold, whose terms it shares"),
+        "in addition to its hold, whose terms it shares",
     );
     row(
         "  with its hold and both keys",

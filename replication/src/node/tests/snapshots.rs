@@ -146,13 +146,19 @@ pub(super) async fn installed(group: &mut Group, id: u64) {
 }
 
 /// Checks that all nodes have the same digest after the last entry was applied everywhere.
-async fn digests_are_equal(group: &Group, last: u64) {
+pub(super) async fn digests_are_equal(group: &Group, last: u64) {
     group.applied_everywhere(last).await;
-    let mut digests = Vec::new();
-    for node in group.nodes.values() {
-        digests.push(node.verification().digest().await.expect("runs").1);
+    loop {
+        let mut digests = Vec::new();
+        for node in group.nodes.values() {
+            digests.push(node.verification().digest().await.expect("runs"));
+        }
+        // The log may tick between two nodes' answers; only digests of one entry are comparable.
+        if digests.windows(2).all(|pair| pair[0].0 == pair[1].0) {
+            assert!(digests.windows(2).all(|pair| pair[0].1 == pair[1].1), "{digests:?}");
+            return;
+        }
     }
-    assert!(digests.windows(2).all(|pair| pair[0] == pair[1]), "{digests:?}");
 }
 
 /// Takes two snapshots on `leader` and waits until its log is purged up to the first.

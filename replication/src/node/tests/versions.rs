@@ -88,17 +88,12 @@ async fn a_version_is_in_force_once_the_last_member_has_it_and_never_before() {
     raised_everywhere(&group).await;
     assert!(group.nodes.values().all(|node| zones(node) == LATER));
     let written = group.write(last, add_partner(11)).await;
-    group.applied_everywhere(written).await;
-    let mut digests = Vec::new();
+    super::snapshots::digests_are_equal(&group, written).await;
     for node in group.nodes.values() {
         let status = node.status().versions;
         let zones = status.iter().find(|status| status.of == Versioned::Zones).expect("told");
         assert_eq!((zones.in_force, zones.newest), (LATER, LATER));
-        digests.push(node.verification().digest().await.expect("runs"));
     }
-    // Digests of different entries are not compared: the log may have ticked in between.
-    digests.dedup_by(|one, two| one.0 != two.0 || one.1 == two.1);
-    assert_eq!(digests.len(), 1);
     group.stop().await;
 }
 

@@ -28,6 +28,7 @@ mod steps;
 mod sweep;
 mod taxes;
 mod tick;
+mod transact;
 mod waitlist;
 
 pub use allot::Allot;
@@ -56,6 +57,7 @@ pub(crate) use steps::{Due, Steps, Stop};
 pub use sweep::Sweep;
 pub use taxes::SetTaxes;
 pub use tick::Tick;
+pub use transact::{Along, Transact};
 pub use waitlist::{JoinWaitlist, LeaveWaitlist};
 
 use crate::civil::LogTimeMs;
@@ -241,6 +243,7 @@ pub enum Verb {
     RemovePromo(RemovePromo),
     SetVersion(SetVersion),
     ConfirmFeed(ConfirmFeed),
+    Transact(Box<Transact>),
 }
 
 impl Verb {
@@ -255,6 +258,7 @@ impl Verb {
             | Self::Archive(_)
             | Self::SetVersion(_)
             | Self::ConfirmFeed(_) => return None,
+            Self::Transact(verb) => return verb.principal,
             Self::AddHotel(verb) => Principal::Partner(verb.partner.0),
             Self::ChangeHotel(verb) => verb.principal,
             Self::SetHotelStatus(verb) => verb.principal,

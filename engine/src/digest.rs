@@ -36,6 +36,7 @@ pub struct Digest {
     pub promos: u128,
     pub versions: u128,
     pub feed: u128,
+    pub registry: u128,
 }
 
 impl Digest {
@@ -46,7 +47,7 @@ impl Digest {
         let Self {
             clock, cells, rates, catalogue, holds, bookings, keys, references, sources, guest_keys,
             taxes,
-            blocks, waitlist, archive, promos, versions, feed,
+            blocks, waitlist, archive, promos, versions, feed, registry,
         } = *self;
         [
             ("clock", clock),
@@ -66,6 +67,7 @@ impl Digest {
             ("promos", promos),
             ("versions", versions),
             ("feed", feed),
+            ("registry", registry),
         ]
         .into_iter()
     }
@@ -142,6 +144,7 @@ impl Writer {
             promos: self.digest_promos(),
             versions: Sum::of(shared.versions.named()),
             feed: Sum::of(&self.feed_readers),
+            registry: Sum::of_table(&shared.registry.records, |key, it| (*key, Arc::clone(it))),
         }
     }
 
@@ -283,6 +286,8 @@ fn digest_outcome(outcome: &Outcome) -> u128 {
         Outcome::Block(block) => {
             encode_into(&(16u8, block.id, block.version, block.status), &mut bytes);
         }
+        Outcome::Answered(answer) => encode_into(&(19u8, answer), &mut bytes),
+        Outcome::Outdated => bytes.push(20),
         Outcome::Promo(promo) => {
             encode_into(&(18u8, promo.id, promo.version, promo.removed), &mut bytes);
         }

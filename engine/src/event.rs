@@ -14,6 +14,7 @@ use crate::command::Principal;
 use crate::hold::{Hold, Terms};
 use crate::ids::{HoldId, PartnerId, RatePlanIx, RoomTypeIx};
 use crate::promo::Promo;
+use crate::registry::Note;
 use crate::waitlist::Entry;
 
 pub use position::{Position, PositionError};
@@ -74,6 +75,8 @@ pub enum Event {
         reader: Arc<str>,
         upto: Option<Position>,
     },
+    /// What a transaction on the registry did.
+    Noted(Arc<Note>),
     /// The previous version of what the next event describes.
     Before(Before),
 }

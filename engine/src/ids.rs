@@ -152,6 +152,14 @@ id!(/// A promotion.
     PromoId, "prm");
 id!(/// A person or program that signs in.
     UserId, "usr");
+id!(/// A sign-in on one device.
+    SessionId, "ses");
+id!(/// An invitation to a partner organisation.
+    InvitationId, "inv");
+id!(/// An API key; not its secret.
+    ApiKeyId, "key");
+id!(/// A change of a hotel that needs an admin's approval.
+    ChangeId, "chg");
 
 macro_rules! index {
     ($(#[$doc:meta])* $name:ident) => {

@@ -44,6 +44,7 @@ pub mod promo;
 pub mod quote;
 pub mod rates;
 pub mod refusal;
+pub mod registry;
 pub mod rules;
 pub mod search;
 pub mod state;

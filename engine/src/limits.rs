@@ -211,6 +211,12 @@ pub const SOURCES_MAX: usize = 1_000_000;
 pub const SOURCES_PER_PARTNER_MAX: usize = 4_096;
 /// Bytes of one encoded batch of commands.
 pub const BATCH_BYTES_MAX: usize = 64 * 1_024 * 1_024;
+/// Records in one table of the registry, such as users or sessions.
+pub const REGISTRY_RECORDS_MAX: usize = 16_000_000;
+/// Bytes of one record of the registry, and of a transaction's answer.
+pub const REGISTRY_VALUE_BYTES_MAX: usize = 512 * 1_024;
+/// Reads, writes and notes of one transaction, together.
+pub const TRANSACTION_ITEMS_MAX: usize = 4_096;
 
 // No command reads what follows: any build may change it.
 

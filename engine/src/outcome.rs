@@ -59,6 +59,10 @@ pub enum Outcome {
     },
     /// The promotion after it was added, changed or removed.
     Promo(Arc<Promo>),
+    /// The answer that a transaction brought with it.
+    Answered(Arc<[u8]>),
+    /// What a transaction had read has changed. Nothing was written: read and decide again.
+    Outdated,
 }
 
 impl From<Code> for Outcome {

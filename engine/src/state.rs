@@ -22,6 +22,7 @@ mod prefetching;
 mod promos;
 mod reader;
 mod references;
+mod registry;
 mod retirement;
 mod share;
 pub(crate) mod shared;
@@ -35,6 +36,7 @@ pub use bounds::{Bounds, Share, Shares};
 pub use capture::{Capture, Decoded, LoadError, Loading, Part};
 pub use listing::Listed;
 pub use reader::Reader;
+pub use registry::Registry;
 pub use shared::Shared;
 pub use writer::Writer;
 

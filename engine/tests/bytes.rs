@@ -18,11 +18,12 @@ use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::command::{
     AddBlock, AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Archive, BeginPayment, Cancel,
     ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
-    ConfirmFeed, DeclinePayment, Extend, Genesis, Hold, HoldLine, JoinWaitlist, LeaveWaitlist,
+    Along, Transact, ConfirmFeed, DeclinePayment, Extend, Genesis, Hold, HoldLine, JoinWaitlist, LeaveWaitlist,
     Modify, NoShow, Release, ReleaseBlock, SetHotelStatus, SetTaxes, SetVersion, Sweep, Tick,
 };
 use holdfast_engine::command::{AddPromo, ChangePromo, RemovePromo};
 use holdfast_engine::command::{RemoveRatePlan, RemoveRoomType};
+use holdfast_engine::registry::{Key, Note, Topic, Value, Version};
 use holdfast_engine::event::Position;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, HotelIx, PartnerId, PromoId, RatePlanId, RatePlanIx,
@@ -88,11 +89,12 @@ pub fn name(verb: &Verb) -> &'static str {
         Verb::RemovePromo(_) => "remove_promo",
         Verb::SetVersion(_) => "set_version",
         Verb::ConfirmFeed(_) => "confirm_feed",
+        Verb::Transact(_) => "transact",
     }
 }
 
 /// The number of verbs that [`name`] knows.
-const VERBS: usize = 37;
+const VERBS: usize = 38;
 
 fn hotel() -> HotelDraft {
     HotelDraft {
@@ -426,6 +428,17 @@ pub fn samples() -> Vec<Verb> {
             reader: "mirror".to_owned(),
             upto: Some(Position { index: 7, ordinal: 2 }),
         }),
+        Verb::Transact(Box::new(Transact {
+            principal: Some(principal),
+            expected: vec![(Key { table: 1, id: 2 }, Some(Version { index: 3, command: 4 }))],
+            writes: vec![(
+                Key { table: 1, id: 2 },
+                Some(Value { bytes: vec![5], expires_ms: Some(LogTimeMs(6)) }),
+            )],
+            along: Some(Along::Transfer { hotel: HotelIx(7), version: 8, to: PartnerId(9) }),
+            notes: vec![Note::new(Topic::Transfer, &"a", "b").changed("c", "d").of(PartnerId(9))],
+            answer: vec![10],
+        })),
     ]
 }
 

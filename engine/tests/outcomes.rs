@@ -17,6 +17,7 @@ mod parties;
 mod payments;
 mod promos;
 mod readers;
+pub mod registry;
 mod removals;
 mod revivals;
 mod rules;
@@ -80,6 +81,7 @@ fn kind(outcome: &Outcome) -> Is {
         Outcome::Taxes(table) => Taxes(table.version()),
         Outcome::Block(block) => Block(block.status),
         Outcome::Waitlist(entry) => Waitlist(entry.status),
+        Outcome::Answered(_) | Outcome::Outdated => unreachable!("no table has a transaction"),
         Outcome::Promo(promo) => Promo(promo.version, promo.removed),
     }
 }

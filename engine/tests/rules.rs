@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::bytes::{name, samples};
 use crate::determinism;
-use crate::outcomes::{ELSEWHERE, every_code, tables};
+use crate::outcomes::{ELSEWHERE, every_code, registry, tables};
 use crate::world::logs_of;
 
 /// Files with logs. Add one if no log contains a new command or refusal, and never change one.
@@ -56,6 +56,8 @@ fn apply(log: &[Batch], rules: u32) -> (Vec<Vec<Outcome>>, u64) {
     }
     // Leave out the version itself, to compare only its effects.
     let parts = writer.digest().parts().filter(|(name, _)| *name != "versions");
+    // The first logs are older than the registry.
+    let parts = parts.filter(|part| *part != ("registry", 0));
     let parts: Vec<u128> = parts.map(|(_, sum)| sum).collect();
     (said, xxh3_64(&codec::encode(&parts)))
 }
@@ -150,6 +152,7 @@ fn logs_of_today() -> Vec<Vec<Batch>> {
     let confirm = ConfirmFeed { reader, upto: Some(Position { index: 1, ordinal: 0 }) };
     let verbs = [Verb::SetVersion(same), Verb::ConfirmFeed(confirm)];
     logs[0].last_mut().unwrap().commands.extend(verbs.map(Command::plain));
+    logs.extend(logs_of(registry::every_answer));
     logs
 }
 
@@ -164,7 +167,12 @@ fn the_logs_contain_every_command_and_refusal() {
         return;
     }
     let number = LOGS.len() + 1;
-    let file = codec::encode(&logs_of_today());
+    let mut new = logs_of_today();
+    new.retain(|log| {
+        let (has_verbs, has_codes) = seen(std::slice::from_ref(log));
+        verbs.iter().any(|it| has_verbs.contains(it)) || codes.iter().any(|it| has_codes.contains(it))
+    });
+    let file = codec::encode(&new);
     panic!(
         "no log has the commands {verbs:?} or leads to the refusals {codes:?}. Add the logs of today's tests, \
          name the file in `LOGS`, and add their answers:\n    {}",

@@ -130,8 +130,8 @@ impl Feed {
         ends: &[usize],
     ) -> io::Result<()> {
         // During a replay the feed already has most changes, but not yet what readers have
-        // confirmed.
-        let is_needed = |event: &Event| matches!(event, Event::FeedConfirmed { .. });
+        // confirmed, nor which partner each hotel has.
+        let is_needed = |event: &Event| matches!(event, Event::FeedConfirmed { .. } | Event::HotelChanged(_));
         if !self.is_on || events.is_empty() || index < self.known && !events.iter().any(is_needed) {
             return Ok(());
         }

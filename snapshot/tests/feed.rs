@@ -14,6 +14,7 @@ use holdfast_engine::catalogue::{
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::event::Position;
+use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, PartnerId, PromoId, RatePlanId, RoomTypeId, WaitId,
 };
@@ -21,7 +22,7 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::quote::Discount;
 use holdfast_engine::{Batch, Command, Event, Night, Principal};
 use holdfast_snapshot::feed::record::{
-    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
+    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed, Noted,
     Line, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired, RoomType,
     Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Waiting, Wish, Written,
 };
@@ -302,7 +303,19 @@ fn sample(kind: Kind) -> What {
         Kind::WaitlistLapsed => What::WaitlistLapsed(waiting()),
         Kind::WaitlistLeft => What::WaitlistLeft(waiting()),
         Kind::WaitlistClosed => What::WaitlistClosed(waiting()),
+        Kind::UserChanged => What::UserChanged(noted()),
+        Kind::SessionChanged => What::SessionChanged(noted()),
+        Kind::PartnerChanged => What::PartnerChanged(noted()),
+        Kind::InvitationChanged => What::InvitationChanged(noted()),
+        Kind::ApiKeyChanged => What::ApiKeyChanged(noted()),
+        Kind::SigningKeyChanged => What::SigningKeyChanged(noted()),
+        Kind::ModerationChanged => What::ModerationChanged(noted()),
+        Kind::HotelTransferred => What::HotelTransferred(noted()),
     }
+}
+
+fn noted() -> Noted {
+    Noted { subject: "a".into(), action: "b".into(), before: None, after: Some("c".into()) }
 }
 
 /// One change of each kind; every other one with all optional parts.
@@ -456,8 +469,26 @@ fn traffic_produces_every_kind_of_change_and_an_entry_always_the_same_ones() {
             }
         }
     }
-    let missing: Vec<_> = Kind::ALL.iter().filter(|kind| !seen.contains(kind)).collect();
+    // The server writes the notes of transactions, and its tests read them.
+    let of_engine = Kind::ALL.iter().filter(|kind| **kind < Kind::UserChanged);
+    let missing: Vec<_> = of_engine.filter(|kind| !seen.contains(kind)).collect();
     assert!(missing.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn a_change_names_the_partner_that_the_hotel_had_then_even_if_the_state_is_ahead() {
+    let (mut world, product) = World::open(5);
+    let mut ids = PublicIds::new(world.reader.clone());
+    world.take_events();
+    world.hold(product, world::stay(3, 1), 1);
+    let version = world.reader.hotel(product.hotel).unwrap().version;
+    let along = Some(Along::Transfer { hotel: product.hotel, version, to: world::RIVAL });
+    world.run(Verb::Transact(Transact { along, ..Transact::default() }.into()));
+    world.hold(product, world::stay(3, 1), 1);
+    let events = world.take_events();
+    let entry = Entry { index: 1, at_ms: world.now, commands: vec![], events, ends: vec![] };
+    let partners: Vec<_> = entry.changes(&mut ids).iter().filter_map(|it| it.partner).collect();
+    assert_eq!(partners, [world::PARTNER, world::RIVAL, world::RIVAL]);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::limits::{
     HOLDS_MAX, HOLDS_PER_GUEST_MAX, HOLDS_PER_ORGANISATION_MAX, HOTELS_MAX, HOTELS_PER_PARTNER_MAX,
     KEYS_MAX, KEYS_PER_GUEST_MAX, KEYS_PER_ORGANISATION_MAX, OVERLAY_NIGHTS_MAX,
     OVERLAY_NIGHTS_PER_PARTNER_MAX, RATE_PLANS_MAX, RATE_PLANS_PER_PARTNER_MAX, REFERENCES_MAX,
-    REFERENCES_PER_GUEST_MAX, REFERENCES_PER_PARTNER_MAX, ROOM_TYPES_MAX,
+    REFERENCES_PER_GUEST_MAX, REFERENCES_PER_PARTNER_MAX, REGISTRY_RECORDS_MAX, ROOM_TYPES_MAX,
     ROOM_TYPES_PER_PARTNER_MAX, SOURCES_MAX, SOURCES_PER_PARTNER_MAX,
 };
 
@@ -35,6 +35,8 @@ pub struct Bounds {
     pub rate_plans: u32,
     /// Overlay entries of all plans: nights with rules that do not fit into the rate word.
     pub overlay_nights: usize,
+    /// Records in each table of the registry.
+    pub registry_records: usize,
     /// What one principal or one partner may use of these.
     pub shares: Shares,
 }
@@ -93,6 +95,7 @@ impl Default for Bounds {
             room_types: ROOM_TYPES_MAX,
             rate_plans: RATE_PLANS_MAX,
             overlay_nights: OVERLAY_NIGHTS_MAX,
+            registry_records: REGISTRY_RECORDS_MAX,
             shares: Shares::default(),
         }
     }

@@ -300,6 +300,7 @@ impl Capture {
         out.list(Part::BlockReleases, &(), self.block_releases.iter().copied())?;
         out.list(Part::EndedWaiting, &(), self.ended_waiting.iter().copied())?;
         shared.promos.captured(n, |_, promo| out.put(Part::Promos, promo))?;
-        self.feed_readers.iter().try_for_each(|reader| out.put(Part::FeedReaders, &reader))
+        self.feed_readers.iter().try_for_each(|reader| out.put(Part::FeedReaders, &reader))?;
+        shared.registry.records.captured(n, |key, record| out.put(Part::Registry, &(key, record)))
     }
 }

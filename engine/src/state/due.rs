@@ -56,7 +56,7 @@ impl Writer {
         self.usage_of(guest).unwrap_or_default().holds.to_vec()
     }
 
-    fn hotels_of(&self, partner: PartnerId) -> Arc<Vec<HotelIx>> {
+    pub(crate) fn hotels_of(&self, partner: PartnerId) -> Arc<Vec<HotelIx>> {
         self.shared.partner_hotels.get(&partner).map(|list| Arc::clone(&list)).unwrap_or_default()
     }
 }

@@ -184,6 +184,28 @@ impl Writer {
         self.check_stock(partner, Stock::Drafts)
     }
 
+    /// Counts everything in a hotel for another partner.
+    pub(crate) fn move_stock(&mut self, hotel: &Hotel, to: PartnerId) {
+        let (shared, from) = (&self.shared, hotel.partner);
+        let room_types = hotel.room_types.iter().filter_map(|ix| shared.room_types.get_full(ix.0));
+        let plans: Vec<_> = room_types.flat_map(|kind| kind.rate_plans.clone()).collect();
+        let is_draft = matches!(hotel.status, HotelStatus::Draft | HotelStatus::Pending);
+        for (stock, count) in [
+            (Stock::Drafts, usize::from(is_draft)),
+            (Stock::RoomTypes, hotel.room_types.len()),
+            (Stock::RatePlans, plans.len()),
+        ] {
+            for _ in 0..count {
+                self.owners.stock_down(from, stock);
+                self.owners.stock_up(to, stock);
+            }
+        }
+        let overlays = plans.iter().filter_map(|plan| shared.overlays.of(plan.0));
+        let nights = overlays.map(|nights| nights.iter().count()).sum();
+        self.owners.count_overlay(from, nights, 0);
+        self.owners.count_overlay(to, 0, nights);
+    }
+
     /// Updates the count of drafts for a hotel that is new or has another status.
     pub(crate) fn count_draft(&mut self, before: Option<HotelStatus>, hotel: &Hotel) {
         let is_draft = |status| matches!(status, HotelStatus::Draft | HotelStatus::Pending);

@@ -40,6 +40,11 @@ impl Reader {
         self.shared.partners.get(&id)
     }
 
+    /// The ids of all partners, in no order.
+    pub fn partners(&self) -> impl Iterator<Item = PartnerId> {
+        self.shared.partners.iter().map(|(id, _)| id)
+    }
+
     /// The hotels of a partner, in the order they were added.
     #[must_use]
     pub fn hotels_of(&self, partner: PartnerId) -> Arc<Vec<HotelIx>> {

@@ -12,6 +12,7 @@ use super::bounds::Bounds;
 use super::keys::Keys;
 use super::listing::{Booker, Listing};
 use super::promos::Codes;
+use super::registry::Registry;
 use super::versions::Versions;
 use crate::admission::escrow::{Escrow, Leases};
 use crate::block::Block;
@@ -89,6 +90,7 @@ pub struct Shared {
     pub(crate) waitlist: Table<WaitId, Arc<Entry>>,
     pub(crate) promos: Table<PromoId, Promo>,
     pub(crate) promo_codes: Live<PartnerId, Codes>,
+    pub(crate) registry: Registry,
 }
 
 /// Stands for "no night".
@@ -139,6 +141,7 @@ impl Shared {
             waitlist: Table::default(),
             promos: Table::default(),
             promo_codes: Live::default(),
+            registry: Registry::default(),
         }
     }
 
@@ -382,9 +385,10 @@ impl Shared {
             blocks_of,
             waitlist,
             promos,
+            registry,
         } = self;
-        let catalogue: [&dyn Marked; 7] =
-            [cells, rates, overlays, partners, hotels, room_types, rate_plans];
+        let catalogue: [&dyn Marked; 8] =
+            [cells, rates, overlays, partners, hotels, room_types, rate_plans, &registry.records];
         let stays: [&dyn Marked; 10] = [
             holds,
             bookings,

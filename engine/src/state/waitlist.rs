@@ -149,6 +149,7 @@ fn hotel_of(writer: &Writer, event: &Event) -> Option<HotelIx> {
         | Event::BookingArchived(_)
         | Event::WaitlistChanged(_)
         | Event::PromoChanged(_)
+        | Event::Noted(_)
         | Event::FeedConfirmed { .. }
         | Event::Before(_) => None,
     }

@@ -263,15 +263,18 @@ impl Writer {
             Verb::RemovePromo(verb) => verb.run(self),
             Verb::SetVersion(verb) => verb.apply(self),
             Verb::ConfirmFeed(verb) => verb.apply(self),
+            Verb::Transact(verb) => verb.apply(self),
         }
     }
 
-    /// Forgets old keys, ended holds, references and waitlist entries. Bounded; returns how many.
+    /// Forgets old keys, ended holds, references, waitlist entries and expired records of the
+    /// registry. Bounded; returns how many.
     pub(crate) fn forget_old(&mut self) -> u32 {
         let (keys, owners) = (&self.shared.keys, &mut self.owners);
         let keys = self.keys.forget(keys, owners, self.now_ms, FORGET_MAX);
         let holds = self.forget_holds(ENDED_HOLD_MS_KEPT, FORGET_MAX);
-        keys + holds + self.forget_references(FORGET_MAX) + self.forget_waitlist()
+        let records = self.shared.registry.forget(self.now_ms);
+        keys + holds + records + self.forget_references(FORGET_MAX) + self.forget_waitlist()
     }
 
     /// Refuses if all places for holds are taken and every ended hold is too young to make room.
@@ -309,7 +312,9 @@ impl Writer {
 
     pub(crate) fn partner_hotels(&self, partner: PartnerId, hotel: HotelIx) {
         let mut list = self.shared.partner_hotels.entry(partner).or_default();
-        Arc::make_mut(&mut list).push(hotel);
+        // In the order of their creation, which is also the order after a snapshot.
+        let at = list.partition_point(|other| *other < hotel);
+        Arc::make_mut(&mut list).insert(at, hotel);
     }
 
     /// The hotel, if the principal acts for its partner.
@@ -392,6 +397,7 @@ fn is_stored(verb: &Verb, outcome: &Outcome) -> bool {
                 };
             ends || refusal.code.is_stored()
         }
+        Outcome::Outdated => false,
         _ => !matches!(verb, Verb::BeginPayment(_)),
     }
 }

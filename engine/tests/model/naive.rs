@@ -343,6 +343,7 @@ impl Model {
             Verb::SetVersion(_) => vec![Code::StateConflict.into()],
             // Traffic does not contain it, and it affects no sale.
             Verb::ConfirmFeed(_) => vec![Answer::Done],
+            Verb::Transact(_) => unreachable!("traffic has no transactions"),
         }
     }
 

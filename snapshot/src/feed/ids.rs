@@ -1,8 +1,8 @@
 //! The public ids of hotels, room types and rate plans, which the engine's events name by index.
 //!
 //! It keeps a copy of them, so that each is looked up in the live state once. **Invariant**: an
-//! index keeps its id, and a hotel its partner, for ever; so it does not matter when the copy was
-//! made.
+//! index keeps its id for ever, so it does not matter when that is copied. A hotel's partner can
+//! change and the live state may be ahead, so it follows the events.
 
 use holdfast_engine::Reader;
 use holdfast_engine::ids::{
@@ -27,9 +27,20 @@ fn known<T: Copy>(items: &mut Vec<T>, at: usize, get: impl Fn(u32) -> Option<T>)
 }
 
 impl PublicIds {
+    /// From this state on, it must see every entry that adds or changes a hotel.
     #[must_use]
-    pub const fn new(reader: Reader) -> Self {
-        Self { reader, hotels: Vec::new(), room_types: Vec::new(), rate_plans: Vec::new() }
+    pub fn new(reader: Reader) -> Self {
+        let hotels = (0..reader.hotels_count()).map_while(|at| reader.hotel(HotelIx(at)));
+        let hotels = hotels.map(|hotel| (hotel.id, hotel.partner)).collect();
+        Self { reader, hotels, room_types: Vec::new(), rate_plans: Vec::new() }
+    }
+
+    pub(super) fn set_partner(&mut self, ix: HotelIx, partner: PartnerId) {
+        if self.hotel(ix).is_some()
+            && let Some(hotel) = self.hotels.get_mut(ix.at())
+        {
+            hotel.1 = partner;
+        }
     }
 
     pub(super) fn hotel(&mut self, ix: HotelIx) -> Option<(HotelId, PartnerId)> {

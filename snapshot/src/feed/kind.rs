@@ -4,7 +4,7 @@
 
 use super::fields::{Field, Value};
 use super::record::{
-    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Oversubscribed, Partner, Promo, RatePlan,
+    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Noted, Oversubscribed, Partner, Promo, RatePlan,
     Retired, RoomType, Taxes, Waiting, Written,
 };
 use crate::Malformed;
@@ -135,4 +135,12 @@ kinds! {
     WaitlistLeft(Waiting) = 84, "waitlist.left";
     /// The stay has begun, so nothing can be offered any more.
     WaitlistClosed(Waiting) = 85, "waitlist.closed";
+    UserChanged(Noted) = 96, "user.changed";
+    SessionChanged(Noted) = 97, "session.changed";
+    PartnerChanged(Noted) = 98, "partner.changed";
+    InvitationChanged(Noted) = 99, "invitation.changed";
+    ApiKeyChanged(Noted) = 100, "api_key.changed";
+    SigningKeyChanged(Noted) = 101, "signing_key.changed";
+    ModerationChanged(Noted) = 102, "moderation.changed";
+    HotelTransferred(Noted) = 103, "hotel.transferred";
 }

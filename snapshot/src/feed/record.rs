@@ -69,6 +69,16 @@ impl<T: Field> Field for Changed<T> {
 }
 
 records! {
+    /// What happened to an account, an organisation, a key or a proposed change.
+    Noted {
+        /// Its public id.
+        subject: String,
+        /// A past participle, such as `revoked`.
+        action: String,
+        before: Option<String>,
+        after: Option<String>,
+    }
+
     Partner {
         name: String,
     }

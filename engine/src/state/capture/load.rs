@@ -256,6 +256,10 @@ impl Loading {
                 writer.feed_readers.insert(name, upto);
                 true
             }),
+            Part::Registry => from.put(|(key, record)| {
+                shared.registry.write([(key, Some(record))]);
+                true
+            }),
             // The callers handle all other parts.
             _ => Err(LoadError::Misfit { part: from.part }),
         }

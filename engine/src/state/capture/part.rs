@@ -82,6 +82,8 @@ parts! {
     FeedReaders = 31,
     /// The change feed, which is not part of the state; added by its owner, as the archive is.
     Feed = 32,
+    /// Each key with its record.
+    Registry = 33,
 }
 
 /// Bytes before a page's bitmap.

@@ -3,11 +3,12 @@
 //! Each carries the new version and, unless it was added, the old one.
 
 use holdfast_engine::event::Before;
+use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Event, block, catalogue, promo};
 
 use super::super::What;
 use super::super::record::{
-    AgeBand, Block, Changed, CutOff, Derivation, Hotel, Occupancy, Partner, Promo, RatePlan,
+    AgeBand, Block, Changed, CutOff, Derivation, Hotel, Noted, Occupancy, Partner, Promo, RatePlan,
     RoomType, Rooms, Tier,
 };
 use super::{Found, PublicIds, Unknown};
@@ -19,7 +20,9 @@ impl PublicIds {
                 let what = What::PartnerAdded(Partner { name: partner.name.clone() });
                 ((None, Some(partner.id)), what)
             }
+            Event::Noted(note) => ((note.hotel, note.partner), noted(note)),
             Event::HotelChanged(after) => {
+                self.set_partner(after.ix, after.partner);
                 let before = match before {
                     Some(Before::Hotel(before)) => Some(before),
                     _ => None,
@@ -221,4 +224,19 @@ fn room_type(room_type: &catalogue::RoomType) -> RoomType {
         size_m2: draft.size_m2,
         amenities: draft.amenities,
     }
+}
+
+fn noted(note: &Note) -> What {
+    let Note { topic, subject, action, before, after, .. } = note.clone();
+    let what = match topic {
+        Topic::User => What::UserChanged,
+        Topic::Session => What::SessionChanged,
+        Topic::Partner => What::PartnerChanged,
+        Topic::Invitation => What::InvitationChanged,
+        Topic::ApiKey => What::ApiKeyChanged,
+        Topic::SigningKey => What::SigningKeyChanged,
+        Topic::Moderation => What::ModerationChanged,
+        Topic::Transfer => What::HotelTransferred,
+    };
+    what(Noted { subject, action, before, after })
 }

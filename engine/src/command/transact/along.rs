@@ -1,0 +1,105 @@
+//! The change of the catalogue that goes with a transaction.
+
+use std::sync::Arc;
+
+use crate::catalogue::{Hotel, HotelStatus};
+use crate::codec::{Decode, Encode};
+use crate::command::{AddPartner, ChangeHotel, SetHotelStatus, Steps};
+use crate::ids::{HotelIx, PartnerId};
+use crate::outcome::Outcome;
+use crate::refusal::Code;
+use crate::state::Writer;
+
+/// The tags are part of the log's format: append only. Where a hotel is not as the server read it,
+/// the refusal is a version mismatch.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum Along {
+    AddPartner(AddPartner),
+    ChangeHotel(Box<ChangeHotel>),
+    SetHotelStatus {
+        set: SetHotelStatus,
+        version: u32,
+    },
+    /// Takes a partner's live hotels off sale, which must be exactly these, in order.
+    Suspend {
+        partner: PartnerId,
+        hotels: Vec<HotelIx>,
+    },
+    /// Puts those of these hotels on sale that are suspended and still belong to the partner.
+    Resume {
+        partner: PartnerId,
+        hotels: Vec<HotelIx>,
+    },
+    /// Gives a hotel to another partner, even if that exceeds the partner's shares.
+    Transfer {
+        hotel: HotelIx,
+        version: u32,
+        to: PartnerId,
+    },
+}
+
+impl Along {
+    /// Changes nothing if the outcome is a refusal.
+    pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
+        match self {
+            Self::AddPartner(add) => add.run(writer),
+            Self::ChangeHotel(change) => change.run(writer),
+            Self::SetHotelStatus { set, version } => match as_read(writer, set.hotel, *version) {
+                Ok(_) => set.run(writer),
+                Err(code) => code.into(),
+            },
+            Self::Suspend { partner, hotels } => {
+                let live = hotels_in(writer, *partner, HotelStatus::Live);
+                if !live.iter().map(|hotel| &hotel.ix).eq(hotels) {
+                    return Code::VersionMismatch.into();
+                }
+                set_all(writer, live, HotelStatus::Suspended)
+            }
+            Self::Resume { partner, hotels } => {
+                let named: std::collections::BTreeSet<_> = hotels.iter().collect();
+                let mut suspended = hotels_in(writer, *partner, HotelStatus::Suspended);
+                suspended.retain(|hotel| named.contains(&hotel.ix));
+                set_all(writer, suspended, HotelStatus::Live)
+            }
+            &Self::Transfer { hotel, version, to } => match as_read(writer, hotel, version) {
+                Ok(hotel) if writer.shared.partners.contains(&to) => transfer(writer, hotel, to),
+                Ok(_) => Code::NotFound.into(),
+                Err(code) => code.into(),
+            },
+        }
+    }
+}
+
+fn as_read(writer: &Writer, hotel: HotelIx, version: u32) -> Result<Arc<Hotel>, Code> {
+    let hotel = writer.shared.hotels.get_full(hotel.0).ok_or(Code::NotFound)?;
+    if hotel.version == version { Ok(hotel) } else { Err(Code::VersionMismatch) }
+}
+
+fn hotels_in(writer: &Writer, partner: PartnerId, status: HotelStatus) -> Vec<Arc<Hotel>> {
+    let all = writer.hotels_of(partner);
+    let all = all.iter().filter_map(|ix| writer.shared.hotels.get_full(ix.0));
+    all.filter(|hotel| hotel.status == status).collect()
+}
+
+fn set_all(writer: &mut Writer, hotels: Vec<Arc<Hotel>>, status: HotelStatus) -> Outcome {
+    for hotel in hotels {
+        writer.publish_hotel(Hotel { status, version: hotel.version + 1, ..Hotel::clone(&hotel) });
+    }
+    Outcome::Done
+}
+
+fn transfer(writer: &mut Writer, hotel: Arc<Hotel>, to: PartnerId) -> Outcome {
+    if hotel.partner == to {
+        return Outcome::Hotel(hotel);
+    }
+    if let Some(mut list) = writer.shared.partner_hotels.get_mut(&hotel.partner) {
+        Arc::make_mut(&mut list).retain(|ix| *ix != hotel.ix);
+    }
+    writer.partner_hotels(to, hotel.ix);
+    writer.move_stock(&hotel, to);
+    let changed = Hotel { partner: to, version: hotel.version + 1, ..Hotel::clone(&hotel) };
+    let changed = writer.publish_hotel(changed);
+    // Earlier quotes may use a promotion of the old partner.
+    writer.touch_quotes(&changed.offerings);
+    Outcome::Hotel(changed)
+}

@@ -6,6 +6,7 @@
 
 pub mod blocks;
 pub mod hotels;
+pub mod moderation;
 pub mod promos;
 pub mod rate_plans;
 pub mod ready;
@@ -70,7 +71,7 @@ impl OnBehalfOf<'_> {
     }
 
     /// Registers a partner on first use.
-    pub(crate) async fn make_known(self, id: PartnerId) -> Result<(), Error> {
+    pub async fn make_known(self, id: PartnerId) -> Result<(), Error> {
         if self.app.reader().partner(id).is_none() {
             // Adding a known partner changes nothing, so two concurrent first requests are
             // harmless.
@@ -82,7 +83,7 @@ impl OnBehalfOf<'_> {
 }
 
 /// Refuses if the caller saw another version than `now`.
-pub(crate) fn check_version(seen: Option<u32>, now: u32) -> Result<(), Error> {
+pub fn check_version(seen: Option<u32>, now: u32) -> Result<(), Error> {
     if seen.is_some_and(|seen| seen != now) { Err(Error::VersionMismatch) } else { Ok(()) }
 }
 

@@ -8,6 +8,7 @@ use holdfast_engine::{Reader, Refusal};
 use holdfast_replication::SubmitError;
 
 use crate::catalogue::ready::Missing;
+use crate::partners;
 use crate::refused::{Decided, Refused};
 
 /// Nothing was changed, unless the variant says that this is unknown.
@@ -32,6 +33,8 @@ pub enum Error {
     PersonalTooLong,
     /// The hotel's status does not allow the requested one.
     HotelStatus(Option<Decided>),
+    /// The status of the partner organisation does not allow it.
+    PartnerStatus(partners::Status),
     /// Guests could not book the hotel; these are missing.
     HotelIncomplete(Vec<Missing>),
     /// Guests could then book nothing at a hotel that is on sale.
@@ -57,6 +60,11 @@ pub enum Thing {
     Block,
     Partner,
     PromoCode,
+    Change,
+    User,
+    Session,
+    Invitation,
+    ApiKey,
 }
 
 impl Thing {
@@ -72,6 +80,11 @@ impl Thing {
             Self::Block => "block",
             Self::Partner => "partner",
             Self::PromoCode => "promo_code",
+            Self::Change => "change",
+            Self::User => "user",
+            Self::Session => "session",
+            Self::Invitation => "invitation",
+            Self::ApiKey => "api_key",
         }
     }
 }

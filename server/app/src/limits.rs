@@ -37,3 +37,9 @@ pub const PERSONAL_BYTES_MAX: usize = 12 * 1024;
 
 /// Radius of a search around a hotel, in metres.
 pub const AROUND_HOTEL_M: u32 = 5_000;
+
+/// How often a transaction is decided while others change what it reads; then the answer is 503.
+pub const TRANSACTION_ATTEMPTS_MAX: usize = 64;
+
+/// Ids that a list takes from the registry at a time.
+pub const REGISTRY_IDS_AT_ONCE: usize = 256;

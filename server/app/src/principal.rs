@@ -7,7 +7,8 @@
 use std::str::FromStr;
 
 use holdfast_engine::Principal as EnginePrincipal;
-use holdfast_engine::ids::{PartnerId, UserId};
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{PartnerId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -64,9 +65,73 @@ pub struct Principal {
     pub subject: String,
     /// When the token expires, in seconds since 1970.
     pub expires_s: u64,
+    pub credential: Credential,
+}
+
+/// How a principal has proved who it is.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub enum Credential {
+    /// A token from the command line or from an external issuer. A partner has an owner's rights.
+    #[default]
+    Token,
+    /// The access token of a signed-in user.
+    Session {
+        id: SessionId,
+        /// Whether the user is an owner of the organisation, as opposed to staff.
+        is_owner: bool,
+    },
+    /// An API key. The principal's user id has the digits of the key's id.
+    ApiKey(Vec<Scope>),
+}
+
+/// What an API key may do. The tags are stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+pub enum Scope {
+    AriRead,
+    AriWrite,
+    BookingsRead,
+    BookingsWrite,
+    CatalogueWrite,
+}
+
+impl Scope {
+    pub const ALL: [Self; 5] = [
+        Self::AriRead,
+        Self::AriWrite,
+        Self::BookingsRead,
+        Self::BookingsWrite,
+        Self::CatalogueWrite,
+    ];
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::AriRead => "ari:read",
+            Self::AriWrite => "ari:write",
+            Self::BookingsRead => "bookings:read",
+            Self::BookingsWrite => "bookings:write",
+            Self::CatalogueWrite => "catalogue:write",
+        }
+    }
 }
 
 impl Principal {
+    /// Whoever uses the admin commands of a node.
+    pub fn operator() -> Self {
+        Self {
+            role: Role::Admin,
+            user: user_of(Role::Admin, "operator"),
+            org: None,
+            subject: "operator".to_owned(),
+            expires_s: u64::MAX,
+            credential: Credential::Token,
+        }
+    }
+
+    /// The session, for a signed-in user.
+    pub fn session(&self) -> Option<SessionId> {
+        if let Credential::Session { id, .. } = self.credential { Some(id) } else { None }
+    }
+
     /// The engine's principal: a guest or admin by user, a partner by organisation.
     pub fn acting(&self) -> EnginePrincipal {
         match (self.role, self.org) {

@@ -1,16 +1,18 @@
-//! Hotels: create, change, submit for approval, put on sale, suspend.
+//! Hotels: create, change, submit for approval, put on sale, suspend, transfer.
 
 use std::sync::Arc;
 
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
-use holdfast_engine::command::{AddHotel, ChangeHotel, SetHotelStatus};
+use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
 use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
 
-use super::{check_version, ready};
+use super::{check_version, moderation, ready};
 use crate::app::{Applied, Done, OnBehalfOf};
-use crate::error::{Error, Thing};
+use crate::error::Error;
 use crate::idempotency::Begun;
+use crate::partners;
 
 impl OnBehalfOf<'_> {
     /// Creates a hotel of a partner as a draft.
@@ -34,18 +36,27 @@ impl OnBehalfOf<'_> {
     }
 
     /// Replaces the hotel's data; if the caller names a `version`, it must match. `draft` checks the
-    /// data.
+    /// data. What a partner changes in the listing of an approved hotel waits for moderation.
     pub async fn change_hotel<E: From<Error>>(
         self,
         id: HotelId,
         version: Option<u32>,
-        draft: impl FnOnce() -> Result<HotelDraft, E>,
+        draft: impl Fn() -> Result<HotelDraft, E>,
     ) -> Result<Done<Arc<Hotel>>, E> {
-        let found = self.own_hotel(id)?;
-        check_version(version, found.version)?;
-        let (ix, principal, draft) = (found.ix, self.acting(), draft()?);
-        let verb = Verb::ChangeHotel(ChangeHotel { hotel: ix, principal, version, draft });
-        Ok(hotel(self.app.submit(Command::plain(verb), None).await?)?)
+        let applied = self.transact(None, |transaction| {
+            let found = self.own_hotel(id)?;
+            check_version(version, found.version)?;
+            let draft = self.moderated(transaction, &found, draft()?)?;
+            transaction.along(self.replace(&found, draft));
+            Ok::<_, E>(())
+        });
+        Ok(hotel(applied.await?)?)
+    }
+
+    /// Replaces the data of this version of a hotel.
+    pub(super) fn replace(self, hotel: &Hotel, draft: HotelDraft) -> Along {
+        let (hotel, version, principal) = (hotel.ix, Some(hotel.version), self.acting());
+        Along::ChangeHotel(Box::new(ChangeHotel { hotel, principal, version, draft }))
     }
 
     /// Submits a draft for approval if guests could book it.
@@ -57,7 +68,7 @@ impl OnBehalfOf<'_> {
         let submit = || {
             let hotel = self.own_hotel(id)?;
             ready::check(self.app.reader(), &hotel)?;
-            Ok::<_, Error>(self.set_status(&hotel, HotelStatus::Pending))
+            Ok::<_, Error>(Verb::SetHotelStatus(self.set_status(&hotel, HotelStatus::Pending)))
         };
         hotel(self.app.submit_keyed(key, submit).await.map_err(of_status)?)
     }
@@ -69,20 +80,46 @@ impl OnBehalfOf<'_> {
         status: HotelStatus,
         key: Idempotency,
     ) -> Result<Done<Arc<Hotel>>, Error> {
-        let set = || {
-            let reader = self.app.reader();
-            let hotel = reader.hotel_by_id(id).ok_or(Error::NotFound(Thing::Hotel))?;
+        let applied = self.transact(Some(key), |transaction| {
+            let hotel = self.own_hotel(id)?;
             if status == HotelStatus::Live {
-                ready::check(reader, &hotel)?;
+                partners::check_approved(transaction, hotel.partner)?;
+                ready::check(self.app.reader(), &hotel)?;
+            } else {
+                partners::keep_off_sale(transaction, &hotel)?;
             }
-            Ok::<_, Error>(self.set_status(&hotel, status))
-        };
-        hotel(self.app.submit_keyed(key, set).await.map_err(of_status)?)
+            let (set, version) = (self.set_status(&hotel, status), hotel.version);
+            transaction.along(Along::SetHotelStatus { set, version });
+            Ok(())
+        });
+        hotel(applied.await.map_err(of_status)?)
     }
 
-    fn set_status(self, hotel: &Hotel, status: HotelStatus) -> Verb {
-        let (hotel, principal) = (hotel.ix, self.acting());
-        Verb::SetHotelStatus(SetHotelStatus { hotel, principal, status })
+    /// Gives a hotel to another organisation, which must be approved; for admins.
+    pub async fn transfer_hotel(
+        self,
+        id: HotelId,
+        to: PartnerId,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        let applied = self.transact(Some(key), |transaction| {
+            let hotel = self.own_hotel(id)?;
+            self.app.organisation(to)?;
+            partners::check_approved(transaction, to)?;
+            if hotel.partner != to {
+                moderation::discard(transaction, id)?;
+                let note = Note::new(Topic::Transfer, &id, "transferred").of(hotel.partner);
+                let note = note.changed(&hotel.partner.to_string(), &to.to_string());
+                transaction.note(Note { hotel: Some(id), ..note });
+            }
+            transaction.along(Along::Transfer { hotel: hotel.ix, version: hotel.version, to });
+            Ok::<_, Error>(())
+        });
+        hotel(applied.await?)
+    }
+
+    fn set_status(self, hotel: &Hotel, status: HotelStatus) -> SetHotelStatus {
+        SetHotelStatus { hotel: hotel.ix, principal: self.acting(), status }
     }
 }
 

@@ -11,17 +11,18 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 15] = [
+pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
     ("replication", &["engine", "snapshot"]),
     ("replication/simulation", &["engine", "snapshot"]),
     ("server/app", &["engine", "replication"]),
-    ("server/contract", &["engine", "replication", "app"]),
+    ("server/identity", &["engine", "app"]),
+    ("server/contract", &["engine", "replication", "app", "identity"]),
     ("server/objects", &["snapshot"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
-    ("server/http", &["engine", "snapshot", "replication", "app", "contract", "objects", "backup"]),
+    ("server/http", &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "backup"]),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "http", "tools"]),
     (
@@ -31,6 +32,7 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
             "snapshot",
             "replication",
             "app",
+            "identity",
             "contract",
             "objects",
             "backup",

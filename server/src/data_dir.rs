@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use holdfast_app::random;
+use holdfast_identity::rotation::CURRENT_KEY_FILE;
 use holdfast_http::state::Secrets;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
@@ -206,13 +207,14 @@ impl DataDir {
     }
 }
 
-/// Reads identity and signing seed without the lock; another process may hold it.
+/// Reads identity and the current signing seed without the lock; another process may hold it.
 pub fn peek_signing(root: &Path) -> Result<(Identity, Zeroizing<[u8; 32]>), Error> {
     let path = root.join(SIGNING);
     if !path.exists() || !root.join(IDENTITY).exists() {
         return Err(Error::NoKeys { path: root.to_owned() });
     }
-    Ok((identity(root, None)?, read_key(&path)?))
+    let rotated = Some(root.join(CURRENT_KEY_FILE)).filter(|file| file.exists());
+    Ok((identity(root, None)?, read_key(&rotated.unwrap_or(path))?))
 }
 
 /// The addresses and operator token of the node that runs on a directory.

@@ -2,10 +2,9 @@
 //!
 //! It owns authentication over HTTP. The application defines principals and their permissions.
 
-pub mod cache;
 pub mod extract;
-pub mod keys;
+pub mod permission;
 
 pub use extract::{Access, Admin, AnyPrincipal, Guest, Manager, MaybePrincipal, Partner};
 pub use holdfast_app::principal::{Principal, Role, org_of, user_of};
-pub use keys::Keys;
+pub use holdfast_identity::keys::{self, Keys};

@@ -134,17 +134,6 @@ pub const FRESH_WAIT: Duration = Duration::from_secs(2);
 /// How long requests in flight may continue after a stop signal.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Longest accepted bearer token, in bytes.
-pub const TOKEN_BYTES_MAX: usize = 4096;
-
-/// Slots in the cache of verified tokens; a newer token replaces an older one in its slot.
-pub const TOKEN_CACHE_SLOTS: usize = 16_384;
-
-/// Longest lifetime of a token created on the command line: 400 days.
-pub const TOKEN_TTL_S_MAX: u64 = 400 * 86_400;
-
-/// Longest subject of a token, in bytes.
-pub const SUBJECT_BYTES_MAX: usize = 256;
 
 /// Longest `Idempotency-Key`, in characters.
 pub const IDEMPOTENCY_KEY_CHARS_MAX: usize = 255;

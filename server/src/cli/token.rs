@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use holdfast_http::auth::keys::{MintError, is_subject};
 use holdfast_http::auth::{Keys, Role};
-use holdfast_http::limits::TOKEN_TTL_S_MAX;
+use holdfast_identity::limits::TOKEN_TTL_S_MAX;
 
 use crate::config::DATA_DIR_DEFAULT;
 use crate::data_dir;

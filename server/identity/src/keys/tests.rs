@@ -31,12 +31,12 @@ fn another_deployment_another_key_and_a_changed_token_are_refused() {
 fn signed(keys: &Keys, head: &str, claims: &str) -> String {
     let text = format!("{}.{}", URL_SAFE_NO_PAD.encode(head), URL_SAFE_NO_PAD.encode(claims));
     let signature = SigningKey::from_bytes(&[7; 32]).sign(text.as_bytes()).to_bytes();
-    assert_eq!(keys.public, SigningKey::from_bytes(&[7; 32]).verifying_key().to_bytes());
+    assert_eq!(keys.public()[0].bytes, SigningKey::from_bytes(&[7; 32]).verifying_key().to_bytes());
     format!("{text}.{}", URL_SAFE_NO_PAD.encode(signature))
 }
 
 fn head(keys: &Keys, more: &str) -> String {
-    format!(r#"{{"typ":"JWT","alg":"EdDSA","kid":"{}"{more}}}"#, keys.key_id)
+    format!(r#"{{"typ":"JWT","alg":"EdDSA","kid":"{}"{more}}}"#, keys.ring.load().key_id)
 }
 
 /// A guest's claims, valid for a minute, with `more` at the end.
@@ -57,7 +57,7 @@ fn other_algorithms_are_refused() {
     let token = keys.mint(Role::Guest, "g", 60).unwrap();
     let (_, rest) = token.split_once('.').unwrap();
     for alg in ["none", "None", "HS256", "ES256", "eddsa", "EdDSA ", ""] {
-        let head = format!(r#"{{"typ":"JWT","alg":"{alg}","kid":"{}"}}"#, keys.key_id);
+        let head = format!(r#"{{"typ":"JWT","alg":"{alg}","kid":"{}"}}"#, keys.ring.load().key_id);
         let forged = format!("{}.{rest}", URL_SAFE_NO_PAD.encode(&head));
         assert_eq!(keys.verify(&forged), Err(Refused::Invalid), "{head}");
         let unsigned = forged.rsplit_once('.').unwrap().0;
@@ -152,8 +152,9 @@ fn an_expired_token_is_refused_even_if_cached() {
         org: None,
         subject: "g".into(),
         expires_s: 2,
+        credential: Credential::Token,
     };
-    keys.cache.put(blake3::hash(old.as_bytes()), remembered.into());
+    keys.ring.load().cache.put(blake3::hash(old.as_bytes()), remembered.into());
     assert_eq!(keys.verify(&old), Err(Refused::Expired));
 }
 
@@ -165,4 +166,20 @@ fn subjects_and_lifetimes_are_refused_one_past_their_bounds() {
     assert!(keys.mint(Role::Guest, &format!("{longest}s"), 1).is_err());
     assert!(keys.mint(Role::Guest, "g", TOKEN_TTL_S_MAX + 1).is_err());
     assert!(keys.mint(Role::Guest, "", 1).is_err());
+}
+
+#[test]
+fn a_retired_key_verifies_only_what_it_signed_in_its_time() {
+    let keys = keys("c1");
+    let (token, first) = (keys.mint(Role::Guest, "g", 3_600).unwrap(), keys.public()[0]);
+    let issued_s = keys.verify(&token).unwrap().expires_s - 3_600;
+    let retired = |at| vec![PublicKey { retired_s: Some(at), ..first }];
+    for (public, verdict) in [
+        (retired(issued_s - ROTATION_GRACE_S), Ok(())),
+        (retired(issued_s - ROTATION_GRACE_S - 1), Err(Refused::UnknownKey)),
+        (Vec::new(), Err(Refused::UnknownKey)),
+    ] {
+        keys.replace(None, &[8; 32], public);
+        assert_eq!(keys.verify(&token).map(drop), verdict);
+    }
 }

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwapOption;
+use holdfast_app::principal::Principal;
 
-use super::Principal;
 use crate::limits::TOKEN_CACHE_SLOTS;
 
 struct Entry {

@@ -1,0 +1,108 @@
+//! Who is asking: accounts, sessions, teams of organisations, API keys, and the keys that sign
+//! tokens.
+//!
+//! All of it is in the replicated registry, so every node knows it. It knows neither HTTP nor
+//! external issuers. **Invariant:** no password, token or API key is stored, and addresses and names
+//! are stored only encrypted.
+
+mod accounts;
+pub mod api_keys;
+mod authenticate;
+pub mod cache;
+mod error;
+pub mod keys;
+pub mod limits;
+mod lockout;
+mod mail;
+mod outbox;
+mod passwords;
+mod private_file;
+mod recovery;
+pub mod rotation;
+mod sealed;
+mod secret;
+pub mod sessions;
+pub mod teams;
+pub mod users;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use holdfast_app::{App, clock};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::ApiKeyId;
+use parking_lot::Mutex;
+use tokio::sync::watch;
+
+pub use self::error::Error;
+use self::keys::Keys;
+use self::limits::{OUTBOX_PRUNE_EVERY, UPKEEP_EVERY};
+pub use self::lockout::Network;
+use self::outbox::Outbox;
+use self::passwords::Hasher;
+pub use self::passwords::Password;
+
+/// The embedded identity on one node. Each module adds its use cases.
+pub struct Identity {
+    app: App,
+    keys: Keys,
+    hasher: Hasher,
+    outbox: Outbox,
+    data_dir: PathBuf,
+    /// The id of the signing key that was last published in the data directory.
+    published: tokio::sync::Mutex<String>,
+    /// Uses of API keys that are not in the registry yet.
+    uses: Mutex<BTreeMap<ApiKeyId, LogTimeMs>>,
+}
+
+impl Identity {
+    /// `keys` has the deployment's first signing key.
+    pub fn new(app: App, keys: Keys, data_dir: &Path) -> Self {
+        Self {
+            app,
+            keys,
+            hasher: Hasher::new(),
+            outbox: Outbox::new(data_dir.join("outbox")),
+            data_dir: data_dir.to_owned(),
+            published: tokio::sync::Mutex::default(),
+            uses: Mutex::default(),
+        }
+    }
+
+    /// Until the node stops: stores the uses of API keys, publishes the signing key for the command
+    /// line, and deletes old mail.
+    pub async fn keep_up(&self, mut stopping: watch::Receiver<bool>) {
+        let work = async {
+            let mut prune_at = clock::timer();
+            loop {
+                self.publish_signing_key().await;
+                self.store_uses().await;
+                if clock::timer() >= prune_at {
+                    self.outbox.prune().await;
+                    prune_at += OUTBOX_PRUNE_EVERY;
+                }
+                tokio::time::sleep(UPKEEP_EVERY).await;
+            }
+        };
+        tokio::select! {
+            () = work => {}
+            _ = stopping.wait_for(|stop| *stop) => {}
+        }
+    }
+
+    /// Waits until this node has everything that was acknowledged before, on any node.
+    pub async fn catch_up(&self) -> Result<(), holdfast_app::Error> {
+        if self.app.node().in_cluster() {
+            Box::pin(self.app.confirmed()).await?;
+        }
+        Ok(())
+    }
+
+    /// A new id. Accounts belong to the first Raft group.
+    fn mint(&self) -> u128 {
+        self.app.mint(0)
+    }
+}
+
+#[cfg(test)]
+mod layouts;

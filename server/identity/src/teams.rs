@@ -1,0 +1,118 @@
+//! The users of a partner organisation: founding one, joining it, and leaving it.
+//!
+//! Doors check that the caller is an owner. **Invariant:** a user is in a team exactly if their
+//! standing names that organisation; only `move_user` changes either.
+
+mod invitations;
+
+use std::collections::BTreeMap;
+
+use holdfast_app::error::Thing;
+use holdfast_app::partners::{self, Organisation, Status};
+use holdfast_app::principal::Principal;
+use holdfast_app::registry::{Row, Table, Transaction};
+use holdfast_app::Done;
+use holdfast_engine::Idempotency;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
+
+pub use self::invitations::{Acceptance, Invitation, Invitee};
+use crate::error::check_room;
+use crate::limits::MEMBERS_MAX;
+use crate::users::{Rank, Standing, User};
+use crate::{Error, Identity};
+
+/// Who can act for an organisation; stored by its id.
+#[derive(Default, Encode, Decode)]
+pub(crate) struct Team {
+    pub members: BTreeMap<UserId, Rank>,
+    /// All open ones, and perhaps some that have ended.
+    pub invitations: Vec<InvitationId>,
+    pub api_keys: Vec<ApiKeyId>,
+}
+
+impl Row for Team {
+    const TABLE: Table = Table::Teams;
+}
+
+impl Team {
+    pub fn get(transaction: &mut Transaction<'_>, partner: PartnerId) -> Result<Self, Error> {
+        Ok(transaction.get(partner.0)?.unwrap_or_default())
+    }
+}
+
+/// The organisation that a caller acts for.
+pub(crate) fn partner_of(caller: &Principal) -> Result<PartnerId, Error> {
+    Ok(caller.org.ok_or(Thing::Partner)?)
+}
+
+/// Gives a user another standing, and updates the teams. The caller stores the user.
+pub(crate) fn move_user(
+    transaction: &mut Transaction<'_>,
+    user: &mut User,
+    to: Standing,
+) -> Result<(), Error> {
+    if user.standing == to {
+        return Ok(());
+    }
+    for partner in user.standing.partner().into_iter().chain(to.partner()) {
+        let mut team = Team::get(transaction, partner)?;
+        team.members.remove(&user.id);
+        if let Some(rank) = to.rank().filter(|_| to.partner() == Some(partner)) {
+            check_room(team.members.len(), MEMBERS_MAX)?;
+            team.members.insert(user.id, rank);
+        }
+        transaction.put(partner.0, &team);
+    }
+    user.set_standing(transaction, to);
+    Ok(())
+}
+
+/// The same for a user who must be a guest so far.
+fn join(transaction: &mut Transaction<'_>, user: &mut User, to: Standing) -> Result<(), Error> {
+    if user.standing != Standing::Guest {
+        return Err(Error::NotAGuest);
+    }
+    move_user(transaction, user, to)
+}
+
+impl Identity {
+    /// Creates an organisation that waits for approval, with the caller as its owner.
+    pub async fn found(
+        &self,
+        caller: &Principal,
+        name: &str,
+        key: Idempotency,
+    ) -> Result<Done<Organisation>, Error> {
+        let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
+            let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
+            join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
+            user.put(transaction);
+            partners::apply(transaction, id, name);
+            transaction.answer(&id);
+            Ok::<_, Error>(())
+        });
+        let done = applied.await?.answer()?;
+        Ok(done.with(Organisation { status: Status::Pending, ..self.app.organisation(done.made)? }))
+    }
+
+    /// Makes a user of the caller's organisation a guest, and ends their sessions.
+    pub async fn remove_member(&self, caller: &Principal, id: UserId) -> Result<Done<()>, Error> {
+        let partner = partner_of(caller)?;
+        let removed = self.change_user(caller, id, |transaction, user| {
+            let mut others = Team::get(transaction, partner)?.members;
+            let rank = others.remove(&id).ok_or(Thing::User)?;
+            // A caller without a session has an owner's rights and keeps them.
+            let is_last = rank == Rank::Owner && !others.values().any(|it| *it == Rank::Owner);
+            if is_last && caller.session().is_some() {
+                return Err(Error::LastOwner);
+            }
+            move_user(transaction, user, Standing::Guest)
+        });
+        Ok(removed.await?.with(()))
+    }
+
+    pub(crate) fn team(&self, partner: PartnerId) -> Result<Team, Error> {
+        Ok(self.app.row(partner.0)?.unwrap_or_default())
+    }
+}

@@ -1,0 +1,221 @@
+//! Users: what is stored of them, and how they are found.
+//!
+//! **Invariant:** an e-mail address has at most one user, whatever its case.
+
+use holdfast_app::error::Thing;
+use holdfast_app::principal::Role;
+use holdfast_app::registry::{Row, Table, Transaction};
+use holdfast_engine::Principal;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{PartnerId, SessionId, UserId};
+use holdfast_engine::registry::{Note, Topic};
+
+use crate::limits::{NETWORKS_KEPT, USERS_SCANNED_MAX};
+use crate::passwords::Hash;
+use crate::sealed::Sealed;
+use crate::{Error, Identity, Network};
+
+/// A user's personal data.
+#[derive(Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Profile {
+    pub email: String,
+    pub name: Option<String>,
+    /// The language of mails.
+    pub language: Language,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Language {
+    Thai,
+    English,
+}
+
+/// A user's role, with its organisation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Standing {
+    Guest,
+    Member(PartnerId, Rank),
+    Admin,
+}
+
+/// Owners manage an organisation's users and API keys; staff do everything else.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Rank {
+    Owner,
+    Staff,
+}
+
+/// A user as stored.
+#[derive(Clone, Encode, Decode)]
+pub struct User {
+    pub id: UserId,
+    /// Increases with every change of the profile.
+    pub version: u32,
+    pub standing: Standing,
+    /// Whether the user has shown that they read the address's mail.
+    pub is_verified: bool,
+    /// By an operator.
+    pub is_locked: bool,
+    pub created_ms: LogTimeMs,
+    /// The digest of the e-mail address.
+    pub(crate) address: u128,
+    pub(crate) profile: Sealed,
+    pub(crate) password: Hash,
+    /// All live sessions, and perhaps some that have ended.
+    pub(crate) sessions: Vec<SessionId>,
+    /// Where the user has signed in from, newest first.
+    pub(crate) networks: Vec<Network>,
+}
+
+/// A user with decrypted personal data.
+#[derive(Clone)]
+pub struct Account {
+    pub user: User,
+    pub profile: Profile,
+}
+
+/// The user of an e-mail address; stored by its digest.
+#[derive(Encode, Decode)]
+pub(crate) struct Address(pub UserId);
+
+/// Which users to list.
+#[derive(Default)]
+pub struct Filter {
+    pub email: Option<String>,
+    pub role: Option<Role>,
+    pub partner: Option<PartnerId>,
+}
+
+impl Row for User {
+    const TABLE: Table = Table::Users;
+}
+
+impl Row for Address {
+    const TABLE: Table = Table::Addresses;
+}
+
+impl Standing {
+    pub const fn role(self) -> Role {
+        match self {
+            Self::Guest => Role::Guest,
+            Self::Member(..) => Role::Partner,
+            Self::Admin => Role::Admin,
+        }
+    }
+
+    pub const fn partner(self) -> Option<PartnerId> {
+        if let Self::Member(partner, _) = self { Some(partner) } else { None }
+    }
+
+    pub const fn rank(self) -> Option<Rank> {
+        if let Self::Member(_, rank) = self { Some(rank) } else { None }
+    }
+
+    pub(crate) fn name(self) -> &'static str {
+        match self.rank() {
+            Some(Rank::Owner) => "owner",
+            Some(Rank::Staff) => "staff",
+            None => self.role().name(),
+        }
+    }
+}
+
+impl User {
+    pub(crate) fn get(transaction: &mut Transaction<'_>, id: UserId) -> Result<Self, Error> {
+        Ok(transaction.get(id.0)?.ok_or(Thing::User)?)
+    }
+
+    /// By the digest of the e-mail address.
+    pub(crate) fn at(transaction: &mut Transaction<'_>, address: u128) -> Result<Option<Self>, Error> {
+        transaction.get(address)?.map(|Address(id)| Self::get(transaction, id)).transpose()
+    }
+
+    pub(crate) fn put(&self, transaction: &mut Transaction<'_>) {
+        transaction.put(self.id.0, self);
+    }
+
+    pub(crate) fn unless_locked(self) -> Result<Self, Error> {
+        if self.is_locked { Err(Error::Disabled) } else { Ok(self) }
+    }
+
+    pub(crate) const fn acting(&self) -> Principal {
+        match self.standing {
+            Standing::Guest => Principal::Guest(self.id.0),
+            Standing::Member(partner, _) => Principal::Partner(partner.0),
+            Standing::Admin => Principal::Admin(self.id.0),
+        }
+    }
+
+    pub(crate) fn note(&self, action: &str) -> Note {
+        Note::new(Topic::User, &self.id, action)
+    }
+
+    /// Tokens state their role, so a user who loses rights is signed out everywhere.
+    pub(crate) fn set_standing(&mut self, transaction: &mut Transaction<'_>, standing: Standing) {
+        let before = std::mem::replace(&mut self.standing, standing);
+        if before != Standing::Guest {
+            self.end_sessions(transaction, None);
+        }
+        let note = self.note("role_changed").changed(before.name(), standing.name());
+        transaction.note(Note { partner: standing.partner().or(before.partner()), ..note });
+    }
+
+    pub(crate) fn remember(&mut self, network: Network) {
+        self.networks.retain(|known| *known != network);
+        self.networks.insert(0, network);
+        self.networks.truncate(NETWORKS_KEPT);
+    }
+}
+
+impl Identity {
+    pub fn account(&self, id: UserId) -> Result<Account, Error> {
+        self.opened(self.user(id)?)
+    }
+
+    /// Up to `limit` users after an id, oldest first, and the id after which more may follow.
+    pub fn accounts(
+        &self,
+        filter: &Filter,
+        after: Option<u128>,
+        limit: usize,
+    ) -> Result<(Vec<Account>, Option<u128>), Error> {
+        let candidates: Box<dyn Iterator<Item = User>> = match (&filter.email, filter.partner) {
+            (Some(email), _) => Box::new(self.user_at(self.address(email))?.into_iter()),
+            (None, Some(partner)) => {
+                Box::new(self.team(partner)?.members.into_keys().filter_map(|id| self.user(id).ok()))
+            }
+            (None, None) => Box::new(self.app.rows(after).map(|(_, user)| user)),
+        };
+        let (mut found, mut last) = (Vec::new(), None);
+        for (seen, user) in candidates.filter(|user| Some(user.id.0) > after).enumerate() {
+            if found.len() == limit || seen == USERS_SCANNED_MAX {
+                return Ok((found, last));
+            }
+            last = Some(user.id.0);
+            if filter.role.is_none_or(|role| role == user.standing.role())
+                && filter.partner.is_none_or(|partner| Some(partner) == user.standing.partner())
+            {
+                found.push(self.opened(user)?);
+            }
+        }
+        Ok((found, None))
+    }
+
+    pub(crate) fn address(&self, email: &str) -> u128 {
+        self.app.sealer().guest_digest(email)
+    }
+
+    pub(crate) fn user(&self, id: UserId) -> Result<User, Error> {
+        Ok(self.app.row(id.0)?.ok_or(Thing::User)?)
+    }
+
+    pub(crate) fn user_at(&self, address: u128) -> Result<Option<User>, Error> {
+        let Some(Address(id)) = self.app.row(address)? else { return Ok(None) };
+        Ok(self.app.row(id.0)?)
+    }
+
+    pub(crate) fn opened(&self, user: User) -> Result<Account, Error> {
+        Ok(Account { profile: user.profile.open(self.app.sealer(), user.id.0)?, user })
+    }
+}

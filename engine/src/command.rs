@@ -172,11 +172,16 @@ impl Idempotency {
 /// Where a request came from, for the change feed; apply does not read it. 0 means unknown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Origin {
-    pub door: u8,
+    /// The number of the door that took the request.
+    pub door: u32,
     /// The class of the client's address.
     pub address: u8,
-    /// The request's trace id.
+    /// The request's trace id, most significant byte first.
     pub trace: [u8; 16],
+    /// The request's span id, if it is sampled.
+    pub span: u64,
+    /// The person or API key that acted; for a partner, the principal is only the organisation.
+    pub actor: u128,
 }
 
 /// One command, with the idempotency key under which its outcome is stored.

@@ -310,7 +310,8 @@ fn samples() -> Vec<Change> {
     let kinds = Kind::ALL.iter().enumerate();
     let change = |(at, &kind): (usize, &Kind)| {
         let is_full = at.is_multiple_of(2);
-        let by = By { role: Role::Guest, principal: 9, door: 2, address: 3, trace: [4; 16] };
+        let by =
+            By { role: Role::Guest, principal: 9, actor: 7, door: 2, address: 3, trace: [4; 16] };
         Change {
             position: Position { index: 0x0102, ordinal: at as u32 },
             at_ms: LogTimeMs(1_795_315_200_000),

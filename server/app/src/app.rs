@@ -20,7 +20,7 @@ use crate::payment::Payments;
 use crate::principal::Principal;
 use crate::refused::{Decided, Refused};
 use crate::seal::Sealer;
-use crate::{clock, random, waits};
+use crate::{clock, origin, random, waits};
 
 /// The application on one node. Cheap to clone.
 #[derive(Clone)]
@@ -125,7 +125,12 @@ impl App {
     }
 
     /// Writes a command to the log and waits for its outcome.
-    pub async fn submit(&self, command: Command, ticket: Option<Ticket>) -> Result<Applied, Error> {
+    pub async fn submit(
+        &self,
+        mut command: Command,
+        ticket: Option<Ticket>,
+    ) -> Result<Applied, Error> {
+        origin::stamp(&mut command);
         let keyed = command.idempotency.is_some();
         let again = self.node().in_cluster().then(|| command.clone());
         let submitted = match (self.node().submit(command, ticket).await, again) {
@@ -140,7 +145,8 @@ impl App {
     }
 
     /// Writes a bulk command to the log; waits if the queue is full.
-    pub async fn submit_bulk(&self, command: Command) -> Result<Applied, Error> {
+    pub async fn submit_bulk(&self, mut command: Command) -> Result<Applied, Error> {
+        origin::stamp(&mut command);
         let keyed = command.idempotency.is_some();
         let fail = |error| Error::not_submitted(&error, keyed);
         let many = self.node().submit_many(vec![command]).await.map_err(fail)?;

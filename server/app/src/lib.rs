@@ -18,6 +18,7 @@ pub mod idempotency;
 pub mod instant;
 pub mod limits;
 pub mod offers;
+pub mod origin;
 pub mod payment;
 pub mod personal;
 pub mod principal;

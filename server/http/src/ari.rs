@@ -17,7 +17,7 @@ mod streams;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use holdfast_app::ari::Source;
-use holdfast_app::waits;
+use holdfast_app::{origin, waits};
 use holdfast_contract::ari::{Line, ReplyLine, SourceView};
 use holdfast_contract::problem::{Document, Problem};
 use http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -112,7 +112,7 @@ pub async fn stream_lines(
     runtime.spawn(reader.run(sender));
     let terms = Terms { stop_on_error: params.stop_on_error, idle: bounds.idle };
     let applier = Applier::new(state, source, terms, replies);
-    runtime.spawn(applier.run(receiver));
+    runtime.spawn(origin::inherit(applier.run(receiver)));
     Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(NDJSON))], body).into_response())
 }
 

@@ -20,6 +20,7 @@ mod words;
 use serde_json::{Map, Value};
 
 pub use examples::{month_for, move_to};
+pub use operations::name_of;
 
 /// The path of schemas in the document.
 const SCHEMAS: &str = "#/components/schemas/";

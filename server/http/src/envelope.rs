@@ -36,7 +36,7 @@ use super::operations::{self, Operation, Operations};
 use super::query::known::Known;
 use super::rate::{Told, Who};
 use super::trace::{TRACEPARENT, Trace};
-use super::{browser, caching, head};
+use super::{browser, caching, head, origin};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
 use crate::limits::{FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
@@ -184,6 +184,7 @@ impl Front {
             return problem.into_response();
         }
         let http2 = request.version() == Version::HTTP_2;
+        let origin = origin::of(&request, passage.operation.map(|it| it.door), &passage.trace);
         // Boxed once, because everything around it copies it.
         let answered: BoxFuture<'static, Response> =
             if self.in_cluster && confirmed::may_change(&request) {
@@ -191,6 +192,7 @@ impl Front {
             } else {
                 door.answer(request, &self.state)
             };
+        let answered = holdfast_app::origin::scope(origin, answered);
         let answered = in_time(pin!(place.run(answered)), REQUEST_TIMEOUT, http2).await;
         match answered {
             Some(Some(response)) => in_our_words(response),

@@ -32,6 +32,7 @@ pub mod listen;
 mod operations;
 pub mod ops;
 pub mod ops_thread;
+mod origin;
 mod pace;
 mod query;
 mod rate;

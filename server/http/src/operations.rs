@@ -9,6 +9,7 @@ use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use holdfast_app::origin::DoorCode;
 use http::{Method, StatusCode};
 use metrics::{Counter, Histogram};
 use parking_lot::RwLock;
@@ -16,6 +17,7 @@ use serde_json::{Value, json};
 
 use super::lanes::Class;
 use crate::auth::{Access, Role};
+use crate::describe::name_of;
 use crate::recorder;
 
 /// Every described operation.
@@ -29,6 +31,7 @@ pub struct Operation {
     pub path: String,
     pub access: Access,
     pub class: Class,
+    pub door: DoorCode,
     meters: Meters,
 }
 
@@ -119,6 +122,7 @@ fn known_method(method: &Method) -> &'static str {
 fn operations(path: &str, item: &Value) -> Vec<Operation> {
     let described = item.as_object().into_iter().flatten();
     let each = described.filter_map(|(method, operation)| {
+        let door = DoorCode::public(&name_of(method, path));
         let method = method.to_ascii_uppercase().parse().ok()?;
         Some(Operation {
             class: Class::of(&method, path),
@@ -126,6 +130,7 @@ fn operations(path: &str, item: &Value) -> Vec<Operation> {
             meters: Meters::default(),
             path: path.to_owned(),
             method,
+            door,
         })
     });
     each.collect()

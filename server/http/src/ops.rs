@@ -125,7 +125,10 @@ async fn render(State(state): State<AppState>, request: Request, next: Next) -> 
     let meant =
         head::check(&request).and_then(|host| head::meant_for_operators(host.as_ref(), names));
     let mut response = match meant {
-        Ok(()) => next.run(request).await,
+        Ok(()) => {
+            let origin = crate::origin::of_operator(&request, &trace);
+            holdfast_app::origin::scope(origin, next.run(request)).await
+        }
         Err(problem) => problem.into_response(),
     };
     if let Some(Unrendered(problem)) = response.extensions_mut().remove::<Unrendered>() {

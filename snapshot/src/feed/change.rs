@@ -3,10 +3,11 @@
 //! ```text
 //! change | length u32 | version u8 = 1 | kind u8 | flags u8 | role u8 | index u64 | ordinal u32 |
 //!        | log time ms u64 |
-//!        | hotel u128 | partner u128 | principal u128 | door u8, address u8, trace 16 | record |
+//!        | hotel u128 | partner u128 | principal u128 | door u32, address u8, trace 16 |
+//!        | actor u128 | record |
 //! ```
 //!
-//! `length` counts the bytes after it. Bits 0 to 3 of `flags` say which parts of the last line
+//! `length` counts the bytes after it. Bits 0 to 4 of `flags` say which parts from `hotel` on
 //! are present. **Invariant**: positions rise; no two changes have the same.
 
 use holdfast_engine::Principal;
@@ -27,6 +28,7 @@ const HOTEL: u8 = 1;
 const PARTNER: u8 = 1 << 1;
 const PRINCIPAL: u8 = 1 << 2;
 const ORIGIN: u8 = 1 << 3;
+const ACTOR: u8 = 1 << 4;
 
 impl Field for Position {
     #[inline]
@@ -110,14 +112,16 @@ impl From<Principal> for Owner {
     }
 }
 
-/// Who did it, and from where. 0 means unknown; doors do not fill in door, address and trace yet.
+/// Who did it, and from where. 0 means unknown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct By {
     pub role: Role,
     /// As in [`Owner`]; 0 for the system.
     pub principal: u128,
-    /// The door that took the request.
-    pub door: u8,
+    /// The person or API key that acted, unless that is the principal itself.
+    pub actor: u128,
+    /// The number of the door that took the request.
+    pub door: u32,
     /// The class of the client's address.
     pub address: u8,
     /// The request's trace id.
@@ -126,7 +130,7 @@ pub struct By {
 
 impl By {
     pub const SYSTEM: Self =
-        Self { role: Role::System, principal: 0, door: 0, address: 0, trace: [0; 16] };
+        Self { role: Role::System, principal: 0, actor: 0, door: 0, address: 0, trace: [0; 16] };
 
     fn has_origin(&self) -> bool {
         self.door != 0 || self.address != 0 || u128::from_le_bytes(self.trace) != 0
@@ -182,6 +186,7 @@ impl Change {
             (PARTNER, self.partner.is_some()),
             (PRINCIPAL, self.by.principal != 0),
             (ORIGIN, has_origin),
+            (ACTOR, self.by.actor != 0),
         ];
         let flags = flags.iter().filter(|(_, set)| *set).fold(0, |all, (flag, _)| all | flag);
         out.extend_from_slice(&[VERSION, self.what.kind().tag(), flags]);
@@ -198,8 +203,12 @@ impl Change {
             self.by.principal.put(out);
         }
         if has_origin {
-            out.extend_from_slice(&[self.by.door, self.by.address]);
+            self.by.door.put(out);
+            self.by.address.put(out);
             out.extend_from_slice(&self.by.trace);
+        }
+        if self.by.actor != 0 {
+            self.by.actor.put(out);
         }
         self.what.put(out);
         // Some KiB at most, since commands are bounded.
@@ -246,8 +255,11 @@ impl<'a> Raw<'a> {
         let principal = if has(PRINCIPAL) { u128::take(&mut from)? } else { 0 };
         let mut by = By { role, principal, ..By::SYSTEM };
         if has(ORIGIN) {
-            [by.door, by.address] = from.array().map_err(Malformed::from)?;
+            (by.door, by.address) = (Field::take(&mut from)?, Field::take(&mut from)?);
             by.trace = from.array().map_err(Malformed::from)?;
+        }
+        if has(ACTOR) {
+            by.actor = Field::take(&mut from)?;
         }
         Ok(Self { bytes, position, at_ms, by, hotel, partner, kind, record: from.0 })
     }
@@ -314,7 +326,14 @@ mod tests {
         Change {
             position: Position { index: 7, ordinal: 2 },
             at_ms: LogTimeMs(9),
-            by: By { principal: 5, door: 3, address: 1, trace: [4; 16], role: Role::Guest },
+            by: By {
+                principal: 5,
+                actor: 6,
+                door: 3,
+                address: 1,
+                trace: [4; 16],
+                role: Role::Guest,
+            },
             hotel: Some(HotelId(1)),
             partner: Some(PartnerId(2)),
             what: What::NightsRetired(Retired { first: Night(0x0102) }),
@@ -329,7 +348,7 @@ mod tests {
         let mut bytes = Vec::new();
         let all = [whole, by_nobody, nothing];
         all.iter().for_each(|change| change.write(&mut bytes));
-        assert_eq!(bytes.len(), 3 * (4 + 4 + 12 + 8 + 2) + 16 * 4 + 2 + 16);
+        assert_eq!(bytes.len(), 3 * (4 + 4 + 12 + 8 + 2) + 16 * 5 + 5 + 16);
         let read: Result<Vec<_>, _> = frames(&bytes).map(|raw| raw?.change()).collect();
         assert_eq!(read.as_deref(), Ok(&all[..]));
     }

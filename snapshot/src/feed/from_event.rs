@@ -285,7 +285,10 @@ fn by(command: &Command) -> By {
     let by = command.verb.principal().map_or(By::SYSTEM, By::from);
     match command.origin.as_deref() {
         None => by,
-        Some(&Origin { door, address, trace }) => By { door, address, trace, ..by },
+        Some(&Origin { door, address, trace, actor, .. }) => {
+            let actor = if actor == by.principal { 0 } else { actor };
+            By { actor, door, address, trace, ..by }
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use holdfast_app::origin;
 use holdfast_contract::problem::Problem;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
@@ -38,7 +39,7 @@ pub(super) async fn run(State(calls): State<Calls>, request: Request, next: Next
     };
     // A set with one task, so that the request ends when its client disconnects.
     let mut call = JoinSet::new();
-    call.spawn_on(next.run(request), &calls.runtime);
+    call.spawn_on(origin::inherit(next.run(request)), &calls.runtime);
     match call.join_next().await {
         Some(Ok(response)) => in_our_words(response),
         Some(Err(_)) | None => {

@@ -19,6 +19,7 @@ pub mod instant;
 pub mod limits;
 pub mod offers;
 pub mod partners;
+pub mod origin;
 pub mod payment;
 pub mod personal;
 pub mod principal;

@@ -23,7 +23,7 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
     ("server/http", &["engine", "snapshot", "replication", "app", "contract", "objects", "backup"]),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
-    ("server/testkit", &["app", "http", "tools"]),
+    ("server/testkit", &["app", "contract", "http", "tools"]),
     (
         "server",
         &[

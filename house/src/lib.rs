@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 pub mod arrows;
 pub mod bounds;
 pub mod map;
+pub mod phrases;
 pub mod promises;
 pub mod refusals;
 pub mod shape;

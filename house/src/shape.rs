@@ -118,7 +118,7 @@ fn upward_uses(path: &Path, production: &str) -> Vec<String> {
 }
 
 /// The file up to its test module, which is always at the end.
-fn before_tests(text: &str) -> &str {
+pub(crate) fn before_tests(text: &str) -> &str {
     text.find("#[cfg(test)]\nmod ").map_or(text, |at| &text[..at])
 }
 

@@ -5,7 +5,7 @@ use std::fs;
 
 use holdfast_house::arrows::{self, Member};
 use holdfast_house::{
-    bounds, codes, limits, map, promises, read_toml, refusals, root, shape, sources,
+    bounds, codes, limits, map, phrases, promises, read_toml, refusals, root, shape, sources,
 };
 
 fn folders() -> Vec<String> {
@@ -91,6 +91,12 @@ fn every_error_code_is_in_the_errors_page() {
     none(&complaints);
     let made_up = refusals::unknown("x.rs", "let code = \"hold.made_up\";", &files);
     assert_eq!(made_up.len(), 1, "the rule sees a code without a row");
+}
+
+#[test]
+fn every_text_for_clients_has_its_thai() {
+    let files = sources(&root(), &folders()).expect("the sources can be read");
+    none(&phrases::untranslated(&files));
 }
 
 #[test]

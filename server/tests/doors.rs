@@ -10,6 +10,8 @@ mod auth;
 mod catalogue;
 #[path = "doors/house.rs"]
 mod house;
+#[path = "doors/languages.rs"]
+mod languages;
 #[path = "doors/names.rs"]
 mod names;
 #[path = "doors/onboarding.rs"]

@@ -13,7 +13,7 @@ use super::language::Language;
 use super::money::Money;
 use super::offer::OfferState;
 use super::stay::check_night;
-use crate::problem::Problem;
+use crate::problem::{Problem, translate};
 
 /// Adults if the request does not say.
 const ADULTS_DEFAULT: u8 = 2;
@@ -60,6 +60,8 @@ pub struct DayView {
     #[schema(example = "2027-04-13", format = Date)]
     pub date: String,
     pub state: OfferState,
+    /// `state` for people, in the requested language.
+    pub state_label: &'static str,
     /// The cheapest room for this night alone, including taxes; `null` if none is available.
     pub price: Option<Money>,
     /// Available rooms on this night, in all room types that accept the guests.
@@ -73,6 +75,8 @@ pub struct DayView {
     /// Why no stay can start on this day: the mildest reason among all offers; `null` if one can.
     #[schema(example = "stay.closed_to_arrival")]
     pub reason: Option<&'static str>,
+    /// `reason` for people, in the requested language.
+    pub reason_label: Option<String>,
 }
 
 /// The calendar of a hotel.
@@ -85,19 +89,19 @@ pub struct CalendarView {
 }
 
 impl CalendarView {
-    pub fn of(hotel: &Hotel, adults: u8, days: &[Day]) -> Self {
+    pub fn of(hotel: &Hotel, adults: u8, days: &[Day], language: Language) -> Self {
         let currency = hotel.draft.currency;
         Self {
             hotel_id: hotel.id.to_string(),
             currency: currency.code().to_owned(),
             adults,
-            days: days.iter().map(|day| DayView::of(day, currency)).collect(),
+            days: days.iter().map(|day| DayView::of(day, currency, language)).collect(),
         }
     }
 }
 
 impl DayView {
-    fn of(day: &Day, currency: Currency) -> Self {
+    fn of(day: &Day, currency: Currency, language: Language) -> Self {
         let state = match day.reason {
             _ if day.available > 0 => OfferState::Available,
             Some(DayBlocker::HeldOut) => OfferState::HeldOut,
@@ -107,6 +111,7 @@ impl DayView {
         Self {
             date: day.night.to_string(),
             state,
+            state_label: state.label(language),
             price: day.price.map(|price| Money::new(price, currency)),
             available: day.available,
             can_arrive: day.can_arrive,
@@ -114,6 +119,7 @@ impl DayView {
             min_stay: day.can_arrive.then_some(day.min_stay),
             max_stay: day.can_arrive.then_some(day.max_stay),
             reason: day.reason.map(DayBlocker::name),
+            reason_label: day.reason.map(|reason| translate::title(language, reason.name())),
         }
     }
 }

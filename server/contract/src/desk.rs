@@ -45,7 +45,6 @@ pub struct DeskParams {
     pub limit: Option<usize>,
     /// `next_cursor` of the previous page.
     pub cursor: Option<String>,
-    /// Accepted by every operation; has no effect, because bookings contain all languages.
     #[param(inline)]
     pub lang: Option<Language>,
 }

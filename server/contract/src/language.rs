@@ -1,9 +1,17 @@
 //! The language of a reply: `?lang=`, otherwise `Accept-Language`, otherwise English.
 
+mod pattern;
+mod phrases;
+pub mod states;
+
+use std::cmp::Reverse;
+
 use holdfast_engine::catalogue::Text;
 use http::{HeaderMap, HeaderValue, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
+
+pub use self::phrases::thai;
 
 /// A supported language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -25,9 +33,18 @@ pub struct Spoken {
 impl Language {
     pub fn choose(asked: Option<Self>, headers: &HeaderMap) -> Self {
         asked.unwrap_or_else(|| {
-            let value = headers.get(header::ACCEPT_LANGUAGE);
-            value.and_then(|value| value.to_str().ok()).map_or(Self::En, accepted)
+            let lines = headers.get_all(header::ACCEPT_LANGUAGE).iter();
+            accepted(lines.filter_map(|line| line.to_str().ok()).flat_map(|line| line.split(',')))
         })
+    }
+
+    /// The language of a value of `lang`.
+    pub fn named(name: &str) -> Option<Self> {
+        match name {
+            "th" => Some(Self::Th),
+            "en" => Some(Self::En),
+            _ => None,
+        }
     }
 
     /// The text in this language, or in the other one if the partner gave only that.
@@ -53,25 +70,25 @@ impl Language {
     }
 }
 
-/// The preferred language by weight, then by order.
-fn accepted(header: &str) -> Language {
-    let mut best = (0.0, Language::En);
-    for part in header.split(',') {
-        let mut fields = part.split(';');
-        let tag = fields.next().unwrap_or_default().trim().to_ascii_lowercase();
-        let weight = fields
-            .find_map(|field| field.trim().strip_prefix("q=")?.parse::<f32>().ok())
-            .unwrap_or(1.0);
-        let language = match tag.split('-').next() {
-            Some("th") => Language::Th,
-            Some("en" | "*") => Language::En,
+/// The preferred language by weight, then by order. `*` stands for those that are not named.
+fn accepted<'h>(ranges: impl Iterator<Item = &'h str>) -> Language {
+    let (mut thai, mut english, mut other) = (None, None, None);
+    for (at, range) in ranges.enumerate() {
+        let (tag, weight) = range.split_once(';').unwrap_or((range, ""));
+        let best = match tag.trim().split('-').next().unwrap_or_default() {
+            "*" => &mut other,
+            tag if tag.eq_ignore_ascii_case("th") => &mut thai,
+            tag if tag.eq_ignore_ascii_case("en") => &mut english,
             _ => continue,
         };
-        if weight > best.0 {
-            best = (weight, language);
+        let weight = weight.split_once('=').and_then(|(_, q)| q.trim().parse::<f32>().ok());
+        let rank = Some((weight.unwrap_or(1.0), Reverse(at)));
+        if rank > *best {
+            *best = rank;
         }
     }
-    best.1
+    let thai = thai.or(other).filter(|(weight, _)| *weight > 0.0);
+    if thai > english.or(other) { Language::Th } else { Language::En }
 }
 
 #[cfg(test)]
@@ -87,9 +104,13 @@ mod tests {
             ("de, en;q=0.7, th;q=0.3", Language::En),
             ("de", Language::En),
             ("th;q=0", Language::En),
+            ("*", Language::En),
+            ("en;q=0, *", Language::Th),
+            ("TH, en", Language::Th),
+            ("en, th", Language::En),
             ("", Language::En),
         ] {
-            assert_eq!(accepted(header), language, "{header}");
+            assert_eq!(accepted(header.split(',')), language, "{header}");
         }
     }
 

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::explain::{NearestView, more_blockers};
-use super::language::Language;
+use super::language::{Language, states};
 use super::promo::asked_code;
 use super::quote::{Priceable, StayQuote, free_until};
 use super::rate_plan::MealPlan;
@@ -85,6 +85,18 @@ pub enum OfferState {
     Closed,
 }
 
+impl OfferState {
+    pub fn label(self, language: Language) -> &'static str {
+        let value = match self {
+            Self::Available => "available",
+            Self::HeldOut => "held_out",
+            Self::SoldOut => "sold_out",
+            Self::Closed => "closed",
+        };
+        states::label(language, "offer", value)
+    }
+}
+
 /// One room type with one rate plan.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct OfferView {
@@ -94,6 +106,8 @@ pub struct OfferView {
     pub rate_plan_name: Text,
     pub meal_plan: MealPlan,
     pub state: OfferState,
+    /// `state` for people, in the requested language.
+    pub state_label: &'static str,
     /// Rooms of the type that are available on every night; 0 if closed.
     pub available: u32,
     /// The price of all rooms; present if the state is `available`.
@@ -129,12 +143,14 @@ struct Offered<'a> {
     stay: Stay,
     /// Log time.
     now: LogTimeMs,
+    language: Language,
 }
 
 impl OfferView {
     /// Lists at most `named` blockers.
     fn of(offer: &Offer, about: Offered<'_>, reader: &Reader, named: usize) -> Self {
-        let Offered { hotel, product: (room_type, rate_plan), stay, now } = about;
+        let Offered { hotel, product: (room_type, rate_plan), stay, now, language } = about;
+        let state = OfferState::from(offer.state);
         let quote = quote(offer, about);
         let is_quoted = quote.is_some();
         let shares = offer.priced.iter().filter(|_| is_quoted);
@@ -150,7 +166,8 @@ impl OfferView {
             rate_plan_id: rate_plan.id.to_string(),
             rate_plan_name: Text::from(&rate_plan.draft.name),
             meal_plan: rate_plan.draft.meal_plan.into(),
-            state: offer.state.into(),
+            state,
+            state_label: state.label(language),
             available: offer.available,
             party: shares.map(|one| RoomsView::from(&one.share)).collect(),
             quote,
@@ -160,6 +177,7 @@ impl OfferView {
             earliest_expiry: (offer.state == EngineState::HeldOut).then(expiry).flatten(),
             blockers: blockers
                 .map(|blocker| Blocker::from(&refused::Blocker::of(blocker, reader)))
+                .map(|blocker| blocker.in_language(language))
                 .collect(),
             more_blockers: more_blockers(offer.blockers.len().saturating_sub(named)),
         }
@@ -222,11 +240,12 @@ impl OffersView {
         page: &OffersPage<'_>,
         next_cursor: Option<String>,
         reader: &Reader,
+        language: Language,
     ) -> Self {
         let OffersRequest { hotel, stay, party, .. } = offers.asked;
         let named = blockers_of_each(page.items.len());
         let items = page.items.iter().map(|(product, offer)| {
-            let about = Offered { hotel, product, stay, now: offers.now_ms };
+            let about = Offered { hotel, product, stay, now: offers.now_ms, language };
             OfferView::of(offer, about, reader, named)
         });
         Self {

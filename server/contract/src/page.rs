@@ -22,7 +22,6 @@ pub struct Paging {
     pub limit: Option<usize>,
     /// `next_cursor` of the previous page.
     pub cursor: Option<String>,
-    /// Accepted by every operation; has no effect, because lists contain all languages.
     #[param(inline)]
     pub lang: Option<super::language::Language>,
 }

@@ -6,6 +6,7 @@
 pub mod codes;
 mod members;
 mod refused;
+pub(crate) mod translate;
 
 use axum_core::body::Body;
 use axum_core::response::{IntoResponse, Response};
@@ -31,7 +32,7 @@ pub struct Document {
     #[serde(rename = "type")]
     #[schema(pattern = "^urn:holdfast:problem:[a-z0-9_.]+$")]
     pub kind: String,
-    /// Short summary, the same for every problem with this code.
+    /// Short summary, the same for every problem with this code and language.
     pub title: String,
     /// The HTTP status code.
     #[serde(serialize_with = "status_number")]

@@ -185,7 +185,6 @@ pub struct PromosParams {
     pub cursor: Option<String>,
     /// The promotions' partner; required for admins.
     pub partner_id: Option<String>,
-    /// Accepted by every operation; has no effect here.
     #[param(inline)]
     pub lang: Option<Language>,
 }

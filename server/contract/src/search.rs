@@ -229,7 +229,6 @@ fn no_centre() -> Problem {
         a district or a hotel, or use another sort order";
     let mut problem = Problem::field("?sort", "search.no_centre", detail);
     problem.status = http::StatusCode::BAD_REQUEST;
-    problem.title = "Bad Request".to_owned();
     problem
 }
 

@@ -31,9 +31,9 @@ use self::bounds::Bounds;
 use self::inflate::Encoding;
 use self::lines::LineReader;
 use super::arrival::pace_of;
-use super::body;
 use super::query::Query;
 use super::reply::Reply;
+use super::{body, language};
 use crate::auth::Partner;
 use crate::limits::ARI_SOURCE_CHARS_MAX;
 use crate::state::AppState;
@@ -97,6 +97,7 @@ pub async fn stream_lines(
     // A client that waits for `100 Continue` must get it before the reply begins; the first read of
     // the body sends it.
     let expects = request.headers().contains_key(header::EXPECT);
+    let language = language::asked(&request);
     let pace = pace_of(request.extensions());
     let streams = state.streams();
     let place = streams.open(partner.org)?;
@@ -110,10 +111,13 @@ pub async fn stream_lines(
     let (replies, body) = replies::channel(&bounds, place);
     let runtime = state.shared_runtime().clone();
     runtime.spawn(reader.run(sender));
-    let terms = Terms { stop_on_error: params.stop_on_error, idle: bounds.idle };
+    let terms = Terms { stop_on_error: params.stop_on_error, idle: bounds.idle, language };
     let applier = Applier::new(state, source, terms, replies);
     runtime.spawn(applier.run(receiver));
-    Ok(([(header::CONTENT_TYPE, HeaderValue::from_static(NDJSON))], body).into_response())
+    let mut response =
+        ([(header::CONTENT_TYPE, HeaderValue::from_static(NDJSON))], body).into_response();
+    language::declare(response.headers_mut(), language);
+    Ok(response)
 }
 
 fn expect_ndjson(headers: &HeaderMap) -> Result<(), Problem> {
@@ -152,7 +156,9 @@ pub async fn source(
     partner: Partner,
     axum::extract::Path(name): axum::extract::Path<String>,
 ) -> Result<Reply, Problem> {
-    let source = source_name(Some(&name)).map_err(|_| Problem::not_found("source"))?;
+    let source = source_name(Some(&name)).map_err(|_| {
+        Problem::new(StatusCode::NOT_FOUND, "not_found", "There is no such source here.")
+    })?;
     let last_seq = state.reader().source_seq(partner.org, &source).unwrap_or(0);
     Ok(Reply::ok(&SourceView { source, last_seq }))
 }

@@ -7,10 +7,11 @@
 use axum::body::Body;
 use axum::extract::Request;
 use axum::response::Response;
+use holdfast_contract::language::Language;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 
 use super::envelope::{ENGINE_READ, MAX_ENGINE_AGE, MIN_ENGINE_INDEX};
-use super::etag;
+use super::{etag, language};
 
 /// Who may cache a reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,12 +33,13 @@ impl Keep {
 }
 
 /// What a request says about the form of its reply: the versions that the client has cached, and
-/// the content codings that it accepts.
+/// the content codings and the language that it accepts.
 #[derive(Debug)]
 pub struct Asked {
     reads: bool,
     has: Vec<HeaderValue>,
     pub codings: Vec<HeaderValue>,
+    pub language: Language,
 }
 
 impl Asked {
@@ -47,6 +49,7 @@ impl Asked {
             reads: matches!(*request.method(), Method::GET | Method::HEAD),
             has: all(header::IF_NONE_MATCH),
             codings: all(header::ACCEPT_ENCODING),
+            language: language::asked(request),
         }
     }
 
@@ -123,6 +126,7 @@ mod tests {
             reads: method == Method::GET,
             has: vec![HeaderValue::from_static(has)],
             codings: Vec::new(),
+            language: Language::En,
         }
     }
 

@@ -17,6 +17,7 @@ pub mod promos;
 pub mod rate_plans;
 pub mod room_types;
 pub mod search;
+pub mod states;
 pub mod taxes;
 pub mod waitlist;
 
@@ -71,6 +72,7 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(offers::read))
         .routes(routes!(calendar::read))
         .routes(routes!(explain::read))
+        .routes(routes!(states::list))
         .routes(routes!(holds::create))
         .routes(routes!(holds::read, holds::release))
         .routes(routes!(holds::extend))

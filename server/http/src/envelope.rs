@@ -20,6 +20,7 @@ use axum::response::{IntoResponse, Response};
 use futures_util::future::BoxFuture;
 use holdfast_app::clock;
 use holdfast_app::waits;
+use holdfast_contract::language::Language;
 use holdfast_contract::position::{digits, parse_position, position_text};
 use holdfast_contract::problem::{Problem, Unrendered};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
@@ -36,7 +37,7 @@ use super::operations::{self, Operation, Operations};
 use super::query::known::Known;
 use super::rate::{Told, Who};
 use super::trace::{TRACEPARENT, Trace};
-use super::{browser, caching, head};
+use super::{browser, caching, head, language};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
 use crate::limits::{FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
@@ -125,6 +126,7 @@ struct Passage<'a> {
 /// The parts of a reply's head that the envelope knows before the door.
 struct Stamp {
     told: Told,
+    language: Language,
     wants_freshness: bool,
     whole_as_of: Option<Duration>,
     /// The position before the door read the state, if it got that far.
@@ -157,7 +159,7 @@ impl Front {
             Err(problem) => (problem.into_response(), None),
             Ok(index) => (self.guarded(&passage, request, door).await, Some(index)),
         };
-        let stamp = Stamp { told, wants_freshness, whole_as_of, index };
+        let stamp = Stamp { told, language: asked.language, wants_freshness, whole_as_of, index };
         let response = self.finish(response, &passage.trace, stamp);
         let response = caching::leave(&asked, browser::compressed(&asked.codings, response).await);
         passage.record(response.status());
@@ -210,18 +212,11 @@ impl Front {
     }
 
     fn finish(&self, mut response: Response, trace: &Trace, stamp: Stamp) -> Response {
-        let Stamp { told, wants_freshness, whole_as_of, mut index } = stamp;
+        let Stamp { told, language, wants_freshness, whole_as_of, mut index } = stamp;
         let mut replayed = false;
         if let Some(Unrendered(problem)) = response.extensions_mut().remove::<Unrendered>() {
             (index, replayed) = (index.max(problem.index), problem.replayed);
-            // Keep what the router added (Allow on 405).
-            let mut rendered = problem.render(&trace.id());
-            for (name, value) in response.headers() {
-                if name != header::CONTENT_LENGTH {
-                    rendered.headers_mut().entry(name).or_insert_with(|| value.clone());
-                }
-            }
-            response = rendered;
+            response = language::render(problem, language, &trace.id(), response.headers());
         }
         let headers = response.headers_mut();
         headers.insert(TRACEPARENT, trace.header());

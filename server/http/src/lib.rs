@@ -27,6 +27,7 @@ mod idempotency;
 mod identity;
 mod kept;
 pub mod lanes;
+mod language;
 pub mod limits;
 pub mod listen;
 mod operations;

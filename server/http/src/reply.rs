@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::caching::Keep;
 use super::envelope::mark;
-use super::etag;
+use super::{etag, language};
 
 /// The largest buffer that a thread keeps for its next reply, in bytes.
 const BUFFER_BYTES_KEPT: usize = 256 * 1024;
@@ -73,8 +73,8 @@ impl Reply {
     /// Sets the language of display texts.
     #[must_use]
     pub fn language(mut self, language: Language) -> Self {
-        self.response.headers_mut().insert(header::CONTENT_LANGUAGE, language.header());
-        self.vary("accept-language")
+        language::declare(self.response.headers_mut(), language);
+        self
     }
 
     /// Sets who may cache the reply.
@@ -86,12 +86,8 @@ impl Reply {
 
     /// Marks a reply that depends on the caller.
     #[must_use]
-    pub fn by_caller(self) -> Self {
-        self.vary("authorization")
-    }
-
-    fn vary(mut self, name: &'static str) -> Self {
-        self.response.headers_mut().append(header::VARY, HeaderValue::from_static(name));
+    pub fn by_caller(mut self) -> Self {
+        self.response.headers_mut().append(header::VARY, HeaderValue::from_static("authorization"));
         self
     }
 

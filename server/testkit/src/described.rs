@@ -3,13 +3,15 @@
 //! The tests get their clients here, and pass hand-written requests here as well. The operation
 //! must declare the status, the media type, all of our headers and, for an error, its code; the
 //! body must match the schema and have no undeclared field. The body of a successful request must
-//! match its schema too. **Invariant:** a reply that the description does not allow fails the test.
+//! match its schema too, and every English error text must have its Thai.
+//! **Invariant:** a reply that the description does not allow fails the test.
 
 use std::collections::HashMap;
 use std::io::Read;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
+use holdfast_contract::language::thai;
 use holdfast_http::api;
 use holdfast_tools::client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
@@ -169,11 +171,32 @@ fn body_faults(declared: &Value, seen: &Seen<'_>) -> Vec<String> {
             Ok(body) => {
                 faults.extend(unsatisfied(schema, &CLOSED, &body));
                 faults.extend(undeclared_code(declared, &body));
+                if seen.header("content-language") == Some("en") {
+                    untranslated(&body, &mut faults);
+                }
             }
             Err(error) => faults.push(format!("not JSON: {error}")),
         }
     }
     faults
+}
+
+/// Finds details that the table of phrases cannot translate. This sees texts as they are put
+/// together at run time, which a search of the sources cannot.
+fn untranslated(value: &Value, faults: &mut Vec<String>) {
+    // A text that was shortened has no row.
+    if let Some(detail) = value["detail"].as_str().filter(|detail| !detail.ends_with('…')) {
+        let pointer = value["pointer"].as_str().or(value["errors"][0]["pointer"].as_str());
+        let text = pointer.and_then(|pointer| detail.strip_prefix(pointer)?.strip_prefix(": "));
+        if thai(text.unwrap_or(detail)).is_none() {
+            faults.push(format!("\"{detail}\" has no Thai; see docs/languages.md"));
+        }
+    }
+    match value {
+        Value::Object(fields) => fields.values().for_each(|field| untranslated(field, faults)),
+        Value::Array(items) => items.iter().for_each(|item| untranslated(item, faults)),
+        _ => {}
+    }
 }
 
 /// The code of an error must be one that the operation lists for the status.

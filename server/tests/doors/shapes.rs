@@ -327,6 +327,29 @@ async fn a_parameter_that_a_call_does_not_know_is_refused_on_every_call() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_call_answers_in_the_requested_language() {
+    let house = House::open().await;
+    let (_, doors) = doors(&house).await;
+    for door in &doors {
+        let what = format!("{} {}", door.method, door.path);
+        assert!(door.query.iter().any(|name| name == "lang"), "{what}");
+        for (query, accepted, language, title) in [
+            ("?no_such=1&lang=th", "en", "th", "ไม่รู้จักฟิลด์นี้"),
+            ("?no_such=1&lang=en", "th", "en", "Unknown field"),
+            ("?no_such=1", "de, th-TH;q=0.5", "th", "ไม่รู้จักฟิลด์นี้"),
+            ("?lang=de", "th", "th", "ค่าไม่ถูกต้อง"),
+            ("?lang=en&lang=th", "de", "en", "Duplicate field"),
+        ] {
+            let request = door.request(query).header(http::header::ACCEPT_LANGUAGE, accepted);
+            let reply = door.client.send(&request).await.unwrap();
+            assert_eq!(reply.field("title").as_deref(), Some(title), "{what}{query}");
+            assert_eq!(crate::languages::language_of(&reply), Some(language), "{what}{query}");
+        }
+    }
+    house.server.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn errors_in_a_stream_speak_of_a_line_and_not_of_a_body() {
     let house = House::open().await;
     let partner = house.partner("chain-a");

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::Refusal;
+use crate::language::Language;
+use crate::problem::translate;
 
 /// A line of the reply: one result for each line of the request, in order, then a summary.
 #[derive(ToSchema)]
@@ -80,6 +82,15 @@ impl LineResult {
         }
     }
 
+    /// The result with its detail in `language`.
+    #[must_use]
+    pub fn in_language(mut self, language: Language) -> Self {
+        if let (Some(code), Some(detail)) = (&self.code, &mut self.detail) {
+            translate::detail(language, code, self.pointer.as_deref().unwrap_or_default(), detail);
+        }
+        self
+    }
+
     pub fn of(line: u64, seq: u64, outcome: LineOutcome, index: String) -> Self {
         let status = match outcome {
             LineOutcome::Applied => LineStatus::Applied,
@@ -139,6 +150,12 @@ pub struct Counts {
 }
 
 impl Counts {
+    /// Notes why the stream ended early; `detail` is English.
+    pub fn broken(&mut self, code: String, mut detail: String, language: Language) {
+        translate::detail(language, &code, "", &mut detail);
+        (self.code, self.detail) = (Some(code), Some(detail));
+    }
+
     pub fn count(&mut self, status: LineStatus) {
         self.lines += 1;
         *match status {

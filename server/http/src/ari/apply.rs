@@ -6,6 +6,7 @@ use std::time::Duration;
 use holdfast_app::ari::{self, Named, Source};
 use holdfast_app::clock;
 use holdfast_contract::ari::{Counts, Line, LineResult, LineStatus, Refusal, Summary};
+use holdfast_contract::language::Language;
 use holdfast_contract::position::position_text;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ari::Line as EngineLine;
@@ -32,6 +33,8 @@ pub struct Terms {
     pub stop_on_error: bool,
     /// Maximum time without an accepted line.
     pub idle: Duration,
+    /// The language of the results.
+    pub language: Language,
 }
 
 /// Applies one stream.
@@ -89,10 +92,7 @@ impl Applier {
         match end {
             End::Gone => return,
             End::Complete => self.counts.complete = true,
-            End::Broken { code, detail } => {
-                self.counts.code = Some(code);
-                self.counts.detail = Some(detail);
-            }
+            End::Broken { code, detail } => self.counts.broken(code, detail, self.terms.language),
         }
         // Tells the reader that no more lines are needed.
         drop(inputs);
@@ -237,7 +237,7 @@ impl Applier {
             let name = result.status.name();
             metrics::counter!("holdfast_ari_lines_total", "result" => name).increment(1);
             refused |= matches!(result.status, LineStatus::Rejected | LineStatus::Stale);
-            push_line(&mut text, &result);
+            push_line(&mut text, &result.in_language(self.terms.language));
         }
         if self.replies.send(text).await.is_err() {
             return Some(End::Gone);

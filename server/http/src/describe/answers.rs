@@ -13,7 +13,18 @@ use super::{Operation, each_operation, headers, refusals, schemas_of};
 const PROBLEM: &str = "application/problem+json";
 /// Operations whose successful replies public caches may keep, although no object in them has a
 /// version.
-const PUBLIC: [&str; 2] = ["/.well-known/jwks.json", "/v1/destinations"];
+const PUBLIC: [&str; 3] = ["/.well-known/jwks.json", "/v1/destinations", "/v1/states"];
+/// Operations whose successful replies have texts in the requested language.
+const SPOKEN: [(&str, &str); 8] = [
+    ("get", "/v1/destinations"),
+    ("get", "/v1/hotels/{id}"),
+    ("get", "/v1/hotels/{id}/calendar"),
+    ("get", "/v1/hotels/{id}/explain"),
+    ("get", "/v1/hotels/{id}/offers"),
+    ("get", "/v1/search"),
+    ("get", "/v1/states"),
+    ("post", "/v1/ari"),
+];
 
 /// Declares the replies of every operation.
 pub fn declare(document: &mut Value) {
@@ -60,7 +71,7 @@ fn facts_of(operation: &Operation<'_>, schemas: &Map<String, Value>) -> Facts {
     let versioned = shown.is_some_and(|schema| schema.pointer("/properties/version").is_some());
     Facts {
         keyed: named("Idempotency-Key"),
-        spoken: named("lang"),
+        spoken: SPOKEN.contains(&(operation.method, operation.path)),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
         tagged: versioned || PUBLIC.contains(&operation.path),
     }

@@ -6,8 +6,14 @@ use super::{Operation, each_operation, words};
 use crate::limits::IDEMPOTENCY_KEY_CHARS_MAX;
 
 /// Headers that every request may have: component name, header, description, schema.
-fn asked() -> [(&'static str, &'static str, &'static str, Value); 4] {
+fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {
     [
+        (
+            "AcceptLanguage",
+            "Accept-Language",
+            "The preferred languages; `lang` takes precedence.",
+            json!({"type": "string", "pattern": ANY_LINE}),
+        ),
         (
             "MinEngineIndex",
             "Min-Engine-Index",
@@ -49,7 +55,7 @@ fn answered() -> [(&'static str, &'static str, Value); 15] {
     let millis = json!({"type": "integer", "format": "int64", "minimum": 0, "maximum": i64::MAX});
     [
         ("Cache-Control", "Whether, where and how long the reply may be cached.", text()),
-        ("Content-Language", "The language of display texts.", json!({"enum": ["th", "en"]})),
+        ("Content-Language", "The language of texts for people.", json!({"enum": ["th", "en"]})),
         (
             "ETag",
             "Identifies this version and representation. Send it as `If-Match` to change \
@@ -139,12 +145,6 @@ fn take(operation: Operation<'_>) {
         };
         parameter["schema"] = pattern;
     }
-    let spoken = parameters.iter().any(|parameter| parameter["name"] == json!("lang"));
-    if spoken {
-        parameters.push(json!({"name": "Accept-Language", "in": "header", "required": false,
-            "description": "The preferred languages; `lang` takes precedence.",
-            "schema": {"type": "string", "pattern": ANY_LINE}}));
-    }
     if operation.method == "get" {
         parameters.push(json!({"name": "If-None-Match", "in": "header", "required": false,
             "description": "An `ETag`; the reply is 304 without a body if nothing has changed.",
@@ -159,7 +159,7 @@ fn take(operation: Operation<'_>) {
 pub fn of_reply(status: u16, facts: &Facts) -> Value {
     let mut names = vec!["Cache-Control", "Engine-Age", "Engine-Index", "Vary", "traceparent"];
     names.extend(["RateLimit", "RateLimit-Policy", "X-Content-Type-Options", "Content-Encoding"]);
-    if status < 400 && facts.spoken {
+    if status >= 400 || facts.spoken {
         names.push("Content-Language");
     }
     if status < 400 && facts.tagged {
@@ -184,7 +184,7 @@ pub fn of_reply(status: u16, facts: &Facts) -> Value {
 pub struct Facts {
     /// It accepts an `Idempotency-Key`.
     pub keyed: bool,
-    /// Its reply depends on the language.
+    /// Its successful reply depends on the language.
     pub spoken: bool,
     /// Its successful reply has an `ETag`.
     pub tagged: bool,

@@ -2,9 +2,10 @@
 //!
 //! **Invariant:** names are unique, and a name changes only with its path.
 
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use super::{Operation, each_operation};
+use crate::language;
 
 /// Names every operation.
 pub fn name(document: &mut Value) {
@@ -13,8 +14,20 @@ pub fn name(document: &mut Value) {
         operation.body.insert("operationId".to_owned(), json!(id));
         // Explicitly empty: the operation needs no authentication.
         operation.body.entry("security").or_insert_with(|| json!([]));
+        accept_language(operation.body);
         describe_path(operation);
     });
+}
+
+/// Every operation accepts `lang`, also if only its errors have texts.
+fn accept_language(operation: &mut Map<String, Value>) {
+    let parameters = operation.entry("parameters").or_insert_with(|| json!([]));
+    if let Some(parameters) = parameters.as_array_mut()
+        && !parameters.iter().any(|parameter| parameter["name"] == language::PARAMETER)
+    {
+        parameters.push(json!({"name": language::PARAMETER, "in": "query", "required": false,
+            "schema": {"type": "string", "enum": ["th", "en"]}}));
+    }
 }
 
 /// `GET /v1/hotels/{id}/offers` is `get_hotels_by_id_offers`.

@@ -296,9 +296,10 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     let parameters = operation.get("parameters").and_then(Value::as_array);
     let parameters: Vec<&Value> = parameters.into_iter().flatten().collect();
     let named = |name: &str| parameters.iter().any(|it| it["name"] == json!(name));
-    let queried = parameters.iter().any(|it| it["in"] == json!("query"));
-    // Every operation refuses unknown query parameters.
-    let mut groups: Vec<&[&str]> = vec![&ALWAYS, &["field.unknown", "request.invalid"]];
+    let queried = parameters.iter().any(|it| it["in"] == "query" && it["name"] != "lang");
+    // Every operation refuses unknown query parameters, and an invalid `lang`.
+    let mut groups: Vec<&[&str]> =
+        vec![&ALWAYS, &["field.duplicate", "field.invalid", "field.unknown", "request.invalid"]];
     let security = operation.get("security").and_then(Value::as_array);
     if security.is_some_and(|choices| !choices.is_empty()) {
         groups.push(&CALLER);

@@ -121,7 +121,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("intent", "The payment's id at the provider.", Text(1, 64)),
     ("items", "The items of this page.", Plain),
     ("kind", "The kind.", Plain),
-    ("lang", "The language of display texts. Default: that of `Accept-Language`, otherwise English.", Plain),
+    ("lang", "The language of display texts and errors. Default: that of `Accept-Language`, otherwise English.", Plain),
     ("lat", "Latitude in degrees.", Degrees(90)),
     ("layer", "Where the restriction was set.", Plain),
     ("limit", "Page size. Default 50.", Range(1, PAGE_MAX as i64)),

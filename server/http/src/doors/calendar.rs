@@ -34,7 +34,7 @@ pub async fn read(
     let span = Span { hotel: hotel.ix, from, to, adults };
     let days =
         reader.calendar(span, state.now_ms()).map_err(|refused| Error::judged(refused, reader))?;
-    let reply = Reply::ok(&CalendarView::of(&hotel, adults, &days))
-        .language(Language::choose(params.lang, &headers));
+    let language = Language::choose(params.lang, &headers);
+    let reply = Reply::ok(&CalendarView::of(&hotel, adults, &days, language)).language(language);
     Ok(reply.by_caller().kept(Keep::Reader))
 }

@@ -67,6 +67,7 @@ pub async fn read(
     let products = found.offerings.iter().map(|one| (place(one.room_type, one.rate_plan), one));
     let products = products.filter(|(place, _)| last.is_none_or(|last| *place > last));
     let page = page::cut(most, products);
+    let language = Language::choose(params.lang, &headers);
     let view = ExplainView {
         hotel_id: hotel.id.to_string(),
         check_in: stay.check_in.to_string(),
@@ -74,7 +75,7 @@ pub async fn read(
         nights: stay.nights(),
         rooms: party.rooms(),
         available: found.offerings.iter().any(|one| one.blockers.is_empty()),
-        offers: page.items.iter().map(|one| explained(one, reader)).collect(),
+        offers: page.items.iter().map(|one| explained(one, reader, language)).collect(),
         next_cursor: page.next_cursor,
         nearest: found
             .nearest
@@ -82,11 +83,11 @@ pub async fn read(
             .map(|one| NearestView::from(&NearestStay::of(one, &hotel, reader)))
             .collect(),
     };
-    let reply = Reply::ok(&view).language(Language::choose(params.lang, &headers));
+    let reply = Reply::ok(&view).language(language);
     Ok(reply.by_caller().kept(Keep::Reader))
 }
 
-fn explained(one: &Explained, reader: &Reader) -> ExplainedView {
+fn explained(one: &Explained, reader: &Reader, language: Language) -> ExplainedView {
     let blockers = one
         .blockers
         .iter()
@@ -98,7 +99,7 @@ fn explained(one: &Explained, reader: &Reader) -> ExplainedView {
         room_type_id: room_type.unwrap_or_default(),
         rate_plan_id: rate_plan.unwrap_or_default(),
         available: one.blockers.is_empty(),
-        blockers: blockers.collect(),
+        blockers: blockers.map(|blocker| blocker.in_language(language)).collect(),
         more_blockers: more_blockers(one.more),
     }
 }

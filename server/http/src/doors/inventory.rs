@@ -31,7 +31,6 @@ pub struct Range {
     limit: Option<usize>,
     /// `next_cursor` of the previous page.
     cursor: Option<String>,
-    /// Accepted by every operation; has no effect here.
     #[param(inline)]
     #[expect(dead_code, reason = "accepted and without effect")]
     lang: Option<Language>,

@@ -40,8 +40,9 @@ pub async fn read(
     let page = offers.page(most, |product| last.is_some_and(|last| key(product) <= last));
     let last = page.items.last().filter(|_| page.more);
     let next_cursor = last.map(|(product, _)| page::encode_cursor(&key(product)));
-    let view = OffersView::of(&offers, &page, next_cursor, state.reader());
-    let reply = Reply::ok(&view).language(Language::choose(params.lang, &headers));
+    let language = Language::choose(params.lang, &headers);
+    let view = OffersView::of(&offers, &page, next_cursor, state.reader(), language);
+    let reply = Reply::ok(&view).language(language);
     Ok(reply.by_caller().kept(Keep::Reader))
 }
 

@@ -47,7 +47,9 @@ impl Known {
         // The router answers other methods with 405.
         let call = self.0.get(path).and_then(|calls| calls.iter().find(|(one, _)| one == method));
         let Some((_, known)) = call else { return Ok(()) };
-        if form_urlencoded::parse(query.as_bytes()).all(|(name, _)| is_known(&name, known)) {
+        // A door that does not name `lang` does not read it either, so it is checked below.
+        let is_named = |name: &str| known.iter().any(|one| one == name);
+        if form_urlencoded::parse(query.as_bytes()).all(|(name, _)| is_named(&name)) {
             return Ok(());
         }
         let pairs = Pairs::of(query);
@@ -60,6 +62,9 @@ impl Known {
                 detail: refusal(known),
             })
             .collect();
+        if unknown.is_empty() {
+            return pairs.check_language().map_err(super::refused);
+        }
         Err(Problem::invalid(unknown))
     }
 }

@@ -5,14 +5,13 @@ use std::borrow::Cow;
 use std::fmt;
 use std::fmt::{Display, Formatter};
 
+use holdfast_contract::language::Language;
 use serde::de::value::{CowStrDeserializer, SeqDeserializer};
 use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
-use serde::forward_to_deserialize_any;
+use serde::{Deserialize, forward_to_deserialize_any};
 
+use crate::language;
 use crate::shape::{Kind, worded};
-
-/// Every operation accepts the language of the reply.
-const EVERYWHERE: &str = "lang";
 
 /// An error in a query string.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,13 +93,20 @@ impl<'q> Pairs<'q> {
         self.pairs.iter().map(|(name, _)| name.as_ref())
     }
 
+    /// Refuses a `lang` that is unknown or repeated.
+    pub fn check_language(self) -> Result<(), Fault> {
+        let given = self.pairs.into_iter().find(|(name, _)| name == language::PARAMETER);
+        let Some((name, values)) = given else { return Ok(()) };
+        Language::deserialize(Values(values)).map(drop).map_err(|fault| fault.at(&name))
+    }
+
     fn read<'de, V: Visitor<'de>>(
         mut self,
         fields: &[&str],
         visitor: V,
     ) -> Result<V::Value, Fault> {
-        if !fields.contains(&EVERYWHERE) {
-            self.pairs.retain(|(name, _)| name != EVERYWHERE);
+        if !fields.contains(&language::PARAMETER) {
+            self.pairs.retain(|(name, _)| name != language::PARAMETER);
         }
         visitor.visit_map(Entries { pairs: self.pairs.into_iter(), value: None })
     }
@@ -108,14 +114,14 @@ impl<'q> Pairs<'q> {
 
 /// Whether an operation with the parameters `known` accepts this one.
 pub fn is_known(name: &str, known: &[String]) -> bool {
-    name == EVERYWHERE || known.iter().any(|one| one == name)
+    name == language::PARAMETER || known.iter().any(|one| one == name)
 }
 
 impl<'de> Deserializer<'de> for Pairs<'_> {
     type Error = Fault;
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Fault> {
-        self.read(&[EVERYWHERE], visitor)
+        self.read(&[language::PARAMETER], visitor)
     }
 
     fn deserialize_struct<V: Visitor<'de>>(

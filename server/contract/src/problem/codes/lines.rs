@@ -136,4 +136,7 @@ super::codes! {
     ["stay.in_past"] "Dates in the past"
         "The range begins before today at the hotel."
         "Choose a later `from`.";
+    ["text.not_utf8"] "The line is not UTF-8"
+        "The line has bytes that are not valid UTF-8."
+        "Convert TIS-620 or Windows-874 text first.";
 }

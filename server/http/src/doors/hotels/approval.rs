@@ -31,7 +31,6 @@ pub struct Filter {
     limit: Option<usize>,
     /// `next_cursor` of the previous page.
     cursor: Option<String>,
-    /// Accepted by every operation; has no effect, because lists contain all languages.
     #[param(inline)]
     lang: Option<Language>,
 }

@@ -1,0 +1,73 @@
+//! Why a line of the bulk stream was rejected, or why the stream ended.
+
+super::phrases! {
+    "A night can have at most 4,095 rooms, including overbooking."
+        => "แต่ละคืนมีห้องได้ไม่เกิน 4,095 ห้อง รวมห้องที่รับจองเกิน";
+    "A line with a rate plan needs a room type." => "บรรทัดที่ระบุแผนราคาต้องระบุประเภทห้องด้วย";
+    "Name a room type, or a hotel to open or close."
+        => "โปรดระบุประเภทห้อง หรือโรงแรมที่ต้องการเปิดหรือปิดขาย";
+    "There is no such room type here." => "ไม่พบประเภทห้องที่ระบุ";
+    "The room type has no such rate plan." => "ประเภทห้องนี้ไม่มีแผนราคาที่ระบุ";
+    "The line contains no value to write." => "บรรทัดนี้ไม่มีค่าที่จะบันทึก";
+    "Prices and stay restrictions belong to a rate plan; name it."
+        => "ราคาและเงื่อนไขการเข้าพักผูกกับแผนราคา โปรดระบุแผนราคา";
+    "`to` is before `from`." => "วันที่ `to` อยู่ก่อน `from`";
+    "The range contains none of these days of the week." => "ช่วงวันที่นี้ไม่มีวันในสัปดาห์ที่ระบุ";
+    "The range begins before today at the hotel." => "ช่วงวันที่เริ่มก่อนวันนี้ตามเวลาของโรงแรม";
+    "The range ends after the last night that can be sold." => "ช่วงวันที่สิ้นสุดหลังคืนสุดท้ายที่เปิดขายได้";
+    "The allotment would be negative." => "ค่านี้จะทำให้โควตาห้องติดลบ";
+    "The price is out of range." => "ราคาอยู่นอกช่วงที่กำหนด";
+    "A stay limit must be 0 (none) to 62 nights." => "เงื่อนไขจำนวนคืนต้องอยู่ระหว่าง 0 (ไม่จำกัด) ถึง 62 คืน";
+    "The maximum stay would be below the minimum." => "ค่านี้จะทำให้จำนวนคืนสูงสุดน้อยกว่าจำนวนคืนขั้นต่ำ";
+    "More rooms than that are already held or sold." => "มีห้องที่กันไว้หรือขายแล้วมากกว่าจำนวนนี้";
+    "Days of advance must be 0 to 1,100." => "จำนวนวันจองล่วงหน้าต้องอยู่ระหว่าง 0 ถึง 1,100 วัน";
+    "A cut-off must be 0 to 1,100 days ahead, at a time of day."
+        => "กำหนดปิดรับจองต้องอยู่ล่วงหน้า 0 ถึง 1,100 วัน และระบุเวลาให้ถูกต้อง";
+    "Numbers of adults must be in ascending order from 1, each with one price, 12 at most."
+        => "จำนวนผู้ใหญ่ต้องเรียงจากน้อยไปมากตั้งแต่ 1 มีรายการละหนึ่งราคา และไม่เกิน 12 รายการ";
+    "The prices of this rate plan are derived; write those of its parent."
+        => "แผนราคานี้อ้างอิงราคาจากแผนอื่น โปรดแก้ไขราคาที่แผนราคาหลัก";
+    "The price is outside the rate plan's limits." => "ราคาอยู่นอกช่วงที่แผนราคากำหนด";
+    "The line sets the same field twice to different values."
+        => "บรรทัดนี้กำหนดฟิลด์เดียวกันสองครั้งด้วยค่าที่ต่างกัน";
+    "There is no such hotel here." => "ไม่พบโรงแรมที่ระบุ";
+    "Without a room type only `closed` can be set." => "หากไม่ระบุประเภทห้อง จะกำหนดได้เฉพาะ `closed`";
+    "Rooms were held, sold or released after that version."
+        => "มีการกัน ขาย หรือปล่อยห้องหลังจากเวอร์ชันดังกล่าว";
+    "This version does not exist yet; send the one that came with the inventory you read."
+        => "ยังไม่มีเวอร์ชันนี้ โปรดส่งเวอร์ชันที่ได้รับพร้อมข้อมูลห้องคงเหลือ";
+    "The deployment has reached its limit for nights with restrictions."
+        => "จำนวนคืนที่มีเงื่อนไขถึงขีดจำกัดของระบบแล้ว";
+    "You have as many nights with dated rules as one partner may."
+        => "จำนวนคืนที่มีเงื่อนไขเฉพาะวันของคุณถึงขีดจำกัดต่อพาร์ทเนอร์แล้ว";
+    "CSV is not supported; send one JSON object per line as `application/x-ndjson`."
+        => "ไม่รองรับ CSV โปรดส่งออบเจ็กต์ JSON บรรทัดละหนึ่งรายการในรูปแบบ `application/x-ndjson`";
+    "Send one JSON object per line as `Content-Type: application/x-ndjson`."
+        => "โปรดส่งออบเจ็กต์ JSON บรรทัดละหนึ่งรายการ โดยระบุ `Content-Type: application/x-ndjson`";
+    "Stopped at the first rejected line, as requested." => "ระบบหยุดที่บรรทัดแรกที่ถูกปฏิเสธตามที่คุณกำหนด";
+    "The line was cut short; it was not applied." => "บรรทัดนี้ส่งมาไม่ครบ จึงไม่ได้บันทึก";
+    "The line is not UTF-8; convert TIS-620 or Windows-874 text first."
+        => "บรรทัดนี้ไม่ใช่ UTF-8 โปรดแปลงข้อความ TIS-620 หรือ Windows-874 ก่อนส่ง";
+    "Bulk streams support only `Content-Encoding: gzip` or none."
+        => "สตรีมข้อมูลรองรับเฉพาะ `Content-Encoding: gzip` หรือแบบไม่บีบอัด";
+    "The request was cut short." => "คำขอขาดหายก่อนส่งครบ";
+    "The gzip data is damaged." => "ข้อมูล gzip เสียหาย";
+    "The gzip data ends too early." => "ข้อมูล gzip ส่งมาไม่ครบ";
+    "Too many bulk streams are open on this node; nothing was read."
+        => "โหนดนี้มีสตรีมข้อมูลเปิดอยู่มากเกินไป ระบบยังไม่ได้อ่านข้อมูลที่ส่งมา";
+    "There is no such source here." => "ไม่พบแหล่งข้อมูลที่ระบุ";
+    "The hotel's prices are in {currency}." => "ราคาของโรงแรมนี้ใช้สกุลเงิน {currency}";
+    "A line has at most {most} bytes." => "แต่ละบรรทัดต้องยาวไม่เกิน {most} ไบต์";
+    "No line was accepted for {seconds} seconds; open a stream when there is something to send."
+        => "ไม่มีบรรทัดที่รับได้เป็นเวลา {seconds} วินาที โปรดเปิดสตรีมเมื่อมีข้อมูลจะส่ง";
+    "The stream is longer than {most} bytes." => "สตรีมยาวเกิน {most} ไบต์";
+    "The stream inflates to more than {ratio} times what was sent; send it uncompressed."
+        => "สตรีมที่คลายการบีบอัดแล้วใหญ่เกิน {ratio} เท่าของที่ส่งมา โปรดส่งโดยไม่บีบอัด";
+    "No line with content ended within {most} bytes." => "ไม่พบบรรทัดข้อมูลที่สมบูรณ์ภายใน {most} ไบต์";
+    "More than {most} blank lines came in a row." => "มีบรรทัดว่างติดต่อกันเกิน {most} บรรทัด";
+    "Your organisation has {count} open bulk streams; close one, or send more lines through them."
+        => "องค์กรของคุณเปิดสตรีมข้อมูลอยู่แล้ว {count} สตรีม โปรดปิดบางสตรีม หรือส่งข้อมูลผ่านสตรีมที่เปิดอยู่";
+    "The line is not valid JSON from column {column} on."
+        => "บรรทัดนี้ไม่ใช่ JSON ที่ถูกต้องตั้งแต่คอลัมน์ {column}";
+    "The line {@fault}." => "บรรทัดนี้{@fault}";
+}

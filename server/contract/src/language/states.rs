@@ -1,0 +1,85 @@
+//! Labels for the values of `status` and `state`, which themselves are never translated.
+//!
+//! **Invariant:** every such value in the API description has a row here.
+
+use serde::Serialize;
+use utoipa::ToSchema;
+
+use super::Language;
+
+/// What has the state, its value, and its label in English and Thai.
+const STATES: &[(&str, &str, &str, &str)] = &[
+    ("offer", "available", "Available", "มีห้องว่าง"),
+    ("offer", "held_out", "All rooms on hold", "ห้องถูกกันไว้ชั่วคราวทั้งหมด"),
+    ("offer", "sold_out", "Sold out", "ห้องเต็ม"),
+    ("offer", "closed", "Closed", "ปิดขาย"),
+    ("hold", "active", "On hold", "กันห้องไว้แล้ว"),
+    ("hold", "confirming", "Payment in progress", "กำลังชำระเงิน"),
+    ("hold", "confirmed", "Booked", "จองแล้ว"),
+    ("hold", "released", "Released", "ปล่อยห้องแล้ว"),
+    ("hold", "expired", "Expired", "หมดเวลาแล้ว"),
+    ("booking", "confirmed", "Confirmed", "ยืนยันแล้ว"),
+    ("booking", "checked_in", "Checked in", "เช็กอินแล้ว"),
+    ("booking", "checked_out", "Checked out", "เช็กเอาต์แล้ว"),
+    ("booking", "cancelled", "Cancelled", "ยกเลิกแล้ว"),
+    ("booking", "no_show", "No-show", "ไม่มาเข้าพัก"),
+    ("waitlist", "waiting", "Waiting", "รอห้องว่าง"),
+    ("waitlist", "offered", "Rooms offered", "มีห้องให้จองแล้ว"),
+    ("waitlist", "used", "Booked", "จองแล้ว"),
+    ("waitlist", "lapsed", "Offer expired", "ข้อเสนอหมดอายุ"),
+    ("waitlist", "cancelled", "Cancelled", "ยกเลิกแล้ว"),
+    ("waitlist", "closed", "Sales ended", "ปิดรับจองแล้ว"),
+    ("hotel", "draft", "Draft", "ฉบับร่าง"),
+    ("hotel", "pending", "Awaiting approval", "รออนุมัติ"),
+    ("hotel", "live", "On sale", "เปิดขาย"),
+    ("hotel", "suspended", "Suspended", "ถูกระงับ"),
+    ("block", "tentative", "Tentative", "รอยืนยัน"),
+    ("block", "definite", "Definite", "ยืนยันแล้ว"),
+    ("block", "released", "Released", "ปล่อยห้องแล้ว"),
+    ("promo_code", "active", "Active", "เปิดใช้งาน"),
+    ("promo_code", "removed", "Removed", "ลบแล้ว"),
+    ("ari_line", "applied", "Applied", "บันทึกแล้ว"),
+    ("ari_line", "unchanged", "Unchanged", "ไม่มีการเปลี่ยนแปลง"),
+    ("ari_line", "superseded", "Superseded", "ถูกแทนที่ด้วยบรรทัดหลัง"),
+    ("ari_line", "stale", "Stale", "เลขลำดับนี้ผ่านไปแล้ว"),
+    ("ari_line", "rejected", "Rejected", "ถูกปฏิเสธ"),
+];
+
+/// The labels of all states.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct StatesView {
+    /// Grouped by `kind`.
+    #[schema(max_items = 200)]
+    pub items: Vec<StateView>,
+}
+
+/// One state with its label.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct StateView {
+    /// What has this state.
+    #[schema(example = "booking")]
+    pub kind: &'static str,
+    /// The value of its `status` or `state`.
+    #[schema(example = "checked_in")]
+    pub value: &'static str,
+    /// For people, in the requested language.
+    pub label: &'static str,
+}
+
+impl StatesView {
+    pub fn of(language: Language) -> Self {
+        Self { items: all(language).collect() }
+    }
+}
+
+/// The label of one state.
+pub fn label(language: Language, kind: &str, value: &'static str) -> &'static str {
+    let found = all(language).find(|state| (state.kind, state.value) == (kind, value));
+    found.map_or(value, |state| state.label)
+}
+
+fn all(language: Language) -> impl Iterator<Item = StateView> {
+    let view =
+        move |&(kind, value, en, th)| StateView { kind, value, label: language.one_of(th, en) };
+    STATES.iter().map(view)
+}

@@ -1,0 +1,39 @@
+//! The language that a request asks for, whatever its operation, and the headers that answer it.
+//!
+//! The contract owns the texts. **Invariant:** a reply names a language only if its texts for people
+//! are in that language, and then it varies by `Accept-Language`.
+
+use axum::extract::Request;
+use axum::response::Response;
+use holdfast_contract::language::Language;
+use holdfast_contract::problem::Problem;
+use http::{HeaderMap, HeaderValue, header};
+
+/// The query parameter that every operation accepts.
+pub const PARAMETER: &str = "lang";
+
+/// The language of the reply. An invalid `lang` is ignored here, and refused with the query.
+pub fn asked(request: &Request) -> Language {
+    let named = request.uri().query().and_then(|query| {
+        let mut pairs = form_urlencoded::parse(query.as_bytes());
+        Language::named(&pairs.find(|(name, _)| name == PARAMETER)?.1)
+    });
+    Language::choose(named, request.headers())
+}
+
+/// Says that the texts of a reply are in `language`.
+pub fn declare(headers: &mut HeaderMap, language: Language) {
+    headers.insert(header::CONTENT_LANGUAGE, language.header());
+    headers.append(header::VARY, const { HeaderValue::from_static("accept-language") });
+}
+
+/// The reply for a problem, with the headers that the router has `added` (`Allow` on 405).
+pub fn render(problem: Problem, language: Language, trace_id: &str, added: &HeaderMap) -> Response {
+    let mut response = problem.in_language(language).render(trace_id);
+    let headers = response.headers_mut();
+    for (name, value) in added.iter().filter(|(name, _)| *name != header::CONTENT_LENGTH) {
+        headers.entry(name).or_insert_with(|| value.clone());
+    }
+    declare(headers, language);
+    response
+}

@@ -256,7 +256,10 @@ impl Touched {
                 self.promos.changed.insert(promo.id);
             }
             // Another event of the same entry says what to check, or there is nothing to check.
-            Event::PaymentLapsed { .. } | Event::Before(_) | Event::Noted(_) | Event::FeedConfirmed { .. } => {}
+            Event::PaymentLapsed { .. }
+            | Event::Before(_)
+            | Event::Noted(_)
+            | Event::FeedConfirmed { .. } => {}
         }
     }
 }

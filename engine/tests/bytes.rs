@@ -16,14 +16,14 @@ use holdfast_engine::catalogue::{
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::command::{
-    AddBlock, AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Archive, BeginPayment, Cancel,
-    ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
-    Along, Transact, ConfirmFeed, DeclinePayment, Extend, Genesis, Hold, HoldLine, JoinWaitlist, LeaveWaitlist,
+    AddBlock, AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Along, Archive, BeginPayment,
+    Cancel, ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
+    ConfirmFeed, DeclinePayment, Extend, Genesis, Hold, HoldLine, JoinWaitlist, LeaveWaitlist,
     Modify, NoShow, Release, ReleaseBlock, SetHotelStatus, SetTaxes, SetVersion, Sweep, Tick,
+    Transact,
 };
 use holdfast_engine::command::{AddPromo, ChangePromo, RemovePromo};
 use holdfast_engine::command::{RemoveRatePlan, RemoveRoomType};
-use holdfast_engine::registry::{Key, Note, Topic, Value, Version};
 use holdfast_engine::event::Position;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, HotelIx, PartnerId, PromoId, RatePlanId, RatePlanIx,
@@ -35,6 +35,7 @@ use holdfast_engine::quote::Discount;
 use holdfast_engine::quote::tax::{Rates, Scope, VatOn};
 use holdfast_engine::quote::{Breakdown, RoomQuote, Version};
 use holdfast_engine::rates::{CutOff, OccupancyPrices};
+use holdfast_engine::registry::{Key, Note, Topic, Value, Version};
 use holdfast_engine::stay::{Stay, StayRequest};
 use holdfast_engine::{
     Batch, Command, Encoding, Idempotency, Night, Principal, Verb, Versioned, Weekdays,

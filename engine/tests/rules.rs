@@ -170,7 +170,8 @@ fn the_logs_contain_every_command_and_refusal() {
     let mut new = logs_of_today();
     new.retain(|log| {
         let (has_verbs, has_codes) = seen(std::slice::from_ref(log));
-        verbs.iter().any(|it| has_verbs.contains(it)) || codes.iter().any(|it| has_codes.contains(it))
+        verbs.iter().any(|it| has_verbs.contains(it))
+            || codes.iter().any(|it| has_codes.contains(it))
     });
     let file = codec::encode(&new);
     panic!(

@@ -22,7 +22,10 @@ pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("server/contract", &["engine", "replication", "app", "identity"]),
     ("server/objects", &["snapshot"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
-    ("server/http", &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "backup"]),
+    (
+        "server/http",
+        &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "backup"],
+    ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "contract", "http", "tools"]),
     (

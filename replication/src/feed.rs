@@ -131,7 +131,8 @@ impl Feed {
     ) -> io::Result<()> {
         // During a replay the feed already has most changes, but not yet what readers have
         // confirmed, nor which partner each hotel has.
-        let is_needed = |event: &Event| matches!(event, Event::FeedConfirmed { .. } | Event::HotelChanged(_));
+        let is_needed =
+            |event: &Event| matches!(event, Event::FeedConfirmed { .. } | Event::HotelChanged(_));
         if !self.is_on || events.is_empty() || index < self.known && !events.iter().any(is_needed) {
             return Ok(());
         }

@@ -253,6 +253,7 @@ impl Config {
     /// The settings of the HTTP listeners.
     pub fn doors(&self) -> Settings {
         Settings {
+            data_dir: self.data_dir.clone(),
             transport: self.transport.clone(),
             limits: self.limits,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),

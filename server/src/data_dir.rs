@@ -15,8 +15,8 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use holdfast_app::random;
-use holdfast_identity::rotation::CURRENT_KEY_FILE;
 use holdfast_http::state::Secrets;
+use holdfast_identity::rotation::CURRENT_KEY_FILE;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 

@@ -164,6 +164,10 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
             let stopping = stopping.clone();
             async move { lapsed.run(state.app().payments(), stopping).await }
         }),
+        tokio::spawn({
+            let (state, stopping) = (state.clone(), stopping.clone());
+            async move { state.identity().keep_up(stopping).await }
+        }),
     ];
     if let Some(tls) = tls {
         listeners.push(tokio::spawn(tls.watch(TLS_LOOK_EVERY, stopping.clone())));

@@ -13,8 +13,8 @@ use holdfast_engine::catalogue::{
     Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
 };
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::event::Position;
 use holdfast_engine::command::{Along, Transact};
+use holdfast_engine::event::Position;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, PartnerId, PromoId, RatePlanId, RoomTypeId, WaitId,
 };
@@ -22,9 +22,9 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::quote::Discount;
 use holdfast_engine::{Batch, Command, Event, Night, Principal};
 use holdfast_snapshot::feed::record::{
-    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed, Noted,
-    Line, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired, RoomType,
-    Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Waiting, Wish, Written,
+    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
+    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired,
+    RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 

@@ -94,7 +94,9 @@ impl OnBehalfOf<'_> {
         let reader = self.app.reader();
         let approved = self.set_partner_status(id, Status::Approved, key, |transaction| {
             if let Some(Suspension { mut hotels }) = transaction.get(id.0)? {
-                hotels.retain(|ix| reader.hotel(*ix).is_some_and(|it| ready::check(reader, &it).is_ok()));
+                hotels.retain(|ix| {
+                    reader.hotel(*ix).is_some_and(|it| ready::check(reader, &it).is_ok())
+                });
                 transaction.along(Along::Resume { partner: id, hotels });
             }
             transaction.remove::<Application>(id.0);
@@ -149,7 +151,10 @@ pub fn apply(transaction: &mut Transaction<'_>, id: PartnerId, name: &str) {
     transaction.along(Along::AddPartner(AddPartner { id, name: name.to_owned() }));
 }
 
-pub(crate) fn check_approved(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<(), Error> {
+pub(crate) fn check_approved(
+    transaction: &mut Transaction<'_>,
+    id: PartnerId,
+) -> Result<(), Error> {
     match Status::read(transaction, id)? {
         Status::Approved => Ok(()),
         status => Err(Error::PartnerStatus(status)),

@@ -156,7 +156,9 @@ impl App {
             let mut transaction = Transaction { app: self, command: Transact::default() };
             let made = match decide(&mut transaction) {
                 Ok(made) => made,
-                Err(error) if self.reader().registry().has_versions(&transaction.command.expected) => {
+                Err(error)
+                    if self.reader().registry().has_versions(&transaction.command.expected) =>
+                {
                     return Err(error);
                 }
                 // It may have seen half of another transaction.

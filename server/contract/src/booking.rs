@@ -166,7 +166,7 @@ impl GuestBody {
 }
 
 /// One `@` between a name and a host. Only sending mail can show whether an address works.
-fn is_address(text: &str) -> bool {
+pub(crate) fn is_address(text: &str) -> bool {
     let Some((name, host)) = text.rsplit_once('@') else { return false };
     text.len() <= EMAIL_BYTES_MAX
         && !name.is_empty()

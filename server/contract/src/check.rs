@@ -17,6 +17,13 @@ impl Check {
         Self::default()
     }
 
+    /// Runs one check to its end.
+    pub fn one<T>(run: impl FnOnce(&mut Self) -> T) -> Result<T, Problem> {
+        let mut check = Self::new();
+        let checked = run(&mut check);
+        check.finish().map(|()| checked)
+    }
+
     /// The number of errors so far.
     pub fn faults(&self) -> usize {
         self.errors.len()

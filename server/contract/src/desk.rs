@@ -104,7 +104,10 @@ impl DeskParams {
             to: night("?to", &self.to, Dates::ALL.to),
         };
         let statuses = check_statuses(self.status.as_deref(), &mut check);
-        let changed_since_ms = check_instant(self.changed_since.as_deref(), &mut check);
+        let changed_since_ms = self
+            .changed_since
+            .as_deref()
+            .map_or(LogTimeMs(0), |since| check_instant("?changed_since", since, &mut check));
         check.finish()?;
         if dates.to < dates.from {
             return Err(Problem::field("?to", "date.order", "must not be before `from`"));
@@ -130,15 +133,14 @@ fn check_statuses(text: Option<&str>, check: &mut Check) -> Vec<BookingStatus> {
     found
 }
 
-fn check_instant(text: Option<&str>, check: &mut Check) -> LogTimeMs {
-    let Some(text) = text else { return LogTimeMs(0) };
+pub(crate) fn check_instant(pointer: &str, text: &str, check: &mut Check) -> LogTimeMs {
     match text.parse::<Timestamp>() {
         // Nothing changed before 1970, so earlier times count as 0.
         Ok(at) => LogTimeMs(u64::try_from(at.as_millisecond()).unwrap_or(0)),
         Err(_) => {
             let detail =
                 "must be like `2027-04-13T06:00:00Z`; encode the `+` of an offset as `%2B`";
-            check.fault("?changed_since", "instant.invalid", detail);
+            check.fault(pointer, "instant.invalid", detail);
             LogTimeMs(0)
         }
     }

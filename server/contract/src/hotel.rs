@@ -21,6 +21,7 @@ use super::text::{Name, Text};
 use super::words;
 use super::words::{Amenity, PropertyType};
 use crate::limits::{LIST_ITEMS_MAX, WORD_BYTES_MAX};
+use crate::moderation::ListingChange;
 use crate::problem::Problem;
 
 /// The data of a hotel that its partner sets.
@@ -256,6 +257,9 @@ pub struct HotelView {
     pub room_types: Vec<String>,
     #[schema(format = DateTime)]
     pub created_at: String,
+    /// A change of name, texts or place that waits for an admin, or that an admin has returned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub change: Option<ListingChange>,
 }
 
 /// The status of a hotel.
@@ -315,6 +319,7 @@ impl HotelView {
             body: HotelBody::of(&hotel.draft),
             room_types,
             created_at: holdfast_app::instant::local(hotel.created_ms, &hotel.zone),
+            change: None,
         }
     }
 }

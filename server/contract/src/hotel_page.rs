@@ -7,6 +7,7 @@ use utoipa::ToSchema;
 
 use super::hotel::{HotelBody, Status};
 use super::language::Language;
+use super::moderation::ListingChange;
 use super::rate_plan::RatePlanBody;
 use super::room_type::RoomTypeBody;
 use super::text::Text;
@@ -60,6 +61,9 @@ pub struct HotelOwn {
     pub version: u32,
     #[schema(format = DateTime)]
     pub created_at: String,
+    /// A change of name, texts or place that waits for an admin, or that an admin has returned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub change: Option<ListingChange>,
 }
 
 impl RatePlanPage {
@@ -104,6 +108,7 @@ impl HotelPage {
                 partner_id: hotel.partner.to_string(),
                 version: hotel.version,
                 created_at: instant::local(hotel.created_ms, &hotel.zone),
+                change: None,
             }),
         }
     }

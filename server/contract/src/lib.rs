@@ -4,6 +4,8 @@
 //! **Invariant:** whatever passes a `check` is within all limits of the engine, so the engine never
 //! refuses the resulting command for its format.
 
+pub mod account;
+pub mod api_key;
 pub mod ari;
 pub mod block;
 pub mod booking;
@@ -24,8 +26,10 @@ pub mod inventory;
 pub mod jwks;
 pub mod language;
 pub mod limits;
+pub mod moderation;
 pub mod money;
 pub mod offer;
+pub mod organisation;
 pub mod page;
 mod phone;
 pub mod position;

@@ -26,6 +26,15 @@ pub struct Paging {
     pub lang: Option<super::language::Language>,
 }
 
+impl Paging {
+    /// For a list by id: the id after which the page begins, and its size.
+    pub fn by_id(&self) -> Result<(Option<u128>, usize), Problem> {
+        let most = limit(self.limit)?;
+        let after = self.cursor.as_deref().map(decode_cursor).transpose()?;
+        Ok((after.map(u128::from_be_bytes), most))
+    }
+}
+
 /// One page of a list.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct Page<T> {
@@ -122,11 +131,7 @@ pub fn of_ids<T>(
     paging: &Paging,
     found: impl Iterator<Item = (u128, T)>,
 ) -> Result<Page<T>, Problem> {
-    let most = limit(paging.limit)?;
-    let after = match &paging.cursor {
-        None => None,
-        Some(cursor) => Some(u128::from_be_bytes(decode_cursor::<16>(cursor)?)),
-    };
+    let (after, most) = paging.by_id()?;
     let mut found: Vec<(u128, T)> =
         found.filter(|(id, _)| after.is_none_or(|after| *id > after)).collect();
     found.sort_unstable_by_key(|(id, _)| *id);

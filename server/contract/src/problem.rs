@@ -4,6 +4,7 @@
 //! causes go to the log, never into the body.
 
 pub mod codes;
+mod identity;
 mod members;
 mod refused;
 pub(crate) mod translate;

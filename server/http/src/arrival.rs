@@ -4,11 +4,16 @@
 
 use std::sync::Arc;
 
+use axum::extract::FromRequestParts;
 use holdfast_app::principal::Principal;
+use holdfast_contract::problem::Problem;
+use holdfast_identity::Network;
 use http::Extensions;
+use http::request::Parts;
 
 use crate::address::ClientAddress;
 use crate::pace::Pace;
+use crate::state::AppState;
 
 /// Every listener adds it to every request.
 #[derive(Debug, Clone)]
@@ -23,4 +28,16 @@ pub struct Arrival {
 /// The timeouts of a request's listener.
 pub fn pace_of(request: &Extensions) -> Pace {
     request.get::<Arrival>().map(|arrival| arrival.pace).unwrap_or_default()
+}
+
+/// Where a request comes from, as the limits on passwords count it.
+pub struct ClientNetwork(pub Network);
+
+impl FromRequestParts<AppState> for ClientNetwork {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
+        let arrival = parts.extensions.get::<Arrival>().ok_or_else(Problem::internal)?;
+        Ok(Self(state.identity().network(arrival.address.subscriber())))
+    }
 }

@@ -4,6 +4,8 @@
 //! A door's extractor decides who may use it. **Invariant:** something that the caller may not see
 //! gets the same answer as something that does not exist.
 
+pub mod accounts;
+pub mod api_keys;
 pub mod blocks;
 pub mod bookings;
 pub mod calendar;
@@ -12,13 +14,17 @@ pub mod explain;
 pub mod holds;
 pub mod hotels;
 pub mod inventory;
+pub mod moderation;
 pub mod offers;
+pub mod partners;
 pub mod promos;
 pub mod rate_plans;
 pub mod room_types;
 pub mod search;
+pub mod sessions;
 pub mod states;
 pub mod taxes;
+pub mod teams;
 pub mod waitlist;
 
 use holdfast_app::Done;
@@ -107,5 +113,7 @@ fn admins() -> OpenApiRouter<AppState> {
         .routes(routes!(hotels::approval::list))
         .routes(routes!(hotels::approval::approve))
         .routes(routes!(hotels::approval::suspend))
+        .routes(routes!(hotels::approval::transfer))
+        .merge(moderation::router())
         .routes(routes!(taxes::read, taxes::set))
 }

@@ -1,4 +1,4 @@
-//! The public key, with which others verify our tokens.
+//! The doors of accounts and organisations, and the public keys with which others verify our tokens.
 
 use axum::extract::State;
 use holdfast_contract::jwks::KeySet;
@@ -6,16 +6,24 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::caching::Keep;
+use super::doors::{accounts, api_keys, partners, sessions, teams};
 use super::reply::Reply;
 use crate::state::AppState;
 
 pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(jwks))
+    OpenApiRouter::new()
+        .routes(routes!(jwks))
+        .merge(sessions::router())
+        .merge(accounts::router())
+        .merge(partners::router())
+        .merge(teams::router())
+        .merge(api_keys::router())
 }
 
 /// Get the keys that sign tokens
 ///
-/// A JWK set (RFC 7517, RFC 8037).
+/// A JWK set (RFC 7517, RFC 8037): the key that signs now, then retired ones whose tokens may
+/// still be valid.
 #[utoipa::path(get, path = "/.well-known/jwks.json", tag = "identity",
     responses((status = 200, body = KeySet)))]
 pub async fn jwks(State(state): State<AppState>) -> Reply {

@@ -3,22 +3,40 @@
 //! The contract owns the texts. **Invariant:** a reply names a language only if its texts for people
 //! are in that language, and then it varies by `Accept-Language`.
 
-use axum::extract::Request;
+use std::convert::Infallible;
+
+use axum::extract::{FromRequestParts, Request};
 use axum::response::Response;
 use holdfast_contract::language::Language;
 use holdfast_contract::problem::Problem;
-use http::{HeaderMap, HeaderValue, header};
+use http::request::Parts;
+use http::{HeaderMap, HeaderValue, Uri, header};
 
 /// The query parameter that every operation accepts.
 pub const PARAMETER: &str = "lang";
 
 /// The language of the reply. An invalid `lang` is ignored here, and refused with the query.
 pub fn asked(request: &Request) -> Language {
-    let named = request.uri().query().and_then(|query| {
+    of(request.uri(), request.headers())
+}
+
+/// The same for a door.
+pub struct Requested(pub Language);
+
+impl<S: Sync> FromRequestParts<S> for Requested {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {
+        Ok(Self(of(&parts.uri, &parts.headers)))
+    }
+}
+
+fn of(uri: &Uri, headers: &HeaderMap) -> Language {
+    let named = uri.query().and_then(|query| {
         let mut pairs = form_urlencoded::parse(query.as_bytes());
         Language::named(&pairs.find(|(name, _)| name == PARAMETER)?.1)
     });
-    Language::choose(named, request.headers())
+    Language::choose(named, headers)
 }
 
 /// Says that the texts of a reply are in `language`.

@@ -134,7 +134,6 @@ pub const FRESH_WAIT: Duration = Duration::from_secs(2);
 /// How long requests in flight may continue after a stop signal.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
-
 /// Longest `Idempotency-Key`, in characters.
 pub const IDEMPOTENCY_KEY_CHARS_MAX: usize = 255;
 

@@ -16,6 +16,7 @@ use parking_lot::RwLock;
 use serde_json::{Value, json};
 
 use super::lanes::Class;
+use crate::auth::permission::Needs;
 use crate::auth::{Access, Role};
 use crate::describe::name_of;
 use crate::recorder;
@@ -30,6 +31,7 @@ pub struct Operation {
     /// With placeholders, as in the description.
     pub path: String,
     pub access: Access,
+    pub needs: Needs,
     pub class: Class,
     pub door: DoorCode,
     meters: Meters,
@@ -126,6 +128,7 @@ fn operations(path: &str, item: &Value) -> Vec<Operation> {
         let method = method.to_ascii_uppercase().parse().ok()?;
         Some(Operation {
             class: Class::of(&method, path),
+            needs: Needs::of(&method, path),
             access: access(&operation["security"]),
             meters: Meters::default(),
             path: path.to_owned(),

@@ -5,6 +5,7 @@
 pub mod backup;
 mod calls;
 pub(crate) mod feed;
+mod identity;
 pub mod members;
 mod snapshot;
 mod verify;
@@ -102,7 +103,11 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/feed", get(feed::tail))
         .route("/v1/ops/feed/readers", get(feed::readers))
         .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))
-        .route_layer(from_fn_with_state(Known::of_calls(&CALLS), refuse_unknown))
+        .merge(identity::router())
+        .route_layer(from_fn_with_state(
+            Known::of_calls(&[&CALLS, identity::CALLS].concat()),
+            refuse_unknown,
+        ))
         .route_layer(from_fn_with_state(calls::Calls::here(), calls::run))
         // Outermost, so that only operators take a slot or get any other error.
         .route_layer(from_extractor_with_state::<Operator, _>(state.clone()));

@@ -71,3 +71,21 @@ impl IdKind for holdfast_engine::ids::BlockId {
 impl IdKind for holdfast_engine::ids::WaitId {
     const NAME: &'static str = "waitlist";
 }
+impl IdKind for holdfast_engine::ids::PartnerId {
+    const NAME: &'static str = "partner";
+}
+impl IdKind for holdfast_engine::ids::UserId {
+    const NAME: &'static str = "user";
+}
+impl IdKind for holdfast_engine::ids::SessionId {
+    const NAME: &'static str = "session";
+}
+impl IdKind for holdfast_engine::ids::InvitationId {
+    const NAME: &'static str = "invitation";
+}
+impl IdKind for holdfast_engine::ids::ApiKeyId {
+    const NAME: &'static str = "api_key";
+}
+impl IdKind for holdfast_engine::ids::ChangeId {
+    const NAME: &'static str = "change";
+}

@@ -46,6 +46,11 @@ impl Reply {
         Self::new(StatusCode::OK, body)
     }
 
+    /// 204 for a command.
+    pub fn no_content(done: &Done<()>) -> Self {
+        Self { body: Bytes::new(), response: StatusCode::NO_CONTENT.into_response() }.done(done)
+    }
+
     /// Sets the position of the entry, and marks a stored answer.
     #[must_use]
     pub fn done<T>(mut self, applied: &Done<T>) -> Self {

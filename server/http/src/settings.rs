@@ -9,6 +9,8 @@ pub use transport::Transport;
 /// The settings of the HTTP layer.
 #[derive(Debug, Clone, Default)]
 pub struct Settings {
+    /// Contains the outbox and the current signing key.
+    pub data_dir: std::path::PathBuf,
     pub transport: Transport,
     pub limits: Shares,
     /// The default place of backups; `None` if none is configured.

@@ -11,6 +11,7 @@ use holdfast_backup::keeper::Told;
 use holdfast_contract::found::Cards;
 use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_identity::Identity;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
@@ -41,7 +42,7 @@ pub struct AppState(Arc<Inner>);
 
 struct Inner {
     app: App,
-    keys: Keys,
+    identity: Identity,
     cards: Cards,
     operator_token: Zeroizing<String>,
     streams: Arc<Streams>,
@@ -67,10 +68,11 @@ impl AppState {
         cluster_id: &str,
         secrets: &Secrets,
     ) -> Self {
+        let keys = Keys::new(cluster_id, &secrets.signing_seed);
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
         Self(Arc::new(Inner {
+            identity: Identity::new(app.clone(), keys, &settings.data_dir),
             app,
-            keys: Keys::new(cluster_id, &secrets.signing_seed),
             cards: Cards::default(),
             operator_token: secrets.operator_token.clone(),
             streams: Arc::default(),
@@ -113,7 +115,12 @@ impl AppState {
     }
 
     pub fn keys(&self) -> &Keys {
-        &self.0.keys
+        self.0.identity.keys()
+    }
+
+    /// Accounts, sessions and API keys.
+    pub fn identity(&self) -> &Identity {
+        &self.0.identity
     }
 
     /// Hotels as search results show them.

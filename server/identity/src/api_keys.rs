@@ -108,12 +108,17 @@ impl Identity {
             Ok(())
         });
         let done: Done<ApiKey> = applied.await?.answer()?;
-        let seed = self.app.row::<Seed>(done.made.id.0)?.filter(|_| done.made.created_by == caller.user);
+        let seed =
+            self.app.row::<Seed>(done.made.id.0)?.filter(|_| done.made.created_by == caller.user);
         Ok(done.with((done.made.clone(), seed.map(|seed| text(done.made.id, seed.salt)))))
     }
 
     /// Removes a key of the caller's organisation; an admin may remove any.
-    pub async fn revoke_api_key(&self, caller: &Principal, id: ApiKeyId) -> Result<Done<()>, Error> {
+    pub async fn revoke_api_key(
+        &self,
+        caller: &Principal,
+        id: ApiKeyId,
+    ) -> Result<Done<()>, Error> {
         let revoked = self.app.transact(|transaction| {
             let key = transaction.get::<ApiKey>(id.0)?;
             let key = key.filter(|it| caller.acting().acts_for(it.partner)).ok_or(Thing::ApiKey)?;

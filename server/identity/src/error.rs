@@ -9,7 +9,9 @@ pub enum Error {
     /// The address is unknown or the password is wrong. The attempt was counted.
     Credentials,
     /// Too many wrong passwords.
-    Locked { retry_after_s: u32 },
+    Locked {
+        retry_after_s: u32,
+    },
     /// An operator has locked the account.
     Disabled,
     EmailTaken,
@@ -21,7 +23,9 @@ pub enum Error {
     MailToken,
     PasswordRequired,
     /// Too many mails were requested for this address.
-    TooManyMails { retry_after_s: u32 },
+    TooManyMails {
+        retry_after_s: u32,
+    },
     /// The user is an admin, or belongs to an organisation.
     NotAGuest,
     /// The organisation would have no owner.
@@ -29,7 +33,9 @@ pub enum Error {
     /// An expiry is not in the future.
     ExpiryPast,
     /// There are `most` of them already.
-    Full { most: usize },
+    Full {
+        most: usize,
+    },
 }
 
 impl From<holdfast_app::Error> for Error {

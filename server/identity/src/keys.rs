@@ -295,7 +295,11 @@ impl Keys {
             principal
         };
         // `exp` is the first second in which the token is invalid.
-        if clock::wall_clock_s() < principal.expires_s { Ok(principal) } else { Err(Refused::Expired) }
+        if clock::wall_clock_s() < principal.expires_s {
+            Ok(principal)
+        } else {
+            Err(Refused::Expired)
+        }
     }
 
     fn principal(&self, claims: Claims) -> Result<Principal, Refused> {
@@ -322,7 +326,8 @@ impl Keys {
             org,
             subject: claims.sub,
             expires_s: claims.exp,
-            credential: session.map_or(Credential::Token, |id| Credential::Session { id, is_owner }),
+            credential: session
+                .map_or(Credential::Token, |id| Credential::Session { id, is_owner }),
         })
     }
 
@@ -346,7 +351,12 @@ impl Keys {
         self.ring.load().version
     }
 
-    pub(crate) fn replace(&self, version: Option<Version>, seed: &[u8; 32], public: Vec<PublicKey>) {
+    pub(crate) fn replace(
+        &self,
+        version: Option<Version>,
+        seed: &[u8; 32],
+        public: Vec<PublicKey>,
+    ) {
         self.ring.store(Arc::new(Ring::new(version, SigningKey::from_bytes(seed), public)));
     }
 

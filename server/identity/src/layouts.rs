@@ -56,7 +56,8 @@ fn accounts_keep_their_layout() {
     stored(&session, 7, (1u128, 2u128, 3u64, 4u64, true, 5u64, 6u128));
     stored(&Failures(vec![(Network(1), LogTimeMs(2))]), 8, vec![(1u64, 2u64)]);
     stored(&MailsSent { count: 1, until_ms: LogTimeMs(2) }, 9, (1u8, 2u64));
-    let profile = Profile { email: "a".into(), name: Some("b".into()), language: Language::English };
+    let profile =
+        Profile { email: "a".into(), name: Some("b".into()), language: Language::English };
     assert_eq!(encode(&profile), encode(&("a", Some("b"), 1u32)));
 }
 

@@ -37,7 +37,8 @@ impl Failures {
     fn check(&mut self, from: Network, is_known: bool, now: LogTimeMs) -> Result<(), Error> {
         self.0.retain(|(_, at)| now < *at + FAILURE_MS_KEPT);
         let newest = || self.0.iter().rev();
-        let own = newest().filter(|(network, _)| *network == from).nth(FAILURES_PER_NETWORK_MAX - 1);
+        let own =
+            newest().filter(|(network, _)| *network == from).nth(FAILURES_PER_NETWORK_MAX - 1);
         let all = newest().nth(FAILURES_MAX - 1).filter(|_| !is_known);
         match own.into_iter().chain(all).map(|(_, at)| *at + FAILURE_MS_KEPT).max() {
             Some(until) => Err(Error::Locked { retry_after_s: seconds_until(until, now) }),

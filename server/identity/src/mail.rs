@@ -62,12 +62,12 @@ impl Mail<'_> {
                 "Reset your password",
                 "Use this token within an hour to set a new password:".into(),
             ),
-            (Kind::Reset, Thai) => {
-                ("ตั้งรหัสผ่านใหม่", "โปรดใช้รหัสนี้เพื่อตั้งรหัสผ่านใหม่ภายใน 1 ชั่วโมง".into())
-            }
+            (Kind::Reset, Thai) => ("ตั้งรหัสผ่านใหม่", "โปรดใช้รหัสนี้เพื่อตั้งรหัสผ่านใหม่ภายใน 1 ชั่วโมง".into()),
             (Kind::Invitation { organisation }, English) => (
                 "An invitation to join an organisation",
-                format!("You are invited to {organisation}.\nAccept within 7 days with this token:"),
+                format!(
+                    "You are invited to {organisation}.\nAccept within 7 days with this token:"
+                ),
             ),
             (Kind::Invitation { organisation }, Thai) => (
                 "คำเชิญให้เข้าร่วมองค์กร",

@@ -17,7 +17,9 @@ use tokio::sync::{Semaphore, oneshot};
 use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
-use crate::limits::{HASH_NICE, HASHES_AT_ONCE_MAX, HASHES_PER_NETWORK_MAX, HASHES_WAITING_MAX};
+use crate::limits::{
+    HASH_NICE, HASHES_AT_ONCE_MAX, HASHES_PER_NETWORK_MAX, HASHES_WAITING_MAX, PASSWORD_CHARS_MAX,
+};
 use crate::{Identity, Network};
 
 const BUSY: Error = Error::Unavailable(Unavailable::Busy { retry_after_s: 1 });
@@ -28,7 +30,8 @@ pub struct Password(Zeroizing<String>);
 
 impl Password {
     pub fn new(typed: &str) -> Self {
-        Self(Zeroizing::new(typed.nfkc().collect()))
+        // One character more than any password has is enough to be wrong.
+        Self(Zeroizing::new(typed.chars().take(PASSWORD_CHARS_MAX + 1).nfkc().collect()))
     }
 }
 
@@ -92,7 +95,8 @@ impl Hasher {
         let work = move || {
             // On Linux, priority is per thread. If it cannot be lowered, the bounds still hold.
             let me = Some(rustix::thread::gettid());
-            let _ = getpriority_process(me).and_then(|now| setpriority_process(me, now + HASH_NICE));
+            let _ =
+                getpriority_process(me).and_then(|now| setpriority_process(me, now + HASH_NICE));
             let mut memory = pool.lock().pop().unwrap_or_default();
             let output = argon2id(&password, like, &mut memory);
             pool.lock().push(memory);
@@ -112,8 +116,12 @@ fn argon2id(password: &Password, like: Hash, memory: &mut Vec<Block>) -> argon2:
     let params = Params::new(like.memory_kib, like.passes, 1, None)?;
     memory.resize(params.block_count(), Block::default());
     let (mut output, salt) = ([0; 32], like.salt.to_be_bytes());
-    Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
-        .hash_password_into_with_memory(password.0.as_bytes(), &salt, &mut output, memory)?;
+    Argon2::new(Algorithm::Argon2id, Version::V0x13, params).hash_password_into_with_memory(
+        password.0.as_bytes(),
+        &salt,
+        &mut output,
+        memory,
+    )?;
     Ok(output)
 }
 

@@ -24,5 +24,6 @@ pub async fn aside(work: impl FnOnce() -> io::Result<()> + Send + 'static) -> io
 
 /// Counts a missing file or directory as success.
 pub fn if_there(result: io::Result<()>) -> io::Result<()> {
-    result.or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
+    result
+        .or_else(|error| if error.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }

@@ -66,7 +66,11 @@ impl Session {
 }
 
 impl User {
-    pub(crate) fn end_sessions(&mut self, transaction: &mut Transaction<'_>, but: Option<SessionId>) {
+    pub(crate) fn end_sessions(
+        &mut self,
+        transaction: &mut Transaction<'_>,
+        but: Option<SessionId>,
+    ) {
         for id in self.sessions.extract_if(.., |id| Some(*id) != but) {
             transaction.remove::<Session>(id.0);
         }

@@ -7,11 +7,11 @@ mod invitations;
 
 use std::collections::BTreeMap;
 
+use holdfast_app::Done;
 use holdfast_app::error::Thing;
 use holdfast_app::partners::{self, Organisation, Status};
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::{Row, Table, Transaction};
-use holdfast_app::Done;
 use holdfast_engine::Idempotency;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};

@@ -127,7 +127,10 @@ impl User {
     }
 
     /// By the digest of the e-mail address.
-    pub(crate) fn at(transaction: &mut Transaction<'_>, address: u128) -> Result<Option<Self>, Error> {
+    pub(crate) fn at(
+        transaction: &mut Transaction<'_>,
+        address: u128,
+    ) -> Result<Option<Self>, Error> {
         transaction.get(address)?.map(|Address(id)| Self::get(transaction, id)).transpose()
     }
 
@@ -182,9 +185,9 @@ impl Identity {
     ) -> Result<(Vec<Account>, Option<u128>), Error> {
         let candidates: Box<dyn Iterator<Item = User>> = match (&filter.email, filter.partner) {
             (Some(email), _) => Box::new(self.user_at(self.address(email))?.into_iter()),
-            (None, Some(partner)) => {
-                Box::new(self.team(partner)?.members.into_keys().filter_map(|id| self.user(id).ok()))
-            }
+            (None, Some(partner)) => Box::new(
+                self.team(partner)?.members.into_keys().filter_map(|id| self.user(id).ok()),
+            ),
             (None, None) => Box::new(self.app.rows(after).map(|(_, user)| user)),
         };
         let (mut found, mut last) = (Vec::new(), None);

@@ -3,6 +3,7 @@
 mod backup;
 mod cluster;
 mod feed;
+mod identity;
 mod members;
 mod snapshot;
 mod verify;
@@ -52,6 +53,8 @@ enum Call {
     /// Transfer leadership
     #[command(subcommand)]
     Leader(members::LeaderCall),
+    #[command(flatten)]
+    Identity(identity::Call),
     /// Create certificates for traffic between nodes
     #[command(subcommand)]
     Certs(cluster::CertsCall),
@@ -72,6 +75,7 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         Call::Feed(call) => feed::run(&client(&data_dir)?, call, json).await?,
         Call::Member(call) => members::run(&client(&data_dir)?, call, json).await?,
         Call::Leader(call) => members::transfer(&client(&data_dir)?, call, json).await?,
+        Call::Identity(call) => identity::run(&client(&data_dir)?, call, json).await?,
         Call::Certs(call) => cluster::certs(call)?,
         Call::Cluster(call) => cluster::run(call)?,
         Call::Status => {

@@ -4,8 +4,8 @@
 
 use super::fields::{Field, Value};
 use super::record::{
-    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Noted, Oversubscribed, Partner, Promo, RatePlan,
-    Retired, RoomType, Taxes, Waiting, Written,
+    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Noted, Oversubscribed, Partner, Promo,
+    RatePlan, Retired, RoomType, Taxes, Waiting, Written,
 };
 use crate::Malformed;
 use crate::format::Fields;

@@ -128,7 +128,8 @@ impl OnBehalfOf<'_> {
             transaction.answer(&change);
             discard(transaction, hotel.id)?;
             if let Verdict::Approved = verdict {
-                transaction.along(self.replace(&hotel, change.proposed.put_into(hotel.draft.clone())));
+                transaction
+                    .along(self.replace(&hotel, change.proposed.put_into(hotel.draft.clone())));
                 transaction.note(note(id, &hotel, "approved"));
             } else {
                 transaction.put(hotel.id.0, &change);

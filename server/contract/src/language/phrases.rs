@@ -4,6 +4,7 @@
 //! value that is copied, such as a number or a date, and `{@name}` is another phrase.
 //! **Invariant:** a text is translated as a whole or not at all.
 
+mod accounts;
 mod fields;
 mod lines;
 mod parts;
@@ -26,8 +27,15 @@ macro_rules! phrases {
 }
 use phrases;
 
-const TABLE: &[&[(&str, &str)]] =
-    &[fields::ROWS, lines::ROWS, parts::ROWS, refusals::ROWS, requests::ROWS, titles::ROWS];
+const TABLE: &[&[(&str, &str)]] = &[
+    accounts::ROWS,
+    fields::ROWS,
+    lines::ROWS,
+    parts::ROWS,
+    refusals::ROWS,
+    requests::ROWS,
+    titles::ROWS,
+];
 
 static INDEX: LazyLock<Index> = LazyLock::new(Index::new);
 

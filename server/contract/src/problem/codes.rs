@@ -4,6 +4,7 @@
 //! `docs/errors.md` come from this table. **Invariant:** every code in a reply has a row here, with
 //! the status it came with.
 
+mod accounts;
 mod engine;
 mod fields;
 mod lines;
@@ -48,7 +49,8 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 3] = [requests::REQUESTS, engine::ENGINE, things::THINGS];
+pub const PROBLEMS: [&[Known]; 4] =
+    [requests::REQUESTS, engine::ENGINE, things::THINGS, accounts::ACCOUNTS];
 /// Codes of one invalid field; a problem with a single invalid field has the field's code.
 pub const FIELDS: &[Known] = fields::FIELDS;
 /// Codes of blockers: why a stay cannot be booked.

@@ -48,6 +48,10 @@ impl From<Error> for Problem {
                 let detail = "The hotel's status does not allow this; read the hotel.";
                 Self::conflict("hotel.state", detail).decided(decided)
             }
+            Error::PartnerStatus(status) => Self::conflict(
+                "partner.state",
+                format!("The organisation's status is `{}`; approve it first.", status.name()),
+            ),
             Error::HotelIncomplete(missing) => incomplete(&missing),
             Error::LastOffering => Self::conflict(
                 "hotel.incomplete",

@@ -31,8 +31,7 @@ const WIDTHS: [(&str, i64, u64); 8] = [
 const LISTS: &[(&str, usize)] = &[
     ("BlockLineView.nights", BLOCK_NIGHTS_MAX as usize),
     ("CalendarView.days", CALENDAR_DAYS_MAX as usize),
-    // The signing key.
-    ("KeySet.keys", 1),
+    ("KeySet.keys", holdfast_identity::limits::SIGNING_KEYS_MAX),
     ("TaxEntryView.vat_covers", 3),
     ("TaxesView.vat_covers", 3),
     ("age_bands", AGE_BANDS_MAX),

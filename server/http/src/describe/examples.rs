@@ -97,6 +97,28 @@ fn of(method: &str, path: &str) -> Option<Value> {
             "requests": "A quiet room, please.",
         }),
         ("patch", "/v1/bookings/{id}") => json!({"requests": "We arrive after ten."}),
+        _ => return of_accounts(path),
+    })
+}
+
+fn of_accounts(path: &str) -> Option<Value> {
+    let (email, password) = ("somchai@example.com", "mango and sticky rice");
+    let secret = |prefix: &str| format!("{prefix}_{}", "0".repeat(80));
+    Some(match path {
+        "/v1/auth/register" => json!({"email": email, "password": password, "name": "สมชาย ใจดี"}),
+        "/v1/auth/token" => json!({"email": email, "password": password}),
+        "/v1/auth/refresh" | "/v1/auth/logout" => json!({"refresh_token": secret("hfr")}),
+        "/v1/auth/password/change" => json!({"old": password, "new": "green papaya salad"}),
+        "/v1/auth/password/forgot" => json!({"email": email}),
+        "/v1/auth/password/reset" => json!({"token": secret("hfp"), "password": password}),
+        "/v1/auth/email/verify" => json!({"token": secret("hfv")}),
+        "/v1/auth/invitations/{token}/accept" => json!({"password": password}),
+        "/v1/me" => json!({"language": "th"}),
+        "/v1/partner" => json!({"name": "Andaman Resorts"}),
+        "/v1/partner/invitations" => json!({"email": "malee@example.com", "role": "staff"}),
+        "/v1/partner/api-keys" => json!({"name": "Channel manager", "scopes": ["ari:write"]}),
+        "/v1/admin/hotels/{id}/transfer" => json!({"partner": "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6"}),
+        "/v1/admin/changes/{id}/return" => json!({"reason": "A name may not contain a price."}),
         _ => return None,
     })
 }

@@ -53,6 +53,12 @@ fn describe_path(operation: Operation<'_>) {
         "bookings" => ("booking", "bkg"),
         "blocks" => ("block", "blk"),
         "waitlist" => ("waitlist entry", "wl"),
+        "partners" => ("organisation", "ptn"),
+        "users" => ("user", "usr"),
+        "sessions" => ("session", "ses"),
+        "invitations" => ("invitation", "inv"),
+        "api-keys" => ("API key", "key"),
+        "changes" => ("change", "chg"),
         _ => return,
     };
     let parameters = operation.body.get_mut("parameters").and_then(Value::as_array_mut);

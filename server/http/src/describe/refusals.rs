@@ -3,6 +3,8 @@
 //! The table of codes has their statuses and meanings. A test checks every error that the suite
 //! sees against this list.
 
+mod accounts;
+
 use holdfast_contract::problem::codes::Known;
 use serde_json::{Map, Value, json};
 
@@ -206,7 +208,7 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         }
         ("get", "/v1/promo-codes") => vec![&["field.required", "partner.not_found"]],
         ("post", "/v1/hotels") | ("put", "/v1/hotels/{id}") => vec![&HOTEL, &TEXT],
-        ("post", _) if path.ends_with("/submit") || path.starts_with("/v1/admin") => {
+        ("post", _) if path.ends_with("/submit") || path.starts_with("/v1/admin/hotels") => {
             vec![&["hotel.incomplete", "hotel.state"]]
         }
         ("delete", "/v1/room-types/{id}" | "/v1/rate-plans/{id}") => {
@@ -304,10 +306,6 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     if security.is_some_and(|choices| !choices.is_empty()) {
         groups.push(&CALLER);
     }
-    let names_roles = |choice: &Value| choice["bearer"].as_array().is_some_and(|it| !it.is_empty());
-    if security.is_some_and(|choices| choices.iter().any(names_roles)) {
-        groups.push(&["auth.forbidden"]);
-    }
     if method != "get" {
         groups.push(&WRITING);
     }
@@ -326,6 +324,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     if named("If-Match") {
         groups.push(&["precondition.failed", "precondition.required"]);
     }
+    groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
     groups.extend(missing(path));
     groups.extend(own(method, path));
     let mut codes: Vec<&str> = groups.into_iter().flatten().copied().collect();
@@ -345,6 +344,12 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "bookings" => &["booking.not_found"],
         "blocks" => &["block.not_found"],
         "waitlist" => &["waitlist.not_found"],
+        "partners" => &["partner.not_found"],
+        "users" => &["user.not_found"],
+        "sessions" => &["session.not_found"],
+        "invitations" => &["invitation.not_found"],
+        "api-keys" => &["api_key.not_found"],
+        "changes" => &["change.not_found"],
         _ => &["not_found"],
     })
 }

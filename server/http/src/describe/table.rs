@@ -8,6 +8,7 @@ use holdfast_engine::limits::{
     MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, REFERENCE_BYTES_MAX, SERVICE_BP_MAX,
     STAY_LIMIT_MAX, TEXT_BYTES_MAX, VAT_BP_MAX, WAITLIST_OFFER_S_MAX,
 };
+use holdfast_identity::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
 
 use crate::limits::{ARI_SOURCE_CHARS_MAX, DESTINATION_QUERY_CHARS_MAX};
 
@@ -54,6 +55,7 @@ const CODE: Form = Chars("A-Za-z0-9_-", PROMO_CODE_BYTES_MAX);
 const EMAIL: &str =
     r"^ *[^@\s\x00-\x1f\x7f]+@[^@\s.\x00-\x1f\x7f]([^@\s\x00-\x1f\x7f]*[^@\s.\x00-\x1f\x7f])? *$";
 const LONG: Form = Text(0, TEXT_BYTES_MAX);
+const PASSWORD: Form = Text(PASSWORD_CHARS_MIN, PASSWORD_CHARS_MAX);
 const WORD: Form = Text(1, WORD_BYTES_MAX);
 
 #[rustfmt::skip] // A table with one row per name.
@@ -226,6 +228,15 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("bbox", "`west,south,east,north` in degrees.", Pattern(r"^(-?[0-9]{1,3}(\.[0-9]{1,15})?, ?){3}-?[0-9]{1,2}(\.[0-9]{1,15})?$")),
     ("near", "`lat,lon` in degrees.", Pattern(r"^-?([0-8]?[0-9](\.[0-9]{1,15})?|90(\.0{1,15})?), ?-?((1[0-7][0-9]|[0-9]{1,2})(\.[0-9]{1,15})?|180(\.0{1,15})?)$")),
     ("stop_on_error", "Stop at the first rejected line.", Plain),
+    ("password", "The password.", PASSWORD),
+    ("refresh_token", "Gets new tokens, once.", Pattern("^hfr_[0-9a-f]{80}$")),
+    ("PasswordBody.old", "The current password.", PASSWORD),
+    ("PasswordBody.new", "The new password.", PASSWORD),
+    ("ResetBody.token", "The token from the mail.", Pattern("^hfp_[0-9a-f]{80}$")),
+    ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
+    ("parameter.token", "The token from the mail.", Pattern("^hfi_[0-9a-f]{80}$")),
+    ("TransferBody.partner", "The id of the new organisation.", Id("ptn")),
+    ("ReturnBody.reason", "The reason.", Text(1, TEXT_BYTES_MAX)),
     // Names with another meaning in one type.
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),

@@ -7,6 +7,7 @@ use axum::extract::State;
 use holdfast_contract::hotel::{HotelBody, HotelView, meaning_of};
 use holdfast_contract::hotel_page::HotelPage;
 use holdfast_contract::language::{Language, Spoken};
+use holdfast_contract::moderation::ListingChange;
 use holdfast_contract::page::{Page, Paging, of_positions};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::catalogue::Hotel;
@@ -27,7 +28,8 @@ pub fn view(state: &AppState, hotel: &Hotel) -> HotelView {
     let reader = state.reader();
     let ids = hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
     let ids = ids.filter(|room_type| !room_type.removed);
-    HotelView::of(hotel, ids.map(|room_type| room_type.id.to_string()).collect())
+    let view = HotelView::of(hotel, ids.map(|room_type| room_type.id.to_string()).collect());
+    HotelView { change: state.app().change_of(hotel).map(ListingChange::of), ..view }
 }
 
 fn resource(state: &AppState, hotel: &Hotel) -> Resource<HotelView> {
@@ -93,7 +95,9 @@ pub async fn read(
 
 /// Change a hotel
 ///
-/// Replaces all data that the partner sets; fields that are left out get their defaults.
+/// Replaces all data that the partner sets; fields that are left out get their defaults. Once a
+/// hotel is approved, a partner's new name, description or place waits in `change` for an admin; the
+/// rest takes effect at once.
 #[utoipa::path(put, path = "/v1/hotels/{id}", tag = "partners", request_body = HotelBody,
     params(("id" = String, Path), ("If-Match" = String, Header)),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),

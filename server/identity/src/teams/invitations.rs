@@ -145,7 +145,8 @@ impl Identity {
 
     pub async fn withdraw(&self, caller: &Principal, id: InvitationId) -> Result<Done<()>, Error> {
         let withdrawn = self.app.transact(|transaction| {
-            let own = transaction.get::<Invitation>(id.0)?.filter(|it| Some(it.partner) == caller.org);
+            let own =
+                transaction.get::<Invitation>(id.0)?.filter(|it| Some(it.partner) == caller.org);
             transaction.by(caller.acting());
             own.ok_or(Thing::Invitation)?.end(transaction, "withdrawn");
             Ok(())
@@ -178,14 +179,17 @@ impl Identity {
         };
         match (self.user_at(open.address)?, &password) {
             (Some(user), _) if caller.is_some_and(|caller| caller.user == user.id) => {
-                self.app.transact(|it| User::get(it, user.id).and_then(|user| enter(it, user))).await
+                self.app
+                    .transact(|it| User::get(it, user.id).and_then(|user| enter(it, user)))
+                    .await
             }
             (_, None) => Err(Error::PasswordRequired),
             (Some(_), Some(password)) => {
                 self.with_password(Claim { address: open.address, password, from }, enter).await
             }
             (None, Some(password)) => {
-                let (profile, hash) = (Profile { email, name, language }, self.hash(password, from).await?);
+                let (profile, hash) =
+                    (Profile { email, name, language }, self.hash(password, from).await?);
                 let entered = self.app.transact(|transaction| {
                     let user = self.new_user(transaction, &profile, hash)?;
                     enter(transaction, user)

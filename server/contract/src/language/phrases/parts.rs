@@ -27,6 +27,11 @@ super::phrases! {
     "booking" => "การจอง";
     "hold" => "รายการกันห้อง";
     "partner" => "พาร์ทเนอร์";
+    "change" => "คำขอแก้ไข";
+    "user" => "ผู้ใช้";
+    "session" => "เซสชัน";
+    "invitation" => "คำเชิญ";
+    "api key" => "คีย์";
     "promo code" => "รหัสโปรโมชัน";
     "province" => "จังหวัด";
     "rate plan" => "แผนราคา";

@@ -58,7 +58,7 @@ super::codes! {
         "This operation has no such field or query parameter."
         "Correct the name, or remove it.";
     ["instant.invalid", 422] "Invalid timestamp"
-        "The text is not an RFC 3339 timestamp."
+        "The text is not an RFC 3339 timestamp, or an expiry is not in the future."
         "Send a timestamp such as `2027-04-13T06:00:00Z`; encode the `+` of an offset as `%2B`.";
     ["list.duplicate", 422] "Duplicate item"
         "Two items of a list name the same thing."
@@ -120,6 +120,9 @@ super::codes! {
     ["text.too_short", 422] "The text is too short"
         "The text is empty or has too few characters."
         "Send at least as many characters as `detail` requires.";
+    ["token.invalid", 422] "Invalid token from a mail"
+        "The token is wrong, was used, or has expired."
+        "Request a new mail.";
     ["word.unknown", 422] "Unknown word"
         "The field accepts only words from a list, and this is not one of them."
         "Send one of the words in the field's description.";

@@ -17,8 +17,8 @@ super::codes! {
         "The token's `exp` is in the past."
         "Get a new token, then retry.";
     ["auth.forbidden", 403] "Forbidden for this role"
-        "The token is valid, but its role may not use this operation."
-        "Use a token with the role that `detail` names.";
+        "The token is valid, but its role, or the scopes of an API key, do not allow this operation."
+        "Use a token with the role or scope that `detail` names.";
     ["auth.invalid", 401] "Invalid token"
         "The `Authorization` header or its token is malformed, cannot be verified, or is not valid here."
         "Send one header `Authorization: Bearer <token>` with a token issued for this deployment.";

@@ -1,8 +1,9 @@
-//! Operations for admins: list hotels, approve, suspend.
+//! Operations for admins: list hotels, approve, suspend, transfer.
 
 use axum::extract::State;
 use holdfast_contract::hotel::{HotelView, Status};
 use holdfast_contract::language::Language;
+use holdfast_contract::organisation::{TransferBody, partner_id};
 use holdfast_contract::page;
 use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::{Document, Problem};
@@ -12,7 +13,7 @@ use serde::Deserialize;
 
 use super::{resource, view};
 use crate::auth::Admin;
-use crate::body::MaybeJson;
+use crate::body::{Json, MaybeJson};
 use crate::doors::Empty;
 use crate::idempotency::IdempotencyKey;
 use crate::query::{Id, Query};
@@ -59,7 +60,7 @@ pub async fn list(
 
 /// Approve a hotel
 ///
-/// Puts a pending or suspended hotel on sale.
+/// Puts a pending or suspended hotel on sale. Its organisation must be approved.
 #[utoipa::path(post, path = "/v1/admin/hotels/{id}/approve", tag = "admins",
     request_body = Option<Empty>,
     params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
@@ -97,4 +98,26 @@ pub async fn suspend(
     let caller = state.on_behalf_of(&principal);
     let suspended = caller.set_hotel_status(id, HotelStatus::Suspended, key).await?;
     Ok(resource(&state, &suspended.made).changed(&suspended))
+}
+
+/// Transfer a hotel
+///
+/// Gives it to another approved organisation, with its rooms, prices and bookings. Promotions stay
+/// with the old one, and a change that waits is dropped.
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/transfer", tag = "admins",
+    request_body = TransferBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn transfer(
+    State(state): State<AppState>,
+    Admin(principal): Admin,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    Json(body): Json<TransferBody>,
+) -> Result<Reply, Problem> {
+    let to = partner_id(&body.partner)?;
+    let key = key.bind(state.sealer(), &principal, &to);
+    let transferred = state.on_behalf_of(&principal).transfer_hotel(id, to, key).await?;
+    Ok(resource(&state, &transferred.made).changed(&transferred))
 }

@@ -3,6 +3,7 @@
 
 use holdfast_contract::hotel_page::{HotelPage, RatePlanPage, RoomTypePage};
 use holdfast_contract::language::Language;
+use holdfast_contract::moderation::ListingChange;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::catalogue::{Hotel, RoomType};
 use holdfast_engine::ids::HotelId;
@@ -20,7 +21,10 @@ pub fn of(
     language: Language,
 ) -> Result<Reply, Problem> {
     let (hotel, own) = state.app().visible_hotel(principal, id)?;
-    let page = HotelPage::of(&hotel, room_types(state, &hotel, language), own, language);
+    let mut page = HotelPage::of(&hotel, room_types(state, &hotel, language), own, language);
+    if let Some(own) = &mut page.own {
+        own.change = state.app().change_of(&hotel).map(ListingChange::of);
+    }
     let reply = Reply::ok(&page).language(language).by_caller();
     Ok(if own {
         reply.etag(hotel.version).kept(Keep::Reader)

@@ -1,0 +1,311 @@
+//! Accounts and sessions: what users send to sign in, and what they get.
+//!
+//! **Invariant:** no type with a password or a token can be printed.
+
+use holdfast_app::instant;
+use holdfast_app::principal::Role;
+use holdfast_identity::Password;
+use holdfast_identity::limits::{ACCESS_TTL_S, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
+use holdfast_identity::sessions::{Session, SignedIn};
+use holdfast_identity::users::{self, Account, Filter, Profile};
+use serde::{Deserialize, Serialize};
+use unicode_normalization::UnicodeNormalization;
+use utoipa::{IntoParams, ToSchema};
+
+use crate::booking::is_address;
+use crate::check::Check;
+use crate::language::Language;
+use crate::limits::{EMAIL_BYTES_MAX, NAME_GRAPHEMES_MAX};
+use crate::organisation::{Rank, partner_id};
+use crate::problem::Problem;
+use crate::text::check_line;
+
+/// A new account.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RegisterBody {
+    /// Your e-mail address; case does not matter.
+    pub email: String,
+    pub password: String,
+    pub name: Option<String>,
+    /// The language of mails. Default: that of this request.
+    pub language: Option<Language>,
+}
+
+/// A sign-in.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SignInBody {
+    /// Your e-mail address.
+    pub email: String,
+    pub password: String,
+    /// Get a guest's tokens, for your own stays, although you are a partner's user or an admin.
+    #[serde(default)]
+    pub as_guest: bool,
+}
+
+/// Names a session by its refresh token.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefreshBody {
+    pub refresh_token: String,
+}
+
+/// The session to end. Default: that of the access token.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SignOutBody {
+    pub refresh_token: Option<String>,
+}
+
+/// Whose password was forgotten.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ForgotBody {
+    /// Your e-mail address.
+    pub email: String,
+}
+
+/// A new password instead of a forgotten one.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ResetBody {
+    pub token: String,
+    pub password: String,
+}
+
+/// A change of the password.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PasswordBody {
+    pub old: String,
+    pub new: String,
+}
+
+/// The proof that you read an address's mail.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct VerifyBody {
+    pub token: String,
+}
+
+/// Changes of your profile; what is left out stays.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ProfileBody {
+    /// An empty text removes the name.
+    pub name: Option<String>,
+    /// The language of mails.
+    pub language: Option<Language>,
+}
+
+/// The tokens of a session.
+#[derive(Serialize, ToSchema)]
+pub struct TokensView {
+    /// A JWT for the `Authorization` header.
+    pub access_token: String,
+    /// Always `Bearer`.
+    pub token_type: &'static str,
+    /// The lifetime of the access token, in seconds.
+    pub expires_in_s: u64,
+    pub refresh_token: String,
+    /// The user, in the role of these tokens.
+    pub user: UserView,
+}
+
+/// A user.
+#[derive(Serialize, ToSchema)]
+pub struct UserView {
+    #[schema(example = "usr_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// The user's e-mail address.
+    pub email: String,
+    /// Whether the user has used a token that was mailed to this address.
+    pub email_verified: bool,
+    pub name: Option<String>,
+    /// The language of mails.
+    pub language: Language,
+    /// What the user may do.
+    pub role: UserRole,
+    /// The organisation of a partner's user.
+    pub partner_id: Option<String>,
+    /// The role within that organisation.
+    pub partner_role: Option<Rank>,
+    /// Whether an operator has locked the account.
+    pub locked: bool,
+    /// Increases with every change of name or language.
+    pub version: u32,
+    pub created_at: String,
+}
+
+/// The role of a user.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum UserRole {
+    Guest,
+    Partner,
+    Admin,
+}
+
+/// A sign-in on one device.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct SessionView {
+    #[schema(example = "ses_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// Whether this request belongs to it.
+    pub current: bool,
+    pub created_at: String,
+    /// When it last got new tokens.
+    #[schema(format = DateTime)]
+    pub refreshed_at: String,
+    /// When it ends unless it is refreshed.
+    pub expires_at: String,
+}
+
+/// Which users to list.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct UsersQuery {
+    /// Only the user with this e-mail address.
+    pub email: Option<String>,
+    /// Only users with this role.
+    #[param(inline)]
+    pub role: Option<UserRole>,
+    /// Only the users of this organisation.
+    pub partner_id: Option<String>,
+    pub limit: Option<usize>,
+    pub cursor: Option<String>,
+    #[param(inline)]
+    pub lang: Option<Language>,
+}
+
+impl RegisterBody {
+    /// `spoken` is the language of the request.
+    pub fn check(&self, spoken: Language) -> Result<(Profile, Password), Problem> {
+        let mut check = Check::new();
+        let email = check_email(&self.email, &mut check);
+        let password = check_password("/password", &self.password, &mut check);
+        let name = self.name.as_deref().and_then(|name| check_name(name, &mut check));
+        let profile = Profile { email, name, language: self.language.unwrap_or(spoken).into() };
+        check.finish().map(|()| (profile, password))
+    }
+}
+
+impl ProfileBody {
+    /// The function that makes these changes.
+    pub fn check(&self) -> Result<impl Fn(Profile) -> Profile + use<>, Problem> {
+        let name = Check::one(|check| self.name.as_deref().map(|name| check_name(name, check)))?;
+        let language = self.language;
+        Ok(move |before: Profile| Profile {
+            name: name.clone().unwrap_or(before.name),
+            language: language.map_or(before.language, Into::into),
+            email: before.email,
+        })
+    }
+}
+
+impl UsersQuery {
+    pub fn check(&self) -> Result<Filter, Problem> {
+        let role = self.role.map(|role| match role {
+            UserRole::Guest => Role::Guest,
+            UserRole::Partner => Role::Partner,
+            UserRole::Admin => Role::Admin,
+        });
+        let partner = self.partner_id.as_deref().map(partner_id).transpose()?;
+        let email =
+            Check::one(|check| self.email.as_deref().map(|it| address("?email", it, check)))?;
+        Ok(Filter { email, role, partner })
+    }
+}
+
+/// Checks the field `email`.
+pub fn check_email(text: &str, check: &mut Check) -> String {
+    address("/email", text, check)
+}
+
+/// Mails go to this address, so it has nothing that could make it a list (RFC 5322, 3.2.3).
+fn address(pointer: &str, text: &str, check: &mut Check) -> String {
+    let email: String = text.trim().nfc().collect();
+    if !is_address(&email)
+        || email.contains(['(', ')', '<', '>', '[', ']', ':', ';', '\\', ',', '"'])
+    {
+        let detail = format!("must be an e-mail address of at most {EMAIL_BYTES_MAX} bytes");
+        check.fault(pointer, "email.invalid", detail);
+    }
+    email
+}
+
+/// Checks a new password. Only its length counts (NIST SP 800-63B).
+pub fn check_password(pointer: &str, text: &str, check: &mut Check) -> Password {
+    let length = text.chars().count();
+    if !(PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&length) {
+        let code = if length < PASSWORD_CHARS_MIN { "text.too_short" } else { "text.too_long" };
+        let detail = format!("must have {PASSWORD_CHARS_MIN} to {PASSWORD_CHARS_MAX} characters");
+        check.fault(pointer, code, detail);
+    }
+    Password::new(text)
+}
+
+/// Checks the field `name`; an empty one is none.
+pub fn check_name(text: &str, check: &mut Check) -> Option<String> {
+    Some(check_line("/name", text, 0..=NAME_GRAPHEMES_MAX, check)).filter(|name| !name.is_empty())
+}
+
+impl From<Language> for users::Language {
+    fn from(language: Language) -> Self {
+        match language {
+            Language::Th => Self::Thai,
+            Language::En => Self::English,
+        }
+    }
+}
+
+impl TokensView {
+    pub fn of(signed_in: &SignedIn) -> Self {
+        Self {
+            access_token: signed_in.access_token.clone(),
+            token_type: "Bearer",
+            expires_in_s: ACCESS_TTL_S,
+            refresh_token: signed_in.refresh_token.clone(),
+            user: UserView::of(&signed_in.account),
+        }
+    }
+}
+
+impl UserView {
+    pub fn of(Account { user, profile }: &Account) -> Self {
+        Self {
+            id: user.id.to_string(),
+            email: profile.email.clone(),
+            email_verified: user.is_verified,
+            name: profile.name.clone(),
+            language: match profile.language {
+                users::Language::Thai => Language::Th,
+                users::Language::English => Language::En,
+            },
+            role: match user.standing.role() {
+                Role::Guest => UserRole::Guest,
+                Role::Partner => UserRole::Partner,
+                Role::Admin => UserRole::Admin,
+            },
+            partner_id: user.standing.partner().map(|partner| partner.to_string()),
+            partner_role: user.standing.rank().map(Into::into),
+            locked: user.is_locked,
+            version: user.version,
+            created_at: instant::utc(user.created_ms),
+        }
+    }
+}
+
+impl SessionView {
+    pub fn of(session: &Session, current: bool) -> Self {
+        Self {
+            id: session.id.to_string(),
+            current,
+            created_at: instant::utc(session.created_ms),
+            refreshed_at: instant::utc(session.refreshed_ms),
+            expires_at: instant::utc(session.end_ms()),
+        }
+    }
+}

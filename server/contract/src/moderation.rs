@@ -1,0 +1,94 @@
+//! Changes of a hotel's name, texts and place that need an admin's approval.
+
+use holdfast_app::catalogue::moderation::{Change, Listing, Verdict};
+use holdfast_app::instant;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::check::Check;
+use crate::limits::REQUESTS_GRAPHEMES_MAX;
+use crate::problem::Problem;
+use crate::text::{Text, check_line};
+
+/// A proposed listing beside the current one.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct ListingChange {
+    #[schema(example = "chg_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    pub hotel_id: String,
+    pub status: ChangeStatus,
+    /// Why it was returned.
+    pub reason: Option<String>,
+    /// What guests see until it is approved.
+    pub current: ListingView,
+    /// What the partner wants.
+    pub proposed: ListingView,
+    pub created_at: String,
+}
+
+/// The status of a change.
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ChangeStatus {
+    Pending,
+    Approved,
+    Returned,
+}
+
+/// A hotel's name, texts and place.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct ListingView {
+    pub name: Text,
+    pub description: Text,
+    pub province: String,
+    pub lat: f64,
+    pub lon: f64,
+}
+
+/// Why a change is returned.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReturnBody {
+    /// One line for the partner: what to correct.
+    pub reason: String,
+}
+
+impl ReturnBody {
+    pub fn check(&self) -> Result<Verdict, Problem> {
+        let bounds = 1..=REQUESTS_GRAPHEMES_MAX;
+        Check::one(|check| Verdict::Returned {
+            reason: check_line("/reason", &self.reason, bounds, check),
+        })
+    }
+}
+
+impl ListingChange {
+    pub fn of(change: Change) -> Self {
+        let (status, reason) = match change.verdict {
+            None => (ChangeStatus::Pending, None),
+            Some(Verdict::Approved) => (ChangeStatus::Approved, None),
+            Some(Verdict::Returned { reason }) => (ChangeStatus::Returned, Some(reason)),
+        };
+        Self {
+            id: change.id.to_string(),
+            hotel_id: change.hotel.to_string(),
+            status,
+            reason,
+            current: ListingView::of(&change.current),
+            proposed: ListingView::of(&change.proposed),
+            created_at: instant::utc(change.created_ms),
+        }
+    }
+}
+
+impl ListingView {
+    fn of(listing: &Listing) -> Self {
+        Self {
+            name: Text::from(&listing.name),
+            description: Text::from(&listing.description),
+            province: format!("TH-{:02}", listing.province),
+            lat: f64::from(listing.lat_e6) / 1e6,
+            lon: f64::from(listing.lon_e6) / 1e6,
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! Codes of accounts, organisations, API keys and moderation.
+
+super::codes! {
+    /// Accounts, organisations, API keys and moderation.
+    ACCOUNTS:
+    ["api_key.not_found", 404] "API key not found"
+        "Your organisation has no API key with this id."
+        "Check the id; a revoked key is gone.";
+    ["auth.disabled", 403] "The account is locked"
+        "An operator has locked the account."
+        "Contact the marketplace.";
+    ["auth.email_taken", 409] "The address has an account"
+        "An account with this e-mail address exists."
+        "Sign in, or reset its password.";
+    ["auth.external", 403] "Accounts are managed elsewhere"
+        "This deployment uses an external issuer, and has no accounts of its own."
+        "Sign in at that issuer.";
+    ["auth.invalid_credentials", 401] "Wrong address or password"
+        "The address has no account, or the password is wrong."
+        "Check both, or reset the password.";
+    ["auth.locked", 429] "Too many wrong passwords"
+        "Too many wrong passwords were tried for this address."
+        "Wait for the time in `Retry-After`, or reset the password.";
+    ["auth.refresh_reused", 401] "The refresh token was used before"
+        "A refresh token works once. Somebody may have copied this one, so its session was ended."
+        "Sign in again, and always keep the newest refresh token.";
+    ["auth.revoked", 401] "The session or key has ended"
+        "The session has ended, or the refresh token or API key is wrong or was revoked."
+        "Sign in again, or create another API key.";
+    ["change.not_found", 404] "Change not found"
+        "No change with this id waits: it was decided, or the partner has replaced it."
+        "List the changes again.";
+    ["invitation.not_found", 404] "Invitation not found"
+        "The invitation is wrong, used, expired or withdrawn, or its sender is no longer an owner."
+        "Ask an owner for a new one.";
+    ["mail.too_many", 429] "Too many mails"
+        "Several mails of this kind went to the address within an hour."
+        "Use one of them, or wait for the time in `Retry-After`.";
+    ["partner.last_owner", 409] "The last owner cannot leave"
+        "The organisation would have no owner."
+        "Invite another owner first.";
+    ["partner.state", 409] "The organisation is not approved"
+        "The organisation is pending or suspended, so it cannot have a hotel on sale or receive one."
+        "Approve the organisation first.";
+    ["partner.suspended", 403] "The organisation is suspended"
+        "A suspended organisation can only read, serve existing bookings, and remove users and keys."
+        "Contact the marketplace.";
+    ["session.not_found", 404] "Session not found"
+        "You have no such session. Tokens from the command line or an external issuer have none."
+        "List your sessions.";
+    ["user.has_role", 409] "The user has another role"
+        "The user is an admin or already belongs to an organisation."
+        "Leave that organisation, or use another address.";
+    ["user.not_found", 404] "User not found"
+        "There is no such user. Tokens from the command line or an external issuer have no account."
+        "Check the id, or sign in with an account.";
+}

@@ -1,0 +1,80 @@
+//! The words for errors about accounts, organisations and keys.
+
+use holdfast_identity::Error;
+use holdfast_identity::keys::Refused;
+use http::StatusCode;
+
+use super::Problem;
+
+impl From<Refused> for Problem {
+    fn from(refused: Refused) -> Self {
+        Self::unauthorized(refused.code(), refused.to_string())
+    }
+}
+
+impl From<Error> for Problem {
+    fn from(error: Error) -> Self {
+        let wait = |code, detail: &str, seconds| {
+            Self::new(StatusCode::TOO_MANY_REQUESTS, code, detail).retry_after(seconds)
+        };
+        match error {
+            Error::App(error) => error.into(),
+            Error::Credentials => Self::unauthorized(
+                "auth.invalid_credentials",
+                "The e-mail address or the password is wrong.",
+            ),
+            Error::Locked { retry_after_s } => wait(
+                "auth.locked",
+                "Too many wrong passwords were tried. Wait, or reset the password.",
+                retry_after_s,
+            ),
+            Error::Disabled => Self::new(
+                StatusCode::FORBIDDEN,
+                "auth.disabled",
+                "An operator has locked this account; contact the marketplace.",
+            ),
+            Error::EmailTaken => Self::conflict(
+                "auth.email_taken",
+                "This address has an account. Sign in, or reset its password.",
+            ),
+            Error::SessionEnded => Self::unauthorized(
+                "auth.revoked",
+                "The refresh token is wrong, or its session has ended; sign in again.",
+            ),
+            Error::RefreshReused => Self::unauthorized(
+                "auth.refresh_reused",
+                "This refresh token was used before, so its session was ended; sign in again.",
+            ),
+            Error::MailToken => Self::field(
+                "/token",
+                "token.invalid",
+                "is wrong, used or expired; request a new mail",
+            ),
+            Error::PasswordRequired => Self::field(
+                "/password",
+                "field.required",
+                "required unless you are signed in with the invited address",
+            ),
+            Error::TooManyMails { retry_after_s } => wait(
+                "mail.too_many",
+                "Too many mails were sent to this address; use one of them, or wait.",
+                retry_after_s,
+            ),
+            Error::NotAGuest => Self::conflict(
+                "user.has_role",
+                "The user is an admin or already belongs to an organisation.",
+            ),
+            Error::LastOwner => Self::conflict(
+                "partner.last_owner",
+                "An organisation needs an owner; invite another one first.",
+            ),
+            Error::ExpiryPast => {
+                Self::field("/expires_at", "instant.invalid", "must be in the future")
+            }
+            Error::Full { most } => {
+                let detail = format!("There may be at most {most} of these; remove one first.");
+                Self::conflict("capacity.share_reached", detail).with("limit", most)
+            }
+        }
+    }
+}

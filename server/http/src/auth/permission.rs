@@ -1,0 +1,108 @@
+//! What an operation needs besides a role: a scope, an owner, an organisation that is not suspended.
+//!
+//! **Invariant:** an API key can use only the operations that are named here.
+
+use holdfast_app::partners::Status;
+use holdfast_app::principal::{Credential, Scope};
+use holdfast_contract::problem::Problem;
+use http::{Method, StatusCode};
+
+use super::Principal;
+use crate::state::AppState;
+
+/// The conditions of one operation.
+#[derive(Debug, Clone, Copy)]
+pub struct Needs {
+    /// An API key needs one of these.
+    pub scopes: &'static [Scope],
+    /// Staff may not use it.
+    pub owner: bool,
+    /// A suspended organisation may not use it.
+    pub good_standing: bool,
+    /// It has no meaning with an external issuer.
+    pub own_accounts: bool,
+}
+
+impl Needs {
+    /// `path` has placeholders, as in the description.
+    pub fn of(method: &Method, path: &str) -> Self {
+        let parts: Vec<&str> = path.split('/').skip(2).filter(|it| !it.starts_with('{')).collect();
+        let (reads, removes) = (method == Method::GET, method == Method::DELETE);
+        let is_allowed_while_suspended = match parts[..] {
+            ["auth" | "me", ..] => true,
+            // Guests who have booked still arrive.
+            ["bookings", ..] => path != "/v1/bookings",
+            ["partner" | "holds" | "waitlist", ..] => removes,
+            _ => false,
+        };
+        Self {
+            scopes: scopes(&parts, reads),
+            owner: match parts[..] {
+                ["partner", "users"] => !reads,
+                ["partner", _, ..] => true,
+                _ => false,
+            },
+            good_standing: !reads && !is_allowed_while_suspended,
+            own_accounts: matches!(parts[..], ["auth", ..] | ["partner", "invitations"]),
+        }
+    }
+
+    /// 403 unless the caller meets the conditions.
+    pub fn check(&self, caller: Option<&Principal>, state: &AppState) -> Result<(), Problem> {
+        if self.own_accounts && state.outside_issuer().is_some() {
+            let detail = "This deployment has no accounts of its own; use its external issuer.";
+            return Err(Problem::new(StatusCode::FORBIDDEN, "auth.external", detail));
+        }
+        let Some(caller) = caller else { return Ok(()) };
+        match &caller.credential {
+            Credential::ApiKey(has) if !self.scopes.iter().any(|scope| has.contains(scope)) => {
+                Err(Problem::forbidden(match self.scopes.first() {
+                    Some(scope) => format!("The API key lacks the scope `{}`.", scope.name()),
+                    None => "API keys cannot use this operation; sign in.".to_owned(),
+                }))
+            }
+            Credential::Session { is_owner: false, .. } if self.owner => {
+                Err(Problem::forbidden("This operation is for owners of the organisation."))
+            }
+            _ if self.good_standing => check_not_suspended(caller, state),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// For a request that writes for a long time: refuses if the caller has lost the right since it
+/// began.
+pub async fn check_again(caller: &Principal, state: &AppState) -> Result<(), Problem> {
+    if state.identity().is_behind_for(caller) {
+        state.identity().catch_up().await?;
+    }
+    state.identity().check_standing(caller)?;
+    check_not_suspended(caller, state)
+}
+
+fn check_not_suspended(caller: &Principal, state: &AppState) -> Result<(), Problem> {
+    if caller.org.is_some_and(|org| state.app().partner_status(org) == Status::Suspended) {
+        let detail = "The organisation is suspended; contact the marketplace.";
+        return Err(Problem::new(StatusCode::FORBIDDEN, "partner.suspended", detail));
+    }
+    Ok(())
+}
+
+/// By the fixed parts of the path after `/v1`.
+fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
+    let (to_read, to_write): (&[_], &[_]) = match parts {
+        // A sender must be able to resume.
+        ["ari", "sources"] => (&[Scope::AriRead, Scope::AriWrite], &[]),
+        ["ari"] | ["hotels", "inventory"] | ["rate-plans", "history"] => {
+            (&[Scope::AriRead], &[Scope::AriWrite])
+        }
+        ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {
+            (&[Scope::BookingsRead], &[Scope::BookingsWrite])
+        }
+        ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
+        | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
+        | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
+        _ => (&[], &[]),
+    };
+    if reads { to_read } else { to_write }
+}

@@ -1,0 +1,217 @@
+//! `holdfast admin user | partner | key | signing-key …`, through any node of the cluster.
+
+use anyhow::Context;
+use comfy_table::Table;
+use comfy_table::presets::NOTHING;
+use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
+use holdfast_tools::client::{Client, Request};
+use serde_json::{Value, json};
+
+const USER: &[&str] =
+    &["id", "email", "email_verified", "name", "role", "partner_id", "partner_role", "locked"];
+const PARTNER: &[&str] = &["id", "name", "status", "created_at"];
+const KEY: &[&str] = &["id", "partner_id", "name", "scopes", "last_used_at", "expires_at"];
+const SIGNING_KEY: &[&str] = &["id", "status", "retired_at", "verifies_until"];
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Call {
+    /// List users, lock them, and give them roles
+    #[command(subcommand)]
+    User(UserCall),
+    /// List, approve and suspend partner organisations
+    #[command(subcommand)]
+    Partner(PartnerCall),
+    /// List and revoke partners' API keys
+    #[command(subcommand)]
+    Key(KeyCall),
+    /// List and rotate the keys that sign tokens
+    #[command(subcommand)]
+    SigningKey(SigningKeyCall),
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub enum UserCall {
+    /// List users, oldest first
+    List {
+        /// Only users with this role
+        #[arg(long, value_parser = ["guest", "partner", "admin"])]
+        role: Option<String>,
+        /// Only the users of this organisation
+        #[arg(long, value_name = "ID")]
+        partner: Option<PartnerId>,
+    },
+    /// Show one user
+    Show(Whom),
+    /// End a user's sessions and refuse new ones
+    Lock(Whom),
+    /// Let a user sign in again, also after too many wrong passwords
+    Unlock(Whom),
+    /// Give a user another role; this is how the first admin is made
+    Role {
+        #[command(flatten)]
+        whom: Whom,
+        #[arg(value_parser = ["guest", "admin", "owner", "staff"])]
+        role: String,
+        /// The organisation of an owner or of staff
+        #[arg(long, value_name = "ID", required_if_eq_any([("role", "owner"), ("role", "staff")]))]
+        partner: Option<PartnerId>,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Whom {
+    /// The user's id or e-mail address
+    user: String,
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub enum PartnerCall {
+    /// List organisations
+    List {
+        /// Only organisations with this status
+        #[arg(long, value_parser = ["pending", "approved", "suspended"])]
+        status: Option<String>,
+    },
+    /// Approve a new organisation, or end a suspension
+    Approve { id: PartnerId },
+    /// Suspend an organisation and take its hotels off sale
+    Suspend { id: PartnerId },
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub enum KeyCall {
+    /// List API keys, oldest first
+    List {
+        /// Only the keys of this organisation
+        #[arg(long, value_name = "ID")]
+        partner: Option<PartnerId>,
+    },
+    /// Revoke an API key
+    Revoke { id: ApiKeyId },
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub enum SigningKeyCall {
+    /// List the keys that verify tokens
+    List,
+    /// Sign with a new key; tokens of the old keys stay valid until they expire
+    Rotate {
+        /// End all tokens of the old keys now, for example after a leak. Users refresh theirs; those
+        /// of `holdfast token` must be made again
+        #[arg(long)]
+        revoke: bool,
+    },
+}
+
+pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> {
+    let (answer, columns) = match call {
+        Call::User(call) => (user(client, call).await?, USER),
+        Call::Partner(call) => (partner(client, call).await?, PARTNER),
+        Call::Key(KeyCall::List { partner }) => {
+            (all(client, "api-keys", &[of(partner)]).await?, KEY)
+        }
+        Call::Key(KeyCall::Revoke { id }) => {
+            let request = Request::delete(format!("/v1/ops/api-keys/{id}"));
+            (one(client, request).await?, &["id", "status"][..])
+        }
+        Call::SigningKey(SigningKeyCall::List) => {
+            (all(client, "signing-keys", &[]).await?, SIGNING_KEY)
+        }
+        Call::SigningKey(SigningKeyCall::Rotate { revoke }) => {
+            let request = Request::post("/v1/ops/signing-keys").json(&json!({"revoke": revoke}));
+            (one(client, request).await?, SIGNING_KEY)
+        }
+    };
+    if json {
+        println!("{answer:#}");
+    } else {
+        println!("{}", table(&answer, columns));
+    }
+    Ok(())
+}
+
+async fn user(client: &Client, call: UserCall) -> anyhow::Result<Value> {
+    let request = match call {
+        UserCall::List { role, partner } => {
+            return all(client, "users", &[("role", role), of(partner)]).await;
+        }
+        UserCall::Show(whom) => Request::get(whom.path(client).await?),
+        UserCall::Lock(whom) => Request::post(whom.path(client).await? + "/lock"),
+        UserCall::Unlock(whom) => Request::post(whom.path(client).await? + "/unlock"),
+        UserCall::Role { whom, role, partner } => {
+            let body = json!({"role": role, "partner_id": of(partner).1});
+            Request::put(whom.path(client).await? + "/role").json(&body)
+        }
+    };
+    one(client, request).await
+}
+
+async fn partner(client: &Client, call: PartnerCall) -> anyhow::Result<Value> {
+    let path = match call {
+        PartnerCall::List { status } => {
+            return all(client, "partners", &[("status", status)]).await;
+        }
+        PartnerCall::Approve { id } => format!("/v1/ops/partners/{id}/approve"),
+        PartnerCall::Suspend { id } => format!("/v1/ops/partners/{id}/suspend"),
+    };
+    one(client, Request::post(path)).await
+}
+
+impl Whom {
+    async fn path(self, client: &Client) -> anyhow::Result<String> {
+        let id = if self.user.contains('@') {
+            let found = all(client, "users", &[("email", Some(self.user))]).await?;
+            found["items"][0]["id"].as_str().context("no user has this address")?.to_owned()
+        } else {
+            self.user
+        };
+        let id: UserId = id.parse().context("name a user by id or e-mail address")?;
+        Ok(format!("/v1/ops/users/{id}"))
+    }
+}
+
+type Filter = (&'static str, Option<String>);
+
+fn of(partner: Option<PartnerId>) -> Filter {
+    ("partner_id", partner.map(|id| id.to_string()))
+}
+
+async fn one(client: &Client, request: Request) -> anyhow::Result<Value> {
+    Ok(client.send(&request).await?.ok()?)
+}
+
+/// The items of all pages of a list.
+async fn all(client: &Client, list: &str, filters: &[Filter]) -> anyhow::Result<Value> {
+    let (mut items, mut cursor) = (Vec::new(), ("cursor", None));
+    loop {
+        let given = filters.iter().chain([&cursor]).filter_map(|it| Some((it.0, it.1.as_ref()?)));
+        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(given).finish();
+        let page = one(client, Request::get(format!("/v1/ops/{list}?{query}"))).await?;
+        items.extend(page["items"].as_array().into_iter().flatten().cloned());
+        cursor.1 = page["next_cursor"].as_str().map(str::to_owned);
+        if cursor.1.is_none() {
+            return Ok(json!({"items": items}));
+        }
+    }
+}
+
+/// One row for each item of a list, or for the answer itself.
+fn table(answer: &Value, columns: &[&str]) -> Table {
+    let mut table = Table::new();
+    table.load_style(NOTHING);
+    table.set_header(columns.iter().map(|name| name.replace('_', " ")));
+    for item in answer["items"].as_array().map_or(std::slice::from_ref(answer), Vec::as_slice) {
+        table.add_row(columns.iter().map(|name| cell(&item[name])));
+    }
+    table
+}
+
+fn cell(value: &Value) -> String {
+    match value {
+        Value::Null => "-".to_owned(),
+        Value::Bool(yes) => if *yes { "yes" } else { "no" }.to_owned(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => items.iter().map(cell).collect::<Vec<_>>().join(" "),
+        other => other.to_string(),
+    }
+}

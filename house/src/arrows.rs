@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 15] = [
+pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -20,8 +20,12 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
     ("server/app", &["engine", "replication"]),
     ("server/contract", &["engine", "replication", "app"]),
     ("server/objects", &["snapshot"]),
+    ("server/oidc", &["app"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
-    ("server/http", &["engine", "snapshot", "replication", "app", "contract", "objects", "backup"]),
+    (
+        "server/http",
+        &["engine", "snapshot", "replication", "app", "contract", "objects", "oidc", "backup"],
+    ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "contract", "http", "tools"]),
     (
@@ -33,6 +37,7 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
             "app",
             "contract",
             "objects",
+            "oidc",
             "backup",
             "http",
             "tools",

@@ -16,6 +16,7 @@ use holdfast_engine::limits::{
 };
 use holdfast_http::settings::{Settings, shares, transport};
 use holdfast_http::shape::{Shaped, worded};
+use holdfast_oidc::settings as oidc;
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
 };
@@ -86,6 +87,8 @@ pub struct Config {
     pub transport: Transport,
     /// How much one principal may use. In a file: `[limits]`.
     pub limits: Shares,
+    /// The external issuer; `None`: the embedded identity. In a file: `[identity]`.
+    pub oidc: Option<oidc::Settings>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize, clap::ValueEnum)]
@@ -119,6 +122,7 @@ impl Default for Config {
             backup: None,
             transport: Transport::default(),
             limits: Shares::default(),
+            oidc: None,
         }
     }
 }
@@ -145,6 +149,8 @@ struct File {
     feed: FileFeed,
     #[serde(default)]
     limits: shares::File,
+    #[serde(default)]
+    identity: oidc::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -220,6 +226,8 @@ pub enum Error {
     #[error(transparent)]
     Transport(#[from] transport::Error),
     #[error(transparent)]
+    Identity(#[from] oidc::Error),
+    #[error(transparent)]
     Cluster(#[from] cluster::Error),
     #[error(transparent)]
     Backup(#[from] backup::Error),
@@ -255,6 +263,7 @@ impl Config {
         Settings {
             transport: self.transport.clone(),
             limits: self.limits,
+            oidc: self.oidc.clone(),
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
         }
@@ -271,6 +280,7 @@ impl Config {
             self.transport.ops_hosts = ops.check()?;
         }
         self.limits = file.limits.over(self.limits);
+        self.oidc = file.identity.check()?;
         self.horizon_nights = file.horizon_nights.or(self.horizon_nights);
         self.cell_share = file.quota.cell_share.or(self.cell_share);
         take(&mut self.log_format, file.log.format);

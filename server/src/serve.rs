@@ -168,6 +168,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     if let Some(tls) = tls {
         listeners.push(tokio::spawn(tls.watch(TLS_LOOK_EVERY, stopping.clone())));
     }
+    if let Some(issuer) = state.outside_issuer() {
+        listeners.push(tokio::spawn(Arc::clone(issuer).run(stopping.clone())));
+    }
     let of_ops = ops_thread::spawn(ops, ops::router(state.clone()), stopping.clone());
     let (of_ops, ops_failed) = match of_ops {
         Ok(listener) => (Some(listener), None),

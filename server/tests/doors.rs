@@ -14,6 +14,8 @@ mod house;
 mod languages;
 #[path = "doors/names.rs"]
 mod names;
+#[path = "doors/oidc.rs"]
+mod oidc;
 #[path = "doors/onboarding.rs"]
 mod onboarding;
 #[path = "doors/operators.rs"]

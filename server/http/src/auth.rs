@@ -5,6 +5,7 @@
 pub mod cache;
 pub mod extract;
 pub mod keys;
+pub mod outside;
 
 pub use extract::{Access, Admin, AnyPrincipal, Guest, Manager, MaybePrincipal, Partner};
 pub use holdfast_app::principal::{Principal, Role, org_of, user_of};

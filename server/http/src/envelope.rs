@@ -38,7 +38,7 @@ use super::query::known::Known;
 use super::rate::{Told, Who};
 use super::trace::{TRACEPARENT, Trace};
 use super::{browser, caching, head, language};
-use crate::auth::extract;
+use crate::auth::{Access, extract};
 use crate::idempotency::REPLAYED;
 use crate::limits::{FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
 use crate::state::AppState;
@@ -144,7 +144,10 @@ impl Front {
         let asked = Asked::of(&request);
         let wants_freshness = caching::wants_freshness(request.headers());
         let (told, refused) = within_rate(class, &mut request, &self.state);
-        let admitted = refused.map_or_else(|| self.admitted(&request, operation), Err);
+        let admitted = match refused {
+            None => self.admitted(&mut request, operation).await,
+            Some(problem) => Err(problem),
+        };
         let fresh = match admitted {
             // Before the request takes a place: waiting for a position must not block others.
             Ok(()) if wants_freshness && operation.is_some() => {
@@ -168,9 +171,16 @@ impl Front {
 
     /// The checks before the state is read: first the head, then the caller. Without an operation
     /// the answer is 404, 405 or a page without state; none depends on caller or state.
-    fn admitted(&self, request: &Request, operation: Option<&Operation>) -> Result<(), Problem> {
+    async fn admitted(
+        &self,
+        request: &mut Request,
+        operation: Option<&Operation>,
+    ) -> Result<(), Problem> {
         head::check(request)?;
         let Some(operation) = operation else { return Ok(()) };
+        if operation.access != Access::Open {
+            extract::await_key(request, &self.state).await?;
+        }
         operation.access.admit(request.headers(), request.extensions(), &self.state)
     }
 

@@ -11,6 +11,8 @@ pub use transport::Transport;
 pub struct Settings {
     pub transport: Transport,
     pub limits: Shares,
+    /// The external issuer, if there is one.
+    pub oidc: Option<holdfast_oidc::Settings>,
     /// The default place of backups; `None` if none is configured.
     pub backup_to: Option<String>,
     /// Whether `/readyz` waits for [`crate::state::Readiness::set_loaded`] (the demo's data).

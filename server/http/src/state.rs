@@ -20,6 +20,7 @@ use zeroize::Zeroizing;
 
 use crate::ari::Streams;
 use crate::auth::Keys;
+use crate::auth::outside::OutsideIssuer;
 use crate::lanes::Lanes;
 use crate::ops::feed::ReadersShown;
 use crate::rate::Rates;
@@ -45,6 +46,7 @@ struct Inner {
     cards: Cards,
     operator_token: Zeroizing<String>,
     streams: Arc<Streams>,
+    outside_issuer: Option<Arc<OutsideIssuer>>,
     rates: Rates,
     lanes: Lanes,
     shared_runtime: Handle,
@@ -74,6 +76,7 @@ impl AppState {
             cards: Cards::default(),
             operator_token: secrets.operator_token.clone(),
             streams: Arc::default(),
+            outside_issuer: settings.oidc.clone().map(OutsideIssuer::new).map(Arc::new),
             rates: Rates::new(&settings.limits),
             lanes,
             shared_runtime: Handle::current(),
@@ -132,6 +135,11 @@ impl AppState {
     /// The open bulk streams.
     pub fn streams(&self) -> &Arc<Streams> {
         &self.0.streams
+    }
+
+    /// The external issuer; `None` with the embedded identity.
+    pub fn outside_issuer(&self) -> Option<&Arc<OutsideIssuer>> {
+        self.0.outside_issuer.as_ref()
     }
 
     /// The rate limits.

@@ -18,7 +18,7 @@ pub fn language_of(reply: &Reply) -> Option<&str> {
 }
 
 /// The body of a hold for the first night.
-pub fn hold_body(hotel: &Hotel, rooms: u32) -> Value {
+fn hold_body(hotel: &Hotel, rooms: u32) -> Value {
     let kind = &hotel.room_types[0];
     json!({
         "hotel_id": hotel.id, "check_in": hotel.night(0), "check_out": hotel.night(1),

@@ -5,6 +5,7 @@
 //! **Invariant:** a text is translated as a whole or not at all.
 
 mod fields;
+mod issuer;
 mod lines;
 mod parts;
 mod refusals;
@@ -26,8 +27,15 @@ macro_rules! phrases {
 }
 use phrases;
 
-const TABLE: &[&[(&str, &str)]] =
-    &[fields::ROWS, lines::ROWS, parts::ROWS, refusals::ROWS, requests::ROWS, titles::ROWS];
+const TABLE: &[&[(&str, &str)]] = &[
+    fields::ROWS,
+    issuer::ROWS,
+    lines::ROWS,
+    parts::ROWS,
+    refusals::ROWS,
+    requests::ROWS,
+    titles::ROWS,
+];
 
 static INDEX: LazyLock<Index> = LazyLock::new(Index::new);
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use axum::extract::FromRequestParts;
+use axum::extract::{FromRequestParts, Request};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
 use http::request::Parts;
@@ -90,7 +90,23 @@ impl Access {
 /// The principal of a valid token. The door reports errors of an invalid one.
 pub fn known(headers: &HeaderMap, state: &AppState) -> Option<Arc<Principal>> {
     let token = bearer(headers).ok().flatten()?;
-    state.keys().verify(token).ok()
+    verify(token, state).ok()
+}
+
+/// Gives a token that was not [`known`] a second chance: the external issuer may have a new key.
+pub async fn await_key(request: &mut Request, state: &AppState) -> Result<(), Problem> {
+    if let Some(issuer) = state.outside_issuer()
+        && let Some(Arrival { principal: None, .. }) = request.extensions().get()
+        && let Some(token) = bearer(request.headers())?
+    {
+        // Boxed: few requests come here, and a timer is large.
+        Box::pin(issuer.learn_key(token)).await?;
+        let principal = known(request.headers(), state);
+        if let Some(arrival) = request.extensions_mut().get_mut::<Arrival>() {
+            arrival.principal = principal;
+        }
+    }
+    Ok(())
 }
 
 fn bearer(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
@@ -118,11 +134,18 @@ fn optional(
         return Ok(Some(Arc::clone(principal)));
     }
     let Some(token) = bearer(headers)? else { return Ok(None) };
-    let refused = match state.keys().verify(token) {
-        Ok(principal) => return Ok(Some(principal)),
-        Err(refused) => refused,
-    };
-    Err(Problem::unauthorized(refused.code(), refused.to_string()))
+    verify(token, state).map(Some)
+}
+
+/// The principal of a bearer token, whoever has issued it.
+fn verify(token: &str, state: &AppState) -> Result<Arc<Principal>, Problem> {
+    if let Some(verified) = state.outside_issuer().and_then(|issuer| issuer.verify(token)) {
+        return verified;
+    }
+    state
+        .keys()
+        .verify(token)
+        .map_err(|refused| Problem::unauthorized(refused.code(), refused.to_string()))
 }
 
 fn in_role(

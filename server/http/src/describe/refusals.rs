@@ -27,12 +27,14 @@ const ALWAYS: [&str; 15] = [
     "request.timeout",
 ];
 /// For requests that require authentication.
-const CALLER: [&str; 7] = [
+const CALLER: [&str; 9] = [
     "auth.audience",
     "auth.critical",
     "auth.expired",
     "auth.invalid",
+    "auth.issuer_unavailable",
     "auth.missing",
+    "auth.no_role",
     "auth.not_yet_valid",
     "auth.unknown_key",
 ];

@@ -22,9 +22,15 @@ super::codes! {
     ["auth.invalid", 401] "Invalid token"
         "The `Authorization` header or its token is malformed, cannot be verified, or is not valid here."
         "Send one header `Authorization: Bearer <token>` with a token issued for this deployment.";
+    ["auth.issuer_unavailable", 503] "The token's issuer cannot be reached"
+        "The node does not know the token's key, and cannot fetch the keys of the external issuer."
+        "Keep the token. Wait for the time in `Retry-After`, then retry.";
     ["auth.missing", 401] "A token is required"
         "The operation requires authentication, and the request has no token."
         "Send `Authorization: Bearer <token>`.";
+    ["auth.no_role", 403] "The token has no role here"
+        "The external issuer's token is valid, but names no group with a role, or no organisation for a partner."
+        "Ask the issuer's administrator to add it, then get a new token.";
     ["auth.not_yet_valid", 401] "The token is not valid yet"
         "The token's `nbf` is in the future."
         "Wait until then, or correct the issuer's clock.";

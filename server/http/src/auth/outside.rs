@@ -1,0 +1,83 @@
+//! Tokens of the external issuer: telling them from this deployment's own, caching, and waiting for
+//! a new key.
+//!
+//! **Invariant:** a cached token counts only until it expires or the issuer's keys change.
+
+use std::sync::Arc;
+
+use holdfast_app::{clock, waits};
+use holdfast_contract::problem::Problem;
+use holdfast_oidc::limits::FETCH_PAUSE_S;
+use holdfast_oidc::{Issuer, Refused, Settings, Token};
+use http::StatusCode;
+use tokio::sync::watch;
+
+use super::Principal;
+use super::cache::TokenCache;
+
+/// The algorithm of this deployment's own tokens, which no external issuer may use.
+const OWN_ALGORITHM: &str = "EdDSA";
+
+/// The external issuer, with the tokens that were verified.
+pub struct OutsideIssuer {
+    issuer: Issuer,
+    cache: TokenCache,
+}
+
+impl OutsideIssuer {
+    pub fn new(settings: Settings) -> Self {
+        Self { issuer: Issuer::new(settings), cache: TokenCache::new() }
+    }
+
+    /// Keeps the issuer's keys current until the node stops.
+    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = self.issuer.run() => {}
+        }
+    }
+
+    /// The principal of a bearer token; `None` if it is not for the issuer to judge.
+    pub(super) fn verify(&self, bearer: &str) -> Option<Result<Arc<Principal>, Problem>> {
+        // Read first: if the keys change meanwhile, the new entry is never found.
+        let generation = self.issuer.generation().to_le_bytes();
+        let digest = blake3::Hasher::new().update(&generation).update(bearer.as_bytes()).finalize();
+        let cached = self.cache.get(&digest);
+        if let Some(principal) = cached.filter(|it| clock::wall_clock_s() < it.expires_s) {
+            return Some(Ok(principal));
+        }
+        let verified = self.issuer.verify(&outside(bearer)?).map(Arc::new).map_err(problem);
+        Some(verified.inspect(|principal| self.cache.put(digest, Arc::clone(principal))))
+    }
+
+    /// Waits for a fetch if the token's key is new. Refuses a token of the issuer that is invalid.
+    pub(super) async fn learn_key(&self, bearer: &str) -> Result<(), Problem> {
+        let Some(token) = outside(bearer) else { return Ok(()) };
+        waits::in_turn(self.issuer.verify_or_fetch(&token)).await.map(drop).map_err(problem)
+    }
+}
+
+/// `None` for this deployment's own tokens, and for API keys.
+fn outside(bearer: &str) -> Option<Token<'_>> {
+    Token::parse(bearer).filter(|token| token.algorithm() != OWN_ALGORITHM)
+}
+
+fn problem(refused: Refused) -> Problem {
+    let detail = refused.to_string();
+    let code = match refused {
+        Refused::Unavailable => {
+            return Problem::unavailable("auth.issuer_unavailable", detail, FETCH_PAUSE_S);
+        }
+        Refused::NoRole | Refused::NoOrganisation => {
+            return Problem::new(StatusCode::FORBIDDEN, "auth.no_role", detail);
+        }
+        Refused::Algorithm | Refused::Invalid | Refused::Issuer | Refused::Use => "auth.invalid",
+        Refused::Critical => "auth.critical",
+        Refused::UnknownKey => "auth.unknown_key",
+        Refused::Audience => "auth.audience",
+        Refused::Expired => "auth.expired",
+        Refused::NotYetValid => "auth.not_yet_valid",
+    };
+    Problem::unauthorized(code, detail)
+}

@@ -1,0 +1,99 @@
+//! Issuers that others have written: moto's Cognito and oidc-provider-mock. Both sign with RS256.
+
+use std::collections::HashMap;
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
+
+use holdfast_server::client::{Client, Request};
+use holdfast_testkit::hotel::Hotel;
+use serde_json::Value;
+
+use super::{ACCEPTED, ask, open, until};
+use crate::house::{House, key, problem};
+
+/// An issuer of `tests/issuers`, as a process.
+struct Running {
+    child: Child,
+    /// Its settings and tokens, by name.
+    said: HashMap<String, String>,
+}
+
+impl Running {
+    fn start(name: &str) -> Self {
+        let mut command =
+            Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/issuers/run.sh"));
+        let child = command.arg(name).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut running = Self { child, said: HashMap::new() };
+        let mut line = String::new();
+        BufReader::new(running.child.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+        running.said = serde_json::from_str(&line).expect("the issuer starts; see its output");
+        running
+    }
+
+    fn client(&self, house: &House, name: &str) -> Client {
+        house.anyone().with_token(&self.said[name]).unwrap()
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // Both fail only if it has ended already.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn access_tokens_of_cognito_open_a_hotel_and_search_hold_book_and_cancel() {
+    let cognito = Running::start("cognito");
+    let said = &cognito.said;
+    let lines = format!(
+        "issuer = '{}'\njwks_url = '{}'\naudience = '{}'\naudience_claim = 'client_id'",
+        said["issuer"], said["jwks_url"], said["client"],
+    );
+    let house = open(&lines, |_| {}).await;
+    until(&house, &said["guest"], ACCEPTED).await;
+    problem(&ask(&house, &said["id_token"]).await, 401, "auth.invalid");
+    problem(&ask(&house, &said["of_other_client"]).await, 401, "auth.audience");
+    problem(&ask(&house, &said["stranger"]).await, 403, "auth.no_role");
+    let [(claims, _), (_, signature)] =
+        ["admin", "guest"].map(|it| said[it].rsplit_once('.').unwrap());
+    problem(&ask(&house, &format!("{claims}.{signature}")).await, 401, "auth.invalid");
+
+    let [guest, partner, admin] =
+        ["guest", "partner", "admin"].map(|it| cognito.client(&house, it));
+    // Its key is known now.
+    drop(cognito);
+    let hotel = Hotel::open(&partner, &admin, &[2], 3).await;
+    problem(&partner.get("/v1/admin/hotels").await.unwrap(), 403, "auth.forbidden");
+    let (from, to) = (hotel.night(0), hotel.night(2));
+    let search = format!("/v1/search?destination=prv_83&check_in={from}&check_out={to}");
+    let found: Value = guest.get(search).await.unwrap().ok().unwrap();
+    assert_eq!(found["items"][0]["hotel"]["id"], hotel.id);
+    let booking = format!("/v1/bookings/{}", hotel.book(&guest, "a", 0).await);
+    assert_eq!(hotel.inventory(&partner).await[&(0, 0)].sold, 1);
+    guest.send(&Request::delete(&booking).key(key())).await.unwrap().ok::<Value>().unwrap();
+    assert_eq!(guest.get(booking).await.unwrap().field("status").unwrap(), "cancelled");
+    house.server.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn tokens_of_a_code_flow_share_hotels_by_their_organisation_claim() {
+    let provider = Running::start("code_flow");
+    let lines = format!(
+        "issuer = '{}'\naudience = '{}'\nrole_claim = 'groups'\n\
+         roles = {{ partner = 'hoteliers' }}\norganisation_claim = 'company'",
+        provider.said["issuer"], provider.said["client"],
+    );
+    let house = open(&lines, |_| {}).await;
+    until(&house, &provider.said["owner"], ACCEPTED).await;
+    let [owner, colleague, rival] =
+        ["owner", "colleague", "rival"].map(|it| provider.client(&house, it));
+    let draft = format!("/v1/hotels/{}", house.hotel(&owner).await.id);
+    assert_eq!(colleague.get(&draft).await.unwrap().status, 200);
+    // Local subjects with the names of the owner and of the company are somebody else.
+    for other in [rival, house.partner("owner"), house.partner("andaman")] {
+        problem(&other.get(&draft).await.unwrap(), 404, "hotel.not_found");
+    }
+    house.server.shutdown().await;
+}

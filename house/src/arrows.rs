@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 16] = [
+pub const MAY_USE: [(&str, &[&str]); 17] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -21,10 +21,11 @@ pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("server/identity", &["engine", "app"]),
     ("server/contract", &["engine", "replication", "app", "identity"]),
     ("server/objects", &["snapshot"]),
+    ("server/oidc", &["app"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
     (
         "server/http",
-        &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "backup"],
+        &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "oidc", "backup"],
     ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "contract", "http", "tools"]),
@@ -38,6 +39,7 @@ pub const MAY_USE: [(&str, &[&str]); 16] = [
             "identity",
             "contract",
             "objects",
+            "oidc",
             "backup",
             "http",
             "tools",

@@ -3,6 +3,7 @@
 //! It owns authentication over HTTP. The application defines principals and their permissions.
 
 pub mod extract;
+pub mod outside;
 pub mod permission;
 
 pub use extract::{Access, Admin, AnyPrincipal, Guest, Manager, MaybePrincipal, Partner};

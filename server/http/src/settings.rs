@@ -13,6 +13,8 @@ pub struct Settings {
     pub data_dir: std::path::PathBuf,
     pub transport: Transport,
     pub limits: Shares,
+    /// The external issuer, if there is one.
+    pub oidc: Option<holdfast_oidc::Settings>,
     /// The default place of backups; `None` if none is configured.
     pub backup_to: Option<String>,
     /// Whether `/readyz` waits for [`crate::state::Readiness::set_loaded`] (the demo's data).

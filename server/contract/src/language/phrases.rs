@@ -6,6 +6,7 @@
 
 mod accounts;
 mod fields;
+mod issuer;
 mod lines;
 mod parts;
 mod refusals;
@@ -30,6 +31,7 @@ use phrases;
 const TABLE: &[&[(&str, &str)]] = &[
     accounts::ROWS,
     fields::ROWS,
+    issuer::ROWS,
     lines::ROWS,
     parts::ROWS,
     refusals::ROWS,

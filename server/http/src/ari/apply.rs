@@ -19,6 +19,7 @@ use super::ahead::Queued;
 use super::bounds::idle_for;
 use super::lines::Input;
 use super::replies::Replies;
+use crate::auth::{Principal, permission};
 use crate::body;
 use crate::body::Read;
 use crate::limits::{
@@ -33,6 +34,8 @@ pub struct Terms {
     pub stop_on_error: bool,
     /// Maximum time without an accepted line.
     pub idle: Duration,
+    /// The stream ends when this caller is revoked or suspended.
+    pub caller: std::sync::Arc<Principal>,
     /// The language of the results.
     pub language: Language,
 }
@@ -213,6 +216,9 @@ impl Applier {
         let mut outcomes = Vec::new();
         let mut index = String::new();
         if !lines.is_empty() {
+            if let Err(problem) = permission::check_again(&self.terms.caller, &self.state).await {
+ return Some(End::of(&problem));
+}
             match ari::submit(self.state.app(), &self.source, lines).await {
                 Ok(done) => (index, outcomes) = (position_text(done.index), done.made.to_vec()),
                 Err(error) => return Some(End::of(&error.into())),

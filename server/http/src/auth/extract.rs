@@ -5,12 +5,14 @@
 
 use std::sync::Arc;
 
-use axum::extract::FromRequestParts;
+use axum::extract::{FromRequestParts, Request};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
 use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 
+use super::keys::Refused;
+use super::permission::{Needs, is_suspended};
 use super::{Principal, Role};
 use crate::arrival::Arrival;
 use crate::state::AppState;
@@ -71,26 +73,67 @@ pub enum Access {
     Roles(Vec<Role>),
 }
 
-impl Access {
-    /// 401 or 403 if the caller may not use the operation.
-    pub fn admit(
-        &self,
-        headers: &HeaderMap,
-        extensions: &Extensions,
-        state: &AppState,
-    ) -> Result<(), Problem> {
-        match self {
-            Self::Open => Ok(()),
-            Self::Either => optional(headers, extensions, state).map(drop),
-            Self::Roles(roles) => in_role(headers, extensions, state, roles).map(drop),
+/// 401 or 403 if the caller may not use an operation. Otherwise the request has its principal.
+pub async fn admit(
+    request: &mut Request,
+    access: &Access,
+    needs: &Needs,
+    state: &AppState,
+) -> Result<(), Problem> {
+    if *access == Access::Open {
+        return needs.check(None, state);
+    }
+    let is_settled = match request.extensions().get() {
+        Some(Arrival { principal: Some(known), .. }) => !is_in_doubt(known, needs, state),
+        _ => !request.headers().contains_key(header::AUTHORIZATION),
+    };
+    if !is_settled && let Some(token) = bearer(request.headers())? {
+        // Boxed: few requests come here, and a timer is large.
+        let principal = Box::pin(verify_patiently(token, needs, state)).await?;
+        if let Some(arrival) = request.extensions_mut().get_mut::<Arrival>() {
+            arrival.principal = Some(principal);
         }
     }
+    let (headers, extensions) = (request.headers(), request.extensions());
+    let caller = match access {
+        Access::Roles(roles) => Some(in_role(headers, extensions, state, roles)?),
+        Access::Open | Access::Either => optional(headers, extensions, state)?,
+    };
+    needs.check(caller.as_deref(), state)
+}
+
+/// Whether entries that this node lacks could revoke the principal, or end its suspension.
+fn is_in_doubt(principal: &Principal, needs: &Needs, state: &AppState) -> bool {
+    state.identity().is_behind_for(principal)
+        || needs.good_standing && is_suspended(principal, state)
+}
+
+/// Verifies a token after waiting for what this node may lack: a new key of the external issuer, or
+/// log entries with a new session, API key or signing key.
+async fn verify_patiently(
+    token: &str,
+    needs: &Needs,
+    state: &AppState,
+) -> Result<Arc<Principal>, Problem> {
+    if let Some(issuer) = state.outside_issuer() {
+        issuer.learn_key(token).await?;
+    }
+    let first = verify(token, state);
+    let may_change = match &first {
+        Ok(principal) => is_in_doubt(principal, needs, state),
+        Err(problem) => [Refused::Revoked, Refused::UnknownKey].iter().any(|it| it.code() == problem.code),
+    };
+    if !may_change {
+        return first;
+    }
+    state.identity().catch_up().await?;
+    verify(token, state)
 }
 
 /// The principal of a valid token. The door reports errors of an invalid one.
 pub fn known(headers: &HeaderMap, state: &AppState) -> Option<Arc<Principal>> {
     let token = bearer(headers).ok().flatten()?;
-    state.keys().verify(token).ok()
+    verify(token, state).ok()
 }
 
 fn bearer(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
@@ -118,11 +161,15 @@ fn optional(
         return Ok(Some(Arc::clone(principal)));
     }
     let Some(token) = bearer(headers)? else { return Ok(None) };
-    let refused = match state.keys().verify(token) {
-        Ok(principal) => return Ok(Some(principal)),
-        Err(refused) => refused,
-    };
-    Err(Problem::unauthorized(refused.code(), refused.to_string()))
+    verify(token, state).map(Some)
+}
+
+/// The principal of a bearer token, whoever has issued it.
+fn verify(token: &str, state: &AppState) -> Result<Arc<Principal>, Problem> {
+    if let Some(verified) = state.outside_issuer().and_then(|issuer| issuer.verify(token)) {
+        return verified;
+    }
+    Ok(state.identity().authenticate(token)?)
 }
 
 fn in_role(

@@ -80,8 +80,12 @@ pub async fn check_again(caller: &Principal, state: &AppState) -> Result<(), Pro
     check_not_suspended(caller, state)
 }
 
+pub(super) fn is_suspended(caller: &Principal, state: &AppState) -> bool {
+    caller.org.is_some_and(|org| state.app().partner_status(org) == Status::Suspended)
+}
+
 fn check_not_suspended(caller: &Principal, state: &AppState) -> Result<(), Problem> {
-    if caller.org.is_some_and(|org| state.app().partner_status(org) == Status::Suspended) {
+    if is_suspended(caller, state) {
         let detail = "The organisation is suspended; contact the marketplace.";
         return Err(Problem::new(StatusCode::FORBIDDEN, "partner.suspended", detail));
     }

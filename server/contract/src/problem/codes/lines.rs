@@ -70,6 +70,12 @@ super::codes! {
     ["ari.version_unknown"] "Unknown version"
         "`as_of_version` is later than any version that exists."
         "Send the version that came with the inventory you read.";
+    ["auth.expired"] "The token has expired"
+        "The API key has expired; the stream was ended."
+        "Continue with another key after the source's last `seq`.";
+    ["auth.revoked"] "The session or key has ended"
+        "The session has ended or the API key was revoked; the stream was ended."
+        "Continue with another token after the source's last `seq`.";
     ["capacity.reached"] "The deployment is full"
         "The deployment has reached its limit for nights with restrictions."
         "Ask the operator for a larger deployment.";
@@ -112,6 +118,9 @@ super::codes! {
     ["not_found"] "Not found"
         "The hotel, room type or rate plan does not exist or is not yours."
         "Check the id that `pointer` names.";
+    ["partner.suspended"] "The organisation is suspended"
+        "An admin has suspended the organisation; the stream was ended."
+        "Contact the marketplace.";
     ["price.out_of_range"] "Price out of range"
         "The price is negative or too large."
         "Send a price within the limits.";

@@ -63,6 +63,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   http      holds and searches through the door, beside a bare handler; or one of its parts:
             http-holds, http-mixed, http-search, http-cluster
   overload  three times more searches than one core can answer, and bookings meanwhile
+  sign-ins  sign-ins a second, and holds beside them
   reads     searches a second that a follower and a learner add, each node with a share of a core
   peers     the same holds in PostgreSQL and Redis
 
@@ -96,6 +97,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "http-search",
         "http-cluster",
         "overload",
+        "sign-ins",
         "reads",
         "peers",
     ]
@@ -242,6 +244,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "http-search" => figures::http::searches::run(scale, scratch)?,
         "http-cluster" => figures::http::cluster::run(scale, scratch)?,
         "overload" => figures::overload::run(scale, scratch)?,
+        "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }

@@ -3,6 +3,8 @@
 //! `HOLDFAST_CLUSTER_KILLS` sets how often the leader is killed (default 1). The test prints the
 //! longest pauses between acknowledged writes.
 
+#[path = "cluster/tour.rs"]
+mod tour;
 #[path = "cluster/ages.rs"]
 mod ages;
 #[path = "cluster/frozen.rs"]

@@ -1,5 +1,13 @@
 //! The guests' API of a real node, over HTTP. The tests control the node's clock.
 
+#[path = "guest/accounts.rs"]
+mod accounts;
+#[path = "guest/oversight.rs"]
+mod oversight;
+#[path = "guest/people.rs"]
+mod people;
+#[path = "guest/teams.rs"]
+mod teams;
 #[path = "guest/archive.rs"]
 mod archive;
 #[path = "guest/arrivals.rs"]

@@ -4,6 +4,8 @@
 //! The nodes run in this process; a test can stop a node from applying entries, so that it lags.
 //! `cases` has one request for each operation.
 
+#[path = "writes/accounts.rs"]
+mod accounts;
 #[path = "writes/callers.rs"]
 mod callers;
 #[path = "writes/cases.rs"]

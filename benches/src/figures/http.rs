@@ -6,6 +6,7 @@ pub mod cluster;
 pub mod holds;
 pub mod mixed;
 pub mod searches;
+pub mod sign_ins;
 
 use std::net::SocketAddr;
 use std::path::Path;

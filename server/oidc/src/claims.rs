@@ -3,7 +3,7 @@
 //! **Invariant:** an outside user or organisation never has the id of a local one, nor that of
 //! another issuer's. The subject itself goes no further, because it may be an e-mail address.
 
-use holdfast_app::principal::{Principal, Role, org_of, user_of};
+use holdfast_app::principal::{Credential, Principal, Role, org_of, user_of};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -41,7 +41,7 @@ impl Claims {
             (Role::Partner, None) => (Some(org_of(&person)), user.to_string()),
             (Role::Guest | Role::Admin, _) => (None, user.to_string()),
         };
-        Ok(Principal { role, user, org, subject, expires_s })
+        Ok(Principal { role, user, org, subject, expires_s, credential: Credential::Token })
     }
 
     /// Checks that the token is from the issuer, and meant for this deployment.

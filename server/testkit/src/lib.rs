@@ -8,6 +8,7 @@ pub mod described;
 pub mod history;
 pub mod hotel;
 pub mod nodes;
+pub mod outbox;
 mod remembered;
 pub mod server;
 pub mod spec;

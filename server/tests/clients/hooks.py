@@ -36,7 +36,21 @@ def before_add_examples(context, examples):
     world = World()
     for step in history(method, path):
         world.do(*step)
-    examples.append(context.operation.Case(**world.request(method, path)))
+    parts = world.request(method, path)
+    examples.append(context.operation.Case(**parts))
+    if "Authorization" in parts["headers"]:
+        SIGNED_IN[examples[-1].id] = parts["headers"]["Authorization"]
+
+
+# The tokens of the examples that need an account, which the role's token from the command line has not.
+SIGNED_IN = {}
+
+
+@schemathesis.hook
+def before_call(_context, case, kwargs):
+    """Sends these instead."""
+    if case.id in SIGNED_IN:
+        kwargs["headers"] = {**(kwargs.get("headers") or {}), "Authorization": SIGNED_IN[case.id]}
 
 
 @schemathesis.hook

@@ -6,6 +6,7 @@ Things are made through the doors by those whose they are, with the bodies that 
 import datetime
 import json
 import os
+import pathlib
 import re
 import uuid
 
@@ -24,7 +25,14 @@ KINDS = {
     "bookings": "bkg",
     "blocks": "blk",
     "waitlist": "wl",
+    "partners": "ptn",
+    "users": "usr",
+    "sessions": "ses",
+    "invitations": "inv",
+    "api-keys": "key",
+    "changes": "chg",
 }
+OUTBOX = pathlib.Path("data/outbox")
 LINES = "application/x-ndjson"
 
 
@@ -63,8 +71,15 @@ EXPECTED = [*LIVE, ("post", "/v1/holds", TODAY), ("post", "/v1/bookings", {})]
 STAYING = [*EXPECTED, ("post", "/v1/bookings/{id}/check-in", {})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
 PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
+REGISTERED = [("post", "/v1/auth/register", {})]
+INVITED = [("post", "/v1/partner/invitations", {})]
+RENAMED = [*LIVE, ("put", "/v1/hotels/{id}", {"name": {"th": "ชื่อใหม่", "en": "New name"}})]
 # By the beginning of `METHOD path`, the first that fits.
 BEFORE = {
+    "post /v1/auth/register": DRAFT,
+    "post /v1/auth/invitations": INVITED,
+    "post /v1/auth/password/reset": [*REGISTERED, ("post", "/v1/auth/password/forgot", {})],
+    "post /v1/partner": REGISTERED,
     "post /v1/hotels/{id}/submit": DRAFT,
     "post /v1/hotels": LIVE,
     "post /v1/admin/hotels/{id}/approve": PENDING,
@@ -77,6 +92,13 @@ BEFORE = {
     "post /v1/promo-codes": DRAFT,
 }
 BEFORE_ANY = {
+    "/v1/auth": REGISTERED,
+    "/v1/me": [*REGISTERED, ("get", "/v1/me/sessions", {})],
+    "/v1/partner/invitations": INVITED,
+    "/v1/partner/users": [*INVITED, ("post", "/v1/auth/invitations/{token}/accept", {})],
+    "/v1/partner/api-keys": [("post", "/v1/partner/api-keys", {})],
+    "/v1/admin/partners": [*REGISTERED, ("post", "/v1/partner", {})],
+    "/v1/admin/changes": RENAMED,
     "/v1/holds/{id}": HELD,
     "/v1/bookings": BOOKED,
     "/v1/blocks": BLOCKED,
@@ -110,6 +132,7 @@ class World:
     def __init__(self):
         self.made = {}
         self.code = f"S{uuid.uuid4().hex[:12].upper()}"
+        self.email = f"{self.code}@example.com"
         self.query = QUERY | {"source": self.code}
 
     def request(self, method, path, said=None):
@@ -119,6 +142,8 @@ class World:
         parts = {"headers": {}, "query": {}, "path_parameters": {}}
         if "Idempotency-Key" in named:
             parts["headers"]["Idempotency-Key"] = str(uuid.uuid4())
+        if re.match("post /v1/(auth/|partner$)|[a-z]+ /v1/me", f"{method} {path}") and "access" in self.made:
+            parts["headers"]["Authorization"] = f"Bearer {self.made['access']}"
         if "If-Match" in named:
             parts["headers"]["If-Match"] = "*"
         for name, parameter in named.items():
@@ -127,21 +152,30 @@ class World:
             elif parameter.get("in") == "path":
                 parts["path_parameters"][name] = self.value(path, name)
         if "partner_id" in named and ROLE == "admin":
-            parts["query"]["partner_id"] = self.made["partner_id"]
+            parts["query"]["partner_id"] = self.made["ptn"]
         for media_type, media in operation.get("requestBody", {}).get("content", {}).items():
             parts["media_type"] = media_type
             parts["body"] = self.real(media["example"]) | (said or {})
+            if "email" in parts["body"]:
+                parts["body"]["email"] = self.email
             if path.startswith("/v1/promo-codes"):
                 parts["body"]["code"] = self.code
             if path == "/v1/promo-codes" and ROLE == "admin":
-                parts["body"]["partner_id"] = self.made["partner_id"]
+                parts["body"]["partner_id"] = self.made["ptn"]
         return parts
 
     def value(self, path, name):
         """What stands for a name in a path."""
         if name == "id":
             return self.made[KINDS[path.split("/{id}")[0].rsplit("/", 1)[-1]]]
+        if name == "token":
+            return self.mailed("hfi")
         return {"code": self.code, "province": "TH-83", "source": self.code}[name]
+
+    def mailed(self, prefix):
+        """The token of that kind in the mails to this world's user."""
+        mails = (file.read_text(encoding="utf-8") for file in OUTBOX.glob("*.eml"))
+        return re.search(f"{prefix}_[0-9a-f]+", "".join(mail for mail in mails if self.email in mail))[0]
 
     def real(self, example):
         """An example with the ids of what was made."""
@@ -151,12 +185,15 @@ class World:
             return [self.real(value) for value in example]
         if isinstance(example, str) and re.fullmatch(r"[a-z]+_[0-9a-z]{26}", example):
             return self.made[example.split("_")[0]]
+        if isinstance(example, str) and re.fullmatch("hf._0+", example):
+            return self.made.get(example[:3]) or self.mailed(example[:3])
         return example
 
     def do(self, method, path, said):
         """Makes a call: as the role that is tried, or another that may."""
         may = for_whom(DESCRIPTION["paths"][path][method])
-        role = ROLE if ROLE in may else may[0]
+        # What an admin changes is not moderated.
+        role = ROLE if ROLE in may and method != "put" else may[0]
         parts = self.request(method, path, said)
         body = json.dumps(parts["body"]) if "body" in parts else None
         headers = {
@@ -177,5 +214,8 @@ class World:
             raise RuntimeError(f"{method} {path} as {role}: {reply.status_code} {reply.text}")
         if parts.get("media_type") != LINES:
             made = reply.json()
+            if "access_token" in made:
+                self.made |= {"access": made["access_token"], "hfr": made["refresh_token"]}
+            made = made.get("user") or made.get("change") or made.get("items", [made])[0]
             self.made |= {made["id"].split("_")[0]: made["id"]} if "id" in made else {}
-            self.made |= {"partner_id": made["partner_id"]} if "partner_id" in made else {}
+            self.made |= {"ptn": made["partner_id"]} if "partner_id" in made else {}

@@ -49,7 +49,7 @@ fn calls(document: &Value) -> Vec<Call> {
     let paths = document["paths"].as_object().unwrap();
     let each = paths.iter().flat_map(|(path, item)| {
         let path = path.replace("{id}", "x").replace("{code}", "X").replace("{source}", "x");
-        let path = path.replace("{province}", "TH-10");
+        let path = path.replace("{province}", "TH-10").replace("{token}", "x");
         assert!(!path.contains('{'), "{path}");
         item.as_object().unwrap().iter().map(move |(method, operation)| Call {
             method: method.to_ascii_uppercase().parse().unwrap(),

@@ -84,6 +84,8 @@ async fn doors(house: &House) -> (Value, Vec<Door>) {
             let collection = template.split('/').nth(2).unwrap_or_default();
             let id = match template.as_str() {
                 path if path.starts_with("/v1/admin/hotels") => hotel.id.clone(),
+                path if path.starts_with("/v1/admin/partners") => format!("ptn_{digits}"),
+                path if path.starts_with("/v1/admin/changes") => format!("chg_{digits}"),
                 _ => match collection {
                     "hotels" => hotel.id.clone(),
                     "room-types" => hotel.room_type.clone(),

@@ -109,7 +109,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
 }
 
 /// A new operation with a body needs an example in `describe/examples.rs` and a place in the test
-/// above.
+/// above, or in `clients/world.py`.
 #[test]
 fn every_operation_with_a_body_has_an_example() {
     let document = api::document();

@@ -94,7 +94,7 @@ impl House {
         let genesis = Genesis { horizon_nights: HORIZON_NIGHTS_DEFAULT, quota };
         node.submit(Command::plain(Verb::Genesis(genesis)), None).await.unwrap();
         let cluster = data_dir.identity().cluster_id.clone();
-        let config = Config { limits: Shares::LOAD, ..Config::default() };
+        let config = Config { data_dir: dir.path().to_owned(), limits: Shares::LOAD, ..Config::default() };
         let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
@@ -145,8 +145,11 @@ impl House {
     }
 
     fn caller(&self, role: Role, subject: &str) -> Caller {
-        let token = self.state.keys().mint(role, subject, 3_600).unwrap();
-        Caller(self.client.with_token(&token).unwrap())
+        self.bearer(&self.state.keys().mint(role, subject, 3_600).unwrap())
+    }
+
+    pub fn bearer(&self, token: &str) -> Caller {
+        Caller(self.client.with_token(token).unwrap())
     }
 
     /// A live hotel of partner `chain` with `kinds` room types of `rooms` rooms at 1,500.00 a night

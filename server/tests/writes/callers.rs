@@ -49,7 +49,7 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
         "ari" => world.source().await,
         // These read nothing that belongs to anybody.
         "admin" => "TH-20".to_owned(),
-        "search" | "destinations" | "jwks.json" => String::new(),
+        "me" | "partner" | "search" | "destinations" | "jwks.json" => String::new(),
         _ => panic!("{operation} reads: add here what it reads"),
     };
     let needed = described["parameters"].as_array().unwrap().iter();
@@ -118,7 +118,9 @@ async fn every_door_refuses_callers_without_permission() {
         for caller in Role::ALL.map(Some).into_iter().chain([None]) {
             let reply = ask(&house, caller, &case).await;
             if may.contains(&caller) {
-                assert!(![401, 403].contains(&reply.status), "{operation} {caller:?}");
+                // A refresh token works once.
+                let is_spent = ["auth.refresh_reused", "auth.revoked"].contains(&&*reply.code());
+                assert!(is_spent || ![401, 403].contains(&reply.status), "{operation} {caller:?}");
                 continue;
             }
             let wanted = match caller {
@@ -142,7 +144,8 @@ async fn at_every_door_resources_of_others_look_like_missing_ones() {
     let house = House::alone().await;
     let mut asked = 0;
     for (case, may) in every_case(&World::open(&house, 1).await).await {
-        let Some(thing) = case.thing() else { continue };
+        // Whoever has the token of an invitation is no stranger.
+        let Some(thing) = case.thing().filter(|it| !it.starts_with("hfi_")) else { continue };
         let nobodys = nobodys(&thing);
         let about_nobodys = case.about(&thing, &nobodys);
         // Admins see everything.

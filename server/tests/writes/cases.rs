@@ -6,13 +6,15 @@ use holdfast_server::http::api;
 use http::Method;
 use serde_json::{Value, json};
 
+use crate::accounts::{of_organisations, of_oversight, of_users};
 use crate::house::Who;
 use crate::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
 };
 
-/// Operations without an `Idempotency-Key`: a source and its `seq` replace it.
-pub const KEYLESS_POSTS: [&str; 1] = ["POST /v1/ari"];
+/// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, or their
+/// answer must not be stored.
+pub const KEYLESS_POSTS: [&str; 2] = ["POST /v1/ari", "POST /v1/auth/"];
 
 /// A request that succeeds with `status`.
 #[derive(Clone, Debug)]
@@ -64,15 +66,15 @@ impl Case {
         }
     }
 
-    fn says(self, body: Value) -> Self {
+    pub fn says(self, body: Value) -> Self {
         Self { body: Some(body), ..self }
     }
 
-    fn or(self, other: Value) -> Self {
+    pub fn or(self, other: Value) -> Self {
         Self { other_body: Some(other), ..self }
     }
 
-    fn matching(self, etag: String) -> Self {
+    pub fn matching(self, etag: String) -> Self {
         Self { if_match: Some(etag), ..self }
     }
 
@@ -131,6 +133,8 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         "hotels" => of_hotels(world, operation).await,
         "room-types" | "rate-plans" => of_products(world, operation).await,
         "blocks" | "promo-codes" => of_groups(world, operation).await,
+        "auth" | "me" => of_users(world, operation).await,
+        "partner" => of_organisations(world, operation).await,
         "admin" => of_admins(world, operation).await,
         _ if operation == "POST /v1/ari" => {
             let line = json!({
@@ -144,7 +148,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
     }
 }
 
-fn unknown(operation: &str) -> ! {
+pub fn unknown(operation: &str) -> ! {
     panic!("{operation} writes: add a request for it here")
 }
 
@@ -333,6 +337,6 @@ async fn of_admins(world: &World<'_>, operation: &str) -> Case {
             let body = json!({"from": world.night(350), "fee_bp": 200});
             Case::new(operation, &admin(), path, 200).matching(etag).says(body)
         }
-        _ => unknown(operation),
+        _ => of_oversight(world, operation).await,
     }
 }

@@ -115,7 +115,8 @@ impl House {
         let lanes = Lanes::open().unwrap();
         let secrets = first.secrets();
         let app = App::new(node, &secrets.deployment_key, Payments::mock());
-        let state = AppState::new(app, lanes, Config::default().doors(), &cluster, secrets);
+        let config = Config { data_dir: self.dirs[&id].0.path().to_owned(), ..Config::default() };
+        let state = AppState::new(app, lanes, config.doors(), &cluster, secrets);
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
@@ -164,6 +165,10 @@ impl House {
 
     /// Sends a request to one node, without a position that the sender has seen.
     pub async fn send(&self, node: u64, who: &Who, request: &Request) -> Reply {
+        // A signed-in user goes by their access token.
+        if who.1.starts_with("eyJ") {
+ return self.send_with(node, Some(&who.1), request).await;
+}
         let token = self.nodes[&node].state.keys().mint(who.0, &who.1, 3_600).unwrap();
         self.send_with(node, Some(&token), request).await
     }

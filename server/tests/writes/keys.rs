@@ -32,7 +32,7 @@ fn is_replayed(reply: &Reply) -> bool {
 
 fn keyed_posts() -> Vec<String> {
     let mut posts = operations(&["POST"]);
-    posts.retain(|operation| !KEYLESS_POSTS.contains(&operation.as_str()));
+    posts.retain(|operation| !KEYLESS_POSTS.iter().any(|start| operation.starts_with(start)));
     assert!(posts.len() >= 14, "{posts:?}");
     posts
 }

@@ -151,6 +151,8 @@ async fn a_write_can_be_read_at_once_on_the_same_node() {
         match (read.status, told.header("etag")) {
             // There is nothing to read at this path.
             (405, _) => continue,
+            // These are read with new tokens.
+            _ if ["POST /v1/auth/register", "POST /v1/partner"].contains(&&*operation) => continue,
             (404, _) => assert!(operation.starts_with("DELETE"), "{operation}: {}", text(&read)),
             (status, etag) => {
                 assert_eq!(status, 200, "{operation}: {}", text(&read));
@@ -187,5 +189,24 @@ async fn any_node_answers_not_found_once_a_leader_has_confirmed_it() {
     assert_eq!(refused.header("retry-after"), Some("1"));
     let refused = house.send(other, &guest, &misshapen()).await;
     assert_eq!(refused.status, 422, "{}", text(&refused));
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_lags_for_a_second_does_not_accept_a_revoked_session() {
+    let house = House::three().await;
+    let (leader, behind) = (house.leader(), house.follower());
+    let world = World::open(&house, leader).await;
+    let ((user, _), me) = (world.user("ann@example.com").await, Request::get("/v1/me"));
+    assert_eq!(house.send(behind, &user, &me).await.status, 200);
+    let closed = house.nodes[&behind].gate.close();
+    world.draft_hotel().await;
+    house.nodes[&behind].gate.holds_one().await;
+    world.does(&user, Request::post("/v1/auth/logout")).await;
+    // The promised time itself: a slower machine only makes it longer.
+    tokio::time::sleep(holdfast_identity::limits::REVOCATION_DELAY_MAX).await;
+    assert_eq!(house.send(behind, &user, &me).await.code(), "engine.no_leader");
+    closed.open();
+    assert_eq!(house.send(behind, &user, &me).await.code(), "auth.revoked");
     house.close().await;
 }

@@ -16,8 +16,8 @@ use crate::house::{House, NOW_MS, Who};
 const NIGHTS: usize = 400;
 
 pub struct World<'a> {
-    house: &'a House,
-    node: u64,
+    pub house: &'a House,
+    pub node: u64,
     pub hotel: String,
     /// A room type that is never full, and its rate plan.
     pub large: (String, String),

@@ -28,7 +28,7 @@ use crate::limits::{
 use crate::state::AppState;
 
 /// Options of a stream.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub struct Terms {
     /// Stop at the first rejected line.
     pub stop_on_error: bool,

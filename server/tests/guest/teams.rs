@@ -1,0 +1,185 @@
+//! The users and API keys of an organisation.
+
+use futures_util::future::join;
+use holdfast_identity::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
+use holdfast_server::client::Request;
+use serde_json::{Value, json};
+
+use crate::house::{Answer, Caller, House};
+use crate::people::{Device, PASSWORD};
+
+const KEYS: &str = "/v1/partner/api-keys";
+
+async fn remove(by: &Device, whom: &Device) -> Answer {
+    by.caller.delete(&format!("/v1/partner/users/{}", whom.user["id"].as_str().unwrap())).await
+}
+
+/// A key of the partner `chain`, and its id.
+async fn api_key(house: &House, scope: &str) -> (Caller, String) {
+    let made = house.partner("chain").post(KEYS, scope, &json!({"scopes": [scope]})).await;
+    (house.bearer(made.body["key"].as_str().unwrap()), made.id())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn staff_work_on_the_hotels_until_they_are_removed_and_manage_neither_users_nor_keys() {
+    let house = House::open().await;
+    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+    let owner = house.colleague(&house.partner("chain"), "o@example.com", "owner").await;
+    let staff = house.colleague(&owner.caller, "s@example.com", "staff").await;
+    assert_eq!(staff.caller.get("/v1/hotels").await.body["items"][0]["id"], hotel.id);
+    let users = staff.caller.get("/v1/partner/users").await.body;
+    assert_eq!([&users["items"][0]["role"], &users["items"][1]["role"]], ["owner", "staff"]);
+    for path in [KEYS, "/v1/partner/invitations"] {
+        staff.caller.post(path, "k", &json!({})).await.refuses(403, "auth.forbidden");
+    }
+    remove(&staff, &owner).await.refuses(403, "auth.forbidden");
+    let privately = json!({"email": "o@example.com", "password": PASSWORD, "as_guest": true});
+    let privately = house.device(house.nobody().auth("token", privately).await);
+    house.device(house.refresh(&privately).await).caller.get("/v1/hotels").await.expect(403);
+    remove(&owner, &staff).await.expect(204);
+    staff.caller.get("/v1/hotels").await.refuses(401, "auth.revoked");
+    assert_eq!(house.sign_in("s@example.com", PASSWORD).await.body["user"]["role"], "guest");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_organisation_keeps_an_owner_even_if_two_remove_each_other() {
+    let house = House::open().await;
+    let (one, partner) = house.founder("one@example.com").await;
+    remove(&one, &one).await.refuses(409, "partner.last_owner");
+    let two = house.colleague(&one.caller, "two@example.com", "owner").await;
+    join(remove(&one, &two), remove(&two, &one)).await;
+    let left = house.admin().get(&format!("/v1/admin/users?partner_id={partner}")).await.body;
+    assert_eq!(left["items"].as_array().unwrap().len(), 1);
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_invitation_does_not_open_an_existing_account() {
+    let house = House::open().await;
+    let (ann, bob) = (house.register("ann@example.com").await, house.register("bob@example.com").await);
+    let door = house.invite(&house.partner("chain"), "ann@example.com", "staff").await;
+    let guessed = house.nobody().auth(&door, json!({"password": "a new password"})).await;
+    guessed.refuses(401, "auth.invalid_credentials");
+    bob.caller.auth(&door, json!({})).await.refuses(422, "field.required");
+    let joined = house.device(ann.caller.auth(&door, json!({})).await);
+    assert_eq!((&joined.user["id"], &joined.user["role"]), (&ann.user["id"], &json!("partner")));
+    ann.caller.auth(&door, json!({})).await.refuses(404, "invitation.not_found");
+    let door = house.invite(&house.partner("rival"), "ann@example.com", "owner").await;
+    house.nobody().auth(&door, json!({"password": PASSWORD})).await.refuses(409, "user.has_role");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_invitation_ends_when_it_is_replaced_or_withdrawn_its_sender_leaves_or_it_expires() {
+    let house = House::open().await;
+    let (owner, _) = house.founder("one@example.com").await;
+    let has_ended = async |door: String| {
+        let answer = house.nobody().auth(&door, json!({"password": PASSWORD})).await;
+        answer.refuses(404, "invitation.not_found");
+    };
+    let replaced = house.invite(&owner.caller, "new@example.com", "owner").await;
+    let leaving = house.colleague(&owner.caller, "two@example.com", "owner").await;
+    let withdrawn = house.invite(&owner.caller, "new@example.com", "staff").await;
+    has_ended(replaced).await;
+    let open = owner.caller.get("/v1/partner/invitations").await.body;
+    let id = open["items"][0]["id"].as_str().unwrap();
+    owner.caller.delete(&format!("/v1/partner/invitations/{id}")).await.expect(204);
+    has_ended(withdrawn).await;
+    let orphaned = house.invite(&leaving.caller, "back@example.com", "owner").await;
+    remove(&owner, &leaving).await.expect(204);
+    has_ended(orphaned).await;
+    let expired = house.invite(&owner.caller, "late@example.com", "staff").await;
+    house.wait(INVITATION_MS / 1_000);
+    has_ended(expired).await;
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
+    let house = House::open().await;
+    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+    let of_hotel = |rest: &str| Request::get(format!("/v1/hotels/{}{rest}", hotel.id));
+    let history = format!("/v1/rate-plans/{}/history", hotel.kinds[0].rate_plan);
+    let doors = [
+        ("ari:read", of_hotel("/inventory")),
+        ("ari:read", Request::get(history)),
+        ("ari:write", Request::post("/v1/ari")),
+        ("bookings:read", of_hotel("/bookings")),
+        ("bookings:write", Request::post("/v1/holds")),
+        ("catalogue:write", Request::post("/v1/hotels")),
+        ("any", of_hotel("/room-types")),
+        ("none", Request::post(KEYS)),
+        ("none", Request::get("/v1/partner/users")),
+    ];
+    for scope in ["ari:read", "ari:write", "bookings:read", "bookings:write", "catalogue:write"] {
+        let (key, _) = api_key(&house, scope).await;
+        for (needed, request) in &doors {
+            let status = key.send(request.clone()).await.status;
+            let may = [scope, "any"].contains(needed);
+            assert!(status != 401 && may == (status != 403), "{scope} {}: {status}", request.path());
+        }
+    }
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_api_key_is_shown_for_an_hour_to_retries_alone_and_expires() {
+    let house = House::open().await;
+    let owner = house.partner("chain");
+    let body = json!({"scopes": ["ari:read"], "expires_at": "2027-01-10T12:00:00+07:00"});
+    let made = owner.post(KEYS, "k", &body).await.expect(201).body;
+    let text = made["key"].as_str().unwrap();
+    let wrong = house.bearer(&format!("{}{:032}", &text[..52], 0));
+    wrong.get("/v1/hotels").await.refuses(401, "auth.revoked");
+    house.wait(3_599);
+    assert_eq!(owner.post(KEYS, "k", &body).await.body, made);
+    house.wait(1);
+    let late = owner.post(KEYS, "k", &body).await.expect(201).body;
+    assert_eq!((&late["id"], late.get("key")), (&made["id"], None));
+    house.bearer(text).get("/v1/hotels").await.expect(200);
+    let listed = &owner.get(KEYS).await.body["items"][0];
+    assert_eq!((&listed["last_used_at"], listed.get("key")), (&json!("2027-01-10T04:00:00+00:00"), None));
+    house.wait(3_600);
+    house.bearer(text).get("/v1/hotels").await.refuses(401, "auth.expired");
+    owner.post(KEYS, "past", &body).await.refuses(422, "instant.invalid");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn revoking_a_key_ends_its_open_stream() {
+    let house = House::open().await;
+    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+    let (key, id) = api_key(&house, "ari:write").await;
+    let stream = Request::post("/v1/ari").content_type("application/x-ndjson");
+    let (upload, mut download) = key.slowly(stream).await;
+    let mut send = async |seq: u32| {
+        let (room_type, night) = (&hotel.kinds[0].room_type, "2027-02-01");
+        let line = json!({"seq": seq, "room_type": room_type, "from": night, "to": night, "allotment": seq});
+        upload.send(format!("{line}\n")).await.unwrap();
+        download.next_json::<Value>().await.unwrap().unwrap()
+    };
+    assert_eq!(send(1).await["status"], "applied");
+    house.partner("chain").delete(&format!("{KEYS}/{id}")).await.expect(204);
+    let end = send(2).await;
+    assert_eq!((&end["summary"]["code"], &end["summary"]["last_seq"]), (&json!("auth.revoked"), &json!(1)));
+    drop((upload, download));
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn keys_and_invitations_are_refused_one_past_their_limits() {
+    let house = House::open().await;
+    let owner = house.partner("chain");
+    for (path, most) in [(KEYS, API_KEYS_MAX), ("/v1/partner/invitations", INVITATIONS_MAX)] {
+        for number in 0..=most {
+            let body = match path {
+                KEYS => json!({"scopes": ["ari:read"]}),
+                _ => json!({"email": format!("{number}@example.com"), "role": "staff"}),
+            };
+            let answer = owner.post(path, &number.to_string(), &body).await;
+            answer.expect(if number < most { 201 } else { 409 });
+        }
+    }
+    house.close().await;
+}

@@ -25,7 +25,17 @@ pub const MAY_USE: [(&str, &[&str]); 17] = [
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
     (
         "server/http",
-        &["engine", "snapshot", "replication", "app", "identity", "contract", "objects", "oidc", "backup"],
+        &[
+            "engine",
+            "snapshot",
+            "replication",
+            "app",
+            "identity",
+            "contract",
+            "objects",
+            "oidc",
+            "backup",
+        ],
     ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "contract", "http", "tools"]),

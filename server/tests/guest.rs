@@ -2,12 +2,6 @@
 
 #[path = "guest/accounts.rs"]
 mod accounts;
-#[path = "guest/oversight.rs"]
-mod oversight;
-#[path = "guest/people.rs"]
-mod people;
-#[path = "guest/teams.rs"]
-mod teams;
 #[path = "guest/archive.rs"]
 mod archive;
 #[path = "guest/arrivals.rs"]
@@ -48,18 +42,24 @@ mod journey;
 mod keeps;
 #[path = "guest/offers.rs"]
 mod offers;
+#[path = "guest/oversight.rs"]
+mod oversight;
 #[path = "guest/pages.rs"]
 mod pages;
 #[path = "guest/parties.rs"]
 mod parties;
 #[path = "guest/payments.rs"]
 mod payments;
+#[path = "guest/people.rs"]
+mod people;
 #[path = "guest/promos.rs"]
 mod promos;
 #[path = "guest/quotas.rs"]
 mod quotas;
 #[path = "guest/search.rs"]
 mod search;
+#[path = "guest/teams.rs"]
+mod teams;
 #[path = "guest/today.rs"]
 mod today;
 

@@ -111,7 +111,12 @@ pub async fn stream_lines(
     let (replies, body) = replies::channel(&bounds, place);
     let runtime = state.shared_runtime().clone();
     runtime.spawn(reader.run(sender));
-    let terms = Terms { caller: partner.principal, stop_on_error: params.stop_on_error, idle: bounds.idle, language };
+    let terms = Terms {
+        caller: partner.principal,
+        stop_on_error: params.stop_on_error,
+        idle: bounds.idle,
+        language,
+    };
     let applier = Applier::new(state, source, terms, replies);
     runtime.spawn(origin::inherit(applier.run(receiver)));
     let mut response =

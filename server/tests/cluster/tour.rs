@@ -71,7 +71,8 @@ impl Tour {
     async fn is_refused_everywhere(&self, token: &str, code: &str) {
         for _ in &self.nodes.up {
             let client = self.client(self.next(), Some(token));
-            until(code, async || client.send(&get("/v1/bookings")).await.unwrap().code() == code).await;
+            until(code, async || client.send(&get("/v1/bookings")).await.unwrap().code() == code)
+                .await;
         }
     }
 
@@ -106,7 +107,8 @@ impl Tour {
         assert_eq!(self.ask(key["key"].as_str(), stream).await.status, 200);
         let other = self.next();
         until("another node knows the last use", async || {
-            self.nodes.call(other, &["key", "list"]).unwrap()["items"][0]["last_used_at"].is_string()
+            self.nodes.call(other, &["key", "list"]).unwrap()["items"][0]["last_used_at"]
+                .is_string()
         })
         .await;
         self.ask(token, Request::delete(format!("{keys}/{}", text(&key["id"])))).await;

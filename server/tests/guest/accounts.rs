@@ -1,11 +1,11 @@
 //! Accounts: registration, sessions, passwords, and the limits on guessing.
 
 use futures_util::future::join_all;
+use holdfast_identity::Password;
 use holdfast_identity::limits::{
     FAILURES_PER_NETWORK_MAX, MAILS_PER_HOUR_MAX, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN,
     SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX,
 };
-use holdfast_identity::Password;
 use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
@@ -45,12 +45,17 @@ async fn an_address_gets_one_account_however_many_ask_at_once() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refresh_token_that_is_used_twice_ends_its_session_and_no_other() {
     let house = House::open().await;
-    let (first, other) = (house.register(ANN).await, house.device(house.sign_in(ANN, PASSWORD).await));
+    let (first, other) =
+        (house.register(ANN).await, house.device(house.sign_in(ANN, PASSWORD).await));
     let second = house.device(house.refresh(&first).await);
     let third = house.device(house.refresh(&second).await);
     // Knowing the id of a session is not enough to end it.
     let forged = format!("{}{:032}", &first.refresh_token.as_str().unwrap()[..52], 0);
-    house.nobody().auth("refresh", json!({"refresh_token": forged})).await.refuses(401, "auth.revoked");
+    house
+        .nobody()
+        .auth("refresh", json!({"refresh_token": forged}))
+        .await
+        .refuses(401, "auth.revoked");
     third.caller.get("/v1/me").await.expect(200);
     house.refresh(&first).await.refuses(401, "auth.refresh_reused");
     house.refresh(&third).await.refuses(401, "auth.revoked");
@@ -72,7 +77,11 @@ async fn sessions_end_by_signing_out_by_number_and_by_time() {
     assert_eq!([&listed["items"][0]["current"], &listed["items"][1]["current"]], [true, false]);
     let mut newest = house.device(house.sign_in(ANN, PASSWORD).await);
     others[0].caller.send(Request::post("/v1/auth/logout")).await.expect(204);
-    house.nobody().auth("logout", json!({"refresh_token": others[1].refresh_token})).await.expect(204);
+    house
+        .nobody()
+        .auth("logout", json!({"refresh_token": others[1].refresh_token}))
+        .await
+        .expect(204);
     for ended in [&oldest, &others[0], &others[1]] {
         ended.caller.get("/v1/bookings").await.refuses(401, "auth.revoked");
     }
@@ -120,7 +129,9 @@ async fn a_reset_works_once_within_an_hour_and_ends_sessions_and_the_lock_out() 
     let house = House::open().await;
     let (ann, nobody) = (house.register(ANN).await, house.nobody());
     let forgot = |email| nobody.auth("password/forgot", json!({"email": email}));
-    let reset = |token| nobody.auth("password/reset", json!({"token": token, "password": "a new password"}));
+    let reset = |token| {
+        nobody.auth("password/reset", json!({"token": token, "password": "a new password"}))
+    };
     for _ in 0..=MAILS_PER_HOUR_MAX {
         assert_eq!(forgot(ANN).await.expect(202).body, forgot(NOBODY).await.expect(202).body);
     }
@@ -141,9 +152,11 @@ async fn a_reset_works_once_within_an_hour_and_ends_sessions_and_the_lock_out() 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_password_needs_the_old_one_and_ends_the_other_sessions() {
     let house = House::open().await;
-    let (here, there) = (house.register(ANN).await, house.device(house.sign_in(ANN, PASSWORD).await));
+    let (here, there) =
+        (house.register(ANN).await, house.device(house.sign_in(ANN, PASSWORD).await));
     // Thai keyboards write the vowel am as one character or as two.
-    let change = |old| here.caller.auth("password/change", json!({"old": old, "new": "ส้มต\u{e33}ปูม้า"}));
+    let change =
+        |old| here.caller.auth("password/change", json!({"old": old, "new": "ส้มต\u{e33}ปูม้า"}));
     change("a wrong one").await.refuses(401, "auth.invalid_credentials");
     change(PASSWORD).await.expect(204);
     here.caller.get("/v1/me").await.expect(200);
@@ -159,7 +172,8 @@ async fn an_address_is_verified_by_a_mail_in_the_users_language() {
     let before = ann.get("/v1/me").await;
     assert_eq!(before.body["email_verified"], false);
     let change = || {
-        let request = Request::new(Method::PATCH, "/v1/me").if_match(before.header("etag").unwrap());
+        let request =
+            Request::new(Method::PATCH, "/v1/me").if_match(before.header("etag").unwrap());
         ann.send(request.json(&json!({"language": "th", "name": "แอน"})))
     };
     assert_eq!(change().await.expect(200).body["name"], "แอน");

@@ -94,7 +94,8 @@ impl House {
         let genesis = Genesis { horizon_nights: HORIZON_NIGHTS_DEFAULT, quota };
         node.submit(Command::plain(Verb::Genesis(genesis)), None).await.unwrap();
         let cluster = data_dir.identity().cluster_id.clone();
-        let config = Config { data_dir: dir.path().to_owned(), limits: Shares::LOAD, ..Config::default() };
+        let config =
+            Config { data_dir: dir.path().to_owned(), limits: Shares::LOAD, ..Config::default() };
         let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
         let app = App::new(node, &secrets.deployment_key, payments(&time));

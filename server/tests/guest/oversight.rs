@@ -34,7 +34,10 @@ async fn a_new_name_waits_for_the_admin_who_approves_exactly_what_they_read() {
     let first = propose("Sand").await;
     assert_eq!([propose("Sand").await, propose("Sea").await], [&*first; 2], "it keeps its place");
     let shown = page(&house.nobody(), &hotel).await.body;
-    assert_eq!((&shown["name"]["en"], &shown["stars"], shown.get("change")), (&json!("Sea"), &json!(4), None));
+    assert_eq!(
+        (&shown["name"]["en"], &shown["stars"], shown.get("change")),
+        (&json!("Sea"), &json!(4), None)
+    );
     let second = propose("Cheap").await;
     decide(&house, &format!("{first}/approve"), json!({})).await.refuses(404, "change.not_found");
     let waiting = &house.admin().get("/v1/admin/changes").await.body["items"][0];
@@ -46,7 +49,10 @@ async fn a_new_name_waits_for_the_admin_who_approves_exactly_what_they_read() {
     rename(&partner, &hotel, "Sea", 5).await.expect(200);
     decide(&house, &format!("{third}/approve"), json!({})).await.expect(200);
     let own = page(&partner, &hotel).await.body;
-    assert_eq!((&own["name"]["en"], &own["stars"], own.get("change")), (&json!("Shore"), &json!(5), None));
+    assert_eq!(
+        (&own["name"]["en"], &own["stars"], own.get("change")),
+        (&json!("Shore"), &json!(5), None)
+    );
     assert_eq!(rename(&house.admin(), &hotel, "Bay", 5).await.body["name"]["en"], "Bay");
     house.close().await;
 }
@@ -54,7 +60,8 @@ async fn a_new_name_waits_for_the_admin_who_approves_exactly_what_they_read() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
     let house = House::open().await;
-    let (sea, bad) = (house.hotel("Sea", (1, 5), |_| {}).await, house.hotel("Bad", (1, 5), |_| {}).await);
+    let (sea, bad) =
+        (house.hotel("Sea", (1, 5), |_| {}).await, house.hotel("Bad", (1, 5), |_| {}).await);
     let (partner, guest) = (house.partner("chain"), house.guest("ann"));
     let stay = sea.hold("2027-01-10", "2027-01-11", 1);
     let booking = guest.books("stay", &stay).await.id();
@@ -66,7 +73,9 @@ async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
     guest.post("/v1/holds", "more", &stay).await.expect(404);
     rename(&partner, &sea, "Sea", 1).await.refuses(403, "partner.suspended");
     partner.post(&format!("/v1/bookings/{booking}/check-in"), "in", &json!({})).await.expect(200);
-    decide(&house, &format!("hotels/{}/approve", sea.id), json!({})).await.refuses(409, "partner.state");
+    decide(&house, &format!("hotels/{}/approve", sea.id), json!({}))
+        .await
+        .refuses(409, "partner.state");
     decide(&house, &format!("hotels/{}/suspend", bad.id), json!({})).await.expect(200);
     decide(&house, &format!("{organisation}/approve"), json!({})).await.expect(200);
     guest.holds("more", &stay).await;
@@ -78,7 +87,8 @@ async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
 async fn a_hotel_goes_to_an_approved_organisation_with_its_bookings() {
     let house = House::open().await;
     let (hotel, seller) = (house.hotel("Sea", (1, 5), |_| {}).await, house.partner("chain"));
-    let booking = house.guest("ann").books("stay", &hotel.hold("2027-02-01", "2027-02-02", 1)).await;
+    let booking =
+        house.guest("ann").books("stay", &hotel.hold("2027-02-01", "2027-02-02", 1)).await;
     let (buyer, id) = house.founder("buyer@example.com").await;
     let pending = house.admin().get("/v1/admin/partners?status=pending").await.body;
     assert_eq!(pending["items"], json!([buyer.caller.get("/v1/partner").await.body]));

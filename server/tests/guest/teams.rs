@@ -57,7 +57,8 @@ async fn an_organisation_keeps_an_owner_even_if_two_remove_each_other() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invitation_does_not_open_an_existing_account() {
     let house = House::open().await;
-    let (ann, bob) = (house.register("ann@example.com").await, house.register("bob@example.com").await);
+    let (ann, bob) =
+        (house.register("ann@example.com").await, house.register("bob@example.com").await);
     let door = house.invite(&house.partner("chain"), "ann@example.com", "staff").await;
     let guessed = house.nobody().auth(&door, json!({"password": "a new password"})).await;
     guessed.refuses(401, "auth.invalid_credentials");
@@ -117,7 +118,11 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
         for (needed, request) in &doors {
             let status = key.send(request.clone()).await.status;
             let may = [scope, "any"].contains(needed);
-            assert!(status != 401 && may == (status != 403), "{scope} {}: {status}", request.path());
+            assert!(
+                status != 401 && may == (status != 403),
+                "{scope} {}: {status}",
+                request.path()
+            );
         }
     }
     house.close().await;
@@ -139,7 +144,10 @@ async fn an_api_key_is_shown_for_an_hour_to_retries_alone_and_expires() {
     assert_eq!((&late["id"], late.get("key")), (&made["id"], None));
     house.bearer(text).get("/v1/hotels").await.expect(200);
     let listed = &owner.get(KEYS).await.body["items"][0];
-    assert_eq!((&listed["last_used_at"], listed.get("key")), (&json!("2027-01-10T04:00:00+00:00"), None));
+    assert_eq!(
+        (&listed["last_used_at"], listed.get("key")),
+        (&json!("2027-01-10T04:00:00+00:00"), None)
+    );
     house.wait(3_600);
     house.bearer(text).get("/v1/hotels").await.refuses(401, "auth.expired");
     owner.post(KEYS, "past", &body).await.refuses(422, "instant.invalid");
@@ -162,7 +170,10 @@ async fn revoking_a_key_ends_its_open_stream() {
     assert_eq!(send(1).await["status"], "applied");
     house.partner("chain").delete(&format!("{KEYS}/{id}")).await.expect(204);
     let end = send(2).await;
-    assert_eq!((&end["summary"]["code"], &end["summary"]["last_seq"]), (&json!("auth.revoked"), &json!(1)));
+    assert_eq!(
+        (&end["summary"]["code"], &end["summary"]["last_seq"]),
+        (&json!("auth.revoked"), &json!(1))
+    );
     drop((upload, download));
     house.close().await;
 }

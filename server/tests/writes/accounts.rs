@@ -60,7 +60,8 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
         "email/verify" => own(204).says(json!({"token": world.mailed(&email, "hfv_")})),
         "email/resend" => own(202),
         "invitations/{token}/accept" => {
-            let (stranger, (_, path)) = (Who(Role::Guest, unique("guest")), world.invitation().await);
+            let (stranger, (_, path)) =
+                (Who(Role::Guest, unique("guest")), world.invitation().await);
             Case::new(operation, &stranger, path, 200).says(json!({"password": PASSWORD}))
         }
         "PATCH /v1/me" => {
@@ -68,7 +69,12 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
         }
         "DELETE /v1/me/sessions/{id}" => {
             let listed = world.does(&user, Request::get("/v1/me/sessions")).await;
-            new(operation, &user, listed.json::<Value>().unwrap()["items"][0]["id"].as_str().unwrap(), 204)
+            new(
+                operation,
+                &user,
+                listed.json::<Value>().unwrap()["items"][0]["id"].as_str().unwrap(),
+                204,
+            )
         }
         _ => unknown(operation),
     }
@@ -105,7 +111,8 @@ pub async fn of_organisations(world: &World<'_>, operation: &str) -> Case {
 
 pub async fn of_oversight(world: &World<'_>, operation: &str) -> Case {
     let about = |id: &str| new(operation, &admin(), id, 200);
-    let other = world.posts(&Who(Role::Partner, unique("other")), "/v1/hotels", &hotel_body(3)).await;
+    let other =
+        world.posts(&Who(Role::Partner, unique("other")), "/v1/hotels", &hotel_body(3)).await;
     let other = other.field("partner_id").unwrap();
     let change = async || {
         let (hotel, mut body) = (world.whole_hotel().await, hotel_body(3));
@@ -120,7 +127,9 @@ pub async fn of_oversight(world: &World<'_>, operation: &str) -> Case {
         "partners/{id}/approve" | "partners/{id}/suspend" => about(&other),
         "hotels/{id}/transfer" => about(&world.draft_hotel().await).says(json!({"partner": other})),
         "changes/{id}/approve" => change().await,
-        "changes/{id}/return" => change().await.says(json!({"reason": "A"})).or(json!({"reason": "B"})),
+        "changes/{id}/return" => {
+            change().await.says(json!({"reason": "A"})).or(json!({"reason": "B"}))
+        }
         _ => unknown(operation),
     }
 }

@@ -167,8 +167,8 @@ impl House {
     pub async fn send(&self, node: u64, who: &Who, request: &Request) -> Reply {
         // A signed-in user goes by their access token.
         if who.1.starts_with("eyJ") {
- return self.send_with(node, Some(&who.1), request).await;
-}
+            return self.send_with(node, Some(&who.1), request).await;
+        }
         let token = self.nodes[&node].state.keys().mint(who.0, &who.1, 3_600).unwrap();
         self.send_with(node, Some(&token), request).await
     }

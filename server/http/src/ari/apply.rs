@@ -217,8 +217,8 @@ impl Applier {
         let mut index = String::new();
         if !lines.is_empty() {
             if let Err(problem) = permission::check_again(&self.terms.caller, &self.state).await {
- return Some(End::of(&problem));
-}
+                return Some(End::of(&problem));
+            }
             match ari::submit(self.state.app(), &self.source, lines).await {
                 Ok(done) => (index, outcomes) = (position_text(done.index), done.made.to_vec()),
                 Err(error) => return Some(End::of(&error.into())),

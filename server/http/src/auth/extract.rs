@@ -121,7 +121,9 @@ async fn verify_patiently(
     let first = verify(token, state);
     let may_change = match &first {
         Ok(principal) => is_in_doubt(principal, needs, state),
-        Err(problem) => [Refused::Revoked, Refused::UnknownKey].iter().any(|it| it.code() == problem.code),
+        Err(problem) => {
+            [Refused::Revoked, Refused::UnknownKey].iter().any(|it| it.code() == problem.code)
+        }
     };
     if !may_change {
         return first;

@@ -3,6 +3,7 @@
 //! It owns the only way by which a command reaches the log ([`App::submit`]).
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::civil::LogTimeMs;
@@ -32,6 +33,8 @@ struct Inner {
     in_flight: InFlight,
     payments: Payments,
     hotel_names: HotelNames,
+    /// When the lack of a leader was last logged.
+    warned_s: AtomicU64,
 }
 
 /// The use cases of one principal. Each module adds its own: `app.on_behalf_of(&guest).hold(…)`.
@@ -82,7 +85,7 @@ impl App {
     pub fn new(node: Node, deployment_key: &[u8; 32], payments: Payments) -> Self {
         let sealer = Sealer::new(deployment_key);
         let (in_flight, hotel_names) = (InFlight::new(), HotelNames::new());
-        Self(Arc::new(Inner { node, sealer, in_flight, payments, hotel_names }))
+        Self(Arc::new(Inner { node, sealer, in_flight, payments, hotel_names, warned_s: 0.into() }))
     }
 
     /// What this principal can do.
@@ -180,11 +183,15 @@ impl App {
             Ok(Err(error)) => error.to_string(),
             Err(elapsed) => elapsed.to_string(),
         };
-        tracing::warn!(
-            why,
-            "no leader confirmed this node's state in time: a write was answered 503 and changed \
-             nothing"
-        );
+        let now_s = clock::wall_clock_s();
+        // Relaxed: it publishes nothing, and only keeps the log to a line a second.
+        if self.0.warned_s.swap(now_s, Ordering::Relaxed) != now_s {
+            tracing::warn!(
+                why,
+                "no leader confirmed this node's state in time: writes, and requests with a session \
+                 or an API key, are answered 503 and change nothing"
+            );
+        }
         Err(Error::Unavailable(Unavailable::NotConfirmed))
     }
 

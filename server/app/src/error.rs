@@ -33,6 +33,10 @@ pub enum Error {
     PersonalTooLong,
     /// The hotel's status does not allow the requested one.
     HotelStatus(Option<Decided>),
+    /// The caller's session has ended since the request began.
+    Revoked,
+    /// An organisation that waits for approval has used up its writes.
+    PendingWrites,
     /// The status of the partner organisation does not allow it.
     PartnerStatus(partners::Status),
     /// Guests could not book the hotel; these are missing.

@@ -43,3 +43,9 @@ pub const TRANSACTION_ATTEMPTS_MAX: usize = 64;
 
 /// Ids that a list takes from the registry at a time.
 pub const REGISTRY_IDS_AT_ONCE: usize = 256;
+
+/// Organisations that wait for approval; approving or suspending one makes room.
+pub const PARTNERS_PENDING_MAX: usize = 1_000;
+
+/// Requests that an organisation may send to change something before it is approved.
+pub const PENDING_WRITES_MAX: u32 = 300;

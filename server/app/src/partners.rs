@@ -14,6 +14,7 @@ use holdfast_engine::registry::{Note, Topic};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::catalogue::ready;
 use crate::error::{Error, Thing};
+use crate::limits::{PARTNERS_PENDING_MAX, PENDING_WRITES_MAX};
 use crate::registry::{Row, Table, Transaction};
 
 /// The status of an organisation.
@@ -31,9 +32,11 @@ pub struct Organisation {
     pub status: Status,
 }
 
-/// Exists until an organisation is first approved.
+/// Exists until an organisation is first approved or suspended.
 #[derive(Encode, Decode)]
-struct Application;
+struct Application {
+    writes: u32,
+}
 
 /// Exists while an organisation is suspended.
 #[derive(Encode, Decode)]
@@ -79,6 +82,24 @@ impl App {
         Ok(Organisation { partner: Partner::clone(&partner), status: self.partner_status(id) })
     }
 
+    /// Counts a request of a pending organisation. Anybody can found one, so it must not be able to
+    /// fill a partner's shares.
+    pub async fn count_pending_write(&self, id: PartnerId) -> Result<(), Error> {
+        let counted = self.transact(|transaction| {
+            match transaction.get(id.0)? {
+                Some(Application { writes: PENDING_WRITES_MAX.. }) => {
+                    return Err(Error::PendingWrites);
+                }
+                Some(Application { writes }) => {
+                    transaction.put(id.0, &Application { writes: writes + 1 })
+                }
+                None => {}
+            }
+            Ok(())
+        });
+        counted.await.map(drop)
+    }
+
     pub fn partner_status(&self, id: PartnerId) -> Status {
         Status::of(self.has_row::<Application>(id.0), self.has_row::<Suspension>(id.0))
     }
@@ -99,7 +120,6 @@ impl OnBehalfOf<'_> {
                 });
                 transaction.along(Along::Resume { partner: id, hotels });
             }
-            transaction.remove::<Application>(id.0);
             transaction.remove::<Suspension>(id.0);
             Ok(())
         });
@@ -139,6 +159,7 @@ impl OnBehalfOf<'_> {
             }
             let note = Note::new(Topic::Partner, &id, status.name()).of(id);
             transaction.note(note.changed(before.name(), status.name()));
+            transaction.remove::<Application>(id.0);
             change(transaction)
         });
         Ok(applied.await?.with(Organisation { status, ..organisation }))
@@ -146,9 +167,11 @@ impl OnBehalfOf<'_> {
 }
 
 /// Adds an organisation that waits for approval.
-pub fn apply(transaction: &mut Transaction<'_>, id: PartnerId, name: &str) {
-    transaction.put(id.0, &Application);
+pub fn apply(transaction: &mut Transaction<'_>, id: PartnerId, name: &str) -> Result<(), Error> {
+    transaction.check_room::<Application>(PARTNERS_PENDING_MAX)?;
+    transaction.put(id.0, &Application { writes: 0 });
     transaction.along(Along::AddPartner(AddPartner { id, name: name.to_owned() }));
+    Ok(())
 }
 
 pub(crate) fn check_approved(

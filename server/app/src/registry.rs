@@ -8,7 +8,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::registry::{Key, Note, Record, Value};
-use holdfast_engine::{Command, Idempotency, Outcome, Principal, Verb};
+use holdfast_engine::{Code, Command, Idempotency, Outcome, Principal, Verb};
 
 use crate::app::{App, Applied, Done, OnBehalfOf};
 use crate::error::{Error, Unavailable};
@@ -26,7 +26,7 @@ pub enum Table {
     Addresses = 6,
     Sessions = 7,
     Failures = 8,
-    MailsSent = 9,
+    Tallies = 9,
     Teams = 10,
     Invitations = 11,
     ApiKeys = 12,
@@ -83,6 +83,24 @@ impl Transaction<'_> {
     /// Names who acts, once that is known.
     pub fn by(&mut self, principal: Principal) {
         self.command.principal = Some(principal);
+    }
+
+    /// Names the caller, whose session must last until the transaction is applied: a request can be
+    /// kept waiting on purpose.
+    pub fn by_caller(&mut self, caller: &crate::principal::Principal) -> Result<(), Error> {
+        self.by(caller.acting());
+        let Some(session) = caller.session() else { return Ok(()) };
+        let key = Key { table: Table::Sessions as u8, id: session.0 };
+        let version = self.app.reader().registry().version(key).ok_or(Error::Revoked)?;
+        self.command.expected.push((key, Some(version)));
+        Ok(())
+    }
+
+    /// Refuses if a table has `most` records. Concurrent transactions can exceed that a little.
+    pub fn check_room<R: Row>(&self, most: usize) -> Result<(), Error> {
+        let reader = self.app.reader();
+        let has_room = reader.registry().count(R::TABLE as u8) < most;
+        has_room.then_some(()).ok_or_else(|| Error::judged(Code::CapacityReached.into(), reader))
     }
 
     /// Sets what [`Applied::answer`] returns. It is stored in the log: no secrets, no personal data.
@@ -188,7 +206,7 @@ impl OnBehalfOf<'_> {
             return Ok(applied);
         }
         let attempt = self.app.attempt(key, |transaction| {
-            transaction.by(self.acting());
+            transaction.by_caller(self.principal)?;
             decide(transaction)
         });
         Ok(attempt.await?.1)

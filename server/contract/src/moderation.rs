@@ -45,6 +45,14 @@ pub struct ListingView {
     pub lon: f64,
 }
 
+/// Which state of a hotel is approved.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ApprovalBody {
+    /// The hotel's `version` that you have read. If the partner has changed it since, the reply is 412.
+    pub version: Option<u32>,
+}
+
 /// Why a change is returned.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

@@ -17,9 +17,11 @@ mod streams;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use holdfast_app::ari::Source;
+use holdfast_app::partners::Status;
 use holdfast_app::{origin, waits};
 use holdfast_contract::ari::{Line, ReplyLine, SourceView};
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_engine::ids::PartnerId;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use serde::Deserialize;
 use tokio::time::timeout;
@@ -35,6 +37,7 @@ use super::query::Query;
 use super::reply::Reply;
 use super::{body, language};
 use crate::auth::Partner;
+use crate::auth::extract::Lasting;
 use crate::limits::ARI_SOURCE_CHARS_MAX;
 use crate::state::AppState;
 
@@ -100,7 +103,10 @@ pub async fn stream_lines(
     let language = language::asked(&request);
     let pace = pace_of(request.extensions());
     let streams = state.streams();
-    let place = streams.open(partner.org)?;
+    // Anybody can found an organisation, so all pending ones have one share in common.
+    let is_pending = state.app().partner_status(partner.org) == Status::Pending;
+    let place = streams.open(if is_pending { PartnerId(0) } else { partner.org })?;
+    let permission = Lasting::of(&request)?;
     let bounds = Bounds { idle: pace.line, ..Bounds::default() };
     let (sender, receiver) = ahead::queue(bounds.ahead_lines, bounds.ahead_bytes);
     let mut reader = LineReader::new(request.into_body(), encoding, bounds, streams.clone());
@@ -111,12 +117,8 @@ pub async fn stream_lines(
     let (replies, body) = replies::channel(&bounds, place);
     let runtime = state.shared_runtime().clone();
     runtime.spawn(reader.run(sender));
-    let terms = Terms {
-        caller: partner.principal,
-        stop_on_error: params.stop_on_error,
-        idle: bounds.idle,
-        language,
-    };
+    let terms =
+        Terms { permission, stop_on_error: params.stop_on_error, idle: bounds.idle, language };
     let applier = Applier::new(state, source, terms, replies);
     runtime.spawn(origin::inherit(applier.run(receiver)));
     let mut response =

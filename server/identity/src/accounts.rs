@@ -1,15 +1,16 @@
 //! Registration, changes of one's own account, and what operators do to accounts.
 
-use holdfast_app::Done;
 use holdfast_app::catalogue::check_version;
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::Transaction;
+use holdfast_app::{Done, random};
 use holdfast_engine::ids::UserId;
 
 use crate::lockout::{Claim, Failures};
 use crate::passwords::Hash;
 use crate::sealed::Sealed;
 use crate::sessions::SignedIn;
+use crate::tally::Counted;
 use crate::users::{Account, Address, Profile, Standing, User};
 use crate::{Error, Identity, Network, Password, teams};
 
@@ -23,6 +24,7 @@ impl Identity {
     ) -> Result<Done<SignedIn>, Error> {
         let password = self.hash(password, from).await?;
         let done = self.app.transact(|transaction| {
+            self.count(transaction, Counted::Registrations(from))?;
             let user = self.new_user(transaction, profile, password)?;
             self.begin_session(transaction, user, from, false)
         });
@@ -52,6 +54,7 @@ impl Identity {
             address,
             profile: Sealed::new(self.app.sealer(), id.0, profile),
             password,
+            reset_salt: random::bits(),
             sessions: Vec::new(),
             networks: Vec::new(),
         };
@@ -134,7 +137,7 @@ impl Identity {
     ) -> Result<Done<Account>, Error> {
         let changed = self.app.transact(|transaction| {
             let mut user = User::get(transaction, id)?;
-            transaction.by(by.acting());
+            transaction.by_caller(by)?;
             change(transaction, &mut user)?;
             user.put(transaction);
             self.opened(user)

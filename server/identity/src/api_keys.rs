@@ -127,7 +127,7 @@ impl Identity {
             transaction.put(key.partner.0, &team);
             transaction.remove::<ApiKey>(id.0);
             transaction.remove::<Seed>(id.0);
-            transaction.by(caller.acting());
+            transaction.by_caller(caller)?;
             transaction.note(Note { before: Some(key.scopes()), ..key.note("revoked") });
             Ok(())
         });

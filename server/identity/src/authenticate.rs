@@ -7,7 +7,6 @@ use std::sync::Arc;
 use holdfast_app::principal::{Credential, Principal};
 
 use crate::Identity;
-use crate::api_keys::ApiKey;
 use crate::keys::Refused;
 use crate::limits::REVOCATION_DELAY_MAX;
 use crate::secret::Purpose;
@@ -20,20 +19,8 @@ impl Identity {
             return self.verify_api_key(token).map(Arc::new);
         }
         let principal = self.keys().verify(token)?;
-        self.check_standing(&principal).map(|()| principal)
-    }
-
-    /// Refuses a principal whose session or API key has ended since it was authenticated.
-    pub fn check_standing(&self, principal: &Principal) -> Result<(), Refused> {
-        let stands = match principal.credential {
-            Credential::Token => true,
-            Credential::Session { id, .. } => self.app.has_row::<Session>(id.0),
-            Credential::ApiKey(_) if principal.expires_s <= self.app.now_ms().0 / 1_000 => {
-                return Err(Refused::Expired);
-            }
-            Credential::ApiKey(_) => self.app.has_row::<ApiKey>(principal.user.0),
-        };
-        if stands { Ok(()) } else { Err(Refused::Revoked) }
+        let has_ended = principal.session().is_some_and(|id| !self.app.has_row::<Session>(id.0));
+        if has_ended { Err(Refused::Revoked) } else { Ok(principal) }
     }
 
     /// Whether this node may have missed a revocation for longer than is promised. Then it must

@@ -22,8 +22,9 @@ pub enum Error {
     /// A token from a mail is wrong, used or expired.
     MailToken,
     PasswordRequired,
-    /// Too many mails were requested for this address.
-    TooManyMails {
+    /// It can be done `most` times an hour.
+    TooOften {
+        most: u16,
         retry_after_s: u32,
     },
     /// The user is an admin, or belongs to an organisation.

@@ -11,10 +11,10 @@ use crate::api_keys::{ApiKey, Draft, Seed};
 use crate::keys::PublicKey;
 use crate::lockout::Failures;
 use crate::passwords::Hash;
-use crate::recovery::MailsSent;
 use crate::rotation::SigningKeys;
 use crate::sealed::Sealed;
 use crate::sessions::Session;
+use crate::tally::Tally;
 use crate::teams::{Invitation, Invitee, Team};
 use crate::users::{Address, Language, Profile, Rank, Standing, User};
 
@@ -38,11 +38,12 @@ fn accounts_keep_their_layout() {
         address: 5,
         profile: Sealed::default(),
         password: Hash::DECOY,
+        reset_salt: 8,
         sessions: vec![SessionId(6)],
         networks: vec![Network(7)],
     };
     let head = (1u128, 2u32, (1u32, 3u128, 1u32), true, false, 4u64, 5u128, SEALED);
-    stored(&user, 5, (head, (19_456u32, 2u32, 0u128, 0u128), vec![6u128], vec![7u64]));
+    stored(&user, 5, (head, (19_456u32, 2u32, 0u128, 0u128), 8u128, vec![6u128], vec![7u64]));
     stored(&Address(UserId(1)), 6, 1u128);
     let session = Session {
         id: SessionId(1),
@@ -55,7 +56,7 @@ fn accounts_keep_their_layout() {
     };
     stored(&session, 7, (1u128, 2u128, 3u64, 4u64, true, 5u64, 6u128));
     stored(&Failures(vec![(Network(1), LogTimeMs(2))]), 8, vec![(1u64, 2u64)]);
-    stored(&MailsSent { count: 1, until_ms: LogTimeMs(2) }, 9, (1u8, 2u64));
+    stored(&Tally { count: 1, until_ms: LogTimeMs(2) }, 9, (1u16, 2u64));
     let profile =
         Profile { email: "a".into(), name: Some("b".into()), language: Language::English };
     assert_eq!(encode(&profile), encode(&("a", Some("b"), 1u32)));

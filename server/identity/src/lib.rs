@@ -22,6 +22,7 @@ pub mod rotation;
 mod sealed;
 mod secret;
 pub mod sessions;
+mod tally;
 pub mod teams;
 pub mod users;
 

@@ -34,7 +34,7 @@ pub const PASSWORD_CHARS_MAX: usize = 256;
 pub const HASHES_AT_ONCE_MAX: usize = 8;
 /// Passwords that wait to be hashed; more get 503.
 pub const HASHES_WAITING_MAX: usize = 128;
-/// Of those, how many may come from one client address.
+/// Of those, how many may come from one client address; one while the queue is half full.
 pub const HASHES_PER_NETWORK_MAX: usize = 32;
 /// How much lower the priority of hashing is than that of requests, as a nice value.
 pub const HASH_NICE: i32 = 10;
@@ -53,7 +53,11 @@ pub const RESET_MS: u64 = 3_600_000;
 /// A token to verify an address, and an invitation, are valid for 7 days; in milliseconds.
 pub const INVITATION_MS: u64 = 7 * 86_400_000;
 /// Mails of one kind that can be requested for one address within an hour.
-pub const MAILS_PER_HOUR_MAX: u8 = 5;
+pub const MAILS_PER_HOUR_MAX: u16 = 5;
+/// Accounts that one client address can create within an hour.
+pub const REGISTRATIONS_PER_HOUR_MAX: u16 = 1_000;
+/// Refreshes of one session within an hour.
+pub const REFRESHES_PER_HOUR_MAX: u16 = 240;
 /// Mails that stay in the outbox when it is pruned; older ones, and expired ones, are deleted.
 pub const OUTBOX_MAILS_MAX: usize = 100_000;
 /// How often the outbox is pruned.

@@ -33,8 +33,8 @@ impl Mail<'_> {
         let Self { id, to, token, .. } = *self;
         let (subject, text) = self.words();
         let (language, closing) = match self.language {
-            English => ("en", "If you did not expect this mail, you can ignore it."),
-            Thai => ("th", "หากคุณไม่ได้เป็นผู้ขอ ไม่ต้องดำเนินการใด ๆ"),
+            English => ("en", "If you did not expect this mail, do not use the token."),
+            Thai => ("th", "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้"),
         };
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");

@@ -81,7 +81,8 @@ impl Hasher {
     fn enqueue(&self, from: Network) -> Result<Queued<'_>, Error> {
         let mut queue = self.queue.lock();
         let own = queue.iter().filter(|network| **network == from).count();
-        if queue.len() >= HASHES_WAITING_MAX || own >= HASHES_PER_NETWORK_MAX {
+        let share = if queue.len() < HASHES_WAITING_MAX / 2 { HASHES_PER_NETWORK_MAX } else { 1 };
+        if queue.len() >= HASHES_WAITING_MAX || own >= share {
             return Err(BUSY);
         }
         queue.push(from);
@@ -159,8 +160,8 @@ mod tests {
     fn the_queue_is_bounded_for_one_network_and_for_all() {
         let hasher = Hasher::new();
         let fill = |network| std::iter::from_fn(|| hasher.enqueue(Network(network)).ok()).collect();
-        let queued: Vec<Vec<_>> = (0..9).map(fill).collect();
-        assert_eq!(queued[0].len(), HASHES_PER_NETWORK_MAX);
+        let queued: Vec<Vec<_>> = (0..99).map(fill).collect();
+        assert_eq!([queued[0].len(), queued[50].len()], [HASHES_PER_NETWORK_MAX, 1]);
         assert_eq!(queued.iter().map(Vec::len).sum::<usize>(), HASHES_WAITING_MAX);
         drop(queued);
         assert!(hasher.queue.lock().is_empty());

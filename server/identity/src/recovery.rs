@@ -3,50 +3,34 @@
 //! Their tokens carry their expiry and are not stored. **Invariant:** asking for a reset takes the
 //! same steps and gets the same answer, whether or not the address has an account.
 
-use holdfast_app::Done;
-use holdfast_app::registry::{Row, Table, Transaction};
-use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::codec::{self, Decode, Encode};
+use holdfast_app::registry::Transaction;
+use holdfast_app::{Done, random};
 use holdfast_engine::ids::UserId;
 
-use crate::limits::{INVITATION_MS, MAILS_PER_HOUR_MAX, RESET_MS};
-use crate::lockout::{Failures, seconds_until};
+use crate::limits::{INVITATION_MS, RESET_MS};
+use crate::lockout::Failures;
 use crate::mail::{Kind, Mail};
 use crate::secret::{Purpose, Secret};
+use crate::tally::{Counted, Tally};
 use crate::users::{Account, User};
 use crate::{Error, Identity, Network, Password};
 
-/// Mails of one kind to one address. It lasts as long as the first token to reset a password, so
-/// a user whom others have used up the count for always has a mail that works.
-#[derive(Encode, Decode)]
-pub struct MailsSent {
-    pub count: u8,
-    pub until_ms: LogTimeMs,
-}
-
-impl Row for MailsSent {
-    const TABLE: Table = Table::MailsSent;
-
-    fn expires_ms(&self) -> Option<LogTimeMs> {
-        Some(self.until_ms)
-    }
-}
-
 impl Identity {
-    /// Sends a token to reset the password, if the address has an account and few such mails.
+    /// Sends a token to reset the password, if the address has an account and few such mails. If
+    /// others have used up the count, those mails are valid until it starts again.
     pub async fn forgot_password(&self, email: &str, from: Network) -> Result<(), Error> {
         // Anybody can ask, so a log entry must cost as much as a sign-in does.
         self.hash(&Password::new(""), from).await?;
         let address = self.address(email);
-        let counted = self.app.transact(|it| self.count_mail(it, Purpose::Reset, address));
+        let counted = self.app.transact(|it| self.count(it, Counted::ResetMails(address)));
         match counted.await {
-            Err(Error::TooManyMails { .. }) => return Ok(()),
+            Err(Error::TooOften { .. }) => return Ok(()),
             counted => counted?,
         };
         match self.user_at(address)? {
             Some(user) => {
                 let name = (user.id.0, (self.app.now_ms() + RESET_MS).0);
-                let token = Purpose::Reset.make(self.app.sealer(), name, user.password.salt);
+                let token = Purpose::Reset.make(self.app.sealer(), name, user.reset_salt);
                 self.mail_to(&self.opened(user)?, Kind::Reset, &token).await;
             }
             None => self.outbox.rehearse().await,
@@ -54,8 +38,7 @@ impl Identity {
         Ok(())
     }
 
-    /// Sets a new password, ends all sessions, and lifts the lock-out. The token works once, because
-    /// the new password has another salt.
+    /// Sets a new password, ends all sessions, and lifts the lock-out. All earlier tokens end.
     pub async fn reset_password(
         &self,
         token: &str,
@@ -65,8 +48,10 @@ impl Identity {
         let secret = Purpose::Reset.read(token).ok_or(Error::MailToken)?;
         let password = self.hash(password, from).await?;
         let reset = self.app.transact(|transaction| {
-            let mut user = self.addressee(transaction, &secret, |user| user.password.salt)?;
+            let mut user = self.addressee(transaction, &secret, |user| user.reset_salt)?;
             (user.password, user.is_verified, user.networks) = (password, true, vec![from]);
+            user.reset_salt = random::bits();
+            transaction.remove::<Tally>(self.tally_id(Counted::ResetMails(user.address)));
             user.end_sessions(transaction, None);
             user.put(transaction);
             transaction.remove::<Failures>(user.address);
@@ -96,7 +81,7 @@ impl Identity {
         let account = self.account(user)?;
         if !account.user.is_verified {
             let address = account.user.address;
-            self.app.transact(|it| self.count_mail(it, Purpose::Verification, address)).await?;
+            self.app.transact(|it| self.count(it, Counted::VerificationMails(address))).await?;
             self.mail_verification(&account).await;
         }
         Ok(())
@@ -106,23 +91,6 @@ impl Identity {
         let name = (account.user.id.0, (self.app.now_ms() + INVITATION_MS).0);
         let token = Purpose::Verification.make(self.app.sealer(), name, account.user.address);
         self.mail_to(account, Kind::Verification, &token).await;
-    }
-
-    /// Counts one more mail for `whom`, or refuses it.
-    pub(crate) fn count_mail(
-        &self,
-        transaction: &mut Transaction<'_>,
-        purpose: Purpose,
-        whom: impl Encode,
-    ) -> Result<(), Error> {
-        let id = self.app.sealer().digest(&codec::encode(&("mails", purpose.prefix(), whom)));
-        let now = self.app.now_ms();
-        let sent = transaction.get(id)?.unwrap_or(MailsSent { count: 0, until_ms: now + RESET_MS });
-        if sent.count >= MAILS_PER_HOUR_MAX {
-            return Err(Error::TooManyMails { retry_after_s: seconds_until(sent.until_ms, now) });
-        }
-        transaction.put(id, &MailsSent { count: sent.count + 1, ..sent });
-        Ok(())
     }
 
     async fn mail_to(&self, Account { profile, .. }: &Account, kind: Kind<'_>, token: &str) {

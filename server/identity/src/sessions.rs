@@ -16,6 +16,7 @@ use holdfast_engine::registry::{Note, Topic};
 use crate::limits::{SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX};
 use crate::lockout::Claim;
 use crate::secret::{Purpose, Secret};
+use crate::tally::Counted;
 use crate::users::{Account, Standing, User};
 use crate::{Error, Identity, Network, Password};
 
@@ -102,6 +103,7 @@ impl Identity {
                 session.end(transaction, "revoked_for_reuse");
                 return Ok(None);
             }
+            self.count(transaction, Counted::Refreshes(session.id))?;
             session.generation += 1;
             session.refreshed_ms = self.app.now_ms();
             transaction.put(session.id.0, &session);
@@ -128,7 +130,7 @@ impl Identity {
     pub async fn end_session(&self, caller: &Principal, id: SessionId) -> Result<Done<()>, Error> {
         let ended = self.app.transact(|transaction| {
             let own = transaction.get::<Session>(id.0)?.filter(|it| it.user == caller.user);
-            transaction.by(caller.acting());
+            transaction.by_caller(caller)?;
             own.ok_or(Thing::Session)?.end(transaction, "ended");
             Ok(())
         });

@@ -88,7 +88,7 @@ impl Identity {
             let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
             join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
             user.put(transaction);
-            partners::apply(transaction, id, name);
+            partners::apply(transaction, id, name)?;
             transaction.answer(&id);
             Ok::<_, Error>(())
         });
@@ -104,7 +104,9 @@ impl Identity {
             let rank = others.remove(&id).ok_or(Thing::User)?;
             // A caller without a session has an owner's rights and keeps them.
             let is_last = rank == Rank::Owner && !others.values().any(|it| *it == Rank::Owner);
-            if is_last && caller.session().is_some() {
+            // Somebody else may have founded a pending one in this user's name.
+            let is_pending = self.app.partner_status(partner) == Status::Pending;
+            if is_last && caller.session().is_some() && !is_pending {
                 return Err(Error::LastOwner);
             }
             move_user(transaction, user, Standing::Guest)

@@ -62,6 +62,8 @@ pub struct User {
     pub(crate) address: u128,
     pub(crate) profile: Sealed,
     pub(crate) password: Hash,
+    /// Only a reset replaces it: a thief who changes the password must not end the tokens.
+    pub(crate) reset_salt: u128,
     /// All live sessions, and perhaps some that have ended.
     pub(crate) sessions: Vec<SessionId>,
     /// Where the user has signed in from, newest first.

@@ -140,6 +140,8 @@ async fn a_reset_works_once_within_an_hour_and_ends_sessions_and_the_lock_out() 
     house.wait(3_600);
     reset(house.mailed(ANN, "hfp_")).await.refuses(422, "token.invalid");
     forgot(ANN).await;
+    // A thief who changes the password does not end the token.
+    ann.caller.auth("password/change", json!({"old": PASSWORD, "new": PASSWORD})).await.expect(204);
     join_all((0..FAILURES_PER_NETWORK_MAX).map(|_| house.sign_in(ANN, "a wrong one"))).await;
     reset(house.mailed(ANN, "hfp_")).await.expect(204);
     reset(house.mailed(ANN, "hfp_")).await.refuses(422, "token.invalid");

@@ -105,3 +105,16 @@ async fn a_hotel_goes_to_an_approved_organisation_with_its_bookings() {
     assert_eq!(seller.get("/v1/hotels").await.body["items"], json!([]));
     house.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_admin_who_names_a_version_approves_no_later_one() {
+    let house = House::open().await;
+    let (hotel, partner) = (house.draft_hotel("Sea", (1, 5), |_| {}).await, house.partner("chain"));
+    let read = partner.post(&format!("/v1/hotels/{}/submit", hotel.id), "k", &json!({})).await;
+    let swapped = rename(&partner, &hotel, "Cheap", 3).await;
+    for (seen, status) in [(read, 412), (swapped, 200)] {
+        let body = json!({"version": seen.body["version"]});
+        decide(&house, &format!("hotels/{}/approve", hotel.id), body).await.expect(status);
+    }
+    house.close().await;
+}

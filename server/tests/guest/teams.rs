@@ -1,6 +1,10 @@
 //! The users and API keys of an organisation.
 
 use futures_util::future::join;
+use holdfast_app::limits::PENDING_WRITES_MAX;
+use holdfast_engine::Idempotency;
+use holdfast_identity::Error;
+use holdfast_identity::api_keys::Draft;
 use holdfast_identity::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
@@ -46,6 +50,7 @@ async fn staff_work_on_the_hotels_until_they_are_removed_and_manage_neither_user
 async fn an_organisation_keeps_an_owner_even_if_two_remove_each_other() {
     let house = House::open().await;
     let (one, partner) = house.founder("one@example.com").await;
+    house.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
     remove(&one, &one).await.refuses(409, "partner.last_owner");
     let two = house.colleague(&one.caller, "two@example.com", "owner").await;
     join(remove(&one, &two), remove(&two, &one)).await;
@@ -192,5 +197,34 @@ async fn keys_and_invitations_are_refused_one_past_their_limits() {
             answer.expect(if number < most { 201 } else { 409 });
         }
     }
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_request_that_began_before_its_owner_was_removed_creates_no_key() {
+    let house = House::open().await;
+    let (owner, _) = house.founder("one@example.com").await;
+    let leaving = house.colleague(&owner.caller, "two@example.com", "owner").await;
+    let (identity, tokens) = (house.state.identity(), house.refresh(&leaving).await.body);
+    let admitted = identity.authenticate(tokens["access_token"].as_str().unwrap()).unwrap();
+    remove(&owner, &leaving).await.expect(204);
+    let draft = Draft { name: String::new(), scopes: Vec::new(), expires_ms: None };
+    let late =
+        identity.add_api_key(&admitted, &draft, Idempotency { key: 1, fingerprint: 1 }).await;
+    assert!(matches!(late, Err(Error::App(holdfast_app::Error::Revoked))));
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_pending_organisation_can_write_only_so_often() {
+    let house = House::open().await;
+    let (owner, partner) = house.founder("one@example.com").await;
+    let body = json!({"scopes": ["ari:read"]});
+    for _ in 0..PENDING_WRITES_MAX {
+        owner.caller.post(KEYS, "k", &body).await.expect(201);
+    }
+    owner.caller.post(KEYS, "k", &body).await.refuses(403, "partner.pending");
+    house.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
+    owner.caller.post(KEYS, "k", &body).await.expect(201);
     house.close().await;
 }

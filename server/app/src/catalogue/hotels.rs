@@ -73,15 +73,16 @@ impl OnBehalfOf<'_> {
         hotel(self.app.submit_keyed(key, submit).await.map_err(of_status)?)
     }
 
-    /// Puts a hotel on sale or suspends it; for admins.
+    /// Puts a hotel on sale or suspends it; for admins. If they name a `version`, it must match.
     pub async fn set_hotel_status(
         self,
-        id: HotelId,
+        (id, version): (HotelId, Option<u32>),
         status: HotelStatus,
         key: Idempotency,
     ) -> Result<Done<Arc<Hotel>>, Error> {
         let applied = self.transact(Some(key), |transaction| {
             let hotel = self.own_hotel(id)?;
+            check_version(version, hotel.version)?;
             if status == HotelStatus::Live {
                 partners::check_approved(transaction, hotel.partner)?;
                 ready::check(self.app.reader(), &hotel)?;

@@ -55,9 +55,9 @@ impl From<Error> for Problem {
                 "field.required",
                 "required unless you are signed in with the invited address",
             ),
-            Error::TooManyMails { retry_after_s } => wait(
-                "mail.too_many",
-                "Too many mails were sent to this address; use one of them, or wait.",
+            Error::TooOften { most, retry_after_s } => wait(
+                "auth.too_often",
+                &format!("This can be done at most {most} times an hour; wait."),
                 retry_after_s,
             ),
             Error::NotAGuest => Self::conflict(

@@ -48,6 +48,12 @@ impl From<Error> for Problem {
                 let detail = "The hotel's status does not allow this; read the hotel.";
                 Self::conflict("hotel.state", detail).decided(decided)
             }
+            Error::Revoked => holdfast_identity::keys::Refused::Revoked.into(),
+            Error::PendingWrites => Self::new(
+                StatusCode::FORBIDDEN,
+                "partner.pending",
+                "The organisation can change nothing more until an admin has approved it.",
+            ),
             Error::PartnerStatus(status) => Self::conflict(
                 "partner.state",
                 format!("The organisation's status is `{}`; approve it first.", status.name()),

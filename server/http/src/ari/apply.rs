@@ -19,7 +19,7 @@ use super::ahead::Queued;
 use super::bounds::idle_for;
 use super::lines::Input;
 use super::replies::Replies;
-use crate::auth::{Principal, permission};
+use crate::auth::extract::Lasting;
 use crate::body;
 use crate::body::Read;
 use crate::limits::{
@@ -28,14 +28,13 @@ use crate::limits::{
 use crate::state::AppState;
 
 /// Options of a stream.
-#[derive(Debug, Clone)]
 pub struct Terms {
     /// Stop at the first rejected line.
     pub stop_on_error: bool,
     /// Maximum time without an accepted line.
     pub idle: Duration,
-    /// The stream ends when this caller is revoked or suspended.
-    pub caller: std::sync::Arc<Principal>,
+    /// The stream ends with it.
+    pub permission: Lasting,
     /// The language of the results.
     pub language: Language,
 }
@@ -216,7 +215,7 @@ impl Applier {
         let mut outcomes = Vec::new();
         let mut index = String::new();
         if !lines.is_empty() {
-            if let Err(problem) = permission::check_again(&self.terms.caller, &self.state).await {
+            if let Err(problem) = self.terms.permission.check(&self.state).await {
                 return Some(End::of(&problem));
             }
             match ari::submit(self.state.app(), &self.source, lines).await {

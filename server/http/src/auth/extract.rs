@@ -6,13 +6,14 @@
 use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, Request};
+use holdfast_app::partners::Status;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
 use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 
 use super::keys::Refused;
-use super::permission::{Needs, is_suspended};
+use super::permission::{Needs, status};
 use super::{Principal, Role};
 use crate::arrival::Arrival;
 use crate::state::AppState;
@@ -99,13 +100,38 @@ pub async fn admit(
         Access::Roles(roles) => Some(in_role(headers, extensions, state, roles)?),
         Access::Open | Access::Either => optional(headers, extensions, state)?,
     };
-    needs.check(caller.as_deref(), state)
+    needs.check(caller.as_deref(), state)?;
+    let pending = caller.filter(|it| needs.good_standing && status(it, state) == Status::Pending);
+    if let Some(org) = pending.and_then(|caller| caller.org) {
+        Box::pin(state.app().count_pending_write(org)).await?;
+    }
+    Ok(())
 }
 
-/// Whether entries that this node lacks could revoke the principal, or end its suspension.
+/// The permission of a request that writes for a long time.
+pub struct Lasting {
+    token: String,
+    needs: Needs,
+}
+
+impl Lasting {
+    /// For a request whose path has no placeholders.
+    pub fn of(request: &Request) -> Result<Self, Problem> {
+        let token = bearer(request.headers())?.unwrap_or_default().to_owned();
+        Ok(Self { token, needs: Needs::of(request.method(), request.uri().path()) })
+    }
+
+    /// Refuses if the token has expired or was revoked, or its organisation is suspended.
+    pub async fn check(&self, state: &AppState) -> Result<(), Problem> {
+        let principal = verify_patiently(&self.token, &self.needs, state).await?;
+        self.needs.check(Some(&principal), state)
+    }
+}
+
+/// Whether entries that this node lacks could revoke the principal, or approve its organisation.
 fn is_in_doubt(principal: &Principal, needs: &Needs, state: &AppState) -> bool {
     state.identity().is_behind_for(principal)
-        || needs.good_standing && is_suspended(principal, state)
+        || needs.good_standing && status(principal, state) != Status::Approved
 }
 
 /// Verifies a token after waiting for what this node may lack: a new key of the external issuer, or
@@ -115,10 +141,11 @@ async fn verify_patiently(
     needs: &Needs,
     state: &AppState,
 ) -> Result<Arc<Principal>, Problem> {
-    if let Some(issuer) = state.outside_issuer() {
+    let mut first = verify(token, state);
+    if let Some(issuer) = state.outside_issuer().filter(|_| first.is_err()) {
         issuer.learn_key(token).await?;
+        first = verify(token, state);
     }
-    let first = verify(token, state);
     let may_change = match &first {
         Ok(principal) => is_in_doubt(principal, needs, state),
         Err(problem) => {

@@ -17,7 +17,7 @@ pub struct Needs {
     pub scopes: &'static [Scope],
     /// Staff may not use it.
     pub owner: bool,
-    /// A suspended organisation may not use it.
+    /// A suspended organisation may not use it, and a pending one only so often.
     pub good_standing: bool,
     /// It has no meaning with an external issuer.
     pub own_accounts: bool,
@@ -64,32 +64,18 @@ impl Needs {
             Credential::Session { is_owner: false, .. } if self.owner => {
                 Err(Problem::forbidden("This operation is for owners of the organisation."))
             }
-            _ if self.good_standing => check_not_suspended(caller, state),
+            _ if self.good_standing && status(caller, state) == Status::Suspended => {
+                let detail = "The organisation is suspended; contact the marketplace.";
+                Err(Problem::new(StatusCode::FORBIDDEN, "partner.suspended", detail))
+            }
             _ => Ok(()),
         }
     }
 }
 
-/// For a request that writes for a long time: refuses if the caller has lost the right since it
-/// began.
-pub async fn check_again(caller: &Principal, state: &AppState) -> Result<(), Problem> {
-    if state.identity().is_behind_for(caller) {
-        state.identity().catch_up().await?;
-    }
-    state.identity().check_standing(caller)?;
-    check_not_suspended(caller, state)
-}
-
-pub(super) fn is_suspended(caller: &Principal, state: &AppState) -> bool {
-    caller.org.is_some_and(|org| state.app().partner_status(org) == Status::Suspended)
-}
-
-fn check_not_suspended(caller: &Principal, state: &AppState) -> Result<(), Problem> {
-    if is_suspended(caller, state) {
-        let detail = "The organisation is suspended; contact the marketplace.";
-        return Err(Problem::new(StatusCode::FORBIDDEN, "partner.suspended", detail));
-    }
-    Ok(())
+/// The status of the caller's organisation; callers without one count as approved.
+pub fn status(caller: &Principal, state: &AppState) -> Status {
+    caller.org.map_or(Status::Approved, |org| state.app().partner_status(org))
 }
 
 /// By the fixed parts of the path after `/v1`.

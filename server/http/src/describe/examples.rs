@@ -113,6 +113,7 @@ fn of_accounts(path: &str) -> Option<Value> {
         "/v1/auth/password/reset" => json!({"token": secret("hfp"), "password": password}),
         "/v1/auth/email/verify" => json!({"token": secret("hfv")}),
         "/v1/auth/invitations/{token}/accept" => json!({"password": password}),
+        "/v1/admin/hotels/{id}/approve" => json!({}),
         "/v1/me" => json!({"language": "th"}),
         "/v1/partner" => json!({"name": "Andaman Resorts"}),
         "/v1/partner/invitations" => json!({"email": "malee@example.com", "role": "staff"}),

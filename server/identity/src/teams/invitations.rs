@@ -21,6 +21,7 @@ use crate::mail::{Kind, Mail};
 use crate::sealed::Sealed;
 use crate::secret::Purpose;
 use crate::sessions::SignedIn;
+use crate::tally::Counted;
 use crate::users::{Language, Profile, Rank, Standing, User};
 use crate::{Error, Identity, Network, Password};
 
@@ -111,7 +112,7 @@ impl Identity {
             }
         }
         check_room(team.invitations.len(), INVITATIONS_MAX)?;
-        self.count_mail(transaction, Purpose::Invitation, (partner, address))?;
+        self.count(transaction, Counted::Invitations(partner, address))?;
         let (id, expires_ms) = (InvitationId(self.mint()), self.app.now_ms() + INVITATION_MS);
         let invitation = Invitation {
             id,
@@ -147,7 +148,7 @@ impl Identity {
         let withdrawn = self.app.transact(|transaction| {
             let own =
                 transaction.get::<Invitation>(id.0)?.filter(|it| Some(it.partner) == caller.org);
-            transaction.by(caller.acting());
+            transaction.by_caller(caller)?;
             own.ok_or(Thing::Invitation)?.end(transaction, "withdrawn");
             Ok(())
         });
@@ -171,6 +172,7 @@ impl Identity {
             if sender.is_some_and(|sender| sender.standing != owner || sender.is_locked) {
                 return Err(Thing::Invitation.into());
             }
+            caller.map(|caller| transaction.by_caller(caller)).transpose()?;
             transaction.by(user.acting());
             open.end(transaction, "accepted");
             user.is_verified = true;

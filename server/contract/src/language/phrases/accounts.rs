@@ -11,7 +11,8 @@ super::phrases! {
     "The session or key has ended" => "เซสชันหรือคีย์สิ้นสุดแล้ว";
     "Change not found" => "ไม่พบคำขอแก้ไข";
     "Invitation not found" => "ไม่พบคำเชิญ";
-    "Too many mails" => "ส่งอีเมลบ่อยเกินไป";
+    "Requested too often" => "ทำรายการบ่อยเกินไป";
+    "The organisation awaits approval" => "องค์กรอยู่ระหว่างรออนุมัติ";
     "The last owner cannot leave" => "นำเจ้าของคนสุดท้ายออกไม่ได้";
     "The organisation is not approved" => "องค์กรยังไม่ได้รับการอนุมัติ";
     "The organisation is suspended" => "องค์กรถูกระงับ";
@@ -34,8 +35,10 @@ super::phrases! {
         => "ไม่ถูกต้อง ถูกใช้ไปแล้ว หรือหมดอายุ โปรดขออีเมลฉบับใหม่";
     "required unless you are signed in with the invited address"
         => "ต้องระบุ เว้นแต่เข้าสู่ระบบด้วยอีเมลที่ได้รับเชิญแล้ว";
-    "Too many mails were sent to this address; use one of them, or wait."
-        => "ส่งอีเมลไปยังที่อยู่นี้หลายฉบับแล้ว โปรดใช้ฉบับที่ได้รับหรือรอสักครู่";
+    "This can be done at most {most} times an hour; wait."
+        => "ทำรายการนี้ได้ไม่เกิน {most} ครั้งต่อชั่วโมง โปรดรอสักครู่";
+    "The organisation can change nothing more until an admin has approved it."
+        => "องค์กรจะแก้ไขข้อมูลเพิ่มได้เมื่อผู้ดูแลระบบอนุมัติแล้ว";
     "The user is an admin or already belongs to an organisation."
         => "ผู้ใช้นี้เป็นผู้ดูแลระบบหรือสังกัดองค์กรอยู่แล้ว";
     "An organisation needs an owner; invite another one first."

@@ -27,18 +27,21 @@ super::codes! {
     ["auth.revoked", 401] "The session or key has ended"
         "The session has ended, or the refresh token or API key is wrong or was revoked."
         "Sign in again, or create another API key.";
+    ["auth.too_often", 429] "Requested too often"
+        "Mails to one address, registrations from one network and refreshes of one session are limited per hour."
+        "Wait for the time in `Retry-After`.";
     ["change.not_found", 404] "Change not found"
         "No change with this id waits: it was decided, or the partner has replaced it."
         "List the changes again.";
     ["invitation.not_found", 404] "Invitation not found"
         "The invitation is wrong, used, expired or withdrawn, or its sender is no longer an owner."
         "Ask an owner for a new one.";
-    ["mail.too_many", 429] "Too many mails"
-        "Several mails of this kind went to the address within an hour."
-        "Use one of them, or wait for the time in `Retry-After`.";
     ["partner.last_owner", 409] "The last owner cannot leave"
         "The organisation would have no owner."
         "Invite another owner first.";
+    ["partner.pending", 403] "The organisation awaits approval"
+        "The organisation has sent as many changes as it may before it is approved."
+        "Wait for the approval.";
     ["partner.state", 409] "The organisation is not approved"
         "The organisation is pending or suspended, so it cannot have a hotel on sale or receive one."
         "Approve the organisation first.";

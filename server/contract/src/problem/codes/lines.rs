@@ -71,10 +71,13 @@ super::codes! {
         "`as_of_version` is later than any version that exists."
         "Send the version that came with the inventory you read.";
     ["auth.expired"] "The token has expired"
-        "The API key has expired; the stream was ended."
-        "Continue with another key after the source's last `seq`.";
+        "The token or API key has expired; the stream was ended."
+        "Continue with another one after the source's last `seq`.";
     ["auth.revoked"] "The session or key has ended"
         "The session has ended or the API key was revoked; the stream was ended."
+        "Continue with another token after the source's last `seq`.";
+    ["auth.unknown_key"] "Unknown signing key"
+        "The key that signed the token was revoked; the stream was ended."
         "Continue with another token after the source's last `seq`.";
     ["capacity.reached"] "The deployment is full"
         "The deployment has reached its limit for nights with restrictions."

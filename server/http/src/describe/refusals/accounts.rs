@@ -18,7 +18,7 @@ pub fn codes(method: &str, path: &str, security: &[Value]) -> Vec<&'static [&'st
     let is_for_partners =
         |it: &Value| it["bearer"] == json!([]) || it["bearer"] == json!(["partner"]);
     if needs.good_standing && security.iter().any(is_for_partners) {
-        groups.push(&["partner.suspended"]);
+        groups.push(&["partner.pending", "partner.suspended"]);
     }
     if needs.own_accounts {
         groups.push(&["auth.external"]);
@@ -28,15 +28,17 @@ pub fn codes(method: &str, path: &str, security: &[Value]) -> Vec<&'static [&'st
 
 fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
     match (method, path) {
-        (_, "/v1/auth/register") => vec![&TEXT, &["auth.email_taken", "email.invalid"]],
+        (_, "/v1/auth/register") => {
+            vec![&TEXT, &["auth.email_taken", "auth.too_often", "email.invalid"]]
+        }
         (_, "/v1/auth/token") => vec![&PASSWORD, &["email.invalid"]],
-        (_, "/v1/auth/refresh") => vec![&["auth.refresh_reused", "auth.revoked"]],
+        (_, "/v1/auth/refresh") => vec![&["auth.refresh_reused", "auth.revoked", "auth.too_often"]],
         (_, "/v1/auth/logout") => vec![&["session.not_found"]],
         (_, "/v1/auth/password/change") => vec![&PASSWORD, &TEXT, &["user.not_found"]],
         (_, "/v1/auth/password/forgot") => vec![&["email.invalid"]],
         (_, "/v1/auth/password/reset") => vec![&TEXT, &["auth.disabled", "token.invalid"]],
         (_, "/v1/auth/email/verify") => vec![&["auth.disabled", "token.invalid"]],
-        (_, "/v1/auth/email/resend") => vec![&["mail.too_many", "user.not_found"]],
+        (_, "/v1/auth/email/resend") => vec![&["auth.too_often", "user.not_found"]],
         (_, "/v1/auth/invitations/{token}/accept") => vec![
             &PASSWORD,
             &TEXT,
@@ -46,11 +48,11 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("patch", "/v1/me") => vec![&TEXT, &["user.not_found"]],
         ("post", "/v1/partner") => vec![&TEXT, &["user.has_role", "user.not_found"]],
         ("get", "/v1/partner") => vec![&["partner.not_found"]],
-        ("post", "/v1/partner/invitations") => vec![&["email.invalid", "mail.too_many"]],
+        ("post", "/v1/partner/invitations") => vec![&["email.invalid", "auth.too_often"]],
         ("post", "/v1/partner/api-keys") => vec![&TEXT, &["instant.invalid", "list.length"]],
         (_, "/v1/partner/users/{id}") => vec![&["partner.last_owner"]],
         (_, "/v1/admin/users") => vec![&["email.invalid", "partner.not_found"]],
-        (_, "/v1/admin/hotels/{id}/approve") => vec![&["partner.state"]],
+        (_, "/v1/admin/hotels/{id}/approve") => vec![&["partner.state", "precondition.failed"]],
         (_, "/v1/admin/hotels/{id}/transfer") => vec![&["partner.not_found", "partner.state"]],
         (_, "/v1/admin/changes/{id}/return") => vec![&TEXT],
         _ => Vec::new(),

@@ -3,6 +3,7 @@
 use axum::extract::State;
 use holdfast_contract::hotel::{HotelView, Status};
 use holdfast_contract::language::Language;
+use holdfast_contract::moderation::ApprovalBody;
 use holdfast_contract::organisation::{TransferBody, partner_id};
 use holdfast_contract::page;
 use holdfast_contract::page::{Page, Paging};
@@ -62,7 +63,7 @@ pub async fn list(
 ///
 /// Puts a pending or suspended hotel on sale. Its organisation must be approved.
 #[utoipa::path(post, path = "/v1/admin/hotels/{id}/approve", tag = "admins",
-    request_body = Option<Empty>,
+    request_body = Option<ApprovalBody>,
     params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
     security(("bearer" = ["admin"])),
     responses((status = 200, body = HotelView), (status = "default", body = Document)))]
@@ -71,11 +72,12 @@ pub async fn approve(
     Admin(principal): Admin,
     Id(id): Id<HotelId>,
     key: IdempotencyKey,
-    _: MaybeJson<Empty>,
+    MaybeJson(body): MaybeJson<ApprovalBody>,
 ) -> Result<Reply, Problem> {
-    let key = key.bind(state.sealer(), &principal, &());
+    let version = body.and_then(|body| body.version);
+    let key = key.bind(state.sealer(), &principal, &version);
     let caller = state.on_behalf_of(&principal);
-    let approved = caller.set_hotel_status(id, HotelStatus::Live, key).await?;
+    let approved = caller.set_hotel_status((id, version), HotelStatus::Live, key).await?;
     Ok(resource(&state, &approved.made).changed(&approved))
 }
 
@@ -96,7 +98,7 @@ pub async fn suspend(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &principal, &());
     let caller = state.on_behalf_of(&principal);
-    let suspended = caller.set_hotel_status(id, HotelStatus::Suspended, key).await?;
+    let suspended = caller.set_hotel_status((id, None), HotelStatus::Suspended, key).await?;
     Ok(resource(&state, &suspended.made).changed(&suspended))
 }
 

@@ -91,7 +91,7 @@ impl App {
                     return Err(Error::PendingWrites);
                 }
                 Some(Application { writes }) => {
-                    transaction.put(id.0, &Application { writes: writes + 1 })
+                    transaction.put(id.0, &Application { writes: writes + 1 });
                 }
                 None => {}
             }

@@ -3,13 +3,14 @@
 //! A position is the log index of the entry and the ordinal of the event within it.
 
 mod position;
+mod replaced;
 
 use std::sync::Arc;
 
 use crate::block::Block;
 use crate::booking::Booking;
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
-use crate::civil::{LogTimeMs, Night};
+use crate::civil::{LogTimeMs, Night, Weekdays};
 use crate::command::Principal;
 use crate::hold::{Hold, Terms};
 use crate::ids::{HoldId, PartnerId, RatePlanIx, RoomTypeIx};
@@ -17,6 +18,8 @@ use crate::promo::Promo;
 use crate::waitlist::Entry;
 
 pub use position::{Position, PositionError};
+pub(crate) use replaced::Runs;
+pub use replaced::{Replaced, Run};
 
 /// One thing that happened.
 #[derive(Debug, Clone)]
@@ -32,6 +35,9 @@ pub enum Event {
         rate_plan: Option<RatePlanIx>,
         from: Night,
         to: Night,
+        days: Weekdays,
+        /// The values before and after.
+        runs: Vec<Run>,
     },
     /// The partner reduced the allotment below what is promised.
     InventoryOversubscribed {

@@ -23,7 +23,7 @@ use holdfast_engine::{Batch, Command, Event, Night, Principal};
 use holdfast_snapshot::feed::record::{
     AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
     Line, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired, RoomType,
-    Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Waiting, Wish, Written,
+    Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values, Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 
@@ -264,6 +264,7 @@ fn sample(kind: Kind) -> What {
             rate_plan: Some(PLAN),
             from: NIGHT,
             to: NIGHT,
+            values: Values::default(),
         }),
         Kind::InventoryOversubscribed => What::InventoryOversubscribed(Oversubscribed {
             room_type: ROOM,
@@ -474,7 +475,7 @@ fn a_change_says_who_did_it_and_what_it_replaced() {
                 assert!(matches!(change.by.role, Role::Partner | Role::Admin), "{change:?}");
                 checked |= 1;
             }
-            What::BookingChanged(booking) => {
+            What::BookingChanged(booking) | What::BookingCancelled(booking) => {
                 let before = booking.before.as_ref().expect("it was there");
                 assert_eq!(before.version + 1, booking.after.version);
                 assert_ne!(change.by.role, Role::System);

@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 
 use super::{Line, LineRefusal};
 use crate::catalogue::{Hotel, RoomType};
-use crate::civil::Night;
-use crate::event::Event;
+use crate::civil::{Night, Weekdays};
+use crate::event::{Event, Run, Runs};
 use crate::ids::RoomTypeIx;
 use crate::inventory::Cell;
 use crate::state::Writer;
@@ -23,12 +23,20 @@ pub(crate) fn close(writer: &mut Writer, hotel: &Hotel, line: &Line) -> Result<b
     for night in line.nights() {
         writer.closures.set(hotel.ix, night, closed);
     }
-    let Line { from, to, .. } = *line;
+    let Line { from, to, days, .. } = *line;
     for &room_type in &hotel.room_types {
-        mark(writer, room_type, line.nights(), closed);
+        let runs = mark(writer, room_type, line.nights(), closed);
         writer.shared.forget_rooms(room_type, from, line.span());
         let (partner, rate_plan) = (hotel.partner, None);
-        writer.events.push(Event::AriChanged { partner, room_type, rate_plan, from, to });
+        writer.events.push(Event::AriChanged {
+            partner,
+            room_type,
+            rate_plan,
+            from,
+            to,
+            days,
+            runs,
+        });
     }
     Ok(true)
 }
@@ -41,16 +49,29 @@ pub(crate) fn inherit(writer: &mut Writer, hotel: &Hotel, room_type: &RoomType) 
     let Some(from) = nights.next() else { return };
     let to = nights.last().unwrap_or(from);
     let (partner, room_type, rate_plan) = (hotel.partner, room_type.ix, None);
-    writer.events.push(Event::AriChanged { partner, room_type, rate_plan, from, to });
+    // A new room type has no earlier values.
+    let (days, runs) = (Weekdays::ALL, Vec::new());
+    writer.events.push(Event::AriChanged { partner, room_type, rate_plan, from, to, days, runs });
 }
 
-fn mark(writer: &Writer, room_type: RoomTypeIx, nights: impl Iterator<Item = Night>, closed: bool) {
-    let Some(row) = writer.shared.cells.row(room_type.0) else { return };
+fn mark(
+    writer: &Writer,
+    room_type: RoomTypeIx,
+    nights: impl Iterator<Item = Night>,
+    closed: bool,
+) -> Vec<Run> {
+    let mut replaced = Vec::new();
+    let Some(row) = writer.shared.cells.row(room_type.0) else { return replaced };
+    let mut runs = Runs::<Cell>::new(&mut replaced);
+    let flag = |closed| Cell(0).with_hotel_closed(closed);
     for night in nights {
         let Some(slot) = row.slot(night) else { continue };
         writer.shared.cells.keep(room_type.0, night, 1);
         // Relaxed load: only the writer stores. Release store: pairs with the readers' Acquire.
-        let cell = Cell(slot.load(Ordering::Relaxed)).with_hotel_closed(closed);
-        slot.store(cell.0, Ordering::Release);
+        let cell = Cell(slot.load(Ordering::Relaxed));
+        slot.store(cell.with_hotel_closed(closed).0, Ordering::Release);
+        runs.note(night, flag(cell.hotel_closed()), flag(closed));
     }
+    runs.finish();
+    replaced
 }

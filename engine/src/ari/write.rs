@@ -11,7 +11,7 @@ use super::{Change, Line, LineRefusal, OnConflict, Rules, Target};
 use crate::catalogue::RatePlan;
 use crate::catalogue::stay_rules::is_below;
 use crate::civil::Night;
-use crate::event::Event;
+use crate::event::{Event, Run, Runs};
 use crate::ids::{RatePlanIx, RoomTypeIx};
 use crate::inventory::{Cell, Row};
 use crate::limits::{OVERBOOK_MAX, ROOMS_PER_CELL_MAX};
@@ -25,6 +25,7 @@ pub(crate) struct Changes {
     cells: bool,
     words: bool,
     overlay: Vec<(Night, DatedRules)>,
+    overlay_runs: Vec<Run>,
     /// Nights that get their first entry in the overlay.
     pub(crate) overlay_more: usize,
 }
@@ -122,7 +123,8 @@ pub(crate) fn check(
     if let Some(rate_plan) = rate_plan {
         changes.words = check_words(shared, line, rate_plan)?;
         if line.change.needs_overlay() {
-            (changes.overlay, changes.overlay_more) = check_overlay(shared, line, rate_plan)?;
+            let runs = Runs::new(&mut changes.overlay_runs);
+            (changes.overlay, changes.overlay_more) = check_overlay(shared, line, rate_plan, runs)?;
         }
     }
     Ok(changes)
@@ -153,19 +155,21 @@ impl Changes {
         !self.cells && !self.words && self.overlay.is_empty()
     }
 
-    /// Stores what was checked. Adds an event for each night whose deficit grows.
-    pub(crate) fn store(&self, shared: &Shared, line: &Line, events: &mut Vec<Event>) {
+    /// Stores what was checked. Adds an event for each night whose deficit grows. Returns the
+    /// values that it replaced.
+    pub(crate) fn store(self, shared: &Shared, line: &Line, events: &mut Vec<Event>) -> Vec<Run> {
+        let mut runs = Vec::new();
         if self.cells
             && let Target::RoomType(room_type) = line.target
             && let Some(row) = shared.cells.row(room_type.0)
         {
             shared.cells.keep(room_type.0, line.from, line.span());
-            store_cells(row, (line, room_type), events);
+            store_cells(row, (line, room_type), events, Runs::new(&mut runs));
             shared.forget_rooms(room_type, line.from, line.span());
         }
-        let Some(rate_plan) = line.rate_plan else { return };
+        let Some(rate_plan) = line.rate_plan else { return runs };
         if !self.words && self.overlay.is_empty() {
-            return;
+            return runs;
         }
         // The overlay first, because flags in the words refer to it.
         if !self.overlay.is_empty() {
@@ -173,20 +177,25 @@ impl Changes {
         }
         if let Some(row) = shared.rates.row(rate_plan.0) {
             shared.rates.keep(rate_plan.0, line.from, line.span());
-            self.store_words(row, line);
+            self.store_words(row, line, Runs::new(&mut runs));
             shared.forget_rates(rate_plan, line.from, line.span());
         }
         // Last, so that a quote made in between has the old version and is made again.
         shared.bump_quote_version(rate_plan);
+        runs.extend(self.overlay_runs);
+        runs
     }
 
-    fn store_words(&self, row: Row<'_, AtomicU64>, line: &Line) {
+    fn store_words(&self, row: Row<'_, AtomicU64>, line: &Line, mut runs: Runs<'_, RateWord>) {
         let patch = word_patch(&line.change);
-        let stored = walk(row, line, |_, slot| {
+        let stored = walk(row, line, |night, slot| {
             // Relaxed load: only the writer stores. Release store: pairs with the readers' Acquire.
-            slot.store(patch.apply(slot.load(Ordering::Relaxed)), Ordering::Release);
+            let before = slot.load(Ordering::Relaxed);
+            slot.store(patch.apply(before), Ordering::Release);
+            runs.note(night, RateWord(before & !patch.keep), RateWord(patch.set));
             Ok(())
         });
+        runs.finish();
         debug_assert!(stored.is_ok(), "storing refuses nothing");
         for (night, rules) in &self.overlay {
             let Some(slot) = row.slot(*night) else { continue };
@@ -201,14 +210,19 @@ fn store_cells(
     row: Row<'_, AtomicU64>,
     (line, room_type): (&Line, RoomTypeIx),
     events: &mut Vec<Event>,
+    mut runs: Runs<'_, Cell>,
 ) {
     let writing = Cells::of(line);
+    // Without promises, which differ from night to night.
+    let settings = Cell(u64::MAX).with_blocked(0).with_held(0).with_sold(0);
+    let written = writing.patch.map_or(settings.0, |patch| !patch.keep);
     let stored = walk(row, line, |night, slot| {
         // Relaxed: only the writer stores.
         let before = Cell(slot.load(Ordering::Relaxed));
         let after = writing.change(before)?;
         // Release: pairs with the readers' Acquire.
         slot.store(after.0, Ordering::Release);
+        runs.note(night, Cell(before.0 & written), Cell(after.0 & written));
         // Most nights have no promises, and so no deficit.
         if after.is_promised() && after.deficit() > before.deficit() {
             let deficit = after.deficit();
@@ -216,6 +230,7 @@ fn store_cells(
         }
         Ok(())
     });
+    runs.finish();
     debug_assert!(stored.is_ok(), "the nights were checked before");
 }
 
@@ -350,6 +365,7 @@ fn check_overlay(
     shared: &Shared,
     line: &Line,
     plan: &RatePlan,
+    mut runs: Runs<'_, DatedRules>,
 ) -> Result<(Vec<(Night, DatedRules)>, usize), LineRefusal> {
     let change = &line.change;
     let known = shared.overlays.of(plan.ix.0);
@@ -380,6 +396,7 @@ fn check_overlay(
         if change.writes_advance() && is_below(max, min) {
             return Err(LineRefusal::MaxBelowMin);
         }
+        runs.note(night, before, after);
         if after != before {
             more += usize::from(before.is_empty());
             entries.push((night, after));
@@ -388,6 +405,7 @@ fn check_overlay(
     if !shared.overlays.has_room_for(more) {
         return Err(LineRefusal::CapacityReached);
     }
+    runs.finish();
     Ok((entries, more))
 }
 

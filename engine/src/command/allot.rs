@@ -276,11 +276,19 @@ impl Allot {
                 }
                 let Writer { shared, events, owners, .. } = writer;
                 let before = shared.overlays.nights_count();
-                changes.store(shared, line, events);
+                let runs = changes.store(shared, line, events);
                 owners.count_overlay(self.partner, before, shared.overlays.nights_count());
-                let Line { rate_plan, from, to, .. } = *line;
+                let Line { rate_plan, from, to, days, .. } = *line;
                 let partner = self.partner;
-                events.push(Event::AriChanged { partner, room_type, rate_plan, from, to });
+                events.push(Event::AriChanged {
+                    partner,
+                    room_type,
+                    rate_plan,
+                    from,
+                    to,
+                    days,
+                    runs,
+                });
                 if let Some(plan) = plan.filter(|_| line.change.price.is_some()) {
                     derived::rewrite_beneath(writer, partner, &plan, (from, to));
                 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::booking::{Booking, Status, fees};
 use crate::codec::{Decode, Encode};
 use crate::command::{Principal, Steps, Stop};
-use crate::event::Event;
+use crate::event::{Before, Event};
 use crate::ids::BookingId;
 use crate::money::Amount;
 use crate::outcome::Outcome;
@@ -52,6 +52,7 @@ impl Steps for Cancel {
     fn apply(&self, (booking, fee): (Arc<Booking>, Amount), writer: &mut Writer) -> Outcome {
         let settlement = booking.settle(fee, writer.now_ms);
         let cancelled = writer.change_status(&booking, Status::Cancelled(settlement));
+        writer.events.push(Event::Before(Before::Booking(booking)));
         writer.events.push(Event::BookingCancelled(Arc::clone(&cancelled)));
         Outcome::Cancelled(cancelled)
     }

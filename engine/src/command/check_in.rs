@@ -41,6 +41,6 @@ impl Steps for CheckIn {
     }
 
     fn apply(&self, booking: Arc<Booking>, writer: &mut Writer) -> Outcome {
-        writer.move_booking(&booking, Status::CheckedIn)
+        writer.move_booking(booking, Status::CheckedIn)
     }
 }

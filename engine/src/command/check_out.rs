@@ -37,6 +37,6 @@ impl Steps for CheckOut {
     }
 
     fn apply(&self, (booking, left): (Arc<Booking>, Departure), writer: &mut Writer) -> Outcome {
-        writer.move_booking(&booking, Status::CheckedOut(left))
+        writer.move_booking(booking, Status::CheckedOut(left))
     }
 }

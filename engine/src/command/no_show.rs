@@ -50,6 +50,6 @@ impl Steps for NoShow {
 
     fn apply(&self, (booking, fee): (Arc<Booking>, Amount), writer: &mut Writer) -> Outcome {
         let settlement = booking.settle(fee, writer.now_ms);
-        writer.move_booking(&booking, Status::NoShow(settlement))
+        writer.move_booking(booking, Status::NoShow(settlement))
     }
 }

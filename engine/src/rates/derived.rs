@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use crate::catalogue::{Derivation, RatePlan, RoomType};
-use crate::civil::Night;
-use crate::event::Event;
+use crate::civil::{Night, Weekdays};
+use crate::event::{Event, Runs};
 use crate::ids::{HotelIx, PartnerId, RatePlanIx};
 use crate::limits::{DERIVATION_DEPTH_MAX, DERIVED_PLANS_MAX};
 use crate::rates::RateWord;
@@ -143,7 +143,9 @@ fn rewrite(
     let Some(derivation) = plan.draft.derived_from else { return false };
     let rows = (shared.rates.row(derivation.parent.0), shared.rates.row(plan.ix.0));
     let (Some(parent), Some(row)) = rows else { return false };
-    let mut changed = false;
+    let mut runs = Vec::new();
+    let mut prices = Runs::<RateWord>::new(&mut runs);
+    let price_of = |word: RateWord| RateWord(word.0 ^ word.without_price().0);
     shared.rates.keep(plan.ix.0, from, to.0.saturating_sub(from.0).saturating_add(1));
     for night in from.until(to.plus(1)) {
         let (Some(parent), Some(slot)) = (parent.slot(night), row.slot(night)) else { continue };
@@ -155,19 +157,21 @@ fn rewrite(
             Some(price) => before.with_price(price),
             None => before.without_price(),
         };
+        prices.note(night, price_of(before), price_of(after));
         if after != before {
-            changed = true;
             // Release: readers see the night whole.
             slot.store(after.0, Ordering::Release);
         }
     }
+    prices.finish();
+    let changed = !runs.is_empty();
     if changed {
         shared.forget_rates(plan.ix, from, to.0.saturating_sub(from.0).saturating_add(1));
         lock(unpriced).remove(&plan.ix);
         // After the words: a quote made in between has the old version, so apply makes it again.
         shared.bump_quote_version(plan.ix);
-        let (room_type, rate_plan) = (plan.room_type, Some(plan.ix));
-        events.push(Event::AriChanged { partner, room_type, rate_plan, from, to });
+        let (room_type, rate_plan, days) = (plan.room_type, Some(plan.ix), Weekdays::ALL);
+        events.push(Event::AriChanged { partner, room_type, rate_plan, from, to, days, runs });
     }
     changed
 }

@@ -8,7 +8,7 @@ use crate::booking::{self, Booking};
 use crate::catalogue::Hotel;
 use crate::civil::Night;
 use crate::command::Principal;
-use crate::event::Event;
+use crate::event::{Before, Event};
 use crate::hold::Terms;
 use crate::ids::{BookingId, RoomTypeIx};
 use crate::outcome::Outcome;
@@ -57,8 +57,13 @@ impl Writer {
     }
 
     /// Changes the booking's status, adds the event and returns the outcome.
-    pub(crate) fn move_booking(&mut self, booking: &Booking, status: booking::Status) -> Outcome {
-        let booking = self.change_status(booking, status);
+    pub(crate) fn move_booking(
+        &mut self,
+        before: Arc<Booking>,
+        status: booking::Status,
+    ) -> Outcome {
+        let booking = self.change_status(&before, status);
+        self.events.push(Event::Before(Before::Booking(before)));
         self.events.push(Event::BookingChanged(Arc::clone(&booking)));
         Outcome::BookingChanged(booking)
     }

@@ -6,6 +6,7 @@
 //! any time.
 
 mod catalogue;
+mod edits;
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;
@@ -16,7 +17,8 @@ use holdfast_engine::{Command, Event, Verb, booking, waitlist};
 
 use super::record::{
     Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Payment,
-    Retired, Rooms, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Waiting, Wish, Written,
+    Retired, Rooms, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values, Waiting, Wish,
+    Written,
 };
 use super::{By, Change, Position, PublicIds, What};
 
@@ -93,7 +95,7 @@ impl PublicIds {
             }
             Event::Booked(booking) => self.booking(booking, None, What::BookingConfirmed)?,
             Event::BookingCancelled(booking) => {
-                self.booking(booking, None, What::BookingCancelled)?
+                self.booking(booking, before, What::BookingCancelled)?
             }
             Event::BookingChanged(booking) => {
                 let what = match booking.status {
@@ -106,14 +108,15 @@ impl PublicIds {
                 self.booking(booking, before, what)?
             }
             Event::WaitlistChanged(entry) => self.waiting(entry)?,
-            &Event::AriChanged { partner, room_type, rate_plan, from, to } => {
+            &Event::AriChanged { partner, room_type, rate_plan, from, to, days, ref runs } => {
                 let (id, hotel) = self.room_type(room_type).ok_or(Unknown)?;
                 let rate_plan = match rate_plan {
                     Some(plan) => Some(self.rate_plan(plan).ok_or(Unknown)?),
                     None => None,
                 };
                 let (hotel, _) = self.at(hotel)?;
-                let written = Written { room_type: id, rate_plan, from, to };
+                let values = Values { days: days.0, edits: edits::of(runs) };
+                let written = Written { room_type: id, rate_plan, from, to, values };
                 ((hotel, Some(partner)), What::InventoryChanged(written))
             }
             &Event::InventoryOversubscribed { room_type, night, deficit } => {

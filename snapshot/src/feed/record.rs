@@ -46,6 +46,11 @@ macro_rules! records {
     )*};
 }
 
+// After the macro, which it uses.
+mod edit;
+
+pub use edit::{AdultsPrice, Edit, Setting, Term, Values};
+
 /// The new version of something, with the old one where it was changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Changed<T> {
@@ -200,14 +205,14 @@ records! {
         version: u32,
     }
 
-    /// A partner wrote rooms or prices of these nights, `to` included. The values are not repeated
-    /// here, because one write may cover millions of nights.
+    /// A partner wrote rooms or prices of these nights, `to` included.
     Written {
         room_type: RoomTypeId,
         /// The plan whose prices or rules were written; none if rooms were written.
         rate_plan: Option<RatePlanId>,
         from: Night,
         to: Night,
+        values: Values,
     }
 
     /// A partner reduced the allotment of a night below the rooms that are already promised.

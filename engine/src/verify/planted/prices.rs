@@ -71,7 +71,8 @@ fn a_parents_price_that_did_not_reach_its_plans_is_found_by_its_entry_alone() {
     set_price(&house, 0, Amount(200_000));
     let (partner, room_type, rate_plan) = (super::PARTNER, RoomTypeIx(0), Some(RatePlanIx(0)));
     let (from, to): (Night, Night) = (NIGHT, NIGHT);
-    let event = Event::AriChanged { partner, room_type, rate_plan, from, to };
+    let (days, runs) = (crate::civil::Weekdays::ALL, Vec::new());
+    let event = Event::AriChanged { partner, room_type, rate_plan, from, to, days, runs };
     house.verifier.after(&house.writer, &[event]);
     let told = house.verifier.findings().iter().map(|it| (it.id.clone(), it.expected.clone()));
     assert_eq!(told.collect::<Vec<_>>(), [(format!("{OFF} derived"), "Some(180000)".to_owned())]);

@@ -30,6 +30,7 @@
 //!   freshness() -> &Freshness        read indexes for linearizable reads, and the state's age
 //!   membership() -> &Membership      the members, changes to them, and transfers of leadership
 //!   change_feed() -> &ChangeFeed     what happened, by position
+//!   questions() -> &Questions        ask other nodes about data outside the log
 //!   snapshots() -> &SnapshotTaker    take a snapshot while writes continue
 //!   backup_log() -> &BackupLog       applied entries, and how long they stay for a backup
 //!   verification() -> &Verification  the state's digest, and a replay that checks every step
@@ -84,8 +85,9 @@ pub use holdfast_snapshot::{LoadError as SnapshotFileError, Meta as SnapshotHead
 pub use log::{Damage, GuardError, GuardLag, LogDamage, LogError};
 pub use member::{Change, ChangeError, MemberRole, MemberStatus};
 pub use node::{
-    BackupLog, ChangeFeed, ConfirmError, FatalError, Freshness, Membership, Node, OpenError, Role,
-    SnapshotTaker, Status, Stuck, Verification, VersionStatus,
+    BackupLog, ChangeFeed, ConfirmError, FatalError, Freshness, Membership, NoAnswer, Node,
+    OpenError, Question, Questions, Role, SnapshotTaker, Status, Stuck, Topic, Verification,
+    VersionStatus,
 };
 pub use options::{Cluster, OnProgress, Options, Progress};
 pub use peer::tls::{TlsError, TlsFiles, node_name};

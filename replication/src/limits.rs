@@ -233,3 +233,10 @@ pub const FEED_BLOCKS_SEARCHED_MAX: usize = 4_096;
 pub const BACKUP_KEEPS_ENTRIES_MAX: u64 = 20_000_000;
 /// Bytes of entries written together while a log is rebuilt from a backup.
 pub const REBUILD_BATCH_BYTES: usize = 4 * 1024 * 1024;
+
+/// Questions of one topic that may wait for a node's answer. Further ones are refused.
+pub const QUESTIONS_QUEUED_MAX: usize = 64;
+/// How long a node waits for the answer to a question.
+pub const QUESTION_WAIT_MAX: Duration = Duration::from_secs(5);
+/// The size of the answer to a question, in bytes.
+pub const ANSWER_BYTES_MAX: usize = 8 * 1024 * 1024;

@@ -14,6 +14,7 @@ mod join;
 mod leadership;
 pub(crate) mod members;
 mod membership;
+mod questions;
 mod raft_log;
 mod recover;
 mod replay;
@@ -40,6 +41,7 @@ pub use backup_log::BackupLog;
 pub use feed::{ChangeFeed, ConfirmError};
 pub use freshness::Freshness;
 pub use membership::Membership;
+pub use questions::{NoAnswer, Question, Questions, Topic};
 pub use snapshots::SnapshotTaker;
 pub use start::OpenError;
 pub use status::{FatalError, Role, Status, Stuck};
@@ -72,6 +74,7 @@ struct Inner {
     backup_log: BackupLog,
     verification: Verification,
     change_feed: ChangeFeed,
+    questions: Questions,
     alarm: tasks::Alarm,
     tasks: Mutex<Option<Tasks>>,
     runtime: Mutex<Option<Runtime>>,
@@ -171,6 +174,11 @@ impl Node {
     /// What happened, for other systems.
     pub fn change_feed(&self) -> &ChangeFeed {
         &self.0.change_feed
+    }
+
+    /// Questions between nodes.
+    pub fn questions(&self) -> &Questions {
+        &self.0.questions
     }
 
     pub fn status(&self) -> Status {

@@ -27,7 +27,7 @@ pub(crate) enum Purpose {
     Entries = 1,
     /// Heartbeats, votes, transfers: small and urgent.
     Pulse = 2,
-    /// Snapshots: large and not urgent.
+    /// Snapshots and questions: large and not urgent.
     Snapshots = 3,
     /// Commands forwarded to the leader, and read indexes.
     Commands = 4,

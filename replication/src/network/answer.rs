@@ -23,6 +23,7 @@ use crate::GroupId;
 use crate::leadership::Leadership;
 use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX};
 use crate::member::ANY_DISK;
+use crate::node::Questions;
 use crate::node::members::Members;
 use crate::payload::Part;
 use crate::peer::listen::{Answers, Caller, Handler, Incoming};
@@ -38,6 +39,7 @@ pub(crate) struct Group {
     pub replica: Arc<Replica>,
     pub members: Arc<Members>,
     pub receiving: Receiving,
+    pub questions: Questions,
 }
 
 /// Answers requests for all groups of this node. Groups are added once they run.
@@ -135,6 +137,9 @@ impl Group {
                 remote_call::write_forwarded(&taken.map(|(place, _)| place))
             }
             RemoteCall::Versions => write_versions(&self.replica.able),
+            RemoteCall::Question { topic, body } => {
+                self.questions.answer(topic, body).await.map_err(text)?
+            }
             RemoteCall::Members => write_members(&self.members.list()),
             RemoteCall::Change(change) => write_changed(&self.members.change(change).await),
         })

@@ -9,6 +9,7 @@
 //!   members    |                                 the members, and how far each one is
 //!   change     | see `members` |
 //!   versions   |                                 the versions that the node has, see `versions`
+//!   question   | topic u8 | length u32, bytes |  for the server; its bytes are the answer
 //! answer
 //!   clock      | wall u64, ms |
 //!   standing   | has a log u8 |
@@ -41,6 +42,7 @@ const FORWARD: u8 = FIRST_METHOD + 3;
 const MEMBERS: u8 = FIRST_METHOD + 4;
 const CHANGE: u8 = FIRST_METHOD + 5;
 const VERSIONS: u8 = FIRST_METHOD + 8;
+const QUESTION: u8 = FIRST_METHOD + 9;
 
 /// A request of one node to another.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,6 +55,10 @@ pub(crate) enum RemoteCall {
     Members,
     Change(Change),
     Versions,
+    Question {
+        topic: u8,
+        body: Bytes,
+    },
 }
 
 /// Whether another node belongs to a cluster.
@@ -78,6 +84,11 @@ impl RemoteCall {
             Self::ReadIndex => out.push(READ_INDEX),
             Self::Members => out.push(MEMBERS),
             Self::Versions => out.push(VERSIONS),
+            Self::Question { topic, body } => {
+                out.extend([QUESTION, *topic]);
+                put_length(body.len(), &mut out);
+                out.put_slice(body);
+            }
             Self::Change(change) => {
                 out.push(CHANGE);
                 members::put_change(change, &mut out);
@@ -102,6 +113,11 @@ impl RemoteCall {
             READ_INDEX => Self::ReadIndex,
             MEMBERS => Self::Members,
             VERSIONS => Self::Versions,
+            QUESTION => {
+                let topic = body.u8()?;
+                let length = usize::try_from(body.u32()?).map_err(|_| Damage::Malformed)?;
+                Self::Question { topic, body: Bytes::copy_from_slice(body.take(length)?) }
+            }
             CHANGE => Self::Change(members::get_change(&mut body)?),
             FORWARD => {
                 let mut commands = Vec::new();
@@ -266,6 +282,7 @@ mod tests {
             RemoteCall::ReadIndex,
             RemoteCall::Members,
             RemoteCall::Versions,
+            RemoteCall::Question { topic: 1, body: Bytes::from_static(b"why") },
         ];
         for ask in short.into_iter().chain([change, forward]) {
             let bytes = ask.write();

@@ -17,6 +17,7 @@ use super::freshness::Freshness;
 use super::leadership::watch_leadership;
 use super::members::Members;
 use super::membership::Membership;
+use super::questions::Questions;
 use super::raft_log::RaftLog;
 use super::recover::Recovered;
 use super::snapshots::SnapshotTaker;
@@ -110,8 +111,9 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
 
     let alarm = Alarm::new();
     let mut others = watch(&alarm, &members, &snapshots, leadership_tx);
+    let questions = Questions::new(members.clone());
     if let Some(listener) = listener {
-        let answering = answering(&alarm, &members, &snapshots);
+        let answering = answering(&alarm, &members, &snapshots, questions.clone());
         others.push(alarm.spawn("listener", listen(listener, accept, me, answering)));
     }
     let forwarder = forwarder(members.clone(), recent);
@@ -133,6 +135,7 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
             archive: archive.clone(),
         },
         change_feed: ChangeFeed { feed, submitter: submitter.clone() },
+        questions,
         submitter,
         replica,
         log,
@@ -180,7 +183,12 @@ fn propose(alarm: &Alarm, log: RaftLog, others: Vec<JoinHandle<()>>) -> Tasks {
 }
 
 /// The handler of requests from other nodes.
-fn answering(alarm: &Alarm, members: &Arc<Members>, snapshots: &SnapshotTaker) -> Arc<Answering> {
+fn answering(
+    alarm: &Alarm,
+    members: &Arc<Members>,
+    snapshots: &SnapshotTaker,
+    questions: Questions,
+) -> Arc<Answering> {
     let answering = Arc::new(Answering::default());
     let alarm = alarm.clone();
     let staged = Box::new(move |index| alarm.raise(FatalError::SnapshotReceived { index }));
@@ -189,6 +197,7 @@ fn answering(alarm: &Alarm, members: &Arc<Members>, snapshots: &SnapshotTaker) -
         replica: replica.clone(),
         members: members.clone(),
         receiving: Receiving { replica, snapshots, staged },
+        questions,
     }));
     answering
 }

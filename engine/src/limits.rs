@@ -203,9 +203,6 @@ pub const TEXT_BYTES_MAX: usize = 16 * 1_024;
 pub const ARI_LINES_MAX: usize = 4_096;
 /// Nights that one replicated ARI command may write, over all its lines.
 pub const ARI_NIGHTS_MAX: usize = 1_048_576;
-/// Runs of equal nights whose old and new values the event of one ARI line lists, for each
-/// calendar. All nodes must use the same value.
-pub const ARI_RUNS_MAX: usize = 32;
 /// Bytes of the name of an ARI source.
 pub const SOURCE_BYTES_MAX: usize = 64;
 /// ARI sources of one deployment.
@@ -217,6 +214,9 @@ pub const BATCH_BYTES_MAX: usize = 64 * 1_024 * 1_024;
 
 // No command reads what follows: any build may change it.
 
+/// Runs of equal nights whose old and new values the event of one ARI line lists, for each
+/// calendar. All nodes must use the same value.
+pub const ARI_RUNS_MAX: usize = 32;
 /// Horizon of a deployment whose operator configures none, in nights.
 pub const HORIZON_NIGHTS_DEFAULT: u16 = 730;
 /// Longest stay of a hotel that sets none, in nights.

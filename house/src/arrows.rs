@@ -11,17 +11,21 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 15] = [
+pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
     ("replication", &["engine", "snapshot"]),
     ("replication/simulation", &["engine", "snapshot"]),
     ("server/app", &["engine", "replication"]),
-    ("server/contract", &["engine", "replication", "app"]),
+    ("server/audit", &["engine", "snapshot", "replication"]),
+    ("server/contract", &["engine", "replication", "app", "audit"]),
     ("server/objects", &["snapshot"]),
-    ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
-    ("server/http", &["engine", "snapshot", "replication", "app", "contract", "objects", "backup"]),
+    ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
+    (
+        "server/http",
+        &["engine", "snapshot", "replication", "app", "contract", "objects", "backup", "audit"],
+    ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "http", "tools"]),
     (
@@ -34,6 +38,7 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
             "contract",
             "objects",
             "backup",
+            "audit",
             "http",
             "tools",
             "testkit",

@@ -22,6 +22,8 @@ use crate::peer::Purpose;
 pub enum Topic {
     /// A node's refusals, and its part of the overview.
     Inspection = 1,
+    /// Segments of the audit trail.
+    Audit = 2,
 }
 
 /// Why a node gave no answer.

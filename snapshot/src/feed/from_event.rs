@@ -13,7 +13,7 @@ use holdfast_engine::command::Origin;
 use holdfast_engine::event::Before;
 use holdfast_engine::hold::{self, Terms};
 use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
-use holdfast_engine::{Command, Event, Verb, booking, waitlist};
+use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
 
 use super::record::{
     Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Payment,
@@ -285,7 +285,12 @@ fn is_consequence(event: &Event) -> bool {
 }
 
 fn by(command: &Command) -> By {
-    let by = command.verb.principal().map_or(By::SYSTEM, By::from);
+    let principal = match &command.verb {
+        // A partner's first request adds it.
+        Verb::AddPartner(add) if command.origin.is_some() => Some(Principal::Partner(add.id.0)),
+        verb => verb.principal(),
+    };
+    let by = principal.map_or(By::SYSTEM, By::from);
     match command.origin.as_deref() {
         None => by,
         Some(&Origin { door, address, trace, actor, .. }) => {

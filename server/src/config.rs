@@ -9,6 +9,7 @@ use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use holdfast_audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
 use holdfast_backup::settings as backup;
 use holdfast_engine::limits::{
     ARCHIVE_DAYS_DEFAULT, ARCHIVE_DAYS_MAX, ARCHIVE_DAYS_MIN, HORIZON_NIGHTS_MAX,
@@ -58,6 +59,8 @@ pub struct Config {
     /// Use the same value on all nodes of a cluster. Default 4,096. In a file: `max_mib` under
     /// `[feed]`.
     pub feed_max_mib: u64,
+    /// The same for the audit trail. Default 16,384. In a file: `max_mib` under `[audit]`.
+    pub audit_max_mib: u64,
     /// Whether one guest may hold at most a quarter of the available rooms of a room type on a
     /// night (but always one room). Fixed when the data directory is created. `None` uses the fixed
     /// value, or `false` for a new directory.
@@ -107,6 +110,7 @@ impl Default for Config {
             archive_after_days: ARCHIVE_DAYS_DEFAULT,
             log_kept: LOG_KEPT_ENTRIES_DEFAULT,
             feed_max_mib: FEED_BYTES_DEFAULT / MIB,
+            audit_max_mib: AUDIT_BYTES_DEFAULT / MIB,
             cell_share: None,
             log_format: LogFormat::Auto,
             log_filter: LOG_FILTER_DEFAULT.to_owned(),
@@ -142,7 +146,9 @@ struct File {
     #[serde(default)]
     snapshots: FileSnapshots,
     #[serde(default)]
-    feed: FileFeed,
+    feed: FileSize,
+    #[serde(default)]
+    audit: FileSize,
     #[serde(default)]
     limits: shares::File,
     cluster: Option<cluster::File>,
@@ -163,7 +169,7 @@ struct FileSnapshots {
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct FileFeed {
+struct FileSize {
     max_mib: Option<u64>,
 }
 
@@ -213,6 +219,8 @@ pub enum Error {
     ArchiveDays { found: u16 },
     #[error("feed.max_mib is {found}; it must be at least {}", FEED_BYTES_MIN / MIB)]
     FeedMax { found: u64 },
+    #[error("audit.max_mib is {found}; it must be at least {}", AUDIT_BYTES_MIN / MIB)]
+    AuditMax { found: u64 },
     #[error("invalid log filter `{filter}`: {message}")]
     Filter { filter: String, message: String },
     #[error("http and ops both use {address}; give them different ports")]
@@ -278,6 +286,7 @@ impl Config {
         take(&mut self.archive_after_days, file.archive.after_days);
         take(&mut self.log_kept, file.snapshots.log_kept);
         take(&mut self.feed_max_mib, file.feed.max_mib);
+        take(&mut self.audit_max_mib, file.audit.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
@@ -304,6 +313,9 @@ impl Config {
         }
         if self.feed_max_mib < FEED_BYTES_MIN / MIB {
             return Err(Error::FeedMax { found: self.feed_max_mib });
+        }
+        if self.audit_max_mib < AUDIT_BYTES_MIN / MIB {
+            return Err(Error::AuditMax { found: self.audit_max_mib });
         }
         if self.http == self.ops && self.http.port() != 0 {
             return Err(Error::SameAddress { address: self.http });
@@ -385,6 +397,15 @@ mod tests {
         assert_eq!(Config::default().log_kept, 16_384);
         let (_dir, path) = file("[snapshots]\nlog_kept = 0\n");
         assert_eq!(Config::load(Some(&path), &Flags::default()).unwrap().log_kept, 0);
+    }
+
+    #[test]
+    fn an_audit_trail_of_64_mib_is_accepted_and_one_of_63_refused() {
+        for (mib, good) in [(63, false), (64, true)] {
+            let (_dir, path) = file(&format!("[audit]\nmax_mib = {mib}\n"));
+            let loaded = Config::load(Some(&path), &Flags::default());
+            assert_eq!(loaded.is_ok_and(|it| it.audit_max_mib == mib), good, "{mib}");
+        }
     }
 
     #[test]

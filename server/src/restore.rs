@@ -17,9 +17,9 @@ use holdfast_snapshot::backup::{Hash, Manifest, Segment};
 use crate::config::Cluster;
 use crate::data_dir::restored::{Restored, Role, deployment_key};
 use crate::limits::BACKUP_SEGMENTS_AHEAD;
-use holdfast_backup::plan;
 use holdfast_backup::plan::{At, Plan};
 use holdfast_backup::survey::Survey;
+use holdfast_backup::{audit, plan};
 use holdfast_objects::Place;
 
 /// What to restore, and where.
@@ -80,6 +80,9 @@ pub async fn restore(asked: &Asked, tell: impl Fn(&str)) -> anyhow::Result<Made>
         }
         tell(&format!("reading {} segments of the log", plan.segments.len()));
         making.log(asked, plan, &survey).await?;
+        tell("fetching the audit trail");
+        let log_dirs: Vec<_> = making.nodes.iter().map(|(node, _)| node.log_dir()).collect();
+        audit::restore(&asked.from, index, &log_dirs, &tell).await?;
         return making.finish(asked);
     }
     bail!("{} cannot be restored: {}", asked.at, failed.join("; "))

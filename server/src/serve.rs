@@ -15,6 +15,7 @@ use futures_util::FutureExt;
 use holdfast_app::App;
 use holdfast_app::payment::Payments;
 use holdfast_app::payment::lapsed::Lapsed;
+use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_backup::keeper::Keeper;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
@@ -54,6 +55,8 @@ pub enum Error {
     Threads(std::io::Error),
     #[error(transparent)]
     Open(OpenError),
+    #[error(transparent)]
+    Audit(#[from] holdfast_audit::Error),
     #[error("{0} (to accept this, run `holdfast serve --accept-loss` once)")]
     Lost(OpenError),
     #[error(
@@ -139,22 +142,30 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let node = Node::open(options).await.map_err(Error::of_open)?;
     let ready = async {
         data_dir.log_is_made()?;
-        if config.cluster.is_none() { configure(&node, &config).await } else { Ok(()) }
+        let audit = Audit::open(&node, &audit_options(&config, &data_dir))?;
+        if config.cluster.is_none() {
+            configure(&node, &config).await?;
+        }
+        Ok(audit)
     };
-    if let Err(error) = ready.await {
-        node.shutdown().await;
-        return Err(error);
-    }
+    let audit = match ready.await {
+        Ok(audit) => audit,
+        Err(error) => {
+            node.shutdown().await;
+            return Err(error);
+        }
+    };
     let cluster_id = data_dir.identity().cluster_id.clone();
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, Payments::mock());
-    let state = AppState::new(app, lanes, config.doors(), &cluster_id, secrets);
+    let state = AppState::new(app, audit, lanes, config.doors(), &cluster_id, secrets);
     let config = Arc::new(config);
 
     let addresses = Addresses { http: http.address(), ops: ops.address() };
     let (stop, stopping) = watch::channel(false);
     let (fail, failed) = watch::channel(None);
     let mut listeners = vec![
+        tokio::spawn(state.audit().clone().run(stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()
@@ -220,6 +231,11 @@ fn place_of_backup(config: &Config) -> Result<Option<(Place, config::Backup)>, E
     let place = Place::open(&settings.to, true);
     let place = place.map_err(|error| Error::Backup(format!("{error:#}")))?;
     Ok(Some((place, settings)))
+}
+
+fn audit_options(config: &Config, data_dir: &DataDir) -> AuditOptions {
+    let bytes_max = config.audit_max_mib.saturating_mul(MIB);
+    AuditOptions { log_dir: data_dir.log_dir(), bytes_max, after_loss: config.accept_loss }
 }
 
 fn options(config: &Config, data_dir: &DataDir, lapsed: &Lapsed) -> Options {

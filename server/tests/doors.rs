@@ -4,6 +4,10 @@
 
 #[path = "doors/ari.rs"]
 mod ari;
+#[path = "doors/audit.rs"]
+mod audit;
+#[path = "doors/audit_copies.rs"]
+mod audit_copies;
 #[path = "doors/auth.rs"]
 mod auth;
 #[path = "doors/catalogue.rs"]

@@ -161,6 +161,7 @@ impl Lost {
         let source = Source {
             place: Place::open(&place(&self.dir), true)?,
             node: self.node.clone(),
+            audit: None,
             cluster: CLUSTERS[0],
             keys: Hash(key_name(&[KEY; KEY_BYTES])),
         };

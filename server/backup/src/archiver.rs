@@ -7,6 +7,7 @@
 
 use anyhow::Context;
 use holdfast_app::{clock, random};
+use holdfast_audit::Audit;
 use holdfast_replication::backup::{SegmentError, StoredEntry};
 use holdfast_replication::{Node, SnapshotError};
 use holdfast_snapshot::backup::{
@@ -71,6 +72,8 @@ pub struct Done {
 pub struct Source {
     pub place: Place,
     pub node: Node,
+    /// `None` for a node that keeps no audit trail.
+    pub audit: Option<Audit>,
     /// Identifies the deployment; a standalone node has one too.
     pub cluster: u128,
     /// Identifies the key that decrypts guests' data.
@@ -281,6 +284,9 @@ impl Source {
             anyhow::Ok((meta, std::fs::File::open(&path)?))
         };
         let (meta, file) = open().context("cannot read the snapshot").map_err(Error::Upload)?;
+        if let Some(audit) = &self.audit {
+            crate::audit::write(audit, &self.place, meta.index).await?;
+        }
         let name = snapshot_name(meta.index, random::bits() as u64);
         let (bytes, contents) = self.place.put_file(&name, file).await.map_err(Error::Upload)?;
         let manifest = Manifest {

@@ -8,6 +8,7 @@
 //! manifest names it.
 
 pub mod archiver;
+pub mod audit;
 pub mod keeper;
 pub mod limits;
 pub mod plan;

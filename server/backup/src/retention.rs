@@ -32,7 +32,7 @@ pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
     let newest = manifests.len().saturating_sub(1);
     let aged = manifests.iter().take(newest).take_while(|(_, it)| old(it.written_ms, keep)).count();
     let kept = manifests.split_off(aged);
-    let mut gone = 0;
+    let mut gone = crate::audit::sweep(place, now).await?;
     for (name, manifest) in manifests {
         place.remove(&name).await?;
         place.remove(&manifest.name).await?;

@@ -69,6 +69,8 @@ pub async fn verify(
             }
         }
     }
+    tell("reading the audit trail");
+    wrong.extend(crate::audit::verify(place).await?);
     let last = state.replay.and_then(|replay| replay.last().map(|last| (last, replay.digest())));
     Ok(Verified { survey, snapshots, entries: state.entries, last, wrong })
 }

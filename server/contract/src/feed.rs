@@ -110,7 +110,7 @@ impl From<&FeedStatus> for Feed {
     }
 }
 
-fn json(value: Value) -> Json {
+pub(crate) fn json(value: Value) -> Json {
     match value {
         Value::Nothing => Json::Null,
         Value::Flag(flag) => flag.into(),

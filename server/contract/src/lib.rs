@@ -5,6 +5,7 @@
 //! refuses the resulting command for its format.
 
 pub mod ari;
+pub mod audit;
 pub mod block;
 pub mod booking;
 pub mod calendar;

@@ -4,6 +4,7 @@
 //! A door's extractor decides who may use it. **Invariant:** something that the caller may not see
 //! gets the same answer as something that does not exist.
 
+pub mod audit;
 pub mod blocks;
 pub mod bookings;
 pub mod calendar;
@@ -61,7 +62,7 @@ impl<V: Serialize> Resource<V> {
 
 /// Operations of guests, partners and admins, in this order, which the API description keeps.
 pub fn router() -> OpenApiRouter<AppState> {
-    guests().merge(partners()).merge(admins())
+    guests().merge(partners()).merge(admins()).merge(audit::router())
 }
 
 fn guests() -> OpenApiRouter<AppState> {

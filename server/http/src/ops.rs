@@ -14,6 +14,7 @@ use axum::extract::{FromRequestParts, Request, State};
 use axum::middleware::{Next, from_extractor_with_state, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
+use holdfast_contract::audit::AuditParams;
 use holdfast_contract::problem::{Problem, Unrendered};
 use holdfast_replication::VersionStatus;
 use http::request::Parts;
@@ -72,7 +73,7 @@ pub struct VersionInForce {
 
 /// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
 /// others.
-const CALLS: [(&str, Method, &[&str]); 13] = [
+const CALLS: [(&str, Method, &[&str]); 14] = [
     ("/v1/ops/status", Method::GET, &[]),
     ("/v1/ops/members", Method::GET, &[]),
     ("/v1/ops/members", Method::POST, &[]),
@@ -82,11 +83,17 @@ const CALLS: [(&str, Method, &[&str]); 13] = [
     ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
     ("/v1/ops/snapshot", Method::POST, &[]),
     ("/v1/ops/digest", Method::GET, &[]),
+    ("/v1/ops/audit", Method::GET, AuditParams::NAMES),
     ("/v1/ops/backup", Method::POST, &[]),
     ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
     ("/v1/ops/feed/readers", Method::GET, &[]),
     ("/v1/ops/feed/readers/{reader}", Method::DELETE, &[]),
 ];
+
+/// The method and path of every operator request.
+pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
+    CALLS.into_iter().map(|(path, method, _)| (method, path))
+}
 
 pub fn router(state: AppState) -> Router {
     let calls = Router::new()
@@ -98,6 +105,7 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/verify", post(verify::verify))
         .route("/v1/ops/snapshot", post(snapshot::take))
         .route("/v1/ops/digest", get(verify::digest))
+        .route("/v1/ops/audit", get(crate::doors::audit::whole_trail))
         .route("/v1/ops/backup", post(backup::write))
         .route("/v1/ops/feed", get(feed::tail))
         .route("/v1/ops/feed/readers", get(feed::readers))

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use holdfast_app::principal::Principal;
 use holdfast_app::seal::{Sealer, key_name};
 use holdfast_app::{App, OnBehalfOf};
+use holdfast_audit::Audit;
 use holdfast_backup::archiver::Source;
 use holdfast_backup::keeper::Told;
 use holdfast_contract::found::Cards;
@@ -41,6 +42,7 @@ pub struct AppState(Arc<Inner>);
 
 struct Inner {
     app: App,
+    audit: Audit,
     keys: Keys,
     cards: Cards,
     operator_token: Zeroizing<String>,
@@ -62,6 +64,7 @@ impl AppState {
     /// `app` must use the deployment key in `secrets`. The current runtime becomes the shared one.
     pub fn new(
         app: App,
+        audit: Audit,
         lanes: Lanes,
         settings: Settings,
         cluster_id: &str,
@@ -70,6 +73,7 @@ impl AppState {
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
         Self(Arc::new(Inner {
             app,
+            audit,
             keys: Keys::new(cluster_id, &secrets.signing_seed),
             cards: Cards::default(),
             operator_token: secrets.operator_token.clone(),
@@ -97,6 +101,10 @@ impl AppState {
     /// The use cases of this principal.
     pub fn on_behalf_of<'a>(&'a self, principal: &'a Principal) -> OnBehalfOf<'a> {
         self.0.app.on_behalf_of(principal)
+    }
+
+    pub fn audit(&self) -> &Audit {
+        &self.0.audit
     }
 
     pub fn node(&self) -> &Node {
@@ -165,7 +173,13 @@ impl AppState {
     /// This node's log and state, for a backup at `place`.
     pub fn backup_source(&self, place: Place) -> Source {
         let (cluster, keys) = self.0.backed_up_as;
-        Source { place, node: self.node().clone(), cluster, keys }
+        Source {
+            place,
+            node: self.node().clone(),
+            audit: Some(self.audit().clone()),
+            cluster,
+            keys,
+        }
     }
 
     /// The readers of the change feed in the metrics.

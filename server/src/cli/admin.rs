@@ -1,5 +1,6 @@
 //! `holdfast admin …`: operator requests to the node that runs on a data directory.
 
+mod audit;
 mod backup;
 mod cluster;
 mod feed;
@@ -43,6 +44,8 @@ enum Call {
     Backup(backup::Args),
     /// Create the data directory of a node, or of a new cluster, from a backup
     Restore(backup::RestoreArgs),
+    /// Show who changed what, and when; with --json, export one object per line
+    Audit(Box<audit::Args>),
     /// Read the change feed, and list or remove its readers
     #[command(subcommand)]
     Feed(feed::Call),
@@ -69,6 +72,7 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         Call::Backup(args) => return backup::run(&data_dir, args, json).await,
         Call::Restore(args) => backup::restore(&data_dir, args, json).await?,
         Call::Digest => verify::digest(&data_dir, json).await?,
+        Call::Audit(args) => audit::run(&client(&data_dir)?, &args, json).await?,
         Call::Feed(call) => feed::run(&client(&data_dir)?, call, json).await?,
         Call::Member(call) => members::run(&client(&data_dir)?, call, json).await?,
         Call::Leader(call) => members::transfer(&client(&data_dir)?, call, json).await?,

@@ -106,8 +106,13 @@ async fn purged_entries_are_in_the_backup_and_a_restore_has_every_booking() {
     making::write_keys(dir.path());
     let (node, time) = open(&dir.path().join("node"), 0).await;
     open_hotel(&node).await;
-    let source =
-        Source { place: place(&dir), node: node.clone(), cluster: CLUSTER, keys: making::keys() };
+    let source = Source {
+        place: place(&dir),
+        node: node.clone(),
+        audit: None,
+        cluster: CLUSTER,
+        keys: making::keys(),
+    };
     let settings = Backup {
         to: String::new(),
         every: Duration::from_millis(5),

@@ -64,7 +64,13 @@ impl Making {
     }
 
     pub fn source(&self) -> Source {
-        Source { place: self.place(), node: self.node.clone(), cluster: CLUSTER, keys: keys() }
+        Source {
+            place: self.place(),
+            node: self.node.clone(),
+            audit: None,
+            cluster: CLUSTER,
+            keys: keys(),
+        }
     }
 
     pub fn archiver(&self) -> Archiver {

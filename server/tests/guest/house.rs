@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
@@ -97,8 +98,9 @@ impl House {
         let config = Config { limits: Shares::LOAD, ..Config::default() };
         let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
+        let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
-        let state = AppState::new(app, lanes, config.doors(), &cluster, secrets);
+        let state = AppState::new(app, audit, lanes, config.doors(), &cluster, secrets);
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());

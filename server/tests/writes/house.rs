@@ -8,6 +8,7 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
@@ -114,8 +115,9 @@ impl House {
         let cluster = first.identity().cluster_id.clone();
         let lanes = Lanes::open().unwrap();
         let secrets = first.secrets();
+        let audit = Audit::open(&node, &AuditOptions::in_dir(data.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, Payments::mock());
-        let state = AppState::new(app, lanes, Config::default().doors(), &cluster, secrets);
+        let state = AppState::new(app, audit, lanes, Config::default().doors(), &cluster, secrets);
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());

@@ -201,7 +201,10 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("get", "/v1/hotels/{id}/calendar" | "/v1/hotels/{id}/inventory") => {
             vec![&["date.invalid", "date.order"]]
         }
-        ("get", "/v1/hotels/{id}/bookings") => {
+        ("get", "/v1/admin/audit") => {
+            vec![&["date.invalid", "date.order", "instant.invalid", "word.unknown"]]
+        }
+        ("get", "/v1/hotels/{id}/bookings" | "/v1/rate-plans/{id}/history") => {
             vec![&["date.invalid", "date.order", "instant.invalid"]]
         }
         ("get", "/v1/promo-codes") => vec![&["field.required", "partner.not_found"]],

@@ -220,6 +220,9 @@ pub const TRANSACTION_ITEMS_MAX: usize = 4_096;
 
 // No command reads what follows: any build may change it.
 
+/// Runs of equal nights whose old and new values the event of one ARI line lists, for each
+/// calendar. All nodes must use the same value.
+pub const ARI_RUNS_MAX: usize = 32;
 /// Horizon of a deployment whose operator configures none, in nights.
 pub const HORIZON_NIGHTS_DEFAULT: u16 = 730;
 /// Longest stay of a hotel that sets none, in nights.

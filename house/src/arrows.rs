@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 17] = [
+pub const MAY_USE: [(&str, &[&str]); 19] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -19,10 +19,11 @@ pub const MAY_USE: [(&str, &[&str]); 17] = [
     ("replication/simulation", &["engine", "snapshot"]),
     ("server/app", &["engine", "replication"]),
     ("server/identity", &["engine", "app"]),
-    ("server/contract", &["engine", "replication", "app", "identity"]),
+    ("server/audit", &["engine", "snapshot", "replication"]),
+    ("server/contract", &["engine", "replication", "app", "audit", "identity"]),
     ("server/objects", &["snapshot"]),
     ("server/oidc", &["app"]),
-    ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
+    ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
         &[
@@ -30,6 +31,7 @@ pub const MAY_USE: [(&str, &[&str]); 17] = [
             "snapshot",
             "replication",
             "app",
+            "audit",
             "identity",
             "contract",
             "objects",
@@ -51,6 +53,7 @@ pub const MAY_USE: [(&str, &[&str]); 17] = [
             "objects",
             "oidc",
             "backup",
+            "audit",
             "http",
             "tools",
             "testkit",

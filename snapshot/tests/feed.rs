@@ -23,8 +23,8 @@ use holdfast_engine::quote::Discount;
 use holdfast_engine::{Batch, Command, Event, Night, Principal};
 use holdfast_snapshot::feed::record::{
     AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
-    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired,
-    RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Waiting, Wish, Written,
+    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired, RoomType,
+    Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values, Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 
@@ -265,6 +265,7 @@ fn sample(kind: Kind) -> What {
             rate_plan: Some(PLAN),
             from: NIGHT,
             to: NIGHT,
+            values: Values::default(),
         }),
         Kind::InventoryOversubscribed => What::InventoryOversubscribed(Oversubscribed {
             room_type: ROOM,
@@ -505,7 +506,7 @@ fn a_change_says_who_did_it_and_what_it_replaced() {
                 assert!(matches!(change.by.role, Role::Partner | Role::Admin), "{change:?}");
                 checked |= 1;
             }
-            What::BookingChanged(booking) => {
+            What::BookingChanged(booking) | What::BookingCancelled(booking) => {
                 let before = booking.before.as_ref().expect("it was there");
                 assert_eq!(before.version + 1, booking.after.version);
                 assert_ne!(change.by.role, Role::System);

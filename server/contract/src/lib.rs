@@ -7,6 +7,7 @@
 pub mod account;
 pub mod api_key;
 pub mod ari;
+pub mod audit;
 pub mod block;
 pub mod booking;
 pub mod calendar;

@@ -6,6 +6,7 @@
 
 pub mod accounts;
 pub mod api_keys;
+pub mod audit;
 pub mod blocks;
 pub mod bookings;
 pub mod calendar;
@@ -68,7 +69,7 @@ impl<V: Serialize> Resource<V> {
 
 /// Operations of guests, partners and admins, in this order, which the API description keeps.
 pub fn router() -> OpenApiRouter<AppState> {
-    guests().merge(partners()).merge(admins())
+    guests().merge(partners()).merge(admins()).merge(audit::router())
 }
 
 fn guests() -> OpenApiRouter<AppState> {

@@ -6,17 +6,19 @@
 //! any time.
 
 mod catalogue;
+mod edits;
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;
 use holdfast_engine::event::Before;
 use holdfast_engine::hold::{self, Terms};
 use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
-use holdfast_engine::{Command, Event, Verb, booking, waitlist};
+use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
 
 use super::record::{
     Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Payment,
-    Retired, Rooms, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Waiting, Wish, Written,
+    Retired, Rooms, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values, Waiting, Wish,
+    Written,
 };
 use super::{By, Change, Position, PublicIds, What};
 
@@ -93,7 +95,7 @@ impl PublicIds {
             }
             Event::Booked(booking) => self.booking(booking, None, What::BookingConfirmed)?,
             Event::BookingCancelled(booking) => {
-                self.booking(booking, None, What::BookingCancelled)?
+                self.booking(booking, before, What::BookingCancelled)?
             }
             Event::BookingChanged(booking) => {
                 let what = match booking.status {
@@ -106,14 +108,15 @@ impl PublicIds {
                 self.booking(booking, before, what)?
             }
             Event::WaitlistChanged(entry) => self.waiting(entry)?,
-            &Event::AriChanged { partner, room_type, rate_plan, from, to } => {
+            &Event::AriChanged { partner, room_type, rate_plan, from, to, days, ref runs } => {
                 let (id, hotel) = self.room_type(room_type).ok_or(Unknown)?;
                 let rate_plan = match rate_plan {
                     Some(plan) => Some(self.rate_plan(plan).ok_or(Unknown)?),
                     None => None,
                 };
                 let (hotel, _) = self.at(hotel)?;
-                let written = Written { room_type: id, rate_plan, from, to };
+                let values = Values { days: days.0, edits: edits::of(runs) };
+                let written = Written { room_type: id, rate_plan, from, to, values };
                 ((hotel, Some(partner)), What::InventoryChanged(written))
             }
             &Event::InventoryOversubscribed { room_type, night, deficit } => {
@@ -282,7 +285,12 @@ fn is_consequence(event: &Event) -> bool {
 }
 
 fn by(command: &Command) -> By {
-    let by = command.verb.principal().map_or(By::SYSTEM, By::from);
+    let principal = match &command.verb {
+        // A partner's first request adds it.
+        Verb::AddPartner(add) if command.origin.is_some() => Some(Principal::Partner(add.id.0)),
+        verb => verb.principal(),
+    };
+    let by = principal.map_or(By::SYSTEM, By::from);
     match command.origin.as_deref() {
         None => by,
         Some(&Origin { door, address, trace, actor, .. }) => {

@@ -25,6 +25,7 @@ pub(crate) struct AppliedLog {
     /// Bytes of the entries that were applied.
     bytes: AtomicU64,
     invariant_refusals: AtomicU64,
+    live_holds: AtomicU64,
 }
 
 impl AppliedLog {
@@ -37,6 +38,7 @@ impl AppliedLog {
             at_ms: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
             invariant_refusals: AtomicU64::new(0),
+            live_holds: AtomicU64::new(0),
         }
     }
 
@@ -77,6 +79,16 @@ impl AppliedLog {
     pub fn invariant_refusals(&self) -> u64 {
         // Relaxed: as above.
         self.invariant_refusals.load(Ordering::Relaxed)
+    }
+
+    pub fn set_live_holds(&self, holds: u64) {
+        // Relaxed: only for status.
+        self.live_holds.store(holds, Ordering::Relaxed);
+    }
+
+    pub fn live_holds(&self) -> u64 {
+        // Relaxed: as above.
+        self.live_holds.load(Ordering::Relaxed)
     }
 
     pub fn index(&self) -> Option<u64> {

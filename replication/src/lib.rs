@@ -60,6 +60,7 @@ mod log;
 mod member;
 mod network;
 mod node;
+mod observer;
 mod options;
 mod payload;
 mod peer;
@@ -89,6 +90,7 @@ pub use node::{
     OpenError, Question, Questions, Role, SnapshotTaker, Status, Stuck, Topic, Verification,
     VersionStatus,
 };
+pub use observer::Observer;
 pub use options::{Cluster, OnProgress, Options, Progress};
 pub use peer::tls::{TlsError, TlsFiles, node_name};
 pub use reads::{LeadershipError, ReadIndex};

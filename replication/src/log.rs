@@ -36,6 +36,7 @@ pub use record::Damage;
 use crate::GroupId;
 use crate::clock::TimeSource;
 use crate::disk::OnDiskFailure;
+use crate::observer::Observer;
 use crate::raft_types::{LogId, Vote};
 pub(crate) use database::Database;
 pub(crate) use disk_reader::DiskReader;
@@ -55,6 +56,7 @@ pub(crate) struct LogOptions {
     /// Only used to measure the guard's lag.
     pub time: Arc<dyn TimeSource>,
     pub on_disk_failure: OnDiskFailure,
+    pub observer: Option<Arc<dyn Observer>>,
 }
 
 /// An open log. Dropping it writes all pending requests, then ends its threads.

@@ -14,6 +14,7 @@ use crate::GroupId;
 use crate::clock::{SystemTimeSource, TimeSource};
 use crate::disk::{OnDiskFailure, abort_process};
 use crate::limits::{DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, LOG_KEPT_ENTRIES_DEFAULT};
+use crate::observer::Observer;
 use crate::peer::tls::TlsFiles;
 use crate::state_machine::Follower;
 
@@ -56,6 +57,7 @@ pub struct Options {
     pub time: Arc<dyn TimeSource>,
     pub on_progress: Option<OnProgress>,
     pub follower: Option<Follower>,
+    pub observer: Option<Arc<dyn Observer>>,
     /// Start with the rest of a log that has lost acknowledged entries. For standalone nodes.
     pub accept_loss: bool,
     /// Start although the wall clock is more than `CLOCK_AHEAD_MS_MAX` past the log's last entry.
@@ -89,6 +91,7 @@ impl Options {
             time: Arc::new(SystemTimeSource::new()),
             on_progress: None,
             follower: None,
+            observer: None,
             accept_loss: false,
             accept_clock: false,
             own_threads: true,

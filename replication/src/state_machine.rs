@@ -21,6 +21,7 @@ use crate::applied::{AppliedLog, Recent};
 use crate::archive::Archive;
 use crate::feed::Feed;
 use crate::limits::APPLY_COMMANDS_PER_TURN;
+use crate::observer::Observer;
 use crate::raft_types::{
     Entry, EntryPayload, LogId, Reply, Snapshot, SnapshotFile, SnapshotMeta, StoredMembership,
     TypeConfig,
@@ -47,6 +48,7 @@ pub(crate) struct StateMachine {
     writer: Writer,
     applied: Arc<AppliedLog>,
     follower: Option<Follower>,
+    observer: Option<Arc<dyn Observer>>,
     recent: Arc<Recent>,
     archive: Option<Arc<Archive>>,
     feed: Option<Arc<Feed>>,
@@ -61,10 +63,12 @@ pub(crate) struct StateMachine {
 
 impl StateMachine {
     pub fn new(writer: Writer, applied: Arc<AppliedLog>, follower: Option<Follower>) -> Self {
+        applied.set_live_holds(writer.live_holds());
         Self {
             writer,
             applied,
             follower,
+            observer: None,
             recent: Arc::default(),
             archive: None,
             feed: None,
@@ -105,6 +109,13 @@ impl StateMachine {
         self
     }
 
+    /// Reports every entry that is applied from now on.
+    #[must_use]
+    pub fn with_observer(mut self, observer: Option<Arc<dyn Observer>>) -> Self {
+        self.observer = observer;
+        self
+    }
+
     fn current(&self) -> Option<Snapshot> {
         let (meta, snapshot) = self.snapshots.as_ref()?.current()?;
         Some(Snapshot { meta, snapshot })
@@ -129,6 +140,7 @@ impl StateMachine {
                 self.roster.change(membership);
             }
             EntryPayload::Normal(payload) => {
+                let began = self.observer.as_ref().map(|observer| observer.now());
                 let batch = payload.batch().map_err(|error| {
                     // Its checksum was right, so this build cannot read what another one wrote.
                     let text = format!("entry {index} cannot be decoded: {error}");
@@ -144,6 +156,7 @@ impl StateMachine {
                 }
                 stamp = Some(batch.at_ms.0);
                 self.applied.count_bytes(payload.bytes().len());
+                self.applied.set_live_holds(self.writer.live_holds());
                 self.raise_alarms(index);
                 if let Some(archive) = &self.archive {
                     archive.keep(index, &self.events)?;
@@ -152,6 +165,9 @@ impl StateMachine {
                 if let Some(feed) = &self.feed {
                     // Last, because it takes the events.
                     feed.record(index, payload, &mut self.events, self.writer.event_ends())?;
+                }
+                if let Some((observer, began)) = self.observer.as_ref().zip(began) {
+                    observer.applied(began, index, &batch.commands);
                 }
             }
         }

@@ -112,6 +112,12 @@ impl HotelHolds {
 }
 
 impl Writer {
+    /// The number of holds that keep rooms.
+    #[must_use]
+    pub const fn live_holds(&self) -> u64 {
+        self.live_holds
+    }
+
     pub(super) fn track(&mut self, hotel: HotelIx, at: LogTimeMs, id: HoldId) {
         self.expiry.add(at, id);
         self.list_live(hotel, at, id);
@@ -125,6 +131,7 @@ impl Writer {
         if let Some(holds) = self.hotel_holds.get_mut(hotel.at()) {
             holds.add((at, id));
             holds.live += 1;
+            self.live_holds += 1;
         }
         if at < self.shared.earliest_expiry(hotel) {
             self.shared.set_earliest_expiry(hotel, Some(at));
@@ -134,6 +141,7 @@ impl Writer {
     pub(super) fn untrack(&mut self, hotel: HotelIx) {
         let Some(holds) = self.hotel_holds.get_mut(hotel.at()) else { return };
         holds.live = holds.live.saturating_sub(1);
+        self.live_holds = self.live_holds.saturating_sub(1);
         if holds.len() > 2 * holds.live + STALE_ENTRIES {
             let shared = &self.shared;
             let ahead = || holds.run.iter().take(STALE_AHEAD);

@@ -59,6 +59,8 @@ pub struct Writer {
     pub(crate) closures: Closures,
     pub(super) keys: Forgetting,
     pub(super) hotel_holds: Vec<HotelHolds>,
+    /// The live holds of all hotels.
+    pub(super) live_holds: u64,
     pub(super) usage: Arc<Usages>,
     /// Derived from the records.
     pub(crate) owners: Owners,
@@ -104,6 +106,7 @@ impl Writer {
             closures: Closures::default(),
             keys: Forgetting::default(),
             hotel_holds: Vec::new(),
+            live_holds: 0,
             usage: Arc::default(),
             owners: Owners::default(),
             references: Arc::default(),

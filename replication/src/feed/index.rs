@@ -120,6 +120,12 @@ impl Index {
         Ok(Found::Changes { changes, next_after: after.max(head.last), is_newest: true })
     }
 
+    /// A position before all changes from this log time on, by less than one block.
+    pub fn before_time(&self, at_ms: u64) -> Position {
+        let first = self.blocks.partition_point(|block| block.head.last_ms < at_ms);
+        self.blocks.get(first).map_or(self.open.head().after, |block| block.head.after)
+    }
+
     /// The position before the newest `changes` changes; a later one if fewer are in memory.
     pub fn before_newest(&self, changes: usize) -> Position {
         let mut missing = changes;

@@ -156,6 +156,11 @@ impl Feed {
         read(&self.shared, after, wanted).await
     }
 
+    /// A position before all changes from this log time on, by less than one block.
+    pub fn before_time(&self, at_ms: u64) -> Position {
+        self.shared.index.lock().before_time(at_ms)
+    }
+
     /// All changes after a position, including future ones.
     pub fn follow(&self, after: Option<Position>, wanted: Wanted) -> Subscription {
         let newest = self.shared.newest.subscribe();

@@ -17,7 +17,7 @@ use crate::raft_types::Vote;
 
 impl Log {
     pub fn open(options: LogOptions) -> Result<Self, LogError> {
-        let LogOptions { dir, accept_loss, standalone, time, on_disk_failure } = options;
+        let LogOptions { dir, accept_loss, standalone, time, on_disk_failure, observer } = options;
         let (log_dir, guard_path) = (rocks_dir(&dir), guard_path(&dir));
         let marks = if accept_loss {
             salvage::salvage(&log_dir, &guard_path)?
@@ -31,8 +31,8 @@ impl Log {
         let strict = !accept_loss;
         let db = rocks::open(&log_dir, strict).map_err(storage_error)?;
         let db = Arc::new(Database::new(db));
-        let wal = Arc::new(Wal::start(db.clone(), guard.clone(), on_disk_failure, standalone)?);
-        Ok(Self { wal, guard, db })
+        let wal = Wal::start(db.clone(), guard.clone(), on_disk_failure, standalone, observer)?;
+        Ok(Self { wal: Arc::new(wal), guard, db })
     }
 }
 

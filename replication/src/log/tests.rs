@@ -24,6 +24,7 @@ fn options(dir: &Path) -> LogOptions {
         dir: dir.to_owned(),
         accept_loss: false,
         standalone: false,
+        observer: None,
         time: crate::fixture::time(),
         on_disk_failure: Arc::new(|failure| panic!("{failure}")),
     }

@@ -31,6 +31,7 @@ use super::{keys, record, rocks};
 use crate::bug::Bug;
 use crate::disk::{DiskFailure, OnDiskFailure};
 use crate::limits::{WAL_BYTES_SOFT_MAX, WAL_INLINE_BYTES_MAX, WAL_QUEUE_MAX, WAL_REQUESTS_MAX};
+use crate::observer::Observer;
 use crate::raft_types::{Entry, LogId, TypeConfig, Vote};
 
 /// Smaller in the simulation, because every start allocates the queue.
@@ -80,9 +81,11 @@ impl Wal {
         guard: Arc<Guard>,
         on_failure: OnDiskFailure,
         standalone: bool,
+        observer: Option<Arc<dyn Observer>>,
     ) -> io::Result<Self> {
         let (requests, inbox) = bounded(QUEUE_MAX);
-        let writer = Writer { db, guard, on_failure, inbox, failed: None, value: Vec::new() };
+        let writer =
+            Writer { db, guard, on_failure, observer, inbox, failed: None, value: Vec::new() };
         Ok(Self { requests, driver: Driver::start(writer)?, standalone })
     }
 
@@ -125,6 +128,7 @@ struct Writer {
     db: Arc<Database>,
     guard: Arc<Guard>,
     on_failure: OnDiskFailure,
+    observer: Option<Arc<dyn Observer>>,
     inbox: Receiver<Request>,
     /// The first failure. After it nothing is written, and every request fails.
     failed: Option<DiskFailure>,
@@ -137,6 +141,7 @@ struct Writer {
 struct Round {
     batch: WriteBatch,
     bytes: usize,
+    entries: usize,
     needs_sync: bool,
     after: Vec<After>,
     stop: bool,
@@ -174,6 +179,7 @@ impl Writer {
                     round.batch.put(key, &self.value);
                     round.bytes += weight(entry);
                 }
+                round.entries += entries.len();
                 round.needs_sync |= last.is_some();
                 round.after.push(After::Appended { group, last, flushed });
             }
@@ -220,16 +226,21 @@ impl Writer {
     }
 
     fn flush(&mut self, round: Round) {
-        let Round { batch, needs_sync, after, .. } = round;
+        let Round { batch, entries, needs_sync, after, .. } = round;
         if self.failed.is_none() && !batch.is_empty() {
             let is_synced = needs_sync && !Bug::AcknowledgeBeforeSync.is_back();
             let options = if is_synced { rocks::synced() } else { rocks::unsynced() };
+            let observer = self.observer.as_ref().filter(|_| entries > 0);
+            let observed = observer.map(|observer| (observer, observer.now()));
             let written = match self.db.get() {
                 Some(db) => db.write_opt(batch, &options).map_err(rocks::Error::into_string),
                 // Should not happen: the database is closed after this thread has ended. Nothing
                 // was written.
                 None => Err("the log is closed".to_owned()),
             };
+            if let Some((observer, began)) = observed {
+                observer.synced(began, entries);
+            }
             if let Err(error) = written {
                 self.fail(DiskFailure::Log(error));
             }

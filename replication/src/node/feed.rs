@@ -48,6 +48,11 @@ impl ChangeFeed {
         self.feed.before_newest(changes)
     }
 
+    /// A position before all changes from this log time on, by less than one block.
+    pub fn before_time(&self, at_ms: u64) -> Position {
+        self.feed.before_time(at_ms)
+    }
+
     /// What this node keeps of the change feed.
     pub fn status(&self) -> FeedStatus {
         self.feed.status()

@@ -19,6 +19,7 @@ use crate::clock::TimeSource;
 use crate::disk::OnDiskFailure;
 use crate::feed::{Feed, FeedOptions, Source as FeedSource};
 use crate::log::{Log, LogOptions, LogStore};
+use crate::observer::Observer;
 use crate::options::OnProgress;
 use crate::snapshots::{self, Begin, Snapshots};
 use crate::state_machine::{Follower, StateMachine};
@@ -32,6 +33,7 @@ pub(super) struct Recovery {
     pub time: Arc<dyn TimeSource>,
     pub applied: Arc<AppliedLog>,
     pub follower: Option<Follower>,
+    pub observer: Option<Arc<dyn Observer>>,
     pub on_progress: Option<OnProgress>,
     pub accept_loss: bool,
     /// As in [`LogOptions`].
@@ -70,6 +72,7 @@ impl Recovery {
             dir: dir.clone(),
             accept_loss: self.accept_loss,
             standalone: self.standalone,
+            observer: self.observer.clone(),
             time: time.clone(),
             on_disk_failure: self.on_disk_failure.clone(),
         })?;
@@ -110,6 +113,7 @@ impl Recovery {
         let mut machine = machine.with_snapshots(snapshots.clone());
         let mut on_progress = self.on_progress;
         replay::replay(&store, &mut machine, &mut on_progress)?;
+        let machine = machine.with_observer(self.observer);
         #[rustfmt::skip]
         let recovered = Recovered {
             log, store, fresh, machine, reader, archive, feed, snapshots,

@@ -132,6 +132,7 @@ mod tests {
             dir: dir.path().to_owned(),
             accept_loss: false,
             standalone: false,
+            observer: None,
             time: crate::fixture::time(),
             on_disk_failure: Arc::new(|failure| panic!("{failure}")),
         };

@@ -123,6 +123,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         time: time.clone(),
         applied: applied.clone(),
         follower: options.follower,
+        observer: options.observer,
         on_progress: options.on_progress,
         accept_loss: options.accept_loss,
         standalone: cluster.is_none() && options.own_threads,

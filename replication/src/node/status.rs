@@ -38,6 +38,8 @@ pub struct Status {
     pub applied: Option<u64>,
     /// Commands that wait to be proposed.
     pub queued: usize,
+    /// Holds that keep rooms.
+    pub live_holds: u64,
     /// Log time now, in milliseconds.
     pub log_time_ms: u64,
     /// Log time of the newest applied entry, in milliseconds.
@@ -113,6 +115,7 @@ pub(super) fn status(node: &Node) -> Status {
         committed: metrics.local_committed.map(|id| id.index),
         applied: applied.index(),
         queued: queue.depth(),
+        live_holds: applied.live_holds(),
         log_time_ms: node.now_ms().0,
         applied_time_ms: applied.at_ms(),
         clock: clock.health(),

@@ -141,6 +141,16 @@ impl Feed {
         self.writer.record(Entry { index, at_ms, payload, events, ends })
     }
 
+    /// Waits until all recorded entries can be read. Blocks.
+    pub fn flush(&self) -> io::Result<()> {
+        self.writer.flush()
+    }
+
+    /// The next changes after a position: those of one block at most. Blocks.
+    pub fn read_blocking(&self, after: Position) -> Result<FeedBatch, FeedError> {
+        self.shared.read(Some(after), &Wanted::default())
+    }
+
     /// Waits until all recorded entries are written and all full blocks are on disk. Blocks.
     pub fn sync(&self) -> io::Result<()> {
         self.writer.sync()

@@ -221,6 +221,8 @@ pub const FEED_GATHER: Duration = Duration::from_millis(2);
 pub const FEED_KEPT_MS: u64 = 7 * 24 * 3_600 * 1_000;
 /// The size of the change feed above which the oldest changes are deleted, in bytes.
 pub const FEED_BYTES_DEFAULT: u64 = 4_096 * 1024 * 1024;
+/// How long a reader waits until the change feed has the entries that are applied.
+pub const FEED_FLUSH_WAIT_MAX: Duration = Duration::from_secs(10);
 /// The least size limit of a change feed, in bytes.
 pub const FEED_BYTES_MIN: u64 = 64 * 1024 * 1024;
 /// Blocks of the change feed that stay in memory, the newest ones.

@@ -38,6 +38,16 @@ impl ChangeFeed {
         self.feed.read(after, wanted).await
     }
 
+    /// As [`Self::after`] for all changes, on a thread that may block.
+    pub fn after_blocking(&self, after: Position) -> Result<FeedBatch, FeedError> {
+        self.feed.read_blocking(after)
+    }
+
+    /// Waits until the changes of all applied entries can be read. Blocks.
+    pub fn flush(&self) -> Result<(), FeedError> {
+        self.feed.flush().map_err(|error| FeedError::Io(error.to_string()))
+    }
+
     /// All changes after a position, including future ones.
     pub fn follow(&self, after: Option<Position>, wanted: Wanted) -> Subscription {
         self.feed.follow(after, wanted)

@@ -18,6 +18,10 @@ impl Writer {
         Ok(())
     }
 
+    pub fn flush(&self) -> io::Result<()> {
+        Ok(())
+    }
+
     pub fn sync(&self) -> io::Result<()> {
         // Unlocked during the sync, so that apply can go on.
         let (files, shared) = {

@@ -7,11 +7,12 @@ use crossbeam_channel::{Receiver, Sender, bounded};
 use parking_lot::Mutex;
 
 use super::{Entry, Recorder};
-use crate::limits::{FEED_ENTRIES_QUEUED_MAX, FEED_GATHER};
+use crate::limits::{FEED_ENTRIES_QUEUED_MAX, FEED_FLUSH_WAIT_MAX, FEED_GATHER};
 
 enum Work {
     Record(Entry),
     Sync(Sender<io::Result<()>>),
+    Flush(Sender<()>),
     Stop,
 }
 
@@ -35,6 +36,12 @@ impl Writer {
             self.pausing.unpark();
         }
         self.work.send(Work::Record(entry)).map_err(|_| stopped())
+    }
+
+    pub fn flush(&self) -> io::Result<()> {
+        let (reply, flushed) = bounded(1);
+        self.work.send(Work::Flush(reply)).map_err(|_| stopped())?;
+        flushed.recv_timeout(FEED_FLUSH_WAIT_MAX).map_err(io::Error::other)
     }
 
     pub fn sync(&self) -> io::Result<()> {
@@ -75,6 +82,7 @@ fn run(mut recorder: Recorder, inbox: &Receiver<Work>) {
             Work::Record(entry) => recorder.record(&entry),
             // The caller may have given up.
             Work::Sync(reply) => drop(reply.send(sync(&mut recorder))),
+            Work::Flush(reply) => reply.send(()).unwrap_or(()),
             Work::Stop => return,
         }
         if inbox.is_empty() {

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 15] = [
+pub const MAY_USE: [(&str, &[&str]); 16] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -21,7 +21,11 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
     ("server/contract", &["engine", "replication", "app"]),
     ("server/objects", &["snapshot"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "objects"]),
-    ("server/http", &["engine", "snapshot", "replication", "app", "contract", "objects", "backup"]),
+    ("server/telemetry", &["engine", "replication", "app", "contract"]),
+    (
+        "server/http",
+        &["engine", "snapshot", "replication", "app", "contract", "objects", "backup", "telemetry"],
+    ),
     ("server/tools", &["engine", "snapshot", "app", "contract"]),
     ("server/testkit", &["app", "http", "tools"]),
     (
@@ -34,6 +38,7 @@ pub const MAY_USE: [(&str, &[&str]); 15] = [
             "contract",
             "objects",
             "backup",
+            "telemetry",
             "http",
             "tools",
             "testkit",

@@ -20,6 +20,7 @@ use crate::payment::Payments;
 use crate::principal::Principal;
 use crate::refused::{Decided, Refused};
 use crate::seal::Sealer;
+use crate::stages::{self, Stage};
 use crate::{clock, origin, random, waits};
 
 /// The application on one node. Cheap to clone.
@@ -133,6 +134,7 @@ impl App {
         origin::stamp(&mut command);
         let keyed = command.idempotency.is_some();
         let again = self.node().in_cluster().then(|| command.clone());
+        stages::enter(Stage::Log);
         let submitted = match (self.node().submit(command, ticket).await, again) {
             // Leadership was lost before the command was proposed, so it goes to the next leader.
             (Err(SubmitError::NotLeader { .. }), Some(command)) => {

@@ -12,6 +12,11 @@ pub fn wall_clock_ms() -> u64 {
         .map_or(0, |since| u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
 }
 
+/// This machine's wall clock at its full precision.
+pub fn wall_clock() -> SystemTime {
+    SystemTime::now()
+}
+
 /// Seconds since 1970 by this machine's wall clock.
 pub fn wall_clock_s() -> u64 {
     wall_clock_ms() / 1_000

@@ -18,6 +18,7 @@ use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
 use crate::app::{Applied, Done, OnBehalfOf};
 use crate::error::{Error, Thing};
 use crate::idempotency::Begun;
+use crate::stages::{self, Stage};
 pub(crate) use request::{expected_in, hold_line, rate_plan_of};
 
 /// The data of a request to hold.
@@ -116,9 +117,13 @@ impl OnBehalfOf<'_> {
             Ok(Begun::Stored(applied)) => applied,
             Ok(Begun::First(_claim)) => {
                 let request = self.resolve(draft)?;
+                stages::enter(Stage::Admission);
                 let ticket = match request.admit(app, key).await {
                     Ok(ticket) => ticket,
-                    Err(error) => return Err(request.explain(app, error)),
+                    Err(error) => {
+                        stages::enter(Stage::Reply);
+                        return Err(request.explain(app, error));
+                    }
                 };
                 let command = Command::keyed(key, Verb::Hold(request.hold));
                 let submitted = app.submit(command, ticket).await;

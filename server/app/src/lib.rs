@@ -26,6 +26,7 @@ pub mod random;
 pub mod refused;
 pub mod seal;
 pub mod search;
+pub mod stages;
 pub mod waitlist;
 pub mod waits;
 

@@ -37,3 +37,6 @@ pub const PERSONAL_BYTES_MAX: usize = 12 * 1024;
 
 /// Radius of a search around a hotel, in metres.
 pub const AROUND_HOTEL_M: u32 = 5_000;
+
+/// Stages that are noted for one sampled request. Later ones count as part of the last.
+pub const STAGE_MARKS_MAX: usize = 32;

@@ -14,6 +14,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use self::members::Members;
+use crate::inspect::Sought;
 use crate::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
 
 /// Room for the body of most problems, in bytes.
@@ -61,6 +62,9 @@ pub struct Document {
     /// Whether this is the stored answer of an earlier request.
     #[serde(skip)]
     pub replayed: bool,
+    /// What the body asked for, for the record of refusals.
+    #[serde(skip)]
+    pub sought: Sought,
     /// The log position of the decision, if the log made it.
     #[serde(skip)]
     pub index: Option<u64>,
@@ -118,6 +122,7 @@ impl Problem {
             retry_after_s: None,
             extra: serde_json::Map::new(),
             replayed: false,
+            sought: Sought::default(),
             index: None,
             of_request: false,
         }))

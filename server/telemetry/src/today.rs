@@ -1,0 +1,65 @@
+//! Today's holds, bookings and cancellations, counted from the change feed.
+//!
+//! It reads only when somebody asks, and continues where it stopped. So it costs a hold nothing,
+//! survives a restart without a file, and gives the same numbers on every node.
+
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_replication::ChangeFeed;
+use holdfast_replication::feed::{FeedError, Kind, Position, Wanted};
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
+
+/// The count so far.
+#[derive(Default)]
+pub struct Tally(Mutex<Option<Counts>>);
+
+#[derive(Debug, Clone, Copy)]
+pub struct Counts {
+    pub holds: u64,
+    pub bookings: u64,
+    pub cancellations: u64,
+    /// The feed still had all changes of the day.
+    pub is_complete: bool,
+    since: LogTimeMs,
+    /// All changes up to it are counted.
+    after: Position,
+}
+
+impl Tally {
+    /// Counts the changes from `since` on. May read much of the feed: not for a door's thread.
+    pub async fn count(&self, feed: &ChangeFeed, since: LogTimeMs) -> Result<Counts, FeedError> {
+        let mut kept = self.0.lock().await;
+        // So that an admin finds a booking that was just made.
+        let flushed = feed.clone();
+        spawn_blocking(move || flushed.flush()).await.unwrap_or(Err(FeedError::Closed))?;
+        let status = feed.status();
+        kept.take_if(|counts| counts.since != since);
+        let counts = kept.get_or_insert_with(|| {
+            let is_complete = status.oldest == Position::default()
+                || status.oldest_ms.is_some_and(|oldest| oldest < since.0);
+            let after = feed.before_time(since.0);
+            Counts { holds: 0, bookings: 0, cancellations: 0, is_complete, since, after }
+        });
+        while counts.after < status.newest {
+            let batch = match feed.after(Some(counts.after), Wanted::default()).await {
+                Err(FeedError::Gone { oldest }) => {
+                    (counts.after, counts.is_complete) = (oldest, false);
+                    continue;
+                }
+                batch => batch?,
+            };
+            let mut next = Counts { after: batch.next_after, ..*counts };
+            for change in batch.iter() {
+                let change = change?;
+                match change.kind().filter(|_| change.at_ms >= since) {
+                    Some(Kind::HoldCreated) => next.holds += 1,
+                    Some(Kind::BookingConfirmed) => next.bookings += 1,
+                    Some(Kind::BookingCancelled) => next.cancellations += 1,
+                    _ => {}
+                }
+            }
+            *counts = next;
+        }
+        Ok(*counts)
+    }
+}

@@ -24,6 +24,7 @@ use serde::Deserialize;
 pub use cluster::Cluster;
 pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
+pub use holdfast_telemetry::settings as telemetry;
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -82,6 +83,8 @@ pub struct Config {
     pub cluster: Option<Cluster>,
     /// `None`: no automatic backups.
     pub backup: Option<Backup>,
+    /// `None`: no traces are exported. In a file: `[telemetry]`.
+    pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
     pub transport: Transport,
     /// How much one principal may use. In a file: `[limits]`.
@@ -117,6 +120,7 @@ impl Default for Config {
             memory_reserve_mib: 0,
             cluster: None,
             backup: None,
+            traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
         }
@@ -143,6 +147,8 @@ struct File {
     snapshots: FileSnapshots,
     #[serde(default)]
     feed: FileFeed,
+    #[serde(default)]
+    telemetry: telemetry::File,
     #[serde(default)]
     limits: shares::File,
     cluster: Option<cluster::File>,
@@ -220,6 +226,8 @@ pub enum Error {
     #[error(transparent)]
     Transport(#[from] transport::Error),
     #[error(transparent)]
+    Telemetry(#[from] telemetry::Error),
+    #[error(transparent)]
     Cluster(#[from] cluster::Error),
     #[error(transparent)]
     Backup(#[from] backup::Error),
@@ -280,6 +288,7 @@ impl Config {
         take(&mut self.feed_max_mib, file.feed.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
+        self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;
         Ok(())

@@ -6,6 +6,7 @@
 //!
 //! **Invariant:** the log closes after the last listener.
 
+mod recording;
 mod stop;
 
 use std::net::SocketAddr;
@@ -37,6 +38,7 @@ use crate::data_dir::{Addresses, DataDir};
 use crate::limits::{SETTLE_LOOK_EVERY, TLS_LOOK_EVERY};
 use crate::{config, data_dir, descriptors};
 
+use self::recording::Recording;
 pub use self::stop::StopSignal;
 
 /// Why the server did not start.
@@ -48,6 +50,8 @@ pub enum Error {
     Listen(#[from] listen::Error),
     #[error(transparent)]
     Tls(#[from] tls::Error),
+    #[error(transparent)]
+    Traces(#[from] holdfast_telemetry::export::Error),
     #[error(transparent)]
     Descriptors(#[from] descriptors::TooFew),
     #[error("cannot create another thread: {0}")]
@@ -103,6 +107,7 @@ pub struct Server {
     data_dir: DataDir,
     stop: watch::Sender<bool>,
     listeners: Vec<JoinHandle<()>>,
+    recording: Recording,
     /// Set when the node fails; says why.
     failed: watch::Receiver<Option<String>>,
 }
@@ -135,7 +140,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let http = http.over(tls.clone());
     let lanes = Lanes::open().map_err(Error::Threads)?;
     let lapsed = Lapsed::default();
-    let options = Options { on_progress, ..options(&config, &data_dir, &lapsed) };
+    let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
+    let options =
+        Options { on_progress, observer: Some(observer), ..options(&config, &data_dir, &lapsed) };
     let node = Node::open(options).await.map_err(Error::of_open)?;
     let ready = async {
         data_dir.log_is_made()?;
@@ -148,7 +155,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let cluster_id = data_dir.identity().cluster_id.clone();
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, Payments::mock());
-    let state = AppState::new(app, lanes, config.doors(), &cluster_id, secrets);
+    let state = AppState::new(app, lanes, config.doors(), &cluster_id, secrets, telemetry);
+    recording.start(&state);
     let config = Arc::new(config);
 
     let addresses = Addresses { http: http.address(), ops: ops.address() };
@@ -178,7 +186,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         let keeper = Keeper::new(state.backup_source(place), settings, state.backup().clone());
         listeners.push(tokio::spawn(keeper.run(stopping)));
     }
-    let server = Server { config, state, addresses, data_dir, stop, listeners, failed };
+    let server = Server { config, state, addresses, data_dir, stop, listeners, recording, failed };
     let published = match ops_failed {
         Some(error) => Err(Error::Threads(error)),
         None => server.data_dir.publish(addresses).map_err(Error::from),
@@ -392,6 +400,7 @@ impl Server {
                 tracing::error!(%error, "a listener stopped with an error");
             }
         }
+        self.recording.stop().await;
         self.state.node().shutdown().await;
         tracing::info!("stopped");
     }

@@ -8,8 +8,12 @@ mod ari;
 mod auth;
 #[path = "doors/catalogue.rs"]
 mod catalogue;
+#[path = "doors/collector.rs"]
+mod collector;
 #[path = "doors/house.rs"]
 mod house;
+#[path = "doors/metrics.rs"]
+mod metrics;
 #[path = "doors/names.rs"]
 mod names;
 #[path = "doors/onboarding.rs"]
@@ -20,13 +24,21 @@ mod operators;
 mod order;
 #[path = "doors/pricing.rs"]
 mod pricing;
+#[path = "doors/privacy.rs"]
+mod privacy;
 #[path = "doors/problems.rs"]
 mod problems;
 #[path = "doors/promos.rs"]
 mod promos;
+#[path = "doors/refusals.rs"]
+mod refusals;
 #[path = "doors/rules.rs"]
 mod rules;
 #[path = "doors/shapes.rs"]
 mod shapes;
+#[path = "doors/traces.rs"]
+mod traces;
+#[path = "doors/watched.rs"]
+mod watched;
 
 use holdfast_testkit::described;

@@ -40,6 +40,8 @@ mod journey;
 mod keeps;
 #[path = "guest/offers.rs"]
 mod offers;
+#[path = "guest/overview.rs"]
+mod overview;
 #[path = "guest/pages.rs"]
 mod pages;
 #[path = "guest/parties.rs"]

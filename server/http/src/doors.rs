@@ -13,6 +13,7 @@ pub mod holds;
 pub mod hotels;
 pub mod inventory;
 pub mod offers;
+pub mod overview;
 pub mod promos;
 pub mod rate_plans;
 pub mod room_types;
@@ -102,6 +103,7 @@ fn partners() -> OpenApiRouter<AppState> {
 
 fn admins() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
+        .routes(routes!(overview::read))
         .routes(routes!(hotels::approval::list))
         .routes(routes!(hotels::approval::approve))
         .routes(routes!(hotels::approval::suspend))

@@ -8,6 +8,8 @@
 //! **Invariant:** every reply has `Engine-Index` and `traceparent`, `Engine-Age` is never less than
 //! the age of the state that was read, and the text of a panic is never sent.
 
+mod record;
+
 use std::convert::Infallible;
 use std::future::poll_fn;
 use std::pin::pin;
@@ -32,7 +34,8 @@ use super::confirmed::{self, Door};
 use super::connection::Answering;
 use super::direct::Direct;
 use super::lanes::Class;
-use super::operations::{self, Operation, Operations};
+use super::observed::Observed;
+use super::operations::{Operation, Operations};
 use super::query::known::Known;
 use super::rate::{Told, Who};
 use super::trace::{TRACEPARENT, Trace};
@@ -120,6 +123,7 @@ struct Passage<'a> {
     class: Class,
     started: Instant,
     trace: Trace,
+    observed: Observed<'a>,
 }
 
 /// The parts of a reply's head that the envelope knows before the door.
@@ -137,11 +141,13 @@ impl Front {
         mut request: Request,
         door: D,
     ) -> Result<Response, Infallible> {
-        let passage = Passage::of(&request, &self.operations);
+        let mut passage = Passage::of(&request, &self.operations);
         let Passage { operation, class, .. } = passage;
         let asked = Asked::of(&request);
         let wants_freshness = caching::wants_freshness(request.headers());
         let (told, refused) = within_rate(class, &mut request, &self.state);
+        passage.observed = Observed::of(&request, operation);
+        passage.observed.sample(&self.state, &request, &mut passage.trace, passage.started);
         let admitted = refused.map_or_else(|| self.admitted(&request, operation), Err);
         let fresh = match admitted {
             // Before the request takes a place: waiting for a position must not block others.
@@ -157,10 +163,12 @@ impl Front {
             Err(problem) => (problem.into_response(), None),
             Ok(index) => (self.guarded(&passage, request, door).await, Some(index)),
         };
+        passage.observed.note_refusal(&self.state, &passage.trace, &response);
         let stamp = Stamp { told, wants_freshness, whole_as_of, index };
         let response = self.finish(response, &passage.trace, stamp);
         let response = caching::leave(&asked, browser::compressed(&asked.codings, response).await);
         passage.record(response.status());
+        passage.observed.end(response.status());
         Ok(response)
     }
 
@@ -192,7 +200,7 @@ impl Front {
             } else {
                 door.answer(request, &self.state)
             };
-        let answered = holdfast_app::origin::scope(origin, answered);
+        let answered = holdfast_app::origin::scope(origin, passage.observed.timed(answered));
         let answered = in_time(pin!(place.run(answered)), REQUEST_TIMEOUT, http2).await;
         match answered {
             Some(Some(response)) => in_our_words(response),
@@ -391,43 +399,8 @@ impl<'a> Passage<'a> {
         let operation = operations.of_call(&method, door);
         let class = operation.map_or_else(|| Class::of(&method, door), |operation| operation.class);
         let path = matched.filter(|_| operation.is_none()).cloned();
-        Self { operation, path, method, class, started, trace: Trace::of(request.headers()) }
-    }
-
-    fn record(&self, status: StatusCode) {
-        let Self { operation, method, trace, .. } = self;
-        let elapsed = self.started.elapsed();
-        let door = match operation {
-            Some(operation) => operation.path.as_str(),
-            None => self.path.as_ref().map_or("none", MatchedPath::as_str),
-        };
-        match operation {
-            Some(operation) => operation.record(method, status, elapsed),
-            None => operations::record(door, method, status, elapsed),
-        }
-        let trace_id = || trace.id();
-        if status == StatusCode::GATEWAY_TIMEOUT {
-            // Another component took too long; a retry with the same key returns the outcome.
-            tracing::warn!(%method, door, trace_id = trace_id(), "a request timed out");
-        } else if status.is_server_error() && status != StatusCode::SERVICE_UNAVAILABLE {
-            let status = status.as_u16();
-            tracing::error!(
-                %method,
-                door,
-                status,
-                trace_id = trace_id(),
-                "a request failed with a server error"
-            );
-        } else {
-            tracing::debug!(
-                %method,
-                door,
-                status = status.as_u16(),
-                elapsed_us = u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX),
-                trace_id = tracing::field::display(trace_id()),
-                "served"
-            );
-        }
+        let trace = Trace::of(request.headers());
+        Self { operation, path, method, class, started, trace, observed: Observed::default() }
     }
 }
 

@@ -81,6 +81,12 @@ pub const FEED_WAIT_MAX: Duration = Duration::from_secs(10);
 /// How long `/metrics` waits for data from other nodes.
 pub const METRICS_WAIT: Duration = Duration::from_secs(1);
 
+/// How often the samples of histograms are sorted into their buckets. Until then each takes memory.
+pub const METRICS_UPKEEP_EVERY: Duration = Duration::from_secs(1);
+
+/// Nodes that the overview lists.
+pub const OVERVIEW_NODES_MAX: usize = 256;
+
 /// Largest value in `http.timeouts`, in milliseconds.
 pub const TIMEOUT_MS_MAX: u64 = 24 * 60 * 60 * 1_000;
 

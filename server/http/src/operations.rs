@@ -68,7 +68,7 @@ impl Operation {
             record(&self.path, method, status, elapsed);
             return;
         }
-        let seconds = self.meters.seconds.get_or_init(|| seconds(&self.path));
+        let seconds = self.meters.seconds.get_or_init(|| seconds(&self.path, method));
         seconds.record(elapsed);
         let known = |requests: &[(StatusCode, Counter)]| {
             let known = requests.iter().find(|(one, _)| *one == status);
@@ -88,26 +88,27 @@ impl Operation {
 
 /// Counts a request to `door`, a path template, or `none`.
 pub fn record(door: &str, method: &Method, status: StatusCode, elapsed: Duration) {
-    seconds(door).record(elapsed);
+    seconds(door, method).record(elapsed);
     requests_total(door, method, status).increment(1);
 }
 
-fn seconds(door: &str) -> Histogram {
-    metrics::histogram!("holdfast_http_request_seconds", "door" => door.to_owned())
+fn seconds(door: &str, method: &Method) -> Histogram {
+    let method = known_method(method).unwrap_or("other");
+    metrics::histogram!("holdfast_http_request_seconds", "door" => door.to_owned(), "method" => method)
 }
 
 fn requests_total(door: &str, method: &Method, status: StatusCode) -> Counter {
     let labels = [
         ("door", door.to_owned()),
-        ("method", known_method(method).to_owned()),
+        ("method", known_method(method).unwrap_or("other").to_owned()),
         ("status", status.as_str().to_owned()),
     ];
     metrics::counter!("holdfast_http_requests_total", &labels)
 }
 
 /// A label with few values, whatever clients send.
-fn known_method(method: &Method) -> &'static str {
-    match *method {
+pub fn known_method(method: &Method) -> Option<&'static str> {
+    Some(match *method {
         Method::GET => "GET",
         Method::POST => "POST",
         Method::PUT => "PUT",
@@ -115,8 +116,8 @@ fn known_method(method: &Method) -> &'static str {
         Method::DELETE => "DELETE",
         Method::HEAD => "HEAD",
         Method::OPTIONS => "OPTIONS",
-        _ => "other",
-    }
+        _ => return None,
+    })
 }
 
 fn operations(path: &str, item: &Value) -> Vec<Operation> {
@@ -195,6 +196,6 @@ mod tests {
             found.unwrap_or_default()
         };
         assert_eq!([count("GET", 200), count("GET", 404), count("HEAD", 200)], ["2", "1", "1"]);
-        assert!(shown.contains("holdfast_http_request_seconds_count{door=\"/counted/{id}\"} 4"));
+        assert!(shown.contains(r#"_request_seconds_count{door="/counted/{id}",method="GET"} 3"#));
     }
 }

@@ -6,6 +6,7 @@ pub mod backup;
 mod calls;
 pub(crate) mod feed;
 pub mod members;
+mod refusals;
 mod snapshot;
 mod verify;
 
@@ -72,7 +73,7 @@ pub struct VersionInForce {
 
 /// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
 /// others.
-const CALLS: [(&str, Method, &[&str]); 13] = [
+const CALLS: [(&str, Method, &[&str]); 14] = [
     ("/v1/ops/status", Method::GET, &[]),
     ("/v1/ops/members", Method::GET, &[]),
     ("/v1/ops/members", Method::POST, &[]),
@@ -82,6 +83,7 @@ const CALLS: [(&str, Method, &[&str]); 13] = [
     ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
     ("/v1/ops/snapshot", Method::POST, &[]),
     ("/v1/ops/digest", Method::GET, &[]),
+    ("/v1/ops/refusals", Method::GET, &["id", "code", "since_ms", "until_ms", "limit"]),
     ("/v1/ops/backup", Method::POST, &[]),
     ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
     ("/v1/ops/feed/readers", Method::GET, &[]),
@@ -98,6 +100,7 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/verify", post(verify::verify))
         .route("/v1/ops/snapshot", post(snapshot::take))
         .route("/v1/ops/digest", get(verify::digest))
+        .route("/v1/ops/refusals", get(refusals::inspect))
         .route("/v1/ops/backup", post(backup::write))
         .route("/v1/ops/feed", get(feed::tail))
         .route("/v1/ops/feed/readers", get(feed::readers))
@@ -153,7 +156,7 @@ async fn ready(State(state): State<AppState>) -> Response {
 async fn metrics(State(state): State<AppState>) -> Response {
     #[expect(clippy::cast_precision_loss, reason = "a gauge; exact up to 2^53 entries")]
     metrics::gauge!("holdfast_applied_index").set(state.reader().applied_index() as f64);
-    show_clocks(&state);
+    show_status(&state);
     snapshot::show(&state);
     backup::show(&state);
     feed::show(&state);
@@ -164,8 +167,10 @@ async fn metrics(State(state): State<AppState>) -> Response {
 }
 
 #[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-fn show_clocks(state: &AppState) {
+fn show_status(state: &AppState) {
     let status = state.node().status();
+    metrics::gauge!("holdfast_queued_commands").set(status.queued as f64);
+    metrics::gauge!("holdfast_live_holds").set(status.live_holds as f64);
     metrics::gauge!("holdfast_clock_skew_seconds").set(status.clock.skew_ms as f64 / 1_000.0);
     metrics::gauge!("holdfast_clock_alarm").set(f64::from(u8::from(status.clock.alarm)));
     metrics::gauge!("holdfast_guard_lag_seconds").set(status.guard.now.as_secs_f64());

@@ -14,6 +14,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
+use holdfast_telemetry::Telemetry;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use zeroize::Zeroizing;
@@ -56,6 +57,7 @@ struct Inner {
     backed_up_as: (u128, Hash),
     backup: Arc<Told>,
     readers_shown: ReadersShown,
+    telemetry: Telemetry,
 }
 
 impl AppState {
@@ -66,6 +68,7 @@ impl AppState {
         settings: Settings,
         cluster_id: &str,
         secrets: &Secrets,
+        telemetry: Telemetry,
     ) -> Self {
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
         Self(Arc::new(Inner {
@@ -86,6 +89,7 @@ impl AppState {
             ),
             backup: Arc::default(),
             readers_shown: ReadersShown::default(),
+            telemetry,
         }))
     }
 
@@ -171,6 +175,11 @@ impl AppState {
     /// The readers of the change feed in the metrics.
     pub fn readers_shown(&self) -> &ReadersShown {
         &self.0.readers_shown
+    }
+
+    /// Traces and refusals.
+    pub fn telemetry(&self) -> &Telemetry {
+        &self.0.telemetry
     }
 
     pub fn settings(&self) -> &Settings {

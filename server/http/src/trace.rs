@@ -9,6 +9,11 @@ pub struct Trace {
     pub trace_id: u128,
     /// Our own span, new for every request.
     pub span_id: u64,
+    /// The caller's span; 0 if the trace begins here.
+    pub parent_id: u64,
+    /// The caller has sampled its own span.
+    pub asked: bool,
+    /// This node records the span. The envelope decides.
     pub sampled: bool,
 }
 
@@ -20,8 +25,8 @@ impl Trace {
         // Zero means "none" for both ids; setting the low bit avoids it.
         let span_id = (random::bits() as u64) | 1;
         let given = headers.get(TRACEPARENT).and_then(|value| value.to_str().ok()).and_then(parse);
-        let (trace_id, sampled) = given.unwrap_or_else(|| (random::bits() | 1, false));
-        Self { trace_id, span_id, sampled }
+        let (trace_id, parent_id, asked) = given.unwrap_or_else(|| (random::bits() | 1, 0, false));
+        Self { trace_id, span_id, parent_id, asked, sampled: false }
     }
 
     pub fn id(&self) -> String {
@@ -52,7 +57,7 @@ fn write_hex(digits: &mut [u8], mut value: u128) {
 }
 
 /// `version-traceid-parentid-flags`; later versions may append fields, and version ff is forbidden.
-fn parse(text: &str) -> Option<(u128, bool)> {
+fn parse(text: &str) -> Option<(u128, u64, bool)> {
     let mut parts = text.split('-');
     let version = lower_hex(parts.next()?, 2)?;
     let trace_id = lower_hex(parts.next()?, 32)?;
@@ -60,7 +65,7 @@ fn parse(text: &str) -> Option<(u128, bool)> {
     let flags = lower_hex(parts.next()?, 2)?;
     let ends = parts.next().is_none();
     let valid = version != 0xff && (version != 0 || ends) && trace_id != 0 && parent != 0;
-    valid.then_some((trace_id, flags & 1 == 1))
+    valid.then_some((trace_id, parent as u64, flags & 1 == 1))
 }
 
 fn lower_hex(text: &str, digits: usize) -> Option<u128> {
@@ -83,10 +88,13 @@ mod tests {
     fn a_clients_trace_continues_with_a_new_span() {
         let trace = of("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
         assert_eq!(trace.id(), "4bf92f3577b34da6a3ce929d0e0e4736");
-        assert!(trace.sampled);
+        assert_eq!(
+            (trace.parent_id, trace.asked, trace.sampled),
+            (0x00f0_67aa_0ba9_02b7, true, false)
+        );
         assert_ne!(trace.span_id, 0x00f0_67aa_0ba9_02b7);
         let text = format!("00-4bf92f3577b34da6a3ce929d0e0e4736-{:016x}-01", trace.span_id);
-        assert_eq!(trace.header(), text);
+        assert_eq!(Trace { sampled: true, ..trace }.header(), text);
     }
 
     #[test]

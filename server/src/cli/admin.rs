@@ -3,6 +3,7 @@
 mod backup;
 mod cluster;
 mod feed;
+mod inspect;
 mod members;
 mod snapshot;
 mod verify;
@@ -39,6 +40,8 @@ enum Call {
     Snapshot(snapshot::Args),
     /// Show the digest of each part of the node's state, at one index
     Digest,
+    /// Show refused requests, from all nodes
+    Inspect(inspect::Args),
     /// Write a backup of a running node now, or inspect backups
     Backup(backup::Args),
     /// Create the data directory of a node, or of a new cluster, from a backup
@@ -68,6 +71,7 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         Call::Snapshot(args) => snapshot::run(&data_dir, args, json).await?,
         Call::Backup(args) => return backup::run(&data_dir, args, json).await,
         Call::Restore(args) => backup::restore(&data_dir, args, json).await?,
+        Call::Inspect(args) => return inspect::run(&client(&data_dir)?, args, json).await,
         Call::Digest => verify::digest(&data_dir, json).await?,
         Call::Feed(call) => feed::run(&client(&data_dir)?, call, json).await?,
         Call::Member(call) => members::run(&client(&data_dir)?, call, json).await?,

@@ -21,6 +21,7 @@ use holdfast_server::http::listen::Listener;
 use holdfast_server::payment::Payments;
 use holdfast_server::payment::lapsed::Lapsed;
 use holdfast_server::state::AppState;
+use holdfast_telemetry::Telemetry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::sync::watch;
@@ -98,7 +99,8 @@ impl House {
         let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
-        let state = AppState::new(app, lanes, config.doors(), &cluster, secrets);
+        let telemetry = Telemetry::new(dir.path(), None);
+        let state = AppState::new(app, lanes, config.doors(), &cluster, secrets, telemetry);
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());

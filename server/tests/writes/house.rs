@@ -22,6 +22,7 @@ use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::payment::Payments;
 use holdfast_server::state::AppState;
+use holdfast_telemetry::Telemetry;
 use tempfile::TempDir;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -115,7 +116,9 @@ impl House {
         let lanes = Lanes::open().unwrap();
         let secrets = first.secrets();
         let app = App::new(node, &secrets.deployment_key, Payments::mock());
-        let state = AppState::new(app, lanes, Config::default().doors(), &cluster, secrets);
+        let telemetry = Telemetry::new(data.root(), None);
+        let state =
+            AppState::new(app, lanes, Config::default().doors(), &cluster, secrets, telemetry);
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());

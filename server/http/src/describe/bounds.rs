@@ -13,6 +13,7 @@ use holdfast_engine::limits::{
 use serde_json::{Map, Value, json};
 
 use super::{each_object, is_of, schemas_of};
+use crate::limits::OVERVIEW_NODES_MAX;
 
 /// Limits of the integer types, by the name that the generator gives them.
 const WIDTHS: [(&str, i64, u64); 8] = [
@@ -33,6 +34,7 @@ const LISTS: &[(&str, usize)] = &[
     ("CalendarView.days", CALENDAR_DAYS_MAX as usize),
     // The signing key.
     ("KeySet.keys", 1),
+    ("Overview.nodes", OVERVIEW_NODES_MAX),
     ("TaxEntryView.vat_covers", 3),
     ("TaxesView.vat_covers", 3),
     ("age_bands", AGE_BANDS_MAX),

@@ -65,7 +65,8 @@ pub async fn create(
     let draft = body.check()?;
     let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
     let by = state.on_behalf_of(&principal);
-    let booked = Purchase { by, draft: &draft, idempotency }.run().await?;
+    let booked = Purchase { by, draft: &draft, idempotency }.run().await;
+    let booked = booked.map_err(|error| Problem::from(error).of_hold(draft.hold))?;
     let place = format!("/v1/bookings/{}", booked.made.id);
     Ok(reply(&state, StatusCode::CREATED, &booked)?.location(&place))
 }

@@ -43,7 +43,7 @@ pub async fn create(
     let draft = body.check()?;
     let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
     let held = state.on_behalf_of(&principal).hold(&draft, idempotency).await;
-    let held = held.map_err(Problem::from).map_err(not_final)?;
+    let held = held.map_err(|error| not_final(error.into()).of_stay(&draft))?;
     let Held { terms, expires_ms } = &held.made;
     let hotel = state.app().hotel_of(terms)?;
     let view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));

@@ -141,7 +141,8 @@ pub async fn join(
     check.finish()?;
     let key = key.bind(state.sealer(), &principal, &(draft.meaning(), ttl_s));
     let draft = HoldDraft { ttl_s, ..draft };
-    let joined = state.on_behalf_of(&principal).join_waitlist(&draft, key).await?;
+    let joined = state.on_behalf_of(&principal).join_waitlist(&draft, key).await;
+    let joined = joined.map_err(|error| Problem::from(error).of_stay(&draft))?;
     let view = view(&state, &joined.made)?;
     let place = format!("/v1/waitlist/{}", view.id);
     Ok(Reply::new(StatusCode::CREATED, &view).location(&place).done(&joined))

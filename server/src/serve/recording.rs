@@ -1,0 +1,63 @@
+//! The tasks behind traces, refusals and metrics.
+//!
+//! **Invariant:** they stop after the listeners, so the last requests are recorded too.
+
+use std::sync::Arc;
+
+use holdfast_http::state::AppState;
+use holdfast_http::{inspection, recorder};
+use holdfast_replication::Observer;
+use holdfast_telemetry::Telemetry;
+use holdfast_telemetry::export::{self, Exporter};
+use holdfast_telemetry::log::LogObserver;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+
+use crate::config::Config;
+use crate::data_dir::{DataDir, Identity};
+
+pub(super) struct Recording {
+    /// Until the start.
+    exporter: Option<Exporter>,
+    stop: watch::Sender<()>,
+    tasks: JoinSet<()>,
+}
+
+impl Recording {
+    /// Also returns the parts for the doors and for the log.
+    pub fn new(
+        config: &Config,
+        data_dir: &DataDir,
+    ) -> Result<(Self, Telemetry, Arc<dyn Observer>), export::Error> {
+        let Identity { cluster_id, node_id, .. } = data_dir.identity();
+        let exporter = config.traces.as_ref().map(|it| Exporter::new(it, cluster_id, *node_id));
+        let exporter = exporter.transpose()?;
+        let tracer = exporter.as_ref().map(Exporter::tracer);
+        let observer = Arc::new(LogObserver::new(tracer.clone()));
+        let recording = Self { exporter, stop: watch::Sender::new(()), tasks: JoinSet::new() };
+        Ok((recording, Telemetry::new(data_dir.root(), tracer), observer))
+    }
+
+    pub fn start(&mut self, state: &AppState) {
+        if let Some(exporter) = self.exporter.take() {
+            self.tasks.spawn(exporter.run(self.stop.subscribe()));
+        }
+        let refusals = Arc::clone(&state.telemetry().refusals);
+        self.tasks.spawn(refusals.keep_writing(state.node().clone(), self.stop.subscribe()));
+        let (answering, mut stop) = (inspection::answer(state.clone()), self.stop.subscribe());
+        self.tasks.spawn(async move {
+            tokio::select! {
+                () = answering => {}
+                () = recorder::keep_up() => {}
+                _ = stop.changed() => {}
+            }
+        });
+    }
+
+    /// Writes and sends what is queued.
+    pub async fn stop(mut self) {
+        drop(self.stop);
+        // The panic hook has logged a task that failed.
+        while self.tasks.join_next().await.is_some() {}
+    }
+}

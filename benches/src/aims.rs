@@ -20,6 +20,7 @@ enum Bound {
 pub const HOLD: Aim = Aim("hold over HTTP ÷ empty handler", AtLeast(0.55));
 pub const HOLD_BY_WRK: Aim = Aim("the same with wrk as the client", AtLeast(0.55));
 pub const HOLD_CPU: Aim = Aim("server's processor time per hold, µs", AtMost(25.0));
+pub const TRACED: Aim = Aim("time per hold with 1 % traced ÷ with none", AtMost(1.02));
 pub const TAIL: Aim = Aim("p99 at half of the peak ÷ empty handler's", AtMost(2.5));
 pub const HOT: Aim = Aim("holds of one room type and week ÷ of any", AtLeast(0.9));
 pub const REFUSED: Aim = Aim("refused hold ÷ empty handler", AtLeast(0.75));

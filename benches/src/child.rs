@@ -39,6 +39,17 @@ impl Child {
         Self::spawn("server", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
     }
 
+    /// The same, sending this share of its requests' spans to a collector.
+    pub fn traced(
+        data_dir: &Path,
+        reserve_mib: u64,
+        otlp: &str,
+        ratio: f64,
+    ) -> anyhow::Result<Self> {
+        let (data_dir, reserve_mib) = (data_dir.display().to_string(), reserve_mib.to_string());
+        Self::spawn("server", &[&data_dir, &reserve_mib, otlp, &ratio.to_string()])
+    }
+
     /// A member of a cluster, by its configuration file.
     pub fn member(file: &Path) -> anyhow::Result<Self> {
         Self::spawn("member", &[&file.display().to_string()])
@@ -110,9 +121,9 @@ pub fn run_role() -> anyhow::Result<bool> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     match (role.as_str(), arguments.as_slice()) {
-        ("server", [data_dir, reserve_mib]) => {
+        ("server", [data_dir, reserve_mib, traces @ ..]) => {
             memory::reserve(reserve_mib.parse()?)?.wait()?;
-            runtime.block_on(server(data_dir))?;
+            runtime.block_on(server(data_dir, traces))?;
         }
         ("node", [data_dir, node, listen, voters, learner @ ..]) => {
             runtime.block_on(one_of(Path::new(data_dir), (node, listen), voters, learner))?;
@@ -124,12 +135,14 @@ pub fn run_role() -> anyhow::Result<bool> {
     Ok(true)
 }
 
-async fn server(data_dir: &str) -> anyhow::Result<()> {
+async fn server(data_dir: &str, traces: &[String]) -> anyhow::Result<()> {
     telemetry::start_logs(LogFormat::Json, LOG_FILTER_DEFAULT);
     let any = SocketAddr::from(([127, 0, 0, 1], 0));
     let limits = Shares::LOAD;
     let data_dir = data_dir.into();
-    serves(Config { data_dir, http: any, ops: any, limits, ..Config::default() }).await
+    let sample_ratio = traces.get(1).map(|ratio| ratio.parse()).transpose()?;
+    let traces = config::telemetry::File { otlp: traces.first().cloned(), sample_ratio }.check()?;
+    serves(Config { data_dir, http: any, ops: any, limits, traces, ..Config::default() }).await
 }
 
 async fn member(file: &str) -> anyhow::Result<()> {

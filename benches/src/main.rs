@@ -62,6 +62,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   replay    start-up time over a million log entries
   http      holds and searches through the door, beside a bare handler; or one of its parts:
             http-holds, http-mixed, http-search, http-cluster
+  traces    processor time of a hold through the door, with 1 % of the requests traced and with none
   overload  three times more searches than one core can answer, and bookings meanwhile
   reads     searches a second that a follower and a learner add, each node with a share of a core
   peers     the same holds in PostgreSQL and Redis
@@ -95,6 +96,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "http-mixed",
         "http-search",
         "http-cluster",
+        "traces",
         "overload",
         "reads",
         "peers",
@@ -241,6 +243,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "http-mixed" => figures::http::mixed::run(scale, scratch)?,
         "http-search" => figures::http::searches::run(scale, scratch)?,
         "http-cluster" => figures::http::cluster::run(scale, scratch)?,
+        "traces" => figures::http::traces::run(scale, scratch)?,
         "overload" => figures::overload::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,

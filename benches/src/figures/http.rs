@@ -6,6 +6,7 @@ pub mod cluster;
 pub mod holds;
 pub mod mixed;
 pub mod searches;
+pub mod traces;
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -41,6 +42,13 @@ impl Door {
     /// Loads the world into a fresh data directory, then starts the server on it, with this
     /// `memory_reserve_mib`.
     pub fn open(scratch: &Path, reserve_mib: u64) -> anyhow::Result<Self> {
+        Self::served_by(scratch, |dir| Child::server(dir, reserve_mib))
+    }
+
+    fn served_by(
+        scratch: &Path,
+        start: impl FnOnce(&Path) -> anyhow::Result<Child>,
+    ) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
         let (world, keys) = runtime.block_on(async {
@@ -53,7 +61,7 @@ impl Door {
             anyhow::Ok((world, keys))
         })?;
         drop(runtime);
-        let server = Child::server(dir.path(), reserve_mib)?;
+        let server = start(dir.path())?;
         Ok(Self { server, world, tokens: Arc::new(Tokens::new(keys)), _dir: dir })
     }
 

@@ -22,6 +22,7 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
     ("server/audit", &["engine", "snapshot", "replication"]),
     ("server/contract", &["engine", "replication", "app", "audit", "identity"]),
     ("server/objects", &["snapshot"]),
+    ("server/telemetry", &["engine", "replication", "app", "contract"]),
     ("server/oidc", &["app"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
@@ -36,6 +37,7 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
             "contract",
             "objects",
             "oidc",
+            "telemetry",
             "backup",
         ],
     ),
@@ -54,6 +56,7 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
             "oidc",
             "backup",
             "audit",
+            "telemetry",
             "http",
             "tools",
             "testkit",

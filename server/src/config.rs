@@ -26,6 +26,7 @@ use serde::Deserialize;
 pub use cluster::Cluster;
 pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
+pub use holdfast_telemetry::settings as telemetry;
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -86,6 +87,8 @@ pub struct Config {
     pub cluster: Option<Cluster>,
     /// `None`: no automatic backups.
     pub backup: Option<Backup>,
+    /// `None`: no traces are exported. In a file: `[telemetry]`.
+    pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
     pub transport: Transport,
     /// How much one principal may use. In a file: `[limits]`.
@@ -124,6 +127,7 @@ impl Default for Config {
             memory_reserve_mib: 0,
             cluster: None,
             backup: None,
+            traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
             oidc: None,
@@ -153,6 +157,8 @@ struct File {
     feed: FileSize,
     #[serde(default)]
     audit: FileSize,
+    #[serde(default)]
+    telemetry: telemetry::File,
     #[serde(default)]
     limits: shares::File,
     #[serde(default)]
@@ -236,6 +242,8 @@ pub enum Error {
     #[error(transparent)]
     Identity(#[from] oidc::Error),
     #[error(transparent)]
+    Telemetry(#[from] telemetry::Error),
+    #[error(transparent)]
     Cluster(#[from] cluster::Error),
     #[error(transparent)]
     Backup(#[from] backup::Error),
@@ -300,6 +308,7 @@ impl Config {
         take(&mut self.audit_max_mib, file.audit.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
+        self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;
         Ok(())

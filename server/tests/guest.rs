@@ -44,6 +44,8 @@ mod keeps;
 mod offers;
 #[path = "guest/oversight.rs"]
 mod oversight;
+#[path = "guest/overview.rs"]
+mod overview;
 #[path = "guest/pages.rs"]
 mod pages;
 #[path = "guest/parties.rs"]

@@ -23,8 +23,8 @@ use holdfast_engine::quote::Discount;
 use holdfast_engine::{Batch, Command, Event, Night, Principal};
 use holdfast_snapshot::feed::record::{
     AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
-    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired, RoomType,
-    Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values, Waiting, Wish, Written,
+    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired,
+    RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values, Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 

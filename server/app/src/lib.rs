@@ -28,6 +28,7 @@ pub mod refused;
 pub mod registry;
 pub mod seal;
 pub mod search;
+pub mod stages;
 pub mod waitlist;
 pub mod waits;
 

@@ -49,3 +49,6 @@ pub const PARTNERS_PENDING_MAX: usize = 1_000;
 
 /// Requests that an organisation may send to change something before it is approved.
 pub const PENDING_WRITES_MAX: u32 = 300;
+
+/// Stages that are noted for one sampled request. Later ones count as part of the last.
+pub const STAGE_MARKS_MAX: usize = 32;

@@ -17,6 +17,7 @@ pub mod hotels;
 pub mod inventory;
 pub mod moderation;
 pub mod offers;
+pub mod overview;
 pub mod partners;
 pub mod promos;
 pub mod rate_plans;
@@ -111,6 +112,7 @@ fn partners() -> OpenApiRouter<AppState> {
 
 fn admins() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
+        .routes(routes!(overview::read))
         .routes(routes!(hotels::approval::list))
         .routes(routes!(hotels::approval::approve))
         .routes(routes!(hotels::approval::suspend))

@@ -16,6 +16,7 @@ use holdfast_identity::Identity;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
+use holdfast_telemetry::Telemetry;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use zeroize::Zeroizing;
@@ -61,6 +62,7 @@ struct Inner {
     backed_up_as: (u128, Hash),
     backup: Arc<Told>,
     readers_shown: ReadersShown,
+    telemetry: Telemetry,
 }
 
 impl AppState {
@@ -72,6 +74,7 @@ impl AppState {
         settings: Settings,
         cluster_id: &str,
         secrets: &Secrets,
+        telemetry: Telemetry,
     ) -> Self {
         let keys = Keys::new(cluster_id, &secrets.signing_seed);
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
@@ -95,6 +98,7 @@ impl AppState {
             ),
             backup: Arc::default(),
             readers_shown: ReadersShown::default(),
+            telemetry,
         }))
     }
 
@@ -200,6 +204,11 @@ impl AppState {
     /// The readers of the change feed in the metrics.
     pub fn readers_shown(&self) -> &ReadersShown {
         &self.0.readers_shown
+    }
+
+    /// Traces and refusals.
+    pub fn telemetry(&self) -> &Telemetry {
+        &self.0.telemetry
     }
 
     pub fn settings(&self) -> &Settings {

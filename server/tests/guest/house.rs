@@ -22,6 +22,7 @@ use holdfast_server::http::listen::Listener;
 use holdfast_server::payment::Payments;
 use holdfast_server::payment::lapsed::Lapsed;
 use holdfast_server::state::AppState;
+use holdfast_telemetry::Telemetry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::sync::watch;
@@ -101,7 +102,8 @@ impl House {
         let secrets = data_dir.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
-        let state = AppState::new(app, audit, lanes, config.doors(), &cluster, secrets);
+        let telemetry = Telemetry::new(dir.path(), None);
+        let state = AppState::new(app, audit, lanes, config.doors(), &cluster, secrets, telemetry);
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());

@@ -152,7 +152,7 @@ mod tests {
     fn the_hash_is_that_of_the_reference_implementation() {
         let like = Hash { salt: u128::from_be_bytes(*b"sixteen byte sal"), ..Hash::DECOY };
         let output = argon2id(&Password::new("correct horse"), like, &mut Vec::new()).unwrap();
-        let expected = "ARGONVECTOR";
+        let expected = "f6418180561637e5dfb38307f10a32b55dacf462a268cc1e308973cfc8fcb84a";
         assert_eq!(blake3::Hash::from(output).to_hex().as_str(), expected);
     }
 

@@ -27,7 +27,11 @@ impl Pattern {
         let mut pieces = text.split('{');
         let start = pieces.next().unwrap_or_default();
         let gaps = pieces.filter_map(|piece| piece.split_once('}'));
-        let gaps = gaps.map(|(name, then)| Gap { name, is_quoted: then.starts_with('`'), then });
+        let mut before = start;
+        let gaps = gaps.map(|(name, then)| {
+            let is_quoted = std::mem::replace(&mut before, then).ends_with('`');
+            Gap { name, is_quoted, then }
+        });
         Self { start, gaps: gaps.collect() }
     }
 

@@ -123,6 +123,7 @@ mod tests {
             ("1 room is available, 3 are requested.", "มีห้องว่าง 1 ห้อง แต่คุณต้องการ 3 ห้อง"),
             ("must be a whole number from 0 to 255", "ต้องเป็นจำนวนเต็มตั้งแต่ 0 ถึง 255"),
             ("must be `th` or `en`", "ต้องเป็น `th` หรือ `en`"),
+            ("must be an id that begins with `htl_`", "ต้องเป็นรหัสที่ขึ้นต้นด้วย `htl_`"),
             ("is not a token of `a guest`", "ไม่ใช่โทเค็นของ `a guest`"),
             ("is not a token of `{method}`", "ไม่ใช่โทเค็นของ `{method}`"),
             (

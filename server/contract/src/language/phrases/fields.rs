@@ -151,6 +151,13 @@ super::phrases! {
     "must be {count} numbers separated by commas" => "ต้องเป็นตัวเลข {count} ค่า คั่นด้วยจุลภาค";
     "must be 1 to {most} letters, digits or `-_.:`"
         => "ต้องเป็นตัวอักษรภาษาอังกฤษ ตัวเลข หรือ `-_.:` จำนวน 1 ถึง {most} ตัว";
+    "must be 32 digits 0-9 a-f" => "ต้องเป็นเลขฐานสิบหก 32 หลัก (0-9 a-f)";
+    "must be a type of change, such as `hold.created`"
+        => "ต้องเป็นประเภทของการเปลี่ยนแปลง เช่น `hold.created`";
+    "must be an `operationId`, such as `post_ari`" => "ต้องเป็น `operationId` เช่น `post_ari`";
+    "must be an id that begins with `{prefix}_`" => "ต้องเป็นรหัสที่ขึ้นต้นด้วย `{prefix}_`";
+    "must be the id of a user, partner or API key" => "ต้องเป็นรหัสของผู้ใช้ พาร์ทเนอร์ หรือคีย์ API";
+    "must not be before `since`" => "ต้องไม่อยู่ก่อน `since`";
     "expected a date like 2027-01-31" => "ต้องเป็นวันที่ในรูปแบบ 2027-01-31";
     "there is no such day in the calendar" => "ไม่มีวันที่นี้ในปฏิทิน";
     "the year {year} looks like the Buddhist era; write {gregorian}"

@@ -47,6 +47,8 @@ super::phrases! {
     "The code has reached its maximum number of uses." => "รหัสนี้มีผู้ใช้ครบจำนวนสิทธิ์แล้ว";
     "The rest of the code's budget does not cover this stay."
         => "งบประมาณที่เหลือของรหัสนี้ไม่พอสำหรับการเข้าพักนี้";
+    "This node is still fetching the audit trail; use another node, or try again."
+        => "โหนดนี้ยังดึงประวัติการดำเนินการไม่ครบ โปรดใช้โหนดอื่นหรือลองอีกครั้ง";
     "This node is not set up yet." => "โหนดนี้ยังตั้งค่าไม่เสร็จ";
     "Internal error." => "เกิดข้อผิดพลาดภายในระบบ";
     "There is no such thing here." => "ไม่พบข้อมูลที่ระบุ";

@@ -185,7 +185,7 @@ super::phrases! {
     "The inventory has changed" => "จำนวนห้องคงเหลือเปลี่ยนไปแล้ว";
     "Unknown version" => "ไม่พบเวอร์ชันนี้";
     "Allotment below committed rooms" => "โควตาห้องน้อยกว่าห้องที่กันไว้และขายแล้ว";
-    "Number of rooms below 0" => "จำนวนห้องติดลบ";
+    "Number of rooms below 0" => "จำนวนห้องน้อยกว่า 0";
     "Price outside the rate plan's limits" => "ราคาอยู่นอกช่วงที่แผนราคากำหนด";
     "The rate plan has derived prices" => "แผนราคานี้อ้างอิงราคาจากแผนอื่น";
     "The connection broke" => "การเชื่อมต่อขาดหาย";

@@ -104,6 +104,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Time since a member (`node`) answered; reported by the leader"),
     ("holdfast_member_lag_entries", Gauge, "entries",
         "Log entries that a member (`node`) lacks; reported by the leader"),
+    ("holdfast_oidc_key_fetches_total", Counter, "fetches",
+        "Fetches of the external issuer's keys, by result"),
     ("holdfast_queued_commands", Gauge, "commands",
         "Commands that wait to be proposed"),
     ("holdfast_quota_refusals_total", Counter, "requests",

@@ -35,7 +35,7 @@ use holdfast_engine::quote::Discount;
 use holdfast_engine::quote::tax::{Rates, Scope, VatOn};
 use holdfast_engine::quote::{Breakdown, RoomQuote, Version};
 use holdfast_engine::rates::{CutOff, OccupancyPrices};
-use holdfast_engine::registry::{Key, Note, Topic, Value, Version};
+use holdfast_engine::registry::{self, Key, Note, Topic, Value};
 use holdfast_engine::stay::{Stay, StayRequest};
 use holdfast_engine::{
     Batch, Command, Encoding, Idempotency, Night, Principal, Verb, Versioned, Weekdays,
@@ -431,7 +431,10 @@ pub fn samples() -> Vec<Verb> {
         }),
         Verb::Transact(Box::new(Transact {
             principal: Some(principal),
-            expected: vec![(Key { table: 1, id: 2 }, Some(Version { index: 3, command: 4 }))],
+            expected: vec![(
+                Key { table: 1, id: 2 },
+                Some(registry::Version { index: 3, command: 4 }),
+            )],
             writes: vec![(
                 Key { table: 1, id: 2 },
                 Some(Value { bytes: vec![5], expires_ms: Some(LogTimeMs(6)) }),

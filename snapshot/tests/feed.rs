@@ -479,13 +479,13 @@ fn traffic_produces_every_kind_of_change_and_an_entry_always_the_same_ones() {
 
 #[test]
 fn a_change_names_the_partner_that_the_hotel_had_then_even_if_the_state_is_ahead() {
-    let (mut world, product) = World::open(5);
+    let (mut world, product) = world::World::open(5);
     let mut ids = PublicIds::new(world.reader.clone());
     world.take_events();
     world.hold(product, world::stay(3, 1), 1);
     let version = world.reader.hotel(product.hotel).unwrap().version;
     let along = Some(Along::Transfer { hotel: product.hotel, version, to: world::RIVAL });
-    world.run(Verb::Transact(Transact { along, ..Transact::default() }.into()));
+    world.run(holdfast_engine::Verb::Transact(Transact { along, ..Transact::default() }.into()));
     world.hold(product, world::stay(3, 1), 1);
     let events = world.take_events();
     let entry = Entry { index: 1, at_ms: world.now, commands: vec![], events, ends: vec![] };

@@ -92,6 +92,7 @@ impl Writer {
             // Derived from the records.
             owners: _,
             holds_count: _,
+            live_holds: _,
             bookings_count: _,
             names_of: _,
             check_outs: _,

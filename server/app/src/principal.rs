@@ -8,7 +8,7 @@ use std::str::FromStr;
 
 use holdfast_engine::Principal as EnginePrincipal;
 use holdfast_engine::codec::{Decode, Encode};
-use holdfast_engine::ids::{PartnerId, SessionId, UserId};
+use holdfast_engine::ids::{ApiKeyId, PartnerId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -157,6 +157,20 @@ pub fn user_of(role: Role, subject: &str) -> UserId {
         Role::Admin => "admin",
     };
     UserId(in_first_group(digest_id(kind, subject)))
+}
+
+/// The bits that mark the id of an API key: the UUID's version, and 32 that are otherwise random.
+const KEY_MASK: u128 = 0xF << 76 | 0xFFFF_FFFF << 16;
+const KEY_MARK: u128 = 0x8 << 76 | 0x6B65_795F << 16;
+
+/// Marks a new id as an API key's, so that records tell it from a user's after the key is gone.
+pub fn api_key_id(minted: u128) -> ApiKeyId {
+    ApiKeyId(minted & !KEY_MASK | KEY_MARK)
+}
+
+/// The public id of the user or API key in [`Principal::user`].
+pub fn actor_name(id: u128) -> String {
+    if id & KEY_MASK == KEY_MARK { ApiKeyId(id).to_string() } else { UserId(id).to_string() }
 }
 
 /// First 128 bits of SHA-256 over `kind:subject`.

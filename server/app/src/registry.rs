@@ -7,6 +7,7 @@
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::command::{Along, Transact};
+use holdfast_engine::ids::UserId;
 use holdfast_engine::registry::{Key, Note, Record, Value};
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Principal, Verb};
 
@@ -14,6 +15,7 @@ use crate::app::{App, Applied, Done, OnBehalfOf};
 use crate::error::{Error, Unavailable};
 use crate::idempotency::Begun;
 use crate::limits::{REGISTRY_IDS_AT_ONCE, TRANSACTION_ATTEMPTS_MAX};
+use crate::origin::{self, Origin};
 
 /// The tables. Their numbers are stored, and a record with another layout needs a new one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,6 +54,7 @@ pub trait Row: Encode + Decode<()> {
 pub struct Transaction<'a> {
     app: &'a App,
     command: Transact,
+    actor: Option<UserId>,
 }
 
 impl Transaction<'_> {
@@ -81,14 +84,15 @@ impl Transaction<'_> {
     }
 
     /// Names who acts, once that is known.
-    pub fn by(&mut self, principal: Principal) {
+    pub fn by(&mut self, principal: Principal, actor: UserId) {
+        self.actor = Some(actor);
         self.command.principal = Some(principal);
     }
 
     /// Names the caller, whose session must last until the transaction is applied: a request can be
     /// kept waiting on purpose.
     pub fn by_caller(&mut self, caller: &crate::principal::Principal) -> Result<(), Error> {
-        self.by(caller.acting());
+        self.by(caller.acting(), caller.user);
         let Some(session) = caller.session() else { return Ok(()) };
         let key = Key { table: Table::Sessions as u8, id: session.0 };
         let version = self.app.reader().registry().version(key).ok_or(Error::Revoked)?;
@@ -171,7 +175,8 @@ impl App {
         mut decide: impl FnMut(&mut Transaction<'_>) -> Result<T, E>,
     ) -> Result<(T, Applied), E> {
         for _ in 0..TRANSACTION_ATTEMPTS_MAX {
-            let mut transaction = Transaction { app: self, command: Transact::default() };
+            let mut transaction =
+                Transaction { app: self, command: Transact::default(), actor: None };
             let made = match decide(&mut transaction) {
                 Ok(made) => made,
                 Err(error)
@@ -183,7 +188,11 @@ impl App {
                 Err(_) => continue,
             };
             let verb = Verb::Transact(Box::new(transaction.command));
-            let command = Command { idempotency, ..Command::plain(verb) };
+            // A user who signs in is not known when the request arrives.
+            let origin = origin::current().zip(transaction.actor);
+            let origin =
+                origin.map(|(origin, actor)| Box::new(Origin { actor: actor.0, ..origin }));
+            let command = Command { idempotency, verb, origin };
             // When the outcome arrives, this node has applied what made the attempt outdated.
             let applied = Box::pin(self.submit(command, None)).await?;
             if !matches!(applied.made, Outcome::Outdated) {

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use holdfast_replication::feed::{ChangeError, FeedError, Position};
 use holdfast_replication::{ChangeFeed, Node};
-use metrics::Unit;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::sleep;
@@ -81,8 +80,6 @@ impl Audit {
 
     /// Follows the feed, fetches what is missing and answers other nodes, until the server stops.
     pub async fn run(self, mut stopping: watch::Receiver<bool>) {
-        metrics::describe_gauge!(BYTES, Unit::Bytes, "Size of the audit trail on disk.");
-        metrics::describe_gauge!(MISSING, Unit::Count, "Parts of the audit trail yet to fetch.");
         tokio::select! {
             biased;
             _ = stopping.wait_for(|stop| *stop) => {}

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use holdfast_app::instant;
 use holdfast_app::origin::{AddressClass, DoorCode};
+use holdfast_app::principal::actor_name;
 use holdfast_audit::Found;
 use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
@@ -107,7 +108,7 @@ impl Viewer {
             hotel_id: change.hotel.map(|id| id.to_string()),
             partner_id: change.partner.filter(|id| is_own(*id)).map(|id| id.to_string()),
             role: if DoorCode(door).is_operator() { "operator" } else { role.name() }.to_owned(),
-            actor: known(by.actor).map(|id| UserId(id).to_string()).or_else(|| principal.clone()),
+            actor: known(by.actor).map(actor_name).or_else(|| principal.clone()),
             principal,
             door: (door != 0).then(door_name),
             address_class: AddressClass::of_number(by.address).map(|it| it.name().to_owned()),

@@ -60,7 +60,7 @@ impl Identity {
         };
         transaction.put(address, &Address(id));
         transaction.remove::<Failures>(address);
-        transaction.by(user.acting());
+        transaction.by(user.acting(), user.id);
         transaction.note(user.note("registered"));
         Ok(user)
     }

@@ -4,7 +4,7 @@
 //! hour, in which a retry must get it again, the state has only its hash.
 
 use holdfast_app::error::Thing;
-use holdfast_app::principal::{Credential, Principal, Role, Scope};
+use holdfast_app::principal::{Credential, Principal, Role, Scope, api_key_id};
 use holdfast_app::registry::{Row, Table};
 use holdfast_app::{Done, random};
 use holdfast_engine::Idempotency;
@@ -84,7 +84,12 @@ impl Identity {
         let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), (id.0, 0), salt);
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
-            let (id, now, salt) = (ApiKeyId(self.mint()), self.app.now_ms(), random::bits());
+            let (now, salt) = (self.app.now_ms(), random::bits());
+            // The mark leaves few random bits.
+            let mut id = api_key_id(self.mint());
+            while transaction.get::<ApiKey>(id.0)?.is_some() {
+                id = api_key_id(self.mint());
+            }
             if draft.expires_ms.is_some_and(|at| at <= now) {
                 return Err(Error::ExpiryPast);
             }

@@ -94,7 +94,7 @@ impl Identity {
             if failures.0.extract_if(.., |(network, _)| *network == from).count() > 0 {
                 transaction.put(address, &failures);
             }
-            transaction.by(user.acting());
+            transaction.by(user.acting(), user.id);
             then(transaction, user.unless_locked()?).map(Some)
         });
         let mut done = done.await?;

@@ -109,7 +109,7 @@ impl Identity {
             secret.is_genuine(self.app.sealer(), salt(user)) && self.app.now_ms().0 < secret.number
         });
         let user = user.ok_or(Error::MailToken)?;
-        transaction.by(user.acting());
+        transaction.by(user.acting(), user.id);
         user.unless_locked()
     }
 }

@@ -72,7 +72,7 @@ impl Identity {
             let action = if revoke { "revoked" } else { "rotated" };
             let note = Note::new(Topic::SigningKey, &before, action);
             transaction.note(note.changed(&before, &key_id(&bytes)));
-            transaction.by(Principal::operator().acting());
+            transaction.by_caller(&Principal::operator())?;
             Ok::<_, Error>(())
         });
         rotated.await?;

@@ -184,7 +184,7 @@ impl Identity {
         let session = session.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
         let session = session.ok_or(Error::SessionEnded)?;
         let user = User::get(transaction, session.user)?;
-        transaction.by(user.acting());
+        transaction.by(user.acting(), user.id);
         Ok((session, user))
     }
 

@@ -82,7 +82,7 @@ impl Exporter {
         });
         tokio::select! {
             () = &mut sending => {}
-            _ = stopped.changed() => _ = timeout(EXPORT_AT_STOP_MAX, sending).await,
+            _ = stopped.changed() => drop(timeout(EXPORT_AT_STOP_MAX, sending).await),
         }
     }
 

@@ -6,7 +6,8 @@
 use std::borrow::Cow;
 
 use holdfast_engine::ids::{
-    BlockId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId, WaitId,
+    ApiKeyId, BlockId, BookingId, ChangeId, HoldId, HotelId, InvitationId, PartnerId, RatePlanId,
+    RoomTypeId, SessionId, UserId, WaitId,
 };
 
 /// The bits of an id such as `htl_…`, whatever its kind.
@@ -21,6 +22,10 @@ pub(crate) fn bits(text: &str) -> Option<u128> {
         RoomTypeId::PREFIX => text.parse().map(|RoomTypeId(bits)| bits),
         UserId::PREFIX => text.parse().map(|UserId(bits)| bits),
         WaitId::PREFIX => text.parse().map(|WaitId(bits)| bits),
+        ApiKeyId::PREFIX => text.parse().map(|ApiKeyId(bits)| bits),
+        ChangeId::PREFIX => text.parse().map(|ChangeId(bits)| bits),
+        InvitationId::PREFIX => text.parse().map(|InvitationId(bits)| bits),
+        SessionId::PREFIX => text.parse().map(|SessionId(bits)| bits),
         _ => return None,
     };
     bits.ok()

@@ -27,6 +27,16 @@ async fn personal_data_reaches_no_log_metric_trace_or_refusal() {
     let guest = guest.with_token(&token).unwrap();
     book_and_cancel(&guest, &node.client("partner"), &node.hotel(3).await).await;
     send_names_in_wrong_places(&guest).await;
+    for (door, password, status) in [
+        ("register", "Zetterlund 1", 201),
+        ("token", "Zetterlund 1", 200),
+        ("token", "Zetterlund 2", 401),
+    ] {
+        let body = json!({"email": EMAIL, "password": password});
+        let reply = guest.send(&Request::post(format!("/v1/auth/{door}")).json(&body)).await;
+        assert_eq!(reply.unwrap().status, status);
+    }
+    let audit = node.client("admin").get("/v1/admin/audit?limit=200").await.unwrap();
 
     // Once the last request is recorded, all earlier ones are too.
     let last = guest.get("/v1/admin/overview").await.unwrap().field("trace_id").unwrap();
@@ -35,6 +45,7 @@ async fn personal_data_reaches_no_log_metric_trace_or_refusal() {
     let mut records = vec![
         ("logs", node.server.said().into_bytes()),
         ("metrics", scrape(&node.data).await.into_bytes()),
+        ("audit records", audit.body.to_vec()),
         ("traces", collector.bytes()),
         ("refusals", inspect(&node.data, &["--limit", "1000"]).1.to_string().into_bytes()),
     ];
@@ -43,7 +54,7 @@ async fn personal_data_reaches_no_log_metric_trace_or_refusal() {
     let files = files.flat_map(|file| fs::read(file.unwrap().path()).unwrap());
     records.push(("files of refusals", files.collect()));
 
-    let secrets = [token.rsplit('.').next().unwrap(), "tok_ok"];
+    let secrets = [token.rsplit('.').next().unwrap(), "tok_ok", "hfr_", "hfv_"];
     for (name, bytes) in records {
         let text = String::from_utf8_lossy(&bytes).to_lowercase();
         assert!(text.contains("bookings"), "the {name} have nothing about these requests");

@@ -88,7 +88,7 @@ async fn a_version_is_in_force_once_the_last_member_has_it_and_never_before() {
     raised_everywhere(&group).await;
     assert!(group.nodes.values().all(|node| zones(node) == LATER));
     let written = group.write(last, add_partner(11)).await;
-    super::snapshots::digests_are_equal(&group, written).await;
+    snapshots::digests_are_equal(&group, written).await;
     for node in group.nodes.values() {
         let status = node.status().versions;
         let zones = status.iter().find(|status| status.of == Versioned::Zones).expect("told");

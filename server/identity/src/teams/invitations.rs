@@ -173,7 +173,7 @@ impl Identity {
                 return Err(Thing::Invitation.into());
             }
             caller.map(|caller| transaction.by_caller(caller)).transpose()?;
-            transaction.by(user.acting());
+            transaction.by(user.acting(), user.id);
             open.end(transaction, "accepted");
             user.is_verified = true;
             join(transaction, &mut user, Standing::Member(open.partner, rank))?;

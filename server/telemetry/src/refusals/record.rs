@@ -10,12 +10,12 @@
 use bincode::config::{Config, standard};
 use bincode::{BorrowDecode, Encode};
 use holdfast_app::instant;
-use holdfast_app::principal::Principal;
+use holdfast_app::principal::{Principal, actor_name};
 use holdfast_contract::inspect::{BlockerView, CallerView, LineView, RefusalView, RequestView};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId};
+use holdfast_engine::ids::{HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -149,7 +149,7 @@ impl<'a> Record<'a> {
             trace_id: format!("{:032x}", self.trace),
             principal: self.caller.map(|who| CallerView {
                 role: who.role.to_owned(),
-                id: UserId(who.user).to_string(),
+                id: actor_name(who.user),
                 partner_id: who.partner.map(|id| PartnerId(id).to_string()),
             }),
             request: RequestView {

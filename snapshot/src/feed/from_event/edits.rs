@@ -48,7 +48,7 @@ pub(super) fn of(runs: &[Run]) -> Vec<Edit> {
         match &run.replaced {
             Replaced::Cell(cells) => compare(OF_CELL, cells, add),
             Replaced::Rate(words) => compare(OF_RATE, words, add),
-            Replaced::Rules(rules) => compare(OF_RULES, &**rules, add),
+            Replaced::Rules(rules) => compare(OF_RULES, rules, add),
             Replaced::Unlisted => add(Term::Unlisted, Setting::Flag(true), Setting::Flag(true)),
         }
     }

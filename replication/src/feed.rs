@@ -92,6 +92,8 @@ pub(crate) struct Feed {
     /// The feed was complete up to the entry before this one when it was opened.
     known: u64,
     is_on: bool,
+    /// See [`FeedOptions::lost_after`].
+    pub lost_after: Option<u64>,
 }
 
 /// What the writer and readers share.
@@ -113,11 +115,11 @@ impl Feed {
     /// Opens the feed in a node's data directory, and takes from the snapshot what the files lack.
     /// Blocks.
     pub fn open(options: FeedOptions, reader: Reader) -> io::Result<Self> {
-        let is_on = options.bytes_max.is_some();
+        let (is_on, lost_after) = (options.bytes_max.is_some(), options.lost_after);
         let recorder = open::open(options, reader.clone())?;
         let shared = recorder.shared().clone();
         let known = shared.index.lock().end().index;
-        Ok(Self { shared, writer: Writer::start(recorder)?, reader, known, is_on })
+        Ok(Self { shared, writer: Writer::start(recorder)?, reader, known, is_on, lost_after })
     }
 
     /// Hands the events of an entry to the writer; `events` is empty afterwards. Waits only while

@@ -43,6 +43,11 @@ impl ChangeFeed {
         self.feed.read_blocking(after)
     }
 
+    /// If this start has accepted a loss: the last entry that was kept. Later positions are used again.
+    pub fn lost_after(&self) -> Option<u64> {
+        self.feed.lost_after
+    }
+
     /// Waits until the changes of all applied entries can be read. Blocks.
     pub fn flush(&self) -> Result<(), FeedError> {
         self.feed.flush().map_err(|error| FeedError::Io(error.to_string()))

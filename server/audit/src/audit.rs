@@ -9,26 +9,25 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use holdfast_replication::feed::{ChangeError, FeedError, Position};
-use holdfast_replication::{ChangeFeed, Node};
+use holdfast_replication::{ChangeFeed, Node, Stuck};
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::sleep;
 
 use crate::limits::{
     AUDIT_APPLY_WAIT, AUDIT_BYTES_DEFAULT, AUDIT_FOLLOW_EVERY, AUDIT_RETRY_AFTER,
-    AUDIT_SEARCHES_MAX,
+    AUDIT_SEARCHES_MAX, AUDIT_SEARCHES_WAITING_MAX,
 };
 use crate::store::Store;
 use crate::{Damage, Found, Query, Segment, Span, peers};
-
-const BYTES: &str = "holdfast_audit_bytes";
-const MISSING: &str = "holdfast_audit_missing_spans";
 
 /// Why the audit trail cannot be read or written.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("this node does not have the whole audit trail yet")]
     Incomplete,
+    #[error("too many searches of the audit trail are waiting")]
+    Busy,
     #[error(transparent)]
     Damaged(#[from] Damage),
     #[error("a segment of the audit trail has version {0}, which only a later build can read")]
@@ -63,6 +62,7 @@ pub struct Audit {
     pub(crate) node: Node,
     store: Arc<Store>,
     searches: Arc<Semaphore>,
+    queue: Arc<Semaphore>,
     runtime: Handle,
 }
 
@@ -71,11 +71,14 @@ impl Audit {
     pub fn open(node: &Node, options: &Options) -> Result<Self, Error> {
         let mut store = Store::open(&options.log_dir, options.bytes_max)?;
         if options.after_loss {
-            // Positions will be used again. The feed knows which changes are still true.
-            store.cut(node.change_feed().status().oldest)?;
+            // Positions will be used again.
+            store.cut(
+                node.change_feed().lost_after().map_or(Position::START, Position::after_entry),
+            )?;
         }
         let (store, searches) = (Arc::new(store), Arc::new(Semaphore::new(AUDIT_SEARCHES_MAX)));
-        Ok(Self { node: node.clone(), store, searches, runtime: Handle::current() })
+        let queue = Arc::new(Semaphore::new(AUDIT_SEARCHES_WAITING_MAX));
+        Ok(Self { node: node.clone(), store, searches, queue, runtime: Handle::current() })
     }
 
     /// Follows the feed, fetches what is missing and answers other nodes, until the server stops.
@@ -103,6 +106,7 @@ impl Audit {
         query: Query,
         show: impl FnOnce(Found) -> T + Send + 'static,
     ) -> Result<T, Error> {
+        let _queued = self.queue.try_acquire().or(Err(Error::Busy))?;
         // The semaphore is never closed.
         let turn = Arc::clone(&self.searches).acquire_owned().await;
         self.catch_up().await?;
@@ -139,7 +143,13 @@ impl Audit {
 
     async fn keep_following(&self) {
         loop {
-            if let Err(error) = self.follow_to_newest().await {
+            self.wait_for_space().await;
+            let newest = self.node.change_feed().status().newest;
+            let followed = self.work(follow).await;
+            if followed.as_ref().is_ok_and(|end| *end < newest) {
+                continue;
+            }
+            if let Err(error) = followed {
                 tracing::error!(
                     %error,
                     "the audit trail cannot be written: this node cannot answer for it, and \
@@ -148,6 +158,13 @@ impl Audit {
                 sleep(AUDIT_RETRY_AFTER).await;
             }
             sleep(AUDIT_FOLLOW_EVERY).await;
+        }
+    }
+
+    /// Waits while the rest of the disk is reserved for the log.
+    pub(crate) async fn wait_for_space(&self) {
+        while matches!(self.node.status().stuck, Some(Stuck::DiskFull { .. })) {
+            sleep(AUDIT_RETRY_AFTER).await;
         }
     }
 
@@ -168,8 +185,8 @@ fn follow(store: &Store, node: &Node) -> Result<Position, Error> {
         appended => appended?,
     }
     store.purge(now_ms)?;
-    metrics::gauge!(BYTES).set(store.bytes() as f64);
-    metrics::gauge!(MISSING).set(store.missing().len() as f64);
+    metrics::gauge!("holdfast_audit_bytes").set(store.bytes() as f64);
+    metrics::gauge!("holdfast_audit_missing_spans").set(store.missing().len() as f64);
     Ok(store.end())
 }
 

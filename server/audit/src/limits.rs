@@ -25,6 +25,8 @@ pub const AUDIT_RETRY_AFTER: Duration = Duration::from_secs(2);
 pub const AUDIT_APPLY_WAIT: Duration = Duration::from_secs(2);
 /// Searches of the audit trail that run at once. Others wait.
 pub const AUDIT_SEARCHES_MAX: usize = 2;
+/// Searches of the audit trail that run or wait. Others get 503.
+pub const AUDIT_SEARCHES_WAITING_MAX: usize = 256;
 /// Segments whose filter is read for one page of the audit trail.
 pub const AUDIT_PAGE_FILTERS_MAX: usize = 4_096;
 /// Bytes of changes after which the search for one page of the audit trail ends.

@@ -23,6 +23,7 @@ const MISSING: &[u8] = &[1];
 pub async fn keep_fetching(audit: &Audit) {
     let mut source = None;
     loop {
+        audit.wait_for_space().await;
         match fetch_one(audit, &mut source).await {
             Ok(true) => {}
             Ok(false) => sleep(AUDIT_FOLLOW_EVERY).await,

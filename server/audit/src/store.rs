@@ -148,6 +148,13 @@ impl Store {
             if bytes <= self.bytes_max && head.last_ms + AUDIT_KEPT_MS >= now_ms {
                 break;
             }
+            if head.last_ms + AUDIT_KEPT_MS >= now_ms {
+                tracing::warn!(
+                    span = %stored.span,
+                    "the audit trail is full, so changes are deleted before their 400 days: raise \
+                     [audit] max_mib"
+                );
+            }
             (bytes, last) = (bytes - stored.bytes, Some(stored.span.last));
         }
         let Some(last) = last else { return Ok(()) };

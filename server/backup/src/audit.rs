@@ -52,7 +52,13 @@ pub async fn restore(
         if part.is_empty() {
             continue;
         }
-        let mut bytes = place.get(&name).await?;
+        let mut bytes = match place.get(&name).await {
+            Ok(bytes) => bytes,
+            Err(error) => {
+                tell(&format!("{name} cannot be read and is left out of the audit trail: {error}"));
+                continue;
+            }
+        };
         block_in_place(|| {
             match check(span, &bytes) {
                 Ok(_) if part == span => {}

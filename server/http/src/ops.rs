@@ -95,7 +95,7 @@ const CALLS: [(&str, Method, &[&str]); 15] = [
 
 /// The method and path of every operator request.
 pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
-    CALLS.into_iter().map(|(path, method, _)| (method, path))
+    CALLS.into_iter().chain(identity::CALLS.to_vec()).map(|(path, method, _)| (method, path))
 }
 
 pub fn router(state: AppState) -> Router {

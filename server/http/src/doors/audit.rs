@@ -9,7 +9,9 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use futures_util::{StreamExt, stream};
+use holdfast_app::error::Unavailable;
 use holdfast_app::origin::DoorCode;
+use holdfast_app::waits;
 use holdfast_audit::{Error, Found, Query as Search, Span};
 use holdfast_contract::audit::{
     AuditPage, AuditParams, AuditRecord, DoorNames, HistoryParams, RateHistoryParams, Viewer,
@@ -131,11 +133,9 @@ pub async fn of_rate_plan(
 }
 
 async fn page(state: &AppState, search: Search, viewer: Viewer) -> Result<Reply, Problem> {
-    state
-        .audit()
-        .search(search, move |found| Reply::ok(&viewer.page(&found)))
-        .await
-        .map_err(problem)
+    let found = state.audit().search(search, move |found| Reply::ok(&viewer.page(&found)));
+    // Searches queue for a long time, and must not keep guests' reads waiting.
+    waits::outside(found).await.map_err(problem)
 }
 
 /// Reads page after page, as fast as the client takes them. A failure after the first one breaks
@@ -149,7 +149,7 @@ async fn export(state: AppState, search: Search, viewer: Viewer) -> Result<Respo
         let show = move |found: Found| (lines(&viewer, &found), found.rest);
         async move { audit.search(search, show).await.map_err(problem) }
     };
-    let (first, rest) = next(span).await?;
+    let (first, rest) = waits::outside(next(span)).await?;
     let others = stream::try_unfold(rest, move |rest| {
         let page = rest.map(&next);
         async move {
@@ -190,6 +190,9 @@ fn doors() -> Vec<(u32, String)> {
 }
 
 fn problem(error: Error) -> Problem {
+    if let Error::Busy = error {
+        return holdfast_app::Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }).into();
+    }
     if let Error::Incomplete = error {
         let detail = "This node is still fetching the audit trail; use another node, or try again.";
         return Problem::unavailable("engine.behind", detail, 1);

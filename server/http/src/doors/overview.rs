@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use axum::extract::State;
+use holdfast_app::waits;
 use holdfast_contract::overview::{HotelCounts, NodeHealth, Overview, Today};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::Reader;
@@ -28,7 +29,8 @@ pub async fn read(State(state): State<AppState>, _: Admin) -> Result<Reply, Prob
     // A set with one task, so that the work ends with the request.
     let mut work = JoinSet::new();
     work.spawn_on(overview(state.clone()), state.shared_runtime());
-    let overview = work.join_next().await.and_then(Result::ok).ok_or_else(Problem::internal)??;
+    let ended = waits::outside(work.join_next()).await;
+    let overview = ended.and_then(Result::ok).ok_or_else(Problem::internal)??;
     Ok(Reply::ok(&overview))
 }
 

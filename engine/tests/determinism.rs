@@ -164,9 +164,10 @@ fn every_part_of_the_state_is_in_the_digest() {
             digests.push(writer.digest());
         }
     }
-    // Traffic contains neither versions nor readers of the feed: see `versions` and `readers`.
+    // Traffic contains none of these: see `versions`, `readers` and `registry`.
     let of_traffic = founded.parts().enumerate();
-    let of_traffic = of_traffic.filter(|(_, (name, _))| !["versions", "feed"].contains(name));
+    let of_traffic =
+        of_traffic.filter(|(_, (name, _))| !["versions", "feed", "registry"].contains(name));
     for (at, (name, then)) in of_traffic {
         let changed = digests.iter().any(|digest| digest.parts().nth(at) != Some((name, then)));
         assert!(changed, "{name}");

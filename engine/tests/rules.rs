@@ -18,7 +18,8 @@ use crate::outcomes::{ELSEWHERE, every_code, registry, tables};
 use crate::world::logs_of;
 
 /// Files with logs. Add one if no log contains a new command or refusal, and never change one.
-const LOGS: &[&[u8]] = &[include_bytes!("fixtures/rules/1.logs")];
+const LOGS: &[&[u8]] =
+    &[include_bytes!("fixtures/rules/1.logs"), include_bytes!("fixtures/rules/2.logs")];
 /// The answers of each version of the rules to these logs, oldest first.
 const ANSWERS: &[&str] = &[include_str!("fixtures/rules/1.answers")];
 /// Bounds that are part of the rules, as written in `limits.rs`.

@@ -49,8 +49,13 @@ SIGNED_IN = {}
 @schemathesis.hook
 def before_call(_context, case, kwargs):
     """Sends these instead."""
+
+    def sign(request):
+        request.headers["Authorization"] = SIGNED_IN[case.id]
+        return request
+
     if case.id in SIGNED_IN:
-        kwargs["headers"] = {**(kwargs.get("headers") or {}), "Authorization": SIGNED_IN[case.id]}
+        kwargs["auth"] = sign
 
 
 @schemathesis.hook

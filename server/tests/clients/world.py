@@ -209,6 +209,13 @@ class World:
             headers=headers,
             timeout=30,
         )
+        if '"partner.suspended"' in reply.text:
+            # The tool tries the ids that it has seen, so as an admin it suspends our partner.
+            ours = World()
+            ours.do("get", "/v1/partner", {})
+            ours.do("post", "/v1/admin/partners/{id}/approve", {})
+            self.do(method, path, said)
+            return
         is_taken = parts.get("media_type") != LINES or '"status":"applied"' in reply.text
         if not (reply.ok and is_taken):
             raise RuntimeError(f"{method} {path} as {role}: {reply.status_code} {reply.text}")

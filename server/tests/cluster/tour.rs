@@ -20,6 +20,8 @@ const NAME: &str = "Somchai Tourakit";
 struct Tour {
     nodes: Nodes,
     turn: Cell<usize>,
+    /// How often the last request was sent.
+    attempts: Cell<usize>,
 }
 
 fn text(value: &Value) -> String {
@@ -49,7 +51,9 @@ impl Tour {
     /// Repeats a request while there is no leader.
     async fn ask(&self, token: Option<&str>, request: Request) -> Reply {
         let (client, mut last) = (self.client(self.next(), token), None);
+        self.attempts.set(0);
         until("a request is decided", async || {
+            self.attempts.update(|attempts| attempts + 1);
             last.insert(client.send(&request).await.unwrap()).status < 500
         })
         .await;
@@ -64,8 +68,19 @@ impl Tour {
         self.ask(None, post("/v1/auth/token", &json!({"email": email, "password": PASSWORD}))).await
     }
 
+    /// The tokens from a request that works once. If an election has lost them, the user signs in.
+    async fn tokens(&self, email: &str, request: Request) -> Value {
+        let reply = self.ask(None, request).await;
+        let is_lost = !reply.is_success() && self.attempts.get() > 1;
+        if is_lost { self.sign_in(email).await } else { reply }.ok().unwrap()
+    }
+
     async fn admin(&self, words: &[&str]) {
-        self.nodes.call_until_done(self.next(), words).await;
+        self.admin_at(self.next(), words).await;
+    }
+
+    async fn admin_at(&self, node: u64, words: &[&str]) {
+        until(&words.join(" "), async || self.nodes.call(node, words).is_ok()).await;
     }
 
     async fn is_refused_everywhere(&self, token: &str, code: &str) {
@@ -79,7 +94,7 @@ impl Tour {
     /// Registers, searches, holds and books; returns the tokens and the booking's path.
     async fn a_guest_books(&self, hotel: &Hotel) -> (Value, String) {
         let account = json!({"email": GUEST, "password": PASSWORD, "name": NAME});
-        let phone = self.ok(None, post("/v1/auth/register", &account)).await;
+        let phone = self.tokens(GUEST, post("/v1/auth/register", &account)).await;
         let stay = format!("check_in={}&check_out={}", hotel.night(0), hotel.night(2));
         let found = self.ok(None, get(&format!("/v1/search?bbox=97,5,106,21&{stay}"))).await;
         assert_eq!(found["items"][0]["hotel"]["id"], hotel.id);
@@ -96,7 +111,7 @@ impl Tour {
     /// Returns the API key that the colleague made and then revoked.
     async fn a_colleague_changes_a_price(&self, hotel: &Hotel, invitation: &str) -> Value {
         let accept = format!("/v1/auth/invitations/{invitation}/accept");
-        let colleague = self.ok(None, post(&accept, &json!({"password": PASSWORD}))).await;
+        let colleague = self.tokens(COLLEAGUE, post(&accept, &json!({"password": PASSWORD}))).await;
         let (token, keys) = (colleague["access_token"].as_str(), "/v1/partner/api-keys");
         let key = self.ok(token, post(keys, &json!({"scopes": ["ari:write"]}))).await;
         let line = json!({
@@ -104,7 +119,11 @@ impl Tour {
             "from": hotel.night(3), "to": hotel.night(3), "price": 99_000,
         });
         let stream = Request::post("/v1/ari").bytes("application/x-ndjson", format!("{line}\n"));
-        assert_eq!(self.ask(key["key"].as_str(), stream).await.status, 200);
+        until("the line is written", async || {
+            let reply = self.ask(key["key"].as_str(), stream.clone()).await;
+            String::from_utf8_lossy(&reply.body).contains(r#""last_seq":1"#)
+        })
+        .await;
         let other = self.next();
         until("another node knows the last use", async || {
             self.nodes.call(other, &["key", "list"]).unwrap()["items"][0]["last_used_at"]
@@ -124,13 +143,13 @@ impl Tour {
         for token in [&old, &printed] {
             self.ok(Some(token), get("/v1/bookings")).await;
         }
-        self.nodes.call_until_done(1, &["signing-key", "rotate", "--revoke"]).await;
+        self.admin_at(1, &["signing-key", "rotate", "--revoke"]).await;
         self.ok(Some(&self.nodes.up[&1].token("guest", "g")), get("/v1/bookings")).await;
         for token in [&old, &printed] {
             self.is_refused_everywhere(token, "auth.unknown_key").await;
         }
         let refresh = post("/v1/auth/refresh", &json!({"refresh_token": tokens["refresh_token"]}));
-        let new = text(&self.ok(None, refresh).await["access_token"]);
+        let new = text(&self.tokens(COLLEAGUE, refresh).await["access_token"]);
         self.ok(Some(&new), get("/v1/me")).await;
         self.admin(&["user", "lock", COLLEAGUE]).await;
         self.is_refused_everywhere(&new, "auth.revoked").await;
@@ -151,7 +170,7 @@ fn has_none_of(path: &Path, texts: &regex::bytes::Regex) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn accounts_keys_and_the_audit_survive_a_killed_leader_and_leave_no_secret_on_disk() {
-    let mut tour = Tour { nodes: Nodes::new(3), turn: Cell::new(0) };
+    let mut tour = Tour { nodes: Nodes::new(3), turn: Cell::new(0), attempts: Cell::new(0) };
     (1..=3).for_each(|node| tour.nodes.start(node));
     tour.nodes.all_ready().await;
     let partner = tour.nodes.client(1, "partner");

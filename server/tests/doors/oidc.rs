@@ -40,7 +40,14 @@ async fn open(lines: &str, change: impl FnOnce(&mut Settings)) -> House {
 
 /// One request that needs a token.
 async fn ask(house: &House, token: &str) -> Reply {
-    house.anyone().with_token(token).unwrap().send(&Request::get("/v1/bookings")).await.unwrap()
+    let client = house.anyone().with_token(token).unwrap();
+    loop {
+        let reply = client.send(&Request::get("/v1/bookings")).await.unwrap();
+        // A busy machine makes the node shed reads.
+        if reply.code() != "engine.busy" {
+            return reply;
+        }
+    }
 }
 
 /// Asks until the reply has this code.
@@ -137,6 +144,14 @@ async fn a_node_starts_without_a_usable_issuer_and_accepts_its_own_tokens() {
     assert_eq!((issuer.requests(DISCOVERY), issuer.requests(KEYS)), (1, 0));
     assert_eq!(ask(&house, &house.token(Role::Guest, "local")).await.code(), ACCEPTED);
     assert_eq!(ask(&house, "hfk_unknown").await.status, 401);
+    let body = json!({"scopes": ["bookings:read"]});
+    let made = house.partner("chain").post("/v1/partner/api-keys", "k", &body).await.unwrap();
+    assert_eq!(ask(&house, &made.field("key").unwrap()).await.code(), ACCEPTED);
+    problem(
+        &house.anyone().post("/v1/auth/register", "k", &body).await.unwrap(),
+        403,
+        "auth.external",
+    );
     house.server.shutdown().await;
 }
 

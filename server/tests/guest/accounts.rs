@@ -70,8 +70,10 @@ async fn sessions_end_by_signing_out_by_number_and_by_time() {
     let house = House::open().await;
     let oldest = house.register(ANN).await;
     house.wait(1);
-    let others = join_all((1..SESSIONS_PER_USER_MAX).map(|_| house.sign_in(ANN, PASSWORD))).await;
-    let others: Vec<_> = others.into_iter().map(|answer| house.device(answer)).collect();
+    let mut others = Vec::new();
+    for _ in 1..SESSIONS_PER_USER_MAX {
+        others.push(house.device(house.sign_in(ANN, PASSWORD).await));
+    }
     let listed = oldest.caller.get("/v1/me/sessions").await.expect(200).body;
     assert_eq!(listed["items"].as_array().unwrap().len(), SESSIONS_PER_USER_MAX);
     assert_eq!([&listed["items"][0]["current"], &listed["items"][1]["current"]], [true, false]);

@@ -156,7 +156,7 @@ async fn the_next_search_shows_a_changed_hotel_in_each_language() {
     {
         let mut body = body_of(&partner.get(&path).await.expect(200).body);
         body["name"] = serde_json::json!({"th": th, "en": en});
-        partner.send(Request::put(&path).json(&body).if_match("*")).await.expect(200);
+        house.admin().send(Request::put(&path).json(&body).if_match("*")).await.expect(200);
         for (lang, name) in [("th", th), ("en", en), ("th", th)] {
             let stay = "check_in=2027-01-20&check_out=2027-01-22";
             let search = format!("/v1/search?destination=prv_83&{stay}&lang={lang}");

@@ -70,7 +70,7 @@ async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
         decide(&house, &format!("{organisation}/suspend"), json!({})).await.expect(200);
     }
     assert_eq!(partner.get("/v1/partner").await.body["status"], "suspended");
-    guest.post("/v1/holds", "more", &stay).await.expect(404);
+    guest.post("/v1/holds", "more", &stay).await.refuses(409, "stay.closed");
     rename(&partner, &sea, "Sea", 1).await.refuses(403, "partner.suspended");
     partner.post(&format!("/v1/bookings/{booking}/check-in"), "in", &json!({})).await.expect(200);
     decide(&house, &format!("hotels/{}/approve", sea.id), json!({}))
@@ -78,7 +78,7 @@ async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
         .refuses(409, "partner.state");
     decide(&house, &format!("hotels/{}/suspend", bad.id), json!({})).await.expect(200);
     decide(&house, &format!("{organisation}/approve"), json!({})).await.expect(200);
-    guest.holds("more", &stay).await;
+    guest.holds("again", &stay).await;
     assert_eq!(page(&partner, &bad).await.body["status"], "suspended");
     house.close().await;
 }

@@ -49,7 +49,7 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
         "ari" => world.source().await,
         // These read nothing that belongs to anybody.
         "admin" => "TH-20".to_owned(),
-        "me" | "partner" | "search" | "destinations" | "jwks.json" => String::new(),
+        "me" | "states" | "partner" | "search" | "destinations" | "jwks.json" => String::new(),
         _ => panic!("{operation} reads: add here what it reads"),
     };
     let needed = described["parameters"].as_array().unwrap().iter();

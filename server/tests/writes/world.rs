@@ -104,7 +104,13 @@ impl<'a> World<'a> {
 
     /// Sends a request that must succeed.
     pub async fn does(&self, who: &Who, request: Request) -> Reply {
-        let reply = self.house.send(self.node, who, &request).await;
+        let mut reply = self.house.send(self.node, who, &request).await;
+        // A busy machine can cause an election, during which a request waits.
+        for _ in 0..5 {
+            if reply.status == 503 {
+                reply = self.house.send(self.node, who, &request).await;
+            }
+        }
         let text = String::from_utf8_lossy(&reply.body);
         assert!(reply.is_success(), "{request:?}: {} {text}", reply.status);
         reply

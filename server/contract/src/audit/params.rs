@@ -47,7 +47,7 @@ pub struct AuditParams {
     pub door: Option<String>,
     /// Changes of this type.
     #[serde(rename = "type")]
-    #[param(example = "inventory.changed", max_length = 100)]
+    #[param(max_length = 100)]
     pub kind: Option<String>,
     /// Changes by requests of this trace.
     #[param(pattern = "^[0-9a-f]{32}$")]

@@ -1,10 +1,11 @@
-//! Converts the application's errors to problem documents. This is the only place that does.
+//! Converts the application's errors to problem documents.
 //!
 //! The table of codes gives the status; this module gives the `detail` of the individual case.
 
-use holdfast_app::catalogue::ready::Missing;
+mod incomplete;
+
 use holdfast_app::error::{Error, KeyError, PaymentError, Unavailable};
-use holdfast_app::limits::{HOTEL_TO_PROVINCE_KM_MAX, PERSONAL_BYTES_MAX};
+use holdfast_app::limits::PERSONAL_BYTES_MAX;
 use holdfast_app::refused::{self, Decided, Layer, NearestStay, Price, Refused};
 use holdfast_engine::refusal::{Cap, Reason};
 use holdfast_engine::{Code, Night};
@@ -13,7 +14,6 @@ use http::StatusCode;
 use super::{Blocker, FieldError, Problem, codes};
 use crate::counted::{are, counted};
 use crate::explain::NearestView;
-use crate::hotel::OUTSIDE_PROVINCE;
 use crate::money::Money;
 use crate::quote::{Priced, QuoteView};
 
@@ -58,7 +58,7 @@ impl From<Error> for Problem {
                 "partner.state",
                 format!("The organisation's status is `{}`; approve it first.", status.name()),
             ),
-            Error::HotelIncomplete(missing) => incomplete(&missing),
+            Error::HotelIncomplete(missing) => incomplete::problem(&missing),
             Error::LastOffering => Self::conflict(
                 "hotel.incomplete",
                 "The hotel is on sale and would have nothing to book. Add a replacement first.",
@@ -97,39 +97,6 @@ fn line_not_found(line: usize, what: &str) -> Problem {
     };
     problem.errors = vec![error];
     problem
-}
-
-fn incomplete(missing: &[Missing]) -> Problem {
-    let errors: Vec<FieldError> = missing.iter().map(missing_field).collect();
-    let details: Vec<&str> = errors.iter().map(|error| error.detail.as_str()).collect();
-    let detail = format!("The hotel is not ready for guests: {}.", details.join("; "));
-    let mut problem = Problem::conflict("hotel.incomplete", detail);
-    problem.errors = errors;
-    problem
-}
-
-fn missing_field(missing: &Missing) -> FieldError {
-    let (pointer, code, detail) = match missing {
-        Missing::RoomType => (
-            "/room_types",
-            "hotel.room_type_missing",
-            "it has no room type; add one with a rate plan".to_owned(),
-        ),
-        Missing::RatePlan => (
-            "/room_types",
-            "hotel.rate_plan_missing",
-            "no room type has a rate plan; add one".to_owned(),
-        ),
-        Missing::Province { away_km } => (
-            "/lat",
-            OUTSIDE_PROVINCE,
-            format!(
-                "it lies {away_km:.0} km from the nearest known place of its province, more than \
-                 {HOTEL_TO_PROVINCE_KM_MAX}; correct `lat`, `lon` or `province`"
-            ),
-        ),
-    };
-    FieldError { pointer: pointer.to_owned(), code: code.to_owned(), detail }
 }
 
 fn of_key(error: KeyError) -> Problem {

@@ -48,7 +48,7 @@ pub async fn invite(
     Json(body): Json<InvitationBody>,
 ) -> Result<Reply, Problem> {
     let invitee = body.check(language)?;
-    let key = key.bind(state.sealer(), &partner.principal, &(&invitee.email, invitee.rank));
+    let key = key.bind(state.sealer(), &partner.principal, &invitee.meaning());
     let done = state.identity().invite(&partner.principal, &invitee, key).await?;
     Ok(Reply::new(StatusCode::CREATED, &InvitationView::of(done.made, invitee)).done(&done))
 }

@@ -2,12 +2,16 @@
 //!
 //! A retry may reach a node with the next release, which must recognise the request.
 
+use holdfast_contract::api_key::ApiKeyBody;
 use holdfast_contract::block::BlockBody;
 use holdfast_contract::booking::BookingBody;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::digest::first_128;
 use holdfast_contract::hold::{ExtendBody, HoldBody};
 use holdfast_contract::hotel::{HotelBody, meaning_of};
+use holdfast_contract::language::Language;
+use holdfast_contract::moderation::ReturnBody;
+use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::room_type::RoomTypeBody;
@@ -21,12 +25,17 @@ use crate::api;
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[
     ("patch /v1/bookings/{id}", 0xfc9c_67ae_0ec0_7591),
+    ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
+    ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
     ("post /v1/holds", 0x7b19_a10a_039e_47c6),
     ("post /v1/holds/{id}/extend", 0xe5dd_a423_dd03_6f77),
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
     ("post /v1/hotels/{id}/blocks", 0x73c5_e902_c21e_f44f),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
+    ("post /v1/partner", 0xf1c4_9bf2_1bf4_e034),
+    ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
+    ("post /v1/partner/invitations", 0x0e61_6f82_8ce4_33c5),
     ("post /v1/promo-codes", 0xa15b_f883_6c7d_0f70),
     ("post /v1/room-types/{id}/rate-plans", 0xe8d4_f31c_c3f1_8858),
     ("post /v1/waitlist", 0x7b19_a10a_039e_47c6),
@@ -59,6 +68,17 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         "post /v1/holds/{id}/extend" => bytes(&read::<ExtendBody>(example).check().unwrap()),
         "post /v1/bookings" => bytes(&read::<BookingBody>(example).check().unwrap().meaning()),
         "patch /v1/bookings/{id}" => bytes(&read::<ChangeBody>(example).check().unwrap().meaning()),
+        "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
+        "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
+        "post /v1/partner/invitations" => {
+            bytes(&read::<InvitationBody>(example).check(Language::En).unwrap().meaning())
+        }
+        "post /v1/admin/changes/{id}/return" => {
+            bytes(&read::<ReturnBody>(example).check().unwrap())
+        }
+        "post /v1/admin/hotels/{id}/transfer" => {
+            bytes(&partner_id(&read::<TransferBody>(example).partner).unwrap())
+        }
         _ => {
             assert_eq!(*example, json!({}), "{operation} takes a body and a key: add it here");
             None

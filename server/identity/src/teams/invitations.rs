@@ -66,6 +66,13 @@ impl Row for Invitation {
     }
 }
 
+impl Invitee {
+    /// What makes two requests the same; a retry may be in another language.
+    pub fn meaning(&self) -> impl Encode + use<> {
+        (self.email.clone(), self.rank)
+    }
+}
+
 impl Invitation {
     fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
         transaction.remove::<Self>(self.id.0);

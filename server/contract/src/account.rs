@@ -10,6 +10,7 @@ use holdfast_identity::sessions::{Session, SignedIn};
 use holdfast_identity::users::{self, Account, Filter, Profile};
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::char::is_combining_mark;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::booking::is_address;
@@ -227,9 +228,11 @@ pub fn check_email(text: &str, check: &mut Check) -> String {
 /// Mails go to this address, so it has nothing that could make it a list (RFC 5322, 3.2.3).
 fn address(pointer: &str, text: &str, check: &mut Check) -> String {
     let email: String = text.trim().nfc().collect();
-    if !is_address(&email)
-        || email.contains(['(', ')', '<', '>', '[', ']', ':', ';', '\\', ',', '"'])
-    {
+    let is_allowed = |symbol: char| match symbol {
+        '(' | ')' | '<' | '>' | '[' | ']' | ':' | ';' | '\\' | ',' | '"' => false,
+        _ => symbol.is_ascii() || symbol.is_alphanumeric() || is_combining_mark(symbol),
+    };
+    if !is_address(&email) || !email.chars().all(is_allowed) || email.contains("..") {
         let detail = format!("must be an e-mail address of at most {EMAIL_BYTES_MAX} bytes");
         check.fault(pointer, "email.invalid", detail);
     }

@@ -95,6 +95,10 @@ impl Identity {
         let new = self.hash(new, from).await?;
         let changed = self.with_password(claim, |transaction, mut user| {
             user.password = new;
+            // Once an hour only: a thief must not be able to end every token before it is used.
+            if self.count(transaction, Counted::ResetsEnded(user.address)).is_ok() {
+                self.end_resets(transaction, &mut user);
+            }
             user.end_sessions(transaction, caller.session());
             transaction.note(user.note("password_changed"));
             user.put(transaction);

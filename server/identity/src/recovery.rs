@@ -50,8 +50,7 @@ impl Identity {
         let reset = self.app.transact(|transaction| {
             let mut user = self.addressee(transaction, &secret, |user| user.reset_salt)?;
             (user.password, user.is_verified, user.networks) = (password, true, vec![from]);
-            user.reset_salt = random::bits();
-            transaction.remove::<Tally>(self.tally_id(Counted::ResetMails(user.address)));
+            self.end_resets(transaction, &mut user);
             user.end_sessions(transaction, None);
             user.put(transaction);
             transaction.remove::<Failures>(user.address);
@@ -85,6 +84,12 @@ impl Identity {
             self.mail_verification(&account).await;
         }
         Ok(())
+    }
+
+    /// Ends the user's tokens to reset the password, and lets them ask for new ones.
+    pub(crate) fn end_resets(&self, transaction: &mut Transaction<'_>, user: &mut User) {
+        user.reset_salt = random::bits();
+        transaction.remove::<Tally>(self.tally_id(Counted::ResetMails(user.address)));
     }
 
     pub(crate) async fn mail_verification(&self, account: &Account) {

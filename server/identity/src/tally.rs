@@ -20,6 +20,8 @@ pub enum Counted {
     Invitations(PartnerId, u128),
     Registrations(Network),
     Refreshes(SessionId),
+    /// Changes of the password that end the tokens to reset it.
+    ResetsEnded(u128),
 }
 
 /// How often it has happened in the hour that began with the first time.
@@ -47,6 +49,7 @@ impl Identity {
         let most = match what {
             Counted::Registrations(_) => REGISTRATIONS_PER_HOUR_MAX,
             Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
+            Counted::ResetsEnded(_) => 1,
             _ => MAILS_PER_HOUR_MAX,
         };
         let (id, now) = (self.tally_id(what), self.app.now_ms());

@@ -62,7 +62,7 @@ pub struct User {
     pub(crate) address: u128,
     pub(crate) profile: Sealed,
     pub(crate) password: Hash,
-    /// Only a reset replaces it: a thief who changes the password must not end the tokens.
+    /// Of the tokens to reset the password.
     pub(crate) reset_salt: u128,
     /// All live sessions, and perhaps some that have ended.
     pub(crate) sessions: Vec<SessionId>,

@@ -32,7 +32,9 @@ async fn an_address_gets_one_account_however_many_ask_at_once() {
     assert_eq!((count(&answers, 201), count(&answers, 409)), (1, 3));
     register(NOBODY, PASSWORD_CHARS_MIN - 1).await.refuses(422, "text.too_short");
     register(NOBODY, PASSWORD_CHARS_MAX + 1).await.refuses(422, "text.too_long");
-    register("a,b@example.com", PASSWORD_CHARS_MAX).await.refuses(422, "email.invalid");
+    for email in ["a,b@example.com", "a..b@example.com", "ann\u{200b}@example.com"] {
+        register(email, PASSWORD_CHARS_MAX).await.refuses(422, "email.invalid");
+    }
     register(NOBODY, PASSWORD_CHARS_MAX).await.expect(201);
     house.sign_in(NOBODY, &"ก".repeat(PASSWORD_CHARS_MAX + 1)).await.expect(401);
     let first = house.admin().get("/v1/admin/users?limit=1").await.expect(200).body;
@@ -142,8 +144,12 @@ async fn a_reset_works_once_within_an_hour_and_ends_sessions_and_the_lock_out() 
     house.wait(3_600);
     reset(house.mailed(ANN, "hfp_")).await.refuses(422, "token.invalid");
     forgot(ANN).await;
-    // A thief who changes the password does not end the token.
-    ann.caller.auth("password/change", json!({"old": PASSWORD, "new": PASSWORD})).await.expect(204);
+    let change = || ann.caller.auth("password/change", json!({"old": PASSWORD, "new": PASSWORD}));
+    change().await.expect(204);
+    reset(house.mailed(ANN, "hfp_")).await.refuses(422, "token.invalid");
+    // A thief who changes the password again and again does not end the next token.
+    forgot(ANN).await;
+    change().await.expect(204);
     join_all((0..FAILURES_PER_NETWORK_MAX).map(|_| house.sign_in(ANN, "a wrong one"))).await;
     reset(house.mailed(ANN, "hfp_")).await.expect(204);
     reset(house.mailed(ANN, "hfp_")).await.refuses(422, "token.invalid");

@@ -1,7 +1,9 @@
 //! Sign-ins: their highest rate, and what a few of them cost the guests who hold rooms meanwhile.
 
+use std::net::SocketAddr;
 use std::path::Path;
 use std::thread;
+use std::time::Duration;
 
 use anyhow::{anyhow, ensure};
 
@@ -9,10 +11,11 @@ use super::{Door, Load, Measured, reserve_mib};
 use crate::aims;
 use crate::figures::Scale;
 use crate::http_load::{Maker, Pace, Wire};
-use crate::report::{Includes, medians, title};
+use crate::report::{Includes, medians, per_s, row, title};
+use crate::stopwatch::{now, rate};
 
 /// Sign-ins per second beside the holds.
-const BESIDE_PER_S: f64 = 5.0;
+const BESIDE_PER_S: u64 = 5;
 /// The server hashes on no more processors.
 const CORES_MAX: usize = 8;
 
@@ -29,16 +32,14 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         let (status, body) = Wire::once(server.address, &request("register", user))?;
         ensure!(status == 201, "{status}: {body}");
     }
-    let sign_ins = |pace| {
-        let maker = |user| -> Maker { Box::new(move |out, _| out.extend(request("token", user))) };
-        let measured = Measured::of(server, (0..2 * cores).map(maker).collect(), pace, peak.time)?;
-        ensure!(measured.done.failed.is_empty(), "refused: {:?}", measured.done.failed);
-        Ok(measured)
-    };
+    let maker = |user| -> Maker { Box::new(move |out, _| out.extend(request("token", user))) };
     let half = Load { pace: Pace::Open(peak.run(server, &place)?.done.rate() / 2.0), ..peak };
     let mut rounds = Vec::new();
     for round in scale.rounds() {
-        let alone = sign_ins(Pace::Closed)?.show(round, "sign-ins alone");
+        let makers = (0..2 * cores).map(maker).collect();
+        let alone = Measured::of(server, makers, Pace::Closed, peak.time)?;
+        ensure!(alone.done.failed.is_empty(), "refused: {:?}", alone.done.failed);
+        let alone = alone.show(round, "sign-ins alone");
         let p99_s = |name| {
             let measured = half.run(server, &place)?;
             measured.show(round, name);
@@ -48,9 +49,10 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         // Now, so that both loads begin together.
         place.prepare(peak.time);
         let beside = thread::scope(|scope| {
-            let few = scope.spawn(|| sign_ins(Pace::Open(BESIDE_PER_S)));
+            let few = scope.spawn(|| steadily(server.address, peak.time));
             let beside = p99_s("holds beside sign-ins");
-            few.join().map_err(|_| anyhow!("the sign-ins panicked"))??.show(round, "  those");
+            let rate = few.join().map_err(|_| anyhow!("the sign-ins panicked"))??;
+            row(&format!("round {round}:   those sign-ins"), &per_s(rate), "");
             beside
         })?;
         rounds.push([alone, without, beside]);
@@ -59,6 +61,18 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     aims::SIGN_INS.measured(alone / cores as f64);
     aims::BESIDE_SIGN_INS.measured(beside / without);
     Ok(())
+}
+
+/// Signs in at even intervals: so few random ones would miss the rate. Returns the rate reached.
+fn steadily(address: SocketAddr, time: Duration) -> anyhow::Result<f64> {
+    let (start, count) = (now(), time.as_secs() * BESIDE_PER_S);
+    for done in 1..=count {
+        let (status, body) = Wire::once(address, &request("token", 0))?;
+        ensure!(status == 200, "{status}: {body}");
+        let due = Duration::from_millis(done * 1_000 / BESIDE_PER_S);
+        thread::sleep(due.saturating_sub(start.elapsed()));
+    }
+    Ok(rate(count, start.elapsed()))
 }
 
 fn request(door: &str, user: usize) -> Vec<u8> {

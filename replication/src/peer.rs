@@ -16,7 +16,7 @@ pub(crate) mod listen;
 pub(crate) mod message;
 pub(crate) mod tcp;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub(crate) mod tls;
 
 /// What a connection is for.

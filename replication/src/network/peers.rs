@@ -6,7 +6,7 @@
 //! **Invariant**: the answers of a stream come in the order of its requests, and only the node that
 //! was asked can grant a pre-vote.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::future::Future;
 use std::io;
 use std::sync::Arc;
@@ -151,8 +151,8 @@ impl RaftNetworkV2<TypeConfig> for Way {
                 return Ok(Box::pin(futures_util::stream::empty()) as BoxStream<'s, _>);
             };
             let call = self.stream.call(self.group).await.map_err(unreachable)?;
-            let input = Some(futures_util::stream::iter([first]).chain(input));
-            let appending = Appending { input, call, group: self.group, in_flight: 0 };
+            let input = futures_util::stream::iter([first]).chain(input);
+            let appending = Appending::new(input, call, self.group);
             let answers = futures_util::stream::unfold(Some(appending), |appending| async {
                 let mut appending = appending?;
                 let answer = appending.next().await?;
@@ -238,20 +238,29 @@ struct Appending<S> {
     input: Option<S>,
     call: Call,
     group: GroupId,
-    in_flight: usize,
+    /// The number of entries in each request that has no answer yet, oldest first.
+    in_flight: VecDeque<usize>,
 }
 
 impl<S> Appending<S>
 where
     S: Stream<Item = AppendEntriesRequest<TypeConfig>> + Unpin,
 {
+    fn new(input: S, call: Call, group: GroupId) -> Self {
+        Self { input: Some(input), call, group, in_flight: VecDeque::new() }
+    }
+
     /// Sends requests until the next answer arrives. `None` when the input has ended and everything
     /// is answered.
+    ///
+    /// A success is left out if the next request has no entries: that request's answer stands for
+    /// both. openraft 0.10.0-alpha.37 matches answers by log id (`drain_acked`), so it would count
+    /// the earlier answer for the later request too, and a deposed leader could confirm a read.
     async fn next(&mut self) -> Option<Rpc<StreamAppendResult<TypeConfig>>> {
         loop {
-            let may_send = self.in_flight < REQUESTS_IN_FLIGHT_MAX;
+            let may_send = self.in_flight.len() < REQUESTS_IN_FLIGHT_MAX;
             let input = self.input.as_mut().filter(|_| may_send);
-            if input.is_none() && self.in_flight == 0 {
+            if input.is_none() && self.in_flight.is_empty() {
                 return None;
             }
             let request = async {
@@ -260,17 +269,20 @@ where
                     None => std::future::pending().await,
                 }
             };
-            let waits = self.in_flight > 0;
+            let waits = !self.in_flight.is_empty();
             tokio::select! {
                 biased;
                 answer = self.call.answer(), if waits => {
-                    self.in_flight -= 1;
-                    return Some(appended(answer));
+                    self.in_flight.pop_front();
+                    match appended(answer) {
+                        Ok(Ok(_)) if self.in_flight.front() == Some(&0) => {}
+                        answer => return Some(answer),
+                    }
                 }
                 request = request => match request {
                     Some(request) => {
+                        self.in_flight.push_back(request.entries.len());
                         self.call.request(Request::Append(request).write(self.group)).await;
-                        self.in_flight += 1;
                     }
                     None => self.input = None,
                 },
@@ -310,12 +322,75 @@ fn damaged(damage: Damage) -> RPCError<TypeConfig> {
 #[cfg(test)]
 mod tests {
     use futures_util::{FutureExt, stream};
+    use openraft::raft::StreamAppendError;
 
     use super::*;
     use crate::fixture;
     use crate::member::ANY_DISK;
     use crate::network::Alone;
-    use crate::raft_types::Leader;
+    use crate::peer::listen::{Caller, Handler, Incoming};
+    use crate::peer::tests::call_to;
+    use crate::raft_types::{Entry, EntryPayload, Leader, LogId};
+
+    const LEADER: Leader = Leader { term: 1, node_id: 1 };
+
+    /// Takes as many requests as it has answers, then gives the answers.
+    struct Late(Vec<StreamAppendResult<TypeConfig>>);
+
+    impl Handler for Late {
+        fn disk_of(&self, _: u64) -> u128 {
+            ANY_DISK
+        }
+
+        fn handle(&self, _: Caller, mut call: Incoming) -> BoxFuture<'static, Result<(), String>> {
+            let answers = self.0.clone();
+            Box::pin(async move {
+                for _ in &answers {
+                    call.requests.recv().await.expect("a request");
+                }
+                for answer in &answers {
+                    call.answers.send(message::write_appended(answer)).await;
+                }
+                Ok(())
+            })
+        }
+    }
+
+    /// What openraft gets for requests with the entries `after + 1 ..= last`, all sent before the
+    /// first answer.
+    async fn passed_on(
+        requests: &[(u64, u64)],
+        answers: &[StreamAppendResult<TypeConfig>],
+    ) -> Vec<StreamAppendResult<TypeConfig>> {
+        let id = |index| LogId::new(LEADER, index);
+        let blank = |index| Entry { log_id: id(index), payload: EntryPayload::Blank };
+        let input = stream::iter(requests).map(|&(after, last)| AppendEntriesRequest {
+            vote: Vote { leader_id: LEADER, committed: true },
+            prev_log_id: Some(id(after)),
+            entries: (after + 1..=last).map(blank).collect(),
+            leader_commit: None,
+        });
+        let mut appending =
+            Appending::new(input, call_to(Late(answers.to_vec())).await, GroupId(0));
+        let mut passed = Vec::new();
+        while let Some(answer) = appending.next().await {
+            passed.push(answer.expect("the connection holds"));
+        }
+        passed
+    }
+
+    #[tokio::test]
+    async fn an_old_answer_does_not_count_for_a_later_request_without_entries() {
+        let has = |index| Ok(Some(LogId::new(LEADER, index)));
+        let higher = Vote { leader_id: Leader { term: 2, node_id: 3 }, committed: true };
+        let deposed = || Err(StreamAppendError::HigherVote(higher));
+        assert_eq!(passed_on(&[(4, 5), (5, 5)], &[has(5), deposed()]).await, [deposed()]);
+        assert_eq!(passed_on(&[(5, 5), (5, 5)], &[has(5), deposed()]).await, [deposed()]);
+        assert_eq!(passed_on(&[(4, 5), (5, 6)], &[has(5), deposed()]).await, [has(5), deposed()]);
+        assert_eq!(passed_on(&[(4, 5), (5, 5)], &[deposed(), has(5)]).await[0], deposed());
+        let requests = [(4, 5), (5, 5), (5, 5), (5, 6)];
+        assert_eq!(passed_on(&requests, &[5, 5, 5, 6].map(has)).await, [has(5), has(6)]);
+    }
 
     /// After a failure openraft pauses when it takes the next request. If a stream failed before
     /// it took one, openraft would create it again at once, and two tasks would spin while a
@@ -332,7 +407,7 @@ mod tests {
         let option = || RPCOption::new(Duration::from_secs(1));
         let idle = way.stream_append(stream::pending(), option());
         assert!(idle.now_or_never().is_none(), "there is nothing to send yet");
-        let vote = Vote { leader_id: Leader { term: 1, node_id: 1 }, committed: true };
+        let vote = Vote { leader_id: LEADER, committed: true };
         let (prev_log_id, entries, leader_commit) = (None, Vec::new(), None);
         let request = AppendEntriesRequest { vote, prev_log_id, entries, leader_commit };
         let sent = way.stream_append(stream::iter([request]), option()).await;

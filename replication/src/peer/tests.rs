@@ -10,7 +10,7 @@ use tokio::sync::{Notify, mpsc};
 
 use super::Purpose;
 use super::hello::Identity;
-use super::link::{Dial, Io, Link, Target};
+use super::link::{Call, Dial, Io, Link, Target};
 use super::listen::{Accepted, Caller, Handler, Incoming, serve};
 use crate::GroupId;
 use crate::limits::REQUESTS_IN_FLIGHT_MAX;
@@ -51,6 +51,11 @@ fn link(answers_as: Identity, handler: impl Handler) -> (Link, Arc<Pipe>) {
     let member = Member { address: "pipe".into(), disk: 20 };
     let target = Target { node: 2, member, purpose: Purpose::Entries };
     (Link::new(ONE, target, pipe.clone(), crate::runtime::Handle::current()), pipe)
+}
+
+/// A call that `handler` answers.
+pub(crate) async fn call_to(handler: impl Handler) -> Call {
+    link(TWO, handler).0.call(GROUP).await.expect("connects")
 }
 
 /// Answers each request with itself, until one says `fail`.

@@ -5,11 +5,13 @@
 use std::sync::Arc;
 
 use holdfast_engine::{Able, Reader};
+use openraft::async_runtime::WatchReceiver;
 
 use crate::GroupId;
 use crate::applied::AppliedLog;
 use crate::clock::{LogClock, TimeSource};
 use crate::leadership::Leadership;
+use crate::member::Member;
 use crate::network::peers::Peers;
 use crate::peer::hello::Identity;
 use crate::proposer::Queue;
@@ -42,5 +44,11 @@ impl Replica {
     /// Whether this node leads and is ready to take commands.
     pub fn leads(&self) -> bool {
         matches!(*self.leadership.borrow(), Leadership::Leading(_))
+    }
+
+    /// A member of the group, as this node knows it.
+    pub fn member(&self, node: u64) -> Option<Member> {
+        let metrics = self.raft.metrics();
+        metrics.borrow_watched().membership_config.membership().get_node(&node).cloned()
     }
 }

@@ -10,7 +10,6 @@ use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use futures_util::{Stream, StreamExt, stream};
 use holdfast_engine::Outcome;
-use openraft::async_runtime::WatchReceiver;
 use openraft::raft::AppendEntriesRequest;
 use tokio::sync::{mpsc, oneshot};
 
@@ -61,12 +60,8 @@ impl Answering {
 impl Handler for Answering {
     fn disk_of(&self, node: u64) -> u128 {
         let groups = self.groups.load();
-        let known = groups.iter().find_map(|group| {
-            let metrics = group.replica.raft.metrics();
-            let metrics = metrics.borrow_watched();
-            metrics.membership_config.membership().get_node(&node).map(|member| member.disk)
-        });
-        known.unwrap_or(ANY_DISK)
+        let known = groups.iter().find_map(|group| group.replica.member(node));
+        known.map_or(ANY_DISK, |member| member.disk)
     }
 
     fn handle(&self, caller: Caller, call: Incoming) -> BoxFuture<'static, Result<(), String>> {

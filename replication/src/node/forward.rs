@@ -10,7 +10,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::future::join;
 use holdfast_engine::Outcome;
-use openraft::async_runtime::WatchReceiver;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::members::Members;
@@ -21,7 +20,7 @@ use crate::limits::{
     BUSY_RETRY_AFTER, CONFIRM_EVERY, CONFIRMS_WAITING_MAX, LEADER_RETRY_EVERY, LEADER_WAIT_MAX,
     SUBMIT_WAIT_MAX,
 };
-use crate::member::{Change, ChangeError, Member, MemberStatus};
+use crate::member::{Change, ChangeError, MemberStatus};
 use crate::network::answer::take;
 use crate::network::remote_call::members::{read_changed, read_members};
 use crate::network::remote_call::{self, Forwarded, RemoteCall};
@@ -252,7 +251,7 @@ impl Forwarder {
     }
 
     async fn ask(&self, leader: u64, asked: &RemoteCall) -> Result<Bytes, Reached> {
-        let member = self.member(leader).ok_or(Reached::No)?;
+        let member = self.replica.member(leader).ok_or(Reached::No)?;
         let link = self.replica.peers.link(leader, &member, Purpose::Commands);
         let call = link.call(self.replica.group).await.map_err(|_| Reached::No)?;
         let transfers = matches!(asked, RemoteCall::Change(Change::Transfer { .. }));
@@ -322,12 +321,6 @@ impl Forwarder {
             changed = leadership.changed() => changed.is_ok(),
             () = self.replica.time.sleep(LEADER_RETRY_EVERY) => true,
         }
-    }
-
-    fn member(&self, node: u64) -> Option<Member> {
-        let metrics = self.replica.raft.metrics();
-        let metrics = metrics.borrow_watched();
-        metrics.membership_config.membership().get_node(&node).cloned()
     }
 }
 

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 
@@ -79,10 +78,7 @@ impl Questions {
         if node == replica.me.node {
             return self.answer(topic, body).await;
         }
-        let metrics = replica.raft.metrics();
-        let member =
-            metrics.borrow_watched().membership_config.membership().get_node(&node).cloned();
-        let member = member.ok_or_else(|| because("it is not a member"))?;
+        let member = replica.member(node).ok_or_else(|| because("it is not a member"))?;
         let link = replica.peers.link(node, &member, Purpose::Snapshots);
         let call = link.call(replica.group).await.map_err(because)?;
         call.ask(RemoteCall::Question { topic, body }.write()).await.map_err(because)

@@ -95,20 +95,25 @@ pub fn record(door: &str, method: &Method, status: StatusCode, elapsed: Duration
 }
 
 fn seconds(door: &str, method: &Method) -> Histogram {
-    let method = known_method(method).unwrap_or("other");
+    let method = method_label(method);
     metrics::histogram!("holdfast_http_request_seconds", "door" => door.to_owned(), "method" => method)
 }
 
 fn requests_total(door: &str, method: &Method, status: StatusCode) -> Counter {
     let labels = [
         ("door", door.to_owned()),
-        ("method", known_method(method).unwrap_or("other").to_owned()),
+        ("method", method_label(method).to_owned()),
         ("status", status.as_str().to_owned()),
     ];
     metrics::counter!("holdfast_http_requests_total", &labels)
 }
 
 /// A label with few values, whatever clients send.
+pub fn method_label(method: &Method) -> &'static str {
+    known_method(method).unwrap_or("other")
+}
+
+/// The name of a method that the API uses.
 pub fn known_method(method: &Method) -> Option<&'static str> {
     Some(match *method {
         Method::GET => "GET",

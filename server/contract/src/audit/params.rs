@@ -5,12 +5,12 @@
 use holdfast_audit::{Filter, Order, Query, Span};
 use holdfast_engine::ids::{BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId};
 use holdfast_replication::feed::Kind;
-use jiff::Timestamp;
 use serde::Deserialize;
 use utoipa::{IntoParams, ToSchema};
 
 use super::DoorNames;
 use crate::check::Check;
+use crate::desk::check_instant;
 use crate::language::Language;
 use crate::page;
 use crate::problem::Problem;
@@ -132,10 +132,6 @@ const NO_PRINCIPAL: Fault<'_> = ("field.invalid", "must be the id of a user, par
 const NO_DOOR: Fault<'_> = ("word.unknown", "must be an `operationId`, such as `post_ari`");
 const NO_KIND: Fault<'_> = ("word.unknown", "must be a type of change, such as `hold.created`");
 const NO_TRACE: Fault<'_> = ("field.invalid", "must be 32 digits 0-9 a-f");
-const NO_INSTANT: Fault<'_> = (
-    "instant.invalid",
-    "must be like `2027-04-13T06:00:00Z`; encode the `+` of an offset as `%2B`",
-);
 
 impl AuditParams {
     /// The names of the parameters.
@@ -185,8 +181,8 @@ impl AuditParams {
             door: read(check, ("?door", &self.door), door, NO_DOOR),
             kind: read(check, ("?type", &self.kind), Kind::of_name, NO_KIND),
             trace: read(check, ("?trace_id", &self.trace_id), trace, NO_TRACE),
-            since_ms: read(check, ("?since", &self.since), instant_ms, NO_INSTANT),
-            until_ms: read(check, ("?until", &self.until), instant_ms, NO_INSTANT),
+            since_ms: self.since.as_ref().map(|text| check_instant("?since", text, check).0),
+            until_ms: self.until.as_ref().map(|text| check_instant("?until", text, check).0),
         }
     }
 }
@@ -213,11 +209,6 @@ fn any_id(text: &str) -> Option<u128> {
 
 fn trace(text: &str) -> Option<u128> {
     u128::from_str_radix(text, 16).ok().filter(|id| format!("{id:032x}") == text)
-}
-
-/// Nothing changed before 1970, so earlier times count as 0.
-fn instant_ms(text: &str) -> Option<u64> {
-    text.parse::<Timestamp>().ok().map(|at| u64::try_from(at.as_millisecond()).unwrap_or(0))
 }
 
 pub(super) fn cursor_of(span: Span) -> String {

@@ -4,7 +4,7 @@ use axum::extract::MatchedPath;
 use http::StatusCode;
 
 use super::Passage;
-use crate::operations::{self, known_method};
+use crate::operations::{self, method_label};
 
 impl Passage<'_> {
     /// Counts and logs the request.
@@ -20,7 +20,7 @@ impl Passage<'_> {
             None => operations::record(door, method, status, elapsed),
         }
         // A client may send any word as its method.
-        let method = known_method(method).unwrap_or("other");
+        let method = method_label(method);
         let trace_id = || trace.id();
         if status == StatusCode::GATEWAY_TIMEOUT {
             // Another component took too long; a retry with the same key returns the outcome.

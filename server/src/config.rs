@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 
 use holdfast_audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
 use holdfast_backup::settings as backup;
+use holdfast_contract::shape::{Shaped, worded};
 use holdfast_engine::limits::{
     ARCHIVE_DAYS_DEFAULT, ARCHIVE_DAYS_MAX, ARCHIVE_DAYS_MIN, HORIZON_NIGHTS_MAX,
     HORIZON_NIGHTS_MIN,
 };
 use holdfast_http::settings::{Settings, shares, transport};
-use holdfast_http::shape::{Shaped, worded};
 use holdfast_oidc::settings as oidc;
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,

@@ -12,15 +12,14 @@ use axum::BoxError;
 use axum::body::{Body, Bytes};
 use axum::extract::{FromRequest, Request};
 use holdfast_app::waits;
+use holdfast_contract::json::parse;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, StatusCode, header};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
-use serde::de::{DeserializeOwned, IgnoredAny};
-use serde_path_to_error::Segment;
+use serde::de::DeserializeOwned;
 
 use super::arrival::pace_of;
 use crate::limits::BODY_BYTES_MAX;
-use crate::shape::{Shaped, UNREADABLE, worded};
 
 /// A JSON body of type `T`.
 #[derive(Debug)]
@@ -138,169 +137,4 @@ fn too_large() -> Problem {
         "request.too_large",
         format!("The body is larger than {BODY_BYTES_MAX} bytes."),
     )
-}
-
-/// What is being read, for error texts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Read {
-    Body,
-    /// A line of a bulk stream; its result has the line number.
-    Line,
-}
-
-/// Parses a complete body as `T`.
-pub fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
-    parse_as(bytes, Read::Body)
-}
-
-/// Parses `bytes` as `T`. Objects must be objects, not lists of their values.
-pub fn parse_as<T: DeserializeOwned>(bytes: &[u8], what: Read) -> Result<T, Problem> {
-    // Checking all of it at once is faster than string by string.
-    if let Ok(mut reader) = str::from_utf8(bytes).map(serde_json::Deserializer::from_str)
-        && let Ok(value) = T::deserialize(Shaped(&mut reader))
-        && reader.end().is_ok()
-    {
-        return Ok(value);
-    }
-    // Once more, to find out where the error is.
-    let mut reader = serde_json::Deserializer::from_slice(bytes);
-    let value = serde_path_to_error::deserialize(Shaped(&mut reader))
-        .map_err(|error| shape(&error, bytes, what))?;
-    reader.end().map_err(|error| malformed(&error, what))?;
-    Ok(value)
-}
-
-fn malformed(error: &serde_json::Error, what: Read) -> Problem {
-    let (line, column) = (error.line(), error.column());
-    let detail = match what {
-        Read::Body if error.is_eof() => "The body is not valid JSON: it ends too early.".to_owned(),
-        Read::Body => format!("The body is not valid JSON from line {line}, column {column} on."),
-        Read::Line if error.is_eof() => "The line is not valid JSON: it ends too early.".to_owned(),
-        Read::Line => format!("The line is not valid JSON from column {column} on."),
-    };
-    Problem::bad_request("request.malformed", detail)
-}
-
-fn shape(
-    error: &serde_path_to_error::Error<serde_json::Error>,
-    bytes: &[u8],
-    what: Read,
-) -> Problem {
-    // JSON is UTF-8, but the syntax check below does not check strings.
-    if std::str::from_utf8(bytes).is_err() {
-        return Problem::bad_request("request.malformed", "The body is not UTF-8.");
-    }
-    // A wrong type for one of several variants is reported like a syntax error, so check the syntax
-    // itself.
-    if let Err(syntax) = serde_json::from_slice::<IgnoredAny>(bytes) {
-        return malformed(&syntax, what);
-    }
-    let message = error.inner().to_string();
-    let message = message.split(" at line ").next().unwrap_or_default();
-    let mut pointer = pointer(error.path());
-    let code = if let Some(name) = quoted(message, "unknown field `") {
-        if !pointer.ends_with(&format!("/{}", escape(name))) {
-            pointer = format!("{pointer}/{}", escape(name));
-        }
-        "field.unknown"
-    } else if let Some(name) = quoted(message, "missing field `") {
-        pointer = format!("{pointer}/{}", escape(name));
-        "field.missing"
-    } else if let Some(name) = quoted(message, "duplicate field `") {
-        if !pointer.ends_with(&format!("/{}", escape(name))) {
-            pointer = format!("{pointer}/{}", escape(name));
-        }
-        "field.duplicate"
-    } else {
-        "field.invalid"
-    };
-    let detail = worded(message).unwrap_or_else(|| UNREADABLE.to_owned());
-    let root = if what == Read::Body { "The body" } else { "The line" };
-    let mut problem = Problem::field(&pointer, code, detail).of_request();
-    if pointer.is_empty() {
-        problem.detail =
-            format!("{root} {}.", problem.errors.first().map_or("", |error| &error.detail));
-    }
-    problem
-}
-
-fn quoted<'m>(message: &'m str, before: &str) -> Option<&'m str> {
-    message.strip_prefix(before)?.split('`').next()
-}
-
-/// RFC 6901.
-fn pointer(path: &serde_path_to_error::Path) -> String {
-    path.iter().fold(String::new(), |pointer, segment| match segment {
-        Segment::Seq { index } => format!("{pointer}/{index}"),
-        Segment::Map { key } => format!("{pointer}/{}", escape(key)),
-        Segment::Enum { variant } => format!("{pointer}/{}", escape(variant)),
-        Segment::Unknown => pointer,
-    })
-}
-
-fn escape(key: &str) -> String {
-    key.replace('~', "~0").replace('/', "~1")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde::Deserialize;
-
-    #[derive(Debug, Deserialize)]
-    #[serde(deny_unknown_fields)]
-    #[allow(dead_code)]
-    struct Outer {
-        lines: Vec<Inner>,
-        #[serde(default)]
-        way: Option<Way>,
-    }
-
-    #[derive(Debug, Deserialize)]
-    #[serde(rename_all = "snake_case")]
-    #[allow(dead_code)]
-    enum Way {
-        One(u8),
-        Other(u8),
-    }
-
-    #[derive(Debug, Deserialize)]
-    #[serde(deny_unknown_fields)]
-    #[allow(dead_code)]
-    struct Inner {
-        quantity: u16,
-    }
-
-    #[test]
-    fn each_type_error_has_its_pointer() {
-        let cases: [(&str, u16, &str, &str); 15] = [
-            (
-                r#"{"lines":[{"quantity":1},{"quantity":"x"}]}"#,
-                422,
-                "/lines/1/quantity",
-                "field.invalid",
-            ),
-            (r#"{"lines":[{"quantity":70000}]}"#, 422, "/lines/0/quantity", "field.invalid"),
-            (r#"{"lines":[{"qty":1}]}"#, 422, "/lines/0/qty", "field.unknown"),
-            (r#"{"lines":[{}]}"#, 422, "/lines/0/quantity", "field.missing"),
-            (r#"{"a/b~":1}"#, 422, "/a~1b~0", "field.unknown"),
-            (r#"{"lines":[],"way":{}}"#, 422, "/way", "field.invalid"),
-            (r#"{"lines":[],"way":{"one":1,"other":2}}"#, 422, "/way", "field.invalid"),
-            (r#"{"lines":[],"way":7}"#, 422, "/way", "field.invalid"),
-            (r#"{"lines":[],"lines":[]}"#, 422, "/lines", "field.duplicate"),
-            (r#"[[{"quantity":1}]]"#, 422, "", "field.invalid"),
-            (r#"{"lines":[[1]]}"#, 422, "/lines/0", "field.invalid"),
-            (r#"{"lines":7,"#, 400, "", "request.malformed"),
-            (r#"{"lines":["#, 400, "", "request.malformed"),
-            (r#"{"lines":[]} x"#, 400, "", "request.malformed"),
-            ("", 400, "", "request.malformed"),
-        ];
-        for (text, status, pointer, code) in cases {
-            let problem = parse::<Outer>(text.as_bytes()).unwrap_err();
-            assert_eq!(problem.status.as_u16(), status, "{text}");
-            assert_eq!(problem.code, code, "{text}");
-            let found = problem.errors.first().map_or("", |error| error.pointer.as_str());
-            assert_eq!(found, pointer, "{text}");
-        }
-    }
 }

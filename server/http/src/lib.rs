@@ -43,7 +43,6 @@ mod readers;
 pub mod recorder;
 mod reply;
 pub mod settings;
-pub mod shape;
 pub mod state;
 pub mod tls;
 mod trace;

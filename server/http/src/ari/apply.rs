@@ -20,12 +20,11 @@ use super::bounds::idle_for;
 use super::lines::Input;
 use super::replies::Replies;
 use crate::auth::extract::Lasting;
-use crate::body;
-use crate::body::Read;
 use crate::limits::{
     ARI_BATCH_LINES_MAX, ARI_BATCH_NIGHTS_MAX, ARI_LINE_BYTES_MAX, ARI_TURN_BYTES,
 };
 use crate::state::AppState;
+use holdfast_contract::json::{self, Read};
 
 /// Options of a stream.
 pub struct Terms {
@@ -288,7 +287,7 @@ fn read_line(number: u64, bytes: &[u8]) -> ReadLine {
         let detail = "The line is not UTF-8; convert TIS-620 or Windows-874 text first.";
         return unread(number, None, Refusal::new("text.not_utf8", "", detail));
     }
-    match body::parse_as::<Line>(bytes, Read::Line) {
+    match json::parse_as::<Line>(bytes, Read::Line) {
         Ok(line) => ReadLine { number, seq: Some(line.seq), line: Ok(line) },
         Err(problem) => unread(number, seq_of(bytes), Refusal::from(&problem)),
     }
@@ -304,7 +303,7 @@ fn seq_of(bytes: &[u8]) -> Option<u64> {
     struct Numbered {
         seq: u64,
     }
-    body::parse_as::<Numbered>(bytes, Read::Line).ok().map(|line| line.seq)
+    json::parse_as::<Numbered>(bytes, Read::Line).ok().map(|line| line.seq)
 }
 
 fn push_line(text: &mut Vec<u8>, value: &impl Serialize) {

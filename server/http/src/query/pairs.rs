@@ -11,7 +11,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAcces
 use serde::{Deserialize, forward_to_deserialize_any};
 
 use crate::language;
-use crate::shape::{Kind, worded};
+use holdfast_contract::shape::{Kind, worded};
 
 /// An error in a query string.
 #[derive(Debug, Clone, PartialEq, Eq)]

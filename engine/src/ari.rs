@@ -223,9 +223,8 @@ impl LineRefusal {
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::UnknownRoomType => "not_found",
-            Self::UnknownRatePlan => "not_found",
-            Self::NotYours => "not_found",
+            Self::UnknownRoomType | Self::NotYours => "room_type.not_found",
+            Self::UnknownRatePlan => "rate_plan.not_found",
             Self::NothingToWrite => "ari.empty",
             Self::NeedsRatePlan => "ari.rate_plan_required",
             Self::EmptyRange => "ari.empty_range",
@@ -246,7 +245,7 @@ impl LineRefusal {
             Self::CapacityReached => "capacity.reached",
             Self::DerivedPrice => "rate.derived",
             Self::HotelTakesClosedOnly => "ari.room_type_required",
-            Self::UnknownHotel => "not_found",
+            Self::UnknownHotel => "hotel.not_found",
             Self::StaleVersion => "ari.version_stale",
             Self::FutureVersion => "ari.version_unknown",
             Self::ShareReached => "capacity.share_reached",

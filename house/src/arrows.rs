@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 19] = [
+pub const MAY_USE: [(&str, &[&str]); 20] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -21,6 +21,7 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
     ("server/identity", &["engine", "app"]),
     ("server/audit", &["engine", "snapshot", "replication"]),
     ("server/contract", &["engine", "replication", "app", "audit", "identity"]),
+    ("server/ari", &["engine", "contract"]),
     ("server/objects", &["snapshot"]),
     ("server/telemetry", &["engine", "replication", "app", "contract"]),
     ("server/oidc", &["app"]),
@@ -35,13 +36,14 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
             "audit",
             "identity",
             "contract",
+            "ari",
             "objects",
             "oidc",
             "telemetry",
             "backup",
         ],
     ),
-    ("server/tools", &["engine", "snapshot", "app", "contract"]),
+    ("server/tools", &["engine", "snapshot", "app", "contract", "ari"]),
     ("server/testkit", &["app", "contract", "http", "tools"]),
     (
         "server",
@@ -52,6 +54,7 @@ pub const MAY_USE: [(&str, &[&str]); 19] = [
             "app",
             "identity",
             "contract",
+            "ari",
             "objects",
             "oidc",
             "backup",

@@ -14,7 +14,7 @@ const TABLE: &str = "server/contract/src/language/phrases/";
 const CODES: &str = "server/contract/src/problem/codes/";
 
 /// Here every literal of two words or more counts as a text for clients.
-const WORDED_IN: [&str; 2] = ["server/contract/src/", "server/http/src/"];
+const WORDED_IN: [&str; 3] = ["server/ari/src/", "server/contract/src/", "server/http/src/"];
 
 /// Except in these modules of theirs, which write for operators, for the API description or for
 /// protocols.

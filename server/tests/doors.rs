@@ -38,6 +38,8 @@ mod privacy;
 mod problems;
 #[path = "doors/promos.rs"]
 mod promos;
+#[path = "doors/read_back.rs"]
+mod read_back;
 #[path = "doors/refusals.rs"]
 mod refusals;
 #[path = "doors/rules.rs"]

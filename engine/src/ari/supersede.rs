@@ -34,13 +34,13 @@ pub(crate) fn mark(lines: &[Line], outcomes: &mut [LineOutcome], first: Night) {
         |outcome: LineOutcome| matches!(outcome, LineOutcome::Applied | LineOutcome::Unchanged);
     let mut written = Written::default();
     let mut voided = Vec::new();
-    for (line, outcome) in lines.iter().zip(outcomes.iter_mut()).rev() {
+    for (at, (line, outcome)) in lines.iter().zip(outcomes.iter_mut()).enumerate().rev() {
         if !is_taken(*outcome) {
             continue;
         }
         if written.covers(line, first) {
             if *outcome == LineOutcome::Applied {
-                voided.push(*line);
+                voided.push((at, line));
             }
             *outcome = LineOutcome::Superseded;
         } else {
@@ -50,8 +50,8 @@ pub(crate) fn mark(lines: &[Line], outcomes: &mut [LineOutcome], first: Night) {
     if voided.is_empty() {
         return;
     }
-    for (line, outcome) in lines.iter().zip(outcomes) {
-        let repeats = |earlier: &Line| earlier.seq < line.seq && earlier.shares_with(line);
+    for (at, (line, outcome)) in lines.iter().zip(outcomes).enumerate() {
+        let repeats = |earlier: &(usize, &Line)| earlier.0 < at && earlier.1.shares_with(line);
         if *outcome == LineOutcome::Unchanged && voided.iter().any(repeats) {
             *outcome = LineOutcome::Applied;
         }

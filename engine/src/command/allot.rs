@@ -30,6 +30,7 @@ pub struct Allot {
     pub principal: Principal,
     /// The partner whose hotels are written, and whose source it is.
     pub partner: PartnerId,
+    /// Empty for unnumbered lines: none is stale, and no `seq` is remembered.
     pub source: String,
     /// At most 4,096 lines, and at most 1,048,576 nights over all of them.
     pub lines: Vec<Line>,
@@ -65,7 +66,7 @@ impl Line {
         if self.span() == 0 {
             return Err(LineRefusal::EmptyRange);
         }
-        if self.days.is_empty() {
+        if self.days.is_empty() || self.nights().next().is_none() {
             return Err(LineRefusal::NoWeekday);
         }
         if change.available.is_some()
@@ -156,12 +157,12 @@ impl Allot {
         }
         let name = (self.partner, self.source.clone());
         let known = writer.shared.sources.get(&name);
-        if known.is_none() && writer.shared.sources.len() >= writer.bounds.sources {
+        let is_numbered = !self.source.is_empty();
+        let is_new = is_numbered && known.is_none();
+        if is_new && writer.shared.sources.len() >= writer.bounds.sources {
             return Code::CapacityReached.into();
         }
-        if known.is_none()
-            && let Err(refusal) = writer.check_stock(self.partner, Stock::Sources)
-        {
+        if is_new && let Err(refusal) = writer.check_stock(self.partner, Stock::Sources) {
             return refusal.into();
         }
         // From here the command must succeed.
@@ -174,7 +175,7 @@ impl Allot {
                 self.write(writer, line)
             };
             let counts = !matches!(outcome, LineOutcome::Stale | LineOutcome::Rejected(_));
-            seq = if counts { Some(line.seq) } else { seq };
+            seq = if counts && is_numbered { Some(line.seq) } else { seq };
             outcomes.push(outcome);
         }
         if let Some((first, _)) = writer.shared.window() {

@@ -56,12 +56,12 @@ pub fn exponent(currency: Currency) -> Option<u8> {
 #[must_use]
 pub fn text(amount: Amount, currency: Currency) -> String {
     let code = currency.code();
-    let Some(digits) = exponent(currency).map(usize::from) else {
+    if exponent(currency).is_none() {
         return format!("{amount} minor units of {code}");
-    };
-    let sign = if amount < Amount::ZERO { "-" } else { "" };
-    let plain = format!("{:0>width$}", amount.0.unsigned_abs(), width = digits + 1);
-    let (whole, part) = plain.split_at(plain.len() - digits);
+    }
+    let plain = decimal(amount, currency);
+    let (sign, plain) = plain.split_at(usize::from(amount < Amount::ZERO));
+    let (whole, part) = plain.split_at(plain.find('.').unwrap_or(plain.len()));
     let mut grouped = String::with_capacity(whole.len() * 2);
     for (at, digit) in whole.chars().enumerate() {
         if at > 0 && (whole.len() - at).is_multiple_of(3) {
@@ -69,8 +69,20 @@ pub fn text(amount: Amount, currency: Currency) -> String {
         }
         grouped.push(digit);
     }
-    let point = if digits == 0 { "" } else { "." };
-    format!("{sign}{grouped}{point}{part} {code}")
+    format!("{sign}{grouped}{part} {code}")
+}
+
+/// An amount in major units, as programs read it: `1177.00`. For an unknown currency, the number
+/// of minor units.
+#[must_use]
+pub fn decimal(amount: Amount, currency: Currency) -> String {
+    let digits = usize::from(exponent(currency).unwrap_or(0));
+    let width = usize::from(amount < Amount::ZERO) + 1 + digits;
+    let mut text = format!("{:0width$}", amount.0);
+    if digits > 0 {
+        text.insert(text.len() - digits, '.');
+    }
+    text
 }
 
 #[cfg(test)]

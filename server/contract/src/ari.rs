@@ -1,7 +1,10 @@
 //! Lines of the bulk ARI stream: what a partner writes, and the result of each line.
 
+mod prices;
+mod read_back;
 mod refusal;
 mod result;
+mod word;
 
 use holdfast_engine::ari::{Available, Change, LineRefusal, OnConflict as EngineOnConflict, Rules};
 use holdfast_engine::civil::{Night, Weekdays};
@@ -13,112 +16,134 @@ use utoipa::ToSchema;
 use super::check::parse_minute;
 use crate::position::parse_position;
 
+pub use prices::{PriceRange, PriceUnit};
+pub use read_back::{DigestParams, DigestParts, DigestView, ExportFormat, ExportParams, Selected};
 pub use refusal::Refusal;
 pub use result::{Counts, LineResult, LineStatus, ReplyLine, SourceView, Summary};
+pub use word::Word;
 
 /// One line: values for the nights `from..=to` of a room type, and of one of its rate plans. Fields
 /// that are left out do not change.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = AriLine)]
 #[serde(deny_unknown_fields)]
-pub struct Line {
+pub struct Line<'a> {
     /// Must increase within its source, starting from 1.
-    #[schema(example = 1, minimum = 1)]
-    pub seq: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = 1, minimum = 1, value_type = u64, required = true)]
+    pub seq: Option<u64>,
     /// Optional with a room type, whose hotel it must then be.
-    #[serde(default)]
-    pub hotel: Option<String>,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub hotel: Option<Word<'a>>,
     /// The room type's id. Leave it out, and set `hotel`, to close or open the whole hotel.
-    #[serde(default)]
-    pub room_type: Option<String>,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub room_type: Option<Word<'a>>,
     /// The rate plan's id; required for prices and stay restrictions.
-    #[serde(default)]
-    pub rate_plan: Option<String>,
-    #[schema(example = "2027-04-01", format = Date)]
-    pub from: String,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub rate_plan: Option<Word<'a>>,
+    #[schema(example = "2027-04-01", format = Date, value_type = String)]
+    pub from: Word<'a>,
     /// Inclusive.
-    #[schema(example = "2027-04-30", format = Date)]
-    pub to: String,
+    #[schema(example = "2027-04-30", format = Date, value_type = String)]
+    pub to: Word<'a>,
     /// Only these days of the week; default: all.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<Day>>,
     /// The number of rooms that the hotel offers.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = 10, minimum = 0, maximum = 4_095)]
     pub allotment: Option<i64>,
     /// Change of the allotment; negative for fewer rooms.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = -4_095, maximum = 4_095)]
     pub allotment_delta: Option<i64>,
     /// Available rooms, instead of an allotment; requires `as_of_version`.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 0, maximum = 4_095)]
     pub available: Option<i64>,
     /// The `version` (or `Engine-Index`) of the inventory from which `available` was calculated.
-    #[serde(default)]
-    pub as_of_version: Option<String>,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub as_of_version: Option<Word<'a>>,
     /// Rooms that may be sold beyond the allotment.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 0, maximum = 255)]
     pub overbook: Option<i64>,
     /// Price for one night in minor units of the hotel's currency; requires `rate_plan`.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = 150_000, minimum = 0, maximum = 4_294_967_295i64)]
     pub price: Option<i64>,
     /// Optional; must be the hotel's currency.
-    #[serde(default)]
-    pub currency: Option<String>,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub currency: Option<Word<'a>>,
     /// Minimum nights of a stay that arrives on such a night; `null` or 0 removes the limit.
-    #[serde(default, deserialize_with = "limit")]
+    #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u8>, maximum = 62)]
     pub min_stay_arrival: Option<i64>,
     /// Maximum nights of a stay that arrives on such a night; `null` or 0 removes the limit.
-    #[serde(default, deserialize_with = "limit")]
+    #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u8>, maximum = 62)]
     pub max_stay_arrival: Option<i64>,
     /// Minimum nights of a stay that includes such a night; `null` or 0 removes the limit.
-    #[serde(default, deserialize_with = "limit")]
+    #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u8>, maximum = 62)]
     pub min_stay_through: Option<i64>,
     /// Maximum nights of a stay that includes such a night; `null` or 0 removes the limit.
-    #[serde(default, deserialize_with = "limit")]
+    #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<u8>, maximum = 62)]
     pub max_stay_through: Option<i64>,
     /// Minimum days from today at the hotel to check-in; `null` for none.
-    #[serde(default, deserialize_with = "super::nullable")]
+    #[serde(
+        default,
+        deserialize_with = "super::nullable",
+        skip_serializing_if = "Option::is_none"
+    )]
     #[schema(value_type = Option<u16>, maximum = 1_100)]
     pub min_advance: Option<Option<i64>>,
     /// Maximum days from today at the hotel to check-in; `null` for none.
-    #[serde(default, deserialize_with = "super::nullable")]
+    #[serde(
+        default,
+        deserialize_with = "super::nullable",
+        skip_serializing_if = "Option::is_none"
+    )]
     #[schema(value_type = Option<u16>, maximum = 1_100)]
     pub max_advance: Option<Option<i64>>,
     /// Sales of the night end this many days before it; `null` for no cut-off.
-    #[serde(default, deserialize_with = "super::nullable")]
+    #[serde(
+        default,
+        deserialize_with = "super::nullable",
+        skip_serializing_if = "Option::is_none"
+    )]
     #[schema(value_type = Option<u16>, maximum = 1_100)]
     pub release_days: Option<Option<i64>>,
     /// Local time at the hotel when sales end on that day; default: midnight.
-    #[serde(default)]
-    pub release_time: Option<String>,
+    #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    pub release_time: Option<Word<'a>>,
     /// Prices by the number of adults; an empty list removes them.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(max_items = 12)]
     pub occupancy_prices: Option<Vec<OccupancyPrice>>,
     /// Restrictions to reset to the rate plan's default.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clear: Option<Vec<Clear>>,
     /// Whether stays cannot start on such a day.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_to_arrival: Option<bool>,
     /// Whether stays cannot end on such a day.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_to_departure: Option<bool>,
     /// Whether sales are closed: for the rate plan if the line has one, otherwise for the room
     /// type.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed: Option<bool>,
     /// What to do if `allotment` is lower than the committed rooms.
-    #[serde(default)]
-    pub on_conflict: OnConflict,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_conflict: Option<OnConflict>,
 }
 
 /// `null` means "no limit", which the engine stores as 0; a missing field means "no change".
@@ -164,6 +189,14 @@ impl Clear {
     }
 }
 
+/// The order of day, month and year in dates such as `01/04/2027`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum DateOrder {
+    Dmy,
+    Mdy,
+}
+
 /// A day of the week.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
@@ -200,7 +233,7 @@ impl From<OnConflict> for EngineOnConflict {
     }
 }
 
-impl Line {
+impl Line<'_> {
     /// Dates and days in the engine's types. The door resolves the ids.
     pub fn nights(&self) -> Result<(Night, Night, Weekdays), Refusal> {
         let date = |pointer: &str, text: &str| {
@@ -261,7 +294,7 @@ impl Line {
     }
 }
 
-impl Line {
+impl Line<'_> {
     fn available(&self, rooms: Option<u16>) -> Result<Option<Available>, Refusal> {
         let Some(rooms) = rooms else { return Ok(None) };
         let pointer = "/as_of_version";
@@ -319,11 +352,11 @@ fn stay_limit(pointer: &str, value: Option<i64>) -> Result<Option<u8>, Refusal> 
 mod tests {
     use super::*;
 
-    fn line(fields: &str) -> Line {
+    fn line(fields: &str) -> Line<'static> {
         let text = format!(
             r#"{{"seq":1,"room_type":"rt_x","from":"2027-04-01","to":"2027-04-30"{fields}}}"#
         );
-        serde_json::from_str(&text).unwrap()
+        serde_json::from_str(text.leak()).unwrap()
     }
 
     #[test]

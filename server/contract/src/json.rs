@@ -3,7 +3,8 @@
 //! Invalid JSON is a 400. JSON of the wrong structure is a 422 with a pointer; that includes
 //! unknown fields, and a list instead of an object.
 
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::Serialize;
+use serde::de::{Deserialize, DeserializeOwned, IgnoredAny};
 use serde_path_to_error::Segment;
 
 use crate::problem::Problem;
@@ -19,24 +20,34 @@ pub enum Read {
 
 /// Parses a complete body as `T`.
 pub fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Problem> {
-    parse_as(bytes, Read::Body)
+    // Checking all of it at once is faster than string by string.
+    let text = str::from_utf8(bytes)
+        .map_err(|_| Problem::bad_request("request.malformed", "The body is not UTF-8."))?;
+    parse_text(text, Read::Body)
 }
 
-/// Parses `bytes` as `T`. Objects must be objects, not lists of their values.
-pub fn parse_as<T: DeserializeOwned>(bytes: &[u8], what: Read) -> Result<T, Problem> {
-    // Checking all of it at once is faster than string by string.
-    if let Ok(mut reader) = str::from_utf8(bytes).map(serde_json::Deserializer::from_str)
-        && let Ok(value) = T::deserialize(Shaped(&mut reader))
+/// Parses `text` as `T`. Objects must be objects, not lists of their values.
+pub fn parse_text<'a, T: Deserialize<'a>>(text: &'a str, what: Read) -> Result<T, Problem> {
+    let mut reader = serde_json::Deserializer::from_str(text);
+    if let Ok(value) = T::deserialize(Shaped(&mut reader))
         && reader.end().is_ok()
     {
         return Ok(value);
     }
     // Once more, to find out where the error is.
-    let mut reader = serde_json::Deserializer::from_slice(bytes);
+    let mut reader = serde_json::Deserializer::from_str(text);
     let value = serde_path_to_error::deserialize(Shaped(&mut reader))
-        .map_err(|error| shape(&error, bytes, what))?;
+        .map_err(|error| shape(&error, text.as_bytes(), what))?;
     reader.end().map_err(|error| malformed(&error, what))?;
     Ok(value)
+}
+
+/// Appends a line of NDJSON.
+pub fn push_line(text: &mut Vec<u8>, value: &impl Serialize) {
+    // Serializing our own types cannot fail.
+    if serde_json::to_writer(&mut *text, value).is_ok() {
+        text.push(b'\n');
+    }
 }
 
 fn malformed(error: &serde_json::Error, what: Read) -> Problem {
@@ -55,10 +66,6 @@ fn shape(
     bytes: &[u8],
     what: Read,
 ) -> Problem {
-    // JSON is UTF-8, but the syntax check below does not check strings.
-    if std::str::from_utf8(bytes).is_err() {
-        return Problem::bad_request("request.malformed", "The body is not UTF-8.");
-    }
     // A wrong type for one of several variants is reported like a syntax error, so check the syntax
     // itself.
     if let Err(syntax) = serde_json::from_slice::<IgnoredAny>(bytes) {
@@ -107,7 +114,8 @@ fn pointer(path: &serde_path_to_error::Path) -> String {
     })
 }
 
-fn escape(key: &str) -> String {
+/// A key as part of a JSON pointer.
+pub fn escape(key: &str) -> String {
     key.replace('~', "~0").replace('/', "~1")
 }
 

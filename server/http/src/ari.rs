@@ -9,8 +9,9 @@
 mod ahead;
 mod apply;
 mod bounds;
-mod inflate;
-mod lines;
+pub(crate) mod options;
+mod read;
+mod read_back;
 mod replies;
 mod streams;
 
@@ -19,10 +20,11 @@ use axum::response::{IntoResponse, Response};
 use holdfast_app::ari::Source;
 use holdfast_app::partners::Status;
 use holdfast_app::{origin, waits};
-use holdfast_contract::ari::{Line, ReplyLine, SourceView};
+use holdfast_ari::{Names, Options};
+use holdfast_contract::ari::{DateOrder, Line, ReplyLine, SourceView};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::PartnerId;
-use http::{HeaderMap, HeaderValue, StatusCode, header};
+use http::{HeaderValue, StatusCode, header};
 use serde::Deserialize;
 use tokio::time::timeout;
 use utoipa_axum::router::OpenApiRouter;
@@ -30,15 +32,15 @@ use utoipa_axum::routes;
 
 use self::apply::{Applier, Terms};
 use self::bounds::Bounds;
-use self::inflate::Encoding;
-use self::lines::LineReader;
+use self::read::LineReader;
+use self::streams::Place;
 use super::arrival::pace_of;
 use super::query::Query;
 use super::reply::Reply;
 use super::{body, language};
 use crate::auth::Partner;
 use crate::auth::extract::Lasting;
-use crate::limits::ARI_SOURCE_CHARS_MAX;
+use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use crate::state::AppState;
 
 pub use self::streams::Streams;
@@ -46,10 +48,14 @@ pub use self::streams::Streams;
 /// The only door whose body is a stream.
 pub const PATH: &str = "/v1/ari";
 const NDJSON: &str = "application/x-ndjson";
+const CSV: &str = "text/csv";
 const SOURCE_DEFAULT: &str = "default";
 
 pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(stream_lines)).routes(routes!(source))
+    OpenApiRouter::new()
+        .routes(routes!(stream_lines, read_back::export))
+        .routes(routes!(read_back::digest))
+        .routes(routes!(source))
 }
 
 /// Options of the stream.
@@ -64,14 +70,25 @@ pub struct Params {
     /// command.
     #[serde(default)]
     stop_on_error: bool,
+    /// The currency of all prices. CSV with `price` needs it, or a column `currency`.
+    #[param(example = "THB")]
+    currency: Option<String>,
+    /// The order of CSV dates such as `01/04/2027`. Without it, ambiguous dates are rejected.
+    #[param(inline)]
+    dates: Option<DateOrder>,
 }
 
 /// Write availability, rates and inventory
 ///
-/// Send one JSON object per line (`application/x-ndjson`, optionally gzip), any number of lines.
+/// Send any number of lines as NDJSON or CSV in UTF-8, plain or compressed with gzip or zstd.
 /// Each line gets a result line as soon as it is on disk, while you are still sending; a summary
 /// line ends the reply. If the connection breaks, read `/v1/ari/sources/{source}` for the last
-/// processed `seq`, and continue after it.
+/// processed `seq`, and continue after it. No `Idempotency-Key` is needed: `source` and `seq` do
+/// its work, because a line that is sent again is `stale`.
+///
+/// The header of CSV names the fields of a line, separated by `,`, `;` or tabs. There, `price` is in
+/// major units (`1500.00`) and `price_minor` in minor units. CSV without a column `seq` is not
+/// tracked under a source and cannot use `allotment_delta`; to retry it, send it again.
 ///
 /// Read the results while you send: with about 50,000 unread results the stream pauses, and if you
 /// read none for half a minute it is closed. A stream is also closed after two minutes without a
@@ -79,7 +96,7 @@ pub struct Params {
 /// `ari.too_many_streams`).
 #[utoipa::path(post, path = "/v1/ari", tag = "ari", params(Params),
     security(("bearer" = ["partner"])),
-    request_body(content = Line, content_type = "application/x-ndjson"),
+    request_body(content((Line = "application/x-ndjson"), (String = "text/csv"))),
     responses(
         (status = 200, description = "One result per line, then a summary.", body = ReplyLine,
             content_type = "application/x-ndjson"),
@@ -90,8 +107,13 @@ pub async fn stream_lines(
     Query(params): Query<Params>,
     request: Request,
 ) -> Result<Response, Problem> {
-    expect_ndjson(request.headers())?;
-    let encoding = Encoding::of(request.headers())?;
+    let options = Options {
+        format: options::format(request.headers())?,
+        encoding: options::encoding(request.headers())?,
+        currency: options::currency(params.currency.as_deref())?,
+        dates: params.dates,
+        ..Options::default()
+    };
     let source = Source {
         partner: partner.org,
         principal: partner.principal.acting(),
@@ -102,23 +124,21 @@ pub async fn stream_lines(
     let expects = request.headers().contains_key(header::EXPECT);
     let language = language::asked(&request);
     let pace = pace_of(request.extensions());
-    let streams = state.streams();
-    // Anybody can found an organisation, so all pending ones have one share in common.
-    let is_pending = state.app().partner_status(partner.org) == Status::Pending;
-    let place = streams.open(if is_pending { PartnerId(0) } else { partner.org })?;
+    let place = open_stream(&state, Some(partner.org))?;
     let permission = Lasting::of(&request)?;
-    let bounds = Bounds { idle: pace.line, ..Bounds::default() };
-    let (sender, receiver) = ahead::queue(bounds.ahead_lines, bounds.ahead_bytes);
-    let mut reader = LineReader::new(request.into_body(), encoding, bounds, streams.clone());
+    let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
+    let names = Names { reader: state.reader().clone(), partner: partner.org, hotel: None };
+    let mut reader =
+        LineReader::new(state.clone(), (request.into_body(), pace.line), options, names);
     if expects {
-        let begun = waits::outside(timeout(pace.body, reader.fill())).await;
+        let begun = waits::outside(timeout(pace.body, reader.receive())).await;
         begun.map_err(|_elapsed| body::too_late("No part of the body arrived in time"))?;
     }
-    let (replies, body) = replies::channel(&bounds, place);
+    let (replies, body) = replies::channel(&Bounds::default(), place);
     let runtime = state.shared_runtime().clone();
     runtime.spawn(reader.run(sender));
     let terms =
-        Terms { permission, stop_on_error: params.stop_on_error, idle: bounds.idle, language };
+        Terms { permission, stop_on_error: params.stop_on_error, idle: pace.line, language };
     let applier = Applier::new(state, source, terms, replies);
     runtime.spawn(origin::inherit(applier.run(receiver)));
     let mut response =
@@ -127,18 +147,16 @@ pub async fn stream_lines(
     Ok(response)
 }
 
-fn expect_ndjson(headers: &HeaderMap) -> Result<(), Problem> {
-    let found = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let essence = found.unwrap_or_default().split(';').next().unwrap_or_default().trim();
-    if essence.eq_ignore_ascii_case(NDJSON) {
-        return Ok(());
-    }
-    let detail = if essence.eq_ignore_ascii_case("text/csv") {
-        "CSV is not supported; send one JSON object per line as `application/x-ndjson`."
-    } else {
-        "Send one JSON object per line as `Content-Type: application/x-ndjson`."
-    };
-    Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "request.media_type", detail))
+/// A place for a stream of this organisation, or of an admin.
+fn open_stream(state: &AppState, org: Option<PartnerId>) -> Result<Place, Problem> {
+    // No organisation has these ids.
+    const PENDING: PartnerId = PartnerId(0);
+    const ADMINS: PartnerId = PartnerId(1);
+    state.streams().open(match org {
+        // Anybody can found an organisation, so all pending ones have one share in common.
+        Some(org) if state.app().partner_status(org) == Status::Pending => PENDING,
+        org => org.unwrap_or(ADMINS),
+    })
 }
 
 fn source_name(given: Option<&str>) -> Result<String, Problem> {

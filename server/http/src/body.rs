@@ -74,7 +74,7 @@ fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
         Some(_) => Err(Problem::new(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
             "request.content_encoding",
-            "Send this body uncompressed; only bulk streams support gzip.",
+            "Send this body uncompressed; only bulk streams support gzip and zstd.",
         )),
     }
 }

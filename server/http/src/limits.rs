@@ -143,11 +143,8 @@ pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// Longest `Idempotency-Key`, in characters.
 pub const IDEMPOTENCY_KEY_CHARS_MAX: usize = 255;
 
-/// Longest line of a bulk stream, in bytes, without its line feed.
-pub const ARI_LINE_BYTES_MAX: usize = 64 * 1024;
-
 /// Lines in one command of the bulk stream.
-pub const ARI_BATCH_LINES_MAX: usize = 512;
+pub const ARI_BATCH_LINES_MAX: usize = 1_024;
 
 /// Nights written by one command of the bulk stream, over all lines except the first, in every
 /// calendar that changes (a price also counts for derived plans, a closed hotel for its room
@@ -172,32 +169,7 @@ pub const ARI_UNREAD_MAX: Duration = Duration::from_secs(30);
 pub const ARI_DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Lines read ahead while a batch is being written.
-pub const ARI_AHEAD_LINES_MAX: usize = 1_024;
-
-/// Bytes of those lines.
-pub const ARI_AHEAD_BYTES_MAX: u32 = 1024 * 1024;
-
-/// Consecutive blank lines in a bulk stream.
-pub const ARI_BLANK_LINES_MAX: u64 = 1_024;
-
-/// Decompressed bytes of a bulk stream without a complete, non-blank line.
-pub const ARI_NO_LINE_BYTES_MAX: u64 = 1024 * 1024;
-
-/// Decompressed bytes of one bulk stream.
-pub const ARI_STREAM_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
-
-/// Maximum compression ratio of a bulk stream, beyond [`ARI_INFLATE_FREE_BYTES`].
-pub const ARI_INFLATE_RATIO_MAX: u64 = 200;
-
-/// Decompressed bytes of a bulk stream before the ratio applies.
-pub const ARI_INFLATE_FREE_BYTES: u64 = 1024 * 1024;
-
-/// Compressed bytes passed to the decoder at once, which limits the output of one step to half a
-/// MiB.
-pub const ARI_INFLATE_STEP_BYTES: usize = 512;
-
-/// Bytes of a bulk stream that are parsed or split before other work gets a turn.
-pub const ARI_TURN_BYTES: usize = 16 * 1024;
+pub const ARI_AHEAD_LINES_MAX: u32 = 2_048;
 
 /// Longest name of a bulk source, in characters.
 pub const ARI_SOURCE_CHARS_MAX: usize = 64;

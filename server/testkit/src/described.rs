@@ -158,6 +158,9 @@ fn body_faults(declared: &Value, seen: &Seen<'_>) -> Vec<String> {
         };
     };
     let media = seen.header("content-type").unwrap_or_default();
+    if media.starts_with("text/csv") && content.contains_key("text/csv") {
+        return Vec::new();
+    }
     let Some(schema) = content.get(media).map(|media| &media["schema"]) else {
         return vec![format!("media type {media} is not declared")];
     };

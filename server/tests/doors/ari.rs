@@ -3,9 +3,10 @@
 
 use std::io::Write as _;
 
+use holdfast_ari::limits::LINE_BYTES_MAX;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Request};
-use holdfast_server::http::limits::{ARI_LINE_BYTES_MAX, ARI_STREAMS_PER_PARTNER_MAX};
+use holdfast_server::http::limits::ARI_STREAMS_PER_PARTNER_MAX;
 use http::HeaderName;
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
@@ -14,17 +15,17 @@ use tokio::net::TcpStream;
 
 use crate::house::{Hotel, House, problem};
 
-const NDJSON: &str = "application/x-ndjson";
+pub const NDJSON: &str = "application/x-ndjson";
 
 /// The date `days` after today in the hotel's time zone.
-fn night(days: i64) -> String {
+pub fn night(days: i64) -> String {
     let zone = jiff::tz::offset(7).to_time_zone();
     let now = i64::try_from(holdfast_server::clock::wall_clock_ms()).unwrap();
     let now = Timestamp::from_millisecond(now).unwrap();
     now.to_zoned(zone).date().checked_add(days.days()).unwrap().to_string()
 }
 
-fn line(seq: u64, hotel: &Hotel, fields: &Value) -> Value {
+pub fn line(seq: u64, hotel: &Hotel, fields: &Value) -> Value {
     let mut line = json!({
         "seq": seq, "room_type": hotel.room_type, "rate_plan": hotel.rate_plan,
         "from": night(1), "to": night(3),
@@ -35,17 +36,21 @@ fn line(seq: u64, hotel: &Hotel, fields: &Value) -> Value {
     line
 }
 
-fn text(lines: &[Value]) -> String {
+pub fn text(lines: &[Value]) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
 /// Sends a whole stream; returns its results and its summary.
-async fn send(partner: &Client, path: &str, body: impl Into<bytes::Bytes>) -> (Vec<Value>, Value) {
+pub async fn send(
+    partner: &Client,
+    path: &str,
+    body: impl Into<bytes::Bytes>,
+) -> (Vec<Value>, Value) {
     let reply = partner.send(&Request::post(path).bytes(NDJSON, body.into())).await.unwrap();
     results(&reply.body)
 }
 
-fn results(body: &[u8]) -> (Vec<Value>, Value) {
+pub fn results(body: &[u8]) -> (Vec<Value>, Value) {
     let text = std::str::from_utf8(body).unwrap();
     let mut lines: Vec<Value> =
         text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
@@ -113,7 +118,9 @@ async fn each_line_gets_its_own_result_and_an_invalid_one_stops_no_other() {
     let hotel = house.hotel(&partner).await;
     let other = house.hotel(&house.partner("chain-b")).await;
     let bad = |fields: Value| line(9, &hotel, &fields);
+    let other_day = night(4).parse::<jiff::civil::Date>().unwrap().strftime("%a").to_string();
     let cases = [
+        (bad(json!({"days": [other_day.to_lowercase()], "price": 1})), "ari.no_weekday", "/days"),
         (bad(json!({"room_type": other.room_type})), "room_type.not_found", "/room_type"),
         (bad(json!({"room_type": "x", "price": 1})), "room_type.not_found", "/room_type"),
         (
@@ -149,6 +156,7 @@ async fn each_line_gets_its_own_result_and_an_invalid_one_stops_no_other() {
             "{line}"
         );
         assert_eq!(result["seq"], 9, "{line}");
+        assert!(result["index"].is_string(), "{line}");
     }
     assert_eq!(results.last().unwrap()["status"], "applied");
     assert_eq!((&summary["rejected"], &summary["applied"]), (&json!(cases.len()), &json!(1)));
@@ -167,7 +175,7 @@ async fn unreadable_lines_are_named_and_the_rest_is_applied() {
     body.extend_from_slice(b"{\"seq\":1,\n");
     body.extend_from_slice(good(2).as_bytes());
     body.extend_from_slice(b"{\"seq\":3,\"x\":\"\xa1\xd2\xc3\"}\n");
-    body.extend(std::iter::repeat_n(b'x', ARI_LINE_BYTES_MAX + 1));
+    body.extend(std::iter::repeat_n(b'x', LINE_BYTES_MAX + 1));
     body.push(b'\n');
     body.extend_from_slice(good(4).as_bytes());
     body.extend_from_slice(b"{\"seq\":5,\"room_type\":");
@@ -253,8 +261,8 @@ async fn gzip_is_taken_and_other_encodings_and_types_are_refused() {
     assert_eq!((&summary["complete"], &summary["code"]), (&json!(false), &json!("ari.gzip")));
     let reply = partner.send(&post(sent, "br")).await.unwrap();
     problem(&reply, 415, "request.content_encoding");
-    let csv = partner.send(&Request::post("/v1/ari").bytes("text/csv", "a,b\n")).await.unwrap();
-    let document = problem(&csv, 415, "request.media_type");
+    let plain = partner.send(&Request::post("/v1/ari").bytes("text/plain", "a,b\n")).await.unwrap();
+    let document = problem(&plain, 415, "request.media_type");
     assert!(document["detail"].as_str().unwrap().contains("application/x-ndjson"));
     let reply =
         partner.send(&Request::post("/v1/ari?source=a%20b").bytes(NDJSON, "")).await.unwrap();
@@ -335,8 +343,8 @@ async fn a_compression_bomb_is_not_read_to_its_end() {
     let good = text(&[line(1, &hotel, &json!({"allotment": 1}))]);
     for (filler, code) in [
         (vec![b'\n'; 4 << 20], "ari.blank_lines"),
-        (vec![b' '; 4 << 20], "ari.inflates_too_far"),
-        (vec![b'x'; 4 << 20], "ari.inflates_too_far"),
+        (vec![b' '; 4 << 20], "ari.no_line"),
+        (vec![b'x'; 4 << 20], "ari.no_line"),
     ] {
         let reply = partner.send(&post(&[good.as_bytes(), &filler].concat())).await.unwrap();
         let (_, summary) = results(&reply.body);

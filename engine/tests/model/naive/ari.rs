@@ -126,7 +126,7 @@ impl Model {
             } else {
                 self.write(verb, line)
             };
-            if taken(outcome) {
+            if taken(outcome) && !verb.source.is_empty() {
                 self.sources.insert(name.clone(), line.seq);
             }
             outcomes.push(outcome);
@@ -167,7 +167,7 @@ impl Model {
             (line.change != closed_only, LineRefusal::HotelTakesClosedOnly),
             (line.change.closed.is_none(), LineRefusal::NothingToWrite),
             (line.to < line.from, LineRefusal::EmptyRange),
-            (line.days.0 & 0x7F == 0, LineRefusal::NoWeekday),
+            (nights(line).is_empty(), LineRefusal::NoWeekday),
             (hotel.is_none_or(|hotel| hotel.partner != verb.partner), LineRefusal::UnknownHotel),
             (is_past, LineRefusal::PastNight),
             (line.to.0 >= self.window.1, LineRefusal::BeyondHorizon),
@@ -210,7 +210,7 @@ impl Model {
             (of_cell.is_empty() && of_word.is_empty(), LineRefusal::NothingToWrite),
             (needs_plan && line.rate_plan.is_none(), LineRefusal::NeedsRatePlan),
             (line.to < line.from, LineRefusal::EmptyRange),
-            (line.days.0 & 0x7F == 0, LineRefusal::NoWeekday),
+            (nights(line).is_empty(), LineRefusal::NoWeekday),
             (
                 change.available.is_some()
                     && (change.allotment.is_some() || change.allotment_delta.is_some()),

@@ -2,7 +2,6 @@
 //!
 //! The engine decides the code; this module adds the field and the text.
 
-use holdfast_app::ari::NameError;
 use holdfast_engine::ari::LineRefusal;
 
 use crate::problem::Problem;
@@ -13,11 +12,23 @@ pub struct Refusal {
     pub code: String,
     pub pointer: String,
     pub detail: String,
+    /// In CSV: the column, from 1.
+    pub column: Option<usize>,
 }
 
 impl Refusal {
     pub fn new(code: &str, pointer: &str, detail: impl Into<String>) -> Self {
-        Self { code: code.to_owned(), pointer: pointer.to_owned(), detail: detail.into() }
+        Self {
+            code: code.to_owned(),
+            pointer: pointer.to_owned(),
+            detail: detail.into(),
+            column: None,
+        }
+    }
+
+    #[must_use]
+    pub fn in_column(self, column: usize) -> Self {
+        Self { column: Some(column), ..self }
     }
 
     /// The engine's refusal, for a field that the caller knows.
@@ -30,27 +41,6 @@ impl From<&Problem> for Refusal {
     fn from(problem: &Problem) -> Self {
         let pointer = problem.errors.first().map_or("", |error| error.pointer.as_str());
         Self::new(&problem.code, pointer, problem.detail.clone())
-    }
-}
-
-impl From<NameError> for Refusal {
-    fn from(error: NameError) -> Self {
-        let needed = |detail: &str| {
-            Self::new(LineRefusal::HotelTakesClosedOnly.name(), "/room_type", detail)
-        };
-        match error {
-            NameError::NotFound(thing) => {
-                let (name, words) = (thing.name(), thing.name().replace('_', " "));
-                let detail = format!("There is no such {words} here.");
-                Self::new(&format!("{name}.not_found"), &format!("/{name}"), detail)
-            }
-            NameError::Currency(currency) => {
-                let detail = format!("The hotel's prices are in {}.", currency.code());
-                Self::new("currency.mismatch", "/currency", detail)
-            }
-            NameError::RatePlanAlone => needed("A line with a rate plan needs a room type."),
-            NameError::Nothing => needed("Name a room type, or a hotel to open or close."),
-        }
     }
 }
 

@@ -6,7 +6,7 @@ use holdfast_engine::ari::LineOutcome;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use super::Refusal;
+use super::{PriceRange, Refusal};
 use crate::language::Language;
 use crate::problem::translate;
 
@@ -15,18 +15,18 @@ use crate::problem::translate;
 #[schema(as = AriReplyLine)]
 #[serde(untagged)]
 pub enum ReplyLine {
-    Result(LineResult),
+    Result(LineResult<'static>),
     Summary(Summary),
 }
 
 /// The result of one line.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 #[schema(as = AriLineResult)]
-pub struct LineResult {
+pub struct LineResult<'a> {
     /// The line's `seq`; absent if the line could not be parsed far enough.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
-    /// Position in this request, from 1.
+    /// Position in this request, from 1. Blank lines and the header of CSV count.
     pub line: u64,
     pub status: LineStatus,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -36,9 +36,15 @@ pub struct LineResult {
     pub pointer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
-    /// The log position of the change.
+    /// For a rejected row of CSV: its row in a spreadsheet, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub index: Option<String>,
+    pub row: Option<u64>,
+    /// For a rejected row of CSV: the column at fault, from 1, if it is only one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub column: Option<usize>,
+    /// The log position up to which the stream is decided: a read with it as `Min-Engine-Index`
+    /// reflects this line and all earlier ones.
+    pub index: &'a str,
 }
 
 /// The status of one line.
@@ -58,6 +64,17 @@ pub enum LineStatus {
 }
 
 impl LineStatus {
+    /// The status of a line that reached the log, unless the log refused it.
+    pub fn of(outcome: LineOutcome) -> Result<Self, Refusal> {
+        match outcome {
+            LineOutcome::Applied => Ok(Self::Applied),
+            LineOutcome::Unchanged => Ok(Self::Unchanged),
+            LineOutcome::Superseded => Ok(Self::Superseded),
+            LineOutcome::Stale => Ok(Self::Stale),
+            LineOutcome::Rejected(refusal) => Err(refusal.into()),
+        }
+    }
+
     pub fn name(self) -> &'static str {
         match self {
             Self::Applied => "applied",
@@ -69,17 +86,11 @@ impl LineStatus {
     }
 }
 
-impl LineResult {
-    pub fn refused(line: u64, seq: Option<u64>, refusal: Refusal) -> Self {
-        Self {
-            seq,
-            line,
-            status: LineStatus::Rejected,
-            code: Some(refusal.code),
-            pointer: Some(refusal.pointer),
-            detail: Some(refusal.detail),
-            index: None,
-        }
+impl<'a> LineResult<'a> {
+    /// Rejected, so far without a reason.
+    pub fn new(line: u64, seq: Option<u64>, index: &'a str) -> Self {
+        let (status, code, pointer, detail) = (LineStatus::Rejected, None, None, None);
+        Self { seq, line, status, code, pointer, detail, row: None, column: None, index }
     }
 
     /// The result with its detail in `language`.
@@ -89,27 +100,6 @@ impl LineResult {
             translate::detail(language, code, self.pointer.as_deref().unwrap_or_default(), detail);
         }
         self
-    }
-
-    pub fn of(line: u64, seq: u64, outcome: LineOutcome, index: String) -> Self {
-        let status = match outcome {
-            LineOutcome::Applied => LineStatus::Applied,
-            LineOutcome::Unchanged => LineStatus::Unchanged,
-            LineOutcome::Superseded => LineStatus::Superseded,
-            LineOutcome::Stale => LineStatus::Stale,
-            LineOutcome::Rejected(refusal) => {
-                return Self::refused(line, Some(seq), refusal.into());
-            }
-        };
-        Self {
-            seq: Some(seq),
-            line,
-            status,
-            code: None,
-            pointer: None,
-            detail: None,
-            index: Some(index),
-        }
     }
 }
 
@@ -122,7 +112,7 @@ pub struct Summary {
 }
 
 /// Number of lines by status.
-#[derive(Debug, Clone, Default, Serialize, ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = AriCounts)]
 pub struct Counts {
     /// All of them.
@@ -147,6 +137,9 @@ pub struct Counts {
     /// The last `seq` of the source that was processed; continue after it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_seq: Option<u64>,
+    /// The lowest and highest accepted price, for each currency.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<PriceRange>,
 }
 
 impl Counts {
@@ -154,6 +147,16 @@ impl Counts {
     pub fn broken(&mut self, code: String, mut detail: String, language: Language) {
         translate::detail(language, &code, "", &mut detail);
         (self.code, self.detail) = (Some(code), Some(detail));
+    }
+
+    pub fn by_status(&self) -> [(LineStatus, u64); 5] {
+        [
+            (LineStatus::Applied, self.applied),
+            (LineStatus::Unchanged, self.unchanged),
+            (LineStatus::Superseded, self.superseded),
+            (LineStatus::Stale, self.stale),
+            (LineStatus::Rejected, self.rejected),
+        ]
     }
 
     pub fn count(&mut self, status: LineStatus) {

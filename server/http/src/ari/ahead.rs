@@ -5,15 +5,24 @@
 
 use std::sync::Arc;
 
+use holdfast_ari::Row;
+use holdfast_ari::csv::Header;
+use holdfast_contract::ari::Refusal;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
-use super::lines::Input;
+/// What the reader has found, in order.
+pub enum Input {
+    /// The lines of one turn, with the header if they are CSV.
+    Rows(Vec<Row>, Option<Arc<Header>>),
+    /// The end of the request, or why the rest of it cannot be read.
+    End(Result<(), Refusal>),
+}
 
 /// The sending half.
 pub struct Ahead {
-    sender: mpsc::Sender<Queued>,
+    sender: mpsc::UnboundedSender<Queued>,
     room: Arc<Semaphore>,
-    bytes_max: u32,
+    lines_max: u32,
 }
 
 /// An input that occupies its space in the queue until it is dropped.
@@ -22,26 +31,25 @@ pub struct Queued {
     _room: OwnedSemaphorePermit,
 }
 
-/// The receiver is gone.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Gone;
-
-pub fn queue(lines_max: usize, bytes_max: u32) -> (Ahead, mpsc::Receiver<Queued>) {
-    let (sender, receiver) = mpsc::channel(lines_max);
-    let room = Arc::new(Semaphore::new(bytes_max as usize));
-    (Ahead { sender, room, bytes_max }, receiver)
+pub fn queue(lines_max: u32) -> (Ahead, mpsc::UnboundedReceiver<Queued>) {
+    let (sender, receiver) = mpsc::unbounded_channel();
+    let room = Arc::new(Semaphore::new(lines_max as usize));
+    (Ahead { sender, room, lines_max }, receiver)
 }
 
 impl Ahead {
-    /// Waits for space.
-    pub async fn send(&self, input: Input) -> Result<(), Gone> {
-        let bytes = u32::try_from(input.bytes()).unwrap_or(u32::MAX).clamp(1, self.bytes_max);
-        let room = tokio::select! {
-            biased;
-            room = Arc::clone(&self.room).acquire_many_owned(bytes) => room.map_err(|_| Gone)?,
-            () = self.sender.closed() => return Err(Gone),
-        };
-        self.sender.send(Queued { input, _room: room }).await.map_err(|_| Gone)
+    /// Waits for space. A receiver that is gone has freed all of it, and needs no more input.
+    pub async fn send(&self, input: Input) {
+        let lines = if let Input::Rows(rows, _) = &input { rows.len() } else { 1 };
+        let lines = u32::try_from(lines).unwrap_or(u32::MAX).min(self.lines_max);
+        if let Ok(room) = Arc::clone(&self.room).acquire_many_owned(lines).await {
+            let _ = self.sender.send(Queued { input, _room: room });
+        }
+    }
+
+    /// Whether the receiver is gone.
+    pub fn is_gone(&self) -> bool {
+        self.sender.is_closed()
     }
 }
 
@@ -50,31 +58,21 @@ mod tests {
     use super::*;
     use futures_util::FutureExt;
 
-    fn line(bytes: usize) -> Input {
-        Input::Line { number: 1, bytes: vec![b'x'; bytes] }
+    fn rows(count: usize) -> Input {
+        let row = Row { number: 1, seq: None, line: Err(Refusal::new("", "", "")) };
+        Input::Rows(vec![row; count], None)
     }
 
     #[tokio::test]
-    async fn lines_read_ahead_are_limited_in_bytes() {
-        let (ahead, mut receiver) = queue(1_000, 10);
-        assert!(ahead.send(line(4)).now_or_never().is_some());
-        assert!(ahead.send(line(6)).now_or_never().is_some());
-        assert!(ahead.send(line(1)).now_or_never().is_none());
-        let first = receiver.recv().await.unwrap();
-        // It was received, but is still in memory.
-        assert!(ahead.send(line(1)).now_or_never().is_none());
-        drop(first);
-        assert!(ahead.send(line(4)).now_or_never().is_some());
-        drop(receiver);
-        assert_eq!(ahead.send(line(1)).await, Err(Gone));
-    }
-
-    #[tokio::test]
-    async fn a_line_longer_than_the_queue_passes_alone() {
-        let (ahead, mut receiver) = queue(1_000, 10);
-        assert!(ahead.send(line(100)).now_or_never().is_some());
-        assert!(ahead.send(line(1)).now_or_never().is_none());
+    async fn lines_read_ahead_are_limited() {
+        let (ahead, mut receiver) = queue(10);
+        assert!(ahead.send(rows(4)).now_or_never().is_some());
+        assert!(ahead.send(rows(6)).now_or_never().is_some());
+        assert!(ahead.send(rows(1)).now_or_never().is_none());
         drop(receiver.recv().await);
-        assert!(ahead.send(line(1)).now_or_never().is_some());
+        assert!(ahead.send(rows(4)).now_or_never().is_some());
+        drop(receiver);
+        assert!(ahead.send(rows(100)).now_or_never().is_some());
+        assert!(ahead.is_gone());
     }
 }

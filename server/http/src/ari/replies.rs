@@ -124,7 +124,7 @@ mod tests {
 
     /// With a client that times out immediately, or never.
     fn bounded(streams: &Streams, unread: Duration) -> (Replies, Body) {
-        let bounds = Bounds { reply_bytes: 8, unread, ..Bounds::default() };
+        let bounds = Bounds { reply_bytes: 8, unread };
         channel(&bounds, streams.open(PartnerId(1)).unwrap())
     }
 

@@ -83,7 +83,7 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
     let (to_read, to_write): (&[_], &[_]) = match parts {
         // A sender must be able to resume.
         ["ari", "sources"] => (&[Scope::AriRead, Scope::AriWrite], &[]),
-        ["ari"] | ["hotels", "inventory"] | ["rate-plans", "history"] => {
+        ["ari"] | ["ari", "digest"] | ["hotels", "inventory"] | ["rate-plans", "history"] => {
             (&[Scope::AriRead], &[Scope::AriWrite])
         }
         ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {

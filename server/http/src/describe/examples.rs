@@ -27,9 +27,10 @@ pub fn give(document: &mut Value) {
         let content =
             operation.body.get_mut("requestBody").and_then(|body| body.get_mut("content"));
         let media = content.and_then(Value::as_object_mut).into_iter().flatten();
-        for (_, media) in media {
+        for (kind, media) in media {
+            let example = if kind == "text/csv" { Some(rows()) } else { example.clone() };
             let is_empty = media["schema"]["$ref"] == json!(EMPTY);
-            if let Some(example) = example.clone().or_else(|| is_empty.then(|| json!({}))) {
+            if let Some(example) = example.or_else(|| is_empty.then(|| json!({}))) {
                 media["example"] = example;
             }
         }
@@ -59,9 +60,9 @@ pub fn move_to(document: &mut Value, month: Night) {
 fn move_dates(example: &mut Value, by: i32) {
     match example {
         Value::String(text) => {
-            if let Some(moved) = moved(text, by) {
-                *text = moved;
-            }
+            // The text may be CSV.
+            let cell = |cell: &str| moved(cell, by).unwrap_or_else(|| cell.to_owned());
+            *text = text.split(',').map(cell).collect::<Vec<_>>().join(",");
         }
         Value::Array(items) => items.iter_mut().for_each(|item| move_dates(item, by)),
         Value::Object(fields) => fields.values_mut().for_each(|field| move_dates(field, by)),
@@ -122,6 +123,13 @@ fn of_accounts(path: &str) -> Option<Value> {
         "/v1/admin/changes/{id}/return" => json!({"reason": "A name may not contain a price."}),
         _ => return None,
     })
+}
+
+fn rows() -> Value {
+    json!(format!(
+        "room_type,rate_plan,from,to,allotment,price,currency\n\
+         {ROOM_TYPE},{RATE_PLAN},2027-04-01,2027-04-30,10,1500.00,THB\n"
+    ))
 }
 
 fn hotel() -> Value {

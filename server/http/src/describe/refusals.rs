@@ -236,7 +236,11 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
             vec![&["date.invalid", "province.not_found", "taxes.empty"]]
         }
         ("get", "/v1/admin/taxes/{province}") => vec![&["province.not_found"]],
-        ("post", "/v1/ari") => vec![&["ari.too_many_streams"]],
+        ("post", "/v1/ari") => vec![&["ari.too_many_streams", "currency.unknown"]],
+        ("get", "/v1/ari" | "/v1/ari/digest") => vec![
+            &["ari.too_many_streams", "date.invalid", "date.order"],
+            &["hotel.not_found", "room_type.not_found"],
+        ],
         ("get", "/v1/ari/sources/{source}") => vec![&["not_found"]],
         _ => guests_own(method, path),
     }

@@ -40,19 +40,18 @@ super::phrases! {
         => "จำนวนคืนที่มีเงื่อนไขถึงขีดจำกัดของระบบแล้ว";
     "You have as many nights with dated rules as one partner may."
         => "จำนวนคืนที่มีเงื่อนไขเฉพาะวันของคุณถึงขีดจำกัดต่อพาร์ทเนอร์แล้ว";
-    "CSV is not supported; send one JSON object per line as `application/x-ndjson`."
-        => "ไม่รองรับ CSV โปรดส่งออบเจ็กต์ JSON บรรทัดละหนึ่งรายการในรูปแบบ `application/x-ndjson`";
-    "Send one JSON object per line as `Content-Type: application/x-ndjson`."
-        => "โปรดส่งออบเจ็กต์ JSON บรรทัดละหนึ่งรายการ โดยระบุ `Content-Type: application/x-ndjson`";
+    "Send lines as `Content-Type: application/x-ndjson` or `text/csv`."
+        => "โปรดส่งข้อมูลโดยระบุ `Content-Type: application/x-ndjson` หรือ `text/csv`";
     "Stopped at the first rejected line, as requested." => "ระบบหยุดที่บรรทัดแรกที่ถูกปฏิเสธตามที่คุณกำหนด";
     "The line was cut short; it was not applied." => "บรรทัดนี้ส่งมาไม่ครบ จึงไม่ได้บันทึก";
     "The line is not UTF-8; convert TIS-620 or Windows-874 text first."
         => "บรรทัดนี้ไม่ใช่ UTF-8 โปรดแปลงข้อความ TIS-620 หรือ Windows-874 ก่อนส่ง";
-    "Bulk streams support only `Content-Encoding: gzip` or none."
-        => "สตรีมข้อมูลรองรับเฉพาะ `Content-Encoding: gzip` หรือแบบไม่บีบอัด";
+    "Bulk streams support only `Content-Encoding: gzip`, `zstd` or none."
+        => "สตรีมข้อมูลรองรับเฉพาะ `Content-Encoding: gzip`, `zstd` หรือแบบไม่บีบอัด";
     "The request was cut short." => "คำขอขาดหายก่อนส่งครบ";
     "The gzip data is damaged." => "ข้อมูล gzip เสียหาย";
-    "The gzip data ends too early." => "ข้อมูล gzip ส่งมาไม่ครบ";
+    "The gzip data ends too early, or its checksum is wrong."
+        => "ข้อมูล gzip ส่งมาไม่ครบ หรือค่าตรวจสอบไม่ถูกต้อง";
     "Too many bulk streams are open on this node; nothing was read."
         => "โหนดนี้มีสตรีมข้อมูลเปิดอยู่มากเกินไป ระบบยังไม่ได้อ่านข้อมูลที่ส่งมา";
     "There is no such source here." => "ไม่พบแหล่งข้อมูลที่ระบุ";
@@ -69,5 +68,50 @@ super::phrases! {
         => "องค์กรของคุณเปิดสตรีมข้อมูลอยู่แล้ว {count} สตรีม โปรดปิดบางสตรีม หรือส่งข้อมูลผ่านสตรีมที่เปิดอยู่";
     "The line is not valid JSON from column {column} on."
         => "บรรทัดนี้ไม่ใช่ JSON ที่ถูกต้องตั้งแต่คอลัมน์ {column}";
+    "The zstd data ends too early." => "ข้อมูล zstd ส่งมาไม่ครบ";
+    "The zstd data is damaged, or needs a window of more than 8 MiB."
+        => "ข้อมูล zstd เสียหาย หรือใช้หน้าต่างการบีบอัดเกิน 8 MiB";
+    "The text is UTF-16; save it as UTF-8." => "ข้อความนี้เป็น UTF-16 โปรดบันทึกเป็น UTF-8";
+    "The file is not one complete JSON list of lines."
+        => "ไฟล์นี้ไม่ใช่รายการ JSON ที่สมบูรณ์หนึ่งรายการ";
+    "The file is empty; its first row must name the columns."
+        => "ไฟล์นี้ว่างเปล่า แถวแรกต้องระบุชื่อคอลัมน์";
+    "The line names another currency than `?currency=`."
+        => "บรรทัดนี้ระบุสกุลเงินไม่ตรงกับ `?currency=`";
+    "`allotment_delta` needs a column `seq`, so that no retry adds twice."
+        => "การใช้ `allotment_delta` ต้องมีคอลัมน์ `seq` เพื่อไม่ให้บวกซ้ำเมื่อส่งใหม่";
+    "A quoted cell must end with a quote, on the same line."
+        => "เซลล์ที่เปิดด้วยอัญประกาศต้องปิดด้วยอัญประกาศในบรรทัดเดียวกัน";
+    "The header has the column `{name}` twice." => "แถวหัวตารางมีคอลัมน์ `{name}` ซ้ำกัน";
+    "The header lacks the column `{name}`." => "แถวหัวตารางไม่มีคอลัมน์ `{name}`";
+    "Give prices in major units (`price`) or minor units (`price_minor`), not both."
+        => "โปรดระบุราคาเป็นหน่วยหลัก (`price`) หรือหน่วยย่อย (`price_minor`) อย่างใดอย่างหนึ่ง";
+    "Prices in major units need a currency: fill a column `currency`, or add `?currency=`."
+        => "ราคาหน่วยหลักต้องมีสกุลเงิน โปรดกรอกคอลัมน์ `currency` หรือเพิ่ม `?currency=`";
+    "Rows must end with a line feed; save the file as CSV UTF-8."
+        => "แต่ละแถวต้องจบด้วยอักขระขึ้นบรรทัดใหม่ โปรดบันทึกไฟล์เป็น CSV UTF-8";
+    "There is no column `{name}`; the first row must name fields of a line."
+        => "ไม่รู้จักคอลัมน์ `{name}` แถวแรกต้องเป็นชื่อฟิลด์ของข้อมูล";
+    "The number is too large." => "ตัวเลขมีค่ามากเกินไป";
+    "The number may have at most {most} decimal places."
+        => "ตัวเลขมีทศนิยมได้ไม่เกิน {most} ตำแหน่ง";
+    "Minor units have no decimal places; use the column `price` for major units."
+        => "หน่วยย่อยไม่มีทศนิยม โปรดใช้คอลัมน์ `price` สำหรับหน่วยหลัก";
+    "Write a plain number, such as 10 or 1500.00."
+        => "โปรดระบุเป็นตัวเลขเท่านั้น เช่น 10 หรือ 1500.00";
+    "The number seems to have a thousands separator; write it without one."
+        => "ตัวเลขน่าจะมีเครื่องหมายคั่นหลักพัน โปรดนำเครื่องหมายออก";
+    "The date can be read in two ways; write it like 2027-01-31, or add `?dates=dmy` or `?dates=mdy`."
+        => "วันที่นี้อ่านได้สองแบบ โปรดเขียนแบบ 2027-01-31 หรือเพิ่ม `?dates=dmy` หรือ `?dates=mdy`";
+    "The cell has a value, but its column has no name." => "เซลล์นี้มีค่า แต่คอลัมน์ไม่มีชื่อ";
+    "The row has {found} cells, but the header has {wanted}."
+        => "แถวนี้มี {found} เซลล์ แต่แถวหัวตารางมี {wanted} เซลล์";
+    "Name the hotel's currency by its ISO 4217 code, such as THB."
+        => "โปรดระบุสกุลเงินของโรงแรมด้วยรหัส ISO 4217 เช่น THB";
+    "Write prices by number of adults like `1=1200|2=1500`."
+        => "โปรดเขียนราคาตามจำนวนผู้ใหญ่ในรูปแบบ `1=1200|2=1500`";
+    "Write `true` or `false`, `yes` or `no`, 1 or 0."
+        => "โปรดระบุ `true` หรือ `false`, `yes` หรือ `no`, 1 หรือ 0";
+    "must be some of {names}" => "ต้องเลือกจาก {names}";
     "The line {@fault}." => "บรรทัดนี้{@fault}";
 }

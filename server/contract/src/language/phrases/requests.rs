@@ -26,8 +26,8 @@ super::phrases! {
         => "โทเค็นมีส่วนขยายบังคับ (`crit`) ซึ่งระบบไม่รองรับ";
     "Send the body as `Content-Type: application/json`."
         => "โปรดส่งเนื้อหาคำขอโดยระบุ `Content-Type: application/json`";
-    "Send this body uncompressed; only bulk streams support gzip."
-        => "โปรดส่งเนื้อหานี้โดยไม่บีบอัด ระบบรองรับ gzip เฉพาะสตรีมข้อมูล";
+    "Send this body uncompressed; only bulk streams support gzip and zstd."
+        => "โปรดส่งเนื้อหานี้โดยไม่บีบอัด ระบบรองรับ gzip และ zstd เฉพาะสตรีมข้อมูล";
     "The body is incomplete." => "เนื้อหาคำขอไม่ครบถ้วน";
     "The body is not valid JSON: it ends too early." => "เนื้อหาคำขอไม่ใช่ JSON ที่ถูกต้อง เพราะข้อมูลไม่ครบ";
     "The line is not valid JSON: it ends too early." => "บรรทัดนี้ไม่ใช่ JSON ที่ถูกต้อง เพราะข้อมูลไม่ครบ";

@@ -55,6 +55,9 @@ super::codes! {
     ["ari.room_type_required"] "A room type is required"
         "Without a room type, a line can only set `closed` for the hotel."
         "Name `room_type`.";
+    ["ari.seq_required"] "A sequence number is required"
+        "CSV without a column `seq` uses `allotment_delta`, which a retry would add again."
+        "Number the rows, write `allotment`, or import the file.";
     ["ari.stay_limit_out_of_range"] "Stay limit out of range"
         "A stay limit is not between 0 and 62 nights."
         "Send a number of nights from 0 to 62; 0 means no limit.";
@@ -70,6 +73,9 @@ super::codes! {
     ["ari.version_unknown"] "Unknown version"
         "`as_of_version` is later than any version that exists."
         "Send the version that came with the inventory you read.";
+    ["ari.zstd"] "The body cannot be decompressed"
+        "The body is not valid zstd data, or its window exceeds 8 MiB; the stream was ended."
+        "Compress at level 19 or lower without `--long`, and continue after the source's last `seq`.";
     ["auth.expired"] "The token has expired"
         "The token or API key has expired; the stream was ended."
         "Continue with another one after the source's last `seq`.";
@@ -82,9 +88,42 @@ super::codes! {
     ["capacity.reached"] "The deployment is full"
         "The deployment has reached its limit for nights with restrictions."
         "Ask the operator for a larger deployment.";
+    ["csv.currency_required"] "A currency is required"
+        "A price is in major units, and neither its row nor the request names a currency."
+        "Fill a column `currency`, or add `?currency=`.";
+    ["csv.duplicate_header"] "Duplicate column"
+        "The header names a column twice; no row was read."
+        "Remove one of the two columns.";
+    ["csv.empty"] "The file is empty"
+        "The file has no header."
+        "Name the columns in the first row.";
+    ["csv.missing_header"] "A column is missing"
+        "The header lacks `from`, `to`, or both `room_type` and `hotel`; no row was read."
+        "Add the column that `pointer` names.";
+    ["csv.number"] "Invalid number"
+        "The cell is not a plain number, or has too many decimal places."
+        "Remove currency signs, and round the number.";
+    ["csv.price_units"] "Prices in two units"
+        "The header has prices in both major and minor units; no row was read."
+        "Keep either `price` or `price_minor`.";
+    ["csv.quote"] "Misplaced quote"
+        "A quoted cell is not closed on its line, or text follows its closing quote."
+        "Remove line breaks from the cell, and double the quotes within it.";
+    ["csv.ragged_row"] "The row does not match the header"
+        "The row has more or fewer cells than the header has names."
+        "Quote cells that contain the separator.";
+    ["csv.thousands_separator"] "Thousands separator in a number"
+        "A number such as `1,500` or `1.500` means different amounts in different countries."
+        "Format the column without thousands separators.";
+    ["csv.unknown_header"] "Unknown column"
+        "The header names a column that lines do not have; no row was read."
+        "Correct the name, or remove the column.";
     ["currency.mismatch"] "Wrong currency"
         "The line uses a different currency from the hotel."
         "Send prices in the hotel's currency.";
+    ["date.ambiguous"] "Ambiguous date"
+        "A date such as `01/04/2027` can be read in two ways."
+        "Write `YYYY-MM-DD`, or add `?dates=dmy` or `?dates=mdy`.";
     ["date.invalid"] "Invalid date"
         "The text is not a calendar date, or uses the Buddhist era."
         "Send `YYYY-MM-DD` in the Gregorian calendar.";
@@ -118,9 +157,6 @@ super::codes! {
     ["inventory.too_large"] "Too many rooms"
         "A night can have at most 4,095 rooms, including overbooking."
         "Send a smaller number.";
-    ["not_found"] "Not found"
-        "The hotel, room type or rate plan does not exist or is not yours."
-        "Check the id that `pointer` names.";
     ["partner.suspended"] "The organisation is suspended"
         "An admin has suspended the organisation; the stream was ended."
         "Contact the marketplace.";
@@ -133,6 +169,9 @@ super::codes! {
     ["rate.derived"] "The rate plan has derived prices"
         "The prices of this rate plan are derived from another one."
         "Write the prices of the parent rate plan.";
+    ["rate_plan.not_found"] "Rate plan not found"
+        "The room type has no rate plan with this id."
+        "Check the id.";
     ["request.cut"] "The connection broke"
         "The connection broke before the request was complete; the stream was ended."
         "Continue after the source's last `seq`.";
@@ -142,6 +181,9 @@ super::codes! {
     ["request.too_large"] "The stream is too large"
         "The stream, or one of its lines, exceeds a limit."
         "Continue with a new request after the source's last `seq`.";
+    ["room_type.not_found"] "Room type not found"
+        "You have no room type with this id."
+        "Check the id.";
     ["stay.beyond_horizon"] "Dates too far ahead"
         "The range ends after the last night that can be sold."
         "Choose an earlier `to`.";
@@ -150,5 +192,5 @@ super::codes! {
         "Choose a later `from`.";
     ["text.not_utf8"] "The line is not UTF-8"
         "The line has bytes that are not valid UTF-8."
-        "Convert TIS-620 or Windows-874 text first.";
+        "Convert UTF-16, TIS-620 or Windows-874 text first.";
 }

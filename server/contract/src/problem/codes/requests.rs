@@ -78,7 +78,7 @@ super::codes! {
         "Wait for the time in `Retry-After`, then retry; `RateLimit` shows the remaining quota.";
     ["request.content_encoding", 415] "Unsupported content encoding"
         "The operation does not support this `Content-Encoding`."
-        "Send the body uncompressed; only bulk streams may use gzip.";
+        "Send the body uncompressed; only bulk streams may use gzip or zstd.";
     ["request.body_timeout", 408] "Timeout while reading the body"
         "The body arrived too slowly, or not completely."
         "Retry over a faster connection; use the same `Idempotency-Key` if you sent one.";

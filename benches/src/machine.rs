@@ -11,8 +11,13 @@ use crate::stopwatch::timed;
 
 /// Resident bytes of this process.
 pub fn resident_bytes() -> usize {
+    resident_bytes_of(std::process::id())
+}
+
+/// The same of any process.
+pub fn resident_bytes_of(process: u32) -> usize {
     // The second field, in pages.
-    let text = fs::read_to_string("/proc/self/statm").unwrap_or_default();
+    let text = fs::read_to_string(format!("/proc/{process}/statm")).unwrap_or_default();
     let pages: usize = text.split(' ').nth(1).and_then(|field| field.parse().ok()).unwrap_or(0);
     pages * 4_096
 }

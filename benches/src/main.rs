@@ -65,6 +65,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   traces    processor time of a hold through the door, with 1 % of the requests traced and with none
   overload  three times more searches than one core can answer, and bookings meanwhile
   sign-ins  sign-ins a second, and holds beside them
+  listeners memory of 10,000 idle availability streams, and how soon they see a change
   reads     searches a second that a follower and a learner add, each node with a share of a core
   peers     the same holds in PostgreSQL and Redis
 
@@ -100,6 +101,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "traces",
         "overload",
         "sign-ins",
+        "listeners",
         "reads",
         "peers",
     ]
@@ -247,6 +249,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "http-cluster" => figures::http::cluster::run(scale, scratch)?,
         "traces" => figures::http::traces::run(scale, scratch)?,
         "overload" => figures::overload::run(scale, scratch)?,
+        "listeners" => figures::http::listeners::run(scale, scratch)?,
         "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,

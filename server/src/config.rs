@@ -275,12 +275,13 @@ impl Config {
     }
 
     /// The settings of the HTTP listeners.
-    pub fn doors(&self) -> Settings {
+    pub fn doors(&self, connections_max: usize) -> Settings {
         Settings {
             data_dir: self.data_dir.clone(),
             transport: self.transport.clone(),
             limits: self.limits,
             oidc: self.oidc.clone(),
+            connections_max,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
         }

@@ -8,7 +8,7 @@ use std::time::Duration;
 /// Connections open at once on the public listener, if there are enough descriptors. At the limit,
 /// a new connection replaces the one that has been idle longest; it waits if every connection has a
 /// request in flight.
-pub const CONNECTIONS_MAX: usize = 10_000;
+pub const CONNECTIONS_MAX: usize = 16_000;
 
 /// Fewest connections on the public listener with which the node starts.
 pub const CONNECTIONS_MIN: usize = 64;

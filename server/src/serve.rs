@@ -165,7 +165,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let cluster_id = data_dir.identity().cluster_id.clone();
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, Payments::mock());
-    let state = AppState::new(app, audit, lanes, config.doors(), &cluster_id, secrets, telemetry);
+    let settings = config.doors(http.connections_max());
+    let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
     recording.start(&state);
     let config = Arc::new(config);
 
@@ -418,6 +419,7 @@ impl Server {
         self.data_dir.withdraw();
         // Both listeners keep their receivers until they end.
         let _ = self.stop.send(true);
+        self.state.events().close();
         for listener in self.listeners {
             if let Err(error) = listener.await {
                 tracing::error!(%error, "a listener stopped with an error");

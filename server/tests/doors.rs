@@ -14,6 +14,8 @@ mod auth;
 mod catalogue;
 #[path = "doors/collector.rs"]
 mod collector;
+#[path = "doors/events.rs"]
+mod events;
 #[path = "doors/house.rs"]
 mod house;
 #[path = "doors/languages.rs"]

@@ -4,6 +4,7 @@
 
 pub mod cluster;
 pub mod holds;
+pub mod listeners;
 pub mod mixed;
 pub mod searches;
 pub mod sign_ins;

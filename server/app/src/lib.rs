@@ -11,6 +11,7 @@ pub mod catalogue;
 pub mod clock;
 pub mod destinations;
 pub mod error;
+pub mod events;
 pub mod gazetteer;
 pub mod holds;
 pub mod hotel_names;

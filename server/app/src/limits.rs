@@ -32,6 +32,30 @@ pub const IN_FLIGHT_PER_ORGANISATION_MAX: usize = 4_096;
 /// moment.
 pub const TURNS_MAX: usize = 2;
 
+/// Availability streams of a node, in per cent of its connections.
+pub const LISTENERS_PERCENT: usize = 70;
+
+/// Changes of its hotel by which an availability stream may fall behind; then it ends.
+pub const LISTENER_BEHIND_MAX: usize = 16_384;
+
+/// Changes of all hotels that a node keeps for its availability streams.
+pub const LISTENERS_CHANGES_MAX: usize = 131_072;
+
+/// Missed changes that a resumed availability stream sends; after more, it sends a snapshot.
+pub const LISTENER_RESUME_MAX: usize = 2_048;
+
+/// Age of a node's state at which its silent availability streams end.
+pub const LISTENER_STALE_MAX: Duration = Duration::from_secs(10);
+
+/// Long polls for events that wait at a node, in per cent of its connections.
+pub const POLLS_PERCENT: usize = 10;
+
+/// Of those, how many per partner.
+pub const POLLS_PER_PARTNER_MAX: usize = 64;
+
+/// Blocks of the change feed that are read for one page of events, or to resume one stream.
+pub const EVENT_BLOCKS_READ_MAX: usize = 256;
+
 /// Personal data of one booking before encryption, in bytes.
 pub const PERSONAL_BYTES_MAX: usize = 12 * 1024;
 

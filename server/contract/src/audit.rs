@@ -3,7 +3,7 @@
 //! **Invariant:** a partner learns who acted only if that was its own organisation.
 
 mod params;
-mod values;
+pub(crate) mod values;
 
 use std::collections::BTreeMap;
 

@@ -31,6 +31,9 @@ pub const PAGE_DEFAULT: usize = 50;
 /// Largest page size of a list.
 pub const PAGE_MAX: usize = 200;
 
+/// Longest wait for an event that a partner may ask for, in seconds.
+pub const EVENTS_WAIT_S_MAX: u32 = 30;
+
 /// Default radius of a search near a point, in kilometres.
 pub const RADIUS_KM_DEFAULT: f64 = 10.0;
 

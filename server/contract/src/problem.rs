@@ -11,6 +11,7 @@ pub(crate) mod translate;
 
 use axum_core::body::Body;
 use axum_core::response::{IntoResponse, Response};
+use holdfast_app::principal::Scope;
 use http::{HeaderValue, StatusCode, header};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -142,6 +143,11 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "auth.forbidden", detail)
     }
 
+    /// 403 for an API key without this scope.
+    pub fn lacks(scope: Scope) -> Self {
+        Self::forbidden(format!("The API key lacks the scope `{}`.", scope.name()))
+    }
+
     /// 404 for something that does not exist or belongs to someone else; clients cannot tell the
     /// two apart.
     pub fn not_found(what: &str) -> Self {
@@ -196,6 +202,12 @@ impl Problem {
     /// 503 with the time to wait before a retry.
     pub fn unavailable(code: &str, detail: impl Into<String>, retry_after_s: u32) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, code, detail).retry_after(retry_after_s)
+    }
+
+    /// 503 of a node that has not applied what the client saw at another one.
+    pub fn behind() -> Self {
+        let detail = "This node has not reached the position you have seen; try again.";
+        Self::unavailable("engine.behind", detail, 1)
     }
 
     /// 500 without the cause, which the place that detects the error must log.

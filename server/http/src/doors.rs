@@ -7,10 +7,12 @@
 pub mod accounts;
 pub mod api_keys;
 pub mod audit;
+pub mod availability;
 pub mod blocks;
 pub mod bookings;
 pub mod calendar;
 pub mod destinations;
+pub mod events;
 pub mod explain;
 pub mod holds;
 pub mod hotels;
@@ -80,6 +82,7 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(offers::read))
         .routes(routes!(calendar::read))
         .routes(routes!(explain::read))
+        .routes(routes!(availability::follow))
         .routes(routes!(states::list))
         .routes(routes!(holds::create))
         .routes(routes!(holds::read, holds::release))
@@ -108,6 +111,7 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(bookings::desk::check_in))
         .routes(routes!(bookings::desk::check_out))
         .routes(routes!(bookings::desk::no_show))
+        .routes(routes!(events::list))
 }
 
 fn admins() -> OpenApiRouter<AppState> {

@@ -340,11 +340,7 @@ async fn wait_for_position(headers: &HeaderMap, state: &AppState) -> Result<u64,
     if state.node().freshness().wait_applied(wanted, FRESH_WAIT).await {
         return Ok(state.reader().applied_index());
     }
-    Err(Problem::unavailable(
-        "engine.behind",
-        "This node has not reached the position you have seen; try again.",
-        1,
-    ))
+    Err(Problem::behind())
 }
 
 /// The output of `answered`; `None` if it takes longer than `limit`.

@@ -107,6 +107,11 @@ impl Lanes {
         Ok(Place { class, place: waits::Place::new(Arc::clone(&lane.places), permit), threads })
     }
 
+    /// The low-priority threads, for reads that go on after they have waited.
+    pub(crate) fn readers(&self) -> &Readers {
+        &self.readers
+    }
+
     /// Measures the lag of the shared runtime while it is polled there.
     pub async fn watch(&self) {
         self.shared.watch().await;

@@ -78,6 +78,18 @@ pub const FEED_BATCHES_READ_MAX: usize = 256;
 /// How long such a call waits for the next change.
 pub const FEED_WAIT_MAX: Duration = Duration::from_secs(10);
 
+/// The part of [`REQUEST_TIMEOUT`] that a long poll for events leaves for its reply.
+pub const POLL_REPLY_TIME: Duration = Duration::from_millis(500);
+
+/// Longest silence of an availability stream; at most half of the timeout of idle connections.
+pub const HEARTBEAT_EVERY: Duration = Duration::from_secs(15);
+
+/// How long a browser waits before it resumes an availability stream.
+pub const RECONNECT_AFTER: Duration = Duration::from_secs(2);
+
+/// Bytes of an availability stream's events after which other streams get a turn.
+pub const EVENTS_PIECE_BYTES: usize = 16 * 1024;
+
 /// How long `/metrics` waits for data from other nodes.
 pub const METRICS_WAIT: Duration = Duration::from_secs(1);
 

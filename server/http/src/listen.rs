@@ -66,6 +66,11 @@ impl Listener {
         self.address
     }
 
+    /// How many connections it serves at once.
+    pub fn connections_max(&self) -> usize {
+        self.connections_max
+    }
+
     /// Its name in metrics. Default `public`.
     #[must_use]
     pub fn named(mut self, name: &'static str) -> Self {

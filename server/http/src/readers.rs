@@ -6,9 +6,11 @@
 
 use std::io;
 
+use holdfast_contract::problem::Problem;
 use rustix::process::{getpriority_process, setpriority_process};
 use rustix::thread::gettid;
 use tokio::runtime::{Builder, Handle, Runtime};
+use tokio::task::JoinSet;
 
 use crate::limits::READS_NICE;
 
@@ -29,6 +31,17 @@ impl Readers {
     /// The runtime to run reads on; `None` while it shuts down.
     pub fn handle(&self) -> Option<&Handle> {
         self.0.as_ref().map(Runtime::handle)
+    }
+
+    /// Runs a read on these threads. Dropping the future stops the read.
+    pub async fn run<T: Send + 'static>(
+        &self,
+        read: impl Future<Output = Result<T, Problem>> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let mut running = JoinSet::new();
+        running.spawn_on(read, self.handle().ok_or_else(Problem::internal)?);
+        // The panic hook has logged the cause.
+        running.join_next().await.and_then(Result::ok).ok_or_else(Problem::internal)?
     }
 }
 

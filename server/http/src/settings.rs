@@ -13,6 +13,8 @@ pub struct Settings {
     pub data_dir: std::path::PathBuf,
     pub transport: Transport,
     pub limits: Shares,
+    /// The connections that the public listener takes.
+    pub connections_max: usize,
     /// The external issuer, if there is one.
     pub oidc: Option<holdfast_oidc::Settings>,
     /// The default place of backups; `None` if none is configured.

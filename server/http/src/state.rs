@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
+use holdfast_app::events::Events;
 use holdfast_app::principal::Principal;
 use holdfast_app::seal::{Sealer, key_name};
 use holdfast_app::{App, OnBehalfOf};
@@ -48,6 +49,7 @@ struct Inner {
     identity: Identity,
     audit: Audit,
     cards: Cards,
+    events: Events,
     operator_token: Zeroizing<String>,
     streams: Arc<Streams>,
     outside_issuer: Option<Arc<OutsideIssuer>>,
@@ -78,7 +80,9 @@ impl AppState {
     ) -> Self {
         let keys = Keys::new(cluster_id, &secrets.signing_seed);
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
+        let per_address = settings.limits.connections_per_address as usize;
         Self(Arc::new(Inner {
+            events: Events::new(app.clone(), settings.connections_max, per_address),
             identity: Identity::new(app.clone(), keys, &settings.data_dir),
             app,
             audit,
@@ -141,6 +145,11 @@ impl AppState {
     /// Hotels as search results show them.
     pub fn cards(&self) -> &Cards {
         &self.0.cards
+    }
+
+    /// Availability streams and partners' events.
+    pub fn events(&self) -> &Events {
+        &self.0.events
     }
 
     pub fn sealer(&self) -> &Sealer {

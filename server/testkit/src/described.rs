@@ -164,10 +164,15 @@ fn body_faults(declared: &Value, seen: &Seen<'_>) -> Vec<String> {
     let Some(schema) = content.get(media).map(|media| &media["schema"]) else {
         return vec![format!("media type {media} is not declared")];
     };
+    // Of a server-sent event, the data is checked.
+    let schema = schema.pointer("/properties/data/contentSchema").unwrap_or(schema);
     let body = seen.plain_body();
     let lines = body.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
-    let bodies: Vec<&[u8]> =
-        if media == "application/x-ndjson" { lines.collect() } else { vec![&body] };
+    let bodies: Vec<&[u8]> = match media {
+        "application/x-ndjson" => lines.collect(),
+        "text/event-stream" => lines.filter_map(|line| line.strip_prefix(b"data: ")).collect(),
+        _ => vec![&body],
+    };
     let mut faults = Vec::new();
     for body in bodies {
         match serde_json::from_slice::<Value>(body) {

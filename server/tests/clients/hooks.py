@@ -44,11 +44,19 @@ def before_add_examples(context, examples):
 
 # The tokens of the examples that need an account, which the role's token from the command line has not.
 SIGNED_IN = {}
+# The parameter that says how long an operation stays open, and its greatest value.
+WAITS = {"/v1/events": ("wait_s", 30), "/v1/hotels/{id}/availability/stream": ("duration_s", 2**32 - 1)}
 
 
 @schemathesis.hook
 def before_call(_context, case, kwargs):
-    """Sends these instead."""
+    """Sends these instead. Streams and long polls are told not to wait, unless the case is about an invalid time."""
+    name, most = WAITS.get(case.operation.path, (None, 0))
+    if name:
+        seconds = case.query.get(name)
+        seconds = seconds[0] if isinstance(seconds, list) and len(seconds) == 1 else seconds
+        if seconds in (None, [], {}) or (str(seconds).isdecimal() and int(seconds) <= most):
+            kwargs["params"] = {**(kwargs.get("params") or {}), name: 0}
 
     def sign(request):
         request.headers["Authorization"] = SIGNED_IN[case.id]

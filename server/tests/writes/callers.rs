@@ -40,6 +40,8 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
             let wish = world.awaited().await;
             world.posts(&guest, "/v1/waitlist", &wish).await.field("id").unwrap()
         }
+        // Its path names nothing.
+        "events" => String::new(),
         "promo-codes" => {
             let code = unique("CODE");
             let body = json!({"code": code, "discount": {"percent_bp": 1_000}});

@@ -62,29 +62,38 @@ fn split(record: Json) -> Values {
 }
 
 /// Two lists of the same ranges of nights, with the fields that changed on them.
-fn nights(record: &Json, days: u8) -> Values {
+fn nights(record: &Json, mask: u8) -> Values {
     let [before, after] = ["before", "after"].map(|side| {
         let mut ranges: Vec<Json> = Vec::new();
         for edit in record["values"]["edits"].as_array().into_iter().flatten() {
             let (from, to) = (&edit["from"], &edit["to"]);
             let same = ranges.pop_if(|last| last["from"] == *from && last["to"] == *to);
             let mut range = same.unwrap_or_else(|| json!({"from": from, "to": to}));
-            range[edit["term"].as_str().unwrap_or_default()] = match &edit[side] {
-                Json::Object(tagged) => tagged.values().next().cloned().unwrap_or_default(),
-                word if word == "unset" => Json::Null,
-                word => word.clone(),
-            };
+            range[edit["term"].as_str().unwrap_or_default()] = setting(&edit[side]);
             ranges.push(range);
         }
         Json::from(ranges)
     });
-    let days = DAYS.iter().enumerate().filter(|(bit, _)| days & (1 << bit) != 0);
     let subject = json!({
         "room_type_id": record["room_type"], "rate_plan_id": record["rate_plan"],
         "from": record["from"], "to": record["to"],
-        "days": days.map(|(_, day)| day).collect::<Vec<_>>(),
+        "days": days(mask),
     });
     Values { subject, before, after }
+}
+
+/// The value of a night's field, without the tag that the feed shows with it.
+pub(crate) fn setting(shown: &Json) -> Json {
+    match shown {
+        Json::Object(tagged) => tagged.values().next().cloned().unwrap_or_default(),
+        word if word == "unset" => Json::Null,
+        word => word.clone(),
+    }
+}
+
+/// The names of weekdays; bit 0 is Monday.
+pub(crate) fn days(mask: u8) -> Vec<&'static str> {
+    (0..).zip(DAYS).filter(|(bit, _)| mask & (1 << bit) != 0).map(|(_, day)| day).collect()
 }
 
 /// The rates on the first night of an entry. The table keeps every version, so the feed need not.

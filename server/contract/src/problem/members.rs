@@ -31,6 +31,8 @@ pub struct Members {
     /// The path of the hold or booking that has the reference, for `reference.duplicate`.
     #[schema(pattern = "^/v1/")]
     link: Option<String>,
+    /// The position after which all events are kept, for `events.gone`.
+    oldest: Option<String>,
 }
 
 /// What the hold limits of a guest count.

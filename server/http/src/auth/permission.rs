@@ -56,10 +56,10 @@ impl Needs {
         let Some(caller) = caller else { return Ok(()) };
         match &caller.credential {
             Credential::ApiKey(has) if !self.scopes.iter().any(|scope| has.contains(scope)) => {
-                Err(Problem::forbidden(match self.scopes.first() {
-                    Some(scope) => format!("The API key lacks the scope `{}`.", scope.name()),
-                    None => "API keys cannot use this operation; sign in.".to_owned(),
-                }))
+                Err(match self.scopes.first() {
+                    Some(scope) => Problem::lacks(*scope),
+                    None => Problem::forbidden("API keys cannot use this operation; sign in."),
+                })
             }
             Credential::Session { is_owner: false, .. } if self.owner => {
                 Err(Problem::forbidden("This operation is for owners of the organisation."))
@@ -92,6 +92,8 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
+        // Each type of event has its own scope too.
+        ["events"] => (&[Scope::BookingsRead, Scope::AriRead], &[]),
         _ => (&[], &[]),
     };
     if reads { to_read } else { to_write }

@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 
 use super::headers::Facts;
 use super::{Operation, each_operation, headers, refusals, schemas_of};
+use crate::doors::availability::EVENT_STREAM;
 
 const PROBLEM: &str = "application/problem+json";
 /// Operations whose successful replies public caches may keep, although no object in them has a
@@ -74,6 +75,7 @@ fn facts_of(operation: &Operation<'_>, schemas: &Map<String, Value>) -> Facts {
         spoken: SPOKEN.contains(&(operation.method, operation.path)),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
         tagged: versioned || PUBLIC.contains(&operation.path),
+        live: good.is_some_and(|(_, reply)| reply["content"].get(EVENT_STREAM).is_some()),
     }
 }
 

@@ -32,6 +32,9 @@ const WIDTHS: [(&str, i64, u64); 8] = [
 const LISTS: &[(&str, usize)] = &[
     ("BlockLineView.nights", BLOCK_NIGHTS_MAX as usize),
     ("CalendarView.days", CALENDAR_DAYS_MAX as usize),
+    // The runs of three calendars, each with fewer than eight fields on average.
+    ("EventData.edits", 3 * 8 * holdfast_engine::limits::ARI_RUNS_MAX),
+    ("EventPage.items", holdfast_contract::limits::PAGE_MAX),
     ("KeySet.keys", holdfast_identity::limits::SIGNING_KEYS_MAX),
     ("Overview.nodes", OVERVIEW_NODES_MAX),
     ("TaxEntryView.vat_covers", 3),

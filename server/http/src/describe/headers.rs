@@ -49,7 +49,7 @@ fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {
 const ANY_LINE: &str = "^.*$";
 
 /// Headers of replies: name, description, schema.
-fn answered() -> [(&'static str, &'static str, Value); 15] {
+fn answered() -> [(&'static str, &'static str, Value); 16] {
     let text = || json!({"type": "string"});
     let seconds = json!({"type": "integer", "format": "int32", "minimum": 0, "maximum": i32::MAX});
     let millis = json!({"type": "integer", "format": "int64", "minimum": 0, "maximum": i64::MAX});
@@ -104,6 +104,7 @@ fn answered() -> [(&'static str, &'static str, Value); 15] {
         ),
         ("Vary", "The request headers that the reply depends on.", text()),
         ("WWW-Authenticate", "The required authentication scheme.", text()),
+        ("X-Accel-Buffering", "`no`: a proxy should pass each event on at once.", text()),
         ("X-Content-Type-Options", "`nosniff`: the body has the type in `Content-Type`.", text()),
         ("Content-Encoding", "The compression of the body.", text()),
     ]
@@ -169,6 +170,7 @@ pub fn of_reply(status: u16, facts: &Facts) -> Value {
         names.push("Idempotent-Replayed");
     }
     match status {
+        200 if facts.live => names.push("X-Accel-Buffering"),
         201 => names.push("Location"),
         401 => names.push("WWW-Authenticate"),
         409 | 429 | 503 | 504 => names.push("Retry-After"),
@@ -188,4 +190,6 @@ pub struct Facts {
     pub spoken: bool,
     /// Its successful reply has an `ETag`.
     pub tagged: bool,
+    /// Its successful reply is a stream of server-sent events.
+    pub live: bool,
 }

@@ -205,6 +205,12 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("get", "/v1/hotels/{id}/calendar" | "/v1/hotels/{id}/inventory") => {
             vec![&["date.invalid", "date.order"]]
         }
+        ("get", "/v1/hotels/{id}/availability/stream") => {
+            vec![&["date.invalid", "date.order", "events.too_many"]]
+        }
+        ("get", "/v1/events") => {
+            vec![&["events.gone", "events.too_many", "hotel.not_found", "word.unknown"]]
+        }
         ("get", "/v1/admin/audit") => {
             vec![&["date.invalid", "date.order", "instant.invalid", "word.unknown"]]
         }

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{each_object, each_operation, schemas_of};
+use crate::doors::availability::EVENT_STREAM;
 
 /// Describes the items of a page by reference.
 fn pages(document: &mut Value) {
@@ -19,6 +20,19 @@ fn pages(document: &mut Value) {
     }
 }
 
+/// Describes a stream of server-sent events by one event; its door names only the `data`.
+fn events(document: &mut Value) {
+    each_object(document, &mut |content| {
+        let Some(media) = content.get_mut(EVENT_STREAM) else { return };
+        media["schema"] = json!({"type": "object", "properties": {
+            "id": {"type": "string", "description": "The event's position."},
+            "event": {"type": "string", "description": "The event's name."},
+            "data": {"type": "string", "description": "One line of JSON.",
+                "contentMediaType": "application/json", "contentSchema": media["schema"]},
+        }});
+    });
+}
+
 /// Describes an optional body by its schema when present.
 pub fn mend(document: &mut Value) {
     // JSON Schema has a list of examples.
@@ -31,6 +45,7 @@ pub fn mend(document: &mut Value) {
         }
     });
     pages(document);
+    events(document);
     each_operation(document, |operation| {
         let Some(body) = operation.body.get_mut("requestBody") else { return };
         let Some(content) = body.get_mut("content").and_then(Value::as_object_mut) else { return };

@@ -1,7 +1,8 @@
 //! The table of names that mean the same everywhere, with their descriptions and formats.
 
 use holdfast_contract::limits::{
-    EMAIL_BYTES_MAX, PAGE_MAX, PHONE_CHARS_MAX, PROBLEM_TEXT_CHARS_MAX, WORD_BYTES_MAX,
+    EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, PAGE_MAX, PHONE_CHARS_MAX, PROBLEM_TEXT_CHARS_MAX,
+    WORD_BYTES_MAX,
 };
 use holdfast_engine::limits::{
     ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
@@ -83,6 +84,11 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("parameter.stars", "One or more star ratings, separated by commas.", Pattern("^[0-5](,[0-5])*$")),
     ("parameter.amenities", "Required amenities, separated by commas.", Pattern("^[a-z0-9_]+(,[a-z0-9_]+)*$")),
     ("parameter.status", "One or more statuses, separated by commas.", Statuses),
+    ("parameter.after", "The position of an event.", Pattern("^[0-9a-f]{24}$")),
+    ("Last-Event-ID", "The `id` of the last event that you have received.", Pattern("^([0-9a-f]{24})?$")),
+    ("wait_s", "Seconds to wait.", Range(0, EVENTS_WAIT_S_MAX as i64)),
+    ("EventData.object", "Which form this is.", Plain),
+    ("RoomCount.quantity", "Number of rooms.", Plain),
     ("balance", "Outstanding payments and refunds of an active booking.", Plain),
     ("no_show", "The amounts to settle after a no-show.", Plain),
     ("DayView.date", "The date, local to the hotel.", Date),

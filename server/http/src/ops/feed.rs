@@ -142,9 +142,11 @@ pub(super) async fn forget(
     }
 }
 
-/// Length, size and age of the feed, and how far each reader is behind.
+/// Length, size and age of the feed, who waits for it, and how far each reader is behind.
 #[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
 pub(super) fn show(state: &AppState) {
+    metrics::gauge!("holdfast_listeners").set(state.events().listeners() as f64);
+    metrics::gauge!("holdfast_event_polls").set(state.events().polls() as f64);
     let status = state.node().change_feed().status();
     metrics::gauge!("holdfast_feed_changes").set(status.changes as f64);
     metrics::gauge!("holdfast_feed_bytes").set(status.bytes as f64);

@@ -152,6 +152,7 @@ super::phrases! {
     "must be 1 to {most} letters, digits or `-_.:`"
         => "ต้องเป็นตัวอักษรภาษาอังกฤษ ตัวเลข หรือ `-_.:` จำนวน 1 ถึง {most} ตัว";
     "must be 32 digits 0-9 a-f" => "ต้องเป็นเลขฐานสิบหก 32 หลัก (0-9 a-f)";
+    "must be the position of an event" => "ต้องเป็นตำแหน่งของเหตุการณ์";
     "must be a type of change, such as `hold.created`"
         => "ต้องเป็นประเภทของการเปลี่ยนแปลง เช่น `hold.created`";
     "must be an `operationId`, such as `post_ari`" => "ต้องเป็น `operationId` เช่น `post_ari`";

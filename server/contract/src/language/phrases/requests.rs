@@ -45,6 +45,12 @@ super::phrases! {
     "No node can confirm a read right now." => "ขณะนี้ไม่มีโหนดใดยืนยันได้ว่าข้อมูลเป็นปัจจุบัน";
     "Min-Engine-Index must be the Engine-Index of an earlier reply."
         => "Min-Engine-Index ต้องเป็นค่า Engine-Index จากการตอบกลับก่อนหน้า";
+    "The events after this position are not kept. Read the current state again, and continue after `oldest`."
+        => "ไม่ได้เก็บเหตุการณ์หลังตำแหน่งนี้ไว้ โปรดอ่านสถานะปัจจุบันอีกครั้ง แล้วอ่านต่อจาก `oldest`";
+    "Too many of your requests are waiting for events; close one first."
+        => "คุณมีคำขอที่รอเหตุการณ์มากเกินไป โปรดปิดบางคำขอก่อน";
+    "Too many requests are waiting for events at this node; try again."
+        => "โหนดนี้มีคำขอที่รอเหตุการณ์มากเกินไป โปรดลองอีกครั้ง";
     "This node has not reached the position you have seen; try again."
         => "ข้อมูลของโหนดนี้ยังตามไม่ถึงตำแหน่งที่คุณเคยเห็น โปรดลองอีกครั้ง";
     "The request is too large." => "คำขอมีขนาดใหญ่เกินไป";

@@ -45,6 +45,8 @@ super::phrases! {
     "No leader available" => "ไม่มีโหนดหลักที่พร้อมใช้งาน";
     "The node is not set up yet" => "โหนดยังตั้งค่าไม่เสร็จ";
     "Outcome unknown" => "ยังไม่ทราบผลการดำเนินการ";
+    "The events are no longer kept" => "ไม่ได้เก็บเหตุการณ์เหล่านี้ไว้แล้ว";
+    "Too many requests wait for events" => "มีคำขอที่รอเหตุการณ์มากเกินไป";
     "The node is stopping" => "โหนดกำลังหยุดทำงาน";
     "Too many idempotency keys" => "มี Idempotency-Key มากเกินไป";
     "Internal error" => "เกิดข้อผิดพลาดภายในระบบ";

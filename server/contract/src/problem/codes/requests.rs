@@ -49,6 +49,12 @@ super::codes! {
     ["engine.read", 400] "Invalid Engine-Read"
         "`Engine-Read` has a value other than `linearizable`."
         "Send `linearizable`, or remove the header.";
+    ["events.gone", 410] "The events are no longer kept"
+        "The position is older than the oldest event at this node, or from before a restore."
+        "Read the current state again, and continue after `oldest`.";
+    ["events.too_many", 429] "Too many requests wait for events"
+        "An organisation has reached its limit of long polls, or an address its limit of availability streams."
+        "Close one of them. One long poll can serve all hotels of an organisation.";
     ["idempotency.capacity", 503] "Idempotency key storage is full"
         "The deployment cannot store more idempotency keys."
         "Wait for the time in `Retry-After`, then retry with the same key.";

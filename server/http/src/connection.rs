@@ -7,6 +7,7 @@
 
 mod exchange;
 mod frames;
+mod handover;
 mod progress;
 mod reply;
 mod routes;
@@ -15,15 +16,16 @@ mod stream;
 mod upload;
 
 use std::convert::Infallible;
+use std::fmt::Display;
 use std::net::IpAddr;
-use std::pin::pin;
+use std::pin::Pin;
 use std::sync::Arc;
 
 use axum::body::Body;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use holdfast_app::clock;
-use http::{Request, Version};
+use http::{Method, Request, Version};
 use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -33,6 +35,7 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, timeout};
 
+use self::handover::Handover;
 use self::progress::Overdue;
 use self::reply::Reply;
 use self::socket::Socket;
@@ -47,6 +50,7 @@ use crate::limits::{
     HTTP2_WINDOW_BYTES,
 };
 
+pub use self::handover::LongLived;
 pub(super) use self::progress::Progress;
 pub use self::routes::{Answering, Routes};
 
@@ -86,7 +90,7 @@ impl Server {
         let Some(tls) = &self.tls else {
             return self.serve(stream, peer, progress, stop).await;
         };
-        let handshake = timeout(self.pace.head, tls.acceptor().accept(stream));
+        let handshake = Box::pin(timeout(self.pace.head, tls.acceptor().accept(stream)));
         let stream = tokio::select! {
             () = progress.evicted() => return Some("evicted"),
             shaken = handshake => match shaken {
@@ -114,9 +118,25 @@ impl Server {
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let socket = TokioIo::new(Socket::new(stream, progress.clone()));
-        let connection = self.builder.serve_connection(socket, self.service(peer, progress));
-        let mut connection = pin!(connection);
+        let socket = Handover::new(Socket::new(stream, progress.clone()));
+        let service = self.service(peer, progress, socket.clone());
+        let requests =
+            Box::pin(self.builder.serve_connection(TokioIo::new(socket.clone()), service));
+        let finish = auto::Connection::graceful_shutdown;
+        let closed = self.supervise(requests, finish, (peer, progress), &mut stop).await;
+        let Some(body) = socket.body() else { return closed };
+        let rest = Box::pin(socket.send(Reply::new(body, progress.begin(false), false)));
+        self.supervise(rest, |_| (), (peer, progress), &mut stop).await
+    }
+
+    /// Runs a connection under its timeouts. `finish` tells it to take no further request.
+    async fn supervise<E: Display, C: Future<Output = Result<(), E>>>(
+        &self,
+        mut connection: Pin<Box<C>>,
+        finish: fn(Pin<&mut C>),
+        (peer, progress): (IpAddr, &Progress),
+        stop: &mut watch::Receiver<bool>,
+    ) -> Option<&'static str> {
         let mut look = tokio::time::interval(self.pace.look_every());
         look.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let (mut leaving, mut closed) = (false, None);
@@ -145,14 +165,14 @@ impl Server {
                 Interruption::Evicted => return Some("evicted"),
                 Interruption::Stop => {
                     leaving = true;
-                    connection.as_mut().graceful_shutdown();
+                    finish(connection.as_mut());
                 }
                 Interruption::Look => match self.look_after(progress) {
                     None => {}
                     Some(Overdue::Age) if leaving => {}
                     Some(Overdue::Age) => {
                         (leaving, closed) = (true, Some("age"));
-                        connection.as_mut().graceful_shutdown();
+                        finish(connection.as_mut());
                     }
                     // If the client has started a request, the socket sends 408 and then ends.
                     Some(Overdue::Head) if closed.is_none() => {
@@ -176,16 +196,17 @@ impl Server {
     }
 
     /// Each request carries its client address and the timeouts.
-    fn service(
+    fn service<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
         &self,
         peer: IpAddr,
         progress: &Arc<Progress>,
+        socket: Handover<S>,
     ) -> impl Service<
         Request<Incoming>,
         Response = http::Response<Reply>,
         Error = Infallible,
         Future: Send + 'static,
-    > + use<> {
+    > + use<S> {
         let routes = self.routes.clone();
         let (trusted, progress) = (self.trusted.clone(), progress.clone());
         let pace = self.pace;
@@ -193,12 +214,18 @@ impl Server {
             let address = client_address(peer, request.headers(), &trusted);
             request.extensions_mut().insert(Arrival { address, pace, principal: None });
             let http2 = request.version() == Version::HTTP_2;
+            let may_be_chunked =
+                request.version() == Version::HTTP_11 && request.method() == Method::GET;
+            let socket = may_be_chunked.then(|| socket.clone());
             let running = progress.begin(http2);
             let request = request.map(|body| Body::new(Upload::new(body, || running.sending())));
             let answering = routes.answer(request);
             async move {
                 running.room().await;
-                let response = answering.await?;
+                let mut response = answering.await?;
+                if let Some(socket) = socket {
+                    socket.offer(&mut response);
+                }
                 Ok(response.map(|body| Reply::new(body, running, http2)))
             }
         })

@@ -103,7 +103,15 @@ impl House {
         let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
         let telemetry = Telemetry::new(dir.path(), None);
-        let state = AppState::new(app, audit, lanes, config.doors(holdfast_server::limits::CONNECTIONS_MAX), &cluster, secrets, telemetry);
+        let state = AppState::new(
+            app,
+            audit,
+            lanes,
+            config.doors(holdfast_server::limits::CONNECTIONS_MAX),
+            &cluster,
+            secrets,
+            telemetry,
+        );
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());

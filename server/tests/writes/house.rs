@@ -120,7 +120,15 @@ impl House {
         let app = App::new(node, &secrets.deployment_key, Payments::mock());
         let telemetry = Telemetry::new(data.root(), None);
         let config = Config { data_dir: data.root().to_owned(), ..Config::default() };
-        let state = AppState::new(app, audit, lanes, config.doors(holdfast_server::limits::CONNECTIONS_MAX), &cluster, secrets, telemetry);
+        let state = AppState::new(
+            app,
+            audit,
+            lanes,
+            config.doors(holdfast_server::limits::CONNECTIONS_MAX),
+            &cluster,
+            secrets,
+            telemetry,
+        );
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());

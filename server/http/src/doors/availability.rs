@@ -11,6 +11,7 @@ use holdfast_engine::ids::HotelId;
 use http::HeaderMap;
 
 use crate::arrival::Arrival;
+use crate::connection::LongLived;
 use crate::limits::HEARTBEAT_EVERY;
 use crate::query::{Id, Query};
 use crate::state::AppState;
@@ -48,5 +49,6 @@ pub async fn follow(
         Ok(stream::start(listener, duration, heartbeat))
     };
     let body = state.lanes().readers().run(open).await?;
-    Ok(([("content-type", EVENT_STREAM), ("x-accel-buffering", "no")], body).into_response())
+    let head = [("content-type", EVENT_STREAM), ("x-accel-buffering", "no")];
+    Ok((head, Extension(LongLived), body).into_response())
 }

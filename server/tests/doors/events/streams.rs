@@ -1,5 +1,8 @@
 //! What the availability stream says, to whom, and for how long.
 
+use std::io::Write;
+use std::net::TcpStream;
+
 use holdfast_server::client::{Limits, Request};
 use holdfast_testkit::server::Server;
 use http::Method;
@@ -120,5 +123,27 @@ async fn an_address_has_a_share_of_the_streams_and_a_closed_one_frees_its_place(
         gauge(&node, "listeners", 0).await;
         // Nobody listens to this one, so the node stops following the feed.
         done(&guest, hold(&hotel, 1)).await;
+    }
+}
+
+#[tokio::test]
+async fn a_stream_follows_earlier_replies_of_its_connection_in_its_version_of_http() {
+    let dir = Dir::new();
+    let node = Watched::start(&dir, "");
+    let stream = request(&node.hotel(5).await, "duration_s=0");
+    for (version, end) in [("1.1", "\"expired\"}\n\n\r\n0\r\n\r\n"), ("1.0", "\"expired\"}\n\n")] {
+        let (path, host) = (stream.path(), "\r\nHost: a\r\n\r\n");
+        let requests = format!(
+            "HEAD {path} HTTP/1.1{host}GET /openapi.json HTTP/1.1{host}GET {path} HTTP/{version}{host}"
+        );
+        let mut socket = TcpStream::connect(node.server.url().replace("http://", "")).unwrap();
+        socket.write_all(requests.as_bytes()).unwrap();
+        let replies = std::io::read_to_string(socket).unwrap();
+        let bodies = replies.split("HTTP/1.").filter_map(|reply| reply.split_once("\r\n\r\n"));
+        let [(_, ""), (_, document), (_, events)] = bodies.collect::<Vec<_>>()[..] else {
+            panic!("{replies:.2000}");
+        };
+        assert!(document.parse::<serde_json::Value>().is_ok());
+        assert!(events.contains("event: snapshot") && events.ends_with(end), "{events}");
     }
 }

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use clap::{Parser, Subcommand};
 use holdfast_replication::OnProgress;
-use holdfast_tools::replay;
+use holdfast_tools::{ari, replay};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::config::{Config, Flags};
@@ -44,6 +44,9 @@ enum Subcommands {
     Demo(demo::Args),
     /// Replay a published booking data set on a node and check the results
     Replay(replay::Args),
+    /// Send, fetch and compare availability, rates and inventory, as a partner
+    #[command(subcommand)]
+    Ari(ari::Command),
     /// Create an access token; works while the node runs
     Token(token::Args),
     /// Check a configuration
@@ -110,6 +113,7 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         }
         Subcommands::Demo(args) => on_runtime(demo::run(args)).map(|()| true),
         Subcommands::Replay(args) => on_runtime(replay::run(args)),
+        Subcommands::Ari(command) => on_runtime(ari::run(command)),
         Subcommands::Token(args) => token::run(&args).map(|()| true),
         Subcommands::Config(ConfigCommands::Check { file }) => {
             let config = Config::load(Some(&file), &Flags::default())?;

@@ -48,6 +48,8 @@ mod refusals;
 mod rules;
 #[path = "doors/shapes.rs"]
 mod shapes;
+#[path = "doors/tools.rs"]
+mod tools;
 #[path = "doors/traces.rs"]
 mod traces;
 #[path = "doors/watched.rs"]

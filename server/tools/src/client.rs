@@ -1,8 +1,8 @@
-//! An HTTP/1.1 client with persistent connections, for `replay`, the demo loader and tests.
+//! An HTTP/1.1 client with persistent connections, with or without TLS, for the tools and tests.
 //!
-//! It owns connections, their number, timeouts and retries. It knows no resource of the API and no
-//! TLS (a proxy in front of the node terminates TLS). Invariant: a request is repeated only if it
-//! is a read, a delete, or carries an `Idempotency-Key`.
+//! It owns connections, their number, timeouts and retries. It knows no resource of the API.
+//! Invariant: a request is repeated only if it is a read, a delete, or carries an
+//! `Idempotency-Key`.
 
 mod body;
 mod lines;
@@ -10,7 +10,9 @@ mod observer;
 mod reply;
 mod request;
 mod settle;
+mod tls;
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,6 +21,7 @@ use http::uri::Scheme;
 use http::{HeaderName, Uri};
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
+use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -29,6 +32,7 @@ pub use lines::{Download, Upload};
 pub use observer::Observer;
 pub use reply::{Reply, Settled};
 pub use request::Request;
+pub(crate) use settle::backoff;
 
 /// The header `Idempotency-Key`.
 pub const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
@@ -92,7 +96,7 @@ pub enum Error {
 /// A server's address, a token and a bounded pool of connections. Clones share the pool.
 #[derive(Clone, Debug)]
 pub struct Client {
-    pool: legacy::Client<HttpConnector, Body>,
+    pool: legacy::Client<HttpsConnector<HttpConnector>, Body>,
     slots: Arc<Semaphore>,
     base: Arc<str>,
     bearer: Option<HeaderValue>,
@@ -104,14 +108,22 @@ impl Client {
     /// A client of the server at `url`, such as `http://127.0.0.1:8080`. Connects with the first
     /// request.
     pub fn new(url: &str, limits: Limits) -> Result<Self, Error> {
+        Self::trusting(url, limits, None)
+    }
+
+    /// The same; for `https`, the certificates in a PEM file replace the system's.
+    pub fn trusting(url: &str, limits: Limits, authorities: Option<&Path>) -> Result<Self, Error> {
         let base = base_of(url)?;
+        let tls = tls::config(base.to_ascii_lowercase().starts_with("https:"), authorities)
+            .map_err(|error| Error::Url { url: url.to_owned(), reason: format!("{error:#}") })?;
         let mut connector = HttpConnector::new();
+        connector.enforce_http(false);
         connector.set_nodelay(true);
         connector.set_connect_timeout(Some(limits.connect));
         let pool = legacy::Client::builder(TokioExecutor::new())
             .pool_timer(TokioTimer::new())
             .pool_max_idle_per_host(limits.connections_max)
-            .build(connector);
+            .build(HttpsConnector::from((connector, tls)));
         let slots = Arc::new(Semaphore::new(limits.connections_max.max(1)));
         Ok(Self { pool, slots, base: base.into(), bearer: None, limits, observer: None })
     }
@@ -206,14 +218,8 @@ impl Client {
 fn base_of(url: &str) -> Result<String, Error> {
     let refuse = |reason: &str| Error::Url { url: url.to_owned(), reason: reason.to_owned() };
     let uri: Uri = url.parse().map_err(|_| refuse("not a URL"))?;
-    match uri.scheme() {
-        Some(scheme) if *scheme == Scheme::HTTP => {}
-        Some(scheme) if *scheme == Scheme::HTTPS => {
-            return Err(refuse(
-                "this client supports plain HTTP only; give the http:// address of the node itself",
-            ));
-        }
-        _ => return Err(refuse("the URL must start with http://")),
+    if ![Some(&Scheme::HTTP), Some(&Scheme::HTTPS)].contains(&uri.scheme()) {
+        return Err(refuse("the URL must start with http:// or https://"));
     }
     if uri.authority().is_none_or(|authority| authority.host().is_empty()) {
         return Err(refuse("the URL names no host"));

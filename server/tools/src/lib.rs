@@ -1,6 +1,9 @@
 //! Programs that talk to a node from outside: a client, demo data, and the replay of published
 //! demand.
 
+pub mod ari;
 pub mod client;
 pub mod demo;
+pub mod limits;
 pub mod replay;
+mod table;

@@ -79,6 +79,18 @@ impl Download {
         }
     }
 
+    /// The next bytes as they are, whether or not they end a line.
+    pub async fn next_piece(&mut self) -> Result<Option<Bytes>, Error> {
+        let wait = self.client.limits.request;
+        while self.buffer.is_empty() {
+            let more = tokio::time::timeout(wait, self.read_more()).await;
+            if !more.map_err(|_| Error::Timeout(wait))?? {
+                break;
+            }
+        }
+        Ok(self.rest())
+    }
+
     /// The next line as JSON.
     pub async fn next_json<T: DeserializeOwned>(&mut self) -> Result<Option<T>, Error> {
         let Some(line) = self.next_line().await? else { return Ok(None) };
@@ -96,23 +108,31 @@ impl Download {
             if self.buffer.len() > self.client.limits.line_bytes_max {
                 return Err(Error::TooLong(self.client.limits.line_bytes_max));
             }
-            match &mut self.body {
-                Source::Opening(task) => {
-                    let opened = task.await.map_err(|error| Error::Broken(error.to_string()))??;
-                    self.body = self.accepted(opened).await?;
-                }
-                Source::Reading(incoming) => match incoming.frame().await {
-                    Some(Ok(frame)) => {
-                        if let Ok(data) = frame.into_data() {
-                            self.buffer.extend_from_slice(&data);
-                        }
-                    }
-                    Some(Err(error)) => return Err(Error::Broken(causes(&error))),
-                    None => self.body = Source::Ended,
-                },
-                Source::Ended => return Ok(self.rest()),
+            if !self.read_more().await? {
+                return Ok(self.rest());
             }
         }
+    }
+
+    /// Takes one step of the reply; `false` after its end.
+    async fn read_more(&mut self) -> Result<bool, Error> {
+        match &mut self.body {
+            Source::Opening(task) => {
+                let opened = task.await.map_err(|error| Error::Broken(error.to_string()))??;
+                self.body = self.accepted(opened).await?;
+            }
+            Source::Reading(incoming) => match incoming.frame().await {
+                Some(Ok(frame)) => {
+                    if let Ok(data) = frame.into_data() {
+                        self.buffer.extend_from_slice(&data);
+                    }
+                }
+                Some(Err(error)) => return Err(Error::Broken(causes(&error))),
+                None => self.body = Source::Ended,
+            },
+            Source::Ended => return Ok(false),
+        }
+        Ok(true)
     }
 
     async fn accepted(&self, response: http::Response<Incoming>) -> Result<Source, Error> {

@@ -62,7 +62,7 @@ fn still_running(code: &str) -> bool {
     code.starts_with("idempotency.") || code == "hold.confirming"
 }
 
-fn backoff(attempts: u32) -> Duration {
+pub fn backoff(attempts: u32) -> Duration {
     let doubled = BACKOFF_FIRST.saturating_mul(1 << attempts.saturating_sub(1).min(10));
     doubled.min(BACKOFF_MAX)
 }

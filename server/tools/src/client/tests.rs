@@ -32,7 +32,7 @@ fn limits() -> Limits {
 #[test]
 fn unsupported_urls_are_refused_with_a_reason() {
     for (url, words) in [
-        ("https://hotel.example", "plain HTTP only"),
+        ("ftp://hotel.example", "http:// or https://"),
         ("hotel.example:8080", "http://"),
         ("ftp://hotel.example", "http://"),
         ("", "not a URL"),

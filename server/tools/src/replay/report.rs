@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use comfy_table::{CellAlignment, ContentArrangement, Table, presets};
+use comfy_table::Table;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use serde_json::{Value, json};
 
@@ -13,6 +13,7 @@ use super::demand::{Demand, date_of};
 use super::house::House;
 use super::measure::{Measure, Step};
 use super::plan::Plan;
+use crate::table::table;
 
 pub struct Report {
     pub run: String,
@@ -252,17 +253,4 @@ impl fmt::Display for Report {
         self.notes(out)?;
         self.verdict(out)
     }
-}
-
-/// A plain table whose columns from `numbers_from` on are numbers.
-fn table(header: &[&str], numbers_from: usize) -> Table {
-    let mut table = Table::new();
-    table
-        .load_style(presets::UTF8_FULL_CONDENSED)
-        .set_content_arrangement(ContentArrangement::Disabled)
-        .set_header(header.iter().copied());
-    for column in table.column_iter_mut().skip(numbers_from) {
-        column.set_cell_alignment(CellAlignment::Right);
-    }
-    table
 }

@@ -1,0 +1,82 @@
+//! `holdfast ari push`: sends a file as numbered NDJSON, over as many connections as it takes.
+//!
+//! **Invariant:** a line gets its `seq` once, and is kept until it is answered. So it can be sent
+//! again without being applied twice, and the input is read only once.
+
+mod ledger;
+mod numbered;
+mod report;
+mod session;
+
+use anyhow::anyhow;
+use serde::Deserialize;
+use tokio::sync::mpsc;
+
+use self::ledger::Ledger;
+use self::numbered::Numbering;
+use self::session::Session;
+use super::input::Input;
+use super::remote::{Patience, Remote, fresh};
+use crate::client::Client;
+use crate::limits::PUSH_AHEAD_LINES_MAX;
+
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    #[command(flatten)]
+    input: Input,
+    /// The name under which the server counts these lines; for one sender at a time
+    #[arg(long)]
+    source: String,
+    /// Number lines without a `seq` after this one, to finish an earlier run of the same file
+    /// [default: the source's last]
+    #[arg(long, value_name = "SEQ")]
+    after_seq: Option<u64>,
+    /// Print one JSON object instead of a table
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    remote: Remote,
+}
+
+pub async fn run(args: Args) -> anyhow::Result<bool> {
+    let (client, mut patience) = (args.remote.client()?, args.remote.patience());
+    let source: String = form_urlencoded::byte_serialize(args.source.as_bytes()).collect();
+    let last_seq = last_seq(&client, &source, &mut patience).await?;
+    let after_seq = args.after_seq.unwrap_or(last_seq);
+    // Now, because a process that is killed says nothing.
+    eprintln!("If this run does not finish, repeat it with --after-seq {after_seq}.");
+
+    let (read, lines) = mpsc::channel(PUSH_AHEAD_LINES_MAX);
+    let mut numbering = Numbering::after(after_seq, args.after_seq.is_some());
+    let reading = std::thread::spawn(move || {
+        args.input.read(|parsed| Ok(read.blocking_send(numbering.line(parsed))?))
+    });
+    let mut ledger = Ledger::new(last_seq, after_seq);
+    let progress = super::progress("{spinner} {human_pos} lines answered in {elapsed} {msg}")?;
+    let session = Session { client, source, patience, progress };
+    let sent = session.send_all(lines, &mut ledger).await;
+    // After a failure, the thread may be waiting for input that never comes.
+    let done = sent.and_then(|()| reading.join().map_err(|_| anyhow!("reading has panicked"))?);
+
+    let mut report = ledger.report;
+    report.complete = done.is_ok();
+    super::print(&report, args.json)?;
+    done.map(|()| report.faults.rejected == 0)
+}
+
+async fn last_seq(client: &Client, source: &str, patience: &mut Patience) -> anyhow::Result<u64> {
+    #[derive(Deserialize)]
+    struct Source {
+        last_seq: u64,
+    }
+    let request = fresh(format!("/v1/ari/sources/{source}"));
+    loop {
+        match client.send(&request).await.and_then(|reply| reply.ok()) {
+            Ok(Source { last_seq }) => {
+                patience.renew();
+                return Ok(last_seq);
+            }
+            Err(error) => patience.after(error).await?,
+        }
+    }
+}

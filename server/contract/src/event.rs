@@ -94,9 +94,8 @@ pub(crate) fn check_position(pointer: &str, text: &str, check: &mut Check) -> Po
 pub struct EventView {
     /// Identifies the event on every node. Positions sort in the order in which things happened.
     pub position: String,
-    /// What happened. Ignore types that you do not know: later versions add some.
+    /// What happened, such as `booking.confirmed`. Ignore types that you do not know.
     #[serde(rename = "type")]
-    #[schema(example = "booking.confirmed")]
     pub kind: &'static str,
     /// When it happened.
     #[schema(format = DateTime)]

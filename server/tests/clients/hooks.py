@@ -56,7 +56,7 @@ def before_call(_context, case, kwargs):
         seconds = case.query.get(name)
         seconds = seconds[0] if isinstance(seconds, list) and len(seconds) == 1 else seconds
         if seconds in (None, [], {}) or (str(seconds).isdecimal() and int(seconds) <= most):
-            kwargs["params"] = {**(kwargs.get("params") or {}), name: 0}
+            case.query[name] = 0
 
     def sign(request):
         request.headers["Authorization"] = SIGNED_IN[case.id]

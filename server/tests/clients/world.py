@@ -153,7 +153,7 @@ class World:
                 parts["path_parameters"][name] = self.value(path, name)
         if "partner_id" in named and ROLE == "admin":
             parts["query"]["partner_id"] = self.made["ptn"]
-        for media_type, media in operation.get("requestBody", {}).get("content", {}).items():
+        for media_type, media in list(operation.get("requestBody", {}).get("content", {}).items())[:1]:
             parts["media_type"] = media_type
             parts["body"] = self.real(media["example"]) | (said or {})
             if "email" in parts["body"]:

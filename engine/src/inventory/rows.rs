@@ -256,7 +256,9 @@ impl Rows<AtomicU64> {
     /// page does not fit the ring.
     pub(crate) fn restore(&self, page: &Page) -> bool {
         let rows = page.words.chunks(usize::from(Self::RING_PART));
-        (page.first_row..).zip(rows).all(|(row, words)| {
+        let end = u32::try_from(rows.len()).ok().and_then(|rows| page.first_row.checked_add(rows));
+        let Some(end) = end else { return false };
+        (page.first_row..end).zip(rows).all(|(row, words)| {
             if words.iter().all(|&word| word == 0) {
                 return true;
             }

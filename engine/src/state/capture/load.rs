@@ -386,8 +386,16 @@ impl Writer {
         shared.hotels.push(hotel) == Some(at)
     }
 
+    /// Lists by hotel grow up to the position that a record names, so it must exist.
+    fn has_hotel(&self, hotel: HotelIx) -> bool {
+        hotel.0 < self.shared.hotels.len()
+    }
+
     /// Its expiry and its guest's usage have records of their own.
     fn load_hold(&mut self, mut hold: Hold) -> bool {
+        if !self.has_hotel(hold.terms.hotel) {
+            return false;
+        }
         self.share_basis(&mut hold.terms);
         if hold.is_live() {
             self.list_live(hold.terms.hotel, hold.expires_ms, hold.terms.id);
@@ -399,6 +407,9 @@ impl Writer {
     }
 
     fn load_booking(&mut self, mut booking: Arc<Booking>) -> bool {
+        if !self.has_hotel(booking.terms.hotel) {
+            return false;
+        }
         // Nobody else refers to it yet.
         if let Some(booking) = Arc::get_mut(&mut booking) {
             self.share_basis(&mut booking.terms);

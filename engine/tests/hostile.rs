@@ -4,23 +4,22 @@
 //! They are ordinary traffic with some bytes overwritten: other ids, other principals, the largest
 //! and smallest numbers. `HOLDFAST_HOSTILE_SEED` and `HOLDFAST_HOSTILE_STEPS` choose the run.
 
+mod besieged;
+
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::{Batch, Sweep, Tick};
-use holdfast_engine::verify::Finding;
-use holdfast_engine::{Able, Code, Command, Outcome, Verb, Verifier, codec};
+use holdfast_engine::{Command, Verb, codec};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use crate::world::World;
-use crate::world::traffic::{Dice, Step, Traffic};
+use self::besieged::{Besieged, is_answered};
+use crate::world::traffic::{Dice, Step};
 
 const STEPS: usize = 12_000;
 /// Steps until a new world begins: one that got many such commands soon sells nothing more.
 const WORLD: usize = 400;
-/// Entries between two complete checks.
-const WHOLE_EVERY: usize = 50;
 /// Bytes before a batch's only command: version, time, length.
 const HEAD: usize = 1 + 8 + 8;
 
@@ -45,70 +44,13 @@ fn spoilt(command: &Command, rolls: &[u16]) -> Option<Command> {
             };
         }
         if let Ok(mut batch) = codec::decode::<Batch>(&bytes) {
-            // A version that this build lacks gets no answer: the node stops applying.
-            let is_answered = |verb: &Verb| match verb {
-                Verb::SetVersion(set) => Able::default().has(set.of, set.version),
-                _ => true,
-            };
             found = batch.commands.pop().filter(|command| is_answered(&command.verb));
         }
     }
     found
 }
 
-struct Besieged {
-    world: World,
-    verifier: Verifier,
-    traffic: Traffic,
-    steps: usize,
-}
-
 impl Besieged {
-    fn new() -> Self {
-        let mut traffic = Traffic::default();
-        let mut world = World::unborn();
-        let founding = traffic.founding();
-        world.apply(founding);
-        let mut besieged = Self { world, verifier: Verifier::new(0), traffic, steps: 0 };
-        besieged.look();
-        besieged
-    }
-
-    fn look(&mut self) {
-        let events = self.world.take_events();
-        self.verifier.after(&self.world.writer, &events);
-        self.steps += 1;
-        if self.steps.is_multiple_of(WHOLE_EVERY) {
-            self.verifier.check_all(&self.world.writer);
-        }
-        // Ignore guests' keys: the door is responsible for them, and the engine stores what it
-        // gets.
-        let found = self.verifier.findings().iter().filter(|found| found.part != "guest_keys");
-        assert_eq!(found.collect::<Vec<_>>(), Vec::<&Finding>::new());
-    }
-
-    /// Applies one command when nothing is due. Returns the code of its refusal, which must not
-    /// have changed anything.
-    fn send(&mut self, command: Command) -> Option<Code> {
-        while !matches!(self.world.sweep(), Outcome::Swept { expired: 0 }) {}
-        self.look();
-        let before = self.world.writer.digest();
-        let keyed = command.idempotency.is_some();
-        let shown = format!("{command:?}");
-        let outcome = self.world.apply(vec![command]).remove(0);
-        self.look();
-        let code = outcome.refusal().map(|refusal| refusal.code);
-        assert_ne!(code, Some(Code::Invariant), "an impossible state: {shown}");
-        // `PaymentDeclined` is a refusal that changes the hold.
-        if code.is_some_and(|code| code != Code::PaymentDeclined) {
-            let after = self.world.writer.digest();
-            let changed: Vec<_> = after.differences(&before).map(|part| part.0).collect();
-            let expected = |part: &&str| *part == "clock" || (keyed && *part == "keys");
-            assert!(changed.iter().all(expected), "{code:?} changed {changed:?}: {shown}");
-        }
-        code
-    }
-
     fn step(&mut self, rolls: Vec<u16>, spoil: &[u16]) {
         let mut dice = Dice::new(rolls);
         let (reader, now) = (self.world.reader.clone(), self.world.now);

@@ -3,22 +3,16 @@
 //! `HOLDFAST_MODEL_SEED` and `HOLDFAST_MODEL_STEPS` choose the long run. The same seed gives the
 //! same run.
 
+mod both;
 mod naive;
 
-use std::collections::BTreeMap;
-
-use holdfast_engine::ari::LineOutcome;
-use holdfast_engine::inventory::Cell;
-use holdfast_engine::{Command, Reader};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use self::naive::Model;
-use crate::world::World;
-use crate::world::answer::Answer;
-use crate::world::traffic::{Dice, Step, Traffic};
+use self::both::Both;
+use crate::world::traffic::Dice;
 
 /// Steps of the long run if the environment does not set them.
 const LONG_RUN_STEPS: usize = 60_000;
@@ -60,134 +54,6 @@ const MET_IN_THE_LONG_RUN: &[&str] = &[
     "Extend hold.waitlist_waiting",
     "waits Waiting", "waits Offered", "waits Used", "waits Lapsed", "waits Cancelled", "waits Closed",
 ];
-
-/// The engine, its model, and the entry that is being filled.
-struct Both {
-    world: World,
-    model: Model,
-    traffic: Traffic,
-    waiting: Vec<Command>,
-    seen: BTreeMap<String, usize>,
-}
-
-impl Both {
-    /// With `cell_share`, one guest may hold only a share of each cell.
-    fn new(cell_share: bool) -> Result<Self, String> {
-        let mut traffic = Traffic::default();
-        traffic.cell_share = cell_share;
-        let waiting = traffic.founding();
-        let (world, model) = (World::unborn(), Model::default());
-        let mut both = Self { world, model, traffic, waiting, seen: BTreeMap::new() };
-        both.apply(0)?;
-        Ok(both)
-    }
-
-    fn step(&mut self, dice: &mut Dice) -> Result<(), String> {
-        match self.traffic.step(dice, &self.world.reader, self.world.now) {
-            Step::Send(command) => self.waiting.push(*command),
-            Step::Pass(ms) => {
-                self.apply(0)?;
-                self.world.now += ms;
-            }
-            Step::Rewind(ms) => self.apply(ms)?,
-        }
-        Ok(())
-    }
-
-    /// Applies the waiting commands as one entry, with a timestamp `back` milliseconds too early.
-    fn apply(&mut self, back: u64) -> Result<(), String> {
-        let commands = std::mem::take(&mut self.waiting);
-        let cuts = commands.iter().any(|command| {
-            matches!(command.verb, holdfast_engine::Verb::Allot(_) | holdfast_engine::Verb::Tick(_))
-        });
-        let before = promises(&self.world.reader);
-        let now = self.world.now;
-        self.world.now.0 -= back;
-        let outcomes = self.world.apply(commands.clone());
-        self.world.now = now;
-        // Log time never goes back: an earlier timestamp counts as the last one.
-        self.model.begin(now.0 - back);
-        for (command, outcome) in commands.iter().zip(&outcomes) {
-            let answer = Answer::from(outcome);
-            for name in names(&answer) {
-                *self.seen.entry(format!("{} {name}", first_word(&command.verb))).or_default() += 1;
-                *self.seen.entry(name).or_default() += 1;
-            }
-            self.model.judge(command, &answer)?;
-        }
-        self.model
-            .compare(&self.world.reader)
-            .map_err(|text| format!("{text}\nafter {commands:?}\n{outcomes:?}"))?;
-        for entry in &self.model.waiting {
-            *self.seen.entry(format!("waits {}", first_word(&entry.status))).or_default() += 1;
-        }
-        let after = promises(&self.world.reader);
-        for (was, is) in before.iter().zip(&after).filter(|_| !cuts) {
-            if is.0 > is.1 && is.0 > was.0 {
-                return Err(format!("promised and limit went from {was:?} to {is:?}"));
-            }
-        }
-        Ok(())
-    }
-
-    /// Lets time pass until every hold has ended, including offers to the waitlist. Then no cell
-    /// may have held rooms.
-    fn drain(&mut self) -> Result<(), String> {
-        self.apply(0)?;
-        let mut held = 0;
-        for _ in 0..=self.model.waiting.len() {
-            self.world.now += 3 * crate::world::HOUR;
-            self.world.sweep();
-            self.model.begin(self.world.now.0);
-            self.model.compare(&self.world.reader)?;
-            held = cells(&self.world.reader).map(Cell::held).sum::<u32>();
-            if held == 0 {
-                return Ok(());
-            }
-        }
-        Err(format!("{held} rooms are held for ever"))
-    }
-}
-
-fn first_word(thing: &impl std::fmt::Debug) -> String {
-    let text = format!("{thing:?}");
-    text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default().to_owned()
-}
-
-/// The names of an answer: its variant, its refusal code, or the outcomes of its lines.
-fn names(answer: &Answer) -> Vec<String> {
-    match answer {
-        Answer::Refused(no) => {
-            let cap = no.cap.map(|cap| format!("{} {}", no.code.name(), cap.name()));
-            cap.into_iter().chain([no.code.name().to_owned()]).collect()
-        }
-        Answer::Allotted(lines) => lines
-            .iter()
-            .map(|line| match line {
-                LineOutcome::Rejected(refusal) => format!("{refusal:?}"),
-                other => format!("{other:?}"),
-            })
-            .collect(),
-        Answer::Waitlist { status, .. } => vec![first_word(status)],
-        // Only if there were some.
-        Answer::Archived { bookings: 0 } => Vec::new(),
-        other => vec![first_word(other)],
-    }
-}
-
-fn cells(reader: &Reader) -> impl Iterator<Item = Cell> {
-    let (first, end) = reader.window().unwrap_or((crate::world::TODAY, crate::world::TODAY));
-    let room_types = (0..).map(holdfast_engine::ids::RoomTypeIx);
-    room_types
-        .take_while(|&room_type| reader.room_type(room_type).is_some())
-        .flat_map(move |room_type| reader.cells(room_type, first, end))
-        .map(|found| found.1)
-}
-
-/// Promised rooms and their limit, cell by cell.
-fn promises(reader: &Reader) -> Vec<(u32, u32)> {
-    cells(reader).map(|cell| (cell.promised(), cell.limit())).collect()
-}
 
 fn dice() -> impl Strategy<Value = Dice> {
     vec(any::<u16>(), Dice::ROLLS).prop_map(Dice::new)
@@ -235,7 +101,8 @@ fn the_engine_agrees_with_a_naive_model_in_the_long_run() {
             let seen = std::mem::take(&mut both.seen);
             // Every third world limits the share of a cell.
             let cell_share = at / LONG_RUN_WORLD % 3 == 1;
-            both = Both { seen, ..Both::new(cell_share).unwrap() };
+            both = Both::new(cell_share).unwrap();
+            both.seen = seen;
         }
     }
     assert_eq!(both.drain(), Ok(()), "seed {seed}");

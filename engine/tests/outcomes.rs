@@ -31,6 +31,7 @@ use holdfast_engine::waitlist;
 use holdfast_engine::{Code, Outcome, Verb};
 
 use crate::world::World;
+use crate::world::answer::NOT_STORED;
 
 /// What a row expects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -261,37 +262,6 @@ fn names_of_codes_are_distinct() {
     let names: BTreeSet<_> = codes.iter().map(|code| code.name()).collect();
     assert_eq!(names.len(), codes.len());
 }
-
-/// Codes whose refusals are not stored under their key, so that a retry is decided again.
-pub const NOT_STORED: &[Code] = &[
-    // The client can correct these.
-    Code::Malformed,
-    Code::NotFound,
-    Code::KeyReused,
-    Code::StayTooShort,
-    Code::StayTooLong,
-    Code::StayInPast,
-    Code::StayBeyondHorizon,
-    Code::OccupancyTooMany,
-    Code::InventoryTooLarge,
-    Code::PriceOutOfRange,
-    Code::RatePlanParent,
-    Code::RatePlanCycle,
-    Code::RatePlanTooDeep,
-    Code::PromoUnknown,
-    // The client can wait for these to pass.
-    Code::InventoryInsufficient,
-    Code::HoldConfirming,
-    Code::QuotaExceeded,
-    Code::WaitlistLimit,
-    Code::ReferenceLimit,
-    Code::KeysShare,
-    Code::ShareReached,
-    Code::KeysFull,
-    Code::CapacityReached,
-    Code::NotConfigured,
-    Code::Invariant,
-];
 
 #[test]
 fn refusals_that_a_retry_can_change_are_not_stored() {

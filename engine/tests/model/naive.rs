@@ -32,8 +32,7 @@ use holdfast_engine::ids::{
 use holdfast_engine::{Code, Command, Night, Principal, Reader, Verb};
 
 use self::rules::Rate;
-use crate::outcomes::NOT_STORED;
-use crate::world::answer::Answer;
+use crate::world::answer::{Answer, NOT_STORED};
 use crate::world::{DAY, HOUR};
 
 /// What a partner wrote for a night of a room type. Held and sold are computed when needed.

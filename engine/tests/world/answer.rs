@@ -11,6 +11,37 @@ use holdfast_engine::refusal::Cap;
 use holdfast_engine::waitlist;
 use holdfast_engine::{Code, Outcome};
 
+/// Codes whose refusals are not stored under their key, so that a retry is decided again.
+pub const NOT_STORED: &[Code] = &[
+    // The client can correct these.
+    Code::Malformed,
+    Code::NotFound,
+    Code::KeyReused,
+    Code::StayTooShort,
+    Code::StayTooLong,
+    Code::StayInPast,
+    Code::StayBeyondHorizon,
+    Code::OccupancyTooMany,
+    Code::InventoryTooLarge,
+    Code::PriceOutOfRange,
+    Code::RatePlanParent,
+    Code::RatePlanCycle,
+    Code::RatePlanTooDeep,
+    Code::PromoUnknown,
+    // The client can wait for these to pass.
+    Code::InventoryInsufficient,
+    Code::HoldConfirming,
+    Code::QuotaExceeded,
+    Code::WaitlistLimit,
+    Code::ReferenceLimit,
+    Code::KeysShare,
+    Code::ShareReached,
+    Code::KeysFull,
+    Code::CapacityReached,
+    Code::NotConfigured,
+    Code::Invariant,
+];
+
 /// Room type, plan and number of rooms; the total of one room, and each of its nights.
 pub type BookedLine = ((u32, u32, i64), i64, Vec<i64>);
 

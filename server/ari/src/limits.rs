@@ -12,8 +12,9 @@ pub const NO_LINE_BYTES_MAX: u64 = 1024 * 1024;
 /// Decompressed bytes of one stream.
 pub const STREAM_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
 
-/// Maximum compression ratio, beyond [`INFLATE_FREE_BYTES`].
-pub const INFLATE_RATIO_MAX: u64 = 200;
+/// Maximum compression ratio, beyond [`INFLATE_FREE_BYTES`]. With zstd, a spreadsheet that has a
+/// row for each night reaches more than 200.
+pub const INFLATE_RATIO_MAX: u64 = 500;
 
 /// Decompressed bytes before the ratio applies.
 pub const INFLATE_FREE_BYTES: u64 = 1024 * 1024;

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 20] = [
+pub const MAY_USE: [(&str, &[&str]); 21] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -66,6 +66,7 @@ pub const MAY_USE: [(&str, &[&str]); 20] = [
         ],
     ),
     ("benches", &["engine", "snapshot", "replication", "server"]),
+    ("fuzz/harness", &["engine", "snapshot", "replication", "contract", "ari"]),
     ("house", &[]),
 ];
 

@@ -5,7 +5,8 @@ use std::fs;
 
 use holdfast_house::arrows::{self, Member};
 use holdfast_house::{
-    bounds, codes, limits, map, phrases, promises, read_toml, refusals, root, shape, sources,
+    bounds, codes, fuzzing, limits, map, phrases, promises, read_toml, refusals, root, shape,
+    sources,
 };
 
 fn folders() -> Vec<String> {
@@ -36,6 +37,22 @@ fn no_crate_has_a_dependency_in_the_wrong_direction() {
 fn the_engine_does_not_depend_on_io_async_or_json() {
     let lock = read_toml(&root().join("Cargo.lock")).expect("the lock file parses");
     none(&arrows::under_engine(&members(), &lock));
+}
+
+#[test]
+fn fuzzing_builds_neither_rocksdb_nor_the_server() {
+    let manifest = read_toml(&root().join("fuzz/Cargo.toml")).expect("the manifest parses");
+    none(&fuzzing::heavy(&manifest, &members()));
+}
+
+#[test]
+fn every_json_body_of_a_door_is_fuzzed() {
+    let seeds = fs::read_to_string(root().join(fuzzing::BODIES)).expect("the seeds are there");
+    let doors = sources(&root(), &["server/http/src/doors".to_owned()]).expect("the doors");
+    let doors: String = doors.into_iter().map(|(_, text)| text).collect();
+    none(&fuzzing::unfuzzed(&doors, &seeds));
+    let lacking = fuzzing::unfuzzed(&doors, &seeds.replace("ExtendBody", ""));
+    assert_eq!(lacking.len(), 1, "the rule sees a body without a seed: {lacking:?}");
 }
 
 #[test]

@@ -78,6 +78,8 @@ mod space;
 mod state_machine;
 mod submit;
 pub mod verify;
+#[cfg(not(holdfast_sim))]
+pub mod wire;
 
 pub use archive::ArchiveError;
 pub use clock::{ClockHealth, DrivenTime, SystemTimeSource, TimeSource};

@@ -15,6 +15,7 @@ pub(crate) mod keys;
 mod open;
 pub(crate) mod record;
 #[cfg(not(holdfast_sim))]
+#[cfg_attr(fuzzing, path = "log/rocks/absent.rs")]
 pub(crate) mod rocks;
 mod salvage;
 mod tail;

@@ -131,7 +131,7 @@ impl dyn Files {
 
     /// The same, for a build with these versions instead of its own.
     pub fn load_able(&self, path: &Path, able: &Able) -> Result<Loaded, LoadError> {
-        load::load(read::open(self, path)?, able.clone())
+        load::load_from(read::open(self, path)?, able.clone())
     }
 
     /// The versions that the log named for the state in a file. Empty if it named none.

@@ -29,7 +29,7 @@ pub use copy::CopyError;
 pub use file::{SyncedFile, replace_private};
 pub use files::{Durable, Files, Input, MACHINE, Machine, Output};
 pub use files::{load, read_archived, read_meta, verify};
-pub use load::{LoadError, Loaded};
+pub use load::{LoadError, Loaded, load_from};
 pub use meta::Meta;
 pub use read::{Block, Damage, ReadError, Reader, check_start};
 pub use shelf::{Kept, Shelf};

@@ -43,8 +43,8 @@ pub struct Loaded {
     pub feed: Option<Carried>,
 }
 
-/// Implements [`crate::load()`] for an open file.
-pub(crate) fn load<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Loaded, LoadError> {
+/// Like [`crate::load()`], for a file that is already open.
+pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Loaded, LoadError> {
     let meta = reader.meta().clone();
     let (blocks, checked) = sync_channel(BLOCKS_AHEAD);
     let (pieces, incoming) = sync_channel(BLOCKS_AHEAD);

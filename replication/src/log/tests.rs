@@ -2,6 +2,7 @@
 //! a part of it.
 
 mod damage;
+mod recovery;
 mod reopen;
 mod suite;
 

@@ -37,7 +37,7 @@ const FOLLOWS_LATER: u8 = 2;
 
 /// The receiver's answer to an offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(crate) enum Standing {
     /// It already has this many bytes of the file.
     From(u64),
     /// It has applied the snapshot's last entry.
@@ -46,7 +46,7 @@ pub(super) enum Standing {
     FollowsLater,
 }
 
-fn write_offer(vote: &Vote, offer: &Offer) -> Bytes {
+pub(crate) fn write_offer(vote: &Vote, offer: &Offer) -> Bytes {
     let mut out = Vec::with_capacity(96);
     out.push(OFFER);
     record::put_vote_fields(vote, &mut out);
@@ -56,7 +56,7 @@ fn write_offer(vote: &Vote, offer: &Offer) -> Bytes {
     out.into()
 }
 
-pub(super) fn read_offer(bytes: &[u8]) -> Result<(Vote, Offer), Damage> {
+pub(crate) fn read_offer(bytes: &[u8]) -> Result<(Vote, Offer), Damage> {
     let mut body = Body::new(bytes);
     if body.u8()? != OFFER {
         return Err(Damage::Malformed);
@@ -67,7 +67,7 @@ pub(super) fn read_offer(bytes: &[u8]) -> Result<(Vote, Offer), Damage> {
     Ok((vote, offer))
 }
 
-pub(super) fn write_standing(vote: &Vote, standing: Standing) -> Bytes {
+pub(crate) fn write_standing(vote: &Vote, standing: Standing) -> Bytes {
     let mut out = Vec::with_capacity(32);
     record::put_vote_fields(vote, &mut out);
     match standing {
@@ -81,7 +81,7 @@ pub(super) fn write_standing(vote: &Vote, standing: Standing) -> Bytes {
     out.into()
 }
 
-fn read_standing(bytes: &[u8]) -> Result<(Vote, Standing), Damage> {
+pub(crate) fn read_standing(bytes: &[u8]) -> Result<(Vote, Standing), Damage> {
     let mut body = Body::new(bytes);
     let vote = body.vote()?;
     let standing = match body.u8()? {

@@ -1,0 +1,159 @@
+//! The JSON bodies of the doors. The input is the name of a body's type, a space, and the body.
+//!
+//! A refusal is a documented and bounded problem in both languages, and a 400 exactly if the body is
+//! not JSON. A catalogue entry that passes its check is well-formed for the engine, and means the
+//! same when a client reads it and sends it back.
+
+use holdfast_contract::account::{
+    ForgotBody, PasswordBody, ProfileBody, RefreshBody, RegisterBody, ResetBody, SignInBody,
+    SignOutBody, VerifyBody, check_email, check_name, check_password,
+};
+use holdfast_contract::api_key::ApiKeyBody;
+use holdfast_contract::block::{BlockBody, BlockPatch};
+use holdfast_contract::booking::BookingBody;
+use holdfast_contract::change::ChangeBody;
+use holdfast_contract::check::Check;
+use holdfast_contract::hold::{ExtendBody, HoldBody};
+use holdfast_contract::hotel::HotelBody;
+use holdfast_contract::json::parse;
+use holdfast_contract::language::Language;
+use holdfast_contract::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
+use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
+use holdfast_contract::organisation::{
+    AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
+};
+use holdfast_contract::problem::{Problem, codes};
+use holdfast_contract::promo::PromoBody;
+use holdfast_contract::rate_plan::RatePlanBody;
+use holdfast_contract::room_type::RoomTypeBody;
+use holdfast_contract::tax::TaxesBody;
+use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
+use holdfast_engine::ids::{HotelId, RatePlanId, RatePlanIx, RoomTypeId};
+use holdfast_engine::{Code, Verb};
+use serde::Serialize;
+use serde::de::{DeserializeOwned, IgnoredAny};
+
+use crate::target::{MIB, Target};
+use crate::world::{OWNER, PARTNER, Product, World};
+
+/// Most of the memory is for the numbering plans of telephones, which are loaded once.
+pub const TARGET: Target = Target { name: "bodies", seeds, check, memory_max: 64 * MIB };
+
+fn seeds() -> Vec<Vec<u8>> {
+    include_str!("../../seeds/bodies.txt").lines().map(Vec::from).collect()
+}
+
+fn check(input: &[u8]) -> bool {
+    let Some(space) = input.iter().position(|byte| *byte == b' ') else { return false };
+    let (name, body) = (&input[..space], &input[space + 1..]);
+    let is_json =
+        str::from_utf8(body).is_ok_and(|text| serde_json::from_str::<IgnoredAny>(text).is_ok());
+    match read(name, body) {
+        Ok(is_known) => {
+            assert!(is_json || !is_known, "invalid JSON is accepted");
+            is_known
+        }
+        Err(problem) => {
+            assert_eq!(problem.status == 400, !is_json, "{problem:?}");
+            check_problem(problem);
+            false
+        }
+    }
+}
+
+/// Parses and checks a body as its door does. Returns false if no type has this name.
+fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
+    let email = |text: &str| Check::one(|check| check_email(text, check));
+    let password = |text: &str| Check::one(|check| check_password("/password", text, check));
+    match name {
+        b"AcceptBody" => {
+            let body = parse::<AcceptBody>(body)?;
+            body.password.as_deref().map(password).transpose()?;
+            Check::one(|check| body.name.map(|name| check_name(&name, check)))?;
+        }
+        b"ApiKeyBody" => _ = parse::<ApiKeyBody>(body)?.check()?,
+        b"ApprovalBody" => _ = parse::<ApprovalBody>(body)?,
+        b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,
+        b"BlockPatch" => _ = parse::<BlockPatch>(body)?,
+        b"BookingBody" => _ = parse::<BookingBody>(body)?.check()?,
+        b"ChangeBody" => _ = parse::<ChangeBody>(body)?.check()?,
+        b"ExtendBody" => _ = parse::<ExtendBody>(body)?.check()?,
+        b"ForgotBody" => _ = email(&parse::<ForgotBody>(body)?.email)?,
+        b"HoldBody" => _ = parse::<HoldBody>(body)?.check()?,
+        b"HotelBody" => hotel(&parse(body)?)?,
+        b"InvitationBody" => _ = parse::<InvitationBody>(body)?.check(Language::En)?,
+        b"PartnerBody" => _ = parse::<PartnerBody>(body)?.check()?,
+        b"PasswordBody" => _ = password(&parse::<PasswordBody>(body)?.new)?,
+        b"ProfileBody" => _ = parse::<ProfileBody>(body)?.check()?,
+        b"PromoBody" => _ = parse::<PromoBody>(body)?.check()?,
+        b"RatePlanBody" => rate_plan(parse(body)?)?,
+        b"RefreshBody" => _ = parse::<RefreshBody>(body)?,
+        b"RegisterBody" => _ = parse::<RegisterBody>(body)?.check(Language::En)?,
+        b"ResetBody" => _ = password(&parse::<ResetBody>(body)?.password)?,
+        b"ReturnBody" => _ = parse::<ReturnBody>(body)?.check()?,
+        b"RoomTypeBody" => room_type(&parse(body)?)?,
+        b"SignInBody" => _ = email(&parse::<SignInBody>(body)?.email)?,
+        b"SignOutBody" => _ = parse::<SignOutBody>(body)?,
+        b"TaxesBody" => _ = parse::<TaxesBody>(body)?.check()?,
+        b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
+        b"VerifyBody" => _ = parse::<VerifyBody>(body)?,
+        _ => return Ok(false),
+    }
+    Ok(true)
+}
+
+fn hotel(body: &HotelBody) -> Result<(), Problem> {
+    let draft = body.check()?;
+    assert_eq!(sent_back(&HotelBody::of(&draft)).check().expect("still valid"), draft);
+    assert_well_formed(|_| Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft }));
+    Ok(())
+}
+
+fn room_type(body: &RoomTypeBody) -> Result<(), Problem> {
+    let draft = body.check()?;
+    assert_eq!(sent_back(&RoomTypeBody::of(&draft)).check().expect("still valid"), draft);
+    assert_well_formed(|Product { hotel, .. }| {
+        Verb::AddRoomType(AddRoomType { id: RoomTypeId(1), hotel, principal: OWNER, draft })
+    });
+    Ok(())
+}
+
+fn rate_plan(body: RatePlanBody) -> Result<(), Problem> {
+    let parent = |_: &str| Some(RatePlanIx(0));
+    let draft = body.check(parent)?;
+    let shown = RatePlanBody::of(&draft, body.derived_from.map(|from| from.rate_plan));
+    assert_eq!(sent_back(&shown).check(parent).expect("still valid"), draft);
+    assert_well_formed(|Product { room_type, .. }| {
+        Verb::AddRatePlan(AddRatePlan { id: RatePlanId(1), room_type, principal: OWNER, draft })
+    });
+    Ok(())
+}
+
+fn sent_back<T: Serialize + DeserializeOwned>(shown: &T) -> T {
+    parse(&serde_json::to_vec(shown).expect("written")).expect("what a door shows, it can parse")
+}
+
+fn assert_well_formed(verb: impl FnOnce(Product) -> Verb) {
+    let mut world = World::new();
+    let product = world.product();
+    let refused = world.run(verb(product)).refusal().map(|refusal| refusal.code);
+    assert_ne!(refused, Some(Code::Malformed), "the door's check is weaker than the engine's");
+}
+
+fn check_problem(problem: Problem) {
+    let statuses = codes::problem(&problem.code).map_or(&[][..], |known| known.statuses);
+    assert!(statuses.contains(&problem.status.as_u16()), "undocumented: {problem:?}");
+    assert!(problem.status.is_client_error(), "{problem:?}");
+    assert!(problem.errors.len() <= PROBLEM_ERRORS_MAX);
+    for error in &problem.errors {
+        assert!(codes::problem(&error.code).is_some(), "undocumented: {error:?}");
+        assert!(error.pointer.is_empty() || error.pointer.starts_with('/'), "{error:?}");
+    }
+    let texts = problem.errors.iter().flat_map(|error| [&error.pointer, &error.detail]);
+    for text in texts.chain([&problem.detail]) {
+        // One more for the ellipsis.
+        assert!(text.chars().count() <= PROBLEM_TEXT_CHARS_MAX + 1, "unbounded: {text}");
+    }
+    let thai = problem.in_language(Language::Th);
+    assert!(!thai.detail.is_ascii(), "not translated: {thai:?}");
+}

@@ -1,0 +1,33 @@
+//! The encoding of commands. The input is an entry of the log.
+//!
+//! A leader applies the commands it has, and its followers apply what they decode. So whatever is
+//! decoded must be the same after another round trip, in an entry and alone.
+
+use holdfast_engine::Encoding;
+use holdfast_engine::limits::BATCH_BYTES_MAX;
+
+use crate::input::hex_lines;
+use crate::target::{MIB, Target};
+
+/// The decoder reserves memory for the length that a list announces, up to the size of an entry.
+pub const TARGET: Target =
+    Target { name: "command_codec", seeds, check, memory_max: BATCH_BYTES_MAX + 4 * MIB };
+
+fn seeds() -> Vec<Vec<u8>> {
+    hex_lines(include_str!("../../../engine/tests/fixtures/verbs.hex"))
+}
+
+fn check(input: &[u8]) -> bool {
+    let Ok(batch) = Encoding::read(input) else { return false };
+    let encoding = Encoding::of(input[0].into()).expect("the encoding was just read");
+    assert_eq!(Encoding::read(&encoding.write(&batch)).expect("an entry reads back"), batch);
+    assert!(Encoding::read(&input[..input.len() - 1]).is_err(), "a cut entry is read");
+    assert!(Encoding::read(&[input, &[0]].concat()).is_err(), "a trailing byte is ignored");
+    for command in batch.commands {
+        let mut alone = vec![encoding.version()];
+        encoding.put_command(&command, &mut alone);
+        let read = Encoding::read_command(&alone).expect("a command reads back");
+        assert_eq!(read, (encoding, command));
+    }
+    true
+}

@@ -160,6 +160,10 @@ id!(/// An API key; not its secret.
     ApiKeyId, "key");
 id!(/// A change of a hotel that needs an admin's approval.
     ChangeId, "chg");
+id!(/// The import of a file.
+    ImportId, "imp");
+id!(/// A presigned upload.
+    UploadId, "upl");
 
 macro_rules! index {
     ($(#[$doc:meta])* $name:ident) => {

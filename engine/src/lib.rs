@@ -26,6 +26,7 @@ pub mod civil;
 pub mod codec;
 pub mod command;
 pub mod digest;
+pub mod dry_run;
 mod encoding;
 pub mod event;
 pub mod explain;

@@ -9,6 +9,7 @@ mod bytes;
 mod calendar;
 mod capture;
 mod determinism;
+mod dry_run;
 mod expiry;
 mod explain;
 mod full;

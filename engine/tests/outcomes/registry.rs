@@ -1,14 +1,15 @@
 //! Transactions on the registry: every answer, and what the state keeps.
 
+use holdfast_engine::ari::{Change, Line, LineOutcome, LineRefusal};
 use holdfast_engine::catalogue::HotelStatus;
-use holdfast_engine::command::{AddPartner, AddRoomType, Along, Transact};
+use holdfast_engine::command::{AddPartner, AddRoomType, Allot, Along, Transact};
 use holdfast_engine::ids::{PartnerId, RoomTypeId};
 use holdfast_engine::limits::{REGISTRY_VALUE_BYTES_MAX, TRANSACTION_ITEMS_MAX};
 use holdfast_engine::registry::{Key, Value, Version};
 use holdfast_engine::state::Decoded;
-use holdfast_engine::{Bounds, Code, Command, Outcome, Shares, State, Verb};
+use holdfast_engine::{Bounds, Code, Command, Outcome, Shares, State, Verb, codec};
 
-use crate::world::{ADMIN, MINUTE, PARTNER, World};
+use crate::world::{ADMIN, MINUTE, PARTNER, World, line, night};
 
 const BUYER: PartnerId = PartnerId(77);
 
@@ -147,4 +148,26 @@ fn a_transferred_hotel_counts_for_its_new_partner_as_it_does_after_a_snapshot() 
             assert_eq!(code(&world.run(Verb::AddRoomType(add))), refused);
         }
     }
+}
+
+#[test]
+fn lines_go_with_a_transaction_once_and_leave_their_outcomes() {
+    let (mut world, product) = World::open(5);
+    let step = |source: &str| {
+        let lines = [(1, 2), (2, -9)].map(|(seq, rooms)| {
+            let change = Change { allotment_delta: Some(rooms), ..Change::default() };
+            Line { seq, ..line(product, 1, 1, change) }
+        });
+        let (source, lines) = (source.to_owned(), lines.to_vec());
+        let allot = Allot { principal: ADMIN, partner: PARTNER, source, lines };
+        Transact { along: Some(Along::Allot { allot, outcomes: key(2) }), ..write(1, None, b"") }
+    };
+    assert_eq!(code(&run(&mut world, step("a"))), Some(Code::NotFound));
+    run(&mut world, write(2, None, b""));
+    assert!(matches!(run(&mut world, step("b")), Outcome::Allotted(_)));
+    assert!(matches!(run(&mut world, step("c")), Outcome::Outdated));
+    assert_eq!(world.cell(product.room_type, night(1)).allotment(), 7);
+    let stored = world.reader.registry().get(key(2)).unwrap();
+    let stored: Vec<LineOutcome> = codec::decode(&stored.value.bytes).unwrap();
+    assert_eq!(stored, [LineOutcome::Applied, LineOutcome::Rejected(LineRefusal::BelowZero)]);
 }

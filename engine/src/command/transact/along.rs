@@ -1,13 +1,14 @@
-//! The change of the catalogue that goes with a transaction.
+//! The change of the catalogue or the inventory that goes with a transaction.
 
 use std::sync::Arc;
 
 use crate::catalogue::{Hotel, HotelStatus};
-use crate::codec::{Decode, Encode};
-use crate::command::{AddPartner, ChangeHotel, SetHotelStatus, Steps};
+use crate::codec::{self, Decode, Encode};
+use crate::command::{AddPartner, Allot, ChangeHotel, SetHotelStatus, Steps};
 use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::registry::{Key, Value};
 use crate::state::Writer;
 
 /// The tags are part of the log's format: append only. Where a hotel is not as the server read it,
@@ -36,6 +37,13 @@ pub enum Along {
         version: u32,
         to: PartnerId,
     },
+    /// Writes ARI lines, and stores the list of their outcomes in the registry: whoever continues
+    /// after a crash can still count them.
+    Allot {
+        allot: Allot,
+        /// Must exist.
+        outcomes: Key,
+    },
 }
 
 impl Along {
@@ -43,6 +51,7 @@ impl Along {
     pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
         match self {
             Self::AddPartner(add) => add.run(writer),
+            Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::ChangeHotel(change) => change.run(writer),
             Self::SetHotelStatus { set, version } => match as_read(writer, set.hotel, *version) {
                 Ok(_) => set.run(writer),
@@ -68,6 +77,18 @@ impl Along {
             },
         }
     }
+}
+
+fn allot_and_record(writer: &mut Writer, allot: &Allot, key: Key) -> Outcome {
+    if writer.shared.registry().version(key).is_none() {
+        return Code::NotFound.into();
+    }
+    let outcome = allot.apply(writer);
+    if let Outcome::Allotted(outcomes) = &outcome {
+        let value = Value { bytes: codec::encode(outcomes), expires_ms: None };
+        writer.write_registry(&[(key, Some(value))]);
+    }
+    outcome
 }
 
 fn as_read(writer: &Writer, hotel: HotelIx, version: u32) -> Result<Arc<Hotel>, Code> {

@@ -1,10 +1,11 @@
-//! An object store or a directory, and the few operations that backups need.
+//! An object store or a directory, and the few operations that backups and imports need.
 //!
 //! It owns URLs, names below a prefix, and the choice of store. Credentials come only from the
 //! environment (`AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`, `AWS_REGION`, `AWS_ENDPOINT`, …) and
 //! are never printed.
 
 pub mod limits;
+pub mod presign;
 
 use std::fmt;
 use std::path::Path as FilePath;
@@ -13,20 +14,23 @@ use std::sync::Arc;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use futures_util::TryStreamExt;
+use futures_util::stream::BoxStream;
 use holdfast_snapshot::backup::{HEAD_BYTES, Hash, Hashing, SegmentHead};
 pub use object_store::Error as StoreError;
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
+use object_store::signer::Signer;
 use object_store::{ObjectStore, ObjectStoreExt, PutMode, PutPayload, WriteMultipart};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use crate::limits::{BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX};
 
-/// The place of one backup. Clones refer to the same place.
+/// The place of one backup, or of uploaded files. Clones refer to the same place.
 #[derive(Clone)]
 pub struct Place {
     store: Arc<dyn ObjectStore>,
+    signer: Option<Arc<dyn Signer>>,
     prefix: Path,
     shown: String,
 }
@@ -76,7 +80,7 @@ impl Place {
 
     /// A place in a store that is already open.
     pub fn of(store: Arc<dyn ObjectStore>, prefix: &str, shown: &str) -> Self {
-        Self { store, prefix: Path::from(prefix), shown: shown.to_owned() }
+        Self { store, signer: None, prefix: Path::from(prefix), shown: shown.to_owned() }
     }
 
     fn s3(at: &str, bucket: &str, prefix: &str) -> anyhow::Result<Self> {
@@ -86,7 +90,14 @@ impl Place {
             .with_bucket_name(bucket)
             .build()
             .with_context(|| format!("cannot use the object store of {at}"))?;
-        Ok(Self::of(Arc::new(store), prefix, at))
+        let store = Arc::new(store);
+        Ok(Self { signer: Some(store.clone()), ..Self::of(store, prefix, at) })
+    }
+
+    /// A folder of this place.
+    #[must_use]
+    pub fn within(&self, folder: &str) -> Self {
+        Self { prefix: self.path(folder), ..self.clone() }
     }
 
     fn path(&self, name: &str) -> Path {
@@ -137,6 +148,14 @@ impl Place {
 
     pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
         self.store.get(&self.path(name)).await?.bytes().await
+    }
+
+    /// The bytes of an object, piece by piece.
+    pub async fn stream(
+        &self,
+        name: &str,
+    ) -> Result<BoxStream<'static, Result<Bytes, StoreError>>, StoreError> {
+        Ok(self.store.get(&self.path(name)).await?.into_stream())
     }
 
     /// The header of a log segment, and its hash.

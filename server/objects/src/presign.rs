@@ -1,0 +1,70 @@
+//! Presigned uploads: a URL to which whoever has it may send one object, without credentials.
+//!
+//! S3 checks its own signatures. Without a store the URL leads to a node, and contains a token that
+//! every node can check; expiry and size are then for the caller to record and enforce.
+
+use std::time::Duration;
+
+use object_store::signer::{HeaderName, Method, SignedUrlOptions};
+
+use crate::{Place, StoreError};
+
+const CONTEXT: &str = "holdfast upload tokens 1";
+const PREFIX: &str = "hfu_";
+
+impl Place {
+    /// The URL for a `PUT` of exactly `bytes` bytes. A directory has none.
+    pub async fn presign(
+        &self,
+        name: &str,
+        bytes: u64,
+        valid: Duration,
+    ) -> Result<String, StoreError> {
+        let unsupported = || StoreError::NotSupported { source: "a directory has no URL".into() };
+        let signer = self.signer.as_ref().ok_or_else(unsupported)?;
+        let length = HeaderName::from_static("content-length");
+        let options = SignedUrlOptions::new().with_signed_header(length, bytes.into());
+        Ok(signer.signed_url_opts(Method::PUT, &self.path(name), valid, &options).await?.into())
+    }
+}
+
+/// Makes and checks the tokens in a node's own upload URLs.
+pub struct Tokens([u8; 32]);
+
+impl Tokens {
+    /// `secret` is the same on all nodes.
+    pub fn new(secret: &[u8; 32]) -> Self {
+        Self(blake3::derive_key(CONTEXT, secret))
+    }
+
+    pub fn sign(&self, object: u128) -> String {
+        format!("{PREFIX}{object:032x}{}", self.signature(object))
+    }
+
+    /// The object that a genuine token is for.
+    pub fn verify(&self, token: &str) -> Option<u128> {
+        let (object, signature) = token.strip_prefix(PREFIX)?.split_at_checked(32)?;
+        let object = u128::from_str_radix(object, 16).ok()?;
+        // Hashes are compared in constant time.
+        (blake3::Hash::from_hex(signature).ok()? == self.signature(object)).then_some(object)
+    }
+
+    fn signature(&self, object: u128) -> blake3::Hash {
+        blake3::keyed_hash(&self.0, &object.to_be_bytes())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_token_is_valid_for_one_object_of_one_deployment() {
+        let (ours, theirs) = (Tokens::new(&[1; 32]), Tokens::new(&[2; 32]));
+        let token = ours.sign(7);
+        assert_eq!(ours.verify(&token), Some(7));
+        assert_eq!(theirs.verify(&token), None);
+        assert_eq!(ours.verify(&token.replacen("07", "08", 1)), None);
+        assert_eq!(ours.verify(&token[..36]), None);
+    }
+}

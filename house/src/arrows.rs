@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 21] = [
+pub const MAY_USE: [(&str, &[&str]); 22] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -25,6 +25,7 @@ pub const MAY_USE: [(&str, &[&str]); 21] = [
     ("server/objects", &["snapshot"]),
     ("server/telemetry", &["engine", "replication", "app", "contract"]),
     ("server/oidc", &["app"]),
+    ("server/imports", &["engine", "snapshot", "replication", "app", "contract", "ari", "objects"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -35,6 +36,7 @@ pub const MAY_USE: [(&str, &[&str]); 21] = [
             "app",
             "audit",
             "identity",
+            "imports",
             "contract",
             "ari",
             "objects",

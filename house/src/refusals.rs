@@ -16,7 +16,7 @@ pub struct Row {
 }
 
 /// The parts of the page: the name of a table's constant, its heading, and a description.
-const PARTS: [(&str, &str, &str); 7] = [
+const PARTS: [(&str, &str, &str); 8] = [
     (
         "REQUESTS",
         "Requests",
@@ -25,6 +25,7 @@ const PARTS: [(&str, &str, &str); 7] = [
     ("ENGINE", "The node", "Errors of a node that cannot process the request at the moment."),
     ("THINGS", "Holds, bookings and what they need", "Business refusals."),
     ("ACCOUNTS", "Accounts and organisations", "Signing in, teams, API keys, moderation."),
+    ("IMPORTS", "Imports", "Files, their jobs, and presigned uploads."),
     (
         "FIELDS",
         "Fields",

@@ -4,6 +4,7 @@
 //! and the result never changes while the process runs.
 
 mod cluster;
+mod media;
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -87,6 +88,8 @@ pub struct Config {
     pub cluster: Option<Cluster>,
     /// `None`: no automatic backups.
     pub backup: Option<Backup>,
+    /// `s3://bucket/prefix` for uploaded files; `None`: the nodes' disks. In a file: `[media]`.
+    pub media_store: Option<String>,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
     pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
@@ -127,6 +130,7 @@ impl Default for Config {
             memory_reserve_mib: 0,
             cluster: None,
             backup: None,
+            media_store: None,
             traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
@@ -163,6 +167,8 @@ struct File {
     limits: shares::File,
     #[serde(default)]
     identity: oidc::File,
+    #[serde(default)]
+    media: media::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -247,6 +253,8 @@ pub enum Error {
     Cluster(#[from] cluster::Error),
     #[error(transparent)]
     Backup(#[from] backup::Error),
+    #[error(transparent)]
+    Media(#[from] media::Error),
 }
 
 /// Line and column of an error, if known.
@@ -274,7 +282,7 @@ impl Config {
         Ok(config)
     }
 
-    /// The settings of the HTTP listeners.
+    /// The settings of the HTTP listeners, without the object store, which must be opened.
     pub fn doors(&self, connections_max: usize) -> Settings {
         Settings {
             data_dir: self.data_dir.clone(),
@@ -282,6 +290,7 @@ impl Config {
             limits: self.limits,
             oidc: self.oidc.clone(),
             connections_max,
+            media: None,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
         }
@@ -309,6 +318,7 @@ impl Config {
         take(&mut self.audit_max_mib, file.audit.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
+        self.media_store = file.media.check()?;
         self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;

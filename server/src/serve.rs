@@ -25,6 +25,7 @@ use holdfast_engine::{Command, Verb};
 use holdfast_http::door_threads::DoorThreads;
 use holdfast_http::lanes::Lanes;
 use holdfast_http::listen::Listener;
+use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
 use holdfast_http::{api, listen, ops, ops_thread, recorder, tls};
@@ -75,6 +76,8 @@ pub enum Error {
     CellShare { made: bool },
     #[error("cannot use the backup's place: {0}")]
     Backup(String),
+    #[error("cannot use media.store: {0:#}")]
+    Media(anyhow::Error),
     #[error("the node refused its first command: {0}")]
     Genesis(String),
     #[error(
@@ -137,6 +140,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         data_dir.check_log()?;
     }
     let backup = place_of_backup(&config)?;
+    let media = place_of_media(&config)?;
     // Bind the ports before the replay, so that a port in use is reported at once.
     let tls = config.transport.tls.clone().map(Tls::read).transpose()?;
     let (http, ops) = listeners(&config).await?;
@@ -165,7 +169,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let cluster_id = data_dir.identity().cluster_id.clone();
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, Payments::mock());
-    let settings = config.doors(http.connections_max());
+    let settings = Settings { media, ..config.doors(http.connections_max()) };
     let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
     recording.start(&state);
     let config = Arc::new(config);
@@ -175,6 +179,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let (fail, failed) = watch::channel(None);
     let mut listeners = vec![
         tokio::spawn(state.audit().clone().run(stopping.clone())),
+        tokio::spawn(state.imports().clone().run(stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()
@@ -240,6 +245,11 @@ async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
         .paced(transport.pace);
     let ops = Listener::bind(config.ops, budget.ops).await?;
     Ok((http, ops.named("ops").paced(transport.pace)))
+}
+
+fn place_of_media(config: &Config) -> Result<Option<Place>, Error> {
+    let media = config.media_store.as_deref().map(|store| Place::open(store, false));
+    media.transpose().map_err(Error::Media)
 }
 
 fn place_of_backup(config: &Config) -> Result<Option<(Place, config::Backup)>, Error> {

@@ -17,6 +17,7 @@ pub mod record;
 pub use change::{By, Change, ChangeError, Owner, Raw, Role, frames};
 pub use fields::Value;
 pub use from_event::Applied;
+pub use from_event::edits::of as edits_of;
 pub use holdfast_engine::event::{Position, PositionError};
 pub use ids::PublicIds;
 pub use kind::{Kind, What};

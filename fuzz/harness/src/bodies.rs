@@ -15,6 +15,7 @@ use holdfast_contract::change::ChangeBody;
 use holdfast_contract::check::Check;
 use holdfast_contract::hold::{ExtendBody, HoldBody};
 use holdfast_contract::hotel::HotelBody;
+use holdfast_contract::import::{ObjectBody, UploadBody};
 use holdfast_contract::json::parse;
 use holdfast_contract::language::Language;
 use holdfast_contract::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
@@ -82,6 +83,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"HoldBody" => _ = parse::<HoldBody>(body)?.check()?,
         b"HotelBody" => hotel(&parse(body)?)?,
         b"InvitationBody" => _ = parse::<InvitationBody>(body)?.check(Language::En)?,
+        b"ObjectBody" => _ = parse::<ObjectBody>(body)?,
         b"PartnerBody" => _ = parse::<PartnerBody>(body)?.check()?,
         b"PasswordBody" => _ = password(&parse::<PasswordBody>(body)?.new)?,
         b"ProfileBody" => _ = parse::<ProfileBody>(body)?.check()?,
@@ -96,6 +98,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"SignOutBody" => _ = parse::<SignOutBody>(body)?,
         b"TaxesBody" => _ = parse::<TaxesBody>(body)?.check()?,
         b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
+        b"UploadBody" => _ = parse::<UploadBody>(body)?.check()?,
         b"VerifyBody" => _ = parse::<VerifyBody>(body)?,
         _ => return Ok(false),
     }

@@ -12,6 +12,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::members::Members;
 use crate::limits::{ANSWER_BYTES_MAX, QUESTION_WAIT_MAX, QUESTIONS_QUEUED_MAX};
+use crate::member::MemberRole;
 use crate::network::remote_call::RemoteCall;
 use crate::peer::Purpose;
 
@@ -23,6 +24,8 @@ pub enum Topic {
     Inspection = 1,
     /// Segments of the audit trail.
     Audit = 2,
+    /// Chunks of imported files and of their reports.
+    Files = 3,
 }
 
 /// Why a node gave no answer.
@@ -60,6 +63,12 @@ impl Questions {
     /// The members that this node knows, itself included. Needs no leader.
     pub fn nodes(&self) -> Vec<u64> {
         self.members.list().iter().map(|member| member.node).collect()
+    }
+
+    /// Those of [`Self::nodes`] that vote.
+    pub fn voters(&self) -> Vec<u64> {
+        let members = self.members.list().into_iter();
+        members.filter(|it| it.role != MemberRole::Learner).map(|it| it.node).collect()
     }
 
     /// Asks a member, which may be this node. Waits at most [`QUESTION_WAIT_MAX`].

@@ -70,7 +70,8 @@ impl Status {
         }
     }
 
-    fn read(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<Self, Error> {
+    /// The status, which holds until the transaction is applied.
+    pub fn read(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<Self, Error> {
         let has_applied = transaction.get::<Application>(id.0)?.is_some();
         Ok(Self::of(has_applied, transaction.get::<Suspension>(id.0)?.is_some()))
     }

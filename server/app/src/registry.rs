@@ -34,6 +34,10 @@ pub enum Table {
     ApiKeys = 12,
     ApiKeySeeds = 13,
     SigningKeys = 14,
+    Imports = 15,
+    ImportOutcomes = 16,
+    ImportErrors = 17,
+    ImportQueue = 18,
 }
 
 /// A record of one table.
@@ -78,7 +82,7 @@ impl Transaction<'_> {
         self.command.notes.push(note);
     }
 
-    /// Changes the catalogue in the same step.
+    /// Changes the catalogue or the inventory in the same step.
     pub fn along(&mut self, along: Along) {
         self.command.along = Some(along);
     }
@@ -169,7 +173,8 @@ impl App {
         Ok(applied.with(made))
     }
 
-    async fn attempt<T, E: From<Error>>(
+    /// The same with a key that the caller has claimed; also returns the outcome.
+    pub async fn attempt<T, E: From<Error>>(
         &self,
         idempotency: Option<Idempotency>,
         mut decide: impl FnMut(&mut Transaction<'_>) -> Result<T, E>,
@@ -187,6 +192,7 @@ impl App {
                 // It may have seen half of another transaction.
                 Err(_) => continue,
             };
+            let is_bulk = matches!(transaction.command.along, Some(Along::Allot { .. }));
             let verb = Verb::Transact(Box::new(transaction.command));
             // A user who signs in is not known when the request arrives.
             let origin = origin::current().zip(transaction.actor);
@@ -194,7 +200,11 @@ impl App {
                 origin.map(|(origin, actor)| Box::new(Origin { actor: actor.0, ..origin }));
             let command = Command { idempotency, verb, origin };
             // When the outcome arrives, this node has applied what made the attempt outdated.
-            let applied = Box::pin(self.submit(command, None)).await?;
+            let applied = if is_bulk {
+                Box::pin(self.submit_bulk(command)).await?
+            } else {
+                Box::pin(self.submit(command, None)).await?
+            };
             if !matches!(applied.made, Outcome::Outdated) {
                 return Ok((made, applied));
             }

@@ -25,6 +25,7 @@ pub mod found;
 pub mod hold;
 pub mod hotel;
 pub mod hotel_page;
+pub mod import;
 pub mod inspect;
 pub mod inventory;
 pub mod json;

@@ -60,3 +60,9 @@ pub const PROBLEM_ERRORS_MAX: usize = 100;
 
 /// Hotels whose part of a search result is kept as JSON; further ones take turns with them.
 pub const HOTEL_CARDS_MAX: usize = 32_768;
+
+/// Bytes of an imported file, as it is sent and decompressed.
+pub const IMPORT_BYTES_MAX: u64 = 256 * 1024 * 1024;
+
+/// Errors, and changes of a dry run, that an import lists without its report.
+pub const IMPORT_LISTED_MAX: usize = 100;

@@ -148,6 +148,12 @@ impl Problem {
         Self::forbidden(format!("The API key lacks the scope `{}`.", scope.name()))
     }
 
+    /// 403 for a suspended organisation.
+    pub fn suspended() -> Self {
+        let detail = "The organisation is suspended; contact the marketplace.";
+        Self::new(StatusCode::FORBIDDEN, "partner.suspended", detail)
+    }
+
     /// 404 for something that does not exist or belongs to someone else; clients cannot tell the
     /// two apart.
     pub fn not_found(what: &str) -> Self {

@@ -19,6 +19,7 @@ use http::{Method, StatusCode};
 use tower::ServiceExt;
 
 use super::ari;
+use super::doors::imports::takes_file;
 use super::kept::Kept;
 use crate::state::AppState;
 
@@ -64,12 +65,13 @@ pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Re
     }
 }
 
-/// Whether a refusal of this request may need confirmation. Streams confirm rejections line by line.
+/// Whether a refusal of this request may need confirmation. Streams confirm rejections line by line,
+/// and doors that take a file confirm first.
 pub fn may_change(request: &Request) -> bool {
     let writes = [Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
     let is_stream = || {
         let door = request.extensions().get::<MatchedPath>();
-        door.is_some_and(|door| door.as_str() == ari::PATH)
+        door.is_some_and(|door| door.as_str() == ari::PATH || takes_file(door.as_str()))
     };
     writes.contains(request.method()) && !is_stream()
 }

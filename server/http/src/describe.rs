@@ -36,6 +36,7 @@ pub fn finish(document: &utoipa::openapi::OpenApi) -> Value {
     words::describe(&mut document);
     bounds::limit(&mut document);
     bounds::limit_lists(&mut document);
+    schemas::copy_line(&mut document);
     headers::declare(&mut document);
     answers::declare(&mut document);
     examples::give(&mut document);

@@ -16,6 +16,7 @@ pub mod events;
 pub mod explain;
 pub mod holds;
 pub mod hotels;
+pub mod imports;
 pub mod inventory;
 pub mod moderation;
 pub mod offers;
@@ -103,6 +104,7 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(rate_plans::create, rate_plans::list))
         .routes(routes!(rate_plans::read, rate_plans::change, rate_plans::remove))
         .routes(routes!(inventory::read))
+        .merge(imports::router())
         .routes(routes!(bookings::of_hotel::list))
         .routes(routes!(blocks::create, blocks::list))
         .routes(routes!(blocks::read, blocks::change, blocks::release))

@@ -210,7 +210,8 @@ impl Front {
                 door.answer(request, &self.state)
             };
         let answered = holdfast_app::origin::scope(origin, passage.observed.timed(answered));
-        let answered = in_time(pin!(place.run(answered)), REQUEST_TIMEOUT, http2).await;
+        let limit = passage.operation.map_or(REQUEST_TIMEOUT, |operation| operation.timeout);
+        let answered = in_time(pin!(place.run(answered)), limit, http2).await;
         match answered {
             Some(Some(response)) => in_our_words(response),
             Some(None) => {

@@ -48,6 +48,15 @@ pub const CONNECTION_LOOK_EVERY: Duration = Duration::from_secs(5);
 /// Timeout of an ordinary request. Streams have [`STREAM_IDLE_TIMEOUT`].
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// Timeout of a request whose body is a file; longer than the time for receiving it.
+pub const FILE_REQUEST_TIMEOUT: Duration = Duration::from_secs(32 * 60);
+
+/// Bytes of a file that are received before other work gets a turn.
+pub const FILE_PIECE_BYTES: usize = 16 * 1024;
+
+/// Bytes of a form that are not its file, including a few pieces that are being parsed.
+pub const FORM_OVERHEAD_BYTES_MAX: u64 = 128 * 1024;
+
 /// Timeout of a bulk stream without an accepted line.
 pub const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 

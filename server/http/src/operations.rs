@@ -19,6 +19,8 @@ use super::lanes::Class;
 use crate::auth::permission::Needs;
 use crate::auth::{Access, Role};
 use crate::describe::name_of;
+use crate::doors::imports::takes_file;
+use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
 use crate::recorder;
 
 /// Every described operation.
@@ -34,6 +36,7 @@ pub struct Operation {
     pub needs: Needs,
     pub class: Class,
     pub door: DoorCode,
+    pub timeout: Duration,
     meters: Meters,
 }
 
@@ -136,6 +139,7 @@ fn operations(path: &str, item: &Value) -> Vec<Operation> {
             class: Class::of(&method, path),
             needs: Needs::of(&method, path),
             access: access(&operation["security"]),
+            timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
             meters: Meters::default(),
             path: path.to_owned(),
             method,

@@ -59,6 +59,9 @@ impl IdKind for holdfast_engine::ids::RoomTypeId {
 impl IdKind for holdfast_engine::ids::RatePlanId {
     const NAME: &'static str = "rate_plan";
 }
+impl IdKind for holdfast_engine::ids::ImportId {
+    const NAME: &'static str = "import";
+}
 impl IdKind for holdfast_engine::ids::HoldId {
     const NAME: &'static str = "hold";
 }

@@ -17,6 +17,8 @@ pub struct Settings {
     pub connections_max: usize,
     /// The external issuer, if there is one.
     pub oidc: Option<holdfast_oidc::Settings>,
+    /// The object store for uploaded files; `None`: the data directories of the nodes.
+    pub media: Option<holdfast_objects::Place>,
     /// The default place of backups; `None` if none is configured.
     pub backup_to: Option<String>,
     /// Whether `/readyz` waits for [`crate::state::Readiness::set_loaded`] (the demo's data).

@@ -14,6 +14,7 @@ use holdfast_contract::found::Cards;
 use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_identity::Identity;
+use holdfast_imports::Imports;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
@@ -47,6 +48,7 @@ pub struct AppState(Arc<Inner>);
 struct Inner {
     app: App,
     identity: Identity,
+    imports: Arc<Imports>,
     audit: Audit,
     cards: Cards,
     events: Events,
@@ -81,7 +83,11 @@ impl AppState {
         let keys = Keys::new(cluster_id, &secrets.signing_seed);
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
         let per_address = settings.limits.connections_per_address as usize;
+        // By cluster, so that one restored from a backup never deletes the files of the original.
+        let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
+        let dir = settings.data_dir.join("imports");
         Self(Arc::new(Inner {
+            imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
             identity: Identity::new(app.clone(), keys, &settings.data_dir),
             app,
@@ -140,6 +146,10 @@ impl AppState {
     /// Accounts, sessions and API keys.
     pub fn identity(&self) -> &Identity {
         &self.0.identity
+    }
+
+    pub fn imports(&self) -> &Arc<Imports> {
+        &self.0.imports
     }
 
     /// Hotels as search results show them.

@@ -1,11 +1,11 @@
 //! Presigned uploads: a URL to which whoever has it may send one object, without credentials.
 //!
 //! S3 checks its own signatures. Without a store the URL leads to a node, and contains a token that
-//! every node can check; expiry and size are then for the caller to record and enforce.
+//! every node can check; the caller then enforces the expiry. It always enforces the size.
 
 use std::time::Duration;
 
-use object_store::signer::{HeaderName, Method, SignedUrlOptions};
+use object_store::signer::Method;
 
 use crate::{Place, StoreError};
 
@@ -13,18 +13,11 @@ const CONTEXT: &str = "holdfast upload tokens 1";
 const PREFIX: &str = "hfu_";
 
 impl Place {
-    /// The URL for a `PUT` of exactly `bytes` bytes. A directory has none.
-    pub async fn presign(
-        &self,
-        name: &str,
-        bytes: u64,
-        valid: Duration,
-    ) -> Result<String, StoreError> {
+    /// The URL for a `PUT`; a directory has none. The signature does not cover the size.
+    pub async fn presign(&self, name: &str, valid: Duration) -> Result<String, StoreError> {
         let unsupported = || StoreError::NotSupported { source: "a directory has no URL".into() };
         let signer = self.signer.as_ref().ok_or_else(unsupported)?;
-        let length = HeaderName::from_static("content-length");
-        let options = SignedUrlOptions::new().with_signed_header(length, bytes.into());
-        Ok(signer.signed_url_opts(Method::PUT, &self.path(name), valid, &options).await?.into())
+        Ok(signer.signed_url(Method::PUT, &self.path(name), valid).await?.into())
     }
 }
 

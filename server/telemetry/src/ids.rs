@@ -6,8 +6,8 @@
 use std::borrow::Cow;
 
 use holdfast_engine::ids::{
-    ApiKeyId, BlockId, BookingId, ChangeId, HoldId, HotelId, InvitationId, PartnerId, RatePlanId,
-    RoomTypeId, SessionId, UserId, WaitId,
+    ApiKeyId, BlockId, BookingId, ChangeId, HoldId, HotelId, ImportId, InvitationId, PartnerId,
+    RatePlanId, RoomTypeId, SessionId, UserId, WaitId,
 };
 
 /// The bits of an id such as `htl_…`, whatever its kind.
@@ -24,6 +24,7 @@ pub(crate) fn bits(text: &str) -> Option<u128> {
         WaitId::PREFIX => text.parse().map(|WaitId(bits)| bits),
         ApiKeyId::PREFIX => text.parse().map(|ApiKeyId(bits)| bits),
         ChangeId::PREFIX => text.parse().map(|ChangeId(bits)| bits),
+        ImportId::PREFIX => text.parse().map(|ImportId(bits)| bits),
         InvitationId::PREFIX => text.parse().map(|InvitationId(bits)| bits),
         SessionId::PREFIX => text.parse().map(|SessionId(bits)| bits),
         _ => return None,

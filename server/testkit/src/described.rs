@@ -220,6 +220,8 @@ fn request_faults(operation: &Value, asked: Option<&[u8]>) -> Vec<String> {
     match serde_json::from_slice::<Value>(body) {
         // A test may use its own payment provider, which the description does not know.
         Ok(body) if body["payment"]["method"].as_str().is_some_and(|it| it != "mock") => Vec::new(),
+        // An import takes any list, and rejects its items later.
+        Ok(Value::Array(items)) if !items.iter().all(Value::is_object) => Vec::new(),
         Ok(body) if !schema.is_null() => unsatisfied(schema, &DOCUMENT["components"], &body)
             .into_iter()
             .map(|fault| format!("taken, though the request says: {fault}"))

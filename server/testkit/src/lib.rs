@@ -9,6 +9,7 @@ pub mod history;
 pub mod hotel;
 pub mod nodes;
 pub mod outbox;
+pub mod outside;
 mod remembered;
 pub mod server;
 pub mod spec;

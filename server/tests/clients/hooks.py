@@ -12,7 +12,7 @@ import schemathesis
 from schemathesis.core.parameters import ParameterLocation
 from schemathesis.generation.meta import CoverageScenario
 
-from world import DESCRIPTION, LINES, ROLE, World, for_whom, history
+from world import DESCRIPTION, IMPORT, LINES, ROLE, UPLOAD, World, for_whom, history
 
 
 @schemathesis.serializer(LINES)
@@ -38,6 +38,8 @@ def before_add_examples(context, examples):
         world.do(*step)
     parts = world.request(method, path)
     examples.append(context.operation.Case(**parts))
+    if path == UPLOAD:
+        UPLOADING[examples[-1].id] = world
     if "Authorization" in parts["headers"]:
         SIGNED_IN[examples[-1].id] = parts["headers"]["Authorization"]
 
@@ -46,6 +48,8 @@ def before_add_examples(context, examples):
 SIGNED_IN = {}
 # The parameter that says how long an operation stays open, and its greatest value.
 WAITS = {"/v1/events": ("wait_s", 30), "/v1/hotels/{id}/availability/stream": ("duration_s", 2**32 - 1)}
+# The worlds of the examples that send a file. It counts towards the partner's quota until it is imported.
+UPLOADING = {}
 
 
 @schemathesis.hook
@@ -71,10 +75,12 @@ def filter_failure(_context, failure, case, response):
     """Header fields that a server does not know are ignored (RFC 9110, 5.1); the tool calls one invalid data.
 
     A parameter or a field of a body that is not known is refused, and stays checked. A bulk stream says with 200 of
-    each line whether it was.
+    each line whether it was, and an import says so later.
     """
     accepted = type(failure).__name__ == "AcceptedNegativeData"
     if accepted and case.operation.path == "/v1/ari" and b'"status":"rejected"' in response.content:
+        return False
+    if accepted and case.operation.path == IMPORT and response.status_code == 202:
         return False
     phase = case.meta.phase.data if case.meta else None
     unknown = getattr(phase, "scenario", None) == CoverageScenario.OBJECT_UNEXPECTED_PROPERTIES
@@ -126,6 +132,8 @@ def after_call(_context, case, response):
     """Counts what the operation answered."""
     call = f"{case.operation.method.upper()} {case.operation.path}"
     STATUSES[call][response.status_code] += 1
+    if response.status_code == 204 and case.id in UPLOADING:
+        UPLOADING.pop(case.id).do("post", IMPORT, {})
 
 
 @atexit.register

@@ -108,7 +108,7 @@ openapi-python-client generate --path openapi.json --output-path py --meta none 
     exit 1
 }
 # It knows no streams of lines; that it leaves nothing else out is what counts.
-left_out=$(grep '^WARNING' python.log | grep -v 'parsing POST /v1/ari within' || true)
+left_out=$(grep '^WARNING' python.log | grep -vE 'parsing (GET|POST) /v1/(ari|hotels/.id./inventory/import) within' || true)
 [[ -z $left_out ]] || {
     cat python.log >&2
     exit 1

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import time
 import uuid
 
 import requests
@@ -31,9 +32,12 @@ KINDS = {
     "invitations": "inv",
     "api-keys": "key",
     "changes": "chg",
+    "imports": "imp",
 }
 OUTBOX = pathlib.Path("data/outbox")
 LINES = "application/x-ndjson"
+IMPORT = "/v1/hotels/{id}/inventory/import"
+UPLOAD = "/v1/uploads/{token}"
 
 
 def day(later):
@@ -74,6 +78,8 @@ PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
 REGISTERED = [("post", "/v1/auth/register", {})]
 INVITED = [("post", "/v1/partner/invitations", {})]
 RENAMED = [*LIVE, ("put", "/v1/hotels/{id}", {"name": {"th": "ชื่อใหม่", "en": "New name"}})]
+PRESIGNED = [*DRAFT, ("post", "/v1/imports/uploads", {})]
+UPLOADED = [*PRESIGNED, ("put", UPLOAD, {})]
 # By the beginning of `METHOD path`, the first that fits.
 BEFORE = {
     "post /v1/auth/register": DRAFT,
@@ -81,6 +87,7 @@ BEFORE = {
     "post /v1/auth/password/reset": [*REGISTERED, ("post", "/v1/auth/password/forgot", {})],
     "post /v1/partner": REGISTERED,
     "post /v1/hotels/{id}/submit": DRAFT,
+    f"post {IMPORT}": UPLOADED,
     "post /v1/hotels": LIVE,
     "post /v1/admin/hotels/{id}/approve": PENDING,
     "post /v1/bookings/{id}/check-in": EXPECTED,
@@ -99,6 +106,8 @@ BEFORE_ANY = {
     "/v1/partner/api-keys": [("post", "/v1/partner/api-keys", {})],
     "/v1/admin/partners": [*REGISTERED, ("post", "/v1/partner", {})],
     "/v1/admin/changes": RENAMED,
+    "/v1/imports/{id}": [*UPLOADED, ("post", IMPORT, {}), ("get", "/v1/imports/{id}/report", {})],
+    UPLOAD: PRESIGNED,
     "/v1/holds/{id}": HELD,
     "/v1/bookings": BOOKED,
     "/v1/blocks": BLOCKED,
@@ -131,6 +140,7 @@ class World:
 
     def __init__(self):
         self.made = {}
+        self.give_up = time.monotonic() + 120
         self.code = f"S{uuid.uuid4().hex[:12].upper()}"
         self.email = f"{self.code}@example.com"
         self.query = QUERY | {"source": self.code}
@@ -155,6 +165,8 @@ class World:
             parts["query"]["partner_id"] = self.made["ptn"]
         for media_type, media in list(operation.get("requestBody", {}).get("content", {}).items())[:1]:
             parts["media_type"] = media_type
+            if path == UPLOAD:
+                return parts | {"body": media["example"].encode()}
             parts["body"] = self.real(media["example"]) | (said or {})
             if "email" in parts["body"]:
                 parts["body"]["email"] = self.email
@@ -169,7 +181,7 @@ class World:
         if name == "id":
             return self.made[KINDS[path.split("/{id}")[0].rsplit("/", 1)[-1]]]
         if name == "token":
-            return self.mailed("hfi")
+            return self.made["hfu"] if path == UPLOAD else self.mailed("hfi")
         return {"code": self.code, "province": "TH-83", "source": self.code}[name]
 
     def mailed(self, prefix):
@@ -195,7 +207,7 @@ class World:
         # What an admin changes is not moderated.
         role = ROLE if ROLE in may and method != "put" else may[0]
         parts = self.request(method, path, said)
-        body = json.dumps(parts["body"]) if "body" in parts else None
+        body = json.dumps(parts["body"]) if isinstance(parts.get("body"), dict) else parts.get("body")
         headers = {
             "Authorization": f"Bearer {os.environ[f'HOLDFAST_{role.upper()}']}",
             "Content-Type": parts.get("media_type", ""),
@@ -216,11 +228,17 @@ class World:
             ours.do("post", "/v1/admin/partners/{id}/approve", {})
             self.do(method, path, said)
             return
+        if '"import.running"' in reply.text and time.monotonic() < self.give_up:
+            time.sleep(int(reply.headers["Retry-After"]))
+            self.do(method, path, said)
+            return
         is_taken = parts.get("media_type") != LINES or '"status":"applied"' in reply.text
         if not (reply.ok and is_taken):
             raise RuntimeError(f"{method} {path} as {role}: {reply.status_code} {reply.text}")
-        if parts.get("media_type") != LINES:
+        if reply.headers.get("Content-Type") == "application/json":
             made = reply.json()
+            if "upload" in made:
+                self.made |= {"upl": made["object"], "hfu": made["upload"]["url"].rsplit("/", 1)[-1]}
             if "access_token" in made:
                 self.made |= {"access": made["access_token"], "hfr": made["refresh_token"]}
             made = made.get("user") or made.get("change") or made.get("items", [made])[0]

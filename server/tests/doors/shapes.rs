@@ -262,7 +262,9 @@ async fn a_list_instead_of_an_object_is_refused_at_every_door() {
     let house = House::open().await;
     let (document, doors) = doors(&house).await;
     let mut doors_asked = 0;
-    for door in doors.iter().filter(|door| door.schema.is_some()) {
+    // To an import, a list is a file.
+    for door in doors.iter().filter(|door| door.schema.is_some() && !door.path.ends_with("/import"))
+    {
         doors_asked += 1;
         let whole = sample(&document, door.schema.as_ref().unwrap(), 4);
         let mut found = Vec::new();

@@ -117,7 +117,7 @@ fn every_operation_with_a_body_has_an_example() {
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {
             for media in operation["requestBody"]["content"].as_object().into_iter().flatten() {
-                assert!(media.1["example"].is_object(), "{method} {path}");
+                assert!(!media.1["example"].is_null(), "{method} {path}");
                 bodies += 1;
             }
         }

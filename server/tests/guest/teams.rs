@@ -111,6 +111,8 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
         ("ari:read", of_hotel("/inventory")),
         ("ari:read", Request::get(history)),
         ("ari:write", Request::post("/v1/ari")),
+        ("ari:write", Request::post(format!("/v1/hotels/{}/inventory/import", hotel.id))),
+        ("ari:write", Request::post("/v1/imports/uploads")),
         ("bookings:read", of_hotel("/bookings")),
         ("bookings:write", Request::post("/v1/holds")),
         ("catalogue:write", Request::post("/v1/hotels")),

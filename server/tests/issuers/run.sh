@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs an issuer of tokens that others have written, for tests/doors/oidc/others.rs. Without an argument it only
+# Runs an issuer of tokens or an S3 that others have written, for testkit/src/outside.rs. Without an argument it only
 # installs them: once, with pinned versions, outside the clone.
-# usage: run.sh [cognito | code_flow]
+# usage: run.sh [cognito | code_flow | s3]
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast-dev/issuers-$(sha256sum <"$here/requirements.txt" | cut -c1-12)

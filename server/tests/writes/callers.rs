@@ -35,6 +35,10 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
         "rate-plans" => world.rate_plan(&world.room_type(&hotel).await).await,
         "holds" => world.hold(&guest, world.nights()).await,
         "bookings" => world.booking(&guest, world.nights()).await,
+        "imports" => {
+            let path = format!("/v1/hotels/{hotel}/inventory/import");
+            world.posts(&owner, &path, &json!([])).await.field("id").unwrap()
+        }
         "blocks" => world.block().await,
         "waitlist" => {
             let wish = world.awaited().await;
@@ -146,8 +150,8 @@ async fn at_every_door_resources_of_others_look_like_missing_ones() {
     let house = House::alone().await;
     let mut asked = 0;
     for (case, may) in every_case(&World::open(&house, 1).await).await {
-        // Whoever has the token of an invitation is no stranger.
-        let Some(thing) = case.thing().filter(|it| !it.starts_with("hfi_")) else { continue };
+        // Whoever has the token of an invitation or an upload is no stranger.
+        let Some(thing) = case.thing().filter(|it| !it.starts_with("hf")) else { continue };
         let nobodys = nobodys(&thing);
         let about_nobodys = case.about(&thing, &nobodys);
         // Admins see everything.

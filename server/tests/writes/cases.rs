@@ -130,6 +130,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,
+        "imports" | "uploads" => of_uploads(world, operation).await,
         "hotels" => of_hotels(world, operation).await,
         "room-types" | "rate-plans" => of_products(world, operation).await,
         "blocks" | "promo-codes" => of_groups(world, operation).await,
@@ -244,6 +245,13 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
             let case = Case::new(operation, &owner, path, 201);
             case.says(room_type_body(30)).or(room_type_body(31))
         }
+        "POST /v1/hotels/{id}/inventory/import" => {
+            let (hotel, night) = (world.draft_hotel().await, world.night(5));
+            let file =
+                |closed| json!([{"hotel": hotel, "from": night, "to": night, "closed": closed}]);
+            let path = format!("/v1/hotels/{hotel}/inventory/import");
+            Case::new(operation, &owner, path, 202).says(file(true)).or(file(false))
+        }
         "POST /v1/hotels/{id}/blocks" => {
             let case =
                 Case::new(operation, &owner, format!("/v1/hotels/{}/blocks", world.hotel), 201);
@@ -251,6 +259,18 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
         }
         _ => unknown(operation),
     }
+}
+
+async fn of_uploads(world: &World<'_>, operation: &str) -> Case {
+    let (who, path) = (Who(Role::Partner, unique("uploader")), "/v1/imports/uploads");
+    let file = |bytes| json!({"content_type": "application/json", "bytes": bytes});
+    if operation.starts_with("POST") {
+        let case = Case::new(operation, &who, path, 201).says(file(2)).or(file(3));
+        return Case { other: partner(), ..case };
+    }
+    let opened: Value = world.posts(&who, path, &file(2)).await.ok().unwrap();
+    let url: http::Uri = opened["upload"]["url"].as_str().unwrap().parse().unwrap();
+    Case::new(operation, &who, url.path(), 204).says(json!([]))
 }
 
 async fn of_products(world: &World<'_>, operation: &str) -> Case {

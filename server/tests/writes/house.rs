@@ -134,7 +134,11 @@ impl House {
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());
         let (stop, stopping) = watch::channel(false);
-        let doors = tokio::spawn(listener.run(api::router(state.clone()), stopping));
+        let imports = state.imports().clone().run(stopping.clone());
+        let doors = listener.run(api::router(state.clone()), stopping);
+        let doors = tokio::spawn(async {
+            tokio::join!(doors, imports);
+        });
         self.nodes.insert(id, Running { state, gate, client, stop, doors });
     }
 

@@ -90,7 +90,7 @@ async fn a_lagging_node_refuses_no_write_because_of_an_old_version() {
     let closed = house.nodes[&behind].gate.close();
     for case in &mut cases {
         let changed = house.send(leader, &case.who, &case.request()).await;
-        assert_eq!(changed.status, 200, "{}: {}", case.operation, text(&changed));
+        assert_eq!(changed.status, case.status, "{}: {}", case.operation, text(&changed));
         case.if_match = changed.header("etag").map(ToOwned::to_owned);
     }
     house.nodes[&behind].gate.holds_one().await;

@@ -6,7 +6,7 @@
 //! any time.
 
 mod catalogue;
-mod edits;
+pub(super) mod edits;
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;

@@ -6,6 +6,7 @@
 
 mod accounts;
 mod fields;
+mod imports;
 mod issuer;
 mod lines;
 mod parts;
@@ -31,6 +32,7 @@ use phrases;
 const TABLE: &[&[(&str, &str)]] = &[
     accounts::ROWS,
     fields::ROWS,
+    imports::ROWS,
     issuer::ROWS,
     lines::ROWS,
     parts::ROWS,

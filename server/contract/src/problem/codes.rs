@@ -7,6 +7,7 @@
 mod accounts;
 mod engine;
 mod fields;
+mod imports;
 mod lines;
 mod requests;
 mod things;
@@ -49,8 +50,8 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 4] =
-    [requests::REQUESTS, engine::ENGINE, things::THINGS, accounts::ACCOUNTS];
+pub const PROBLEMS: [&[Known]; 5] =
+    [requests::REQUESTS, engine::ENGINE, things::THINGS, accounts::ACCOUNTS, imports::IMPORTS];
 /// Codes of one invalid field; a problem with a single invalid field has the field's code.
 pub const FIELDS: &[Known] = fields::FIELDS;
 /// Codes of blockers: why a stay cannot be booked.

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use axum::extract::{FromRequestParts, Request};
+use axum::extract::{FromRequestParts, MatchedPath, Request};
 use holdfast_app::partners::Status;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
@@ -115,10 +115,10 @@ pub struct Lasting {
 }
 
 impl Lasting {
-    /// For a request whose path has no placeholders.
     pub fn of(request: &Request) -> Result<Self, Problem> {
         let token = bearer(request.headers())?.unwrap_or_default().to_owned();
-        Ok(Self { token, needs: Needs::of(request.method(), request.uri().path()) })
+        let path = request.extensions().get().map_or(request.uri().path(), MatchedPath::as_str);
+        Ok(Self { token, needs: Needs::of(request.method(), path) })
     }
 
     /// Refuses if the token has expired or was revoked, or its organisation is suspended.

@@ -65,8 +65,7 @@ impl Needs {
                 Err(Problem::forbidden("This operation is for owners of the organisation."))
             }
             _ if self.good_standing && status(caller, state) == Status::Suspended => {
-                let detail = "The organisation is suspended; contact the marketplace.";
-                Err(Problem::new(StatusCode::FORBIDDEN, "partner.suspended", detail))
+                Err(Problem::suspended())
             }
             _ => Ok(()),
         }
@@ -85,6 +84,9 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["ari", "sources"] => (&[Scope::AriRead, Scope::AriWrite], &[]),
         ["ari"] | ["ari", "digest"] | ["hotels", "inventory"] | ["rate-plans", "history"] => {
             (&[Scope::AriRead], &[Scope::AriWrite])
+        }
+        ["imports", ..] | ["hotels", "inventory", "import"] => {
+            (&[Scope::AriRead, Scope::AriWrite], &[Scope::AriWrite])
         }
         ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])

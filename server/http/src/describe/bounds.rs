@@ -4,7 +4,7 @@
 //! Narrower limits, given at the field or with its description, take precedence. Formats are those
 //! of the OpenAPI registry, because generators know no others.
 
-use holdfast_contract::limits::{LIST_ITEMS_MAX, PROBLEM_ERRORS_MAX};
+use holdfast_contract::limits::{IMPORT_LISTED_MAX, LIST_ITEMS_MAX, PROBLEM_ERRORS_MAX};
 use holdfast_engine::limits::{
     AGE_BANDS_MAX, BLOCK_NIGHTS_MAX, CALENDAR_DAYS_MAX, CHILDREN_MAX, HOLD_LINES_MAX, MAX_STAY_MAX,
     NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX, POLICY_TIERS_MAX, PROMO_HOTELS_MAX,
@@ -35,6 +35,8 @@ const LISTS: &[(&str, usize)] = &[
     // The runs of three calendars, each with fewer than eight fields on average.
     ("EventData.edits", 3 * 8 * holdfast_engine::limits::ARI_RUNS_MAX),
     ("EventPage.items", holdfast_contract::limits::PAGE_MAX),
+    ("ImportView.changes", IMPORT_LISTED_MAX),
+    ("ImportView.errors", IMPORT_LISTED_MAX),
     ("KeySet.keys", holdfast_identity::limits::SIGNING_KEYS_MAX),
     ("Overview.nodes", OVERVIEW_NODES_MAX),
     ("TaxEntryView.vat_covers", 3),

@@ -28,7 +28,12 @@ pub fn give(document: &mut Value) {
             operation.body.get_mut("requestBody").and_then(|body| body.get_mut("content"));
         let media = content.and_then(Value::as_object_mut).into_iter().flatten();
         for (kind, media) in media {
-            let example = if kind == "text/csv" { Some(rows()) } else { example.clone() };
+            let example = match kind.as_str() {
+                "text/csv" | "application/octet-stream" => Some(rows()),
+                "application/x-ndjson" => Some(line()),
+                "multipart/form-data" => Some(json!({"file": rows()})),
+                _ => example.clone(),
+            };
             let is_empty = media["schema"]["$ref"] == json!(EMPTY);
             if let Some(example) = example.or_else(|| is_empty.then(|| json!({}))) {
                 media["example"] = example;
@@ -87,7 +92,12 @@ fn of(method: &str, path: &str) -> Option<Value> {
         ("patch", "/v1/blocks/{id}") => json!({"name": "Wedding of May and Nok"}),
         ("post" | "put", "/v1/promo-codes" | "/v1/promo-codes/{code}") => promo(),
         ("put", "/v1/admin/taxes/{province}") => json!({"from": "2027-01-01", "fee_bp": 100}),
-        ("post", "/v1/ari") => line(),
+        ("post", "/v1/imports/uploads") => {
+            json!({"content_type": "text/csv", "bytes": rows().as_str()?.len()})
+        }
+        ("post", "/v1/hotels/{id}/inventory/import") => {
+            json!({"object": "upl_06f2k9d0c5xk7v8zq1m3n4p5r6"})
+        }
         ("post", "/v1/holds") => stay(900),
         ("post", "/v1/waitlist") => stay(7_200),
         ("post", "/v1/holds/{id}/extend") => json!({"ttl_s": 900}),

@@ -49,7 +49,7 @@ fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {
 const ANY_LINE: &str = "^.*$";
 
 /// Headers of replies: name, description, schema.
-fn answered() -> [(&'static str, &'static str, Value); 16] {
+fn answered() -> [(&'static str, &'static str, Value); 17] {
     let text = || json!({"type": "string"});
     let seconds = json!({"type": "integer", "format": "int32", "minimum": 0, "maximum": i32::MAX});
     let millis = json!({"type": "integer", "format": "int64", "minimum": 0, "maximum": i64::MAX});
@@ -106,6 +106,7 @@ fn answered() -> [(&'static str, &'static str, Value); 16] {
         ("WWW-Authenticate", "The required authentication scheme.", text()),
         ("X-Accel-Buffering", "`no`: a proxy should pass each event on at once.", text()),
         ("X-Content-Type-Options", "`nosniff`: the body has the type in `Content-Type`.", text()),
+        ("Content-Disposition", "The name under which to save the body.", text()),
         ("Content-Encoding", "The compression of the body.", text()),
     ]
 }
@@ -171,7 +172,8 @@ pub fn of_reply(status: u16, facts: &Facts) -> Value {
     }
     match status {
         200 if facts.live => names.push("X-Accel-Buffering"),
-        201 => names.push("Location"),
+        200 if facts.download => names.push("Content-Disposition"),
+        201 | 202 => names.push("Location"),
         401 => names.push("WWW-Authenticate"),
         409 | 429 | 503 | 504 => names.push("Retry-After"),
         _ => {}
@@ -188,6 +190,8 @@ pub struct Facts {
     pub keyed: bool,
     /// Its successful reply depends on the language.
     pub spoken: bool,
+    /// Its successful reply is a file.
+    pub download: bool,
     /// Its successful reply has an `ETag`.
     pub tagged: bool,
     /// Its successful reply is a stream of server-sent events.

@@ -58,6 +58,7 @@ fn describe_path(operation: Operation<'_>) {
         "sessions" => ("session", "ses"),
         "invitations" => ("invitation", "inv"),
         "api-keys" => ("API key", "key"),
+        "imports" => ("import", "imp"),
         "changes" => ("change", "chg"),
         _ => return,
     };

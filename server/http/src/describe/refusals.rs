@@ -4,6 +4,7 @@
 //! sees against this list.
 
 mod accounts;
+mod imports;
 
 use holdfast_contract::problem::codes::Known;
 use serde_json::{Map, Value, json};
@@ -340,6 +341,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
         groups.push(&["precondition.failed", "precondition.required"]);
     }
     groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
+    groups.extend(imports::codes(path));
     groups.extend(missing(path));
     groups.extend(own(method, path));
     let mut codes: Vec<&str> = groups.into_iter().flatten().copied().collect();
@@ -364,6 +366,7 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "sessions" => &["session.not_found"],
         "invitations" => &["invitation.not_found"],
         "api-keys" => &["api_key.not_found"],
+        "imports" => &["import.not_found"],
         "changes" => &["change.not_found"],
         _ => &["not_found"],
     })

@@ -61,3 +61,14 @@ pub fn mend(document: &mut Value) {
         body["required"] = json!(!optional);
     });
 }
+
+/// Describes a line of a file as one of the stream that needs no `seq`.
+pub fn copy_line(document: &mut Value) {
+    let schemas = &mut document["components"]["schemas"];
+    let mut line = schemas["AriLine"].clone();
+    if let Some(required) = line["required"].as_array_mut() {
+        required.retain(|name| name != "seq");
+    }
+    line["properties"]["seq"]["description"] = json!("Ignored.");
+    schemas["ImportLine"] = line;
+}

@@ -1,8 +1,8 @@
 //! The table of names that mean the same everywhere, with their descriptions and formats.
 
 use holdfast_contract::limits::{
-    EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, PAGE_MAX, PHONE_CHARS_MAX, PROBLEM_TEXT_CHARS_MAX,
-    WORD_BYTES_MAX,
+    EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, IMPORT_BYTES_MAX, PAGE_MAX, PHONE_CHARS_MAX,
+    PROBLEM_TEXT_CHARS_MAX, WORD_BYTES_MAX,
 };
 use holdfast_engine::limits::{
     ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
@@ -243,6 +243,9 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("PasswordBody.new", "The new password.", PASSWORD),
     ("ResetBody.token", "The token from the mail.", Pattern("^hfp_[0-9a-f]{80}$")),
     ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
+    ("object", "The upload's id.", Id("upl")),
+    ("UploadBody.bytes", "Its exact size.", Range(1, IMPORT_BYTES_MAX as i64)),
+    ("UploadTarget.method", "The HTTP method.", WORD),
     ("parameter.token", "The token from the mail.", Pattern("^hfi_[0-9a-f]{80}$")),
     ("TransferBody.partner", "The id of the new organisation.", Id("ptn")),
     ("ReturnBody.reason", "The reason.", Text(1, TEXT_BYTES_MAX)),

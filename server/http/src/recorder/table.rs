@@ -90,6 +90,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
     ("holdfast_invariant_refusals_total", Counter, "commands",
         "Commands refused because they found an inconsistent state, since the start, replayed \
          ones included; always a bug: run `holdfast admin verify` and report it"),
+    ("holdfast_imports_total", Counter, "imports",
+        "Imports of files that this node has ended, by result"),
     ("holdfast_leader_node", Gauge, "node id",
         "The leader as this node knows it; 0 if it knows none"),
     ("holdfast_leads", Gauge, "boolean",

@@ -1,46 +1,15 @@
 //! Issuers that others have written: moto's Cognito and oidc-provider-mock. Both sign with RS256.
 
-use std::collections::HashMap;
-use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
-
 use holdfast_server::client::{Client, Request};
 use holdfast_testkit::hotel::Hotel;
+use holdfast_testkit::outside::Running;
 use serde_json::Value;
 
 use super::{ACCEPTED, ask, open, until};
 use crate::house::{House, key, problem};
 
-/// An issuer of `tests/issuers`, as a process.
-struct Running {
-    child: Child,
-    /// Its settings and tokens, by name.
-    said: HashMap<String, String>,
-}
-
-impl Running {
-    fn start(name: &str) -> Self {
-        let mut command =
-            Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/issuers/run.sh"));
-        let child = command.arg(name).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-        let mut running = Self { child, said: HashMap::new() };
-        let mut line = String::new();
-        BufReader::new(running.child.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
-        running.said = serde_json::from_str(&line).expect("the issuer starts; see its output");
-        running
-    }
-
-    fn client(&self, house: &House, name: &str) -> Client {
-        house.anyone().with_token(&self.said[name]).unwrap()
-    }
-}
-
-impl Drop for Running {
-    fn drop(&mut self) {
-        // Both fail only if it has ended already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+fn client(issuer: &Running, house: &House, name: &str) -> Client {
+    house.anyone().with_token(&issuer.said[name]).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -61,7 +30,7 @@ async fn access_tokens_of_cognito_open_a_hotel_and_search_hold_book_and_cancel()
     problem(&ask(&house, &format!("{claims}.{signature}")).await, 401, "auth.invalid");
 
     let [guest, partner, admin] =
-        ["guest", "partner", "admin"].map(|it| cognito.client(&house, it));
+        ["guest", "partner", "admin"].map(|it| client(&cognito, &house, it));
     // Its key is known now.
     drop(cognito);
     let hotel = Hotel::open(&partner, &admin, &[2], 3).await;
@@ -88,7 +57,7 @@ async fn tokens_of_a_code_flow_share_hotels_by_their_organisation_claim() {
     let house = open(&lines, |_| {}).await;
     until(&house, &provider.said["owner"], ACCEPTED).await;
     let [owner, colleague, rival] =
-        ["owner", "colleague", "rival"].map(|it| provider.client(&house, it));
+        ["owner", "colleague", "rival"].map(|it| client(&provider, &house, it));
     let draft = format!("/v1/hotels/{}", house.hotel(&owner).await.id);
     assert_eq!(colleague.get(&draft).await.unwrap().status, 200);
     // Local subjects with the names of the owner and of the company are somebody else.

@@ -39,7 +39,9 @@ const OF_RULES: [Reading<DatedRules>; 4] = [
     }),
 ];
 
-pub(super) fn of(runs: &[Run]) -> Vec<Edit> {
+/// The fields that differ within each run.
+#[must_use]
+pub fn of(runs: &[Run]) -> Vec<Edit> {
     let mut edits = Vec::with_capacity(runs.len());
     for run in runs {
         let mut add = |term, before, after| {

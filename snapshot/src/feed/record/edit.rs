@@ -98,6 +98,14 @@ choices!(Term {
     OccupancyPrices = 16, "occupancy_prices";
 });
 
+impl Term {
+    /// As the feed shows it.
+    #[must_use]
+    pub fn name(self) -> String {
+        if let Value::Text(name) = self.show() { name } else { String::new() }
+    }
+}
+
 /// The value of such a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Setting {

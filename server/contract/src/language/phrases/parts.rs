@@ -32,6 +32,8 @@ super::phrases! {
     "session" => "เซสชัน";
     "invitation" => "คำเชิญ";
     "api key" => "คีย์";
+    "import" => "งานนำเข้า";
+    "upload" => "รายการอัปโหลด";
     "promo code" => "รหัสโปรโมชัน";
     "province" => "จังหวัด";
     "rate plan" => "แผนราคา";

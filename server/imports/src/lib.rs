@@ -1,0 +1,76 @@
+//! Imports of ARI files as replicated jobs (`docs/imports.md`, ADR 0036).
+//!
+//! Any node stores a file and queues its job; the leader runs it. Jobs are records in the registry,
+//! files and reports lie outside the log. **Invariant:** lines reach the log only together with the
+//! progress that covers them, so each is applied once, whoever continues the job.
+
+mod accept;
+mod files;
+mod job;
+#[cfg(test)]
+mod layouts;
+pub mod limits;
+mod queue;
+mod read;
+mod report;
+mod runner;
+mod stored;
+mod sweep;
+mod uploads;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use holdfast_app::{App, clock};
+use holdfast_objects::Place;
+use holdfast_objects::presign::Tokens;
+use tokio::sync::watch;
+
+pub use self::accept::{Content, Order, Source};
+use self::files::Files;
+pub use self::job::Reading;
+use self::queue::Transfers;
+
+/// The imports, as one node takes part in them.
+pub struct Imports {
+    app: App,
+    files: Files,
+    tokens: Tokens,
+    receiving: Transfers,
+    sending: Transfers,
+    /// When this process started, by the wall clock.
+    started_ms: u64,
+}
+
+impl Imports {
+    /// Files go to `store`, or without one to the `dir` of each node. `secret` signs upload URLs.
+    pub fn new(app: App, dir: PathBuf, store: Option<Place>, secret: &[u8; 32]) -> Self {
+        Self {
+            files: Files::new(app.node().clone(), dir, store),
+            app,
+            tokens: Tokens::new(secret),
+            receiving: Transfers::default(),
+            sending: Transfers::default(),
+            started_ms: clock::wall_clock_ms(),
+        }
+    }
+
+    /// Keeps files for the cluster, and runs jobs while this node leads.
+    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = self.files.keep_answering() => {}
+            () = self.keep_sweeping() => {}
+            () = self.keep_running() => {}
+        }
+    }
+
+    /// Makes sure that nothing is refused or deleted because this node lags.
+    pub async fn catch_up(&self) -> Result<(), holdfast_app::Error> {
+        if self.app.node().in_cluster() {
+            self.app.confirmed().await?;
+        }
+        Ok(())
+    }
+}

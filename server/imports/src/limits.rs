@@ -1,0 +1,63 @@
+//! The bounds of imports, their files and their reports.
+
+use std::time::Duration;
+
+/// Files of one partner that wait or are being imported. As many may be arriving at one node.
+pub const FILES_PER_PARTNER_MAX: usize = 4;
+/// The same for all partners together.
+pub const FILES_MAX: usize = 256;
+/// The bytes of those files.
+pub const FILES_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
+/// Bytes of one chunk of a stored file. Part of the format.
+pub const CHUNK_BYTES: usize = 1024 * 1024;
+/// How long one request to the object store may take, retries included.
+pub const STORE_WAIT_MAX: Duration = Duration::from_secs(20);
+/// How long it may take to receive and store a file.
+pub const RECEIVE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+
+/// Presigned uploads of one partner that are neither imported nor expired.
+pub const UPLOADS_PER_PARTNER_MAX: usize = 32;
+/// The same for all partners together.
+pub const UPLOADS_MAX: usize = 1_024;
+/// How long a presigned upload can be sent and imported, in milliseconds.
+pub const UPLOAD_MS_KEPT: u64 = 60 * 60 * 1_000;
+
+/// Jobs that take turns; at most one of each partner.
+pub const JOBS_RUNNING_MAX: usize = 4;
+/// Lines in one command of a job.
+pub const STEP_LINES_MAX: usize = 512;
+/// Nights, in all calendars, after which a command of a job takes no further line.
+pub const STEP_NIGHTS_MAX: u32 = 32_768;
+/// How often the leader looks for new jobs.
+pub const JOBS_LOOK_EVERY: Duration = Duration::from_millis(100);
+/// The pause after a job was interrupted.
+pub const IMPORT_RETRY_AFTER: Duration = Duration::from_secs(1);
+/// Age at which a job fails if its storage cannot be reached, in milliseconds.
+pub const JOB_PATIENCE_MS: u64 = 24 * 60 * 60 * 1_000;
+
+/// Rejected lines that a report lists.
+pub const REPORT_ERRORS_MAX: usize = 10_000;
+/// Bytes that are kept of the pointer and of the text of such an error.
+pub const ERROR_TEXT_BYTES_MAX: usize = 300;
+/// The size at which a report takes no further row, in bytes.
+pub const REPORT_BYTES_MAX: u64 = 32 * 1024 * 1024;
+/// Reports that one node sends at once.
+pub const REPORTS_SENT_MAX: usize = 64;
+/// Of those, to one partner.
+pub const REPORTS_SENT_PER_PARTNER_MAX: usize = 8;
+
+/// How long an ended job and its report are kept, in milliseconds.
+pub const ENDED_MS_KEPT: u64 = 7 * 24 * 60 * 60 * 1_000;
+/// Ended jobs of one partner; beyond this and the next three bounds, the oldest are forgotten.
+pub const ENDED_PER_PARTNER_MAX: usize = 256;
+/// The bytes of their reports.
+pub const ENDED_BYTES_PER_PARTNER_MAX: u64 = 128 * 1024 * 1024;
+/// Ended jobs of all partners.
+pub const ENDED_MAX: usize = 4_096;
+/// The bytes of all reports.
+pub const ENDED_BYTES_MAX: u64 = 2 * 1024 * 1024 * 1024;
+
+/// How often a node deletes chunks that nothing needs, and fetches those that it lacks.
+pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
+/// Age at which a file without a record is deleted, in milliseconds; a younger one may be arriving.
+pub const ORPHAN_MS_KEPT: u64 = 60 * 60 * 1_000;

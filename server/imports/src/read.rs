@@ -1,0 +1,93 @@
+//! A job and its report, as any node shows them.
+//!
+//! **Invariant:** another partner's job looks like none.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures_util::stream::{self, BoxStream, StreamExt};
+use holdfast_app::instant;
+use holdfast_app::principal::Principal;
+use holdfast_contract::import::{Fault, ImportView, ProgressView, ReportView, Status};
+use holdfast_contract::problem::Problem;
+use holdfast_engine::ids::ImportId;
+
+use crate::job::{Job, Page};
+use crate::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
+use crate::queue::Quota;
+use crate::{Imports, files, report};
+
+const SENT: Quota =
+    Quota { per_partner: REPORTS_SENT_PER_PARTNER_MAX, all: REPORTS_SENT_MAX, bytes: 0 };
+
+impl Imports {
+    /// With English texts.
+    pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Problem> {
+        let job = self.own_job(caller, id).await?;
+        let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
+        let (end, bytes_read) = (job.end.as_ref(), job.progress.bytes_read);
+        Ok(ImportView {
+            id: id.to_string(),
+            hotel_id: job.hotel.to_string(),
+            status: match end {
+                None if job.step == 0 => Status::Pending,
+                None => Status::Running,
+                Some(end) if end.failure.0.is_some() => Status::Failed,
+                Some(_) => Status::Done,
+            },
+            dry_run: job.dry_run,
+            created_at: instant::utc(job.created_ms),
+            ended_at: end.map(|end| instant::utc(end.at_ms)),
+            progress: ProgressView { bytes: job.file.bytes, bytes_read },
+            counts: job.progress.counts.0,
+            errors: page.errors.0,
+            failure: end.and_then(|end| end.failure.0.clone()),
+            changes_total: end.filter(|_| job.dry_run).map(|end| end.report.changes),
+            changes: job.dry_run.then_some(page.changes.0),
+            report: end.map(|end| ReportView {
+                url: format!("/v1/imports/{id}/report"),
+                truncated: end.report.is_truncated,
+                expires_at: instant::utc(end.at_ms + ENDED_MS_KEPT),
+            }),
+        })
+    }
+
+    /// The length of the report, and its bytes.
+    pub async fn report(
+        self: Arc<Self>,
+        caller: &Principal,
+        id: ImportId,
+    ) -> Result<(u64, BoxStream<'static, std::io::Result<Bytes>>), Problem> {
+        let mut job = self.own_job(caller, id).await?;
+        if job.end.is_none() {
+            self.catch_up().await?;
+            job = self.own_job(caller, id).await?;
+        }
+        let file = job.end.ok_or(Fault::NotEnded)?.report.file;
+        let transfer = self.sending.begin(&SENT, (job.share, 0))?;
+        let (mut chunks, mut start) = (file.chunks(), vec![Bytes::from(report::HEADER)]);
+        // Before the reply begins, so that a missing report gets a status.
+        if let Some(first) = chunks.next() {
+            start.push(match self.files.read(first).await {
+                Err(files::Error::Lost) => return Err(Fault::FileLost.into()),
+                read => read?,
+            });
+        }
+        let rest = stream::iter(chunks).then(move |chunk| {
+            let (imports, _until_the_end) = (Arc::clone(&self), &transfer);
+            async move { imports.files.read(chunk).await.map_err(std::io::Error::other) }
+        });
+        let bytes = report::HEADER.len() as u64 + file.bytes;
+        Ok((bytes, stream::iter(start).map(Ok).chain(rest).boxed()))
+    }
+
+    async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Problem> {
+        let is_own = |job: &Job| caller.acting().acts_for(job.partner);
+        if let Some(job) = self.app.row(id.0)?.filter(is_own) {
+            return Ok(job);
+        }
+        // Another node may have just accepted it.
+        self.catch_up().await?;
+        self.app.row(id.0)?.filter(is_own).ok_or_else(|| Problem::not_found("import"))
+    }
+}

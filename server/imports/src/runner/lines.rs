@@ -1,0 +1,77 @@
+//! Reads the file of a job in batches.
+//!
+//! **Invariant:** the same file gives the same lines in the same order on every node, so their
+//! count is a position.
+
+use std::sync::Arc;
+
+use holdfast_ari::csv::Header;
+use holdfast_ari::{Decoder, Names, Row, Step};
+use holdfast_contract::ari::Refusal;
+use tokio::task::yield_now;
+
+use crate::Imports;
+use crate::files::{Chunk, Error, Files};
+use crate::job::Job;
+use crate::limits::{STEP_LINES_MAX, STEP_NIGHTS_MAX};
+
+pub struct Lines<'a> {
+    files: &'a Files,
+    chunks: std::vec::IntoIter<Chunk>,
+    decoder: Decoder,
+    names: Names,
+    /// Lines that an earlier run has dealt with.
+    to_skip: u64,
+    pub bytes_read: u64,
+    /// How the file ended, once it has.
+    pub end: Option<Result<(), Refusal>>,
+}
+
+impl<'a> Lines<'a> {
+    /// Those after the job's position.
+    pub fn of(imports: &'a Imports, job: &Job) -> Self {
+        let reader = imports.app.reader().clone();
+        Self {
+            files: &imports.files,
+            chunks: job.file.chunks().collect::<Vec<_>>().into_iter(),
+            decoder: Decoder::new(job.options()),
+            names: Names { reader, partner: job.partner, hotel: Some(job.hotel) },
+            to_skip: job.progress.counts.0.lines + job.progress.unsettled.len() as u64,
+            bytes_read: 0,
+            end: None,
+        }
+    }
+
+    pub fn header(&self) -> Option<Arc<Header>> {
+        self.decoder.header().cloned()
+    }
+
+    /// The lines of one command.
+    pub async fn batch(&mut self) -> Result<Vec<Row>, Error> {
+        let (mut rows, mut nights) = (Vec::new(), 0);
+        while self.end.is_none() && rows.len() < STEP_LINES_MAX && nights < STEP_NIGHTS_MAX {
+            match self.decoder.step() {
+                Step::Line(_) if self.to_skip > 0 => self.to_skip -= 1,
+                Step::Line(mut parsed) => {
+                    // Their order in the file counts.
+                    parsed.seq = None;
+                    let row = self.names.row(&parsed);
+                    nights += row.line.as_ref().map_or(0, |line| line.nights);
+                    rows.push(row);
+                }
+                Step::Pause => yield_now().await,
+                Step::NeedInput => match self.chunks.next() {
+                    Some(chunk) => {
+                        let bytes = self.files.read(chunk).await?;
+                        self.bytes_read += bytes.len() as u64;
+                        self.decoder.push(bytes);
+                    }
+                    None => self.decoder.finish(),
+                },
+                Step::End => self.end = Some(Ok(())),
+                Step::Broken(why) => self.end = Some(Err(why)),
+            }
+        }
+        Ok(rows)
+    }
+}

@@ -1,0 +1,118 @@
+//! Presigned uploads: to the object store, or without one to any node.
+//!
+//! **Invariant:** an object is found only through its record, which names its partner and its
+//! size. No client ever chooses a name in the store.
+
+use std::time::Duration;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_app::principal::Principal;
+use holdfast_app::{Done, instant};
+use holdfast_contract::import::{Fault, UploadBody, UploadTarget, UploadView};
+use holdfast_contract::problem::Problem;
+use holdfast_engine::Idempotency;
+use holdfast_engine::ids::{PartnerId, UploadId};
+
+use crate::files::{self, Files, in_time};
+use crate::limits::{UPLOAD_MS_KEPT, UPLOADS_MAX, UPLOADS_PER_PARTNER_MAX};
+use crate::queue::{Queue, Quota, Upload, share_of};
+use crate::stored::Json;
+use crate::{Content, Imports};
+
+pub const FOLDER: &str = "uploads";
+const UPLOADS: Quota = Quota { per_partner: UPLOADS_PER_PARTNER_MAX, all: UPLOADS_MAX, bytes: 0 };
+
+impl Imports {
+    /// Opens an upload. Without a store, its URL is `own_url` followed by a token.
+    pub async fn presign(
+        &self,
+        (principal, partner): (&Principal, PartnerId),
+        asked: UploadBody,
+        own_url: &str,
+        key: Idempotency,
+    ) -> Result<Done<UploadView>, Problem> {
+        let upload = Upload {
+            id: UploadId(self.app.mint(0)),
+            partner,
+            share: share_of(&self.app, partner),
+            file_type: Json(asked.content_type),
+            bytes: asked.bytes,
+            expires_ms: self.app.now_ms() + UPLOAD_MS_KEPT,
+            file: None,
+        };
+        self.catch_up().await?;
+        let opened = self.app.on_behalf_of(principal).transact(Some(key), |transaction| {
+            transaction.answer(&(&upload, own_url));
+            Queue::change(transaction, &self.app, |queue| {
+                UPLOADS.check(queue.uploads.iter().map(|it| (it.share, 0)), (upload.share, 0))?;
+                queue.uploads.push(upload.clone());
+                Ok::<_, Problem>(())
+            })
+        });
+        let done: Done<(Upload, String)> = opened.await?.answer()?;
+        let (Upload { id, expires_ms, .. }, own_url) = done.made.clone();
+        let url = match &self.files {
+            Files::Disks(_) => own_url + &self.tokens.sign(id.0),
+            Files::Store(place) => {
+                let valid = Duration::from_millis(expires_ms.since(self.app.now_ms()));
+                in_time(place.presign(&name(id), valid)).await?
+            }
+        };
+        let (upload, expires_at) = (UploadTarget::put(url, asked), instant::utc(expires_ms));
+        Ok(done.with(UploadView { object: id.to_string(), upload, expires_at }))
+    }
+
+    /// Takes what is sent to a node's own URL, in place of what was sent before. Poll it to its end.
+    pub async fn put(&self, token: &str, content: Content<'_>) -> Result<Done<()>, Problem> {
+        let id = UploadId(self.tokens.verify(token).ok_or(Fault::UploadUnknown)?);
+        self.catch_up().await?;
+        let mut queue = Queue::of(&self.app)?;
+        let Upload { share, bytes, .. } = queue.take_upload(id)?;
+        queue.check_room(share, bytes)?;
+        let received = self.receive(share, content, Some(bytes)).await?;
+        let file = Some(received.file);
+        let recorded = self.app.transact(|transaction| {
+            Queue::change(transaction, &self.app, |queue| {
+                let before = queue.take_upload(id)?;
+                queue.check_room(share, bytes)?;
+                queue.uploads.push(Upload { file, ..before.clone() });
+                Ok(before)
+            })
+        });
+        let done = self.keep_if_recorded(received, recorded.await).await?;
+        self.discard_upload(&done.made).await;
+        Ok(done.with(()))
+    }
+
+    /// What was uploaded.
+    pub(crate) async fn uploaded(&self, upload: &Upload) -> Result<Content<'_>, Problem> {
+        let worded = |error| match error {
+            files::Error::Lost => Problem::from(Fault::UploadMissing),
+            error => error.into(),
+        };
+        let pieces = match &self.files {
+            Files::Store(place) => {
+                let pieces = in_time(place.stream(&name(upload.id))).await.map_err(worded)?;
+                pieces.err_into().boxed()
+            }
+            Files::Disks(disks) => {
+                let chunks = upload.file.ok_or(Fault::UploadMissing)?.chunks();
+                stream::iter(chunks).then(|chunk| disks.read(chunk)).boxed()
+            }
+        };
+        Ok(Content { pieces: pieces.map_err(worded).boxed(), announced: None })
+    }
+
+    pub(crate) async fn discard_upload(&self, upload: &Upload) {
+        if let Some(file) = upload.file {
+            self.files.discard(file).await;
+        } else if let Files::Store(place) = &self.files {
+            // If this fails, a sweep deletes it.
+            let _ = in_time(place.remove(&name(upload.id))).await;
+        }
+    }
+}
+
+pub fn name(id: UploadId) -> String {
+    format!("{FOLDER}/{id}")
+}

@@ -31,16 +31,19 @@ fn world() -> World {
     World::open(5).0
 }
 
-/// The paragraphs of a file with real ids, each also as Windows would save it.
-pub fn seeds(file: &str) -> Vec<Vec<u8>> {
+/// Replaces placeholders with the ids and the version of the hotel.
+pub fn with_ids(text: &str) -> String {
     let reader = &NAMES.reader;
-    let file = file
-        .replace("HOTEL", &reader.hotel(HotelIx(0)).expect("added").id.to_string())
+    text.replace("HOTEL", &reader.hotel(HotelIx(0)).expect("added").id.to_string())
         .replace("ROOM_TYPE", &reader.room_type(RoomTypeIx(0)).expect("added").id.to_string())
         .replace("RATE_PLAN", &reader.rate_plan(RatePlanIx(0)).expect("added").id.to_string())
-        .replace("VERSION", &position_text(reader.applied_index()));
+        .replace("VERSION", &position_text(reader.applied_index()))
+}
+
+/// The paragraphs of a file with real ids, each also as Windows would save it.
+pub fn seeds(file: &str) -> Vec<Vec<u8>> {
     let both = |text: &str| [text.to_owned(), format!("\u{feff}{text}\n").replace('\n', "\r\n")];
-    file.split("\n\n").flat_map(both).map(Vec::from).collect()
+    with_ids(file).split("\n\n").flat_map(both).map(Vec::from).collect()
 }
 
 /// All that the decoder made of an input.

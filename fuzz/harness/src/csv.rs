@@ -1,4 +1,5 @@
-//! ARI lines as CSV. The input is a file, whose length chooses what `?dates=` says.
+//! ARI lines as CSV. The input is a file, whose length chooses what `?dates=` says. An input
+//! without a line feed is one price, because mutations of a whole file seldom hit one.
 //!
 //! A price is what another parser of CSV and of numbers finds in its cell. Declaring the order of
 //! dates may refuse a row that needed no declaration, but never gives it another meaning.
@@ -14,10 +15,19 @@ use crate::target::{MIB, Target};
 pub const TARGET: Target = Target { name: "csv", seeds, check, memory_max: 32 * MIB };
 
 fn seeds() -> Vec<Vec<u8>> {
-    ari::seeds(include_str!("../../seeds/csv.txt"))
+    let prices = ["1500", "1500.50", "990,00"].map(Vec::from);
+    [ari::seeds(include_str!("../../seeds/csv.txt")), prices.into()].concat()
 }
 
 fn check(input: &[u8]) -> bool {
+    if input.contains(&b'\n') {
+        return check_file(input);
+    }
+    let before = "room_type;rate_plan;from;to;price\nROOM_TYPE;RATE_PLAN;2026-12-01;2026-12-01;";
+    check_file(&[ari::with_ids(before).as_bytes(), input].concat())
+}
+
+fn check_file(input: &[u8]) -> bool {
     let currency = Some(Currency(*b"THB"));
     let options = Options { format: Format::Csv, currency, bounds: BOUNDS, ..Options::default() };
     let decoded = ari::decode(options, input);

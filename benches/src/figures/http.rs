@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
+use holdfast_engine::Night;
 use holdfast_replication::{Node, Options};
 use holdfast_server::auth::Keys;
 use holdfast_server::data_dir::DataDir;
@@ -51,12 +52,20 @@ impl Door {
         scratch: &Path,
         start: impl FnOnce(&Path) -> anyhow::Result<Child>,
     ) -> anyhow::Result<Self> {
+        Self::with_world(scratch, search::world, start)
+    }
+
+    fn with_world(
+        scratch: &Path,
+        world: fn(Night) -> World,
+        start: impl FnOnce(&Path) -> anyhow::Result<Child>,
+    ) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
         let (world, keys) = runtime.block_on(async {
             let data_dir = DataDir::open(dir.path())?;
             let node = Node::open(Options::alone(data_dir.log_dir())).await?;
-            let world = search::world(durable::world_of(&node).first);
+            let world = world(durable::world_of(&node).first);
             durable::load(&node, world).await?;
             node.shutdown().await;
             let keys = Keys::new(&data_dir.identity().cluster_id, &data_dir.secrets().signing_seed);

@@ -12,9 +12,11 @@ use memchr::memmem;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::TcpStream;
+use tokio::runtime::{Builder, Runtime};
 
-use super::{CONNECTIONS, Door, Load, Measured};
+use super::{CONNECTIONS, Door, Load, Measured, reserve_mib};
 use crate::aims;
+use crate::child::Child;
 use crate::figures::Scale;
 use crate::guests::holder;
 use crate::http_load::{Maker, Pace};
@@ -38,26 +40,15 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     ));
     let files = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
-    let door = Door::open(scratch, 0)?;
-    let runtime =
-        tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
-    let (tell, heard) = mpsc::channel();
-    let (mut hotels, mut before) = (Vec::new(), None);
-    for hotel in (0..door.world.hotels).cycle().take(wanted) {
-        let hotel = HotelId(World::hotel_id(HotelIx(hotel)));
-        let Some(stream) = runtime.block_on(open(door.server.address, hotel))? else { break };
-        // After the first reply, when the server's start is over.
-        before.get_or_insert_with(|| resident_bytes_of(door.server.id()));
+    let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
+    memory(scratch, &runtime, wanted)?;
+
+    let door = Door::open(scratch, reserve_mib(scale))?;
+    let ((tell, heard), mut hotels) = (mpsc::channel(), Vec::new());
+    for (hotel, stream) in runtime.block_on(open_all(&door, wanted))? {
         runtime.spawn(listen(stream, hotels.len(), tell.clone()));
         hotels.push(hotel);
     }
-    let before = before.context("the server takes no listener")?;
-    let each = resident_bytes_of(door.server.id()).saturating_sub(before) / hotels.len();
-    let remark = if hotels.len() < wanted { "all that the limit of open files allows" } else { "" };
-    row("idle listeners", &hotels.len().to_string(), remark);
-    row("resident bytes of each", &big(each as f64), "");
-    aims::LISTENERS_MB.measured((each * LISTENERS) as f64 / 1e6);
-
     let sent = hold(&door, per_s, Load::holds(scale).time)?;
     let due = hotels.iter().map(|hotel| sent.get(hotel).map_or(&[][..], Vec::as_slice).iter());
     let (mut due, mut delays) = (due.collect::<Vec<_>>(), Latencies::new());
@@ -68,6 +59,35 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     row("events received", &big(delays.count() as f64), &delays.summary());
     aims::LISTENER_DELAY.measured(delays.at(0.99).as_secs_f64() * 1e3);
     Ok(())
+}
+
+/// With few hotels: what the replay of a large world frees would hide the listeners' memory.
+fn memory(scratch: &Path, runtime: &Runtime, wanted: usize) -> anyhow::Result<()> {
+    let door =
+        Door::with_world(scratch, |first| World::of(10, first), |dir| Child::server(dir, 0))?;
+    // With the first reply, the server's start is over.
+    runtime.block_on(open_all(&door, 1))?;
+    let before = resident_bytes_of(door.server.id());
+    let streams = runtime.block_on(open_all(&door, wanted))?;
+    let grown = resident_bytes_of(door.server.id()).saturating_sub(before);
+    let each = grown.checked_div(streams.len()).context("the server takes no listener")?;
+    let remark =
+        if streams.len() < wanted { "all that the limit of open files allows" } else { "" };
+    row("idle listeners", &streams.len().to_string(), remark);
+    row("resident bytes of each", &big(each as f64), "without the kernel's sockets");
+    aims::LISTENERS_MB.measured((each * LISTENERS) as f64 / 1e6);
+    Ok(())
+}
+
+/// As many streams as are wanted and the server takes, for one hotel after the other.
+async fn open_all(door: &Door, wanted: usize) -> anyhow::Result<Vec<(HotelId, Stream)>> {
+    let mut streams = Vec::new();
+    for hotel in (0..door.world.hotels).cycle().take(wanted) {
+        let hotel = HotelId(World::hotel_id(HotelIx(hotel)));
+        let Some(stream) = open(door.server.address, hotel).await? else { break };
+        streams.push((hotel, stream));
+    }
+    Ok(streams)
 }
 
 /// A stream that has got its snapshot; `None` if the server takes no more.

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use comfy_table::ContentArrangement;
 use holdfast_contract::ari::Refusal;
 use serde::Serialize;
 
@@ -41,6 +42,8 @@ impl fmt::Display for Faults {
             return Ok(());
         }
         let mut rows = table(&["line", "field", "code", "detail"], usize::MAX);
+        // A detail may be wider than the terminal.
+        rows.set_content_arrangement(ContentArrangement::Dynamic);
         for Fault { line, code, pointer, detail, .. } in &self.errors {
             let cells = [&line.to_string(), pointer.trim_start_matches('/'), code, detail];
             // They may quote the file, which must not control the terminal.

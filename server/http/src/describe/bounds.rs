@@ -30,6 +30,8 @@ const WIDTHS: [(&str, i64, u64); 8] = [
 /// Maximum items of a list, by `Type.field` or by `field`. Lists that requests may send longer than
 /// that are not here.
 const LISTS: &[(&str, usize)] = &[
+    // One for each currency; ISO 4217 numbers them with three digits.
+    ("AriCounts.prices", 1_000),
     ("BlockLineView.nights", BLOCK_NIGHTS_MAX as usize),
     ("CalendarView.days", CALENDAR_DAYS_MAX as usize),
     // The runs of three calendars, each with fewer than eight fields on average.

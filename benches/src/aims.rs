@@ -33,6 +33,15 @@ pub const SIGN_INS: Aim = Aim("sign-ins per second and core", AtLeast(15.0));
 pub const BESIDE_SIGN_INS: Aim = Aim("hold p99 beside 5 sign-ins/s ÷ without", AtMost(2.0));
 pub const LISTENERS_MB: Aim = Aim("10,000 idle listeners, MB", AtMost(200.0));
 pub const LISTENER_DELAY: Aim = Aim("from a hold to its listener, p99, ms", AtMost(20.0));
+pub const ARI_LINES: Aim = Aim("single-night lines/s in one stream", AtLeast(450e3));
+pub const ARI_RANGES: Aim = Aim("room-nights/s as ranges of a year", AtLeast(30e6));
+pub const ARI_CSV: Aim = Aim("CSV ÷ NDJSON", AtLeast(0.7));
+pub const ARI_POSTGRES: [Aim; 2] =
+    [Aim("lines ÷ PostgreSQL", AtLeast(4.0)), Aim("ranges ÷ PostgreSQL", AtLeast(250.0))];
+pub const ARI_REDIS: [Aim; 2] =
+    [Aim("lines ÷ Redis", AtLeast(1.4)), Aim("ranges ÷ Redis", AtLeast(90.0))];
+pub const ARI_MEMORY: Aim = Aim("growth during a long upload, MiB", AtMost(64.0));
+pub const BESIDE_UPLOAD: Aim = Aim("hold p99 beside an upload ÷ without", AtMost(3.0));
 pub const REDIS_ALWAYS: Aim = Aim("hold over HTTP ÷ Redis, fsync always", AtLeast(2.7));
 pub const REDIS_EVERYSEC: Aim = Aim("hold over HTTP ÷ Redis, fsync everysec", AtLeast(2.2));
 pub const POSTGRES: Aim = Aim("hold over HTTP ÷ PostgreSQL function", AtLeast(5.5));

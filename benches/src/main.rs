@@ -64,6 +64,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
             http-holds, http-mixed, http-search, http-cluster
   traces    processor time of a hold through the door, with 1 % of the requests traced and with none
   overload  three times more searches than one core can answer, and bookings meanwhile
+  ari       the bulk stream beside PostgreSQL and Redis, its memory, and holds beside it
   sign-ins  sign-ins a second, and holds beside them
   listeners memory of 10,000 idle availability streams, and how soon they see a change
   reads     searches a second that a follower and a learner add, each node with a share of a core
@@ -100,6 +101,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "http-cluster",
         "traces",
         "overload",
+        "ari",
         "sign-ins",
         "listeners",
         "reads",
@@ -250,6 +252,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "traces" => figures::http::traces::run(scale, scratch)?,
         "overload" => figures::overload::run(scale, scratch)?,
         "listeners" => figures::http::listeners::run(scale, scratch)?,
+        "ari" => figures::http::ari::run(scale, scratch)?,
         "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,

@@ -8,6 +8,8 @@ use std::sync::{Mutex, PoisonError};
 
 use holdfast_server::auth::{Keys, Role};
 
+/// The subject of the partner whose hotels a door has.
+pub const PARTNER: &str = "benches";
 const TTL_S: u64 = 86_400;
 
 /// Gives each token out once, and each is of another guest.
@@ -38,6 +40,10 @@ impl Tokens {
     /// The token of the guest with this name.
     pub fn of(&self, subject: &str) -> String {
         self.keys.mint(Role::Guest, subject, TTL_S).expect("a short name")
+    }
+
+    pub fn of_partner(&self) -> String {
+        self.keys.mint(Role::Partner, PARTNER, TTL_S).expect("a short name")
     }
 
     fn sign(&self) -> String {

@@ -27,6 +27,8 @@ const ADMIN: Principal = Principal::Admin(1);
 /// The size of a marketplace.
 #[derive(Debug, Clone, Copy)]
 pub struct World {
+    /// The owner of all hotels.
+    pub partner: u128,
     pub hotels: u32,
     pub room_types: u32,
     pub rate_plans: u32,
@@ -51,6 +53,7 @@ impl World {
     /// A marketplace of `hotels` hotels with five room types and one plan each, on sale for a year.
     pub const fn of(hotels: u32, first: Night) -> Self {
         Self {
+            partner: PARTNER,
             hotels,
             room_types: 5,
             rate_plans: 1,
@@ -70,7 +73,7 @@ impl World {
             quota: holdfast_engine::command::genesis::Quota::default(),
         });
         let partner =
-            Verb::AddPartner(AddPartner { id: PartnerId(PARTNER), name: "Benches".into() });
+            Verb::AddPartner(AddPartner { id: PartnerId(self.partner), name: "Benches".into() });
         let head = vec![Command::plain(genesis), Command::plain(partner)];
         std::iter::once(head).chain((0..self.hotels).map(move |hotel| self.hotel(hotel)))
     }
@@ -92,12 +95,12 @@ impl World {
     }
 
     fn hotel(self, hotel: u32) -> Vec<Command> {
-        let principal = Principal::Partner(PARTNER);
+        let principal = Principal::Partner(self.partner);
         let ix = HotelIx(hotel);
         let mut verbs = vec![
             Verb::AddHotel(AddHotel {
                 id: HotelId(Self::hotel_id(ix)),
-                partner: PartnerId(PARTNER),
+                partner: PartnerId(self.partner),
                 draft: self.draft(hotel),
             }),
             Verb::SetHotelStatus(SetHotelStatus {
@@ -157,7 +160,7 @@ impl World {
         }
         verbs.push(Verb::Allot(Allot {
             principal,
-            partner: PartnerId(PARTNER),
+            partner: PartnerId(self.partner),
             source: "benches-world".into(),
             lines,
         }));
@@ -284,7 +287,7 @@ impl Requests {
         let principal = match &verb {
             Verb::Hold(hold) => hold.principal,
             Verb::Confirm(confirm) => confirm.principal,
-            _ => Principal::Partner(PARTNER),
+            _ => Principal::Partner(self.world.partner),
         };
         let idempotency = Idempotency::of(principal, self.dice.wide(), self.dice.wide());
         Command::keyed(idempotency, verb)

@@ -2,6 +2,7 @@
 //!
 //! This file has what they share: a server with a world, its floor, and one measured load.
 
+pub mod ari;
 pub mod cluster;
 pub mod holds;
 pub mod listeners;
@@ -18,7 +19,7 @@ use std::time::Duration;
 use anyhow::ensure;
 use holdfast_engine::Night;
 use holdfast_replication::{Node, Options};
-use holdfast_server::auth::Keys;
+use holdfast_server::auth::{Keys, org_of};
 use holdfast_server::data_dir::DataDir;
 
 use super::{Scale, durable, search};
@@ -28,7 +29,7 @@ use crate::guests::{Guest, Place, Then, What, guests, holder};
 use crate::http_load::{Done, Maker, Pace, Wire, load};
 use crate::machine::available_mib;
 use crate::report::{per_s, row};
-use crate::tokens::Tokens;
+use crate::tokens::{PARTNER, Tokens};
 use crate::world::World;
 
 pub const CONNECTIONS: usize = 64;
@@ -66,6 +67,7 @@ impl Door {
             let data_dir = DataDir::open(dir.path())?;
             let node = Node::open(Options::alone(data_dir.log_dir())).await?;
             let world = world(durable::world_of(&node).first);
+            let world = World { partner: org_of(PARTNER).0, ..world };
             durable::load(&node, world).await?;
             node.shutdown().await;
             let keys = Keys::new(&data_dir.identity().cluster_id, &data_dir.secrets().signing_seed);
@@ -143,6 +145,18 @@ impl Load {
             Vec::from_iter((self.what == What::TooMuch).then(|| (409, latencies.count())));
         ensure!(*failed == refused, "unsuccessful replies, by status: {failed:?}");
         Ok(measured)
+    }
+
+    /// Runs it, prints its row, and returns its p99 in seconds.
+    fn p99_s(
+        self,
+        server: &Child,
+        place: &Place,
+        (round, name): (u32, &str),
+    ) -> anyhow::Result<f64> {
+        let measured = self.run(server, place)?;
+        measured.show(round, name);
+        Ok(measured.done.latencies.at(0.99).as_secs_f64())
     }
 }
 

@@ -14,7 +14,7 @@ use anyhow::{Context, ensure};
 use tokio::task::JoinSet;
 use tokio_postgres::{Client, NoTls, Statement};
 
-use super::{Account, Peer};
+use super::{Account, Peer, Year};
 use crate::dice::Dice;
 use crate::report::Latencies;
 use crate::stopwatch::{now, rate};
@@ -152,6 +152,27 @@ impl Postgres {
         // It ends with its client, which also reports its error.
         tokio::spawn(connection);
         Ok(client)
+    }
+
+    /// Writes a year in one transaction, from a file that the server reads itself.
+    pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
+        let (client, file) = (self.connect().await?, self.path("year.tsv"));
+        std::fs::write(&file, year.rows().map(|row| row.join("\t") + "\n").collect::<String>())?;
+        let start = now();
+        client
+            .batch_execute(&format!(
+                "SET temp_buffers = '256MB';
+             CREATE TEMPORARY TABLE staging (room_type int, night int, allotment int, price bigint);
+             COPY staging FROM '{file}';
+             INSERT INTO inventory SELECT room_type, night, allotment, 0, 0, price FROM staging
+             ON CONFLICT (room_type, night)
+             DO UPDATE SET allotment = excluded.allotment, price = excluded.price"
+            ))
+            .await?;
+        let time = start.elapsed();
+        // Otherwise it would run by itself during the next measurement.
+        client.batch_execute("VACUUM ANALYZE inventory").await?;
+        Ok(time)
     }
 
     /// Holds from this many connections, each waiting for its answer before it continues.

@@ -12,7 +12,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufStream};
 use tokio::net::UnixStream;
 use tokio::task::JoinSet;
 
-use super::Peer;
+use super::{Peer, Year};
 use crate::dice::Dice;
 use crate::report::Latencies;
 use crate::stopwatch::{now, rate};
@@ -33,6 +33,9 @@ const SCRIPT: &str = "
     redis.call('ZADD', KEYS[5], ARGV[5], ARGV[1])
     redis.call('SET', KEYS[1], ARGV[1], 'EX', 86400)
     return ARGV[1]";
+
+/// KEYS: nights of the room type. ARGV: night, allotment, price. It checks nothing.
+const WRITE_SCRIPT: &str = "return redis.call('HSET', KEYS[1], ARGV[1], ARGV[2] .. ' ' .. ARGV[3])";
 
 /// Nothing forks during a load: the file is never rewritten, and there are no snapshots.
 /// A year of nights would otherwise be one packed list, which every access scans.
@@ -100,6 +103,23 @@ impl Redis {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         Ok(redis)
+    }
+
+    /// Writes a year with a call for each night, without waiting for answers in between.
+    pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
+        let mut stream = BufStream::new(UnixStream::connect(self.dir.path().join("socket")).await?);
+        let script = ask(&mut stream, &["SCRIPT", "LOAD", WRITE_SCRIPT]).await?;
+        let call = |[room_type, night, rooms, price]: [String; 4]| {
+            request(&["EVALSHA", &script, "1", &room_type, &night, &rooms, &price])
+        };
+        let calls: String = year.rows().map(call).collect();
+        // Each is `:0` or `:1` and the end of a line.
+        let mut answers = vec![0; usize::try_from(year.nights())? * 4];
+        let ((mut reader, mut writer), start) = (stream.into_inner().into_split(), now());
+        tokio::try_join!(writer.write_all(calls.as_bytes()), reader.read_exact(&mut answers))?;
+        let time = start.elapsed();
+        ensure!(answers.chunks(4).all(|answer| answer[0] == b':'), "redis refused a night");
+        Ok(time)
     }
 
     /// Holds from this many connections, each waiting for its answer before it continues.
@@ -188,13 +208,14 @@ impl Caller {
     }
 }
 
+fn request(words: &[&str]) -> String {
+    let each = words.iter().map(|word| format!("${}\r\n{word}\r\n", word.len()));
+    format!("*{}\r\n{}", words.len(), each.collect::<String>())
+}
+
 /// One command and its reply, which must be a bulk string.
 async fn ask(stream: &mut BufStream<UnixStream>, words: &[&str]) -> anyhow::Result<String> {
-    let mut request = format!("*{}\r\n", words.len());
-    for word in words {
-        request.push_str(&format!("${}\r\n{word}\r\n", word.len()));
-    }
-    stream.write_all(request.as_bytes()).await?;
+    stream.write_all(request(words).as_bytes()).await?;
     stream.flush().await?;
     let mut line = String::new();
     stream.read_line(&mut line).await?;

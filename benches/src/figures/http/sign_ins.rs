@@ -40,11 +40,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         let alone = Measured::of(server, makers, Pace::Closed, peak.time)?;
         ensure!(alone.done.failed.is_empty(), "refused: {:?}", alone.done.failed);
         let alone = alone.show(round, "sign-ins alone");
-        let p99_s = |name| {
-            let measured = half.run(server, &place)?;
-            measured.show(round, name);
-            anyhow::Ok(measured.done.latencies.at(0.99).as_secs_f64())
-        };
+        let p99_s = |name| half.p99_s(server, &place, (round, name));
         let without = p99_s("holds alone")?;
         // Now, so that both loads begin together.
         place.prepare(peak.time);

@@ -70,7 +70,7 @@ pub const CLOCK_AHEAD_MS_MAX: u64 = 366 * 24 * 3_600 * 1_000;
 pub const CLOCK_SKEW_ALARM_MS: u64 = 1_000;
 
 /// Bytes of the newest written entries that stay in memory, for apply and replication.
-pub const TAIL_BYTES_MAX: usize = 64 * 1024 * 1024;
+pub const TAIL_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Bytes that one read of the log returns at most, but always at least one entry.
 pub const READ_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Requests that the WAL thread writes with one sync.
@@ -83,9 +83,16 @@ pub const WAL_INLINE_BYTES_MAX: usize = 32 * 1024;
 /// Requests that may wait for the WAL thread. The limit of entries in flight is reached before.
 pub const WAL_QUEUE_MAX: usize = 65_536;
 /// Bytes of one RocksDB write buffer.
-pub const WRITE_BUFFER_BYTES: usize = 64 * 1024 * 1024;
+pub const WRITE_BUFFER_BYTES: usize = 8 * 1024 * 1024;
 /// RocksDB write buffers, including those that are being flushed.
-pub const WRITE_BUFFERS: i32 = 4;
+pub const WRITE_BUFFERS: i32 = 8;
+/// Flushed files of the log at which RocksDB compacts them. Each has the commit position, so it
+/// overlaps all older files, and a compaction rewrites those too. At twice as many, writes slow down.
+pub const LOG_FLUSHED_FILES: i32 = 32;
+/// Flushed files of the log at which writes wait for a compaction.
+pub const LOG_FLUSHED_FILES_MAX: i32 = 80;
+/// Bytes of a file that RocksDB makes by compacting the log.
+pub const LOG_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// Bytes of WAL files after which RocksDB flushes what they hold.
 pub const WAL_FILES_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// WAL files kept for reuse.

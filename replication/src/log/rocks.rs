@@ -14,8 +14,9 @@ use rocksdb::{
 pub(crate) use rocksdb::{DB, DBRawIterator, Error, WriteBatch};
 
 use crate::limits::{
-    ARCHIVE_BUFFER_BYTES, ARCHIVE_FILES_OPEN_MAX, ARCHIVE_FILTER_BITS, LOG_FILES_OPEN_MAX,
-    WAL_FILES_BYTES_MAX, WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS,
+    ARCHIVE_BUFFER_BYTES, ARCHIVE_FILES_OPEN_MAX, ARCHIVE_FILTER_BITS, LOG_FILE_BYTES,
+    LOG_FILES_OPEN_MAX, LOG_FLUSHED_FILES, LOG_FLUSHED_FILES_MAX, WAL_FILES_BYTES_MAX,
+    WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS,
 };
 
 /// The file that RocksDB writes last when it creates a database, and reads first.
@@ -72,7 +73,10 @@ fn options(strict: bool) -> Options {
     // the page cache.
     options.set_compression_type(DBCompressionType::None);
     options.set_compaction_style(DBCompactionStyle::Level);
-    options.set_target_file_size_base(WRITE_BUFFER_BYTES as u64);
+    options.set_level_zero_file_num_compaction_trigger(LOG_FLUSHED_FILES);
+    options.set_level_zero_slowdown_writes_trigger(2 * LOG_FLUSHED_FILES);
+    options.set_level_zero_stop_writes_trigger(LOG_FLUSHED_FILES_MAX);
+    options.set_target_file_size_base(LOG_FILE_BYTES);
     options.set_max_open_files(LOG_FILES_OPEN_MAX);
     options.set_max_background_jobs(2);
     options.set_keep_log_file_num(4);

@@ -34,8 +34,14 @@ const SCRIPT: &str = "
     redis.call('SET', KEYS[1], ARGV[1], 'EX', 86400)
     return ARGV[1]";
 
-/// KEYS: nights of the room type. ARGV: night, allotment, price. It checks nothing.
-const WRITE_SCRIPT: &str = "return redis.call('HSET', KEYS[1], ARGV[1], ARGV[2] .. ' ' .. ARGV[3])";
+/// ARGV: room type, night, allotment and price, for each night. It checks nothing.
+const WRITE_SCRIPT: &str = "
+    for at = 1, #ARGV, 4 do
+        redis.call('HSET', ARGV[at], ARGV[at + 1], ARGV[at + 2] .. ' ' .. ARGV[at + 3])
+    end
+    return 1";
+/// With a call for each night, Redis is several times slower.
+const NIGHTS_PER_CALL: usize = 100;
 
 /// Nothing forks during a load: the file is never rewritten, and there are no snapshots.
 /// A year of nights would otherwise be one packed list, which every access scans.
@@ -105,16 +111,17 @@ impl Redis {
         Ok(redis)
     }
 
-    /// Writes a year with a call for each night, without waiting for answers in between.
+    /// Writes a year without waiting for answers in between.
     pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
         let mut stream = BufStream::new(UnixStream::connect(self.dir.path().join("socket")).await?);
         let script = ask(&mut stream, &["SCRIPT", "LOAD", WRITE_SCRIPT]).await?;
-        let call = |[room_type, night, rooms, price]: [String; 4]| {
-            request(&["EVALSHA", &script, "1", &room_type, &night, &rooms, &price])
+        let call = |rows: &[[String; 4]]| {
+            let values = rows.as_flattened().iter().map(String::as_str);
+            request(&["EVALSHA", &script, "0"].into_iter().chain(values).collect::<Vec<_>>())
         };
-        let calls: String = year.rows().map(call).collect();
-        // Each is `:0` or `:1` and the end of a line.
-        let mut answers = vec![0; usize::try_from(year.nights())? * 4];
+        let calls: Vec<_> = Vec::from_iter(year.rows()).chunks(NIGHTS_PER_CALL).map(call).collect();
+        // Each answer is `:1` and the end of a line.
+        let (mut answers, calls) = (vec![0; calls.len() * 4], calls.concat());
         let ((mut reader, mut writer), start) = (stream.into_inner().into_split(), now());
         tokio::try_join!(writer.write_all(calls.as_bytes()), reader.read_exact(&mut answers))?;
         let time = start.elapsed();

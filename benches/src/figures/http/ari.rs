@@ -33,7 +33,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title("ari", Includes::Http,
         "Allotment and price of a million room-nights, all of them changed, over one connection, on disk before
          they are answered. Holdfast: a result for each line, change feed and audit trail included. PostgreSQL:
-         COPY into a temporary table and one upsert. Redis: pipelined Lua, a call for each night, fsync always.",
+         COPY into a temporary table and one upsert. Redis: pipelined Lua, 100 nights a call, fsync always.",
     );
     let door = Door::open(scratch, 0)?;
     let mut partner = Partner::new(&door, u32::try_from(scale.of(ROOM_TYPES))?);

@@ -77,6 +77,12 @@ impl Change {
             || self.clear.0 != 0
     }
 
+    /// The prices that it writes: of a night, and by number of adults.
+    pub fn prices(&self) -> impl Iterator<Item = Amount> {
+        let by_adults = self.occupancy.iter().flat_map(|prices| prices.pairs().map(|pair| pair.1));
+        self.price.into_iter().chain(by_adults)
+    }
+
     /// Whether it changes a plan's overlay.
     #[must_use]
     pub const fn needs_overlay(&self) -> bool {

@@ -110,21 +110,15 @@ impl FromStr for Night {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
-        let mut parts = text.split('-');
-        let (Some(year), Some(month), Some(day), None) =
-            (parts.next(), parts.next(), parts.next(), parts.next())
-        else {
+        let &[y1, y2, y3, y4, b'-', m1, m2, b'-', d1, d2] = text.as_bytes() else {
             return Err(Error::Form);
         };
-        let digits = |part: &str, length: usize| {
-            (part.len() == length && part.bytes().all(|byte| byte.is_ascii_digit()))
-                .then(|| part.parse::<u16>().ok())
-                .flatten()
-                .ok_or(Error::Form)
+        let two = |tens: u8, ones: u8| {
+            let are_digits = tens.is_ascii_digit() && ones.is_ascii_digit();
+            are_digits.then(|| (tens - b'0') * 10 + (ones - b'0')).ok_or(Error::Form)
         };
-        let (year, month, day) = (digits(year, 4)?, digits(month, 2)?, digits(day, 2)?);
-        let month = u8::try_from(month).map_err(|_| Error::Form)?;
-        let day = u8::try_from(day).map_err(|_| Error::Form)?;
+        let year = u16::from(two(y1, y2)?) * 100 + u16::from(two(y3, y4)?);
+        let (month, day) = (two(m1, m2)?, two(d1, d2)?);
         Self::from_ymd(year, month, day)
     }
 }

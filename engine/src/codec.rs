@@ -147,6 +147,7 @@ pub struct Cut;
 pub struct Fields<'a>(pub &'a [u8]);
 
 impl<'a> Fields<'a> {
+    #[inline]
     pub fn take(&mut self, length: usize) -> Result<&'a [u8], Cut> {
         let (taken, rest) = self.0.split_at_checked(length).ok_or(Cut)?;
         self.0 = rest;

@@ -179,7 +179,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let (fail, failed) = watch::channel(None);
     let mut listeners = vec![
         tokio::spawn(state.audit().clone().run(stopping.clone())),
-        tokio::spawn(state.imports().clone().run(stopping.clone())),
+        state.lanes().bulk().handle().spawn(state.imports().clone().run(stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 
 use super::{Change, Line, LineOutcome, Rules, Target};
 use crate::civil::Night;
+use crate::hash::BuildFolded;
 use crate::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 
 /// Fields of a cell or a rate word, one bit each.
@@ -18,16 +19,15 @@ const ALLOTMENT: Fields = 1;
 /// What later lines have written, per night.
 #[derive(Default)]
 struct Written {
-    cells: HashMap<RoomTypeIx, Vec<Fields>>,
-    words: HashMap<RatePlanIx, Vec<Fields>>,
-    hotels: HashMap<HotelIx, Vec<Fields>>,
+    cells: HashMap<RoomTypeIx, Vec<Fields>, BuildFolded>,
+    words: HashMap<RatePlanIx, Vec<Fields>, BuildFolded>,
+    hotels: HashMap<HotelIx, Vec<Fields>, BuildFolded>,
 }
 
 /// Marks superseded lines. `first` is the first night that any line may write. If a superseded line
 /// changed something, later lines that only repeated it count as applied.
 pub(crate) fn mark(lines: &[Line], outcomes: &mut [LineOutcome], first: Night) {
-    // A single line cannot be superseded.
-    if lines.len() < 2 {
+    if are_apart(lines) {
         return;
     }
     let is_taken =
@@ -56,6 +56,13 @@ pub(crate) fn mark(lines: &[Line], outcomes: &mut [LineOutcome], first: Night) {
             *outcome = LineOutcome::Applied;
         }
     }
+}
+
+/// Whether the lines come by room type and then by date, without overlap, as most uploads do.
+fn are_apart(lines: &[Line]) -> bool {
+    let is_before =
+        |a: &Line, b: &Line| (a.room_type(), a.to.max(a.from)) < (b.room_type(), b.from);
+    lines.is_sorted_by(is_before)
 }
 
 impl Written {

@@ -7,12 +7,12 @@
 use std::sync::Arc;
 
 use crate::ari::{self, Change, Line, LineOutcome, LineRefusal, Rules, Target, supersede, write};
-use crate::catalogue::{Hotel, RatePlan};
+use crate::catalogue::RatePlan;
 use crate::civil::Night;
 use crate::codec::{Decode, Encode};
 use crate::command::{Due, Principal};
 use crate::event::Event;
-use crate::ids::{HotelIx, PartnerId, RoomTypeIx};
+use crate::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx};
 use crate::limits::{
     ADVANCE_DAYS_MAX, ARI_LINES_MAX, ARI_NIGHTS_MAX, ROOMS_PER_CELL_MAX, SOURCE_BYTES_MAX,
     STAY_LIMIT_MAX,
@@ -83,9 +83,9 @@ impl Line {
     }
 
     /// Checks that the calendar has every night and that none is before the hotel's today.
-    fn check_nights(&self, writer: &Writer, hotel: &Hotel) -> Result<(), LineRefusal> {
+    fn check_nights(&self, writer: &Writer, today: Night) -> Result<(), LineRefusal> {
         let (_, end) = writer.shared.window().ok_or(LineRefusal::BeyondHorizon)?;
-        if self.from < hotel.zone.night_at(writer.now_ms) {
+        if self.from < today {
             return Err(LineRefusal::PastNight);
         }
         if self.to >= end { Err(LineRefusal::BeyondHorizon) } else { Ok(()) }
@@ -134,11 +134,16 @@ impl Change {
 
     /// Whether every price it writes lies within the plan's bounds.
     fn prices_fit(&self, plan: &RatePlan) -> bool {
-        self.price.is_none_or(|price| plan.draft.admits_price(price))
-            && self.occupancy.is_none_or(|prices| {
-                prices.pairs().all(|(_, price)| plan.draft.admits_price(price))
-            })
+        self.prices().all(|price| plan.draft.admits_price(price))
     }
+}
+
+/// What a line names. The catalogue cannot change within a command, so the next line may use it too.
+struct Named {
+    ids: (RoomTypeIx, Option<RatePlanIx>),
+    hotel: HotelIx,
+    today: Night,
+    rate_plan: Option<Arc<RatePlan>>,
 }
 
 impl Allot {
@@ -166,13 +171,13 @@ impl Allot {
             return refusal.into();
         }
         // From here the command must succeed.
-        let mut seq = known;
+        let (mut seq, mut last) = (known, None);
         let mut outcomes = Vec::with_capacity(self.lines.len());
         for line in &self.lines {
             let outcome = if seq.is_some_and(|seq| line.seq <= seq) {
                 LineOutcome::Stale
             } else {
-                self.write(writer, line)
+                self.write(writer, line, &mut last)
             };
             let counts = !matches!(outcome, LineOutcome::Stale | LineOutcome::Rejected(_));
             seq = if counts && is_numbered { Some(line.seq) } else { seq };
@@ -189,14 +194,12 @@ impl Allot {
         Outcome::Allotted(outcomes.into())
     }
 
-    /// Checks a line against the catalogue and the window. Returns its rate plan.
-    fn check(
+    fn find(
         &self,
-        writer: &mut Writer,
-        (line, room_type): (&Line, RoomTypeIx),
-    ) -> Result<Option<Arc<RatePlan>>, LineRefusal> {
-        line.check_shape()?;
-        let shared = Arc::clone(&writer.shared);
+        writer: &Writer,
+        ids: (RoomTypeIx, Option<RatePlanIx>),
+    ) -> Result<Named, LineRefusal> {
+        let (shared, (room_type, rate_plan)) = (&writer.shared, ids);
         let found = shared.room_types.get_full(room_type.0);
         let room_type = found.filter(|found| !found.removed).ok_or(LineRefusal::UnknownRoomType)?;
         let hotel =
@@ -204,7 +207,7 @@ impl Allot {
         if hotel.partner != self.partner {
             return Err(LineRefusal::NotYours);
         }
-        let rate_plan = match line.rate_plan {
+        let rate_plan = match rate_plan {
             None => None,
             Some(rate_plan) if !room_type.rate_plans.contains(&rate_plan) => {
                 return Err(LineRefusal::UnknownRatePlan);
@@ -214,6 +217,21 @@ impl Allot {
         if rate_plan.as_ref().is_some_and(|plan| plan.removed) {
             return Err(LineRefusal::UnknownRatePlan);
         }
+        Ok(Named { ids, hotel: hotel.ix, today: hotel.zone.night_at(writer.now_ms), rate_plan })
+    }
+
+    /// Checks a line against the catalogue and the window. Returns its rate plan.
+    fn check<'n>(
+        &self,
+        writer: &mut Writer,
+        (line, room_type): (&Line, RoomTypeIx),
+        last: &'n mut Option<Named>,
+    ) -> Result<Option<&'n RatePlan>, LineRefusal> {
+        line.check_shape()?;
+        let ids = (room_type, line.rate_plan);
+        let same = last.take().filter(|last| last.ids == ids);
+        let Named { hotel, today, rate_plan, .. } =
+            last.insert(same.map_or_else(|| self.find(writer, ids), Ok)?);
         let derived = rate_plan.as_ref().is_some_and(|plan| plan.draft.derived_from.is_some());
         if derived && line.change.writes_prices() {
             return Err(LineRefusal::DerivedPrice);
@@ -221,17 +239,17 @@ impl Allot {
         if rate_plan.as_ref().is_some_and(|plan| !line.change.prices_fit(plan)) {
             return Err(LineRefusal::PriceOutsideBounds);
         }
-        line.check_nights(writer, &hotel)?;
+        line.check_nights(writer, *today)?;
         // Expire due holds first: their rooms no longer count as promised.
-        writer.settle_due(Due::Hotel(hotel.ix));
+        writer.settle_due(Due::Hotel(*hotel));
         let known = line.change.available.map(|left| left.as_of);
         if known.is_some_and(|as_of| as_of > writer.index) {
             return Err(LineRefusal::FutureVersion);
         }
-        if known.is_some_and(|as_of| shared.promised_at(room_type.ix) > as_of) {
+        if known.is_some_and(|as_of| writer.shared.promised_at(room_type) > as_of) {
             return Err(LineRefusal::StaleVersion);
         }
-        Ok(rate_plan)
+        Ok(Option::as_deref(rate_plan))
     }
 
     fn write_hotel(
@@ -245,11 +263,11 @@ impl Allot {
         if hotel.partner != self.partner {
             return Err(LineRefusal::UnknownHotel);
         }
-        line.check_nights(writer, &hotel)?;
+        line.check_nights(writer, hotel.zone.night_at(writer.now_ms))?;
         ari::hotel::close(writer, &hotel, line)
     }
 
-    fn write(&self, writer: &mut Writer, line: &Line) -> LineOutcome {
+    fn write(&self, writer: &mut Writer, line: &Line, last: &mut Option<Named>) -> LineOutcome {
         let room_type = match line.target {
             Target::RoomType(room_type) => room_type,
             Target::Hotel(hotel) => {
@@ -261,8 +279,8 @@ impl Allot {
             }
         };
         let checked = self
-            .check(writer, (line, room_type))
-            .and_then(|plan| Ok((write::check(&writer.shared, line, plan.as_deref())?, plan)));
+            .check(writer, (line, room_type), last)
+            .and_then(|plan| Ok((write::check(&writer.shared, line, plan)?, plan)));
         match checked {
             Err(refusal) => LineOutcome::Rejected(refusal),
             Ok((changes, _)) if changes.is_empty() => LineOutcome::Unchanged,
@@ -291,7 +309,7 @@ impl Allot {
                     runs,
                 });
                 if let Some(plan) = plan.filter(|_| line.change.price.is_some()) {
-                    derived::rewrite_beneath(writer, partner, &plan, (from, to));
+                    derived::rewrite_beneath(writer, partner, plan, (from, to));
                 }
                 LineOutcome::Applied
             }

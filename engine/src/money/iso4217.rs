@@ -47,7 +47,8 @@ pub fn find(code: &str) -> Option<Currency> {
 /// Digits of its minor unit; `None` for a code that is not (or no longer) in the list.
 #[must_use]
 pub fn exponent(currency: Currency) -> Option<u8> {
-    let at = CURRENCIES.binary_search_by_key(&currency.code(), |known| known.0).ok()?;
+    // Byte by byte: three are too few for a call of `memcmp`, and CSV asks for every price.
+    let at = CURRENCIES.binary_search_by(|known| known.0.bytes().cmp(currency.0)).ok()?;
     CURRENCIES.get(at).map(|known| known.1)
 }
 

@@ -188,10 +188,12 @@ impl Summaries {
         // Relaxed: only the writer changes it.
         let change = self.changes.load(Ordering::Relaxed) + 1;
         self.changes.store(change, Ordering::Relaxed);
-        for slot in row.nights(from, count) {
-            // Release: pairs with the Acquire in `get`, so that whoever sees the number sees the
-            // change.
-            slot.store(change, Ordering::Release);
+        for part in row.parts(from, count) {
+            for slot in part {
+                // Release: pairs with the Acquire in `get`, so that whoever sees the number sees
+                // the change.
+                slot.store(change, Ordering::Release);
+            }
         }
     }
 }

@@ -73,6 +73,10 @@ fn a_line_is_rejected_for_each_reason_and_never_stops_the_next() {
         (Line { rate_plan: None, ..priced }, LineRefusal::NeedsRatePlan),
         (Line { to: night(4), ..good }, LineRefusal::EmptyRange),
         (Line { days: Weekdays(0), ..good }, LineRefusal::NoWeekday),
+        (
+            Line { to: good.from, days: Weekdays(1 << good.from.plus(1).weekday()), ..good },
+            LineRefusal::NoWeekday,
+        ),
         (Line { days: Weekdays(0x80), ..good }, LineRefusal::NoWeekday),
         (Line { change: rooms(4_096), ..good }, LineRefusal::TooLarge),
         (Line { change: plus(4_093), ..good }, LineRefusal::TooLarge),
@@ -315,4 +319,14 @@ fn a_new_plan_sells_nothing_until_it_has_price_and_rooms_on_every_night() {
     world.allot(&[line(product, 6, 6, rooms(1))]);
     assert_eq!(code(&mut world), None);
     world.now += DAY;
+}
+
+#[test]
+fn lines_without_a_source_are_never_stale() {
+    let (mut world, product) = World::open(3);
+    let line = line(product, 1, 1, plus(1));
+    for _ in 0..2 {
+        assert_eq!(send(&mut world, "", vec![line, line]), [Applied; 2]);
+    }
+    assert_eq!(allotments(&world, product, 1..2), [7]);
 }

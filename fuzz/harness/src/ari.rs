@@ -7,6 +7,7 @@ use holdfast_ari::{Bounds, Decoder, Export, Format, Names, Options, Selection, S
 use holdfast_contract::ari::{ExportFormat, Refusal};
 use holdfast_contract::position::position_text;
 use holdfast_contract::problem::codes;
+use holdfast_engine::Reader;
 use holdfast_engine::ari::{Line, LineOutcome};
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 
@@ -24,8 +25,7 @@ pub const BOUNDS: Bounds = Bounds {
 };
 
 /// Every [`world`] has the same ids.
-static NAMES: LazyLock<Names> =
-    LazyLock::new(|| Names { reader: world().reader, partner: PARTNER, hotel: None });
+static CATALOGUE: LazyLock<Reader> = LazyLock::new(|| world().reader);
 
 fn world() -> World {
     World::open(5).0
@@ -33,7 +33,7 @@ fn world() -> World {
 
 /// Replaces placeholders with the ids and the version of the hotel.
 pub fn with_ids(text: &str) -> String {
-    let reader = &NAMES.reader;
+    let reader = &*CATALOGUE;
     text.replace("HOTEL", &reader.hotel(HotelIx(0)).expect("added").id.to_string())
         .replace("ROOM_TYPE", &reader.room_type(RoomTypeIx(0)).expect("added").id.to_string())
         .replace("RATE_PLAN", &reader.rate_plan(RatePlanIx(0)).expect("added").id.to_string())
@@ -88,13 +88,14 @@ pub fn decode(options: Options, input: &[u8]) -> Decoded {
 
 pub fn decode_pieces<'a>(options: Options, pieces: impl IntoIterator<Item = &'a [u8]>) -> Decoded {
     let (mut decoder, mut pieces, mut rows) = (Decoder::new(options), pieces.into_iter(), vec![]);
+    let mut names = Names::new(CATALOGUE.clone(), PARTNER, None);
     let mut is_finished = false;
     loop {
         match decoder.step() {
             Step::Line(parsed) => rows.push(Row {
                 number: parsed.number as usize,
                 seq: parsed.seq,
-                resolved: NAMES.row(&parsed).line.map(|resolved| resolved.line),
+                resolved: names.row(&parsed).line.map(|resolved| resolved.line),
                 parsed: parsed.line.map(|line| serde_json::to_string(&line).expect("written")),
             }),
             Step::Pause => {}

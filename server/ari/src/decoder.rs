@@ -139,19 +139,16 @@ impl Decoder {
             Ok(text) => text,
             Err(refusal) => return self.refuse_line(refusal),
         };
-        let mut line = match &self.header {
-            Some(header) => header.line(text),
-            None => json::line(text),
+        let (number, mut line) = (self.splitter.number, Line::default());
+        let read = match &self.header {
+            Some(header) => header.read_row(text, &mut line),
+            None => json::read(text, &mut line),
         };
-        let seq = match (&line, &self.header) {
-            (Ok(line), _) => line.seq,
-            (Err(_), Some(header)) => header.seq_of(text),
-            (Err(_), None) => json::seq_of(text),
-        };
-        if let Ok(Err(refusal)) = line.as_mut().map(|line| self.complete(line)) {
-            line = Err(refusal);
+        if let Err(refusal) = read.and_then(|()| self.complete(&mut line)) {
+            let seq = self.header.as_ref().map_or_else(|| json::seq_of(text), |it| it.seq_of(text));
+            return Step::Line(Parsed { number, seq, line: Err(refusal) });
         }
-        Step::Line(Parsed { number: self.splitter.number, seq, line })
+        Step::Line(Parsed { number, seq: line.seq, line: Ok(line) })
     }
 
     fn text(&self, piece: Piece) -> Result<&str, Refusal> {

@@ -1,12 +1,18 @@
 //! Lines as JSON: reads one, and finds where the items of a list end.
 
+mod plain;
+
 use holdfast_contract::ari::{Line, Refusal};
 use holdfast_contract::json::{self, Read};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-pub fn line(text: &str) -> Result<Line<'_>, Refusal> {
-    json::parse_text(text, Read::Line).map_err(|problem| Refusal::from(&problem))
+/// Fills an empty line. A line is too large to be returned from call to call.
+pub fn read<'a>(text: &'a str, line: &mut Line<'a>) -> Result<(), Refusal> {
+    if plain::read(text, line).is_none() {
+        *line = json::parse_text(text, Read::Line).map_err(|problem| Refusal::from(&problem))?;
+    }
+    Ok(())
 }
 
 /// The `seq` of a line that is otherwise invalid.
@@ -22,7 +28,7 @@ pub fn is_complete(text: &[u8]) -> bool {
     serde_json::from_slice::<IgnoredAny>(text).is_ok()
 }
 
-/// A position in a JSON list. It follows only brackets and strings; [`line`] checks each item.
+/// A position in a JSON list. It follows only brackets and strings; [`read`] checks each item.
 #[derive(Default)]
 pub struct List {
     place: Place,

@@ -16,10 +16,26 @@ use crate::decoder::Parsed;
 /// What a partner's lines may name.
 #[derive(Debug, Clone)]
 pub struct Names {
-    pub reader: Reader,
-    pub partner: PartnerId,
-    /// The only hotel that lines may write; `None` for all of the partner's.
-    pub hotel: Option<HotelId>,
+    reader: Reader,
+    partner: PartnerId,
+    hotel: Option<HotelId>,
+    /// The next line most likely has the same ids.
+    last: Option<Last>,
+}
+
+/// What ids meant at a log index.
+#[derive(Debug, Clone)]
+struct Last {
+    index: u64,
+    ids: [Option<String>; 3],
+    found: Found,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Found {
+    target: Target,
+    rate_plan: Option<RatePlanIx>,
+    currency: Currency,
 }
 
 /// A line that is ready for the log, or refused without it.
@@ -42,14 +58,45 @@ pub struct Resolved {
 }
 
 impl Names {
+    /// `hotel` is the only hotel that lines may write; `None` for all of the partner's.
+    pub fn new(reader: Reader, partner: PartnerId, hotel: Option<HotelId>) -> Self {
+        Self { reader, partner, hotel, last: None }
+    }
+
     /// Resolves a line against this node's current catalogue.
-    pub fn row(&self, parsed: &Parsed<'_>) -> Row {
+    pub fn row(&mut self, parsed: &Parsed<'_>) -> Row {
         let Parsed { number, seq, ref line } = *parsed;
         let line = line.as_ref().map_err(Refusal::clone);
         Row { number, seq, line: line.and_then(|line| self.resolve(line, seq.unwrap_or(number))) }
     }
 
-    fn resolve(&self, line: &Line<'_>, seq: u64) -> Result<Resolved, Refusal> {
+    fn resolve(&mut self, line: &Line<'_>, seq: u64) -> Result<Resolved, Refusal> {
+        let Found { target, rate_plan, currency } = self.find(line)?;
+        if line.currency.as_deref().is_some_and(|code| code.as_bytes() != currency.0) {
+            let detail = format!("The hotel's prices are in {}.", currency.code());
+            return Err(Refusal::new("currency.mismatch", "/currency", detail));
+        }
+        let (from, to, days) = line.nights()?;
+        let (change, on_conflict) = (line.change()?, line.on_conflict.unwrap_or_default().into());
+        let line = ari::Line { seq, target, rate_plan, from, to, days, change, on_conflict };
+        Ok(Resolved { line, currency, nights: self.reader.nights_written(&line) })
+    }
+
+    fn find(&mut self, line: &Line<'_>) -> Result<Found, Refusal> {
+        let ids = [line.hotel.as_deref(), line.room_type.as_deref(), line.rate_plan.as_deref()];
+        let index = self.reader.applied_index();
+        if let Some(last) = &self.last
+            && last.index == index
+            && last.ids.iter().map(Option::as_deref).eq(ids)
+        {
+            return Ok(last.found);
+        }
+        let found = self.look_up(line)?;
+        self.last = Some(Last { index, ids: ids.map(|id| id.map(str::to_owned)), found });
+        Ok(found)
+    }
+
+    fn look_up(&self, line: &Line<'_>) -> Result<Found, Refusal> {
         let (hotel, room_type) = match line.room_type.as_deref() {
             Some(id) => self.room_type(id).ok_or(LineRefusal::UnknownRoomType)?,
             None => (self.whole_hotel(line)?, None),
@@ -57,18 +104,10 @@ impl Names {
         if line.hotel.as_deref().is_some_and(|id| id.parse() != Ok(hotel.id)) {
             return Err(LineRefusal::UnknownHotel.into());
         }
-        let currency = hotel.draft.currency;
-        if line.currency.as_deref().is_some_and(|code| code.as_bytes() != currency.0) {
-            let detail = format!("The hotel's prices are in {}.", currency.code());
-            return Err(Refusal::new("currency.mismatch", "/currency", detail));
-        }
         let named = room_type.as_deref().zip(line.rate_plan.as_deref());
         let rate_plan = named.map(|(room_type, id)| self.rate_plan(room_type, id)).transpose()?;
         let target = room_type.map_or(Target::Hotel(hotel.ix), |it| Target::RoomType(it.ix));
-        let (from, to, days) = line.nights()?;
-        let (change, on_conflict) = (line.change()?, line.on_conflict.unwrap_or_default().into());
-        let line = ari::Line { seq, target, rate_plan, from, to, days, change, on_conflict };
-        Ok(Resolved { line, currency, nights: self.reader.nights_written(&line) })
+        Ok(Found { target, rate_plan, currency: hotel.draft.currency })
     }
 
     fn room_type(&self, id: &str) -> Option<(Arc<Hotel>, Option<Arc<RoomType>>)> {

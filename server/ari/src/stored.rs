@@ -62,11 +62,11 @@ impl Calendar<'_> {
         if let Some(plan) = &self.rate_plan {
             let is_derived = plan.draft.derived_from.is_some();
             let own = |night, word: RateWord| {
-                let rules = word.overlaid().then(|| reader.dated_rules(plan.ix, night));
+                let rules = word.overlaid().then(|| Box::new(reader.dated_rules(plan.ix, night)));
                 (if is_derived { word.without_price() } else { word }, rules)
             };
             for (nights, (word, rules)) in runs(reader.rates(plan.ix, from, to), own) {
-                let mut line = rate_line(word, &rules.unwrap_or_default());
+                let mut line = rate_line(word, rules.as_deref().unwrap_or(&DatedRules::default()));
                 line.occupancy_prices.take_if(|_| is_derived);
                 visit(nights, line);
             }

@@ -52,8 +52,7 @@ impl Tally {
 
     fn note_prices(&mut self, Resolved { line, currency, .. }: &Resolved) {
         let unit = self.header.as_ref().map_or(PriceUnit::Minor, |header| header.unit());
-        let by_adults = line.change.occupancy.iter().flat_map(|it| it.pairs().map(|pair| pair.1));
-        for price in line.change.price.into_iter().chain(by_adults) {
+        for price in line.change.prices() {
             self.counts.note_price(price, *currency, unit);
         }
     }

@@ -81,6 +81,12 @@ impl Audit {
         Ok(Self { node: node.clone(), store, searches, queue, runtime: Handle::current() })
     }
 
+    /// Moves its blocking work to the threads of another runtime.
+    #[must_use]
+    pub fn working_on(self, runtime: Handle) -> Self {
+        Self { runtime, ..self }
+    }
+
     /// Follows the feed, fetches what is missing and answers other nodes, until the server stops.
     pub async fn run(self, mut stopping: watch::Receiver<bool>) {
         tokio::select! {

@@ -3,7 +3,8 @@
 //! **Invariant**: keys are part of the stored format. A query may use a key only for kinds of
 //! changes that have always had it.
 
-use holdfast_snapshot::feed::{Change, Kind, What};
+use holdfast_engine::ids::{RatePlanId, RoomTypeId};
+use holdfast_snapshot::feed::{Kind, Raw, What};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::limits::AUDIT_FILTER_WORDS;
@@ -17,7 +18,7 @@ pub fn subjects(what: &What) -> [u128; 2] {
         What::RatePlanAdded(it) | What::RatePlanChanged(it) | What::RatePlanRemoved(it) => {
             [it.after.id.0, it.after.room_type.0]
         }
-        What::InventoryChanged(it) => [it.room_type.0, it.rate_plan.map_or(0, |plan| plan.0)],
+        What::InventoryChanged(it) => of_calendar(it.room_type, it.rate_plan),
         What::InventoryOversubscribed(it) => [it.room_type.0, 0],
         What::HoldCreated(it) => [it.terms.hold.0, 0],
         What::HoldExtended(it)
@@ -36,6 +37,27 @@ pub fn subjects(what: &What) -> [u128; 2] {
     }
 }
 
+pub fn of_calendar(room_type: RoomTypeId, rate_plan: Option<RatePlanId>) -> [u128; 2] {
+    [room_type.0, rate_plan.map_or(0, |plan| plan.0)]
+}
+
+/// All keys of one change; 0 for none.
+pub type OfChange = [u128; 9];
+
+pub fn of_change(raw: &Raw<'_>, [first, second]: [u128; 2]) -> OfChange {
+    [
+        raw.hotel.map_or(0, |hotel| hotel.0),
+        raw.partner.map_or(0, |partner| partner.0),
+        raw.by.principal,
+        raw.by.actor,
+        raw.by.door.into(),
+        u128::from_be_bytes(raw.by.trace),
+        raw.kind().map_or(0, of_kind),
+        first,
+        second,
+    ]
+}
+
 pub fn of_kind(kind: Kind) -> u128 {
     kind.tag().into()
 }
@@ -49,18 +71,8 @@ impl Keys {
         Self(vec![0; AUDIT_FILTER_WORDS])
     }
 
-    pub fn add(&mut self, change: &Change) {
-        let Change { by, hotel, partner, what, .. } = change;
-        let of_head = [
-            hotel.map_or(0, |hotel| hotel.0),
-            partner.map_or(0, |partner| partner.0),
-            by.principal,
-            by.actor,
-            by.door.into(),
-            u128::from_be_bytes(by.trace),
-            of_kind(what.kind()),
-        ];
-        for key in of_head.into_iter().chain(subjects(what)).filter(|key| *key != 0) {
+    pub fn add(&mut self, key: u128) {
+        if key != 0 {
             let (word, bits) = self.place(key);
             self.0[word] |= bits;
         }

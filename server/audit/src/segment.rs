@@ -16,7 +16,7 @@ use bytes::{Buf, BufMut, TryGetError};
 use holdfast_snapshot::feed::{ChangeError, Position, Raw, frames};
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::keys::Keys;
+use crate::keys::{self, Keys, OfChange};
 use crate::limits::{AUDIT_SEGMENT_BYTES, AUDIT_SEGMENT_BYTES_MAX};
 use crate::redact::redact;
 use crate::{Error, Span};
@@ -46,6 +46,8 @@ pub struct Segment {
     pub(crate) head: Head,
     pub(crate) keys: Keys,
     pub(crate) changes: Vec<u8>,
+    /// Keys that are in the filter already. The next change has mostly the same.
+    last_keys: OfChange,
 }
 
 impl Segment {
@@ -53,7 +55,14 @@ impl Segment {
 
     pub(crate) fn begin(after: Position) -> Self {
         let head = Head { span: Span { after, last: after }, first_ms: 0, last_ms: 0, length: 0 };
-        Self { head, keys: Keys::new(), changes: Vec::new() }
+        Self { head, keys: Keys::new(), changes: Vec::new(), last_keys: OfChange::default() }
+    }
+
+    /// Becomes the empty segment after this one, in the same memory.
+    pub(crate) fn begin_next(&mut self) {
+        self.changes.clear();
+        *self =
+            Self { changes: std::mem::take(&mut self.changes), ..Self::begin(self.span().last) };
     }
 
     pub fn span(&self) -> Span {
@@ -71,16 +80,28 @@ impl Segment {
 
     /// Adds the next change.
     pub(crate) fn put(&mut self, raw: &Raw<'_>) -> Result<(), ChangeError> {
-        let mut change = raw.change()?;
         if self.changes.is_empty() {
             self.head.first_ms = raw.at_ms.0;
         }
-        if redact(&mut change.what) {
-            change.write(&mut self.changes);
-        } else {
+        // Uploads make millions of these, and their values have nothing to redact or to find.
+        let subjects = if let Some((room_type, rate_plan)) = raw.written_calendar() {
             self.changes.extend_from_slice(raw.bytes);
+            keys::of_calendar(room_type, rate_plan)
+        } else {
+            let mut change = raw.change()?;
+            if redact(&mut change.what) {
+                change.write(&mut self.changes);
+            } else {
+                self.changes.extend_from_slice(raw.bytes);
+            }
+            keys::subjects(&change.what)
+        };
+        let keys = keys::of_change(raw, subjects);
+        for (key, last) in keys.into_iter().zip(&mut self.last_keys) {
+            if std::mem::replace(last, key) != key {
+                self.keys.add(key);
+            }
         }
-        self.keys.add(&change);
         (self.head.span.last, self.head.last_ms) = (raw.position, raw.at_ms.0);
         self.head.length = self.changes.len() as u32;
         Ok(())
@@ -104,12 +125,20 @@ impl Segment {
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
-        let changes = lz4_flex::block::compress(&self.changes);
+        self.to_bytes_with(&mut Vec::new())
+    }
+
+    /// Compresses in `scratch`. New memory for each segment costs more than compressing it.
+    pub(crate) fn to_bytes_with(&self, scratch: &mut Vec<u8>) -> Vec<u8> {
+        let most = lz4_flex::block::get_maximum_output_size(self.changes.len());
+        scratch.resize(most.max(scratch.len()), 0);
+        let length = lz4_flex::block::compress_into(&self.changes, scratch);
+        let changes = &scratch[..length.expect("there is room for any output")];
         let mut out = Vec::new();
-        for part in [self.head.to_bytes(), self.keys.to_bytes(), changes] {
+        for part in [&self.head.to_bytes(), &self.keys.to_bytes(), changes] {
             out.put_u32_le(part.len() as u32);
-            out.put_u64_le(xxh3_64(&part));
-            out.put_slice(&part);
+            out.put_u64_le(xxh3_64(part));
+            out.put_slice(part);
         }
         out
     }
@@ -126,7 +155,12 @@ impl Segment {
             return Ok(None);
         }
         let changes = lz4_flex::block::decompress(&part(&mut from)?, bounded(head.length)?);
-        Ok(Some(Self { head, keys, changes: changes.map_err(|_| Damage)? }))
+        Ok(Some(Self {
+            head,
+            keys,
+            changes: changes.map_err(|_| Damage)?,
+            last_keys: OfChange::default(),
+        }))
     }
 }
 

@@ -28,6 +28,7 @@ pub struct Store {
     dir: PathBuf,
     bytes_max: u64,
     state: Mutex<State>,
+    scratch: Mutex<Vec<u8>>,
 }
 
 struct State {
@@ -72,7 +73,8 @@ impl Store {
                 files.insert(stored.span.after, stored);
             }
         }
-        Ok(Self { dir, bytes_max, state: Mutex::new(State { files, open: Segment::begin(end) }) })
+        let state = Mutex::new(State { files, open: Segment::begin(end) });
+        Ok(Self { dir, bytes_max, state, scratch: Mutex::default() })
     }
 
     /// The position up to which the feed was read.
@@ -234,7 +236,7 @@ impl Store {
     fn write_open(&self, State { files, open }: &mut State) -> io::Result<()> {
         if !open.span().is_empty() {
             self.add(files, open.span(), Some(open))?;
-            *open = Segment::begin(open.span().last);
+            open.begin_next();
         }
         Ok(())
     }
@@ -245,7 +247,8 @@ impl Store {
         span: Span,
         segment: Option<&Segment>,
     ) -> io::Result<()> {
-        let bytes = segment.map(Segment::to_bytes).unwrap_or_default();
+        let bytes =
+            segment.map(|it| it.to_bytes_with(&mut self.scratch.lock())).unwrap_or_default();
         let stored = Stored { span, head: segment.map(|it| it.head), bytes: bytes.len() as u64 };
         write(&stored.path(&self.dir), &bytes)?;
         files.insert(span.after, stored);

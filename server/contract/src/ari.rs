@@ -243,7 +243,8 @@ impl Line<'_> {
         let days = self.days.as_ref().map_or(Weekdays::ALL, |days| {
             Weekdays(days.iter().fold(0, |set, day| set | 1 << (*day as u8)))
         });
-        Ok((date("/from", &self.from)?, date("/to", &self.to)?, days))
+        let from = date("/from", &self.from)?;
+        Ok((from, if self.to == self.from { from } else { date("/to", &self.to)? }, days))
     }
 
     pub fn change(&self) -> Result<Change, Refusal> {

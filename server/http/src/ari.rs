@@ -127,7 +127,7 @@ pub async fn stream_lines(
     let place = open_stream(&state, Some(partner.org))?;
     let permission = Lasting::of(&request)?;
     let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
-    let names = Names { reader: state.reader().clone(), partner: partner.org, hotel: None };
+    let names = Names::new(state.reader().clone(), partner.org, None);
     let mut reader =
         LineReader::new(state.clone(), (request.into_body(), pace.line), options, names);
     if expects {
@@ -135,7 +135,7 @@ pub async fn stream_lines(
         begun.map_err(|_elapsed| body::too_late("No part of the body arrived in time"))?;
     }
     let (replies, body) = replies::channel(&Bounds::default(), place);
-    let runtime = state.shared_runtime().clone();
+    let runtime = state.lanes().bulk().handle().clone();
     runtime.spawn(reader.run(sender));
     let terms =
         Terms { permission, stop_on_error: params.stop_on_error, idle: pace.line, language };

@@ -1,7 +1,7 @@
-//! Low-priority threads that run reads.
+//! Low-priority threads for reads and for bulk work.
 //!
 //! Only the operating system's scheduler can interrupt a search. With low priority, searches let
-//! bookings and the log go first on a busy machine. **Invariant:** a read runs immediately if a
+//! bookings and the log go first on a busy machine. **Invariant:** their work runs immediately if a
 //! processor is idle.
 
 use std::io;
@@ -18,19 +18,21 @@ use crate::limits::READS_NICE;
 const NICE_MAX: i32 = 19;
 
 /// The threads, one per processor.
-pub struct Readers(Option<Runtime>);
+pub struct Background {
+    runtime: Option<Runtime>,
+    handle: Handle,
+}
 
-impl Readers {
+impl Background {
     /// Fails if the system cannot create more threads.
-    pub fn start() -> io::Result<Self> {
+    pub fn start(name: &str) -> io::Result<Self> {
         let mut builder = Builder::new_multi_thread();
-        builder.thread_name("holdfast-read").on_thread_start(step_back).enable_all();
-        Ok(Self(Some(builder.build()?)))
+        let runtime = builder.thread_name(name).on_thread_start(step_back).enable_all().build()?;
+        Ok(Self { handle: runtime.handle().clone(), runtime: Some(runtime) })
     }
 
-    /// The runtime to run reads on; `None` while it shuts down.
-    pub fn handle(&self) -> Option<&Handle> {
-        self.0.as_ref().map(Runtime::handle)
+    pub fn handle(&self) -> &Handle {
+        &self.handle
     }
 
     /// Runs a read on these threads. Dropping the future stops the read.
@@ -39,16 +41,16 @@ impl Readers {
         read: impl Future<Output = Result<T, Problem>> + Send + 'static,
     ) -> Result<T, Problem> {
         let mut running = JoinSet::new();
-        running.spawn_on(read, self.handle().ok_or_else(Problem::internal)?);
+        running.spawn_on(read, self.handle());
         // The panic hook has logged the cause.
         running.join_next().await.and_then(Result::ok).ok_or_else(Problem::internal)?
     }
 }
 
-impl Drop for Readers {
+impl Drop for Background {
     fn drop(&mut self) {
-        // No read is awaited any more, and this may be one of its own threads, so do not block.
-        if let Some(runtime) = self.0.take() {
+        // Nothing is awaited any more, and this may be one of its own threads, so do not block.
+        if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
         }
     }
@@ -61,8 +63,8 @@ fn step_back() {
     if let Err(error) = getpriority_process(thread).and_then(behind) {
         tracing::warn!(
             %error,
-            "the priority of the read threads could not be lowered: under load, reads may slow \
-             down bookings"
+            "the priority of background threads could not be lowered: under load, reads and \
+             uploads may slow down bookings"
         );
     }
 }

@@ -29,8 +29,8 @@ use tokio::time::timeout;
 
 pub use self::class::Class;
 pub(crate) use self::shedding::Shedding;
+use crate::background::Background;
 use crate::limits::{LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_PER_PROCESSOR};
-use crate::readers::Readers;
 
 /// The lanes of a node.
 pub struct Lanes {
@@ -39,7 +39,8 @@ pub struct Lanes {
     bookings: Lane,
     /// For requests on the shared runtime.
     shared: Shedding,
-    readers: Readers,
+    readers: Background,
+    bulk: Background,
 }
 
 struct Lane {
@@ -83,8 +84,14 @@ impl Lanes {
             holds: lane(holds),
             bookings: lane(bookings),
             shared: Shedding::default(),
-            readers: Readers::start()?,
+            readers: Background::start("holdfast-read")?,
+            bulk: Background::start("holdfast-bulk")?,
         })
+    }
+
+    /// Low-priority threads for uploads, exports and the audit trail, so that guests pass them.
+    pub fn bulk(&self) -> &Background {
+        &self.bulk
     }
 
     /// Returns a place for a request, possibly after a short wait; 503 if there is none.
@@ -100,7 +107,7 @@ impl Lanes {
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
         let threads =
             if class == Class::Read && (waited || lane.is_crowded() || lane.has_others().await) {
-                self.readers.handle().cloned()
+                Some(self.readers.handle().clone())
             } else {
                 None
             };
@@ -108,7 +115,7 @@ impl Lanes {
     }
 
     /// The low-priority threads, for reads that go on after they have waited.
-    pub(crate) fn readers(&self) -> &Readers {
+    pub(crate) fn readers(&self) -> &Background {
         &self.readers
     }
 

@@ -229,7 +229,7 @@ pub const DOOR_THREADS_MAX: usize = 32;
 /// on to the next without waiting to be woken.
 pub const READS_PER_PROCESSOR: usize = 32;
 
-/// The `nice` value of the threads that run reads.
+/// The `nice` value of the threads that run reads and bulk work.
 pub const READS_NICE: i32 = 10;
 
 /// Requests of each other class (holds and changes; bookings) that run at once, without those that

@@ -91,7 +91,7 @@ impl AppState {
             events: Events::new(app.clone(), settings.connections_max, per_address),
             identity: Identity::new(app.clone(), keys, &settings.data_dir),
             app,
-            audit,
+            audit: audit.working_on(lanes.bulk().handle().clone()),
             cards: Cards::default(),
             operator_token: secrets.operator_token.clone(),
             streams: Arc::default(),

@@ -13,7 +13,7 @@
 use holdfast_engine::Principal;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::event::Position;
-use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::ids::{HotelId, PartnerId, RatePlanId, RoomTypeId};
 
 use super::fields::{Field, Value, choices};
 use super::{Kind, What};
@@ -262,6 +262,14 @@ impl<'a> Raw<'a> {
             by.actor = Field::take(&mut from)?;
         }
         Ok(Self { bytes, position, at_ms, by, hotel, partner, kind, record: from.0 })
+    }
+
+    /// The room type and rate plan of an `inventory.changed`, without decoding its values.
+    #[must_use]
+    pub fn written_calendar(&self) -> Option<(RoomTypeId, Option<RatePlanId>)> {
+        self.kind().filter(|kind| *kind == Kind::InventoryChanged)?;
+        let mut from = Fields(self.record);
+        Some((Field::take(&mut from).ok()?, Field::take(&mut from).ok()?))
     }
 
     /// Decodes the record.

@@ -39,16 +39,16 @@ fn split(text: &str, decimals: u8, separator: u8) -> Result<(&str, &str), Refusa
     let no_number =
         || Refusal::new("csv.number", "", "Write a plain number, such as 10 or 1500.00.");
     let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|it| it.is_ascii_digit());
-    if !text.split(GROUPING).all(is_digits) {
-        return Err(no_number());
-    }
-    let Some((whole, fraction)) = text.split_once(GROUPING) else { return Ok((text, "")) };
-    let mark = &text[whole.len()..text.len() - fraction.len()];
-    let usual = if separator == b',' { "." } else { "," };
+    let (whole, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+    let mut rest = rest.chars();
+    let usual = if separator == b',' { '.' } else { ',' };
+    let (mark, fraction) = rest.next().map_or((usual, "0"), |mark| (mark, rest.as_str()));
     // Three digits are decimals only for currencies such as KWD, and after the file's usual mark.
-    if !is_digits(fraction) || fraction.len() == 3 && (decimals < 3 || mark != usual) {
+    let is_grouped = !is_digits(fraction) || fraction.len() == 3 && (decimals < 3 || mark != usual);
+    if is_grouped && text.split(GROUPING).all(is_digits) {
         let detail = "The number seems to have a thousands separator; write it without one.";
         return Err(Refusal::new("csv.thousands_separator", "", detail));
     }
-    if mark == usual || mark == "." { Ok((whole, fraction)) } else { Err(no_number()) }
+    let is_plain = !whole.is_empty() && !is_grouped && (mark == usual || mark == '.');
+    is_plain.then_some((whole, fraction)).ok_or_else(no_number)
 }

@@ -2,7 +2,7 @@
 
 use holdfast_contract::ari::{Line, OccupancyPrice, PriceUnit, Refusal};
 use holdfast_contract::shape::{UNREADABLE, worded};
-use holdfast_engine::money::iso4217;
+use holdfast_engine::money::{Currency, iso4217};
 use serde::de::DeserializeOwned;
 use serde::de::value::{Error, StrDeserializer};
 
@@ -14,13 +14,14 @@ use super::{Column, DEFAULT, NONE, date, number};
 type Values<'a> = [&'a str; Column::ALL.len()];
 
 impl Header {
-    pub(crate) fn line<'a>(&self, row: &'a str) -> Result<Line<'a>, Refusal> {
+    /// Fills an empty line.
+    pub(crate) fn read_row<'a>(&self, row: &'a str, line: &mut Line<'a>) -> Result<(), Refusal> {
         let values = self.values(row)?;
         // Prices need it, wherever its column is.
         let currency = Some(values[Column::Currency as usize]).filter(|code| !code.is_empty());
-        let mut line = Line { currency: currency.map(Into::into), ..Line::default() };
+        line.currency = currency.map(Into::into);
         for (&column, number) in self.columns.iter().zip(1..) {
-            self.set(&mut line, column, values[column as usize]).map_err(|refusal| {
+            self.set(line, column, values[column as usize]).map_err(|refusal| {
                 if refusal.pointer.is_empty() {
                     Refusal { pointer: column.pointer(), ..refusal.in_column(number) }
                 } else {
@@ -28,7 +29,7 @@ impl Header {
                 }
             })?;
         }
-        Ok(line)
+        Ok(())
     }
 
     /// The `seq` of a row that is otherwise invalid.
@@ -120,7 +121,7 @@ impl Header {
             return number::minor(text, self.separator);
         }
         let currency = match line.currency.as_deref() {
-            Some(code) => iso4217::find(code),
+            Some(code) => code.as_bytes().try_into().ok().map(Currency),
             None => Some(self.currency.ok_or_else(no_currency)?),
         };
         let decimals = currency.and_then(iso4217::exponent).ok_or_else(|| {

@@ -80,7 +80,8 @@ fn a_row_means_what_its_json_means() {
         "price":150050,"occupancy_prices":[{"adults":1,"price":1250},{"adults":2,"price":1500}],
         "closed":true,"clear":["min_stay_arrival"],"max_advance":null,"release_days":3,
         "currency":"THB"}"#;
-    let found = Header::read(header, &Options::default()).unwrap().line(row).unwrap();
+    let mut found = Line::default();
+    Header::read(header, &Options::default()).unwrap().read_row(row, &mut found).unwrap();
     assert_eq!(found, serde_json::from_str::<Line<'_>>(json).unwrap());
 }
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::{PriceRange, Refusal};
+use crate::json::push_line;
 use crate::language::Language;
 use crate::problem::translate;
 
@@ -91,6 +92,23 @@ impl<'a> LineResult<'a> {
     pub fn new(line: u64, seq: Option<u64>, index: &'a str) -> Self {
         let (status, code, pointer, detail) = (LineStatus::Rejected, None, None, None);
         Self { seq, line, status, code, pointer, detail, row: None, column: None, index }
+    }
+
+    /// Appends it as a line of NDJSON. Nearly all results need neither translation nor escapes.
+    pub fn push_to(self, text: &mut Vec<u8>, language: Language) {
+        let (Some(seq), None) = (self.seq, &self.code) else {
+            return push_line(text, &self.in_language(language));
+        };
+        let mut number = itoa::Buffer::new();
+        text.extend_from_slice(br#"{"seq":"#);
+        text.extend_from_slice(number.format(seq).as_bytes());
+        text.extend_from_slice(br#","line":"#);
+        text.extend_from_slice(number.format(self.line).as_bytes());
+        text.extend_from_slice(br#","status":""#);
+        text.extend_from_slice(self.status.name().as_bytes());
+        text.extend_from_slice(br#"","index":""#);
+        text.extend_from_slice(self.index.as_bytes());
+        text.extend_from_slice(b"\"}\n");
     }
 
     /// The result with its detail in `language`.

@@ -14,18 +14,21 @@ pub struct Word<'a>(#[serde(borrow)] Cow<'a, str>);
 impl Deref for Word<'_> {
     type Target = str;
 
+    #[inline]
     fn deref(&self) -> &str {
         &self.0
     }
 }
 
 impl<'a> From<&'a str> for Word<'a> {
+    #[inline]
     fn from(text: &'a str) -> Self {
         Self(text.into())
     }
 }
 
 impl From<String> for Word<'_> {
+    #[inline]
     fn from(text: String) -> Self {
         Self(text.into())
     }

@@ -166,7 +166,7 @@ impl Applier {
         let before = self.tally.counts.by_status();
         for row in batch {
             let result = self.tally.result(row, &mut outcomes, &index);
-            push_line(&mut text, &result.in_language(self.terms.language));
+            result.push_to(&mut text, self.terms.language);
         }
         for ((status, now), (_, before)) in self.tally.counts.by_status().into_iter().zip(before) {
             let lines = metrics::counter!("holdfast_ari_lines_total", "result" => status.name());

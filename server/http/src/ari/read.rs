@@ -53,10 +53,12 @@ impl LineReader {
     /// Queues lines until the stream ends. Then it reads on for a while, because a client that is
     /// still sending would otherwise lose the reply.
     pub async fn run(mut self, ahead: Ahead) {
+        let mut usual = 0;
         while !ahead.is_gone() {
-            let mut rows = Vec::new();
+            let mut rows = Vec::with_capacity(usual);
             let then = self.turn(&mut rows).await;
             if !rows.is_empty() {
+                usual = rows.len() + 1;
                 ahead.send(Input::Rows(rows, self.decoder.header().cloned())).await;
                 // The time that the client had to wait for space does not count.
                 self.deadline = clock::timer() + self.idle;
@@ -93,14 +95,15 @@ impl LineReader {
     async fn turn(&mut self, rows: &mut Vec<Row>) -> Then {
         let mut turn = self.state.streams().turn().await;
         while rows.len() < ARI_BATCH_LINES_MAX {
-            let parsed = match self.decoder.step() {
-                Step::Line(parsed) => parsed,
+            let step = self.decoder.step();
+            let parsed = match step {
+                Step::Line(ref parsed) => parsed,
                 Step::Pause => break,
                 Step::NeedInput => return Then::Receive,
                 Step::End => return Then::End(Ok(())),
                 Step::Broken(why) => return Then::End(Err(why)),
             };
-            let mut row = self.names.row(&parsed);
+            let mut row = self.names.row(parsed);
             // Another node may know an id that this one does not know yet.
             if row.line.is_err() && parsed.line.is_ok() && !self.is_confirmed {
                 drop(turn);
@@ -109,7 +112,7 @@ impl LineReader {
                 }
                 self.is_confirmed = true;
                 turn = self.state.streams().turn().await;
-                row = self.names.row(&parsed);
+                row = self.names.row(parsed);
             }
             rows.push(row);
         }

@@ -53,7 +53,7 @@ pub async fn export(
     let format = params.format.unwrap_or_else(|| accepted(&headers));
     let export = Export::new(format, params.daily, last_seq.unwrap_or(0));
     let (replies, body) = replies::channel(&Bounds::default(), open_stream(&state, principal.org)?);
-    state.shared_runtime().spawn(write(state.clone(), selection, export, replies));
+    state.lanes().bulk().handle().spawn(write(state.clone(), selection, export, replies));
     let media = match format {
         ExportFormat::Ndjson => HeaderValue::from_static(NDJSON),
         _ => HeaderValue::from_static("text/csv; charset=utf-8"),
@@ -104,17 +104,19 @@ pub async fn digest(
     let selection = select(&state, &principal, params.selected())?;
     let nights = (selection.from, selection.to);
     let mut digest = Digest::new(nights, params.by.unwrap_or_default(), params.fields.as_deref())?;
-    let _place = open_stream(&state, principal.org)?;
-    waits::outside(async {
+    let place = open_stream(&state, principal.org)?;
+    let streams = Arc::clone(state.streams());
+    let add_up = async move {
+        let _place = place;
         for calendar in selection.calendars() {
-            let turn = state.streams().turn().await;
+            let turn = streams.turn().await;
             digest.add(&calendar);
             drop(turn);
             yield_now().await;
         }
-    })
-    .await;
-    Ok(Reply::ok(&digest.view()))
+        Ok(Reply::ok(&digest.view()))
+    };
+    waits::outside(state.lanes().bulk().run(add_up)).await
 }
 
 /// The selected calendars, on the nights that can still be written at all of their hotels.

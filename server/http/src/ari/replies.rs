@@ -4,7 +4,7 @@
 //! **Invariant:** a client that never reads occupies a bounded amount of memory for a bounded time.
 
 use std::io;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::task::Poll;
 use std::time::Duration;
@@ -25,6 +25,8 @@ struct Unread {
     waiting: Mutex<Option<(mpsc::UnboundedReceiver<Waiting>, Place)>>,
     /// Pieces that the connection has taken.
     taken: AtomicU64,
+    /// Unless the sender has said so, the body ends with an error: a part must not look like all.
+    is_complete: AtomicBool,
 }
 
 /// The sending half.
@@ -45,7 +47,7 @@ pub struct Gone;
 pub fn channel(bounds: &Bounds, place: Place) -> (Replies, Body) {
     let (sender, receiver) = mpsc::unbounded_channel::<Waiting>();
     let waiting = Mutex::new(Some((receiver, place)));
-    let unread = Arc::new(Unread { waiting, taken: AtomicU64::new(0) });
+    let unread = Arc::new(Unread { waiting, taken: AtomicU64::new(0), is_complete: false.into() });
     let seen = Arc::downgrade(&unread);
     // Its space is released when hyper asks for the next piece.
     let mut in_hand: Option<OwnedSemaphorePermit> = None;
@@ -56,7 +58,11 @@ pub fn channel(bounds: &Bounds, place: Place) -> (Replies, Body) {
             return Poll::Ready(Some(Err(io::Error::other("the client does not read"))));
         };
         receiver.poll_recv(context).map(|next| {
-            let (bytes, room) = next?;
+            let Some((bytes, room)) = next else {
+                // Relaxed: it was stored before the channel was closed, which orders it.
+                let is_complete = unread.is_complete.load(Ordering::Relaxed);
+                return (!is_complete).then(|| Err(io::Error::other("the reply is incomplete")));
+            };
             in_hand = Some(room);
             // Relaxed: an independent counter; it publishes nothing.
             unread.taken.fetch_add(1, Ordering::Relaxed);
@@ -77,8 +83,10 @@ impl Replies {
         self.sender.send((bytes.into(), room)).map_err(|_| Gone)
     }
 
-    /// Waits until everything was sent.
+    /// Ends the reply, and waits until all of it was sent.
     pub async fn taken(self) -> Result<(), Gone> {
+        // Relaxed: as in the body.
+        self.unread.upgrade().ok_or(Gone)?.is_complete.store(true, Ordering::Relaxed);
         self.room(self.bytes_max).await.map(drop)
     }
 
@@ -142,6 +150,13 @@ mod tests {
         assert_eq!(replies.send(vec![b'x']).await, Err(Gone));
         // The connection still has the body, which is empty; queue and place are free.
         assert_eq!(streams.open_now(), 0);
+        assert!(body.frame().await.unwrap().is_err());
+    }
+
+    #[tokio::test]
+    async fn a_reply_that_its_sender_has_not_ended_is_broken_off() {
+        let (replies, mut body) = bounded(&Streams::default(), Duration::MAX);
+        drop(replies);
         assert!(body.frame().await.unwrap().is_err());
     }
 

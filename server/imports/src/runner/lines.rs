@@ -35,7 +35,7 @@ impl<'a> Lines<'a> {
             files: &imports.files,
             chunks: job.file.chunks().collect::<Vec<_>>().into_iter(),
             decoder: Decoder::new(job.options()),
-            names: Names { reader, partner: job.partner, hotel: Some(job.hotel) },
+            names: Names::new(reader, job.partner, Some(job.hotel)),
             to_skip: job.progress.counts.0.lines + job.progress.unsettled.len() as u64,
             bytes_read: 0,
             end: None,

@@ -79,8 +79,7 @@ impl Results {
 }
 
 fn price_range(Line { change, .. }: &Line) -> Option<[Amount; 2]> {
-    let by_adults = change.occupancy.iter().flat_map(|it| it.pairs().map(|pair| pair.1));
-    let prices = change.price.into_iter().chain(by_adults).map(|price| [price; 2]);
+    let prices = change.prices().map(|price| [price; 2]);
     prices.reduce(|[low, high], [price, _]| [low.min(price), high.max(price)])
 }
 

@@ -9,15 +9,19 @@ use super::super::record::{AdultsPrice, CutOff, Edit, Setting, Term};
 /// A field, and how to read it.
 type Reading<T> = (Term, fn(&T) -> Setting);
 
+const ALLOTMENT: Reading<Cell> = (Term::Allotment, |cell| Setting::Number(cell.allotment()));
+const PRICE: Reading<RateWord> =
+    (Term::Price, |word| word.price().map_or(Setting::Unset, Setting::Price));
+
 const OF_CELL: [Reading<Cell>; 4] = [
-    (Term::Allotment, |cell| Setting::Number(cell.allotment())),
+    ALLOTMENT,
     (Term::Overbook, |cell| Setting::Number(cell.overbook())),
     (Term::RoomTypeClosed, |cell| Setting::Flag(cell.room_type_closed())),
     (Term::HotelClosed, |cell| Setting::Flag(cell.hotel_closed())),
 ];
 
 const OF_RATE: [Reading<RateWord>; 8] = [
-    (Term::Price, |word| word.price().map_or(Setting::Unset, Setting::Price)),
+    PRICE,
     (Term::MinStayArrival, |word| number(word.min_stay_arrival())),
     (Term::MaxStayArrival, |word| number(word.max_stay_arrival())),
     (Term::MinStayThrough, |word| number(word.min_stay_through())),
@@ -48,6 +52,15 @@ pub fn of(runs: &[Run]) -> Vec<Edit> {
             edits.push(Edit { from: run.from, to: run.to, term, before, after });
         };
         match &run.replaced {
+            // Most writes change only one of these two.
+            Replaced::Cell(cells @ [old, new])
+                if old.with_allotment(0) == new.with_allotment(0) =>
+            {
+                compare([ALLOTMENT], cells, add);
+            }
+            Replaced::Rate(words @ [old, new]) if old.without_price() == new.without_price() => {
+                compare([PRICE], words, add);
+            }
             Replaced::Cell(cells) => compare(OF_CELL, cells, add),
             Replaced::Rate(words) => compare(OF_RATE, words, add),
             Replaced::Rules(rules) => compare(OF_RULES, rules, add),

@@ -117,12 +117,12 @@ impl Decoder {
         let is_regular = end.is_ok();
         self.state = State::Ended(end);
         let Some(piece) = self.splitter.rest() else { return Step::Pause };
-        let is_complete = match (&piece, &self.header) {
-            (Piece::TooLong, _) => true,
-            (Piece::Text(at), Some(header)) => header.is_complete(self.splitter.text(at.clone())),
-            (Piece::Text(at), None) => {
-                self.lacks_header() || json::is_complete(self.splitter.text(at.clone()))
+        // A row of CSV that lacks cells is refused like any other.
+        let is_complete = match &piece {
+            Piece::Text(at) if self.options.format != Format::Csv => {
+                json::is_complete(self.splitter.text(at.clone()))
             }
+            _ => true,
         };
         if is_regular && is_complete {
             return self.line(piece);

@@ -43,7 +43,7 @@ impl Splitter {
     pub fn new(format: Format, bounds: Bounds) -> Self {
         Self {
             bounds,
-            fillers: if format == Format::Csv { b",;" } else { b"" },
+            fillers: if format == Format::Csv { b",;\t" } else { b"" },
             list: (format == Format::JsonArray).then(List::default),
             has_begun: false,
             text: Vec::new(),
@@ -83,11 +83,14 @@ impl Splitter {
             if end.is_none() {
                 return Ok(None);
             }
+            // A spreadsheet writes any number of formatted, empty rows. Only their bytes count.
+            let is_row = self.text.get(self.start).is_some_and(|byte| self.fillers.contains(byte));
             let (piece, delimiter) = (self.take(), self.text[self.searched]);
             self.searched += 1;
             self.start = self.searched;
             match &mut self.list {
                 Some(list) => list.pass(delimiter, piece.is_some())?,
+                None if piece.is_none() && is_row => self.number += 1,
                 None if piece.is_none() => self.count_blank()?,
                 None => {}
             }

@@ -44,7 +44,9 @@ fn split(text: &str, decimals: u8, separator: u8) -> Result<(&str, &str), Refusa
     let usual = if separator == b',' { '.' } else { ',' };
     let (mark, fraction) = rest.next().map_or((usual, "0"), |mark| (mark, rest.as_str()));
     // Three digits are decimals only for currencies such as KWD, and after the file's usual mark.
-    let is_grouped = !is_digits(fraction) || fraction.len() == 3 && (decimals < 3 || mark != usual);
+    // Files with tabs have no usual mark.
+    let may_have_three = decimals >= 3 && mark == usual && separator != b'\t';
+    let is_grouped = !is_digits(fraction) || fraction.len() == 3 && !may_have_three;
     if is_grouped && text.split(GROUPING).all(is_digits) {
         let detail = "The number seems to have a thousands separator; write it without one.";
         return Err(Refusal::new("csv.thousands_separator", "", detail));

@@ -38,12 +38,6 @@ impl Header {
         Cells::new(row, self.separator).nth(at)?.ok()?.parse().ok()
     }
 
-    /// Whether a row reaches the last column.
-    pub(crate) fn is_complete(&self, row: &[u8]) -> bool {
-        let row = String::from_utf8_lossy(row);
-        Cells::new(&row, self.separator).flatten().count() >= self.columns.len()
-    }
-
     /// Checks the row's shape before any value: in a ragged row, values are in wrong columns.
     fn values<'a>(&self, row: &'a str) -> Result<Values<'a>, Refusal> {
         let (mut values, mut found): (Values<'_>, _) = ([""; Column::ALL.len()], 0);

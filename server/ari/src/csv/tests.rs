@@ -21,6 +21,7 @@ fn numbers_are_read_exactly_or_refused() {
         ("1.250", 3, b',', Ok(1_250)),
         ("1,250", 3, b';', Ok(1_250)),
         ("1.250", 3, b';', THOUSANDS),
+        ("1,250", 3, b'\t', THOUSANDS),
         ("1,500", 2, b';', THOUSANDS),
         ("1.500", 2, b',', THOUSANDS),
         ("1.000", 0, b',', THOUSANDS),
@@ -109,7 +110,8 @@ fn faults_are_named_with_row_and_column() {
         ("H,overbook\nR\nR,1,5\n,,,\nR,1", &["2:4 csv.ragged_row", "3:5 csv.ragged_row", "5"]),
         ("H,overbook,\nR,1,5\n", &["2:5 csv.ragged_row"]),
         ("H,overbook\nR,\"1\nR,\"1\"5\nR,\"1\"\r\n", &["2:4 csv.quote", "3:4 csv.quote", "4"]),
-        ("sep=,\r\nH,overbook\nR", &["3 ari.partial_line"]),
+        ("sep=,\r\nH,overbook\nR", &["3:4 csv.ragged_row"]),
+        (&format!("H\n{}R", ",,\n".repeat(2_000)), &["2002"]),
         ("H,allotment_delta\nR,1\n", &["2 ari.seq_required"]),
         ("H,allotment_delta,seq\nR,1,1\nR,1,\n", &["2", "3 field.missing"]),
     ] {

@@ -149,7 +149,7 @@ fn weekdays_choose_nights() {
     let expected = [8, 3, 3, 3, 3, 3, 8, 8, 3, 3, 3, 3, 3, 8];
     assert_eq!(allotments(&world, product, 0..14), expected);
     let none_of_them = Line { days: Weekdays(0b110_0000), ..line(product, 1, 5, rooms(0)) };
-    assert_eq!(world.allot(&[none_of_them]), [Unchanged]);
+    assert_eq!(world.allot(&[none_of_them]), [Rejected(LineRefusal::NoWeekday)]);
 }
 
 #[test]

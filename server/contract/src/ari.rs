@@ -82,19 +82,19 @@ pub struct Line<'a> {
     pub currency: Option<Word<'a>>,
     /// Minimum nights of a stay that arrives on such a night; `null` or 0 removes the limit.
     #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<u8>, maximum = 62)]
+    #[schema(value_type = Option<u8>, minimum = 0, maximum = 62)]
     pub min_stay_arrival: Option<i64>,
     /// Maximum nights of a stay that arrives on such a night; `null` or 0 removes the limit.
     #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<u8>, maximum = 62)]
+    #[schema(value_type = Option<u8>, minimum = 0, maximum = 62)]
     pub max_stay_arrival: Option<i64>,
     /// Minimum nights of a stay that includes such a night; `null` or 0 removes the limit.
     #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<u8>, maximum = 62)]
+    #[schema(value_type = Option<u8>, minimum = 0, maximum = 62)]
     pub min_stay_through: Option<i64>,
     /// Maximum nights of a stay that includes such a night; `null` or 0 removes the limit.
     #[serde(default, deserialize_with = "limit", skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<u8>, maximum = 62)]
+    #[schema(value_type = Option<u8>, minimum = 0, maximum = 62)]
     pub max_stay_through: Option<i64>,
     /// Minimum days from today at the hotel to check-in; `null` for none.
     #[serde(
@@ -143,6 +143,7 @@ pub struct Line<'a> {
     pub closed: Option<bool>,
     /// What to do if `allotment` is lower than the committed rooms.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = OnConflict, required = false)]
     pub on_conflict: Option<OnConflict>,
 }
 

@@ -23,6 +23,7 @@ macro_rules! selecting {
         #[into_params(parameter_in = Query)]
         pub struct $name {
             /// Ids of hotels, separated by commas. Default: all of your organisation.
+            #[param(pattern = "^htl_[0-9a-zA-Z]{26}(,htl_[0-9a-zA-Z]{26})*$")]
             hotel: Option<String>,
             /// Only this room type and its rate plans.
             room_type: Option<String>,
@@ -65,7 +66,7 @@ selecting!(DigestParams {
     #[param(inline)]
     pub by: Option<DigestParts>,
     /// Only these fields of a line, separated by commas. Default: all.
-    #[param(example = "allotment,price")]
+    #[param(example = "allotment,price", pattern = "^[a-z_]+(,[a-z_]+)*$")]
     pub fields: Option<String>,
 });
 

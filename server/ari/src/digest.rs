@@ -49,7 +49,7 @@ impl Digest {
         let names = fields.map_or_else(|| known.to_vec(), |names| names.split(',').collect());
         if !names.iter().all(|name| known.contains(name)) {
             let detail = format!("must be some of {}", known.join(", "));
-            return Err(Problem::field("?fields", "field.invalid", detail));
+            return Err(Problem::field("?fields", "word.unknown", detail));
         }
         let fields = FIELDS.into_iter().filter(|field| names.contains(&field.name())).collect();
         let by_night = nights.0.until(nights.1.plus(1)).map(|_| Wrapping(0)).collect();

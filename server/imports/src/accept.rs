@@ -58,8 +58,13 @@ pub(crate) struct Received {
 
 impl Order<'_> {
     fn key(&self, source: &impl codec::Encode) -> Idempotency {
-        (self.key)(&codec::encode(&(source, &self.reading, self.dry_run)))
+        (self.key)(&meaning(source, &self.reading, self.dry_run))
     }
+}
+
+/// What makes two requests for an import the same.
+pub fn meaning(source: &impl codec::Encode, reading: &Reading, dry_run: bool) -> Vec<u8> {
+    codec::encode(&(source, reading, dry_run))
 }
 
 impl Imports {

@@ -26,7 +26,7 @@ use holdfast_objects::Place;
 use holdfast_objects::presign::Tokens;
 use tokio::sync::watch;
 
-pub use self::accept::{Content, Order, Source};
+pub use self::accept::{Content, Order, Source, meaning};
 use self::files::Files;
 pub use self::job::Reading;
 use self::queue::Transfers;

@@ -24,6 +24,9 @@ def one_line(_context, value):
 @schemathesis.deserializer(LINES)
 def first_line(_context, response):
     """The first of the lines; the product's own tests look at each."""
+    if not response.content:
+        # An export may have no lines. This tells the tool that there is nothing to check.
+        raise NotImplementedError
     return json.loads(response.content.split(b"\n")[0])
 
 

@@ -161,6 +161,8 @@ class World:
                 parts["query"][name] = self.query[name]
             elif parameter.get("in") == "path":
                 parts["path_parameters"][name] = self.value(path, name)
+        if "hotel" in named:
+            parts["query"]["hotel"] = self.made["htl"]
         if "partner_id" in named and ROLE == "admin":
             parts["query"]["partner_id"] = self.made["ptn"]
         for media_type, media in list(operation.get("requestBody", {}).get("content", {}).items())[:1]:

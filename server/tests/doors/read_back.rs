@@ -134,7 +134,7 @@ async fn only_its_partner_and_admins_read_a_hotel_back() {
         for (client, query, status, code) in [
             (&other, format!("hotel={}", hotel.id), 404, "hotel.not_found"),
             (&other, format!("room_type={}", hotel.room_type), 404, "room_type.not_found"),
-            (&house.admin(), String::new(), 422, "field.missing"),
+            (&house.admin(), String::new(), 422, "field.required"),
             (&partner, format!("from={}&to={}", night(2), night(1)), 422, "date.order"),
         ] {
             problem(
@@ -148,7 +148,7 @@ async fn only_its_partner_and_admins_read_a_hotel_back() {
     }
     assert_eq!(get(&other, "/v1/ari").await, "");
     let unknown = partner.send(&Request::get("/v1/ari/digest?fields=sold")).await.unwrap();
-    problem(&unknown, 422, "field.invalid");
+    problem(&unknown, 422, "word.unknown");
     house.server.shutdown().await;
 }
 

@@ -22,7 +22,8 @@ macro_rules! selecting {
         #[serde(deny_unknown_fields)]
         #[into_params(parameter_in = Query)]
         pub struct $name {
-            /// Ids of hotels, separated by commas. Default: all of your organisation.
+            /// Ids of hotels, separated by commas. Default: all of your organisation; admins must
+            /// name them.
             #[param(pattern = "^htl_[0-9a-zA-Z]{26}(,htl_[0-9a-zA-Z]{26})*$")]
             hotel: Option<String>,
             /// Only this room type and its rate plans.

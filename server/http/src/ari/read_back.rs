@@ -154,8 +154,9 @@ fn hotels(
     ids: Option<&str>,
 ) -> Result<Vec<Arc<Hotel>>, Problem> {
     let Some(ids) = ids else {
-        let org =
-            principal.org.ok_or_else(|| Problem::field("?hotel", "field.missing", "is missing"))?;
+        let org = principal
+            .org
+            .ok_or_else(|| Problem::field("?hotel", "field.required", "required for admins"))?;
         let all = state.reader().hotels_of(org);
         return Ok(all.iter().filter_map(|ix| state.reader().hotel(*ix)).collect());
     };

@@ -246,7 +246,7 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("post", "/v1/ari") => vec![&["ari.too_many_streams", "currency.unknown"]],
         ("get", "/v1/ari" | "/v1/ari/digest") => vec![
             &["ari.too_many_streams", "date.invalid", "date.order"],
-            &["hotel.not_found", "room_type.not_found"],
+            &["field.required", "hotel.not_found", "room_type.not_found", "word.unknown"],
         ],
         ("get", "/v1/ari/sources/{source}") => vec![&["not_found"]],
         _ => guests_own(method, path),

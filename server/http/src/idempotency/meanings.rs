@@ -3,6 +3,7 @@
 //! A retry may reach a node with the next release, which must recognise the request.
 
 use holdfast_contract::api_key::ApiKeyBody;
+use holdfast_contract::ari::DateOrder;
 use holdfast_contract::block::BlockBody;
 use holdfast_contract::booking::BookingBody;
 use holdfast_contract::change::ChangeBody;
@@ -16,6 +17,9 @@ use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::room_type::RoomTypeBody;
 use holdfast_engine::codec::{Encode, encode};
+use holdfast_engine::ids::UploadId;
+use holdfast_engine::money::Currency;
+use holdfast_imports::Reading;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -32,6 +36,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/holds/{id}/extend", 0xe5dd_a423_dd03_6f77),
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
     ("post /v1/hotels/{id}/blocks", 0x73c5_e902_c21e_f44f),
+    ("post /v1/hotels/{id}/inventory/import", 0xca4a_d12c_0ffe_bab6),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
     ("post /v1/partner", 0xf1c4_9bf2_1bf4_e034),
     ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
@@ -78,6 +83,11 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         }
         "post /v1/admin/hotels/{id}/transfer" => {
             bytes(&partner_id(&read::<TransferBody>(example).partner).unwrap())
+        }
+        "post /v1/hotels/{id}/inventory/import" => {
+            let upload: UploadId = example["object"].as_str().unwrap().parse().unwrap();
+            let reading = Reading::new("gzip", Some(Currency::THB), Some(DateOrder::Dmy)).unwrap();
+            Some(holdfast_imports::meaning(&upload, &reading, true))
         }
         _ => {
             assert_eq!(*example, json!({}), "{operation} takes a body and a key: add it here");

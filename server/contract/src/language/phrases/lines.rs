@@ -112,6 +112,7 @@ super::phrases! {
         => "โปรดเขียนราคาตามจำนวนผู้ใหญ่ในรูปแบบ `1=1200|2=1500`";
     "Write `true` or `false`, `yes` or `no`, 1 or 0."
         => "โปรดระบุ `true` หรือ `false`, `yes` หรือ `no`, 1 หรือ 0";
+    "required for admins" => "ผู้ดูแลระบบต้องระบุ";
     "must be some of {names}" => "ต้องเลือกจาก {names}";
     "The line {@fault}." => "บรรทัดนี้{@fault}";
 }

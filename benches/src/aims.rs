@@ -33,6 +33,7 @@ pub const SIGN_INS: Aim = Aim("sign-ins per second and core", AtLeast(15.0));
 pub const BESIDE_SIGN_INS: Aim = Aim("hold p99 beside 5 sign-ins/s ÷ without", AtMost(2.0));
 pub const LISTENERS_MB: Aim = Aim("10,000 idle listeners, MB", AtMost(200.0));
 pub const LISTENER_DELAY: Aim = Aim("from a hold to its listener, p99, ms", AtMost(20.0));
+pub const LISTENERS_DELAY: Aim = Aim("the same with 10,000 listeners", AtMost(20.0));
 pub const ARI_LINES: Aim = Aim("single-night lines/s in one stream", AtLeast(450e3));
 pub const ARI_RANGES: Aim = Aim("room-nights/s as ranges of a year", AtLeast(30e6));
 pub const ARI_CSV: Aim = Aim("CSV ÷ NDJSON", AtLeast(0.7));

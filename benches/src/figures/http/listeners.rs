@@ -21,11 +21,13 @@ use crate::figures::Scale;
 use crate::guests::holder;
 use crate::http_load::{Maker, Pace};
 use crate::machine::resident_bytes_of;
-use crate::report::{Includes, Latencies, big, row, title};
+use crate::report::{Includes, Latencies, big, medians, row, title};
 use crate::stopwatch::now;
 use crate::world::World;
 
 const LISTENERS: usize = 10_000;
+/// With all of them, five hear of each change, which keeps two cores busy.
+const FEW_LISTENERS: usize = 200;
 const CHANGES_PER_S: usize = 5_000;
 /// How long after the load an event counts as lost.
 const LOST_AFTER: Duration = Duration::from_secs(30);
@@ -42,23 +44,39 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
     let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     memory(scratch, &runtime, wanted)?;
-
     let door = Door::open(scratch, reserve_mib(scale))?;
+    for (listeners, aim) in
+        [(scale.of(FEW_LISTENERS), aims::LISTENER_DELAY), (wanted, aims::LISTENERS_DELAY)]
+    {
+        let rounds =
+            scale.rounds().map(|round| Ok([delay_p99_ms(&door, listeners, scale, round)?]));
+        let [median] = medians(&rounds.collect::<anyhow::Result<Vec<_>>>()?);
+        aim.measured(median);
+    }
+    Ok(())
+}
+
+fn delay_p99_ms(door: &Door, wanted: usize, scale: Scale, round: u32) -> anyhow::Result<f64> {
+    // The listeners end with it.
+    let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     let ((tell, heard), mut hotels) = (mpsc::channel(), Vec::new());
-    for (hotel, stream) in runtime.block_on(open_all(&door, wanted))? {
+    for (hotel, stream) in runtime.block_on(open_all(door, wanted))? {
         runtime.spawn(listen(stream, hotels.len(), tell.clone()));
         hotels.push(hotel);
     }
-    let sent = hold(&door, per_s, Load::holds(scale).time)?;
+    let sent = hold(door, scale, round)?;
     let due = hotels.iter().map(|hotel| sent.get(hotel).map_or(&[][..], Vec::as_slice).iter());
     let (mut due, mut delays) = (due.collect::<Vec<_>>(), Latencies::new());
     for _ in 0..due.iter().map(ExactSizeIterator::len).sum() {
         let (listener, at) = heard.recv_timeout(LOST_AFTER).context("an event was lost")?;
         delays.record(at - *due[listener].next().context("an event came twice")?);
     }
-    row("events received", &big(delays.count() as f64), &delays.summary());
-    aims::LISTENER_DELAY.measured(delays.at(0.99).as_secs_f64() * 1e3);
-    Ok(())
+    row(
+        &format!("round {round}:   events of {} listeners", hotels.len()),
+        &big(delays.count() as f64),
+        &delays.summary(),
+    );
+    Ok(delays.at(0.99).as_secs_f64() * 1e3)
 }
 
 /// With few hotels: what the replay of a large world frees would hide the listeners' memory.
@@ -115,11 +133,8 @@ async fn listen(mut stream: Stream, listener: usize, tell: mpsc::Sender<(usize, 
 }
 
 /// Holds rooms; returns when each request was sent, by hotel.
-fn hold(
-    door: &Door,
-    per_s: usize,
-    time: Duration,
-) -> anyhow::Result<HashMap<HotelId, Vec<Instant>>> {
+fn hold(door: &Door, scale: Scale, round: u32) -> anyhow::Result<HashMap<HotelId, Vec<Instant>>> {
+    let (per_s, time) = (scale.of(CHANGES_PER_S), Load::holds(scale).time);
     let (place, (tell, told)) = (door.place(), mpsc::channel());
     place.prepare(time);
     let maker = |_| -> Maker {
@@ -132,7 +147,7 @@ fn hold(
     let makers = (0..CONNECTIONS).map(maker).collect();
     let measured = Measured::of(&door.server, makers, Pace::Open(per_s as f64), time)?;
     ensure!(measured.done.failed.is_empty(), "refused: {:?}", measured.done.failed);
-    measured.show(1, "holds");
+    measured.show(round, "holds");
     let mut sent = HashMap::<_, Vec<_>>::new();
     for (hotel, at) in told.try_iter() {
         sent.entry(hotel.context("a hold names no hotel")?).or_default().push(at);

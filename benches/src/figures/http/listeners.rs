@@ -44,20 +44,20 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
     let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     memory(scratch, &runtime, wanted)?;
-    let door = Door::open(scratch, reserve_mib(scale))?;
     for (listeners, aim) in
         [(scale.of(FEW_LISTENERS), aims::LISTENER_DELAY), (wanted, aims::LISTENERS_DELAY)]
     {
         let rounds =
-            scale.rounds().map(|round| Ok([delay_p99_ms(&door, listeners, scale, round)?]));
+            scale.rounds().map(|round| Ok([delay_p99_ms(scratch, listeners, scale, round)?]));
         let [median] = medians(&rounds.collect::<anyhow::Result<Vec<_>>>()?);
         aim.measured(median);
     }
     Ok(())
 }
 
-fn delay_p99_ms(door: &Door, wanted: usize, scale: Scale, round: u32) -> anyhow::Result<f64> {
-    // The listeners end with it.
+fn delay_p99_ms(scratch: &Path, wanted: usize, scale: Scale, round: u32) -> anyhow::Result<f64> {
+    // A new server: one that is closing the last round's streams refuses new ones.
+    let door = &Door::open(scratch, reserve_mib(scale))?;
     let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     let ((tell, heard), mut hotels) = (mpsc::channel(), Vec::new());
     for (hotel, stream) in runtime.block_on(open_all(door, wanted))? {

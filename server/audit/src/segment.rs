@@ -81,6 +81,8 @@ impl Segment {
     /// Adds the next change.
     pub(crate) fn put(&mut self, raw: &Raw<'_>) -> Result<(), ChangeError> {
         if self.changes.is_empty() {
+            // Growing step by step would use twice the memory.
+            self.changes.reserve(AUDIT_SEGMENT_BYTES + AUDIT_SEGMENT_BYTES / 16);
             self.head.first_ms = raw.at_ms.0;
         }
         // Uploads make millions of these, and their values have nothing to redact or to find.
@@ -131,7 +133,10 @@ impl Segment {
     /// Compresses in `scratch`. New memory for each segment costs more than compressing it.
     pub(crate) fn to_bytes_with(&self, scratch: &mut Vec<u8>) -> Vec<u8> {
         let most = lz4_flex::block::get_maximum_output_size(self.changes.len());
-        scratch.resize(most.max(scratch.len()), 0);
+        if scratch.len() < most {
+            // Zeroed pages take no memory until they are used.
+            *scratch = vec![0; most.next_power_of_two()];
+        }
         let length = lz4_flex::block::compress_into(&self.changes, scratch);
         let changes = &scratch[..length.expect("there is room for any output")];
         let mut out = Vec::new();

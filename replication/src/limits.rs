@@ -70,7 +70,7 @@ pub const CLOCK_AHEAD_MS_MAX: u64 = 366 * 24 * 3_600 * 1_000;
 pub const CLOCK_SKEW_ALARM_MS: u64 = 1_000;
 
 /// Bytes of the newest written entries that stay in memory, for apply and replication.
-pub const TAIL_BYTES_MAX: usize = 8 * 1024 * 1024;
+pub const TAIL_BYTES_MAX: usize = 6 * 1024 * 1024;
 /// Bytes that one read of the log returns at most, but always at least one entry.
 pub const READ_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Requests that the WAL thread writes with one sync.
@@ -93,6 +93,10 @@ pub const LOG_FLUSHED_FILES: i32 = 32;
 pub const LOG_FLUSHED_FILES_MAX: i32 = 80;
 /// Bytes of a file that RocksDB makes by compacting the log.
 pub const LOG_FILE_BYTES: u64 = 64 * 1024 * 1024;
+/// New bytes in a file of the log or the change feed at which the kernel is asked to write them.
+pub const WRITEBACK_BYTES: u64 = 1024 * 1024;
+/// Such requests for the change feed that may wait. Further ones are dropped.
+pub const WRITEBACKS_QUEUED_MAX: usize = 256;
 /// Bytes of WAL files after which RocksDB flushes what they hold.
 pub const WAL_FILES_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// WAL files kept for reuse.

@@ -9,6 +9,8 @@ mod driver;
 #[cfg(not(holdfast_sim))]
 #[path = "writer/thread.rs"]
 mod driver;
+#[cfg(not(holdfast_sim))]
+mod writeback;
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io::{self, Write};

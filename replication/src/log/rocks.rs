@@ -16,7 +16,7 @@ pub(crate) use rocksdb::{DB, DBRawIterator, Error, WriteBatch};
 use crate::limits::{
     ARCHIVE_BUFFER_BYTES, ARCHIVE_FILES_OPEN_MAX, ARCHIVE_FILTER_BITS, LOG_FILE_BYTES,
     LOG_FILES_OPEN_MAX, LOG_FLUSHED_FILES, LOG_FLUSHED_FILES_MAX, WAL_FILES_BYTES_MAX,
-    WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS,
+    WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS, WRITEBACK_BYTES,
 };
 
 /// The file that RocksDB writes last when it creates a database, and reads first.
@@ -76,6 +76,8 @@ fn options(strict: bool) -> Options {
     options.set_level_zero_file_num_compaction_trigger(LOG_FLUSHED_FILES);
     options.set_level_zero_slowdown_writes_trigger(2 * LOG_FLUSHED_FILES);
     options.set_level_zero_stop_writes_trigger(LOG_FLUSHED_FILES_MAX);
+    // Otherwise a compaction writes a whole file at once, and the log's syncs wait behind it.
+    options.set_bytes_per_sync(WRITEBACK_BYTES);
     options.set_target_file_size_base(LOG_FILE_BYTES);
     options.set_max_open_files(LOG_FILES_OPEN_MAX);
     options.set_max_background_jobs(2);

@@ -6,6 +6,7 @@ use std::thread::{self, JoinHandle, Thread};
 use crossbeam_channel::{Receiver, Sender, bounded};
 use parking_lot::Mutex;
 
+use super::writeback::Writeback;
 use super::{Entry, Recorder};
 use crate::limits::{FEED_ENTRIES_QUEUED_MAX, FEED_FLUSH_WAIT_MAX, FEED_GATHER};
 
@@ -25,8 +26,9 @@ pub(in crate::feed) struct Writer {
 impl Writer {
     pub fn start(recorder: Recorder) -> io::Result<Self> {
         let (work, inbox) = bounded(FEED_ENTRIES_QUEUED_MAX);
+        let writeback = Writeback::start(recorder.shared().clone())?;
         let name = thread::Builder::new().name("holdfast-feed".into());
-        let thread = name.spawn(move || run(recorder, &inbox))?;
+        let thread = name.spawn(move || run(recorder, writeback, &inbox))?;
         Ok(Self { work, pausing: thread.thread().clone(), thread: Mutex::new(Some(thread)) })
     }
 
@@ -76,7 +78,7 @@ fn sync(recorder: &mut Recorder) -> io::Result<()> {
     synced.inspect_err(|error| recorder.fail(error))
 }
 
-fn run(mut recorder: Recorder, inbox: &Receiver<Work>) {
+fn run(mut recorder: Recorder, mut writeback: Writeback, inbox: &Receiver<Work>) {
     while let Ok(work) = inbox.recv() {
         match work {
             Work::Record(entry) => recorder.record(&entry),
@@ -84,6 +86,9 @@ fn run(mut recorder: Recorder, inbox: &Receiver<Work>) {
             Work::Sync(reply) => drop(reply.send(sync(&mut recorder))),
             Work::Flush(reply) => reply.send(()).unwrap_or(()),
             Work::Stop => return,
+        }
+        if let Some(end) = recorder.next {
+            writeback.written(end);
         }
         if inbox.is_empty() {
             thread::park_timeout(FEED_GATHER);

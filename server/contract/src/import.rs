@@ -76,6 +76,11 @@ impl UploadBody {
     pub fn check(self) -> Result<Self, Problem> {
         Check::one(|check| check.range("/bytes", self.bytes, 1..=IMPORT_BYTES_MAX)).map(|_| self)
     }
+
+    /// What makes two such requests the same.
+    pub fn meaning(&self) -> (&'static str, u64) {
+        (self.content_type.media_type(), self.bytes)
+    }
 }
 
 /// A presigned upload.

@@ -254,6 +254,10 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     // Names with another meaning in one type.
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),
+    ("AriLine.min_stay_arrival", "Nights; 0 for no limit.", Plain),
+    ("AriLine.max_stay_arrival", "Nights; 0 for no limit.", Plain),
+    ("AriLine.min_stay_through", "Nights; 0 for no limit.", Plain),
+    ("AriLine.max_stay_through", "Nights; 0 for no limit.", Plain),
     ("AriLine.hotel", "The hotel's id. Optional with a room type, whose hotel it must then be.", Id("htl")),
     ("Discount.percent_bp", "Basis points of the price of all nights, including charges for children.", Range(1, 10_000)),
     ("Discount.fixed", "Minor units; never more than the room's price.", Range(1, PRICE_MAX)),

@@ -10,6 +10,7 @@ use holdfast_contract::change::ChangeBody;
 use holdfast_contract::digest::first_128;
 use holdfast_contract::hold::{ExtendBody, HoldBody};
 use holdfast_contract::hotel::{HotelBody, meaning_of};
+use holdfast_contract::import::UploadBody;
 use holdfast_contract::language::Language;
 use holdfast_contract::moderation::ReturnBody;
 use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
@@ -38,6 +39,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/hotels/{id}/blocks", 0x73c5_e902_c21e_f44f),
     ("post /v1/hotels/{id}/inventory/import", 0xca4a_d12c_0ffe_bab6),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
+    ("post /v1/imports/uploads", 0x7811_6059_6eb4_046c),
     ("post /v1/partner", 0xf1c4_9bf2_1bf4_e034),
     ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
     ("post /v1/partner/invitations", 0x0e61_6f82_8ce4_33c5),
@@ -89,6 +91,7 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
             let reading = Reading::new("gzip", Some(Currency::THB), Some(DateOrder::Dmy)).unwrap();
             Some(holdfast_imports::meaning(&upload, &reading, true))
         }
+        "post /v1/imports/uploads" => bytes(&read::<UploadBody>(example).meaning()),
         _ => {
             assert_eq!(*example, json!({}), "{operation} takes a body and a key: add it here");
             None

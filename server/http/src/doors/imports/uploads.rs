@@ -53,7 +53,7 @@ pub async fn presign(
     Json(body): Json<UploadBody>,
 ) -> Result<Reply, Problem> {
     let file = body.check()?;
-    let key = key.bind(state.sealer(), &principal, &(file.content_type.media_type(), file.bytes));
+    let key = key.bind(state.sealer(), &principal, &file.meaning());
     let done = state.imports().presign((&principal, org), file, &url, key).await?;
     Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }

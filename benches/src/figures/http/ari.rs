@@ -143,7 +143,9 @@ fn beside_guests(door: &Door, partner: &mut Partner, scale: Scale) -> anyhow::Re
         })?;
         rounds.push([without, beside]);
     }
-    let [without, beside] = medians(&rounds);
+    // Against the best round alone: a stall there, as after freeing a body, would flatter us.
+    let [_, beside] = medians(&rounds);
+    let without = rounds.iter().map(|[without, _]| *without).fold(f64::MAX, f64::min);
     aims::BESIDE_UPLOAD.measured(beside / without);
     Ok(())
 }

@@ -399,10 +399,16 @@ impl Query {
 }
 
 impl Filters {
+    /// The property type of test hotels, which a search finds only if it asks for that type.
+    pub const TEST_HOTEL: u8 = 12;
+
     #[inline]
     fn admits(&self, entry: &Entry) -> bool {
         (self.stars == 0 || self.stars & (1 << entry.stars) != 0)
             && entry.amenities & self.amenities == self.amenities
-            && self.property_type.is_none_or(|wanted| wanted == entry.property_type)
+            && match self.property_type {
+                Some(wanted) => entry.property_type == wanted,
+                None => entry.property_type != Self::TEST_HOTEL,
+            }
     }
 }

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 pub mod arrows;
 pub mod bounds;
+pub mod configuration;
 pub mod fuzzing;
 pub mod map;
 pub mod phrases;

@@ -4,7 +4,9 @@
 //! when the user asked for it; everything else about a running node goes to standard error.
 
 mod admin;
+mod config;
 mod demo;
+mod output;
 mod token;
 
 use std::io::{IsTerminal, Write};
@@ -21,7 +23,7 @@ use holdfast_replication::OnProgress;
 use holdfast_tools::{ari, replay};
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::config::{Config, Flags};
+use crate::config::{Config, Flags, environment};
 use crate::serve::{Ended, Server, StopSignal};
 use crate::{memory, serve, telemetry};
 
@@ -49,16 +51,16 @@ enum Subcommands {
     Ari(ari::Command),
     /// Create an access token; works while the node runs
     Token(token::Args),
-    /// Check a configuration
+    /// Check a configuration, or print the documented defaults
     #[command(subcommand)]
-    Config(ConfigCommands),
+    Config(config::Call),
     /// Manage the node that runs on a data directory
     Admin(admin::Args),
 }
 
 #[derive(Debug, clap::Args)]
 struct Serve {
-    /// A TOML file; flags override it
+    /// A TOML file; the environment and flags override it [default: $HOLDFAST_CONFIG]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     #[command(flatten)]
@@ -69,12 +71,6 @@ struct Serve {
     /// Start once although the machine's clock is far ahead of the log's last entry
     #[arg(long)]
     accept_clock: bool,
-}
-
-#[derive(Debug, Subcommand)]
-enum ConfigCommands {
-    /// Check that a configuration file is valid
-    Check { file: PathBuf },
 }
 
 /// Parses the command line and runs it.
@@ -90,6 +86,8 @@ pub fn main() -> ExitCode {
     match run(cli.command) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,
+        // Not a success: the verdict may have been no.
+        Err(error) if error.is::<output::Closed>() => ExitCode::FAILURE,
         Err(error) => {
             // Ignore a closed pipe: there is nowhere left to report to.
             let _ = writeln!(std::io::stderr(), "holdfast: {}", one_line(&error));
@@ -102,7 +100,8 @@ pub fn main() -> ExitCode {
 fn run(command: Subcommands) -> anyhow::Result<bool> {
     match command {
         Subcommands::Serve(args) => {
-            let mut config = Config::load(args.config.as_deref(), &args.flags)?;
+            let mut config =
+                Config::of_process(environment::file(args.config).as_deref(), &args.flags)?;
             config.accept_loss = args.accept_loss;
             config.accept_clock = args.accept_clock;
             telemetry::start_logs(config.log_format, &config.log_filter);
@@ -115,18 +114,7 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         Subcommands::Replay(args) => on_runtime(replay::run(args)),
         Subcommands::Ari(command) => on_runtime(ari::run(command)),
         Subcommands::Token(args) => token::run(&args).map(|()| true),
-        Subcommands::Config(ConfigCommands::Check { file }) => {
-            let config = Config::load(Some(&file), &Flags::default())?;
-            println!("{} is valid: http {}, ops {}", file.display(), config.http, config.ops);
-            if let Some(tls) = &config.transport.tls {
-                println!("http uses TLS with {}", tls.certificate.display());
-            }
-            if let Some(cluster) = &config.cluster {
-                let (node, voters) = (cluster.node, cluster.voters.len());
-                println!("node {node} of a cluster that starts with {voters} voters");
-            }
-            Ok(true)
-        }
+        Subcommands::Config(call) => config::run(call).map(|()| true),
         Subcommands::Admin(args) => on_runtime(admin::run(args)),
     }
 }

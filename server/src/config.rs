@@ -1,12 +1,14 @@
-//! The configuration: documented defaults, overridden by a TOML file, overridden by flags.
+//! The configuration: documented defaults, overridden by a TOML file, the environment, and flags.
 //!
-//! An unknown key is an error that names its line. Values are checked before anything is opened,
-//! and the result never changes while the process runs.
+//! A new key needs a field here or in its section, and its lines in `config/reference.toml`. Values
+//! are checked before anything is opened, and the result never changes while the process runs.
 
 mod cluster;
+pub mod environment;
+mod layers;
 mod media;
+pub mod reference;
 
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
@@ -22,12 +24,14 @@ use holdfast_oidc::settings as oidc;
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
 };
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
+use toml::Value;
 
 pub use cluster::Cluster;
 pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
 pub use holdfast_telemetry::settings as telemetry;
+pub use layers::{Layers, Setting, Source};
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -100,7 +104,7 @@ pub struct Config {
     pub oidc: Option<oidc::Settings>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize, clap::ValueEnum)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub enum LogFormat {
     #[default]
@@ -144,8 +148,8 @@ impl Default for Config {
 #[serde(deny_unknown_fields)]
 struct File {
     data_dir: Option<PathBuf>,
-    http: Option<transport::OrTable<transport::Http>>,
-    ops: Option<transport::OrTable<transport::Ops>>,
+    http: Option<transport::Http>,
+    ops: Option<transport::Ops>,
     horizon_nights: Option<u16>,
     disk_reserve_mib: Option<u64>,
     memory_reserve_mib: Option<u64>,
@@ -204,7 +208,7 @@ struct FileLog {
     filter: Option<String>,
 }
 
-/// Command-line flags; they override the file.
+/// Command-line flags; they override the file and the environment.
 #[derive(Debug, Clone, Default, clap::Args)]
 pub struct Flags {
     /// Directory of the log, the keys and the addresses [default: data]
@@ -224,14 +228,30 @@ pub struct Flags {
     pub log_format: Option<LogFormat>,
 }
 
-/// Why a configuration cannot be used.
+impl Flags {
+    /// Each flag that was given, with its key and its value.
+    fn given(&self) -> Vec<(&'static str, &'static str, Result<Value, toml::ser::Error>)> {
+        let all = [
+            ("--data-dir", "data_dir", self.data_dir.as_ref().map(Value::try_from)),
+            ("--http", "http.address", self.http.map(Value::try_from)),
+            ("--ops", "ops.address", self.ops.map(Value::try_from)),
+            ("--horizon", "horizon_nights", self.horizon.map(Value::try_from)),
+            ("--log-format", "log.format", self.log_format.map(Value::try_from)),
+        ];
+        all.into_iter().filter_map(|(flag, key, value)| Some((flag, key, value?))).collect()
+    }
+}
+
+/// Why a configuration cannot be used. A text that begins with its key gets that key's source.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("cannot read {path}: {source}")]
     Read { path: PathBuf, source: std::io::Error },
-    #[error("{path}{at}: {message}")]
-    Syntax { path: PathBuf, at: Place, message: String },
-    #[error("horizon is {found} nights; it must be {HORIZON_NIGHTS_MIN} to {HORIZON_NIGHTS_MAX}")]
+    #[error("{at}: {message}")]
+    Given { at: Source, message: String },
+    #[error("`{key}` {fault}")]
+    Shape { key: String, fault: String },
+    #[error("horizon_nights is {found}; it must be {HORIZON_NIGHTS_MIN} to {HORIZON_NIGHTS_MAX}")]
     Horizon { found: u16 },
     #[error("archive.after_days is {found}; it must be {ARCHIVE_DAYS_MIN} to {ARCHIVE_DAYS_MAX}")]
     ArchiveDays { found: u16 },
@@ -239,7 +259,7 @@ pub enum Error {
     FeedMax { found: u64 },
     #[error("audit.max_mib is {found}; it must be at least {}", AUDIT_BYTES_MIN / MIB)]
     AuditMax { found: u64 },
-    #[error("invalid log filter `{filter}`: {message}")]
+    #[error("log.filter is `{filter}`: {message}")]
     Filter { filter: String, message: String },
     #[error("http and ops both use {address}; give them different ports")]
     SameAddress { address: SocketAddr },
@@ -257,27 +277,23 @@ pub enum Error {
     Media(#[from] media::Error),
 }
 
-/// Line and column of an error, if known.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Place(pub Option<(usize, usize)>);
-
-impl fmt::Display for Place {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            Some((line, column)) => write!(f, ":{line}:{column}"),
-            None => Ok(()),
-        }
-    }
-}
-
 impl Config {
     /// Merges defaults, `file` and `flags`, and checks the result.
     pub fn load(file: Option<&Path>, flags: &Flags) -> Result<Self, Error> {
+        Layers::of_file(file)?.with_flags(flags)?.check()
+    }
+
+    /// The same, with the environment between `file` and `flags`.
+    pub fn of_process(file: Option<&Path>, flags: &Flags) -> Result<Self, Error> {
+        Layers::of_file(file)?.with_environment()?.with_flags(flags)?.check()
+    }
+
+    /// Checks merged values; their paths are relative to `beside`.
+    pub fn of_table(table: toml::Table, beside: &Path) -> Result<Self, Error> {
+        let file = serde_path_to_error::deserialize(Shaped(Value::Table(table)));
+        let file = file.map_err(|it| misshapen(it.path().to_string(), it.inner().message()))?;
         let mut config = Self::default();
-        if let Some(path) = file {
-            config.take_file(parse(path)?, path.parent().unwrap_or(Path::new("")))?;
-        }
-        config.take_flags(flags);
+        config.take_file(file, beside)?;
         config.check()?;
         Ok(config)
     }
@@ -298,11 +314,11 @@ impl Config {
 
     fn take_file(&mut self, file: File, beside: &Path) -> Result<(), Error> {
         take(&mut self.data_dir, file.data_dir);
-        if let Some(transport::OrTable(http)) = file.http {
+        if let Some(http) = file.http {
             take(&mut self.http, http.address);
             self.transport = http.check(beside)?;
         }
-        if let Some(transport::OrTable(ops)) = file.ops {
+        if let Some(ops) = file.ops {
             take(&mut self.ops, ops.address);
             self.transport.ops_hosts = ops.check()?;
         }
@@ -323,14 +339,6 @@ impl Config {
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;
         Ok(())
-    }
-
-    fn take_flags(&mut self, flags: &Flags) {
-        take(&mut self.data_dir, flags.data_dir.clone());
-        take(&mut self.http, flags.http);
-        take(&mut self.ops, flags.ops);
-        self.horizon_nights = flags.horizon.or(self.horizon_nights);
-        take(&mut self.log_format, flags.log_format);
     }
 
     fn check(&self) -> Result<(), Error> {
@@ -367,127 +375,17 @@ fn take<T>(slot: &mut T, given: Option<T>) {
     }
 }
 
-fn parse(path: &Path) -> Result<File, Error> {
-    let text = std::fs::read_to_string(path)
-        .map_err(|source| Error::Read { path: path.to_owned(), source })?;
-    let read = toml::Deserializer::parse(&text).and_then(|file| File::deserialize(Shaped(file)));
-    read.map_err(|error| Error::Syntax {
-        path: path.to_owned(),
-        at: Place(error.span().map(|span| place(&text, span.start))),
-        message: said(error.message()),
-    })
-}
-
-/// Describes an error for people. serde names the key only in its message, so take it from there.
-fn said(message: &str) -> String {
-    let Some(words) = worded(message) else { return message.replace('\n', "; ") };
-    let named = message.split_once(" field `").and_then(|(_, rest)| rest.split('`').next());
-    named.map_or_else(|| words.clone(), |name| format!("`{name}` {words}"))
-}
-
-fn place(text: &str, offset: usize) -> (usize, usize) {
-    let before = text.get(..offset).unwrap_or(text);
-    let line = before.matches('\n').count() + 1;
-    let column = before.rsplit('\n').next().map_or(0, |rest| rest.chars().count()) + 1;
-    (line, column)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn file(text: &str) -> (tempfile::TempDir, PathBuf) {
-        let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("holdfast.toml");
-        std::fs::write(&path, text).unwrap();
-        (dir, path)
-    }
-
-    #[test]
-    fn flags_override_the_file_and_the_file_overrides_defaults() {
-        let (_dir, path) = file("http = \"127.0.0.1:1000\"\nhorizon_nights = 365\n");
-        let flags = Flags { horizon: Some(400), ..Flags::default() };
-        let config = Config::load(Some(&path), &flags).unwrap();
-        assert_eq!(config.http.port(), 1000);
-        assert_eq!(config.horizon_nights, Some(400));
-        assert_eq!(config.ops.port(), 9090);
-    }
-
-    #[test]
-    fn the_file_can_limit_a_guests_share_of_a_cell() {
-        assert_eq!(Config::default().cell_share, None);
-        let (_dir, path) = file("[quota]\ncell_share = true\n");
-        let config = Config::load(Some(&path), &Flags::default()).unwrap();
-        assert_eq!(config.cell_share, Some(true));
-        let (_dir, path) = file("[quota]\nshare = true\n");
-        assert!(Config::load(Some(&path), &Flags::default()).is_err());
-    }
-
-    #[test]
-    fn the_file_sets_how_much_log_stays_behind_a_snapshot() {
-        assert_eq!(Config::default().log_kept, 16_384);
-        let (_dir, path) = file("[snapshots]\nlog_kept = 0\n");
-        assert_eq!(Config::load(Some(&path), &Flags::default()).unwrap().log_kept, 0);
-    }
-
-    #[test]
-    fn an_audit_trail_of_64_mib_is_accepted_and_one_of_63_refused() {
-        for (mib, good) in [(63, false), (64, true)] {
-            let (_dir, path) = file(&format!("[audit]\nmax_mib = {mib}\n"));
-            let loaded = Config::load(Some(&path), &Flags::default());
-            assert_eq!(loaded.is_ok_and(|it| it.audit_max_mib == mib), good, "{mib}");
+/// Words an error of serde, which names a missing key only in its message.
+fn misshapen(path: String, message: &str) -> Error {
+    let key = match message.strip_prefix("missing field `") {
+        Some(field) => format!("{path}.{}", field.trim_end_matches('`')),
+        None => path,
+    };
+    let fault = match message {
+        "invalid socket address syntax" => {
+            "must be an IP address and a port: 127.0.0.1:8080".into()
         }
-    }
-
-    #[test]
-    fn a_feed_of_64_mib_is_accepted_and_one_of_63_refused() {
-        assert_eq!(Config::default().feed_max_mib, 4_096);
-        for (mib, good) in [(63, false), (64, true)] {
-            let (_dir, path) = file(&format!("[feed]\nmax_mib = {mib}\n"));
-            let loaded = Config::load(Some(&path), &Flags::default());
-            assert_eq!(loaded.is_ok_and(|it| it.feed_max_mib == mib), good, "{mib}");
-        }
-    }
-
-    #[test]
-    fn an_unknown_key_is_refused_with_its_line() {
-        let (_dir, path) = file("http = \"127.0.0.1:1000\"\n\nhorizon = 365\n");
-        let refusal = Config::load(Some(&path), &Flags::default()).unwrap_err().to_string();
-        assert!(refusal.contains("holdfast.toml:3:1"), "{refusal}");
-        assert!(refusal.contains("horizon"), "{refusal}");
-    }
-
-    #[test]
-    fn an_invalid_value_is_described_for_people() {
-        for (text, wanted) in [
-            ("horizon_nights = \"x\"", "must be a whole number from 0 to 65535"),
-            ("[quota]\ncell_share = 1", "must be true or false"),
-            ("quota = [true]", "must be an object with `cell_share`"),
-            ("[log]\nformat = \"xml\"", "must be one of `auto`, `human`, `json`"),
-            ("[backup]", "is missing"),
-            ("horizon = 1", "`horizon` is unknown; expected one of `data_dir`"),
-        ] {
-            let (_dir, path) = file(text);
-            let refusal = Config::load(Some(&path), &Flags::default()).unwrap_err().to_string();
-            assert!(refusal.contains(wanted), "{refusal}");
-        }
-    }
-
-    #[test]
-    fn horizon_is_accepted_at_its_bounds_and_refused_one_past_them() {
-        for (nights, good) in [(29, false), (30, true), (1_100, true), (1_101, false)] {
-            let flags = Flags { horizon: Some(nights), ..Flags::default() };
-            assert_eq!(Config::load(None, &flags).is_ok(), good, "{nights}");
-        }
-    }
-
-    #[test]
-    fn days_before_archiving_are_accepted_at_their_bounds_and_refused_one_past_them() {
-        assert_eq!(Config::default().archive_after_days, 30);
-        for (days, good) in [(2, false), (3, true), (1_095, true), (1_096, false)] {
-            let (_dir, path) = file(&format!("[archive]\nafter_days = {days}\n"));
-            let loaded = Config::load(Some(&path), &Flags::default());
-            assert_eq!(loaded.is_ok_and(|it| it.archive_after_days == days), good, "{days}");
-        }
-    }
+        _ => worded(message).unwrap_or_else(|| format!("cannot be used: {message}")),
+    };
+    Error::Shape { key, fault }
 }

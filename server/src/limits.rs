@@ -22,6 +22,9 @@ pub const TLS_LOOK_EVERY: Duration = Duration::from_secs(5);
 /// Connections open at once on the operations listener.
 pub const OPS_CONNECTIONS_MAX: usize = 64;
 
+/// The size of a configuration file, and of a file with a secret.
+pub const CONFIG_FILE_BYTES_MAX: u64 = 1024 * 1024;
+
 /// How often a starting node checks whether the cluster's settings are in its log.
 pub const SETTLE_LOOK_EVERY: Duration = Duration::from_millis(250);
 

@@ -1,5 +1,7 @@
 //! The command line as users see it: output, streams and exit codes.
 
+#[path = "cli/config.rs"]
+mod config;
 #[path = "cli/verify.rs"]
 mod verify;
 
@@ -28,9 +30,12 @@ impl Node {
 
     /// Returns once the node has logged this message.
     fn start_until(dir: &Path, message: &str) -> Self {
-        let mut child = Command::new(HOLDFAST)
-            .args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0", "--data-dir"])
-            .arg(dir)
+        Self::run(Command::new(HOLDFAST).args(["serve", "--data-dir"]).arg(dir), message)
+    }
+
+    fn run(serve: &mut Command, message: &str) -> Self {
+        let mut child = serve
+            .args(["--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"])
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
@@ -69,20 +74,6 @@ fn wrong_usage_ends_with_2_and_help_with_0() {
     let help = holdfast(&["--help"]);
     assert_eq!(help.status.code(), Some(0));
     assert!(text(&help.stdout).contains("serve"));
-}
-
-#[test]
-fn config_check_names_the_line_and_ends_with_1() {
-    let dir = tempfile::tempdir().unwrap();
-    let path = dir.path().join("holdfast.toml");
-    std::fs::write(&path, "http = \"127.0.0.1:8080\"\ncolour = 1\n").unwrap();
-    let bad = holdfast(&["config", "check", path.to_str().unwrap()]);
-    assert_eq!(bad.status.code(), Some(1));
-    let told = text(&bad.stderr);
-    assert!(told.contains("holdfast.toml:2:1") && told.contains("colour"), "{told}");
-    assert_eq!(told.lines().count(), 1, "{told}");
-    std::fs::write(&path, "http = \"127.0.0.1:8080\"\n").unwrap();
-    assert_eq!(holdfast(&["config", "check", path.to_str().unwrap()]).status.code(), Some(0));
 }
 
 #[test]

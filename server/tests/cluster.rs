@@ -1,6 +1,6 @@
 //! A cluster of real nodes: writes through any node, killed leaders, and changes of members.
 //!
-//! `HOLDFAST_CLUSTER_KILLS` sets how often the leader is killed (default 1). The test prints the
+//! `HOLDFAST_LEADER_KILLS` sets how often the leader is killed (default 1). The test prints the
 //! longest pauses between acknowledged writes.
 
 #[path = "cluster/ages.rs"]
@@ -31,7 +31,7 @@ fn say(text: &str) {
 }
 
 fn kills() -> usize {
-    std::env::var("HOLDFAST_CLUSTER_KILLS").map_or(1, |text| text.parse().unwrap())
+    std::env::var("HOLDFAST_LEADER_KILLS").map_or(1, |text| text.parse().unwrap())
 }
 
 fn hold(hotel: &Hotel, key: &str) -> Request {

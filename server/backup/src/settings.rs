@@ -11,7 +11,7 @@ const EVERY_DEFAULT: Duration = Duration::from_secs(30);
 const EVERY_MAX: Duration = Duration::from_secs(60 * 60);
 const SNAPSHOT_EVERY_DEFAULT: Duration = Duration::from_secs(6 * 60 * 60);
 const SNAPSHOT_EVERY_MIN: Duration = Duration::from_secs(60);
-const KEEP_DEFAULT: Duration = Duration::from_secs(14 * 24 * 60 * 60);
+const KEEP_DEFAULT: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Settings of the continuous backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub struct Backup {
     pub every: Duration,
     /// How often a snapshot is written: at least 1 min. Default 6 h.
     pub snapshot_every: Duration,
-    /// How long a snapshot and the log after it are kept; the newest is always kept. Default 14 d.
+    /// How long a snapshot and the log after it are kept; the newest is always kept. Default 30 d.
     pub keep: Duration,
 }
 
@@ -40,7 +40,7 @@ pub struct File {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     #[error(
-        "backup.{key} is `{found}`; it must be a number and a unit, such as 30s, 10m, 6h or 14d"
+        "backup.{key} is `{found}`; it must be a number and a unit, such as 30s, 10m, 6h or 30d"
     )]
     Duration { key: &'static str, found: String },
     #[error("backup.{key} is `{found}`; it must be {bounds}")]
@@ -106,7 +106,7 @@ mod tests {
         let backup = checked("to = \"s3://bucket/hotels\"").unwrap();
         assert!(backup.every <= Duration::from_secs(30));
         assert_eq!(backup.snapshot_every, Duration::from_secs(6 * 3_600));
-        assert_eq!(backup.keep, Duration::from_secs(14 * 86_400));
+        assert_eq!(backup.keep, Duration::from_secs(30 * 86_400));
     }
 
     #[test]

@@ -17,14 +17,14 @@ use comfy_table::{Cell, Color, Table};
 use holdfast_http::ops::{NodeStatus, VersionInForce};
 use holdfast_tools::client::{Client, Limits, Request};
 
-use crate::config::DATA_DIR_DEFAULT;
+use crate::config::environment;
 use crate::data_dir;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The node's data directory
-    #[arg(long, value_name = "DIR", default_value = DATA_DIR_DEFAULT, global = true)]
-    data_dir: PathBuf,
+    /// The node's data directory [default: $HOLDFAST_DATA_DIR, that of $HOLDFAST_CONFIG, or data]
+    #[arg(long, value_name = "DIR", global = true)]
+    data_dir: Option<PathBuf>,
     /// Print JSON instead of a table
     #[arg(long, global = true)]
     json: bool,
@@ -72,6 +72,7 @@ enum Call {
 /// `false` if the command ran and its answer is no.
 pub async fn run(args: Args) -> anyhow::Result<bool> {
     let Args { data_dir, json, call } = args;
+    let data_dir = environment::data_dir(data_dir)?;
     match call {
         Call::Verify(args) => return verify::verify(&data_dir, args, json).await,
         Call::Snapshot(args) => snapshot::run(&data_dir, args, json).await?,

@@ -46,7 +46,11 @@ pub struct Args {
 }
 
 pub async fn run(args: Args) -> anyhow::Result<()> {
-    let mut config = Config::load(None, &args.flags)?;
+    let mut config = Config::of_process(None, &args.flags)?;
+    anyhow::ensure!(
+        config.cluster.is_none() && config.transport.tls.is_none(),
+        "the demo is one node without TLS: unset HOLDFAST_CLUSTER_… and HOLDFAST_HTTP_TLS_…"
+    );
     config.ready_after_load = true;
     // A few clients load the data as fast as the node answers.
     config.limits = Shares::LOAD;
@@ -61,7 +65,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
     let Some(server) = super::start(config, &mut stop).await? else { return Ok(()) };
     tokio::select! {
         filled = fill(&args, &server) => match filled {
-            Ok(demo) => greeting::print(&server, &demo, args.flags.data_dir.as_deref()).await?,
+            Ok(demo) => greeting::print(&server, &demo).await?,
             Err(error) => {
                 server.shutdown().await;
                 return Err(error);

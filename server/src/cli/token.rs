@@ -7,14 +7,14 @@ use holdfast_http::auth::keys::{MintError, is_subject};
 use holdfast_http::auth::{Keys, Role};
 use holdfast_identity::limits::TOKEN_TTL_S_MAX;
 
-use crate::config::DATA_DIR_DEFAULT;
+use crate::config::environment;
 use crate::data_dir;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The node's data directory
-    #[arg(long, value_name = "DIR", default_value = DATA_DIR_DEFAULT)]
-    data_dir: PathBuf,
+    /// The node's data directory [default: $HOLDFAST_DATA_DIR, that of $HOLDFAST_CONFIG, or data]
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
     #[arg(long, value_parser = role())]
     role: Role,
     /// The token's subject; a new partner subject gets a new organisation
@@ -37,7 +37,7 @@ fn subject(text: &str) -> Result<String, MintError> {
 }
 
 pub fn run(args: &Args) -> anyhow::Result<()> {
-    let (identity, seed) = data_dir::peek_signing(&args.data_dir)?;
+    let (identity, seed) = data_dir::peek_signing(&environment::data_dir(args.data_dir.clone())?)?;
     let keys = Keys::new(&identity.cluster_id, &seed);
     println!("{}", keys.mint(args.role, &args.sub, args.ttl_s)?);
     Ok(())

@@ -1,17 +1,13 @@
 //! `http` and `ops` in a configuration file: the listeners' addresses, and how they treat clients.
 //!
-//! Each is either an address, `http = "127.0.0.1:8080"`, or a table with more settings, `[http]
-//! address = …`. Settings that cannot work are rejected before anything is opened.
+//! Settings that cannot work are rejected before anything is opened.
 
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use serde::Deserialize;
-use serde::de::value::MapAccessDeserializer;
-use serde::de::{Error as _, MapAccess, Visitor};
 
 use crate::address::{Networks, parse_networks};
 use crate::browser::Origins;
@@ -60,15 +56,6 @@ pub enum Error {
     Timeout { name: &'static str, found: u64, least: u64, most: u64 },
 }
 
-/// An address, or a table that contains one.
-#[derive(Debug)]
-pub struct OrTable<T>(pub T);
-
-/// A table that can be replaced by just an address.
-pub trait OfAddress {
-    fn of_address(address: SocketAddr) -> Self;
-}
-
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Http {
@@ -106,43 +93,6 @@ pub struct Ops {
     pub address: Option<SocketAddr>,
     #[serde(default)]
     hosts: Vec<String>,
-}
-
-impl OfAddress for Ops {
-    fn of_address(address: SocketAddr) -> Self {
-        Self { address: Some(address), ..Self::default() }
-    }
-}
-
-impl OfAddress for Http {
-    fn of_address(address: SocketAddr) -> Self {
-        Self { address: Some(address), ..Self::default() }
-    }
-}
-
-impl<'de, T: OfAddress + Deserialize<'de>> Deserialize<'de> for OrTable<T> {
-    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        struct Either<T>(std::marker::PhantomData<T>);
-        impl<'de, T: OfAddress + Deserialize<'de>> Visitor<'de> for Either<T> {
-            type Value = OrTable<T>;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("an address such as \"127.0.0.1:8080\", or a table with `address`")
-            }
-
-            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<Self::Value, E> {
-                let wrong = |_| E::custom(format!("`{text}` is not an address with a port"));
-                text.parse().map(|address| OrTable(T::of_address(address))).map_err(wrong)
-            }
-
-            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Self::Value, A::Error> {
-                T::deserialize(MapAccessDeserializer::new(map))
-                    .map(OrTable)
-                    .map_err(A::Error::custom)
-            }
-        }
-        from.deserialize_any(Either(std::marker::PhantomData))
-    }
 }
 
 impl Http {
@@ -205,21 +155,9 @@ mod tests {
     fn http(text: &str) -> Result<Http, toml::de::Error> {
         #[derive(Deserialize)]
         struct File {
-            http: OrTable<Http>,
+            http: Http,
         }
-        toml::from_str::<File>(text).map(|file| file.http.0)
-    }
-
-    #[test]
-    fn a_listener_is_an_address_or_a_table_with_one() {
-        let given = http("http = \"127.0.0.1:81\"").unwrap();
-        assert_eq!(given.address.unwrap().port(), 81);
-        let given = http("[http]\naddress = \"127.0.0.1:82\"").unwrap();
-        assert_eq!(given.address.unwrap().port(), 82);
-        assert_eq!(http("[http]").unwrap().address, None);
-        for wrong in ["http = \"here\"", "http = 81", "[http]\naddres = \"127.0.0.1:82\""] {
-            assert!(http(wrong).is_err(), "{wrong}");
-        }
+        toml::from_str::<File>(text).map(|file| file.http)
     }
 
     #[test]

@@ -2,8 +2,6 @@
 //!
 //! The commands use real offers, which the demo finds with a search of its own.
 
-use std::path::Path;
-
 use holdfast_http::auth::keys::MintError;
 use holdfast_http::auth::{Keys, Role};
 use holdfast_tools::client::{Client, Limits, Request};
@@ -13,7 +11,6 @@ use jiff::civil::Date;
 use serde::Deserialize;
 
 use super::{ADMIN_TOKEN_HOURS, TOKEN_HOURS, partner, today};
-use crate::config::DATA_DIR_DEFAULT;
 use crate::serve::Server;
 
 /// Days from today to the check-in of the examples.
@@ -42,14 +39,13 @@ struct Offer {
     rate_plan_id: String,
 }
 
-pub async fn print(server: &Server, demo: &Demo, data_dir: Option<&Path>) -> anyhow::Result<()> {
+pub async fn print(server: &Server, demo: &Demo) -> anyhow::Result<()> {
     let [guest, owner, admin] = tokens(server.state().keys())?;
     let url = format!("http://{}", server.http());
     println!("\nHoldfast demo: {} hotels", demo.len());
     println!("  doors      {url}   (description: {url}/docs)");
     println!("  operators  http://{}", server.ops());
-    let data_dir =
-        data_dir.map_or_else(|| DATA_DIR_DEFAULT.into(), |dir| dir.display().to_string());
+    let data_dir = server.config().data_dir.display();
     println!("  data       {data_dir}");
     println!(
         "\nTokens, valid for {TOKEN_HOURS} hours (admin: {ADMIN_TOKEN_HOURS}); paste them first:\n"

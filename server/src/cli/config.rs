@@ -1,0 +1,39 @@
+//! `holdfast config`: shows the configuration that a node would use, and the documented defaults.
+
+use std::path::PathBuf;
+
+use serde_json::json;
+
+use super::output::{self, say};
+use crate::config::{Flags, Layers, Setting, environment, reference};
+
+#[derive(Debug, clap::Subcommand)]
+pub enum Call {
+    /// Check a configuration, and print each value in effect with its source
+    Check {
+        /// A TOML file [default: $HOLDFAST_CONFIG, or none]
+        file: Option<PathBuf>,
+        #[command(flatten)]
+        flags: Flags,
+        /// Print JSON instead of TOML
+        #[arg(long)]
+        json: bool,
+    },
+    /// Print a configuration file with every key, its meaning and its default
+    Reference,
+}
+
+pub fn run(call: Call) -> anyhow::Result<()> {
+    let Call::Check { file, flags, json } = call else { return say(reference::TEXT.trim_end()) };
+    let layers = Layers::of_file(environment::file(file).as_deref())?;
+    let layers = layers.with_environment()?.with_flags(&flags)?;
+    layers.check()?;
+    let settings = layers.effective();
+    if json {
+        return output::json(&json!({"ok": true, "settings": settings}));
+    }
+    for Setting { key, value, source } in settings {
+        say(format!("{:<48} # {source}", format!("{key} = {value}")))?;
+    }
+    say("# The configuration is valid.")
+}

@@ -6,9 +6,9 @@ use crate::GroupId;
 use crate::log::{Damage, keys, record};
 use crate::raft_types::{Entry, EntryPayload};
 
-/// An entry that was read from a backup and has the right checksum.
+/// An entry that was read from a log or a backup, and has the right checksum.
 #[derive(Debug, Clone)]
-pub struct StoredEntry(Entry);
+pub struct StoredEntry(pub(crate) Entry);
 
 impl StoredEntry {
     /// Reads a value that the log of `group` has stored under `index`.
@@ -21,6 +21,19 @@ impl StoredEntry {
         self.0.log_id.index
     }
 
+    /// The term and the id of the leader that wrote it.
+    #[must_use]
+    pub fn leader(&self) -> (u64, u64) {
+        (self.0.log_id.leader_id.term, self.0.log_id.leader_id.node_id)
+    }
+
+    /// The voters and the learners, if it changes the members.
+    #[must_use]
+    pub fn members(&self) -> Option<(Vec<u64>, Vec<u64>)> {
+        let EntryPayload::Membership(members) = &self.0.payload else { return None };
+        Some((members.voter_ids().collect(), members.learner_ids().collect()))
+    }
+
     /// The log time of the entry. An entry without commands has none.
     #[must_use]
     pub fn at_ms(&self) -> Option<u64> {
@@ -31,7 +44,7 @@ impl StoredEntry {
     }
 
     /// Its commands, if it has any.
-    pub(crate) fn batch(&self) -> Result<Option<&Batch>, holdfast_engine::codec::Error> {
+    pub fn batch(&self) -> Result<Option<&Batch>, holdfast_engine::codec::Error> {
         match &self.0.payload {
             EntryPayload::Normal(payload) => payload.batch().map(Some),
             EntryPayload::Blank | EntryPayload::Membership(_) => Ok(None),

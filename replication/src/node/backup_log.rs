@@ -10,7 +10,7 @@ use crate::backup::{self, LogKeep, SegmentError, StoredEntry};
 use crate::log::LogStore;
 use crate::replica::Replica;
 
-/// A node's log, as a backup reads it.
+/// A node's log, as a backup or an operator reads it.
 #[derive(Clone)]
 pub struct BackupLog {
     pub(super) replica: Arc<Replica>,
@@ -28,6 +28,15 @@ impl BackupLog {
     pub fn segment(&self, start: Start) -> Result<Option<Sealed>, SegmentError> {
         let Some(applied) = self.replica.applied.index() else { return Ok(None) };
         backup::cut(&self.store, start, applied)
+    }
+
+    /// The entry at `index`; `None` if it is purged, or not applied yet. Blocks.
+    pub fn entry(&self, index: u64) -> std::io::Result<Option<StoredEntry>> {
+        if Some(index) > self.replica.applied.index() {
+            return Ok(None);
+        }
+        let found = self.store.entries(index..index.saturating_add(1))?;
+        Ok(found.into_iter().find(|entry| entry.log_id.index == index).map(StoredEntry))
     }
 
     /// Whether an entry of a backup is in this node's log. `None` if the log has no entry

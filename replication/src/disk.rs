@@ -26,7 +26,11 @@ pub type OnDiskFailure = Arc<dyn Fn(&DiskFailure) + Send + Sync>;
 /// Reports the failure, then ends the process without running anything else.
 pub fn abort_process() -> OnDiskFailure {
     Arc::new(|failure| {
-        tracing::error!(%failure, "the disk failed: ending the process");
+        tracing::error!(
+            %failure,
+            "the disk failed: ending the process. Guests need another node; nothing acknowledged \
+             is lost. Check the disk, then restart or replace this node"
+        );
         // Logging may be buffered or off, and a test captures `eprintln!`. The operator must still
         // learn why the process ended.
         let _ = writeln!(std::io::stderr(), "holdfast: {failure}; ending the process");

@@ -228,8 +228,9 @@ impl Node {
             () = in_flight => {}
             () = self.0.replica.time.sleep(SHUTDOWN_WAIT_MAX) => {
                 tracing::warn!(
-                    "stopping with commands still in flight: their callers get no outcome and \
-                     must repeat them with the same key"
+                    "stopping with commands still in flight: guests and partners get no outcome, \
+                     and must repeat them with the same key. Check the disk and the other members \
+                     if this happens at every stop"
                 );
             }
         }
@@ -246,7 +247,8 @@ impl Node {
         if let Err(error) = self.0.replica.raft.shutdown().await {
             tracing::error!(
                 %error,
-                "Raft did not stop cleanly: the next start recovers from the log"
+                "Raft did not stop cleanly: the next start recovers from the log. Guests are not \
+                 affected. Report it if it happens again"
             );
         }
         let node = self.clone();
@@ -254,7 +256,8 @@ impl Node {
             if let Err(error) = node.0.archive.close() {
                 tracing::error!(
                     %error,
-                    "the archive did not close cleanly: the next start recovers it"
+                    "the archive did not close cleanly: the next start recovers it. Guests are \
+                     not affected. Check the disk"
                 );
             }
             node.0.change_feed.feed.close();
@@ -265,11 +268,13 @@ impl Node {
             Ok(Ok(())) => tracing::info!("the log is closed"),
             Ok(Err(error)) => tracing::error!(
                 %error,
-                "the log did not close cleanly: the next start recovers it. Check the disk"
+                "the log did not close cleanly: the next start recovers it. Guests are not \
+                 affected. Check the disk"
             ),
             Err(error) => tracing::error!(
                 %error,
-                "closing the log panicked, which is a bug: the next start recovers it. Report it"
+                "closing the log panicked, which is a bug: the next start recovers it. Guests are \
+                 not affected. Report it"
             ),
         }
         drop(self.0.runtime.lock().take());

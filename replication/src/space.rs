@@ -59,7 +59,8 @@ impl Space {
             Ok(disk) => self.judge(disk.f_bavail.saturating_mul(disk.f_frsize)),
             Err(error) => tracing::warn!(
                 %error,
-                "the free disk space cannot be read: a full disk may go unnoticed. Check the disk"
+                "the free disk space cannot be read: a full disk may go unnoticed. Guests are not \
+                 affected yet. Check the disk"
             ),
         }
     }
@@ -77,7 +78,8 @@ impl Space {
             tracing::error!(
                 free,
                 reserve,
-                "the disk is nearly full: writes are refused with 503 until space is freed"
+                "the disk is nearly full: writes are refused with 503 until space is freed. \
+                 Guests can search here, but not book. Free space, or enlarge the disk"
             );
         }
         if was_low && !low {

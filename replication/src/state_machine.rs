@@ -234,7 +234,8 @@ impl StateMachine {
                     index,
                     ordinal,
                     "a command found an inconsistent state and was refused, which is a bug or \
-                     damaged memory: keep the log, run `holdfast admin verify` and report it"
+                     damaged memory. A guest's request may have failed. Keep the log, run \
+                     `holdfast admin verify` and report it"
                 );
                 self.applied.count_invariant_refusal();
             }
@@ -243,9 +244,9 @@ impl StateMachine {
         for _ in self.damage_told..damage {
             tracing::error!(
                 index,
-                "a room counter would have fallen below zero: the state is inconsistent, by a \
-                 bug or damaged memory. Keep the log, run `holdfast admin verify` and report \
-                 it"
+                "a room counter would have fallen below zero: the state is inconsistent, by a bug \
+                 or damaged memory. Guests may see wrong availability. Keep the log, run \
+                 `holdfast admin verify` and report it"
             );
             self.applied.count_invariant_refusal();
         }

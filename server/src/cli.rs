@@ -151,8 +151,9 @@ async fn serve_until_stopped(config: Config) -> anyhow::Result<Ended> {
         if let Err(error) = touching.wait() {
             tracing::warn!(
                 %error,
-                "cannot prepare the reserved memory at startup; the first use of each \
-                 page will be slower"
+                "cannot prepare the reserved memory at startup; the first use of each page will \
+                 be slower. Guests may notice short delays. Check memory_reserve_mib against the \
+                 machine's memory"
             );
         }
     }));

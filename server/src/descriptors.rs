@@ -43,7 +43,9 @@ fn raise() -> usize {
         if let Err(error) = setrlimit(Resource::Nofile, raised) {
             tracing::warn!(
                 %error,
-                "cannot raise the limit of open files: the node accepts fewer connections"
+                "cannot raise the limit of open files: the node accepts fewer connections. Guests \
+                 may be turned away under load. Raise it where the node is started (LimitNOFILE, \
+                 ulimit -n)"
             );
         }
     }

@@ -432,7 +432,11 @@ impl Server {
         self.state.events().close();
         for listener in self.listeners {
             if let Err(error) = listener.await {
-                tracing::error!(%error, "a listener stopped with an error");
+                tracing::error!(
+                    %error,
+                    "a listener stopped with an error, which is a bug: guests' requests may have \
+                     been cut off. Report it"
+                );
             }
         }
         self.recording.stop().await;

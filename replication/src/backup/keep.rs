@@ -37,7 +37,8 @@ impl LogKeep {
                 backed_up,
                 applied,
                 "the log is purged before the backup has it, because the backup is too far \
-                 behind: part of the history cannot be restored. See why the backup fails"
+                 behind: part of the history cannot be restored. Guests are not affected. See why \
+                 the backup fails"
             );
         }
         Some(wanted.min(most))

@@ -43,9 +43,10 @@ pub(super) fn open(options: FeedOptions, reader: Reader) -> io::Result<Recorder>
         tracing::warn!(
             blocks = count,
             after = %start.after,
-            "the stored change feed does not reach the snapshot that this node starts with, so it is deleted, and the \
-             feed begins with what the snapshot contains. This is normal after a node has received a snapshot; \
-             otherwise the directory `feed` was damaged"
+            "the stored change feed does not reach the snapshot that this node starts with, so it \
+             is deleted, and the feed begins with what the snapshot contains. Guests are not \
+             affected. Nothing to do if the node has just received a snapshot; otherwise check \
+             the disk, because the directory `feed` was damaged"
         );
     }
     let is_complete = !blocks.is_empty() || start.number == 0;

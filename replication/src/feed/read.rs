@@ -114,9 +114,9 @@ impl Shared {
         let Ok(length) = block.head.check(&bytes).map(<[u8]>::len) else {
             tracing::error!(
                 %after,
-                "a block of the change feed is damaged: readers of these changes get an error at this node, but not at \
-                 others. Check the disk; to rebuild the feed, stop the node, move its directory `feed` away, and \
-                 start it again"
+                "a block of the change feed is damaged: readers of these changes get an error at \
+                 this node, but not at others. Guests can still book. Check the disk; to rebuild \
+                 the feed, stop the node, move its directory `feed` away, and start it again"
             );
             return Err(FeedError::Damaged { after });
         };

@@ -107,8 +107,9 @@ impl Recorder {
             tracing::error!(
                 index,
                 unknown,
-                "the change feed lacks some changes of this entry, because they name things that the state does not \
-                 have. This is a defect: please report it with this line"
+                "the change feed lacks some changes of this entry, because they name things that \
+                 the state does not have. Guests' bookings stand, but events, audit and reports \
+                 miss these changes. Report this line as a bug"
             );
         }
         self.put(&changes);
@@ -185,7 +186,9 @@ impl Recorder {
             if let Err(error) = self.shared.files.remove(&self.shared.path_of(file)) {
                 tracing::warn!(
                     %error,
-                    "an old file of the change feed could not be deleted; the next start tries again"
+                    "an old file of the change feed could not be deleted; the next start tries \
+                     again. Guests are not affected. Check the disk and the permissions of the \
+                     directory `feed`"
                 );
             }
         }

@@ -28,7 +28,8 @@ pub(super) fn salvage(log_dir: &Path, guard_path: &Path) -> Result<Marks, LogErr
     };
     if !rocks::exists(log_dir) {
         tracing::warn!(
-            "the log is missing: starting with an empty one, because --accept-loss was given"
+            "the log is missing: starting with an empty one, because --accept-loss was given. \
+             Guests' bookings in it are lost. Restore a backup instead, if you have one"
         );
         return Ok(Marks::new());
     }
@@ -44,8 +45,9 @@ pub(super) fn salvage(log_dir: &Path, guard_path: &Path) -> Result<Marks, LogErr
             group = group.0,
             ?kept,
             ?acknowledged,
-            "the log is damaged: only the entries up to `kept` remain, because --accept-loss \
-             was given"
+            "the log is damaged: only the entries up to `kept` remain, because --accept-loss was \
+             given. Guests' later bookings are lost. Compare with the payment provider's records, \
+             and inform those guests"
         );
         left.insert(group, mark);
     }

@@ -175,8 +175,8 @@ pub(crate) async fn take(
         // The command is of another build. It was never proposed, so the caller may send it again.
         tracing::error!(
             %error,
-            "a command forwarded by another node cannot be decoded and was refused: check that \
-             all nodes run the same build"
+            "a command forwarded by another node cannot be decoded and was refused. A guest's \
+             request may have failed. Check that all nodes run the same build"
         );
         SubmitError::NotLeader { leader: None }
     })?;
@@ -208,8 +208,9 @@ fn appends(
                 tracing::error!(
                     ?group,
                     ?other,
-                    "another node sent a request of the wrong kind on the replication stream: \
-                     the stream is closed. Check that all nodes run the same build"
+                    "another node sent a request of the wrong kind on the replication stream: the \
+                     stream is closed. Guests may get older data at this node. Check that all \
+                     nodes run the same build"
                 );
                 None
             }
@@ -217,8 +218,8 @@ fn appends(
                 tracing::error!(
                     ?group,
                     %damage,
-                    "a request from another node cannot be decoded: the stream is closed. \
-                     Check that all nodes run the same build"
+                    "a request from another node cannot be decoded: the stream is closed. Guests' \
+                     requests at that node may fail. Check that all nodes run the same build"
                 );
                 None
             }

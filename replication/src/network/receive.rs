@@ -83,8 +83,8 @@ fn refused(error: io::Error) -> String {
     if error.kind() == io::ErrorKind::Unsupported {
         tracing::error!(
             %error,
-            "a snapshot is refused, because a later build than this one has written it: \
-             upgrade this node"
+            "a snapshot is refused, because a later build than this one has written it. Guests \
+             get older data here, and cannot book. Upgrade this node"
         );
     }
     error.to_string()

@@ -119,7 +119,7 @@ impl Replica {
             own_ms,
             quorum_ms,
             "this machine's clock differs too much from the other nodes': leadership is \
-             transferred. Set the clock"
+             transferred. Guests' writes pause for a moment. Set the clock"
         );
         if let Some(to) = self.successor() {
             let _ = self.raft.trigger().transfer_leader(to).await;

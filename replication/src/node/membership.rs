@@ -40,7 +40,8 @@ impl Membership {
             Err(error) => tracing::warn!(
                 %error,
                 "leadership could not be transferred before the stop: the other nodes elect a \
-                 leader within about a second"
+                 leader within about a second. Guests' writes wait until then. Check that the \
+                 other voters are up"
             ),
         }
     }

@@ -135,8 +135,8 @@ impl Recovered {
                 tracing::warn!(
                     %why,
                     through,
-                    "the archive of old bookings is damaged or incomplete: rebuilding it from \
-                     the snapshot, nothing to do"
+                    "the archive of old bookings is damaged or incomplete: rebuilding it from the \
+                     snapshot. Guests are not affected. Check the disk if this happens again"
                 );
                 self.archive.restore(path, *through)?;
                 check()

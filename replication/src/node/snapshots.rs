@@ -111,8 +111,8 @@ impl SnapshotTaker {
         let older = self.files.older().unwrap_or_else(|error| {
             tracing::warn!(
                 %error,
-                "the snapshot directory cannot be read: the log is not purged and keeps \
-                 growing. Check the disk"
+                "the snapshot directory cannot be read: the log is not purged and keeps growing. \
+                 Guests are not affected until the disk is full. Check the disk"
             );
             None
         });
@@ -138,8 +138,8 @@ impl SnapshotTaker {
                 Ok(_) => (bytes, at) = (marked, self.replica.time.elapsed()),
                 Err(error) => tracing::warn!(
                     %error,
-                    "writing a snapshot failed: the log keeps growing until one succeeds. \
-                     Check the disk's free space"
+                    "writing a snapshot failed: the log keeps growing until one succeeds. Guests \
+                     are not affected until the disk is full. Check the disk's free space"
                 ),
             }
         }

@@ -34,8 +34,8 @@ impl Alarm {
                 tracing::error!(
                     task,
                     message,
-                    "an internal task panicked, which is a bug: the node stops. Report the \
-                     message and start the node again"
+                    "an internal task panicked, which is a bug: the node stops. Guests need \
+                     another node. Report the message and start the node again"
                 );
                 alarm.raise(FatalError::Panicked { task, message });
             }

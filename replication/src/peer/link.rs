@@ -119,7 +119,11 @@ impl Link {
             Err(error) => {
                 let why = format!("node {node} at {}: {error}", member.address);
                 if state.failures == 0 {
-                    tracing::warn!(?purpose, "cannot reach {why}");
+                    tracing::warn!(
+                        ?purpose,
+                        "cannot reach {why}. Guests can book while a majority of the voters is \
+                         connected. Check that node and the network"
+                    );
                 }
                 let pause = PEER_RETRY_AFTER_MIN * 2u32.saturating_pow(state.failures.min(16));
                 let until = clock::timer_now() + pause.min(PEER_RETRY_AFTER_MAX);

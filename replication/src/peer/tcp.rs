@@ -61,7 +61,8 @@ pub(crate) async fn listen(
             Err(error) => {
                 tracing::warn!(
                     %error,
-                    "accepting a connection from another node failed: retrying"
+                    "accepting a connection from another node failed: retrying. Guests can book \
+                     while a majority of the voters is connected. Check the limit of open files"
                 );
                 runtime::sleep(PEER_ACCEPT_PAUSE).await;
                 continue;

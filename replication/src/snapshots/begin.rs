@@ -46,8 +46,8 @@ impl Snapshots {
         let kept = self.shelf.list().unwrap_or_else(|error| {
             tracing::warn!(
                 %error,
-                "the snapshot directory cannot be read: starting without a snapshot. Check the \
-                 disk"
+                "the snapshot directory cannot be read: starting without a snapshot. Guests wait \
+                 longer for this node. Check the disk"
             );
             Vec::new()
         });
@@ -62,21 +62,23 @@ impl Snapshots {
                     tracing::warn!(
                         index,
                         why,
-                        "a snapshot does not fit this log: trying an older one"
+                        "a snapshot does not fit this log: trying an older one. Guests wait \
+                         longer for this node. Check that no files were copied from another node"
                     );
                 }
                 Err(Passed::Damaged(why)) => {
                     tracing::error!(
                         index,
                         why,
-                        "a snapshot is damaged: it was renamed and an older one is tried. \
-                         Check the disk"
+                        "a snapshot is damaged: it was renamed and an older one is tried. Guests \
+                         wait longer for this node. Check the disk"
                     );
                     if let Err(error) = self.shelf.set_aside(&kept) {
                         tracing::warn!(
                             %error,
-                            "the damaged snapshot could not be renamed: it will be checked \
-                             again at the next start"
+                            "the damaged snapshot could not be renamed: it will be checked again \
+                             at the next start. Guests are not affected. Check the disk and the \
+                             directory's permissions"
                         );
                     }
                 }

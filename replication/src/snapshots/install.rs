@@ -42,8 +42,9 @@ impl Snapshots {
             Err(why) => {
                 tracing::error!(
                     why,
-                    "a received snapshot is invalid and was not installed: the log is \
-                     unchanged, and the leader sends another"
+                    "a received snapshot is invalid and was not installed: the log is unchanged, \
+                     and the leader sends another. Guests need another node until then. Check the \
+                     disks of both nodes"
                 );
                 FILES.remove(path)?;
                 return Ok(false);

@@ -71,8 +71,9 @@ impl Sending {
             if is_over || heard.is_empty() {
                 tracing::warn!(
                     file.index,
-                    "a snapshot kept for a follower is released: the follower fell silent or \
-                     took too long. It gets a newer one when it asks again"
+                    "a snapshot kept for a follower is released: the follower fell silent or took \
+                     too long. It gets a newer one when it asks again. Guests are not affected at \
+                     this node. Check the follower and its network"
                 );
                 *held = None;
             }

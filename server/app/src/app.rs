@@ -76,7 +76,8 @@ impl Applied {
 pub(crate) fn unexpected(outcome: &Outcome) -> Error {
     tracing::error!(
         ?outcome,
-        "the engine answered a command with the wrong kind of outcome, which is a bug: report it"
+        "the engine answered a command with the wrong kind of outcome, which is a bug. A guest or \
+         partner got 500. Report it"
     );
     Error::Internal
 }
@@ -190,8 +191,9 @@ impl App {
         if self.0.warned_s.swap(now_s, Ordering::Relaxed) != now_s {
             tracing::warn!(
                 why,
-                "no leader confirmed this node's state in time: writes, and requests with a session \
-                 or an API key, are answered 503 and change nothing"
+                "no leader confirmed this node's state in time: writes, and requests with a \
+                 session or an API key, are answered 503 and change nothing. Guests cannot book \
+                 at this node. Check that a majority of the voters is up and connected"
             );
         }
         Err(Error::Unavailable(Unavailable::NotConfirmed))

@@ -64,7 +64,8 @@ async fn archived(app: &App, id: BookingId) -> Result<Option<Arc<Booking>>, Erro
     app.node().archived(id).await.map_err(|error| {
         tracing::error!(
             %error,
-            "an archived booking cannot be read: check the disk that holds the archive"
+            "an archived booking cannot be read: its guest gets 500 at this node. Check the disk \
+             that holds the archive"
         );
         Error::Internal
     })

@@ -163,8 +163,9 @@ impl Error {
             SubmitError::Unknown { cause } => {
                 tracing::warn!(
                     %cause,
-                    "the outcome of a write is unknown: the client was told to retry with the \
-                     same key"
+                    "the outcome of a write is unknown: the guest or partner was told to retry \
+                     with the same key. Check the members with `holdfast admin member list` if \
+                     this goes on"
                 );
                 Unavailable::OutcomeUnknown { keyed }
             }

@@ -49,7 +49,11 @@ impl From<FeedError> for Error {
         if let FeedError::Gone { oldest } = error {
             return Self::Gone { oldest };
         }
-        tracing::error!(%error, "a client's events could not be read: it has to use another node");
+        tracing::error!(
+            %error,
+            "a client's events could not be read: it has to use another node. Guests can still \
+             book. Check the disk"
+        );
         Self::Unreadable
     }
 }

@@ -84,8 +84,8 @@ impl Payments {
             if tokio::time::timeout(PAYMENT_WAIT_MAX, provider.void(intent)).await.is_err() {
                 tracing::warn!(
                     method = provider.method(),
-                    "the payment provider did not confirm in time that a payment was voided: \
-                     check it with the provider"
+                    "the payment provider did not confirm in time that a payment was voided: a \
+                     guest's money may stay reserved. Check it with the provider"
                 );
             }
         }

@@ -124,8 +124,8 @@ fn open(reader: &Reader, sealer: &Sealer, booking: &Booking) -> Option<Personal>
             tracing::error!(
                 %error,
                 booking = %booking.id,
-                "a guest's personal data cannot be decrypted: check that keys/deployment.key \
-                 is the cluster's"
+                "a guest's personal data cannot be decrypted: the booking is shown without it. \
+                 Check that keys/deployment.key is the cluster's"
             );
             None
         }

@@ -103,7 +103,7 @@ impl Refused {
             tracing::error!(
                 ?refusal,
                 "a request was refused because the engine found an inconsistent state, which is a \
-                 bug: run `holdfast admin verify` and report it"
+                 bug. A guest or partner got 500. Run `holdfast admin verify` and report it"
             );
             return None;
         }

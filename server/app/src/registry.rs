@@ -158,7 +158,11 @@ impl App {
         let row = record.filter(is_live).map(|record| codec::decode(&record.value.bytes));
         row.transpose().map_err(|error| {
             let table = R::TABLE;
-            tracing::error!(%error, ?table, "a record cannot be read, which is a bug: report it");
+            tracing::error!(
+                %error, ?table,
+                "a record cannot be read, which is a bug. A guest's request that needs it fails. \
+                 Report it"
+            );
             Error::Internal
         })
     }

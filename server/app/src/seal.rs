@@ -136,7 +136,11 @@ fn encrypt(
         Ok(ciphertext) => sealed.extend_from_slice(&ciphertext),
         // Fails only for more than 256 GiB, which body limits exclude; a field without its tag
         // cannot be decrypted.
-        Err(_) => tracing::error!("encryption refused an input of {} bytes", plain.len()),
+        Err(_) => tracing::error!(
+            "encryption refused an input of {} bytes, which is a bug: a guest's data was not \
+             stored. Report it",
+            plain.len()
+        ),
     }
     sealed
 }

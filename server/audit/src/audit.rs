@@ -102,7 +102,11 @@ impl Audit {
             Ok(store.seal()?)
         });
         if let Err(error) = sealed.await {
-            tracing::warn!(%error, "the newest audit records were not written; the next start does it");
+            tracing::warn!(
+                %error,
+                "the newest audit records were not written; the next start does it. Guests are \
+                 not affected. Check the disk"
+            );
         }
     }
 
@@ -159,7 +163,7 @@ impl Audit {
                 tracing::error!(
                     %error,
                     "the audit trail cannot be written: this node cannot answer for it, and \
-                     catches up from the feed later. Check the disk"
+                     catches up from the feed later. Guests are not affected. Check the disk"
                 );
                 sleep(AUDIT_RETRY_AFTER).await;
             }

@@ -31,7 +31,8 @@ pub async fn keep_fetching(audit: &Audit) {
                 tracing::warn!(
                     %error,
                     "a part of the audit trail could not be fetched: this node answers 503 for \
-                     the audit and tries again. Start the other members, or remove dead ones"
+                     the audit and tries again. Guests are not affected. Start the other members, \
+                     or remove dead ones"
                 );
                 sleep(AUDIT_RETRY_AFTER).await;
             }
@@ -74,7 +75,8 @@ async fn fetch_one(audit: &Audit, source: &mut Option<u64>) -> Result<bool, Erro
         tracing::warn!(
             %span,
             "no node has this part of the audit trail: answers now say from when on it is \
-             complete. A backup may still have it; see docs/audit.md"
+             complete. Guests are not affected. See docs/audit.md for how to copy it from a \
+             backup"
         );
     }
     audit.work(move |store, _| Ok(store.settle(span, None)?)).await?;

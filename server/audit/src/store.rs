@@ -153,8 +153,8 @@ impl Store {
             if head.last_ms + AUDIT_KEPT_MS >= now_ms {
                 tracing::warn!(
                     span = %stored.span,
-                    "the audit trail is full, so changes are deleted before their 400 days: raise \
-                     [audit] max_mib"
+                    "the audit trail is full, so changes are deleted before their 400 days. \
+                     Guests are not affected. Raise [audit] max_mib"
                 );
             }
             (bytes, last) = (bytes - stored.bytes, Some(stored.span.last));
@@ -318,7 +318,8 @@ fn set_aside(path: &Path) -> io::Result<()> {
     tracing::error!(
         path = %path.display(),
         "a file of the audit trail is damaged or was deleted: its changes are fetched again from \
-         the feed or another node. Check the disk, then delete the file `*.damaged`"
+         the feed or another node. Guests are not affected. Check the disk, then delete the file \
+         `*.damaged`"
     );
     match fs::rename(path, path.with_extension(DAMAGED)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),

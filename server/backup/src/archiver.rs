@@ -150,8 +150,8 @@ impl Archiver {
         tracing::error!(
             name,
             %damage,
-            "the newest log file of the backup is damaged: its entries cannot be restored. \
-             The backup continues from a new snapshot; check the store"
+            "the newest log file of the backup is damaged: its entries cannot be restored. The \
+             backup continues from a new snapshot. Guests are not affected. Check the store"
         );
         self.tip = None;
     }
@@ -183,7 +183,8 @@ impl Archiver {
                         begins,
                         "the log was purged before it was backed up: entries from `from` to \
                          before `begins` cannot be restored. The backup continues from a new \
-                         snapshot"
+                         snapshot. Guests are not affected. Check earlier alarms for why the \
+                         backup was behind"
                     );
                     self.tip = None;
                     is_cut = true;
@@ -319,7 +320,7 @@ impl Source {
                         name = listed.name,
                         %damage,
                         "the manifest of a snapshot in the backup is damaged: that snapshot \
-                         cannot be restored. Check the store"
+                         cannot be restored. Guests are not affected. Check the store"
                     );
                 }
             }

@@ -26,7 +26,8 @@ pub(crate) async fn write(audit: &Audit, place: &Place, through: u64) -> Result<
                     tracing::error!(
                         %error,
                         "the audit trail cannot be read: the backup lacks a part of it until the \
-                         next snapshot. Check the disk, then run `holdfast admin backup`"
+                         next snapshot. Guests are not affected. Check the disk, then run \
+                         `holdfast admin backup`"
                     );
                     break;
                 }

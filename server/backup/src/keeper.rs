@@ -96,7 +96,8 @@ impl Keeper {
             if !matches!(last, Ok(Ok(_))) {
                 tracing::warn!(
                     "the final backup before shutdown failed: until the next backup, the newest \
-                     entries are only on the nodes' disks"
+                     entries are only on the nodes' disks. Guests are not affected. Keep this \
+                     node's disk until a backup has succeeded"
                 );
             }
         }
@@ -180,7 +181,7 @@ impl Keeper {
             why,
             last,
             "cannot write the backup: entries after `last` would be lost if all nodes were lost. \
-             Check the place, its credentials and the network"
+             Guests are not affected. Check the place, its credentials and the network"
         );
         self.told.change(|report| {
             report.failures += 1;

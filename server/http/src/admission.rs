@@ -151,8 +151,8 @@ impl Admission {
                 %address,
                 connections = held,
                 of = all,
-                "one address holds half of all connections; if it is a proxy of yours, name it in \
-                 http.trusted_proxies"
+                "one address holds half of all connections: guests behind it may be refused. Add \
+                 it to http.trusted_proxies if it is your proxy"
             );
         }
     }

@@ -64,7 +64,7 @@ fn step_back() {
         tracing::warn!(
             %error,
             "the priority of background threads could not be lowered: under load, reads and \
-             uploads may slow down bookings"
+             uploads may slow down guests' bookings. Allow the system call setpriority"
         );
     }
 }

@@ -322,7 +322,11 @@ async fn read_index(state: &AppState) -> Result<u64, Problem> {
         Ok(Err(error)) => error.to_string(),
         Err(elapsed) => elapsed.to_string(),
     };
-    tracing::warn!(error, "no leader confirmed a linearizable read in time: it was answered 503");
+    tracing::warn!(
+        error,
+        "no leader confirmed a linearizable read in time: it was answered 503. Guests may be \
+         unable to book at this node. Check that a majority of the voters is up and connected"
+    );
     Err(Problem::unavailable("engine.no_leader", "No node can confirm a read right now.", 1))
 }
 

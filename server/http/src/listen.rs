@@ -133,8 +133,8 @@ impl Listener {
                 tracing::error!(
                     %address,
                     %error,
-                    "the listener cannot be registered with the runtime: this address accepts \
-                     no connections. Restart the node"
+                    "the listener cannot be registered with the runtime: this address accepts no \
+                     connections. Guests may need another node. Restart the node"
                 );
                 return;
             }
@@ -165,7 +165,8 @@ impl Listener {
                     tracing::warn!(
                         %address,
                         %error,
-                        "accepting a connection failed: closing an idle one and retrying"
+                        "accepting a connection failed: closing an idle one and retrying. Guests \
+                         may wait to connect. Check the limit of open files"
                     );
                     admission.evict();
                     tokio::time::sleep(ACCEPT_PAUSE).await;
@@ -176,7 +177,9 @@ impl Listener {
         if tokio::time::timeout(DRAIN_TIMEOUT, ended.recv()).await.is_err() {
             tracing::warn!(
                 %address,
-                "requests were still in flight at the end of the shutdown period: they were cut off"
+                "requests were still in flight at the end of the shutdown period: they were cut \
+                 off. Guests and partners have to repeat them. Nothing to do, unless it happens \
+                 at every stop"
             );
         }
     }

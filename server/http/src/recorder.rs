@@ -24,7 +24,10 @@ pub fn metrics() -> &'static PrometheusHandle {
         let recorder = builder.build_recorder();
         let handle = recorder.handle();
         if metrics::set_global_recorder(recorder).is_err() {
-            tracing::warn!("another metrics recorder is already installed: /metrics stays empty");
+            tracing::warn!(
+                "another metrics recorder is already installed: /metrics stays empty. Guests are \
+                 not affected. Report it as a bug"
+            );
         }
         describe();
         handle

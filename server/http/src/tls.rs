@@ -109,8 +109,8 @@ impl Tls {
                 if known.1.replace(hash) != Some(hash) {
                     tracing::error!(
                         %error,
-                        "the new TLS certificate cannot be used: the old one stays in use. \
-                         Correct the files"
+                        "the new TLS certificate cannot be used: the old one stays in use. Guests \
+                         are not affected until it expires. Correct the files"
                     );
                 }
                 Look::Unusable

@@ -43,7 +43,8 @@ impl Outbox {
             tracing::error!(
                 %error,
                 outbox = %self.0.display(),
-                "the outbox cannot be written, so users get no mails: check its disk and permissions"
+                "the outbox cannot be written: guests and partners get no mails. Check its disk \
+                 and permissions"
             );
         }
     }

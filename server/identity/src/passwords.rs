@@ -107,7 +107,11 @@ impl Hasher {
         };
         thread::Builder::new().name("holdfast-hash".to_owned()).spawn(work).or(Err(BUSY))?;
         answered.await.or(Err(Error::Internal))?.map_err(|error| {
-            tracing::error!(%error, "a password could not be hashed, which is a bug: report it");
+            tracing::error!(
+                %error,
+                "a password could not be hashed, which is a bug. A guest or partner could not \
+                 sign in. Report it"
+            );
             Error::Internal
         })
     }

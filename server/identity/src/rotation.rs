@@ -96,8 +96,9 @@ impl Identity {
         if let Err(error) = written.await {
             tracing::error!(
                 %error,
-                "{CURRENT_KEY_FILE} cannot be written, so `holdfast token` on this node signs with \
-                 an old key: check the data directory, then restart the node"
+                "{CURRENT_KEY_FILE} cannot be written, so `holdfast token` on this node signs \
+                 with an old key. Guests are not affected. Check the data directory, then restart \
+                 the node"
             );
         }
     }

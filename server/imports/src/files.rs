@@ -58,8 +58,9 @@ impl From<Error> for Problem {
     fn from(error: Error) -> Self {
         tracing::warn!(
             %error,
-            "the files of imports cannot be reached: uploads are answered 503 and jobs wait. Check \
-             the object store, or the members and their disks"
+            "the files of imports cannot be reached: uploads are answered 503 and jobs wait. \
+             Guests see the earlier prices meanwhile. Check the object store, or the members and \
+             their disks"
         );
         Fault::Storage.into()
     }

@@ -128,14 +128,15 @@ impl Issuer {
             Err(error) if !failed_before => tracing::warn!(
                 issuer,
                 error = format!("{error:#}"),
-                "the issuer's keys cannot be fetched: known keys stay valid, and tokens with other \
-                 keys get 503. Check the issuer and [identity]; the node keeps trying"
+                "the issuer's keys cannot be fetched: known keys stay valid, and tokens with \
+                 other keys get 503. Guests with such tokens cannot book. Check the issuer and \
+                 [identity]; the node keeps trying"
             ),
             Ok(keys) if algorithms.iter().all(|it| keys.fitting(*it, None).next().is_none()) => {
                 tracing::warn!(
                     issuer,
                     "the issuer publishes no key of an allowed algorithm: all its tokens are \
-                     refused. Compare its keys with identity.algorithms"
+                     refused. Guests cannot book. Compare its keys with identity.algorithms"
                 );
             }
             Ok(_) if failed_before => tracing::info!(issuer, "the issuer answers again"),

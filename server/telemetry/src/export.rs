@@ -97,8 +97,8 @@ impl Exporter {
             match &sent {
                 Err(error) if !self.is_failing => tracing::warn!(
                     %error,
-                    "the collector does not take spans: traces are lost, requests are not \
-                     affected. Check the collector and telemetry.otlp"
+                    "the collector does not take spans: traces are lost. Guests are not affected. \
+                     Check the collector and telemetry.otlp"
                 ),
                 Ok(()) if self.is_failing => tracing::info!("the collector takes spans again"),
                 _ => {}

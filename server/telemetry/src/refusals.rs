@@ -130,7 +130,7 @@ impl Refusals {
                     is_failing = true;
                     tracing::warn!(
                         %error,
-                        "refusals cannot be written: `admin inspect` will miss them, requests are \
+                        "refusals cannot be written: `admin inspect` will miss them. Guests are \
                          not affected. Check the disk and the directory `refusals`"
                     );
                 }

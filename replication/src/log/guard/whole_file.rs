@@ -96,7 +96,7 @@ fn patiently<T>(mut open: impl FnMut() -> io::Result<T>) -> io::Result<T> {
                     tracing::error!(
                         %error,
                         "no file descriptor is free to write the log's guard file: retrying. \
-                         Raise the process's limit of open files"
+                         Guests may be unable to connect. Raise the process's limit of open files"
                     );
                 }
                 thread::sleep(DESCRIPTOR_WAIT);

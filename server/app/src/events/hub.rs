@@ -99,7 +99,11 @@ impl Hub {
 
     async fn run(self: Arc<Self>, after: Position) {
         if let Err(error) = self.follow(after).await {
-            tracing::error!(%error, "the change feed could not be followed: listeners reconnect");
+            tracing::error!(
+                %error,
+                "the change feed could not be followed: listeners reconnect. Guests see live \
+                 availability late, and can still book. Check the disk if this goes on"
+            );
             self.state.lock().clear();
         }
     }

@@ -56,8 +56,9 @@ impl Waiting {
             // A long log may contain many at a start; an earlier run has already voided them.
             self.next();
             tracing::warn!(
-                "too many unfinished payments: the oldest is forgotten and may stay authorised. \
-                 Compare with the payment provider's records"
+                "too many unfinished payments: the oldest is forgotten and may stay authorised, \
+                 which keeps a guest's money reserved. Compare with the payment provider's \
+                 records"
             );
         }
     }

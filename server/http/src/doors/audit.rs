@@ -197,7 +197,11 @@ fn problem(error: Error) -> Problem {
         let detail = "This node is still fetching the audit trail; use another node, or try again.";
         return Problem::unavailable("engine.behind", detail, 1);
     }
-    tracing::error!(%error, "the audit trail cannot be read here: ask another node, check the disk");
+    tracing::error!(
+        %error,
+        "the audit trail cannot be read here. Guests are not affected. Ask another node, and \
+         check this one's disk"
+    );
     Problem::internal()
 }
 

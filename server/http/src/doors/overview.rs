@@ -41,7 +41,11 @@ async fn overview(state: AppState) -> Result<Overview, Problem> {
     let answers = inspection::summaries(&state, midnight.0).await;
     let counts = state.telemetry().today.count(state.node().change_feed(), midnight).await;
     let counts = counts.map_err(|error| {
-        tracing::error!(%error, "the overview cannot read the change feed: ask another node");
+        tracing::error!(
+            %error,
+            "the overview cannot read the change feed. Guests are not affected. Ask another node, \
+             and check this one's disk"
+        );
         Problem::internal()
     })?;
     let summaries = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());

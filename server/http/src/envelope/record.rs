@@ -24,7 +24,11 @@ impl Passage<'_> {
         let trace_id = || trace.id();
         if status == StatusCode::GATEWAY_TIMEOUT {
             // Another component took too long; a retry with the same key returns the outcome.
-            tracing::warn!(%method, door, trace_id = trace_id(), "a request timed out");
+            tracing::warn!(
+                %method, door, trace_id = trace_id(),
+                "a request timed out: a guest or partner has to repeat it. Check the node's load \
+                 and `holdfast admin status` if this goes on"
+            );
         } else if status.is_server_error() && status != StatusCode::SERVICE_UNAVAILABLE {
             let status = status.as_u16();
             tracing::error!(
@@ -32,7 +36,8 @@ impl Passage<'_> {
                 door,
                 status,
                 trace_id = trace_id(),
-                "a request failed with a server error"
+                "a request failed with a server error: a guest or partner was not served. See the \
+                 alarm before this one, or run `holdfast admin inspect` with the trace id"
             );
         } else {
             tracing::debug!(

@@ -66,7 +66,11 @@ pub(super) async fn write(
     });
     let written = written.await.unwrap_or(Err(Error::Ended));
     written.map(Json).map_err(|error| {
-        tracing::error!(%error, "the requested backup failed");
+        tracing::error!(
+            %error,
+            "the requested backup failed. Guests are not affected. Check the place and its \
+             credentials, then repeat `holdfast admin backup`"
+        );
         refused(error.to_string())
     })
 }

@@ -110,7 +110,11 @@ fn problem(error: FeedError) -> Problem {
         }
         FeedError::Closed => Problem::unavailable("engine.stopping", error.to_string(), 1),
         error => {
-            tracing::error!(%error, "an operator's call could not read the change feed");
+            tracing::error!(
+                %error,
+                "an operator's call could not read the change feed. Guests can still book. Ask \
+                 another node, and check this one's disk"
+            );
             Problem::internal()
         }
     }
@@ -136,7 +140,11 @@ pub(super) async fn forget(
             Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1))
         }
         Err(error) => {
-            tracing::error!(%error, "a reader of the change feed could not be removed; it keeps its changes");
+            tracing::error!(
+                %error,
+                "a reader of the change feed could not be removed; it keeps its changes. Guests \
+                 are not affected. Repeat `holdfast admin feed forget`"
+            );
             Err(Problem::internal())
         }
     }

@@ -15,7 +15,11 @@ pub(super) async fn take(State(state): State<AppState>) -> Result<Json<Taken>, P
         if let SnapshotError::Running = error {
             return Problem::conflict("snapshot.running", "A snapshot is already being written.");
         }
-        tracing::error!(%error, "the requested snapshot failed");
+        tracing::error!(
+            %error,
+            "the requested snapshot failed. Guests are not affected. Check the disk's free space, \
+             then repeat `holdfast admin snapshot`"
+        );
         Problem::internal()
     })?;
     let seconds = taken.took.as_secs_f64();

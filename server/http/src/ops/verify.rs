@@ -45,7 +45,11 @@ pub(super) struct Asked {
 pub(super) async fn digest(State(state): State<AppState>) -> Result<Json<DigestAt>, Problem> {
     let digest = state.node().verification().digest().await;
     let (index, digest) = digest.map_err(|error| {
-        tracing::error!(%error, "the digest of the state could not be computed");
+        tracing::error!(
+            %error,
+            "the digest of the state could not be computed, because the node is stopping or has \
+             failed. Guests need another node. See the alarm before this one"
+        );
         Problem::internal()
     })?;
     Ok(Json(DigestAt { index, parts: parts(&digest) }))

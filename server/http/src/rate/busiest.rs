@@ -65,8 +65,9 @@ impl Busiest {
                 %address,
                 requests = seen.own,
                 of = seen.all,
-                "one address sends half of all requests and exceeds its rate limit; if it is your \
-                 proxy, name it in http.trusted_proxies, and make it send the client's address"
+                "one address sends half of all requests and exceeds its rate limit: guests behind \
+                 it get 429. Add it to http.trusted_proxies if it is your proxy, and make it send \
+                 the client's address"
             );
         }
         if alarm != seen.alarm {

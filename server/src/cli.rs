@@ -6,7 +6,9 @@
 mod admin;
 mod config;
 mod demo;
+pub mod manual;
 mod output;
+mod progress;
 mod token;
 
 use std::io::{IsTerminal, Write};
@@ -18,7 +20,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use clap::{Parser, Subcommand};
+use clap::{FromArgMatches, Parser, Subcommand};
 use holdfast_replication::OnProgress;
 use holdfast_tools::{ari, replay};
 use indicatif::{ProgressBar, ProgressStyle};
@@ -56,6 +58,16 @@ enum Subcommands {
     Config(config::Call),
     /// Manage the node that runs on a data directory
     Admin(admin::Args),
+    /// Print a script that completes these commands in a shell
+    Completions {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
+    /// Write man pages
+    Man {
+        /// The directory for them; it is created if necessary
+        dir: PathBuf,
+    },
 }
 
 #[derive(Debug, clap::Args)]
@@ -75,7 +87,7 @@ struct Serve {
 
 /// Parses the command line and runs it.
 pub fn main() -> ExitCode {
-    let cli = match Cli::try_parse() {
+    let cli = match manual::command().try_get_matches().and_then(|it| Cli::from_arg_matches(&it)) {
         Ok(cli) => cli,
         Err(error) => {
             // `--help` and `--version` are not failures; clap prints them to the right stream.
@@ -116,6 +128,8 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         Subcommands::Token(args) => token::run(&args).map(|()| true),
         Subcommands::Config(call) => config::run(call).map(|()| true),
         Subcommands::Admin(args) => on_runtime(admin::run(args)),
+        Subcommands::Completions { shell } => manual::completions(shell).map(|()| true),
+        Subcommands::Man { dir } => manual::man(&dir).map(|()| true),
     }
 }
 

@@ -31,7 +31,13 @@ pub const SETTLE_LOOK_EVERY: Duration = Duration::from_millis(250);
 /// Segments of a backed-up log that a restore fetches in advance.
 pub const BACKUP_SEGMENTS_AHEAD: usize = 4;
 
-/// How long `admin backup` waits for the node to write one.
+/// How often the progress of long work is drawn on a terminal.
+pub const PROGRESS_DRAW_EVERY: Duration = Duration::from_millis(200);
+
+/// How often it is printed without a terminal.
+pub const PROGRESS_LINE_EVERY: Duration = Duration::from_secs(5);
+
+/// How long `admin backup` and `admin snapshot` wait for the node to write one.
 pub const BACKUP_CALL_MAX: Duration = Duration::from_secs(6 * 60 * 60);
 
 /// The largest share of a machine's memory that a node may reserve at startup, in per cent.

@@ -4,6 +4,8 @@
 //! restored nodes form a new cluster; its nodes and those of the original cluster refuse each
 //! other.
 
+pub mod trial;
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -55,14 +57,23 @@ pub struct Made {
 
 /// Restores the backup; `tell` receives progress messages.
 pub async fn restore(asked: &Asked, tell: impl Fn(&str)) -> anyhow::Result<Made> {
+    let given = Hash(seal::key_name(&*deployment_key(&asked.keys)?));
+    restore_with(asked, Some(given), tell).await
+}
+
+/// `given` names the deployment key, if it must be the backup's.
+async fn restore_with(
+    asked: &Asked,
+    given: Option<Hash>,
+    tell: impl Fn(&str),
+) -> anyhow::Result<Made> {
     let survey = Survey::read(&asked.from).await?;
     check_nodes(&asked.nodes, &survey)?;
     let plans = plan::plans(&survey, asked.at)?;
-    let given = Hash(seal::key_name(&*deployment_key(&asked.keys)?));
     let mut failed = Vec::new();
     for plan in &plans {
         let Manifest { index, keys, .. } = plan.base;
-        if keys != Hash::NONE && keys != given {
+        if keys != Hash::NONE && given.is_some_and(|given| keys != given) {
             bail!(
                 "the keys in {} do not belong to this backup: guests' data could never be \
                  decrypted",

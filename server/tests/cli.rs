@@ -2,6 +2,10 @@
 
 #[path = "cli/config.rs"]
 mod config;
+#[path = "cli/examples.rs"]
+mod examples;
+#[path = "cli/operating.rs"]
+mod operating;
 #[path = "cli/verify.rs"]
 mod verify;
 

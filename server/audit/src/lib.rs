@@ -5,6 +5,7 @@
 //! once, or says from when on it does.
 
 mod audit;
+mod cell;
 mod keys;
 pub mod limits;
 mod peers;

@@ -6,14 +6,14 @@
 use std::ops::RangeInclusive;
 
 use holdfast_engine::Night;
-use holdfast_engine::civil::Weekdays;
+use holdfast_engine::ids::RoomTypeId;
 use holdfast_snapshot::feed::{Change, Kind, Position, Raw, What, frames};
 
 use crate::limits::{
     AUDIT_KEPT_MS, AUDIT_PAGE_BYTES, AUDIT_PAGE_FILTERS_MAX, AUDIT_PAGE_SEARCHED_BYTES,
 };
 use crate::store::Store;
-use crate::{Error, Span, keys};
+use crate::{Error, Span, cell, keys};
 
 /// Which changes are wanted: those that match every field. By default, all.
 #[derive(Debug, Clone, Default)]
@@ -29,6 +29,8 @@ pub struct Filter {
     pub kind: Option<Kind>,
     /// Writes of rooms or prices that changed this night.
     pub night: Option<Night>,
+    /// Changes of one room type on one night. It has no key, so name its hotel too.
+    pub cell: Option<(RoomTypeId, Night)>,
     /// Log times, both included.
     pub since_ms: Option<u64>,
     pub until_ms: Option<u64>,
@@ -176,12 +178,9 @@ impl Filter {
     }
 
     fn has_record(&self, what: &What) -> bool {
-        let changes = |night| {
-            let What::InventoryChanged(written) = what else { return false };
-            Weekdays(written.values.days).contains(night)
-                && written.values.edits.iter().any(|edit| (edit.from..=edit.to).contains(&night))
-        };
+        let changes = |night| matches!(what, What::InventoryChanged(it) if cell::writes(it, night));
         self.subjects.iter().all(|id| *id != 0 && keys::subjects(what).contains(id))
             && self.night.is_none_or(changes)
+            && self.cell.is_none_or(|it| cell::touches(what, it))
     }
 }

@@ -78,6 +78,12 @@ pub const HOST_BYTES_MAX: usize = 253 + 6;
 /// Operator requests that run at once.
 pub const OPS_CALLS_MAX: usize = 32;
 
+/// Entries that `admin log` shows at most.
+pub const LOG_PAGE_ENTRIES_MAX: usize = 1_000;
+
+/// Entries and commands after which one request of `admin log` stops reading.
+pub const LOG_PAGE_WORK_MAX: usize = 10_000;
+
 /// Changes in one reply to an operator who reads the change feed, by default.
 pub const FEED_ITEMS_DEFAULT: usize = 20;
 /// Most changes in such a reply.

@@ -5,8 +5,12 @@
 pub mod backup;
 mod calls;
 pub(crate) mod feed;
+pub mod history;
+mod hotels;
 mod identity;
+pub mod log;
 pub mod members;
+pub mod progress;
 mod refusals;
 mod snapshot;
 mod verify;
@@ -75,7 +79,7 @@ pub struct VersionInForce {
 
 /// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
 /// others.
-const CALLS: [(&str, Method, &[&str]); 15] = [
+const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/status", Method::GET, &[]),
     ("/v1/ops/members", Method::GET, &[]),
     ("/v1/ops/members", Method::POST, &[]),
@@ -87,6 +91,12 @@ const CALLS: [(&str, Method, &[&str]); 15] = [
     ("/v1/ops/digest", Method::GET, &[]),
     ("/v1/ops/audit", Method::GET, AuditParams::NAMES),
     ("/v1/ops/refusals", Method::GET, &["id", "code", "since_ms", "until_ms", "limit"]),
+    ("/v1/ops/history", Method::GET, history::PARAMETERS),
+    ("/v1/ops/log", Method::GET, &["from", "to", "limit", "all"]),
+    ("/v1/ops/hotels", Method::GET, &["status", "limit", "cursor"]),
+    ("/v1/ops/hotels/{id}/approve", Method::POST, &[]),
+    ("/v1/ops/hotels/{id}/suspend", Method::POST, &[]),
+    ("/v1/ops/progress", Method::GET, &[]),
     ("/v1/ops/backup", Method::POST, &[]),
     ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
     ("/v1/ops/feed/readers", Method::GET, &[]),
@@ -95,7 +105,7 @@ const CALLS: [(&str, Method, &[&str]); 15] = [
 
 /// The method and path of every operator request.
 pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
-    CALLS.into_iter().chain(identity::CALLS.to_vec()).map(|(path, method, _)| (method, path))
+    CALLS.iter().chain(identity::CALLS).cloned().map(|(path, method, _)| (method, path))
 }
 
 pub fn router(state: AppState) -> Router {
@@ -110,15 +120,22 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/digest", get(verify::digest))
         .route("/v1/ops/audit", get(crate::doors::audit::whole_trail))
         .route("/v1/ops/refusals", get(refusals::inspect))
+        .route("/v1/ops/history", get(history::read))
+        .route("/v1/ops/log", get(log::read))
+        .route("/v1/ops/hotels", get(hotels::list))
+        .route("/v1/ops/hotels/{id}/approve", post(hotels::set_on_sale::<true>))
+        .route("/v1/ops/hotels/{id}/suspend", post(hotels::set_on_sale::<false>))
+        .route("/v1/ops/progress", get(progress::read))
         .route("/v1/ops/backup", post(backup::write))
         .route("/v1/ops/feed", get(feed::tail))
         .route("/v1/ops/feed/readers", get(feed::readers))
         .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))
         .merge(identity::router())
         .route_layer(from_fn_with_state(
-            Known::of_calls(&[&CALLS, identity::CALLS].concat()),
+            Known::of_calls(&[CALLS, identity::CALLS].concat()),
             refuse_unknown,
         ))
+        .route_layer(axum::Extension(progress::LastPlace::default()))
         .route_layer(from_fn_with_state(calls::Calls::here(), calls::run))
         // Outermost, so that only operators take a slot or get any other error.
         .route_layer(from_extractor_with_state::<Operator, _>(state.clone()));

@@ -10,6 +10,7 @@ pub mod presign;
 use std::fmt;
 use std::path::Path as FilePath;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
@@ -33,6 +34,8 @@ pub struct Place {
     signer: Option<Arc<dyn Signer>>,
     prefix: Path,
     shown: String,
+    /// Relaxed everywhere: it is only shown.
+    transferred: Arc<AtomicU64>,
 }
 
 /// The result of writing an object once.
@@ -80,7 +83,13 @@ impl Place {
 
     /// A place in a store that is already open.
     pub fn of(store: Arc<dyn ObjectStore>, prefix: &str, shown: &str) -> Self {
-        Self { store, signer: None, prefix: Path::from(prefix), shown: shown.to_owned() }
+        Self {
+            store,
+            signer: None,
+            prefix: Path::from(prefix),
+            shown: shown.to_owned(),
+            transferred: Arc::default(),
+        }
     }
 
     fn s3(at: &str, bucket: &str, prefix: &str) -> anyhow::Result<Self> {
@@ -100,12 +109,22 @@ impl Place {
         Self { prefix: self.path(folder), ..self.clone() }
     }
 
+    /// The bytes of whole objects that this place and its clones have sent and fetched so far.
+    pub fn transferred_bytes(&self) -> u64 {
+        self.transferred.load(Ordering::Relaxed)
+    }
+
+    fn count(&self, bytes: &[u8]) {
+        self.transferred.fetch_add(bytes.len() as u64, Ordering::Relaxed);
+    }
+
     fn path(&self, name: &str) -> Path {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
     /// Writes an object unless its name is taken.
     pub async fn put_once(&self, name: &str, bytes: Vec<u8>) -> Result<Written, StoreError> {
+        self.count(&bytes);
         let (path, payload) = (self.path(name), PutPayload::from(Bytes::from(bytes)));
         match self.store.put_opts(&path, payload.clone(), PutMode::Create.into()).await {
             Ok(_) => Ok(Written::Now),
@@ -132,7 +151,7 @@ impl Place {
     pub async fn put_file(&self, name: &str, from: std::fs::File) -> anyhow::Result<(u64, Hash)> {
         let upload = self.store.put_multipart(&self.path(name)).await?;
         let mut writer = WriteMultipart::new_with_chunk_size(upload, BACKUP_PART_BYTES);
-        let sent = send(tokio::fs::File::from_std(from), &mut writer).await;
+        let sent = send(self, tokio::fs::File::from_std(from), &mut writer).await;
         match sent {
             Ok(sent) => {
                 writer.finish().await?;
@@ -147,7 +166,7 @@ impl Place {
     }
 
     pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
-        self.store.get(&self.path(name)).await?.bytes().await
+        self.store.get(&self.path(name)).await?.bytes().await.inspect(|bytes| self.count(bytes))
     }
 
     /// The bytes of an object, piece by piece.
@@ -171,6 +190,7 @@ impl Place {
         let (mut bytes, mut hash) = (0, Hashing::default());
         while let Some(part) = parts.try_next().await? {
             hash.update(&part);
+            self.count(&part);
             bytes += part.len() as u64;
             file.write_all(&part).await?;
         }
@@ -213,6 +233,7 @@ fn below(prefix: &Path, location: &Path) -> String {
 }
 
 async fn send(
+    place: &Place,
     mut file: tokio::fs::File,
     writer: &mut WriteMultipart,
 ) -> anyhow::Result<(u64, Hash)> {
@@ -228,6 +249,7 @@ async fn send(
         bytes += read.len() as u64;
         writer.wait_for_capacity(BACKUP_PARTS_AHEAD_MAX).await?;
         writer.write(read);
+        place.count(read);
     }
 }
 

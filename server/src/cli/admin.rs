@@ -4,21 +4,22 @@ mod audit;
 mod backup;
 mod cluster;
 mod feed;
+mod hotel;
 mod identity;
 mod inspect;
+mod log;
 mod members;
+mod node;
 mod snapshot;
+mod status;
+mod time;
 mod verify;
+mod watch;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use comfy_table::presets::NOTHING;
-use comfy_table::{Cell, Color, Table};
-use holdfast_http::ops::{NodeStatus, VersionInForce};
-use holdfast_tools::client::{Client, Limits, Request};
-
+use self::node::client;
 use crate::config::environment;
-use crate::data_dir;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -35,15 +36,20 @@ pub struct Args {
 #[derive(Debug, clap::Subcommand)]
 enum Call {
     /// Show the node's status
-    Status,
+    Status(watch::Watch),
     /// Replay the log and check every entry
     Verify(verify::Args),
     /// Write a snapshot now, or check a snapshot file
     Snapshot(snapshot::Args),
     /// Show the digest of each part of the node's state, at one index
     Digest,
-    /// Show refused requests, from all nodes
+    /// Show why requests were refused, and the history of a hold, a booking or a night's rooms
     Inspect(inspect::Args),
+    /// Show entries of the log in words: what was asked for, even if it was then refused
+    Log(log::Args),
+    /// List, approve and suspend hotels
+    #[command(subcommand)]
+    Hotel(hotel::Call),
     /// Write a backup of a running node now, or inspect backups
     Backup(backup::Args),
     /// Create the data directory of a node, or of a new cluster, from a backup
@@ -85,59 +91,11 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         Call::Member(call) => members::run(&client(&data_dir)?, call, json).await?,
         Call::Leader(call) => members::transfer(&client(&data_dir)?, call, json).await?,
         Call::Identity(call) => identity::run(&client(&data_dir)?, call, json).await?,
-        Call::Certs(call) => cluster::certs(call)?,
-        Call::Cluster(call) => cluster::run(call)?,
-        Call::Status => {
-            let client = client(&data_dir)?;
-            let status: NodeStatus = client.send(&Request::get("/v1/ops/status")).await?.ok()?;
-            if json {
-                println!("{}", serde_json::to_string_pretty(&status)?);
-            } else {
-                println!("{}", table(&status));
-            }
-        }
+        Call::Certs(call) => cluster::certs(call)?.show(json)?,
+        Call::Cluster(call) => cluster::run(call)?.show(json)?,
+        Call::Status(watch) => status::run(&data_dir, &watch, json).await?,
+        Call::Log(args) => log::run(&client(&data_dir)?, args, json).await?,
+        Call::Hotel(call) => hotel::run(&client(&data_dir)?, call, json).await?,
     }
     Ok(true)
-}
-
-/// A client of the operations listener of the node that runs on `data_dir`.
-fn client(data_dir: &Path) -> anyhow::Result<Client> {
-    let (addresses, token) = data_dir::peek_operator(data_dir)?;
-    let url = format!("http://{}", addresses.ops);
-    Ok(Client::new(&url, Limits::default())?.with_token(&token)?)
-}
-
-fn table(status: &NodeStatus) -> Table {
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    // comfy-table uses colour only on a terminal.
-    let colour = if status.phase == "serving" { Color::Green } else { Color::Yellow };
-    table.add_row(vec![Cell::new("phase"), Cell::new(&status.phase).fg(colour)]);
-    for (name, value) in [
-        ("role", status.role.clone()),
-        ("version", status.version.clone()),
-        ("node", status.node.to_string()),
-        ("term", status.term.to_string()),
-        ("leader", status.leader.map_or_else(|| "unknown".to_owned(), |id| id.to_string())),
-        ("stuck", status.stuck.clone().unwrap_or_else(|| "no".to_owned())),
-        ("age", status.age_ms.map_or_else(|| "unknown".to_owned(), |age| format!("{age} ms"))),
-        ("applied", status.applied_index.to_string()),
-        ("first entry of the log", status.first_index.to_string()),
-        ("last entry", status.last_index.to_string()),
-        ("queued commands", status.queued.to_string()),
-        ("log time", status.log_time.clone()),
-        ("horizon", format!("{} nights", status.horizon_nights)),
-        ("hotels", status.hotels.to_string()),
-    ] {
-        table.add_row(vec![name.to_owned(), value]);
-    }
-    for VersionInForce { of, in_force, newest } in &status.versions {
-        let value = if in_force == newest {
-            in_force.clone()
-        } else {
-            format!("{in_force}; this node supports {newest} and waits for the other members")
-        };
-        table.add_row(vec![of.clone(), value]);
-    }
-    table
 }

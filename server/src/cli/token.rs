@@ -15,6 +15,7 @@ pub struct Args {
     /// The node's data directory [default: $HOLDFAST_DATA_DIR, that of $HOLDFAST_CONFIG, or data]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
+    /// What the token may do
     #[arg(long, value_parser = role())]
     role: Role,
     /// The token's subject; a new partner subject gets a new organisation
@@ -39,6 +40,5 @@ fn subject(text: &str) -> Result<String, MintError> {
 pub fn run(args: &Args) -> anyhow::Result<()> {
     let (identity, seed) = data_dir::peek_signing(&environment::data_dir(args.data_dir.clone())?)?;
     let keys = Keys::new(&identity.cluster_id, &seed);
-    println!("{}", keys.mint(args.role, &args.sub, args.ttl_s)?);
-    Ok(())
+    super::output::say(keys.mint(args.role, &args.sub, args.ttl_s)?)
 }

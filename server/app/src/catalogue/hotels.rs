@@ -78,9 +78,9 @@ impl OnBehalfOf<'_> {
         self,
         (id, version): (HotelId, Option<u32>),
         status: HotelStatus,
-        key: Idempotency,
+        key: Option<Idempotency>,
     ) -> Result<Done<Arc<Hotel>>, Error> {
-        let applied = self.transact(Some(key), |transaction| {
+        let applied = self.transact(key, |transaction| {
             let hotel = self.own_hotel(id)?;
             check_version(version, hotel.version)?;
             if status == HotelStatus::Live {

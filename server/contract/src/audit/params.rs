@@ -177,6 +177,7 @@ impl AuditParams {
             partner,
             subjects: subjects.into_iter().flatten().collect(),
             night: self.night.as_ref().map(|text| check_night("?night", text, check)),
+            cell: None,
             principal: read(check, ("?principal", &self.principal), any_id, NO_PRINCIPAL),
             door: read(check, ("?door", &self.door), door, NO_DOOR),
             kind: read(check, ("?type", &self.kind), Kind::of_name, NO_KIND),

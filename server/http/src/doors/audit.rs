@@ -171,7 +171,10 @@ fn lines(viewer: &Viewer, found: &Found) -> Vec<u8> {
     lines
 }
 
-async fn viewer(state: &AppState, partner: Option<PartnerId>) -> Result<Viewer, Problem> {
+pub(crate) async fn viewer(
+    state: &AppState,
+    partner: Option<PartnerId>,
+) -> Result<Viewer, Problem> {
     // The first call builds the API description, which takes too long for a door's thread.
     let doors = state.shared_runtime().spawn_blocking(|| LazyLock::force(&DOORS)).await;
     let doors = doors.map_err(|_| Problem::internal())?;
@@ -189,7 +192,7 @@ fn doors() -> Vec<(u32, String)> {
     public.chain(calls.map(|name| (DoorCode::operator(&name).0, name))).collect()
 }
 
-fn problem(error: Error) -> Problem {
+pub(crate) fn problem(error: Error) -> Problem {
     if let Error::Busy = error {
         return holdfast_app::Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }).into();
     }

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use axum::Json;
 use axum::extract::State;
+use axum::{Extension, Json};
 use holdfast_app::instant;
 use holdfast_backup::archiver::{Archiver, Error};
 use holdfast_contract::problem::Problem;
@@ -14,6 +14,7 @@ use holdfast_objects::Place;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 
+use super::progress::LastPlace;
 use crate::body::Json as Given;
 use crate::state::AppState;
 
@@ -45,6 +46,7 @@ pub struct BackedUp {
 
 pub(super) async fn write(
     State(state): State<AppState>,
+    Extension(last): Extension<LastPlace>,
     Given(asked): Given<Asked>,
 ) -> Result<Json<BackedUp>, Problem> {
     let Ok(alone) = Arc::clone(state.verifying()).try_acquire_owned() else {
@@ -58,6 +60,7 @@ pub(super) async fn write(
         return Err(refused("no place was given, and none is configured".to_owned()));
     };
     let place = Place::open(&to, true).map_err(|error| refused(format!("{error:#}")))?;
+    *last.lock() = Some(place.clone());
     let archiver = Archiver::once(state.backup_source(place));
     // Finish the backup even if the client disconnects.
     let written = tokio::spawn(async move {

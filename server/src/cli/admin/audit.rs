@@ -1,13 +1,13 @@
 //! `holdfast admin audit`: searches and exports the audit trail.
 
-use std::io::{self, Write};
-
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_contract::audit::{AuditPage, AuditRecord};
 use holdfast_contract::limits::{PAGE_DEFAULT, PAGE_MAX};
-use holdfast_tools::client::{Client, Request};
+use holdfast_tools::client::Client;
+use jiff::Timestamp;
 use serde_json::Value;
+
+use super::{node, time};
+use crate::cli::output::{self, say};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -55,12 +55,12 @@ struct Filters {
     /// Changes by requests of this trace
     #[arg(long, value_name = "ID")]
     trace_id: Option<String>,
-    /// Changes at this time or later, such as 2026-11-22T10:00:00Z
-    #[arg(long, value_name = "TIME")]
-    since: Option<String>,
+    /// Changes at this time or later: 2026-11-22T10:00:00Z, or an age such as 15m, 2h, 3d
+    #[arg(long, value_name = "TIME", value_parser = time::parse)]
+    since: Option<Timestamp>,
     /// Changes at this time or earlier
-    #[arg(long, value_name = "TIME")]
-    until: Option<String>,
+    #[arg(long, value_name = "TIME", value_parser = time::parse)]
+    until: Option<Timestamp>,
     /// Which changes come first
     #[arg(long, value_parser = ["newest", "oldest"], default_value = "newest")]
     order: String,
@@ -70,17 +70,15 @@ pub async fn run(client: &Client, args: &Args, json: bool) -> anyhow::Result<()>
     let default = if json { usize::MAX } else { PAGE_DEFAULT };
     let mut left = args.limit.map_or(default, |limit| limit as usize);
     let mut query = serde_json::to_value(&args.filters)?;
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    table.set_header(["time", "type", "role", "actor", "door", "about", "change"]);
+    let mut rows = Vec::new();
     let last = loop {
-        query["limit"] = left.min(PAGE_MAX).to_string().into();
-        let page: AuditPage = client.send(&request(&query)).await?.ok()?;
+        query["limit"] = left.min(PAGE_MAX).into();
+        let page: AuditPage = node::get(client, "audit", &query).await?;
         for record in &page.items {
             if json {
-                writeln!(io::stdout(), "{}", serde_json::to_string(record)?)?;
+                say(serde_json::to_string(record)?)?;
             } else {
-                table.add_row(row(record));
+                rows.push(row(record));
             }
         }
         left = left.saturating_sub(page.items.len());
@@ -90,7 +88,7 @@ pub async fn run(client: &Client, args: &Args, json: bool) -> anyhow::Result<()>
         query["cursor"] = page.next_cursor.into();
     };
     if !json {
-        writeln!(io::stdout(), "{}", table.trim_fmt())?;
+        say(output::table(&["time", "type", "role", "actor", "door", "about", "change"], rows))?;
         if last.next_cursor.is_some() {
             eprintln!("there may be more: raise --limit, or export all with --json");
         }
@@ -101,14 +99,7 @@ pub async fn run(client: &Client, args: &Args, json: bool) -> anyhow::Result<()>
     Ok(())
 }
 
-fn request(query: &Value) -> Request {
-    let pairs = query.as_object().into_iter().flatten();
-    let pairs = pairs.filter_map(|(name, value)| Some((name, value.as_str()?)));
-    let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
-    Request::get(format!("/v1/ops/audit?{query}"))
-}
-
-fn row(record: &AuditRecord) -> [String; 7] {
+pub fn row(record: &AuditRecord) -> [String; 7] {
     let AuditRecord { at, kind, role, subject, before, after, .. } = record;
     let ids =
         [&subject["rate_plan_id"], &subject["room_type_id"], &after["id"], &after["terms"]["hold"]];

@@ -16,14 +16,19 @@ use holdfast_app::random;
 use holdfast_replication::node_name;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
+use crate::cli::output;
+
 /// Ports of the first node; the following nodes use the next ones.
 const HTTP_FIRST: u64 = 8_080;
 const OPS_FIRST: u64 = 9_090;
+/// The last id that still has a port.
+const NODE_MAX: u64 = u16::MAX as u64 - OPS_FIRST + 1;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum CertsCall {
     /// Create a trial certificate authority and node certificates, or add nodes to an existing one
     Dev {
+        /// The directory of the files
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
         /// Ids of the nodes
@@ -36,6 +41,7 @@ pub enum CertsCall {
 pub enum Call {
     /// Create keys, certificates and a configuration file for each node of a new cluster
     New {
+        /// The directory of the files
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
         /// Address for traffic between nodes, once for each node; their ids are 1, 2, …
@@ -44,10 +50,11 @@ pub enum Call {
     },
     /// Create a certificate and a configuration file for a node that joins a trial cluster
     Extend {
+        /// The directory of the files
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
         /// The new node's id; it must never have been used
-        #[arg(long, value_name = "ID")]
+        #[arg(long, value_name = "ID", value_parser = clap::value_parser!(u64).range(1..=NODE_MAX))]
         node: u64,
         /// The new node's address for traffic between nodes
         #[arg(long, value_name = "HOST:PORT")]
@@ -55,20 +62,43 @@ pub enum Call {
     },
 }
 
-pub fn certs(call: CertsCall) -> anyhow::Result<()> {
-    let CertsCall::Dev { dir, nodes } = call;
-    let authority = Authority::of(&dir)?;
-    nodes.into_iter().try_for_each(|node| authority.certify(&dir, node))
+/// The files that a command has created.
+#[derive(Debug, serde::Serialize)]
+pub struct Created {
+    authority: PathBuf,
+    nodes: Vec<NodeFiles>,
 }
 
-pub fn run(call: Call) -> anyhow::Result<()> {
+#[derive(Debug, serde::Serialize)]
+struct NodeFiles {
+    node: u64,
+    certificate: PathBuf,
+    key: PathBuf,
+    config: Option<PathBuf>,
+}
+
+impl Created {
+    pub fn show(&self, json: bool) -> anyhow::Result<()> {
+        let line = |NodeFiles { node, certificate, key, config }: &NodeFiles| match config {
+            Some(config) => format!("holdfast serve --config {}", config.display()),
+            None => format!("node {node}: {}, {}", certificate.display(), key.display()),
+        };
+        output::show(self, json, |it| it.nodes.iter().map(line).collect::<Vec<_>>().join("\n"))
+    }
+}
+
+pub fn certs(call: CertsCall) -> anyhow::Result<Created> {
+    let CertsCall::Dev { dir, nodes } = call;
+    let authority = Authority::of(&dir)?;
+    let nodes: anyhow::Result<_> =
+        nodes.iter().map(|node| authority.certify(&dir, *node)).collect();
+    Ok(Created { authority: dir.join("authority.pem"), nodes: nodes? })
+}
+
+pub fn run(call: Call) -> anyhow::Result<Created> {
     match call {
         Call::New { dir, nodes } => new(&dir, &nodes),
-        Call::Extend { dir, node, address } => {
-            let first = first_node(&dir)?;
-            Authority::of(&dir.join("certs"))?.certify(&dir.join("certs"), node)?;
-            configure(&dir, &first, node, &address)
-        }
+        Call::Extend { dir, node, address } => add(&dir, &first_node(&dir)?, &[(node, &address)]),
     }
 }
 
@@ -79,7 +109,7 @@ struct Shared {
     voters: String,
 }
 
-fn new(dir: &Path, nodes: &[String]) -> anyhow::Result<()> {
+fn new(dir: &Path, nodes: &[String]) -> anyhow::Result<Created> {
     for name in ["signing.key", "deployment.key"] {
         let mut key = [0; 32];
         random::fill(&mut key);
@@ -90,13 +120,17 @@ fn new(dir: &Path, nodes: &[String]) -> anyhow::Result<()> {
     let voter = |(node, address): &(u64, &str)| format!("{node} = \"{address}\"\n");
     let voters = nodes.iter().map(voter).collect();
     let shared = Shared { id: format!("{:032x}", random::bits()), voters };
-    let certs = dir.join("certs");
-    let authority = Authority::of(&certs)?;
-    for (node, address) in nodes {
-        authority.certify(&certs, node)?;
-        configure(dir, &shared, node, address)?;
+    add(dir, &shared, &nodes)
+}
+
+/// Creates the certificate and the configuration of each node, given with its address.
+fn add(dir: &Path, shared: &Shared, nodes: &[(u64, &str)]) -> anyhow::Result<Created> {
+    let ids = nodes.iter().map(|(node, _)| *node).collect();
+    let mut created = certs(CertsCall::Dev { dir: dir.join("certs"), nodes: ids })?;
+    for (files, (node, address)) in created.nodes.iter_mut().zip(nodes) {
+        files.config = Some(configure(dir, shared, *node, address)?);
     }
-    Ok(())
+    Ok(created)
 }
 
 /// The cluster's settings, read from the first node's configuration file.
@@ -114,7 +148,7 @@ fn first_node(dir: &Path) -> anyhow::Result<Shared> {
     Ok(Shared { id: id.to_owned(), voters: voters.to_string() })
 }
 
-fn configure(dir: &Path, shared: &Shared, node: u64, address: &str) -> anyhow::Result<()> {
+fn configure(dir: &Path, shared: &Shared, node: u64, address: &str) -> anyhow::Result<PathBuf> {
     let path = dir.join(format!("node-{node}.toml"));
     let data = std::path::absolute(dir)?.join(format!("node-{node}"));
     let (id, voters) = (&shared.id, &shared.voters);
@@ -139,8 +173,7 @@ key = "certs/node-{node}.key"
 {voters}"#
     );
     write(&path, &text)?;
-    println!("holdfast serve --config {}", path.display());
-    Ok(())
+    Ok(path)
 }
 
 /// A trial certificate authority: certificate and private key in one directory.
@@ -164,13 +197,15 @@ impl Authority {
         Ok(Self(Issuer::new(params, key)))
     }
 
-    fn certify(&self, dir: &Path, node: u64) -> anyhow::Result<()> {
+    fn certify(&self, dir: &Path, node: u64) -> anyhow::Result<NodeFiles> {
         let name = node_name(node);
         let key = KeyPair::generate()?;
         let mut params = CertificateParams::new(vec![name.clone()])?;
         params.distinguished_name.push(DnType::CommonName, name);
-        write(&dir.join(format!("node-{node}.key")), &key.serialize_pem())?;
-        write(&dir.join(format!("node-{node}.pem")), &params.signed_by(&key, &self.0)?.pem())
+        let path = |kind| dir.join(format!("node-{node}.{kind}"));
+        write(&path("key"), &key.serialize_pem())?;
+        write(&path("pem"), &params.signed_by(&key, &self.0)?.pem())?;
+        Ok(NodeFiles { node, certificate: path("pem"), key: path("key"), config: None })
     }
 }
 

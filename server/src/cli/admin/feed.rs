@@ -1,12 +1,12 @@
 //! `holdfast admin feed`: reads the change feed, and lists or removes its readers.
 
-use std::io::Write;
-
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_contract::feed::{ChangeView, Changes, Feed};
 use holdfast_tools::client::{Client, Request};
 use http::Method;
+use serde_json::json;
+
+use super::node;
+use crate::cli::output::{self, say};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Call {
@@ -15,7 +15,10 @@ pub enum Call {
     /// Show how much is kept, and how far each reader is
     Readers,
     /// Remove a reader that will not come back, so that nothing is kept for it
-    Forget { reader: String },
+    Forget {
+        /// Its name, as `feed readers` shows it
+        reader: String,
+    },
 }
 
 #[derive(Debug, clap::Args)]
@@ -42,39 +45,18 @@ pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> 
             Request::new(Method::DELETE, path)
         }
     };
-    let feed: Feed = client.send(&request).await?.ok()?;
-    if json {
-        println!("{}", serde_json::to_string_pretty(&feed)?);
-    } else {
-        println!("{}", table(&feed));
-    }
-    Ok(())
+    output::show(&node::ask(client, request).await?, json, table)
 }
 
 async fn tail(client: &Client, asked: Tail, json: bool) -> anyhow::Result<()> {
     let mut after = asked.after;
     loop {
-        let mut query = form_urlencoded::Serializer::new(String::new());
-        if let Some(after) = &after {
-            query.append_pair("after", after);
-        }
-        if let Some(kind) = &asked.kind {
-            query.append_pair("type", kind);
-        }
-        if asked.follow && after.is_some() {
-            query.append_pair("wait", "true");
-        }
-        let request = Request::get(format!("/v1/ops/feed?{}", query.finish()));
-        let changes: Changes = client.send(&request).await?.ok()?;
-        let mut out = std::io::stdout().lock();
+        let wait = asked.follow && after.is_some();
+        let query = json!({"after": after, "type": asked.kind, "wait": wait});
+        let changes: Changes = node::get(client, "feed", &query).await?;
         for change in &changes.items {
-            if json {
-                writeln!(out, "{}", serde_json::to_string(change)?)?;
-            } else {
-                writeln!(out, "{}", line(change))?;
-            }
+            say(if json { serde_json::to_string(change)? } else { line(change) })?;
         }
-        out.flush()?;
         if changes.is_newest && !asked.follow {
             return Ok(());
         }
@@ -88,9 +70,8 @@ fn line(change: &ChangeView) -> String {
     format!("{position}  {at}  {kind:<24} {:<8} {hotel}  {data}", by.role)
 }
 
-fn table(feed: &Feed) -> Table {
-    let mut table = Table::new();
-    table.load_style(NOTHING);
+fn table(feed: &Feed) -> String {
+    let mut rows = Vec::new();
     let oldest_at = feed.oldest_at.clone().unwrap_or_else(|| "-".to_owned());
     for (name, value) in [
         ("changes", feed.changes.to_string()),
@@ -99,11 +80,11 @@ fn table(feed: &Feed) -> Table {
         ("oldest", oldest_at),
         ("newest", feed.newest.clone()),
     ] {
-        table.add_row([name.to_owned(), value]);
+        rows.push([name.to_owned(), value]);
     }
     for reader in &feed.readers {
         let behind = format!("{}, {} entries behind", reader.confirmed, reader.behind_entries);
-        table.add_row([format!("reader {}", reader.name), behind]);
+        rows.push([format!("reader {}", reader.name), behind]);
     }
-    table
+    output::table(&[], rows)
 }

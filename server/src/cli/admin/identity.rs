@@ -1,11 +1,12 @@
 //! `holdfast admin user | partner | key | signing-key …`, through any node of the cluster.
 
 use anyhow::Context;
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
 use holdfast_tools::client::{Client, Request};
 use serde_json::{Value, json};
+
+use super::node::{all, ask};
+use crate::cli::output;
 
 const USER: &[&str] =
     &["id", "email", "email_verified", "name", "role", "partner_id", "partner_role", "locked"];
@@ -50,6 +51,7 @@ pub enum UserCall {
     Role {
         #[command(flatten)]
         whom: Whom,
+        /// The new role
         #[arg(value_parser = ["guest", "admin", "owner", "staff"])]
         role: String,
         /// The organisation of an owner or of staff
@@ -73,9 +75,15 @@ pub enum PartnerCall {
         status: Option<String>,
     },
     /// Approve a new organisation, or end a suspension
-    Approve { id: PartnerId },
+    Approve {
+        /// The organisation, ptn_…
+        id: PartnerId,
+    },
     /// Suspend an organisation and take its hotels off sale
-    Suspend { id: PartnerId },
+    Suspend {
+        /// The organisation, ptn_…
+        id: PartnerId,
+    },
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -87,7 +95,10 @@ pub enum KeyCall {
         partner: Option<PartnerId>,
     },
     /// Revoke an API key
-    Revoke { id: ApiKeyId },
+    Revoke {
+        /// The key's id, as `key list` shows it
+        id: ApiKeyId,
+    },
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -108,59 +119,54 @@ pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> 
         Call::User(call) => (user(client, call).await?, USER),
         Call::Partner(call) => (partner(client, call).await?, PARTNER),
         Call::Key(KeyCall::List { partner }) => {
-            (all(client, "api-keys", &[of(partner)]).await?, KEY)
+            (all(client, "api-keys", json!({"partner_id": text(partner)})).await?, KEY)
         }
         Call::Key(KeyCall::Revoke { id }) => {
             let request = Request::delete(format!("/v1/ops/api-keys/{id}"));
-            (one(client, request).await?, &["id", "status"][..])
+            (ask(client, request).await?, &["id", "status"][..])
         }
         Call::SigningKey(SigningKeyCall::List) => {
-            (all(client, "signing-keys", &[]).await?, SIGNING_KEY)
+            (all(client, "signing-keys", json!({})).await?, SIGNING_KEY)
         }
         Call::SigningKey(SigningKeyCall::Rotate { revoke }) => {
             let request = Request::post("/v1/ops/signing-keys").json(&json!({"revoke": revoke}));
-            (one(client, request).await?, SIGNING_KEY)
+            (ask(client, request).await?, SIGNING_KEY)
         }
     };
-    if json {
-        println!("{answer:#}");
-    } else {
-        println!("{}", table(&answer, columns));
-    }
-    Ok(())
+    output::show(&answer, json, |answer| output::items(answer, columns))
 }
 
 async fn user(client: &Client, call: UserCall) -> anyhow::Result<Value> {
     let request = match call {
         UserCall::List { role, partner } => {
-            return all(client, "users", &[("role", role), of(partner)]).await;
+            return all(client, "users", json!({"role": role, "partner_id": text(partner)})).await;
         }
         UserCall::Show(whom) => Request::get(whom.path(client).await?),
         UserCall::Lock(whom) => Request::post(whom.path(client).await? + "/lock"),
         UserCall::Unlock(whom) => Request::post(whom.path(client).await? + "/unlock"),
         UserCall::Role { whom, role, partner } => {
-            let body = json!({"role": role, "partner_id": of(partner).1});
+            let body = json!({"role": role, "partner_id": text(partner)});
             Request::put(whom.path(client).await? + "/role").json(&body)
         }
     };
-    one(client, request).await
+    ask(client, request).await
 }
 
 async fn partner(client: &Client, call: PartnerCall) -> anyhow::Result<Value> {
     let path = match call {
         PartnerCall::List { status } => {
-            return all(client, "partners", &[("status", status)]).await;
+            return all(client, "partners", json!({"status": status})).await;
         }
         PartnerCall::Approve { id } => format!("/v1/ops/partners/{id}/approve"),
         PartnerCall::Suspend { id } => format!("/v1/ops/partners/{id}/suspend"),
     };
-    one(client, Request::post(path)).await
+    ask(client, Request::post(path)).await
 }
 
 impl Whom {
     async fn path(self, client: &Client) -> anyhow::Result<String> {
         let id = if self.user.contains('@') {
-            let found = all(client, "users", &[("email", Some(self.user))]).await?;
+            let found = all(client, "users", json!({"email": self.user})).await?;
             found["items"][0]["id"].as_str().context("no user has this address")?.to_owned()
         } else {
             self.user
@@ -170,48 +176,6 @@ impl Whom {
     }
 }
 
-type Filter = (&'static str, Option<String>);
-
-fn of(partner: Option<PartnerId>) -> Filter {
-    ("partner_id", partner.map(|id| id.to_string()))
-}
-
-async fn one(client: &Client, request: Request) -> anyhow::Result<Value> {
-    Ok(client.send(&request).await?.ok()?)
-}
-
-/// The items of all pages of a list.
-async fn all(client: &Client, list: &str, filters: &[Filter]) -> anyhow::Result<Value> {
-    let (mut items, mut cursor) = (Vec::new(), ("cursor", None));
-    loop {
-        let given = filters.iter().chain([&cursor]).filter_map(|it| Some((it.0, it.1.as_ref()?)));
-        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(given).finish();
-        let page = one(client, Request::get(format!("/v1/ops/{list}?{query}"))).await?;
-        items.extend(page["items"].as_array().into_iter().flatten().cloned());
-        cursor.1 = page["next_cursor"].as_str().map(str::to_owned);
-        if cursor.1.is_none() {
-            return Ok(json!({"items": items}));
-        }
-    }
-}
-
-/// One row for each item of a list, or for the answer itself.
-fn table(answer: &Value, columns: &[&str]) -> Table {
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    table.set_header(columns.iter().map(|name| name.replace('_', " ")));
-    for item in answer["items"].as_array().map_or(std::slice::from_ref(answer), Vec::as_slice) {
-        table.add_row(columns.iter().map(|name| cell(&item[name])));
-    }
-    table
-}
-
-fn cell(value: &Value) -> String {
-    match value {
-        Value::Null => "-".to_owned(),
-        Value::Bool(yes) => if *yes { "yes" } else { "no" }.to_owned(),
-        Value::String(text) => text.clone(),
-        Value::Array(items) => items.iter().map(cell).collect::<Vec<_>>().join(" "),
-        other => other.to_string(),
-    }
+fn text(partner: Option<PartnerId>) -> Option<String> {
+    partner.map(|id| id.to_string())
 }

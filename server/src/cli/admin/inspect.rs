@@ -1,58 +1,65 @@
-//! `holdfast admin inspect`: which requests were refused, and why.
+//! `holdfast admin inspect`: which requests were refused and why, and what happened to a hold, a
+//! booking or a cell.
 
-use std::io::Write;
+mod history;
 
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
-use holdfast_app::clock;
 use holdfast_contract::inspect::{Inspection, RefusalView, RequestView, Unanswered};
+use holdfast_engine::Night;
 use holdfast_telemetry::ids;
 use holdfast_telemetry::limits::{INSPECT_ITEMS_DEFAULT, INSPECT_ITEMS_MAX};
-use holdfast_tools::client::{Client, Request};
-use jiff::{Span, SpanRelativeTo, Timestamp};
+use holdfast_tools::client::Client;
+use jiff::Timestamp;
+use serde_json::json;
+
+use super::{node, time};
+use crate::cli::output::{self, say};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Only refusals with this trace id, or this id of a user, partner, hotel, hold, booking, …
+    /// A trace id, or the id of a user, partner, hotel, … for its refusals on all nodes. A hold or
+    /// a booking is shown with its state and history too
     #[arg(value_parser = id)]
     id: Option<String>,
+    /// With the id of a room type: show its rooms on this night, and their history
+    #[arg(long, value_name = "DATE", requires = "id")]
+    night: Option<Night>,
     /// Only refusals with this error code, such as inventory.insufficient
     #[arg(long)]
     code: Option<String>,
     /// From this time on: 2027-04-13T14:00:00+07:00, or an age such as 15m, 2h, 3d
-    #[arg(long, value_name = "TIME", value_parser = time_ms)]
-    since: Option<u64>,
+    #[arg(long, value_name = "TIME", value_parser = time::parse)]
+    since: Option<Timestamp>,
     /// Up to this time
-    #[arg(long, value_name = "TIME", value_parser = time_ms)]
-    until: Option<u64>,
-    /// How many to show, newest first
-    #[arg(long, default_value_t = INSPECT_ITEMS_DEFAULT as u64)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=INSPECT_ITEMS_MAX as u64))]
-    limit: u64,
+    #[arg(long, value_name = "TIME", value_parser = time::parse)]
+    until: Option<Timestamp>,
+    /// How many of the newest refusals, and of the newest changes, to show
+    #[arg(long, default_value_t = INSPECT_ITEMS_DEFAULT as u16)]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=INSPECT_ITEMS_MAX as i64))]
+    limit: u16,
 }
 
 /// `false` if a node did not answer.
 pub async fn run(client: &Client, args: Args, json: bool) -> anyhow::Result<bool> {
-    let given = [
-        ("id", args.id),
-        ("code", args.code),
-        ("since_ms", args.since.map(|ms| ms.to_string())),
-        ("until_ms", args.until.map(|ms| ms.to_string())),
-        ("limit", Some(args.limit.to_string())),
-    ];
-    let given = given.into_iter().filter_map(|(name, value)| Some((name, value?)));
-    let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(given).finish();
-    let found: Inspection =
-        client.send(&Request::get(format!("/v1/ops/refusals?{query}"))).await?.ok()?;
-    let mut out = std::io::stdout().lock();
+    let history = history::read(client, &args).await?;
+    let found = refusals(client, &args).await?;
+    if let Some((history, id)) = history.as_ref().zip(args.id) {
+        let is_known = history.now.is_some() || history.changes.len() + found.items.len() > 0;
+        anyhow::ensure!(
+            is_known || !found.unanswered.is_empty(),
+            "found nothing about {id}: check the id and the dates"
+        );
+    }
     if json {
-        writeln!(out, "{}", serde_json::to_string_pretty(&found)?)?;
-    } else if found.items.is_empty() {
-        writeln!(out, "no refusals match")?;
+        let mut answer = json!(found);
+        answer["history"] = json!(history);
+        output::json(&answer)?;
     } else {
-        writeln!(out, "{}", table(&found.items).trim_fmt())?;
+        if let Some(history) = &history {
+            say(history::text(history) + "\n")?;
+        }
+        say(if found.items.is_empty() { "no refusals match".into() } else { table(&found.items) })?;
         if found.more {
-            writeln!(out, "older refusals match too: use --until or --limit")?;
+            say("there are older refusals: use --until or --limit")?;
         }
     }
     for Unanswered { node, reason } in &found.unanswered {
@@ -66,28 +73,32 @@ fn id(text: &str) -> Result<String, &'static str> {
     ids::searched(text).map(|_| text.to_owned()).ok_or(expected)
 }
 
-/// Milliseconds since 1970.
-fn time_ms(text: &str) -> Result<u64, &'static str> {
-    if let Ok(at) = text.parse::<Timestamp>() {
-        return Ok(u64::try_from(at.as_millisecond()).unwrap_or(0));
+async fn refusals(client: &Client, args: &Args) -> anyhow::Result<Inspection> {
+    let limit = usize::from(args.limit);
+    let [since, until] = [args.since, args.until].map(|at| at.map(Timestamp::as_millisecond));
+    let query = json!({
+        "id": args.id, "code": args.code, "since_ms": since, "until_ms": until,
+        // Nodes do not search by night.
+        "limit": args.night.map_or(limit, |_| INSPECT_ITEMS_MAX),
+    });
+    let mut found: Inspection = node::get(client, "refusals", &query).await?;
+    if let night @ Some(_) = args.night.map(|night| night.to_string()) {
+        found.items.retain(|it| it.request.check_in <= night && night < it.request.check_out);
+        found.more |= found.items.len() > limit;
+        found.items.truncate(limit);
     }
-    let age =
-        text.parse::<Span>().and_then(|it| it.to_duration(SpanRelativeTo::days_are_24_hours()));
-    let age = age.or(Err("expected a time such as 2027-04-13T14:00:00Z, or an age such as 2h"))?;
-    Ok(clock::wall_clock_ms().saturating_sub(age.unsigned_abs().as_millis() as u64))
+    Ok(found)
 }
 
-fn table(items: &[RefusalView]) -> Table {
-    let mut table = Table::new();
-    table.load_style(NOTHING).set_header(["time, trace, caller", "node", "request", "refusal"]);
-    for item in items {
+fn table(items: &[RefusalView]) -> String {
+    let rows = items.iter().map(|item| {
         let caller = item.principal.as_ref();
         let caller =
             caller.map_or("anonymous".to_owned(), |who| format!("{} {}", who.role, who.id));
         let origin = format!("{}\n{}\n{caller}\n", item.at, item.trace_id);
-        table.add_row([origin, item.node.to_string(), request(&item.request), reason(item)]);
-    }
-    table
+        [origin, item.node.to_string(), request(&item.request), reason(item)]
+    });
+    output::table(&["time, trace, caller", "node", "request", "refusal"], rows)
 }
 
 fn request(request: &RequestView) -> String {

@@ -1,11 +1,12 @@
 //! `holdfast admin member …` and `holdfast admin leader transfer`, through any node of the cluster.
 
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_http::ops::members::{Members, NewMember, Transfer};
 use holdfast_tools::client::{Client, Request};
 use http::Method;
 use serde::Serialize;
+
+use super::node::ask;
+use crate::cli::output;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Call {
@@ -20,9 +21,15 @@ pub enum Call {
         address: String,
     },
     /// Make a learner that has caught up a voter
-    Promote { node: u64 },
+    Promote {
+        /// The node's id
+        node: u64,
+    },
     /// Remove a voter or a learner
-    Remove { node: u64 },
+    Remove {
+        /// The node's id
+        node: u64,
+    },
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -42,39 +49,31 @@ pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> 
         Call::Promote { node } => Request::post(format!("/v1/ops/members/{node}/promote")),
         Call::Remove { node } => Request::new(Method::DELETE, format!("/v1/ops/members/{node}")),
     };
-    show(&client.send(&request).await?.ok()?, json)
+    output::show(&ask(client, request).await?, json, table)
 }
 
 pub async fn transfer(client: &Client, call: LeaderCall, json: bool) -> anyhow::Result<()> {
     let LeaderCall::Transfer { to } = call;
     let request = post("/v1/ops/leader", &Transfer { to })?;
-    show(&client.send(&request).await?.ok()?, json)
+    output::show(&ask(client, request).await?, json, table)
 }
 
 fn post(path: &str, body: &impl Serialize) -> anyhow::Result<Request> {
     Ok(Request::post(path).json(&serde_json::to_value(body)?))
 }
 
-fn show(members: &Members, json: bool) -> anyhow::Result<()> {
-    if json {
-        println!("{}", serde_json::to_string_pretty(members)?);
-        return Ok(());
-    }
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    table.set_header(["node", "role", "address", "log up to", "last heard"]);
-    for member in &members.items {
+fn table(members: &Members) -> String {
+    let rows = members.items.iter().map(|member| {
         let known = |value: Option<u64>, unit: &str| {
             value.map_or_else(|| "-".to_owned(), |value| format!("{value}{unit}"))
         };
-        table.add_row([
+        [
             member.node.to_string(),
             member.role.clone(),
             member.address.clone(),
             known(member.matched_index, ""),
             known(member.heard_ms, " ms ago"),
-        ]);
-    }
-    println!("{table}");
-    Ok(())
+        ]
+    });
+    output::table(&["node", "role", "address", "log up to", "last heard"], rows)
 }

@@ -5,11 +5,15 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_contract::snapshot::Taken;
+use holdfast_contract::verified::parts;
 use holdfast_replication::{SnapshotInFile, verify_snapshot_file};
 use holdfast_tools::client::Request;
+use serde_json::json;
+
+use super::node;
+use crate::cli::progress::Progress;
+use crate::cli::{one_line, output};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -20,46 +24,45 @@ pub struct Args {
 #[derive(Debug, clap::Subcommand)]
 enum Call {
     /// Check every byte of a snapshot file and load its state; needs no running node
-    Verify { file: PathBuf },
+    Verify {
+        /// A file that ends in .hfsnap
+        file: PathBuf,
+    },
 }
 
 pub async fn run(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<()> {
     if let Some(Call::Verify { file }) = args.call {
-        let path = file.clone();
-        let read = tokio::task::spawn_blocking(move || verify_snapshot_file(&path)).await?;
-        let read = read.with_context(|| format!("cannot use {}", file.display()))?;
-        println!("{}", table(&read));
-        return Ok(());
+        return tokio::task::block_in_place(|| verify(&file, json));
     }
-    let client = super::client(data_dir)?;
-    let taken: Taken = client.send(&Request::post("/v1/ops/snapshot".to_owned())).await?.ok()?;
-    if json {
-        println!("{}", serde_json::to_string_pretty(&taken)?);
-    } else {
-        let Taken { index, bytes, seconds } = taken;
-        println!("snapshot up to entry {index}: {bytes} bytes in {seconds:.3} s");
-    }
-    Ok(())
+    let progress = Progress::start("writing a snapshot", None);
+    let request = Request::post("/v1/ops/snapshot");
+    let taken =
+        node::ask_patiently(data_dir, request, |it| progress.set_bytes(it.snapshot_bytes)).await?;
+    drop(progress);
+    output::show(&taken, json, |Taken { index, bytes, seconds }| {
+        format!("snapshot up to entry {index}: {bytes} bytes in {seconds:.3} s")
+    })
 }
 
-fn table(read: &SnapshotInFile) -> Table {
-    let SnapshotInFile { head, bytes, blocks, records, archived, digest } = read;
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    table.add_row(["cluster".to_owned(), format!("{:032x}", head.cluster)]);
-    for (name, value) in [
-        ("group", u64::from(head.group)),
-        ("index", head.index),
-        ("log time, ms", head.log_time_ms),
-        ("bytes", *bytes),
-        ("blocks", *blocks),
-        ("records", *records),
-        ("archived bookings", *archived),
-    ] {
-        table.add_row([name.to_owned(), value.to_string()]);
+fn verify(file: &Path, json: bool) -> anyhow::Result<()> {
+    let progress = Progress::start("loading the snapshot", None);
+    let read = verify_snapshot_file(file).with_context(|| format!("cannot use {}", file.display()));
+    drop(progress);
+    if let Err(error) = &read
+        && json
+    {
+        output::json(&json!({"ok": false, "wrong": [one_line(error)]}))?;
     }
-    for (part, value) in holdfast_contract::verified::parts(digest) {
-        table.add_row([part, value]);
-    }
-    table
+    let SnapshotInFile { head, bytes, blocks, records, archived, digest } = read?;
+    let mut report = json!({
+        "cluster": format!("{:032x}", head.cluster), "group": head.group, "index": head.index,
+        "log_time_ms": head.log_time_ms, "bytes": bytes, "blocks": blocks, "records": records,
+        "archived_bookings": archived,
+    });
+    let digest = json!(parts(&digest));
+    let text =
+        format!("{}\n\n{}\nno damage found", output::fields(&report), output::fields(&digest));
+    report["ok"] = true.into();
+    report["digest"] = digest;
+    output::show(&report, json, |_| text)
 }

@@ -6,14 +6,13 @@
 use std::io::IsTerminal;
 use std::path::Path;
 
-use comfy_table::Table;
-use comfy_table::presets::NOTHING;
 use holdfast_contract::verified::{DigestAt, Line, Report};
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Progress};
 use holdfast_tools::client::{Client, Request};
 use indicatif::{ProgressBar, ProgressStyle};
 
+use crate::cli::output;
 use crate::data_dir;
 
 #[derive(Debug, Clone, Copy, clap::Args)]
@@ -50,29 +49,19 @@ pub async fn verify(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<b
         }
         None => ask(&super::client(data_dir)?, args).await?,
     };
-    if json {
-        println!("{}", serde_json::to_string_pretty(&report)?);
-    } else {
-        tell(&report);
-    }
+    let mut answer = serde_json::to_value(&report)?;
+    answer["ok"] = (report.found == 0).into();
+    output::show(&answer, json, |_| text(&report))?;
     Ok(report.found == 0)
 }
 
 pub async fn digest(data_dir: &Path, json: bool) -> anyhow::Result<()> {
     let client = super::client(data_dir)?;
     let digest: DigestAt = client.send(&Request::get("/v1/ops/digest")).await?.ok()?;
-    if json {
-        println!("{}", serde_json::to_string_pretty(&digest)?);
-        return Ok(());
-    }
-    let mut table = Table::new();
-    table.load_style(NOTHING);
-    table.add_row(["index".to_owned(), digest.index.to_string()]);
-    for (part, value) in digest.parts {
-        table.add_row([part, value]);
-    }
-    println!("{table}");
-    Ok(())
+    output::show(&digest, json, |DigestAt { index, parts }| {
+        let parts = parts.iter().map(|(part, value)| [part.clone(), value.clone()]);
+        output::table(&[], [["index".to_owned(), index.to_string()]].into_iter().chain(parts))
+    })
 }
 
 /// Follows a verification in the running node. Closing the connection stops it there.
@@ -111,26 +100,16 @@ fn show(bar: &ProgressBar, now: Progress) {
     bar.set_position(now.applied);
 }
 
-fn tell(report: &Report) {
-    if !report.findings.is_empty() {
-        let mut table = Table::new();
-        table.load_style(NOTHING);
-        table.set_header(["entry", "part", "what", "night", "expected", "found"]);
-        for finding in &report.findings {
-            let night = finding.night.clone().unwrap_or_default();
-            let finding = finding.clone();
-            let index = finding.index.to_string();
-            table.add_row([
-                index,
-                finding.part,
-                finding.id,
-                night,
-                finding.expected,
-                finding.found,
-            ]);
-        }
-        println!("{table}");
-    }
+fn text(report: &Report) -> String {
+    let rows = report.findings.iter().cloned().map(|it| {
+        [it.index.to_string(), it.part, it.id, it.night.unwrap_or_default(), it.expected, it.found]
+    });
+    let header = ["entry", "part", "what", "night", "expected", "found"];
+    let table = if report.findings.is_empty() {
+        String::new()
+    } else {
+        output::table(&header, rows) + "\n"
+    };
     let Report { found, commands, checked_from, compared, .. } = *report;
     let span = match (report.first_index, report.last_index) {
         (Some(first), Some(last)) => format!("entries {first} to {last}, {commands} commands"),
@@ -146,5 +125,5 @@ fn tell(report: &Report) {
     };
     let behind = report.snapshot.map(|index| format!(", from the snapshot up to entry {index}"));
     let behind = behind.unwrap_or_default();
-    println!("{verdict}: {span}{behind}{from}{compared}");
+    format!("{table}{verdict}: {span}{behind}{from}{compared}")
 }

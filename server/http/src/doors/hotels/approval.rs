@@ -48,6 +48,11 @@ pub async fn list(
     _: Admin,
     Query(filter): Query<Filter>,
 ) -> Result<Reply, Problem> {
+    listed(&state, &filter)
+}
+
+/// The same for a caller whose permission was checked.
+pub fn listed(state: &AppState, filter: &Filter) -> Result<Reply, Problem> {
     let reader = state.reader();
     let wanted = |status: HotelStatus| filter.status.is_none_or(|it| it == status.into());
     let walk = (0..reader.hotels_count())
@@ -55,7 +60,7 @@ pub async fn list(
         .filter(|(_, hotel)| wanted(hotel.status));
     let paging = Paging { limit: filter.limit, cursor: filter.cursor.clone(), lang: filter.lang };
     let page = page::of_positions(&paging, walk)?;
-    let items = page.items.iter().map(|hotel| view(&state, hotel)).collect();
+    let items = page.items.iter().map(|hotel| view(state, hotel)).collect();
     Ok(Reply::ok(&Page::<HotelView> { items, next_cursor: page.next_cursor }))
 }
 
@@ -77,7 +82,7 @@ pub async fn approve(
     let version = body.and_then(|body| body.version);
     let key = key.bind(state.sealer(), &principal, &version);
     let caller = state.on_behalf_of(&principal);
-    let approved = caller.set_hotel_status((id, version), HotelStatus::Live, key).await?;
+    let approved = caller.set_hotel_status((id, version), HotelStatus::Live, Some(key)).await?;
     Ok(resource(&state, &approved.made).changed(&approved))
 }
 
@@ -98,7 +103,7 @@ pub async fn suspend(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &principal, &());
     let caller = state.on_behalf_of(&principal);
-    let suspended = caller.set_hotel_status((id, None), HotelStatus::Suspended, key).await?;
+    let suspended = caller.set_hotel_status((id, None), HotelStatus::Suspended, Some(key)).await?;
     Ok(resource(&state, &suspended.made).changed(&suspended))
 }
 

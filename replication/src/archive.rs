@@ -6,6 +6,7 @@
 //! **Invariant**: a booking is readable at every moment: in the state's table, on its way here, or
 //! here. The same log gives the same records, and writing a record again changes nothing.
 
+mod order;
 mod record;
 mod writer;
 
@@ -75,6 +76,7 @@ pub(crate) struct Totals {
 pub(crate) struct Archive {
     group: GroupId,
     reader: Reader,
+    order: order::Order,
     // Before the database, so that its thread ends first on drop.
     writer: Writer,
     db: Arc<Database>,
@@ -94,7 +96,7 @@ impl Archive {
         let db = Arc::new(Database::new(db));
         let writer = Writer::start(db.clone(), group, reader.clone(), on_failure);
         let writer = writer.map_err(|error| ArchiveError::Io(error.to_string()))?;
-        Ok(Self { group, reader, writer, db })
+        Ok(Self { group, reader, order: order::Order::default(), writer, db })
     }
 
     /// The state that this archive belongs to.
@@ -111,7 +113,11 @@ impl Archive {
             _ => None,
         };
         let bookings: Vec<_> = events.iter().filter_map(archived).collect();
-        if bookings.is_empty() { Ok(()) } else { self.writer.keep(index, bookings) }
+        if bookings.is_empty() {
+            return Ok(());
+        }
+        self.order.add(bookings.iter().map(|booking| (index, booking.id)));
+        self.writer.keep(index, bookings)
     }
 
     /// Whether everything queued is written. Only then does a leader propose the next step.
@@ -216,17 +222,7 @@ impl Archive {
         if let Some(ahead) = totals.last.filter(|_| totals.last > last) {
             return Err(ArchiveError::Ahead { index: ahead });
         }
-        let found = totals.archived;
-        if found == expected {
-            return Ok(());
-        }
-        Err(ArchiveError::Differs {
-            index,
-            expected: expected.bookings,
-            found: found.bookings,
-            expected_digest: expected.digest,
-            found_digest: found.digest,
-        })
+        compare(index, expected, totals.archived)
     }
 
     fn drop_past(&self, last: Option<u64>) -> Result<(), ArchiveError> {
@@ -295,6 +291,20 @@ impl Batch<'_> {
         let db = self.archive.db.get().ok_or(ArchiveError::Closed)?;
         db.write_opt(batch, &rocks::unsynced()).map_err(storage)
     }
+}
+
+/// Checks that the records found as of `index` are those that the state has archived.
+pub(crate) fn compare(index: u64, expected: Archived, found: Archived) -> Result<(), ArchiveError> {
+    if found == expected {
+        return Ok(());
+    }
+    Err(ArchiveError::Differs {
+        index,
+        expected: expected.bookings,
+        found: found.bookings,
+        expected_digest: expected.digest,
+        found_digest: found.digest,
+    })
 }
 
 fn directory(dir: &Path) -> PathBuf {

@@ -72,6 +72,9 @@ pub struct Options {
     pub disk_reserve: u64,
     /// Days after check-out when bookings leave memory, 3 to 1,095. The leader's value counts.
     pub archive_days: u16,
+    /// Bytes at which a segment of the archive is full. Only tests change it: nodes share segments
+    /// only if it is the same.
+    pub archive_segment_bytes: usize,
     /// Entries that stay in the log before the older of the two kept snapshots. A follower that
     /// lags by less gets entries, one that lags by more gets a snapshot.
     pub log_kept: u64,
@@ -99,6 +102,7 @@ impl Options {
             able: Able::default(),
             disk_reserve: DISK_RESERVE_BYTES_DEFAULT,
             archive_days: ARCHIVE_DAYS_DEFAULT,
+            archive_segment_bytes: holdfast_snapshot::limits::ARCHIVE_SEGMENT_BYTES,
             log_kept: LOG_KEPT_ENTRIES_DEFAULT,
             feed_bytes_max: Some(FEED_BYTES_DEFAULT),
         }

@@ -44,4 +44,6 @@ pub(crate) struct SnapshotFile {
     pub bytes: u64,
     /// Of the file without its end. It distinguishes two files of the same index.
     pub checksum: u128,
+    /// The segments of the archive that it lists.
+    pub segments: Vec<holdfast_snapshot::ArchiveSegment>,
 }

@@ -10,6 +10,7 @@ pub(crate) mod begin;
 pub(crate) mod head;
 pub(crate) mod incoming;
 mod install;
+mod segments;
 mod sending;
 
 use std::io;
@@ -18,11 +19,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_engine::Able;
+use holdfast_engine::archive::Archived;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::state::Capture;
 use holdfast_snapshot::feed::Position;
 use holdfast_snapshot::limits::SNAPSHOTS_KEPT;
-use holdfast_snapshot::{LoadError, Loaded, Meta, Shelf, Summary, WriteError};
+use holdfast_snapshot::{ArchiveSegment, LoadError, Loaded, Meta, Shelf, Summary, WriteError};
 use parking_lot::Mutex;
 
 use crate::GroupId;
@@ -82,6 +84,8 @@ pub(crate) struct Marked {
     pub at_ms: u64,
     /// Readers of the change feed still need the changes after this position.
     pub feed_from: Option<Position>,
+    /// What the state has archived.
+    pub archived: Archived,
 }
 
 /// The snapshots of one group.
@@ -100,6 +104,8 @@ pub(crate) struct Snapshots {
     pub(crate) writing: Arc<tokio::sync::Mutex<()>>,
     /// Held while a snapshot is received.
     receiving: Arc<tokio::sync::Mutex<()>>,
+    /// Held while a segment of the archive is stored.
+    storing_segment: Mutex<()>,
     /// Number of senders so far. Only the latest one may send.
     senders: watch::Sender<u64>,
 }
@@ -131,7 +137,7 @@ impl Snapshots {
         #[rustfmt::skip]
         let opened = Self {
             dir, shelf, cluster, group, time, able,
-            newest, sending, writing, receiving, senders,
+            newest, sending, writing, receiving, senders, storing_segment: Mutex::default(),
         };
         Ok(opened)
     }
@@ -211,22 +217,28 @@ impl Snapshots {
         marked: Marked,
         archive: &Archive,
         feed: &Feed,
+        segment_bytes: usize,
     ) -> Result<SnapshotTaken, SnapshotError> {
         let begun = self.time.elapsed();
-        let Marked { capture, last, roster, at_ms, feed_from } = marked;
+        let Marked { capture, last, roster, at_ms, feed_from, archived } = marked;
+        // Bookings that were leaving memory at the capture are then written, and can be read.
+        archive.settle().map_err(WriteError::Io)?;
+        let segments = self.cut_segments(archive, last.index, segment_bytes)?;
         if let Some(bytes) = self.written(last) {
             let took = self.time.elapsed().saturating_sub(begun);
             return Ok(SnapshotTaken { index: last.index, bytes, took });
         }
         let (cluster, group) = (self.cluster, self.group);
         let meta = Head { cluster, group, last, roster: &roster, at_ms }.encode();
+        let meta = Meta { segments, ..meta };
         let (kept, summary) = self.shelf.put(&meta, capture, |file| {
-            // Bookings that were leaving memory at the capture are now written, so they can
-            // be read there.
-            archive.settle()?;
-            archive.for_each(last.index, |kept| {
+            let mut found = ArchiveSegment::total(&meta.segments);
+            archive.in_order(meta.segments.last().map(|it| it.last), last.index, |kept| {
+                found.add(kept.record);
                 file.put_archived(kept.index, kept.record).map_err(Stopped::Write)
             })?;
+            // Such a file would not load, and must not replace one that does.
+            crate::archive::compare(last.index, archived, found).map_err(Stopped::Archive)?;
             feed.sync()?;
             feed.for_snapshot(feed_from, last.index, |carried| {
                 file.put_feed(carried).map_err(Stopped::Write)
@@ -234,7 +246,13 @@ impl Snapshots {
             Ok(())
         })?;
         let Summary { bytes, checksum, .. } = summary;
-        let file = SnapshotFile { path: kept.path, index: kept.index, bytes, checksum };
+        let file = SnapshotFile {
+            path: kept.path,
+            index: kept.index,
+            bytes,
+            checksum,
+            segments: meta.segments,
+        };
         self.has(file, last, roster.membership().clone());
         self.shelf.tidy(self.held().map(|held| held.1.index))?;
         let took = self.time.elapsed().saturating_sub(begun);
@@ -264,10 +282,13 @@ pub struct SnapshotInFile {
     pub digest: Digest,
 }
 
-/// Reads and checks a snapshot file, and builds its state. Blocks, and needs as much memory
-/// as the state.
+/// Reads and checks a snapshot file and the segments beside it, and builds its state. Blocks, and
+/// needs as much memory as the state.
 pub fn verify_snapshot_file(path: &Path) -> Result<SnapshotInFile, LoadError> {
     let Loaded { meta: head, summary, writer, .. } = FILES.load(path)?;
+    for segment in &head.segments {
+        Shelf::around(FILES, path).read_segment(segment)?;
+    }
     let Summary { blocks, records, bytes, .. } = summary;
     let (archived, digest) = (writer.archived().bookings, writer.digest());
     Ok(SnapshotInFile { head, bytes, blocks, records, archived, digest })

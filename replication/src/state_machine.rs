@@ -212,7 +212,14 @@ impl StateMachine {
         let roster = self.roster.clone();
         // The snapshot contains the changes that the slowest reader still needs.
         let feed_from = self.writer.feed_readers().values().min().copied();
-        Ok(Marked { capture, last, roster, at_ms: self.applied.at_ms(), feed_from })
+        Ok(Marked {
+            capture,
+            last,
+            roster,
+            at_ms: self.applied.at_ms(),
+            feed_from,
+            archived: self.writer.archived(),
+        })
     }
 
     /// The outcomes of commands that were not proposed here.

@@ -53,7 +53,9 @@ pub const CODECS: &[(&str, Codec)] = &[
     ("members", |body| again(members::read_members(body), |it| members::write_members(it))),
     // Only read: a node can write no versions but its own.
     ("versions", |body| again(versions::read_versions(body), |_| Bytes::copy_from_slice(body))),
-    ("offer", |body| again(snapshots::read_offer(body), |it| snapshots::write_offer(&it.0, &it.1))),
+    ("offer", |body| {
+        again(snapshots::read_offer(body), |it| snapshots::write_offer(&it.0, &it.1, &it.2))
+    }),
     ("offered", |body| {
         again(snapshots::read_standing(body), |it| snapshots::write_standing(&it.0, it.1))
     }),

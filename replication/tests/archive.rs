@@ -4,6 +4,8 @@
 mod house;
 #[path = "archive/killed.rs"]
 mod killed;
+#[path = "archive/segments.rs"]
+mod segments;
 
 use std::path::Path;
 

@@ -163,25 +163,21 @@ impl Making {
     /// Fetches the snapshot and starts every directory with it.
     async fn snapshot(&mut self, from: &Place, base: &Manifest) -> anyhow::Result<()> {
         let Some((first, _)) = self.nodes.first() else { return Ok(()) };
-        let fetched = first.log_dir().with_extension("hfsnap");
-        let (bytes, contents) = from.get_file(&base.name, &fetched).await?;
-        ensure!(
-            bytes == base.bytes && contents == base.contents,
-            "its contents differ from its manifest"
-        );
+        let downloads = first.log_dir().with_extension("fetched");
+        let fetched = holdfast_backup::snapshot::fetch(from, base, &downloads).await?;
         let home = match self.cluster {
             0 => Home::alone(self.group),
             cluster => Home { cluster, group: self.group, voters: self.voters.clone() },
         };
         for (restored, _) in &self.nodes {
-            let begun = || Rebuild::begin(&restored.log_dir(), &home, &fetched);
+            let begun = || Rebuild::begin(&restored.log_dir(), &home, &fetched.path);
             self.rebuilds.push(tokio::task::block_in_place(begun)?);
         }
-        std::fs::remove_file(&fetched)?;
+        std::fs::remove_dir_all(&downloads)?;
         self.made.snapshot_index = base.index;
         self.made.index = base.index;
         self.made.log_time_ms = base.log_time_ms;
-        self.made.bytes = bytes;
+        self.made.bytes = fetched.bytes;
         Ok(())
     }
 

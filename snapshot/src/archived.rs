@@ -1,11 +1,13 @@
-//! Archived bookings in a snapshot file. They are on disk, not in memory.
+//! Archived bookings in a snapshot: the older ones in segments that it lists, the rest in its file.
 //!
 //! ```text
 //! record | index u64 of the archiving entry | length u32 | the engine's record: length bytes |
 //! ```
 //!
-//! Their storage outside the file is the caller's matter. **Invariant**: a loaded file contains
-//! exactly the bookings that its state has archived, by number and digest.
+//! **Invariant**: a loaded file lists or contains exactly the bookings that its state has archived,
+//! by number and digest.
+
+pub(crate) mod segment;
 
 use std::io::Read;
 
@@ -13,7 +15,7 @@ use holdfast_engine::state::Part;
 
 use crate::feed::block::Carried;
 use crate::format::Fields;
-use crate::{ReadError, Reader};
+use crate::{ArchiveSegmentError, ReadError, Reader, Shelf};
 
 /// An archived booking in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,6 +24,15 @@ pub struct ArchivedRecord<'a> {
     pub index: u64,
     /// The engine's record. The archive's digest covers these bytes.
     pub record: &'a [u8],
+}
+
+impl ArchivedRecord<'_> {
+    pub(crate) fn write(self, out: &mut Vec<u8>) {
+        out.extend(self.index.to_le_bytes());
+        // No record is that long: a log entry is not.
+        out.extend(u32::try_from(self.record.len()).unwrap_or(u32::MAX).to_le_bytes());
+        out.extend_from_slice(self.record);
+    }
 }
 
 /// A record that is truncated or invalid.
@@ -56,6 +67,8 @@ fn first<'a>(fields: &mut Fields<'a>) -> Option<ArchivedRecord<'a>> {
 pub enum ArchivedError<E> {
     #[error(transparent)]
     Read(#[from] ReadError),
+    #[error(transparent)]
+    Segment(#[from] ArchiveSegmentError),
     #[error("a record is malformed")]
     Malformed(#[from] Malformed),
     /// The visitor returned an error.
@@ -66,13 +79,18 @@ pub enum ArchivedError<E> {
 /// Implements [`crate::read_archived`] for an open file.
 pub(crate) fn read<R: Read, E>(
     mut reader: Reader<R>,
+    shelf: &Shelf,
     mut visit: impl FnMut(ArchivedRecord<'_>) -> Result<(), E>,
 ) -> Result<(), ArchivedError<E>> {
+    let mut visit_all = |bytes: &[u8]| {
+        records(bytes).try_for_each(|record| visit(record?).map_err(ArchivedError::Stopped))
+    };
+    for listed in &reader.meta().segments {
+        visit_all(segment::records_of(&shelf.read_segment(listed)?)?)?;
+    }
     while let Some(block) = reader.next_block()? {
         if block.part == Part::Archived {
-            for record in records(&block.bytes) {
-                visit(record?).map_err(ArchivedError::Stopped)?;
-            }
+            visit_all(&block.bytes)?;
         }
     }
     Ok(())

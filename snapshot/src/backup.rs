@@ -17,12 +17,15 @@ pub use chain::{Broken, Chain, Chains};
 pub use manifest::Manifest;
 pub use segment::{HEAD_BYTES, Sealed, Segment, SegmentHead, SegmentWriter, Start};
 
+use crate::ArchiveSegment;
 use crate::format::Cut;
 
 /// Folder of the log segments.
 pub const LOG: &str = "log";
 /// Folder of the snapshots.
 pub const SNAPSHOTS: &str = "snapshots";
+/// Folder of the archive's segments.
+pub const ARCHIVE: &str = "archive";
 /// Folder of the manifests.
 pub const MANIFESTS: &str = "manifests";
 
@@ -86,6 +89,12 @@ pub fn manifest_name(index: u64) -> String {
 #[must_use]
 pub fn snapshot_name(index: u64, tag: u64) -> String {
     format!("{SNAPSHOTS}/{index:020}-{tag:016x}.hfsnap")
+}
+
+/// The name of a segment of the archive.
+#[must_use]
+pub fn archive_name(segment: &ArchiveSegment) -> String {
+    format!("{ARCHIVE}/{}", segment.name())
 }
 
 /// The index in the name of a segment, manifest or snapshot.

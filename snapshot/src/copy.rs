@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::file::SyncedFile;
 use crate::read;
-use crate::{Kept, Meta, ReadError, Shelf, Summary, WriteError, Writer};
+use crate::{ArchiveSegmentError, Kept, Meta, ReadError, Shelf, Summary, WriteError, Writer};
 
 /// Why a snapshot is not copied.
 #[derive(Debug, thiserror::Error)]
@@ -15,21 +15,27 @@ pub enum CopyError {
     Read(#[from] ReadError),
     #[error(transparent)]
     Write(#[from] WriteError),
+    #[error(transparent)]
+    Segment(#[from] ArchiveSegmentError),
 }
 
 impl Shelf {
-    /// Copies a snapshot into this directory. `head` makes the new head from the old one; the index
-    /// must stay the same. On return the copy is on disk under its final name.
+    /// Copies a snapshot and its segments here. `head` makes the new head from the old one; the
+    /// index must stay the same. On return the copy is on disk under its final name.
     pub fn adopt(
         &self,
         from: &Path,
         head: impl FnOnce(&Meta) -> Meta,
     ) -> Result<(Kept, Summary), CopyError> {
         let mut reader = read::open(self.files(), from)?;
-        let meta = head(reader.meta());
+        let meta = Meta { segments: reader.meta().segments.clone(), ..head(reader.meta()) };
         let (index, found) = (meta.index, reader.meta().index);
         if index != found {
             return Err(WriteError::AnotherIndex { index, found }.into());
+        }
+        let source = Self::around(self.files(), from);
+        for segment in &meta.segments {
+            self.put_segment(segment, &source.read_segment(segment)?)?;
         }
         let path = self.path_of(index);
         let file = SyncedFile::create(self.files(), &path).map_err(WriteError::Io)?;

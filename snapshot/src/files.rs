@@ -14,7 +14,7 @@ use crate::archived::{ArchivedError, ArchivedRecord};
 use crate::feed::block::Carried;
 use crate::load::{self, LoadError, Loaded};
 use crate::read::{self, ReadError};
-use crate::{Meta, Summary};
+use crate::{Meta, Shelf, Summary};
 
 /// Bytes that can be made durable.
 pub trait Durable: Write {
@@ -151,11 +151,11 @@ impl dyn Files {
 
     /// Like [`crate::read_archived`].
     pub fn read_archived<E>(
-        &self,
+        &'static self,
         path: &Path,
         visit: impl FnMut(ArchivedRecord<'_>) -> Result<(), E>,
     ) -> Result<(), ArchivedError<E>> {
-        crate::archived::read(read::open(self, path)?, visit)
+        crate::archived::read(read::open(self, path)?, &Shelf::around(self, path), visit)
     }
 
     /// Reads the blocks of the change feed in a file, in order.
@@ -169,7 +169,7 @@ impl dyn Files {
 }
 
 /// Loads a file. Returns nothing before the whole file was checked. Archived bookings are only
-/// counted and compared with the state; [`crate::read_archived`] reads them.
+/// counted and compared with the state, and no segment is opened; [`crate::read_archived`] reads them.
 pub fn load(path: &Path) -> Result<Loaded, LoadError> {
     MACHINE.load(path)
 }
@@ -184,8 +184,8 @@ pub fn verify(path: &Path) -> Result<(Meta, Summary), ReadError> {
     MACHINE.verify(path)
 }
 
-/// Checks a file and calls `visit` with each archived booking, once its block was checked. The
-/// bookings are valid only if this returns `Ok`, because the rest of the file may be damaged.
+/// Checks a file and calls `visit` with each archived booking, once its segment or block was
+/// checked. The bookings are valid only if this returns `Ok`, because the rest of the file may be damaged.
 pub fn read_archived<E>(
     path: &Path,
     visit: impl FnMut(ArchivedRecord<'_>) -> Result<(), E>,

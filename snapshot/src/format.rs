@@ -6,12 +6,12 @@ pub use holdfast_engine::codec::{Cut, Fields};
 /// The first bytes of every file. A transfer in text mode would change the line end, and so be
 /// detected.
 pub const MAGIC: [u8; 8] = *b"HFSNAP\r\n";
-/// The format that this build writes, and the newest that it reads.
+/// The newest format that this build reads and writes. Version 2 lists segments of the archive.
 #[cfg(not(holdfast_format = "next"))]
-pub const VERSION: u16 = 1;
+pub const VERSION: u16 = 2;
 /// As a later build would have it, for the test of an upgrade: the head has one more field.
 #[cfg(holdfast_format = "next")]
-pub const VERSION: u16 = 2;
+pub const VERSION: u16 = 3;
 /// The oldest format that this build reads.
 pub const VERSION_OLDEST: u16 = 1;
 /// Bytes before the head's body: magic, version, length of the body.

@@ -24,6 +24,7 @@ mod read;
 mod shelf;
 mod write;
 
+pub use archived::segment::{ArchiveCutter, ArchivePosition, ArchiveSegment, ArchiveSegmentError};
 pub use archived::{ArchivedError, ArchivedRecord, Malformed};
 pub use copy::CopyError;
 pub use file::{SyncedFile, replace_private};

@@ -4,7 +4,7 @@
 pub const BLOCK_BYTES: usize = 1 << 20;
 /// Longest block of records, in bytes. A record is never longer than a log entry.
 pub const BLOCK_BYTES_MAX: usize = 64 << 20;
-/// Longest head, in bytes. It contains the membership.
+/// Longest head, in bytes. It contains the membership and the list of segments.
 pub const HEAD_BYTES_MAX: usize = 1 << 20;
 /// Blocks that are read and checked ahead of loading.
 pub const BLOCKS_AHEAD: usize = 4;
@@ -16,6 +16,13 @@ pub const SNAPSHOTS_KEPT: usize = 2;
 pub const SEGMENT_BYTES_MAX: usize = SEGMENT_BYTES + (64 << 20);
 /// Bytes of entries after which a segment of a backed-up log is closed.
 pub const SEGMENT_BYTES: usize = 16 << 20;
+/// Bytes at which a segment of the archive is full. A snapshot contains less than this of the
+/// archive.
+pub const ARCHIVE_SEGMENT_BYTES: usize = 16 << 20;
+/// Longest segment of the archive, in bytes: `ARCHIVE_SEGMENT_BYTES` and one more record.
+pub const ARCHIVE_SEGMENT_BYTES_MAX: u64 = 80 << 20;
+/// Segments of the archive that a snapshot lists. It contains any further records itself.
+pub const ARCHIVE_SEGMENTS_MAX: usize = 10_000;
 /// Longest object name in a manifest, in bytes.
 pub const NAME_BYTES_MAX: usize = 1_024;
 /// Bytes of changes at which a block of the change feed is full. All nodes must use the same value.

@@ -13,7 +13,7 @@ use crate::archived::{self, Malformed};
 use crate::feed::block::Carried;
 use crate::limits::BLOCKS_AHEAD;
 use crate::read::Block;
-use crate::{Meta, ReadError, Reader, Summary};
+use crate::{ArchiveSegment, ArchiveSegmentError, Meta, ReadError, Reader, Summary};
 
 /// Why a file cannot be loaded.
 #[derive(Debug, thiserror::Error)]
@@ -28,6 +28,8 @@ pub enum LoadError {
     Archive(#[from] Malformed),
     #[error("the state has archived {expected} bookings, the snapshot carries {found} or others")]
     AnotherArchive { expected: u64, found: u64 },
+    #[error(transparent)]
+    Segment(#[from] ArchiveSegmentError),
     #[error("reading the snapshot panicked")]
     Panicked,
 }
@@ -54,7 +56,7 @@ pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Lo
             // If loading has stopped, this thread stops too. The reading thread continues alone.
             checked.iter().map(Piece::of).try_for_each(|piece| pieces.send(piece).ok())
         });
-        let begun = (State::load_able(able), Archived::default(), None);
+        let begun = (State::load_able(able), ArchiveSegment::total(&meta.segments), None);
         let loading = incoming.iter().try_fold(begun, put);
         drop(incoming);
         let summary = reading.join().map_err(|_| LoadError::Panicked)?;

@@ -1,12 +1,13 @@
 //! The head of a snapshot file: whose state it is, and as of which entry.
 
-use crate::format::{Cut, Fields};
+use crate::ArchiveSegment;
+use crate::format::{Cut, Fields, VERSION, VERSION_OLDEST};
 
 #[cfg(holdfast_format = "next")]
 const NEXT_FIELD: u64 = u64::MAX;
 
 /// The head of a file.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Meta {
     /// The cluster whose state it is.
     pub cluster: u128,
@@ -20,9 +21,17 @@ pub struct Meta {
     pub membership: Vec<u8>,
     /// Log time at that entry, in milliseconds.
     pub log_time_ms: u64,
+    /// The segments with the oldest archived bookings, in order.
+    pub segments: Vec<ArchiveSegment>,
 }
 
 impl Meta {
+    /// The oldest format that can hold this head, so that older builds read what they can.
+    pub(crate) fn version(&self) -> u16 {
+        let is_plain = self.segments.is_empty() && !cfg!(holdfast_format = "next");
+        if is_plain { VERSION_OLDEST } else { VERSION }
+    }
+
     pub(crate) fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(64 + self.log_id.len() + self.membership.len());
         bytes.extend_from_slice(&self.cluster.to_le_bytes());
@@ -33,6 +42,9 @@ impl Meta {
             let length = u32::try_from(opaque.len()).unwrap_or(u32::MAX);
             bytes.extend_from_slice(&length.to_le_bytes());
             bytes.extend_from_slice(opaque);
+        }
+        if self.version() > VERSION_OLDEST {
+            ArchiveSegment::write_list(&self.segments, &mut bytes);
         }
         #[cfg(holdfast_format = "next")]
         bytes.extend_from_slice(&NEXT_FIELD.to_le_bytes());
@@ -50,19 +62,23 @@ impl Meta {
             fields.take(usize::try_from(length).map_err(|_| Cut)?).map(<[u8]>::to_vec)
         };
         let (log_id, membership) = (opaque()?, opaque()?);
+        let segments = match version {
+            VERSION_OLDEST => Vec::new(),
+            _ => ArchiveSegment::read_list(&mut fields)?,
+        };
         fields.take(later_bytes(version))?;
         if !fields.0.is_empty() {
             return Err(Cut);
         }
-        Ok(Self { cluster, group, index, log_id, membership, log_time_ms })
+        Ok(Self { cluster, group, index, log_id, membership, log_time_ms, segments })
     }
 }
 
-/// Bytes that a later format adds after the fields of the first.
+/// Bytes that a later format adds after the known fields.
 const fn later_bytes(version: u16) -> usize {
     match version {
         #[cfg(holdfast_format = "next")]
-        2 => size_of::<u64>(),
+        3 => size_of::<u64>(),
         _ => 0,
     }
 }

@@ -64,6 +64,16 @@ impl Shelf {
         Self { files, dir: dir.to_owned() }
     }
 
+    /// The directory that a snapshot is in, and so its segments. Only for reading.
+    #[must_use]
+    pub fn around(files: &'static dyn Files, snapshot: &Path) -> Self {
+        Self::at_on(files, snapshot.parent().unwrap_or(snapshot))
+    }
+
+    pub(crate) fn dir(&self) -> &Path {
+        &self.dir
+    }
+
     pub(crate) fn files(&self) -> &'static dyn Files {
         self.files
     }

@@ -10,9 +10,9 @@ use holdfast_engine::state::{Capture, Part};
 use xxhash_rust::xxh3::{Xxh3, xxh3_64_with_seed};
 
 use crate::feed::block::Carried;
-use crate::format::{BLOCK_HEAD_BYTES, END, END_BYTES, MAGIC, VERSION};
+use crate::format::{BLOCK_HEAD_BYTES, END, END_BYTES, MAGIC};
 use crate::limits::{BLOCK_BYTES, BLOCK_BYTES_MAX, HEAD_BYTES_MAX};
-use crate::{Block, Meta};
+use crate::{ArchiveSegmentError, ArchivedRecord, Block, Meta};
 
 /// Why a state cannot be written.
 #[derive(Debug, thiserror::Error)]
@@ -27,6 +27,8 @@ pub enum WriteError {
     AnotherIndex { index: u64, found: u64 },
     #[error("the archive cannot be read: {0}")]
     Archive(String),
+    #[error(transparent)]
+    Segment(#[from] ArchiveSegmentError),
     #[error("the change feed cannot be read: {0}")]
     Feed(String),
 }
@@ -63,7 +65,7 @@ impl<W: Write> Writer<W> {
         let length = length.ok_or(WriteError::HeadTooLong { bytes: body.len() })?;
         let mut head = Vec::with_capacity(body.len() + 64);
         head.extend_from_slice(&MAGIC);
-        head.extend_from_slice(&VERSION.to_le_bytes());
+        head.extend_from_slice(&meta.version().to_le_bytes());
         head.extend_from_slice(&length.to_le_bytes());
         head.extend_from_slice(&body);
         let sum = xxh3_64_with_seed(&head, 0);
@@ -102,11 +104,7 @@ impl<W: Write> Writer<W> {
     /// parts of a capture.
     pub fn put_archived(&mut self, index: u64, record: &[u8]) -> Result<(), WriteError> {
         self.archived.clear();
-        self.archived.extend_from_slice(&index.to_le_bytes());
-        // If the length does not fit in 32 bits, `put` refuses the record anyway.
-        let length = u32::try_from(record.len()).unwrap_or(u32::MAX);
-        self.archived.extend_from_slice(&length.to_le_bytes());
-        self.archived.extend_from_slice(record);
+        ArchivedRecord { index, record }.write(&mut self.archived);
         let whole = std::mem::take(&mut self.archived);
         let put = self.put(Part::Archived, &whole);
         self.archived = whole;

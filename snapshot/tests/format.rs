@@ -7,15 +7,17 @@ mod engine {
 }
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use holdfast_engine::archive;
 use holdfast_engine::command::{Archive, Confirm};
+use holdfast_engine::ids::BookingId;
 use holdfast_engine::stay::Stay;
 use holdfast_engine::{Verb, Writer as StateWriter};
+use holdfast_snapshot::limits::ARCHIVE_SEGMENTS_MAX;
 use holdfast_snapshot::{
-    ArchivedError, Damage, LoadError, Meta, ReadError, Reader, Shelf, Writer, load, read_archived,
-    verify,
+    ArchiveCutter, ArchiveSegmentError, ArchivedError, Damage, LoadError, Meta, ReadError, Reader,
+    Shelf, Writer, load, read_archived, verify,
 };
 
 use crate::engine::world;
@@ -37,6 +39,7 @@ fn state() -> (StateWriter, Meta) {
         log_id: vec![1, 2, 3],
         membership: vec![4; 9],
         log_time_ms: world.now.0,
+        segments: Vec::new(),
     };
     (world.writer, meta)
 }
@@ -102,8 +105,8 @@ fn a_file_that_is_cut_or_longer_is_refused() {
 fn unknown_versions_and_other_files_give_different_errors() {
     let (mut writer, meta) = state();
     let mut bytes = bytes(&mut writer, &meta);
-    bytes[8] = 2;
-    assert_eq!(damage(&bytes), Damage::Version(2));
+    bytes[8] = 3;
+    assert_eq!(damage(&bytes), Damage::Version(3));
     assert_eq!(damage(b"not a snapshot at all"), Damage::Magic);
     assert_eq!(damage(b""), Damage::Magic);
 }
@@ -252,6 +255,58 @@ fn a_file_carries_as_many_archived_bookings_as_its_state_says() {
     assert_eq!(read, [(7, record)]);
     let stopped = read_archived(&kept.path, |_| Err("full".to_owned()));
     assert!(matches!(stopped, Err(ArchivedError::Stopped(why)) if why == "full"));
+}
+
+/// Writes the archived state with its booking in a segment. Returns the paths of both files.
+fn with_a_segment(dir: &Path) -> [PathBuf; 2] {
+    let (mut writer, meta, record) = archived_state();
+    let shelf = Shelf::open(dir).unwrap();
+    let (segment, file) = ArchiveCutter::new(1).push((7, BookingId(9)), &record).unwrap();
+    shelf.put_segment(&segment, &file).unwrap();
+    let meta = Meta { segments: vec![segment], ..meta };
+    let (kept, _) = shelf.put(&meta, writer.capture().unwrap(), |_| Ok(())).unwrap();
+    [kept.path, shelf.segment_path(&segment)]
+}
+
+fn archived_in(path: &Path) -> Result<Vec<u64>, ArchivedError<()>> {
+    let mut indexes = Vec::new();
+    let read = read_archived(path, |archived| {
+        indexes.push(archived.index);
+        archive::read(archived.record).map(drop).map_err(drop)
+    });
+    read.map(|()| indexes)
+}
+
+#[test]
+fn a_file_of_version_2_is_read_with_its_segment() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/version-2.hfsnap");
+    assert_eq!(load(&path).unwrap().meta.segments.len(), 1);
+    assert_eq!(archived_in(&path).unwrap(), [7]);
+}
+
+#[test]
+fn a_damaged_segment_gives_no_record_and_the_state_still_loads() {
+    let dir = tempfile::tempdir().unwrap();
+    let [snapshot, segment] = with_a_segment(dir.path());
+    let whole = fs::read(&segment).unwrap();
+    let flipped =
+        (0..whole.len()).map(|at| [&whole[..at], &[!whole[at]], &whole[at + 1..]].concat());
+    for damaged in flipped.chain([whole[..10].to_vec(), [&whole[..], &[0]].concat()]) {
+        fs::write(&segment, damaged).unwrap();
+        let read = archived_in(&snapshot);
+        assert!(matches!(read, Err(ArchivedError::Segment(ArchiveSegmentError::Damaged { .. }))));
+    }
+    assert_eq!(load(&snapshot).unwrap().writer.archived().bookings, 1);
+}
+
+#[test]
+fn the_longest_list_of_segments_fits_a_head() {
+    let (segment, _) = ArchiveCutter::new(1).push((7, BookingId(9)), b"record").unwrap();
+    for (count, is_read) in [(ARCHIVE_SEGMENTS_MAX, true), (ARCHIVE_SEGMENTS_MAX + 1, false)] {
+        let meta = Meta { segments: vec![segment; count], ..Meta::default() };
+        let (file, _) = Writer::begin(Vec::new(), &meta).unwrap().finish().unwrap();
+        assert_eq!(read(&file).is_ok_and(|found| found == meta), is_read);
+    }
 }
 
 #[test]

@@ -8,7 +8,10 @@ use anyhow::{Context, ensure};
 use holdfast_engine::archive;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::state::Capture;
-use holdfast_snapshot::{Kept, Meta, Shelf, Summary, WriteError, load, verify};
+use holdfast_snapshot::limits::ARCHIVE_SEGMENT_BYTES;
+use holdfast_snapshot::{
+    ArchiveCutter, ArchiveSegment, Kept, Meta, Shelf, Summary, WriteError, load, verify,
+};
 
 use super::Scale;
 use crate::engine_run::{ENTRY, FIRST, Living, Run, START_MS, confirm, entry, release};
@@ -50,7 +53,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let expected = engine.writer.digest();
     let mut beside = Latencies::new();
     let (taken, (kept, summary)) = std::thread::scope(|scope| {
-        let writing = scope.spawn(|| timed(|| put(&shelf, capture, None)));
+        let writing = scope.spawn(|| timed(|| put(&shelf, capture, Archive::default())));
         while !writing.is_finished() {
             write(&mut engine, &mut requests, &mut beside);
         }
@@ -64,11 +67,13 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let (time, verified) = timed(|| verify(&kept.path));
     show("checked", verified?.1, time);
     let booking = engine.reader.booking(last).context("it was booked")?;
-    let archived = (archive::record(&booking), bookings);
+    let (time, cut) = timed(|| cut(&shelf, &archive::record(&booking), bookings));
+    let archived = cut?;
+    let label = format!("{} archived bookings into segments", big(bookings as f64));
+    row(&label, &short(time), &format!("once; {} files", archived.segments.len()));
     let capture = engine.writer.capture().context("one at a time")?;
-    let (time, written) = timed(|| put(&shelf, capture, Some(&archived)));
-    let label = format!("written with {} archived bookings", big(bookings as f64));
-    show(&label, written?.1, time);
+    let (time, written) = timed(|| put(&shelf, capture, archived));
+    show("  every snapshot with them", written?.1, time);
     drop(engine);
     let (time, loaded) = timed(|| load(&kept.path));
     let loaded = loaded?;
@@ -107,24 +112,32 @@ fn write(engine: &mut Run, requests: &mut Requests, times: &mut Latencies) {
     times.record(engine.apply(living.into_iter().map(release).collect()).0);
 }
 
-/// Writes a snapshot, optionally with this many copies of an archived record.
-fn put(
-    shelf: &Shelf,
-    capture: Capture,
-    archived: Option<&(Vec<u8>, usize)>,
-) -> Result<(Kept, Summary), WriteError> {
-    let meta = Meta {
-        cluster: 1,
-        group: 0,
-        index: capture.index(),
-        log_id: Vec::new(),
-        membership: Vec::new(),
-        log_time_ms: START_MS.0,
-    };
-    shelf.put(&meta, capture, |file| {
-        let Some((record, times)) = archived else { return Ok(()) };
-        (0..*times).try_for_each(|_| file.put_archived(meta.index, record))
-    })
+/// An archive as a snapshot has it.
+#[derive(Default)]
+struct Archive {
+    segments: Vec<ArchiveSegment>,
+    /// The records that fill no segment.
+    rest: Vec<Vec<u8>>,
+}
+
+/// Writes this many copies of a record to segments.
+fn cut(shelf: &Shelf, record: &[u8], copies: usize) -> Result<Archive, WriteError> {
+    let (mut cutter, mut archive) = (ArchiveCutter::new(ARCHIVE_SEGMENT_BYTES), Archive::default());
+    for index in 0..copies as u64 {
+        archive.rest.push(record.to_vec());
+        if let Some((segment, file)) = cutter.push((index, BookingId(0)), record) {
+            shelf.put_segment(&segment, &file)?;
+            archive.segments.push(segment);
+            archive.rest.clear();
+        }
+    }
+    Ok(archive)
+}
+
+fn put(shelf: &Shelf, capture: Capture, archive: Archive) -> Result<(Kept, Summary), WriteError> {
+    let (index, Archive { segments, rest }) = (capture.index(), archive);
+    let meta = Meta { index, log_time_ms: START_MS.0, segments, ..Meta::default() };
+    shelf.put(&meta, capture, |file| rest.iter().try_for_each(|it| file.put_archived(index, it)))
 }
 
 fn show(what: &str, summary: Summary, time: Duration) {

@@ -37,8 +37,7 @@ fn after_traffic() -> Vec<u8> {
         }
     }
     let (index, log_time_ms) = (world.index, world.now.0);
-    let meta =
-        Meta { cluster: 1, group: 0, index, log_id: vec![], membership: vec![], log_time_ms };
+    let meta = Meta { cluster: 1, index, log_time_ms, ..Meta::default() };
     write(&mut world.writer, &meta)
 }
 

@@ -12,6 +12,7 @@
 use holdfast_engine::archive;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
+use holdfast_snapshot::ArchivePosition;
 
 use super::ArchiveError;
 use crate::GroupId;
@@ -69,6 +70,10 @@ impl<'a> Kept<'a> {
         let body = record::open(&key.bytes(), value).map_err(damaged)?;
         let (index, record) = body.split_first_chunk().ok_or_else(|| damaged(Damage::Malformed))?;
         Ok(Self { key, index: u64::from_le_bytes(*index), record })
+    }
+
+    pub fn position(&self) -> ArchivePosition {
+        (self.index, self.key.id)
     }
 
     pub fn booking(&self) -> Result<Booking, ArchiveError> {

@@ -293,7 +293,7 @@ impl<'a> Body<'a> {
         Ok(text.map_err(|_| Damage::Malformed)?.to_owned())
     }
 
-    fn rest(&mut self) -> &'a [u8] {
+    pub fn rest(&mut self) -> &'a [u8] {
         std::mem::take(&mut self.0)
     }
 

@@ -204,7 +204,7 @@ impl RaftNetworkV2<TypeConfig> for Way {
             return Err(paused(io::Error::other("the snapshot has no place in the log")).into());
         };
         let (link, group) = (&self.stream, self.group);
-        let sending = Sending { link, group, vote, last, file: &file };
+        let sending = Sending { link, group, vote, last, file: &file, snapshots: &self.snapshots };
         let is_taken = || self.snapshots.is_taken(&meta, &file, self.to);
         tokio::select! {
             biased;

@@ -5,16 +5,18 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use holdfast_snapshot::ArchiveSegment;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::mpsc;
 
 use super::snapshots::{Standing, panicked, read_offer, write_standing};
 use crate::limits::SNAPSHOT_SILENCE_MAX;
 use crate::peer::listen::Answers;
+use crate::raft_types::Vote;
 use crate::replica::Replica;
 use crate::runtime;
 use crate::snapshots::Snapshots;
-use crate::snapshots::incoming::Part;
+use crate::snapshots::incoming::{Later, Part};
 
 /// Receives the snapshots of one group.
 pub(crate) struct Receiving {
@@ -29,11 +31,11 @@ impl Receiving {
     pub(super) async fn receive(
         &self,
         first: &[u8],
-        mut pieces: mpsc::Receiver<Bytes>,
+        pieces: mpsc::Receiver<Bytes>,
         answers: &Answers,
     ) -> Result<(), String> {
         let text = |error: io::Error| error.to_string();
-        let (vote, offer) = read_offer(first).map_err(|damage| damage.to_string())?;
+        let (vote, offer, segments) = read_offer(first).map_err(|damage| damage.to_string())?;
         let mine = self.replica.raft.metrics().borrow_watched().vote;
         let standing = if mine > vote {
             Some(Standing::FollowsLater)
@@ -49,33 +51,86 @@ impl Receiving {
         let files = snapshots.clone();
         let begun = runtime::spawn_blocking(move || files.receive(offer, turn)).await;
         let begun = begun.unwrap_or_else(|_| Err(panicked()));
-        let Some((mut part, mut later)) = begun.map_err(text)? else {
+        let Some((mut part, later)) = begun.map_err(text)? else {
             // Usually reported already, but not if the disk failed in the last step of
             // receiving it.
             (self.staged)(offer.last.index);
             return Err("a snapshot that was received waits to be taken in".to_owned());
         };
-        if self.replica.space.free() < offer.bytes.saturating_sub(part.have()) {
-            return Err("there is no room for the snapshot on its disk".to_owned());
+        let mut sender = Sender { pieces, later, answers, mine };
+        for (place, segment) in (0..).zip(segments) {
+            self.receive_segment(&mut sender, place, segment).await?;
         }
-        answers.send(write_standing(&mine, Standing::From(part.have()))).await;
+        self.has_room(offer.bytes.saturating_sub(part.have()))?;
+        sender.tell(Standing::From(part.have())).await;
         while !part.is_whole() {
-            let piece = tokio::select! {
-                biased;
-                () = later.came() => Err("another node sends one"),
-                piece = runtime::timeout(SNAPSHOT_SILENCE_MAX, pieces.recv()) => match piece {
-                    Ok(piece) => piece.ok_or("the sender broke off"),
-                    Err(_) => Err("the sender fell silent"),
-                },
-            }?;
-            part = appended(part, piece).await.map_err(refused)?;
-            answers.send(Bytes::copy_from_slice(&part.have().to_le_bytes())).await;
+            part = appended(part, sender.next().await?).await.map_err(refused)?;
+            sender.acknowledge(part.have()).await;
         }
         let staged = runtime::spawn_blocking(move || part.stage(&snapshots)).await;
         let index = staged.unwrap_or_else(|_| Err(panicked().to_string()))?;
         tracing::info!(index, "a snapshot was received");
         (self.staged)(index);
         Ok(())
+    }
+
+    /// Asks for a segment and stores it, unless this node has it.
+    async fn receive_segment(
+        &self,
+        sender: &mut Sender<'_>,
+        place: u32,
+        segment: ArchiveSegment,
+    ) -> Result<(), String> {
+        let snapshots = self.snapshots.clone();
+        let lacking = runtime::spawn_blocking(move || snapshots.first_lacking(&[segment])).await;
+        if matches!(lacking, Ok(None)) {
+            return Ok(());
+        }
+        self.has_room(segment.bytes)?;
+        sender.tell(Standing::Lacks(place)).await;
+        let mut file = Vec::new();
+        while (file.len() as u64) < segment.bytes {
+            file.extend_from_slice(&sender.next().await?);
+            sender.acknowledge(file.len() as u64).await;
+        }
+        let snapshots = self.snapshots.clone();
+        let stored = runtime::spawn_blocking(move || snapshots.put_segment(&segment, &file)).await;
+        stored.map_err(|_| panicked().to_string())?.map_err(|error| error.to_string())
+    }
+
+    fn has_room(&self, bytes: u64) -> Result<(), &'static str> {
+        let fits = bytes <= self.replica.space.free();
+        fits.then_some(()).ok_or("there is no room for the snapshot on its disk")
+    }
+}
+
+/// The call of the node that sends.
+struct Sender<'a> {
+    pieces: mpsc::Receiver<Bytes>,
+    later: Later,
+    answers: &'a Answers,
+    /// This node's vote.
+    mine: Vote,
+}
+
+impl Sender<'_> {
+    async fn tell(&self, standing: Standing) {
+        self.answers.send(write_standing(&self.mine, standing)).await;
+    }
+
+    async fn next(&mut self) -> Result<Bytes, &'static str> {
+        tokio::select! {
+            biased;
+            () = self.later.came() => Err("another node sends one"),
+            piece = runtime::timeout(SNAPSHOT_SILENCE_MAX, self.pieces.recv()) => match piece {
+                Ok(piece) => piece.ok_or("the sender broke off"),
+                Err(_) => Err("the sender fell silent"),
+            },
+        }
+    }
+
+    async fn acknowledge(&self, bytes: u64) {
+        self.answers.send(Bytes::copy_from_slice(&bytes.to_le_bytes())).await;
     }
 }
 

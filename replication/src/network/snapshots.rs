@@ -1,21 +1,25 @@
 //! Sends snapshots to other nodes; [`super::receive`] is the other end. A snapshot is offered, sent
-//! from where the receiver's file ends, and acknowledged chunk by chunk.
+//! from where the receiver's file ends, and acknowledged chunk by chunk. Before it, the receiver asks
+//! for each segment of the archive that it lacks.
 //!
 //! ```text
-//! offer    | method u8 = 5 | vote | last log id | bytes u64 | checksum u128 |
+//! offer    | method u8 = 5 | vote | last log id | bytes u64 | checksum u128 | segments, if any |
 //! log id   | term u64 | node u64 | index u64 |
 //! standing | vote | 0, from u64  or  1: has it  or  2: follows a later leader |
+//!          |        or  3, place u32: lacks this segment; after its chunks, a standing again |
 //! chunk    | bytes of the file |                  answered by: | bytes received u64 |
 //! ```
 //!
 //! Little-endian. **Invariant**: a sender reports a snapshot as installed only if the other node
 //! has applied its last entry. Until then the transfer has failed and is tried again.
 
-use std::io::{self, Read, SeekFrom};
+use std::io::{self, Cursor, Read, SeekFrom};
 use std::path::Path;
+use std::sync::Arc;
 
 use bytes::{BufMut, Bytes};
-use holdfast_snapshot::Input;
+use holdfast_engine::codec::Fields;
+use holdfast_snapshot::{ArchiveSegment, Input};
 
 use crate::GroupId;
 use crate::limits::{SNAPSHOT_CHUNK_BYTES, SNAPSHOT_CHUNKS_IN_FLIGHT, SNAPSHOT_SILENCE_MAX};
@@ -23,6 +27,7 @@ use crate::log::record::{self, Body, Damage};
 use crate::peer::link::{Call, Link};
 use crate::raft_types::{LogId, SnapshotFile, Vote};
 use crate::runtime::{self, FILES};
+use crate::snapshots::Snapshots;
 use crate::snapshots::incoming::Offer;
 
 /// Smaller in the simulation, where a snapshot has about 100 kB, so that it is also sent in
@@ -34,6 +39,7 @@ pub(crate) const OFFER: u8 = 5;
 const FROM: u8 = 0;
 const HAS_IT: u8 = 1;
 const FOLLOWS_LATER: u8 = 2;
+const LACKS: u8 = 3;
 
 /// The receiver's answer to an offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,27 +50,38 @@ pub(crate) enum Standing {
     HasIt,
     /// It has voted for a later leader.
     FollowsLater,
+    /// It lacks the segment at this place in the offer's list.
+    Lacks(u32),
 }
 
-pub(crate) fn write_offer(vote: &Vote, offer: &Offer) -> Bytes {
+pub(crate) fn write_offer(vote: &Vote, offer: &Offer, segments: &[ArchiveSegment]) -> Bytes {
     let mut out = Vec::with_capacity(96);
     out.push(OFFER);
     record::put_vote_fields(vote, &mut out);
     record::put_log_id_fields(&offer.last, &mut out);
     out.put_u64_le(offer.bytes);
     out.put_u128_le(offer.checksum);
+    if !segments.is_empty() {
+        ArchiveSegment::write_list(segments, &mut out);
+    }
     out.into()
 }
 
-pub(crate) fn read_offer(bytes: &[u8]) -> Result<(Vote, Offer), Damage> {
+pub(crate) fn read_offer(bytes: &[u8]) -> Result<(Vote, Offer, Vec<ArchiveSegment>), Damage> {
     let mut body = Body::new(bytes);
     if body.u8()? != OFFER {
         return Err(Damage::Malformed);
     }
     let vote = body.vote()?;
     let offer = Offer { last: body.log_id()?, bytes: body.u64()?, checksum: body.u128()? };
-    body.end()?;
-    Ok((vote, offer))
+    let mut rest = Fields(body.rest());
+    if rest.0.is_empty() {
+        return Ok((vote, offer, Vec::new()));
+    }
+    match ArchiveSegment::read_list(&mut rest) {
+        Ok(segments) if !segments.is_empty() && rest.0.is_empty() => Ok((vote, offer, segments)),
+        _ => Err(Damage::Malformed),
+    }
 }
 
 pub(crate) fn write_standing(vote: &Vote, standing: Standing) -> Bytes {
@@ -77,6 +94,10 @@ pub(crate) fn write_standing(vote: &Vote, standing: Standing) -> Bytes {
         }
         Standing::HasIt => out.push(HAS_IT),
         Standing::FollowsLater => out.push(FOLLOWS_LATER),
+        Standing::Lacks(place) => {
+            out.push(LACKS);
+            out.put_u32_le(place);
+        }
     }
     out.into()
 }
@@ -88,6 +109,7 @@ pub(crate) fn read_standing(bytes: &[u8]) -> Result<(Vote, Standing), Damage> {
         FROM => Standing::From(body.u64()?),
         HAS_IT => Standing::HasIt,
         FOLLOWS_LATER => Standing::FollowsLater,
+        LACKS => Standing::Lacks(body.u32()?),
         _ => return Err(Damage::Malformed),
     };
     body.end()?;
@@ -105,6 +127,7 @@ pub(super) struct Sending<'a> {
     pub vote: Vote,
     pub last: LogId,
     pub file: &'a SnapshotFile,
+    pub snapshots: &'a Arc<Snapshots>,
 }
 
 impl Sending<'_> {
@@ -113,35 +136,23 @@ impl Sending<'_> {
     /// come: openraft tries again, and the transfer resumes. Calls `is_taken` when the receiver has
     /// said where to begin, and for each chunk that it acknowledges.
     pub async fn send(self, is_taken: impl Fn()) -> io::Result<Vote> {
-        let Self { link, group, vote, last, file } = self;
+        let Self { link, group, vote, last, file, snapshots } = self;
         let offer = Offer { last, bytes: file.bytes, checksum: file.checksum };
         let mut call = link.call(group).await?;
-        call.request(write_offer(&vote, &offer)).await;
-        let answer = answer(&mut call).await?;
-        let from = match read_standing(&answer).map_err(damaged)? {
-            (theirs, Standing::HasIt | Standing::FollowsLater) => return Ok(theirs),
-            (_, Standing::From(from)) => from,
+        call.request(write_offer(&vote, &offer, &file.segments)).await;
+        let from = loop {
+            let place = match read_standing(&answer(&mut call).await?).map_err(damaged)? {
+                (theirs, Standing::HasIt | Standing::FollowsLater) => return Ok(theirs),
+                (_, Standing::From(from)) => break from,
+                (_, Standing::Lacks(place)) => usize::try_from(place).unwrap_or(usize::MAX),
+            };
+            let segment = *file.segments.get(place).ok_or_else(|| damaged(Damage::Malformed))?;
+            Pieces::of(snapshots.clone(), segment).await?.send(&mut call, &is_taken).await?;
         };
         tracing::info!(index = last.index, from, bytes = offer.bytes, "a snapshot is sent");
         #[cfg(all(test, holdfast_sim))]
         crate::sim::witness::offered(last.index, from);
-        let mut pieces = Pieces::open(&file.path, from).await?;
-        is_taken();
-        let mut in_flight = 0;
-        loop {
-            while in_flight < SNAPSHOT_CHUNKS_IN_FLIGHT
-                && let Some(piece) = pieces.next().await?
-            {
-                call.request(piece).await;
-                in_flight += 1;
-            }
-            if in_flight == 0 {
-                break;
-            }
-            self::answer(&mut call).await?;
-            is_taken();
-            in_flight -= 1;
-        }
+        Pieces::open(&file.path, from).await?.send(&mut call, &is_taken).await?;
         Err(io::Error::new(io::ErrorKind::WouldBlock, "it has all of it, and installs it"))
     }
 }
@@ -167,6 +178,32 @@ impl Pieces {
             Ok(Self(Some(file)))
         });
         opened.await.unwrap_or_else(|_| Err(panicked()))
+    }
+
+    async fn of(snapshots: Arc<Snapshots>, segment: ArchiveSegment) -> io::Result<Self> {
+        let read = runtime::spawn_blocking(move || snapshots.segment(&segment)).await;
+        let file = read.map_err(|_| panicked())?.map_err(io::Error::other)?;
+        Ok(Self(Some(Box::new(Cursor::new(file)))))
+    }
+
+    /// Sends all chunks, and waits until each is acknowledged.
+    async fn send(mut self, call: &mut Call, is_taken: &impl Fn()) -> io::Result<()> {
+        is_taken();
+        let mut in_flight = 0;
+        loop {
+            while in_flight < SNAPSHOT_CHUNKS_IN_FLIGHT
+                && let Some(piece) = self.next().await?
+            {
+                call.request(piece).await;
+                in_flight += 1;
+            }
+            if in_flight == 0 {
+                return Ok(());
+            }
+            answer(call).await?;
+            is_taken();
+            in_flight -= 1;
+        }
     }
 
     /// The next chunk; `None` at the end.
@@ -201,12 +238,14 @@ mod tests {
         let leader_id = Leader { term: 3, node_id: 2 };
         let vote = Vote { leader_id, committed: true };
         let offer = Offer { last: LogId::new(leader_id, 9), bytes: 77, checksum: 1 << 100 };
-        let written = write_offer(&vote, &offer);
-        assert_eq!(read_offer(&written), Ok((vote, offer)));
+        let written = write_offer(&vote, &offer, &[]);
+        assert_eq!(read_offer(&written), Ok((vote, offer, Vec::new())));
         for cut in 0..written.len() {
             assert!(read_offer(&written[..cut]).is_err(), "cut {cut}");
         }
-        for standing in [Standing::From(5), Standing::HasIt, Standing::FollowsLater] {
+        for standing in
+            [Standing::From(5), Standing::HasIt, Standing::FollowsLater, Standing::Lacks(2)]
+        {
             let written = write_standing(&vote, standing);
             assert_eq!(read_standing(&written), Ok((vote, standing)));
             for cut in 0..written.len() {

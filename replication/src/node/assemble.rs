@@ -59,14 +59,14 @@ pub(super) struct Parts<'a> {
     pub applied: Arc<AppliedLog>,
     pub space: Arc<Space>,
     pub archive_days: u16,
+    pub archive_segment_bytes: usize,
     pub log_kept: u64,
     pub able: Able,
 }
 
 /// Connects the parts and starts their tasks.
 pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<Node, OpenError> {
-    let Parts { dir, group, node, cluster, time, applied, space, archive_days, log_kept, able } =
-        parts;
+    let Parts { dir, group, node, cluster, time, applied, space, archive_days, able, .. } = parts;
     let Recovered { log, store, machine, reader, archive, feed, snapshots, .. } = recovered;
     let me = Identity {
         cluster: cluster.map_or(0, |cluster| cluster.id),
@@ -106,7 +106,8 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
         archive: archive.clone(),
         feed: feed.clone(),
         log_keep: Arc::clone(&log_keep),
-        log_kept,
+        log_kept: parts.log_kept,
+        segment_bytes: parts.archive_segment_bytes,
     });
 
     let alarm = Alarm::new();

@@ -11,6 +11,7 @@ mod policy;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use holdfast_snapshot::{ArchiveSegment, ArchiveSegmentError};
 use openraft::async_runtime::WatchReceiver;
 use policy::Due;
 
@@ -31,6 +32,8 @@ pub struct SnapshotTaker {
     pub(super) log_keep: Arc<LogKeep>,
     /// Entries before the older snapshot that stay in the log, for followers that lag.
     pub(super) log_kept: u64,
+    /// Bytes at which a segment of the archive is full.
+    pub(super) segment_bytes: usize,
 }
 
 impl SnapshotTaker {
@@ -47,11 +50,11 @@ impl SnapshotTaker {
         let stopped = |fatal: String| SnapshotError::NodeStopped(fatal);
         let marked = marked.await.map_err(|fatal| stopped(fatal.to_string()))??;
         let (files, archive) = (self.files.clone(), self.archive.clone());
-        let feed = self.feed.clone();
+        let (feed, segment_bytes) = (self.feed.clone(), self.segment_bytes);
         let written = runtime::spawn_blocking(move || {
             // Held here, because the write continues even if the caller is gone.
             let _alone = alone;
-            files.write(marked, &archive, &feed)
+            files.write(marked, &archive, &feed, segment_bytes)
         });
         let written = written.await;
         let taken = written.unwrap_or(Err(SnapshotError::Panicked))?;
@@ -70,6 +73,17 @@ impl SnapshotTaker {
     /// before you rely on it.
     pub fn path_of(&self, index: u64) -> PathBuf {
         self.files.path_of(index)
+    }
+
+    /// The file of a segment that a snapshot lists, checked. Blocks.
+    pub fn segment(&self, segment: &ArchiveSegment) -> Result<Vec<u8>, ArchiveSegmentError> {
+        self.files.segment(segment)
+    }
+
+    /// Whether a snapshot must be taken to replace a lost segment: a follower may wait for it.
+    async fn lacks_a_segment(&self) -> bool {
+        let files = self.files.clone();
+        runtime::spawn_blocking(move || files.lacks_a_segment()).await.unwrap_or(false)
     }
 
     /// Releases the snapshot that is kept for others if this node does not lead any more, or
@@ -129,7 +143,7 @@ impl SnapshotTaker {
             self.replica.time.sleep(SNAPSHOT_LOOK_EVERY).await;
             let age = self.replica.time.elapsed().saturating_sub(at);
             let due = Due { bytes: self.replica.applied.bytes().saturating_sub(bytes), age };
-            if !due.is_due() {
+            if !due.is_due() && !self.lacks_a_segment().await {
                 continue;
             }
             // Read before the capture: what is applied meanwhile counts for the next snapshot.

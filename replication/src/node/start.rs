@@ -147,6 +147,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         applied,
         space: Arc::new(Space::new(dir, options.disk_reserve)),
         archive_days: options.archive_days,
+        archive_segment_bytes: options.archive_segment_bytes,
         log_kept: options.log_kept,
         able: options.able,
     };

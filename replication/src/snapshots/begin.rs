@@ -101,7 +101,13 @@ impl Snapshots {
             })?;
         let (at_ms, path) = (meta.log_time_ms, kept.path.clone());
         let Summary { bytes, checksum, .. } = summary;
-        let file = SnapshotFile { path: path.clone(), index: kept.index, bytes, checksum };
+        let file = SnapshotFile {
+            path: path.clone(),
+            index: kept.index,
+            bytes,
+            checksum,
+            segments: meta.segments,
+        };
         self.has(file, last, roster.membership().clone());
         #[cfg(all(test, holdfast_sim))]
         crate::sim::witness::begun(last, &writer);

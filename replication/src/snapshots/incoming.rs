@@ -188,7 +188,7 @@ impl Part {
         if let Some(lacking) = super::begin::lacking(&self.path, &snapshots.able) {
             return Err(format!("the snapshot is of a later build than this one: {lacking}"));
         }
-        Ok(())
+        snapshots.check_segments(&meta.segments).map_err(|error| error.to_string())
     }
 }
 

@@ -35,6 +35,7 @@ impl Snapshots {
         let place = FILES.verify(path).map_err(|error| error.to_string()).and_then(|(meta, _)| {
             let is_ours = (meta.cluster, meta.group) == (self.cluster, self.group.0);
             let place = head::place(&meta).map_err(|damage| damage.to_string())?;
+            self.check_segments(&meta.segments).map_err(|error| error.to_string())?;
             if is_ours { Ok(place.0) } else { Err("it is of another cluster or group".to_owned()) }
         });
         let last = match place {

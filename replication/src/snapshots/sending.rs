@@ -88,7 +88,10 @@ mod tests {
 
     fn snapshot(index: u64) -> (SnapshotMeta, SnapshotFile) {
         let path = "nothing reads it".into();
-        (SnapshotMeta::default(), SnapshotFile { path, index, bytes: 9, checksum: 9 })
+        (
+            SnapshotMeta::default(),
+            SnapshotFile { path, index, bytes: 9, checksum: 9, segments: Vec::new() },
+        )
     }
 
     fn held(sending: &Sending, at_s: u64) -> Option<u64> {

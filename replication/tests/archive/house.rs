@@ -27,6 +27,8 @@ use holdfast_replication::{DrivenTime, Node, Options};
 pub const START_MS: u64 = 1_795_000_000_000;
 /// The smallest value, so that little time must pass.
 pub const DAYS: u16 = 3;
+/// So small that a few bookings fill a segment of the archive.
+pub const SEGMENT_BYTES: usize = 1_000;
 const PARTNER: PartnerId = PartnerId(1);
 const ADMIN: Principal = Principal::Admin(1);
 /// Ticks after which everything that is due must have been archived.
@@ -43,6 +45,7 @@ pub fn options(dir: &Path, days_on: u64) -> (Options, Arc<DrivenTime>) {
         time: time.clone(),
         own_threads: true,
         archive_days: DAYS,
+        archive_segment_bytes: SEGMENT_BYTES,
         ..Options::alone(dir)
     };
     (options, time)

@@ -288,6 +288,7 @@ impl Source {
         if let Some(audit) = &self.audit {
             crate::audit::write(audit, &self.place, meta.index).await?;
         }
+        crate::snapshot::upload_segments(self, &meta.segments).await.map_err(Error::Upload)?;
         let name = snapshot_name(meta.index, random::bits() as u64);
         let (bytes, contents) = self.place.put_file(&name, file).await.map_err(Error::Upload)?;
         let manifest = Manifest {

@@ -14,5 +14,6 @@ pub mod limits;
 pub mod plan;
 pub mod retention;
 pub mod settings;
+pub mod snapshot;
 pub mod survey;
 pub mod verify;

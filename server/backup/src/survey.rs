@@ -11,7 +11,7 @@ use futures_util::{StreamExt, stream};
 use holdfast_app::instant;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_snapshot::backup::{
-    Broken, Chains, Hash, LOG, MANIFESTS, Manifest, SegmentHead, index_of,
+    ARCHIVE, Broken, Chains, Hash, LOG, MANIFESTS, Manifest, SegmentHead, index_of,
 };
 
 use crate::limits::BACKUP_READS_TOGETHER;
@@ -64,7 +64,8 @@ impl Survey {
             }
         }
         let listed = place.list(LOG, None).await?;
-        bytes += listed.iter().map(|listed| listed.bytes).sum::<u64>();
+        let archive = place.list(ARCHIVE, None).await?;
+        bytes += listed.iter().chain(&archive).map(|listed| listed.bytes).sum::<u64>();
         let named = |name: String| index_of(&name).map(|first| (first, name));
         let segments: Vec<_> = listed.into_iter().filter_map(|listed| named(listed.name)).collect();
         let heads: Vec<_> = stream::iter(segments.clone())

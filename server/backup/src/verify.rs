@@ -28,8 +28,8 @@ pub struct Verified {
     pub wrong: Vec<String>,
 }
 
-/// Reads the whole backup; `scratch` is a directory with space for a snapshot. Keeps two states in
-/// memory.
+/// Reads the whole backup; `scratch` is a directory with space for a snapshot and the archive. Keeps
+/// two states in memory.
 pub async fn verify(
     place: &Place,
     scratch: &Path,
@@ -76,12 +76,7 @@ pub async fn verify(
 }
 
 async fn fetch(place: &Place, scratch: &Path, manifest: &Manifest) -> anyhow::Result<Replay> {
-    let path = scratch.join("snapshot.hfsnap");
-    let (bytes, contents) = place.get_file(&manifest.name, &path).await?;
-    ensure!(
-        bytes == manifest.bytes && contents == manifest.contents,
-        "its contents differ from its manifest"
-    );
+    let path = crate::snapshot::fetch(place, manifest, &scratch.join("snapshots")).await?.path;
     let replay = tokio::task::block_in_place(|| Replay::begin(&path))?;
     std::fs::remove_file(&path)?;
     ensure!(replay.last() == Some(manifest.index), "it belongs to another entry");

@@ -14,6 +14,7 @@ use holdfast_server::backup::place::Place;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::backup::survey::Survey;
+use holdfast_server::backup::verify::verify;
 use holdfast_server::config::Backup;
 use holdfast_snapshot::backup::{Hash, Start};
 use tempfile::TempDir;
@@ -159,4 +160,19 @@ async fn purged_entries_are_in_the_backup_and_a_restore_has_every_booking() {
         let made = restored(&dir, At::TimeMs(point.log_time_ms), point).await;
         assert_eq!((made.index, made.log_time_ms), (point.index, point.log_time_ms));
     }
+    a_damaged_segment_is_named_and_a_nodes_copy_replaces_it(&dir).await;
+}
+
+async fn a_damaged_segment_is_named_and_a_nodes_copy_replaces_it(dir: &TempDir) {
+    let wrong = async || {
+        let scratch = tempfile::tempdir().unwrap();
+        verify(&place(dir), scratch.path(), |_| {}).await.unwrap().wrong.join("; ")
+    };
+    let files = std::fs::read_dir(dir.path().join("backup/archive")).unwrap();
+    let first = files.map(|file| file.unwrap().path()).min().expect("segments were uploaded");
+    let name = first.file_name().unwrap().to_str().unwrap();
+    making::damage(&first);
+    assert!(wrong().await.contains(name));
+    std::fs::copy(dir.path().join("node/snapshots/0").join(name), &first).unwrap();
+    assert_eq!(wrong().await, "");
 }

@@ -27,5 +27,8 @@ pub const ARCHIVE_SEGMENTS_MAX: usize = 10_000;
 pub const NAME_BYTES_MAX: usize = 1_024;
 /// Bytes of changes at which a block of the change feed is full. All nodes must use the same value.
 pub const FEED_BLOCK_BYTES: usize = 64 * 1024;
+/// Runs of equal nights in one change that joins ARI lines for neighbouring nights: a month of
+/// allotments and prices. All nodes must use the same value.
+pub const FEED_JOINED_RUNS_MAX: usize = 64;
 /// Damaged snapshots kept for investigation.
 pub const DAMAGED_KEPT: usize = 2;

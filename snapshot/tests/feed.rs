@@ -15,12 +15,14 @@ use holdfast_engine::catalogue::{
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::event::Position;
+use holdfast_engine::event::Run;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, PartnerId, PromoId, RatePlanId, RoomTypeId, WaitId,
 };
+use holdfast_engine::inventory::Cell;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::quote::Discount;
-use holdfast_engine::{Batch, Command, Event, Night, Principal};
+use holdfast_engine::{Batch, Command, Event, Night, Principal, Weekdays};
 use holdfast_snapshot::feed::record::{
     AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
     Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired,
@@ -521,4 +523,30 @@ fn a_change_says_who_did_it_and_what_it_replaced() {
         }
     }
     assert_eq!(checked, 7, "all three were seen");
+}
+
+#[test]
+fn lines_for_neighbouring_nights_of_one_command_are_one_change() {
+    let (world, product) = world::World::open(5);
+    let line = |night| {
+        let (from, to) = (Night(night), Night(night));
+        let cells = [1, 2].map(|rooms| Cell::default().with_allotment(rooms));
+        let runs = vec![Run { from, to, replaced: cells.into() }];
+        let (partner, room_type, days) = (world::PARTNER, product.room_type, Weekdays::ALL);
+        Event::AriChanged { partner, room_type, rate_plan: None, from, to, days, runs }
+    };
+    // A gap after 3, a night twice, another command from 7 on, and more than the limit.
+    let events: Vec<_> = [1, 2, 3, 5, 5].into_iter().chain(6..=71).map(line).collect();
+    let ends = vec![0, 6, events.len()];
+    let entry = Entry { index: 1, at_ms: world.now, commands: vec![], events, ends };
+    let nights = |change: &Change| {
+        let What::InventoryChanged(Written { from, to, values, .. }) = &change.what else {
+            panic!("{change:?}")
+        };
+        assert!(values.edits.iter().map(|edit| edit.from.0).eq(from.0..=to.0));
+        (from.0, to.0)
+    };
+    let found: Vec<_> =
+        entry.changes(&mut PublicIds::new(world.reader)).iter().map(nights).collect();
+    assert_eq!(found, [(1, 3), (5, 5), (5, 6), (7, 70), (71, 71)]);
 }

@@ -7,6 +7,7 @@
 
 mod catalogue;
 pub(super) mod edits;
+mod neighbours;
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;
@@ -48,12 +49,17 @@ impl PublicIds {
     /// out because the state lacks what they name; that is 0 unless there is a defect.
     pub fn changes(&mut self, applied: &Applied<'_>, mut put: impl FnMut(&Change)) -> usize {
         let (mut before, mut unknown) = (None, 0);
-        for (at, event) in applied.events.iter().enumerate() {
+        let mut events = applied.events.iter().enumerate();
+        while let Some((at, event)) = events.next() {
             if let Event::Before(version) = event {
                 before = Some(version);
                 continue;
             }
             let command = applied.command_of(at);
+            let joined = neighbours::join(applied.rest_of_command(at));
+            let (more, event) = joined.as_ref().map_or((0, event), |(more, all)| (*more, all));
+            // A joined change has the position of its last part.
+            let at = events.by_ref().take(more).last().map_or(at, |(last, _)| last);
             match self.change(event, before.take(), command.map(|command| &command.verb)) {
                 Ok(Some(((hotel, partner), what))) => {
                     let ordinal = u32::try_from(at).unwrap_or(u32::MAX);
@@ -267,6 +273,12 @@ impl Applied<'_> {
     fn command_of(&self, event: usize) -> Option<&Command> {
         let ended = self.ends.partition_point(|&end| end <= event);
         self.commands.get(ended.checked_sub(1)?)
+    }
+
+    /// An event and the later ones that have the same cause.
+    fn rest_of_command(&self, event: usize) -> &[Event] {
+        let end = self.ends.get(self.ends.partition_point(|&end| end <= event));
+        self.events.get(event..end.map_or(self.events.len(), |end| *end)).unwrap_or_default()
     }
 }
 

@@ -91,6 +91,8 @@ pub const WRITE_BUFFERS: i32 = 8;
 pub const LOG_FLUSHED_FILES: i32 = 32;
 /// Flushed files of the log at which writes wait for a compaction.
 pub const LOG_FLUSHED_FILES_MAX: i32 = 80;
+/// Bytes from which an entry of the log is kept in a blob file, which no compaction rewrites.
+pub const LOG_BLOB_BYTES_MIN: u64 = 4 * 1024;
 /// Bytes of a file that RocksDB makes by compacting the log.
 pub const LOG_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// New bytes in a file of the log or the change feed at which the kernel is asked to write them.

@@ -14,9 +14,9 @@ use rocksdb::{
 pub(crate) use rocksdb::{DB, DBRawIterator, Error, WriteBatch};
 
 use crate::limits::{
-    ARCHIVE_BUFFER_BYTES, ARCHIVE_FILES_OPEN_MAX, ARCHIVE_FILTER_BITS, LOG_FILE_BYTES,
-    LOG_FILES_OPEN_MAX, LOG_FLUSHED_FILES, LOG_FLUSHED_FILES_MAX, WAL_FILES_BYTES_MAX,
-    WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS, WRITEBACK_BYTES,
+    ARCHIVE_BUFFER_BYTES, ARCHIVE_FILES_OPEN_MAX, ARCHIVE_FILTER_BITS, LOG_BLOB_BYTES_MIN,
+    LOG_FILE_BYTES, LOG_FILES_OPEN_MAX, LOG_FLUSHED_FILES, LOG_FLUSHED_FILES_MAX,
+    WAL_FILES_BYTES_MAX, WAL_FILES_RECYCLED, WRITE_BUFFER_BYTES, WRITE_BUFFERS, WRITEBACK_BYTES,
 };
 
 /// The file that RocksDB writes last when it creates a database, and reads first.
@@ -73,6 +73,10 @@ fn options(strict: bool) -> Options {
     // the page cache.
     options.set_compression_type(DBCompressionType::None);
     options.set_compaction_style(DBCompactionStyle::Level);
+    // Large entries are flushed to blob files, so a compaction rewrites only their keys. The log is
+    // purged from its beginning, so blob files become empty by themselves.
+    options.set_enable_blob_files(true);
+    options.set_min_blob_size(LOG_BLOB_BYTES_MIN);
     options.set_level_zero_file_num_compaction_trigger(LOG_FLUSHED_FILES);
     options.set_level_zero_slowdown_writes_trigger(2 * LOG_FLUSHED_FILES);
     options.set_level_zero_stop_writes_trigger(LOG_FLUSHED_FILES_MAX);

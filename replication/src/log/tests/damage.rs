@@ -132,6 +132,27 @@ async fn any_removed_table_or_manifest_is_refused() {
 }
 
 #[tokio::test]
+async fn a_large_entry_in_a_damaged_or_missing_blob_file_is_never_read() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let (log, mut store) = open(dir.path()).expect("opened");
+    let payload = EntryPayload::Normal(Payload::from_bytes(vec![7; 8_192].into()));
+    append(&mut store, [entry(0), Entry { log_id: id(1), payload }, entry(2)]).await;
+    log.close().expect("closed");
+    drop((store, log));
+    let read = async || {
+        let (_log, mut store) = open(dir.path()).ok()?;
+        store.try_get_log_entries(..).await.ok().map(|entries| indexes(&entries))
+    };
+    let mut files = bytes_of(dir.path()).into_keys();
+    let blob = files.find(|path| path.extension().is_some_and(|it| it == "blob")).expect("one");
+    assert_eq!(read().await, Some(vec![0, 1, 2]));
+    flip(&blob, 4_096);
+    assert_eq!(read().await, None);
+    fs::remove_file(&blob).expect("removed");
+    assert_eq!(read().await, None);
+}
+
+#[tokio::test]
 async fn a_log_without_its_guard_is_refused() {
     let dir = tempfile::tempdir().expect("a directory");
     crashed_log(dir.path(), ENTRIES).await;

@@ -26,6 +26,8 @@ pub(crate) struct AppliedLog {
     bytes: AtomicU64,
     invariant_refusals: AtomicU64,
     live_holds: AtomicU64,
+    /// Log time of the newest entry with a hold or a booking, in milliseconds.
+    sale_ms: AtomicU64,
 }
 
 impl AppliedLog {
@@ -39,6 +41,7 @@ impl AppliedLog {
             bytes: AtomicU64::new(0),
             invariant_refusals: AtomicU64::new(0),
             live_holds: AtomicU64::new(0),
+            sale_ms: AtomicU64::new(0),
         }
     }
 
@@ -89,6 +92,16 @@ impl AppliedLog {
     pub fn live_holds(&self) -> u64 {
         // Relaxed: as above.
         self.live_holds.load(Ordering::Relaxed)
+    }
+
+    pub fn note_sale(&self, at_ms: u64) {
+        // Relaxed: only a hint for bulk work.
+        self.sale_ms.store(at_ms, Ordering::Relaxed);
+    }
+
+    pub fn since_sale(&self) -> Duration {
+        // Relaxed: as above.
+        Duration::from_millis(self.at_ms().saturating_sub(self.sale_ms.load(Ordering::Relaxed)))
     }
 
     pub fn index(&self) -> Option<u64> {

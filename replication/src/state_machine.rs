@@ -13,7 +13,7 @@ use futures_util::{Stream, StreamExt};
 use holdfast_engine::archive::Archived;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::event::Position;
-use holdfast_engine::{Code, Event, Outcome, Writer};
+use holdfast_engine::{Code, Event, Outcome, Verb, Writer};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
 
@@ -157,6 +157,13 @@ impl StateMachine {
                 stamp = Some(batch.at_ms.0);
                 self.applied.count_bytes(payload.bytes().len());
                 self.applied.set_live_holds(self.writer.live_holds());
+                if batch
+                    .commands
+                    .iter()
+                    .any(|it| matches!(it.verb, Verb::Hold(_) | Verb::Confirm(_)))
+                {
+                    self.applied.note_sale(batch.at_ms.0);
+                }
                 self.raise_alarms(index);
                 if let Some(archive) = &self.archive {
                     archive.keep(index, &self.events)?;

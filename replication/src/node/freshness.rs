@@ -16,6 +16,11 @@ pub struct Freshness {
 }
 
 impl Freshness {
+    /// Log time since a hold or a booking was last asked for, at any node.
+    pub fn since_sale(&self) -> Duration {
+        self.replica.applied.since_sale()
+    }
+
     /// Prepares a linearizable read on this node: returns an index that includes everything
     /// committed before this call and is applied here, and the leader's log time. A follower
     /// asks the leader.

@@ -22,7 +22,9 @@ use super::ahead::{Input, Queued};
 use super::bounds::idle_for;
 use super::replies::{Gone, Replies};
 use crate::auth::extract::Lasting;
-use crate::limits::{ARI_BATCH_LINES_MAX, ARI_BATCH_NIGHTS_MAX};
+use crate::limits::{
+    ARI_BATCH_LINES_BESIDE_GUESTS, ARI_BATCH_LINES_MAX, ARI_BATCH_NIGHTS_MAX, ARI_GUESTS_WITHIN,
+};
 use crate::state::AppState;
 
 /// The usual length of a result.
@@ -121,7 +123,13 @@ impl Applier {
 
     /// How many of these lines fit into the next command. The first one always does.
     fn batch_length(&self, rows: &[Row]) -> usize {
-        let most = if self.terms.stop_on_error { 1 } else { ARI_BATCH_LINES_MAX };
+        let most = if self.terms.stop_on_error {
+            1
+        } else if self.state.node().freshness().since_sale() < ARI_GUESTS_WITHIN {
+            ARI_BATCH_LINES_BESIDE_GUESTS
+        } else {
+            ARI_BATCH_LINES_MAX
+        };
         let mut nights = 0_u32;
         let fits = |(at, row): &(usize, &Row)| {
             nights = nights.saturating_add(row.line.as_ref().map_or(0, |line| line.nights));

@@ -16,7 +16,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::ahead::{Ahead, Input};
 use super::bounds::idle_for;
-use crate::limits::{ARI_BATCH_LINES_MAX, ARI_DRAIN_TIMEOUT};
+use crate::limits::{ARI_DRAIN_TIMEOUT, ARI_TURN_LINES_MAX};
 use crate::state::AppState;
 
 /// Reads one stream.
@@ -94,7 +94,7 @@ impl LineReader {
 
     async fn turn(&mut self, rows: &mut Vec<Row>) -> Then {
         let mut turn = self.state.streams().turn().await;
-        while rows.len() < ARI_BATCH_LINES_MAX {
+        while rows.len() < ARI_TURN_LINES_MAX {
             let step = self.decoder.step();
             let parsed = match step {
                 Step::Line(ref parsed) => parsed,

@@ -65,8 +65,8 @@ impl Snapshots {
             if matches!(error, ArchiveSegmentError::Damaged { .. }) {
                 tracing::error!(
                     %error,
-                    "a segment of the archive is damaged: guests notice nothing, and this node \
-                     replaces it. Check the disk"
+                    "a segment of the archive is damaged: this node replaces it. Guests \
+                     notice nothing. Check the disk"
                 );
                 let path = self.shelf.segment_path(segment);
                 // If this fails, the next reader finds the damage again.

@@ -161,6 +161,9 @@ pub const RECENT_COMMANDS_MAX: usize = 65_536;
 /// How long a command or a read waits for a leader, through an election or a transfer, before the
 /// answer is that there is none.
 pub const LEADER_WAIT_MAX: Duration = Duration::from_secs(3);
+/// How long a forwarded command waits for a leader that has been replaced, from when it was sent.
+/// Then its outcome is called unknown.
+pub const FORMER_LEADER_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest pause between two attempts to reach a leader, or a quorum that makes this node one.
 pub const LEADER_RETRY_EVERY: Duration = Duration::from_millis(50);
 /// Age of a member's last answer after which the leader calls it silent.

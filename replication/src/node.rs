@@ -125,6 +125,12 @@ impl Node {
         self.0.submitter.many(commands).await
     }
 
+    /// Submits a command again after [`SubmitError::NotLeader`]. A leader refuses commands while it
+    /// transfers leadership; this call waits for the next one.
+    pub fn resubmit(&self, command: Command) -> Submission {
+        self.0.submitter.again(command)
+    }
+
     /// Whether this node has a cluster configuration, even if it is the only member so far.
     pub fn in_cluster(&self) -> bool {
         self.0.replica.in_cluster

@@ -17,8 +17,8 @@ use crate::applied::Recent;
 use crate::fresh::Completeness;
 use crate::leadership::Leadership;
 use crate::limits::{
-    BUSY_RETRY_AFTER, CONFIRM_EVERY, CONFIRMS_WAITING_MAX, LEADER_RETRY_EVERY, LEADER_WAIT_MAX,
-    SUBMIT_WAIT_MAX,
+    BUSY_RETRY_AFTER, CONFIRM_EVERY, CONFIRMS_WAITING_MAX, FORMER_LEADER_WAIT_MAX,
+    LEADER_RETRY_EVERY, LEADER_WAIT_MAX, SUBMIT_WAIT_MAX,
 };
 use crate::member::{Change, ChangeError, MemberStatus};
 use crate::network::answer::take;
@@ -160,7 +160,11 @@ impl Forwarder {
     async fn read_index_of(&self, leader: u64) -> Result<ReadIndex, LeadershipError> {
         let answer = self.ask(leader, &RemoteCall::ReadIndex).await;
         let answer = answer.map_err(|_| LeadershipError::NotLeader { leader: Some(leader) })?;
-        remote_call::read_read_index(&answer).map_err(|_| LeadershipError::NoQuorum)?
+        match remote_call::read_read_index(&answer).map_err(|_| LeadershipError::NoQuorum)? {
+            // That node has stopped, not this one. The next leader answers.
+            Err(LeadershipError::Stopped) => Err(LeadershipError::NotLeader { leader: None }),
+            read => read,
+        }
     }
 
     /// Sends a change of members or leadership to the leader.
@@ -257,11 +261,20 @@ impl Forwarder {
         let transfers = matches!(asked, RemoteCall::Change(Change::Transfer { .. }));
         // Do not wait for a hanging or disconnected leader after another node leads. The old one
         // may have carried out the request; only the next leader can tell.
+        let answer_by = self.replica.time.elapsed().saturating_add(FORMER_LEADER_WAIT_MAX);
+        let replaced = async {
+            self.another_leads(leader).await;
+            // After a transfer, the former leader still answers for the commands that it took.
+            if matches!(asked, RemoteCall::Forward(_)) {
+                let time = &self.replica.time;
+                time.sleep(answer_by.saturating_sub(time.elapsed())).await;
+            }
+        };
         tokio::select! {
             biased;
             answer = call.ask(asked.write()) => answer.map_err(|_| Reached::Perhaps),
             // A transfer is different: it is answered when another node leads.
-            () = self.another_leads(leader), if !transfers => Err(Reached::Perhaps),
+            () = replaced, if !transfers => Err(Reached::Perhaps),
             () = self.replica.time.sleep(SUBMIT_WAIT_MAX) => Err(Reached::Perhaps),
         }
     }

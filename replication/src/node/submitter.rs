@@ -72,6 +72,11 @@ impl Submitter {
         Ok(Pending::queued(pending, Deadline::from_now(time.clone())))
     }
 
+    /// As [`Node::resubmit`](super::Node::resubmit).
+    pub fn again(&self, command: Command) -> Submission {
+        self.forwarder.one(&Part::new(command, self.replica.reader.encoding()))
+    }
+
     fn forwards(&self) -> bool {
         self.replica.in_cluster && !self.replica.leads()
     }

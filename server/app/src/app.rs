@@ -142,7 +142,7 @@ impl App {
         let submitted = match (self.node().submit(command, ticket).await, again) {
             // Leadership was lost before the command was proposed, so it goes to the next leader.
             (Err(SubmitError::NotLeader { .. }), Some(command)) => {
-                self.node().submit(command, None).await
+                self.node().resubmit(command).await
             }
             (submitted, _) => submitted,
         };
@@ -155,10 +155,18 @@ impl App {
         origin::stamp(&mut command);
         let keyed = command.idempotency.is_some();
         let fail = |error| Error::not_submitted(&error, keyed);
+        let again = self.node().in_cluster().then(|| command.clone());
         let many = self.node().submit_many(vec![command]).await.map_err(fail)?;
-        let mut many = many.await.map_err(fail)?;
-        let outcome = many.outcomes.pop().ok_or(Error::Internal)?;
-        self.settle(outcome, many.index)
+        match (many.await, again) {
+            (Err(SubmitError::NotLeader { .. }), Some(command)) => {
+                let applied = self.node().resubmit(command).await.map_err(fail)?;
+                self.settle(applied.outcome, applied.index)
+            }
+            (many, _) => {
+                let mut many = many.map_err(fail)?;
+                self.settle(many.outcomes.pop().ok_or(Error::Internal)?, many.index)
+            }
+        }
     }
 
     /// Converts an outcome for use cases: stored answers are unwrapped and marked, refusals become

@@ -150,17 +150,23 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
     let options =
         Options { on_progress, observer: Some(observer), ..options(&config, &data_dir, &lapsed) };
-    let node = Node::open(options).await.map_err(Error::of_open)?;
+    let (http, node) = match config.http.port() {
+        // No proxy knows this port, and the system might give it to another process.
+        0 => (Ok(http), Node::open(options).await),
+        _ => http.closed_during(Box::pin(Node::open(options))).await,
+    };
+    let node = node.map_err(Error::of_open)?;
     let ready = async {
         data_dir.log_is_made()?;
+        let http = http?;
         let audit = Audit::open(&node, &audit_options(&config, &data_dir))?;
         if config.cluster.is_none() {
             configure(&node, &config).await?;
         }
-        Ok(audit)
+        Ok((http, audit))
     };
-    let audit = match ready.await {
-        Ok(audit) => audit,
+    let (http, audit) = match ready.await {
+        Ok(ready) => ready,
         Err(error) => {
             node.shutdown().await;
             return Err(error);
@@ -404,6 +410,9 @@ impl Server {
         };
         match fatal {
             None => {
+                if ended == Ended::Stopped {
+                    stop::drain(&self.state, stop).await;
+                }
                 self.shutdown().await;
                 if ended == Ended::StartAgain && stop.received().now_or_never().is_some() {
                     tracing::info!("received a stop signal during shutdown: not restarting");

@@ -24,7 +24,7 @@ use holdfast_ari::{Names, Options};
 use holdfast_contract::ari::{DateOrder, Line, ReplyLine, SourceView};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::PartnerId;
-use http::{HeaderValue, StatusCode, header};
+use http::{StatusCode, header};
 use serde::Deserialize;
 use tokio::time::timeout;
 use utoipa_axum::router::OpenApiRouter;
@@ -40,6 +40,7 @@ use super::reply::Reply;
 use super::{body, language};
 use crate::auth::Partner;
 use crate::auth::extract::Lasting;
+use crate::envelope::streamed;
 use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use crate::state::AppState;
 
@@ -47,7 +48,7 @@ pub use self::streams::Streams;
 
 /// The only door whose body is a stream.
 pub const PATH: &str = "/v1/ari";
-const NDJSON: &str = "application/x-ndjson";
+pub(crate) const NDJSON: &str = "application/x-ndjson";
 const CSV: &str = "text/csv";
 const SOURCE_DEFAULT: &str = "default";
 
@@ -141,8 +142,7 @@ pub async fn stream_lines(
         Terms { permission, stop_on_error: params.stop_on_error, idle: pace.line, language };
     let applier = Applier::new(state, source, terms, replies);
     runtime.spawn(origin::inherit(applier.run(receiver)));
-    let mut response =
-        ([(header::CONTENT_TYPE, HeaderValue::from_static(NDJSON))], body).into_response();
+    let mut response = (streamed(NDJSON), body).into_response();
     language::declare(response.headers_mut(), language);
     Ok(response)
 }

@@ -57,6 +57,11 @@ pub const ENGINE_READ: HeaderName = HeaderName::from_static("engine-read");
 /// Tells browsers to trust the content type of every reply.
 pub const NOSNIFF: HeaderValue = HeaderValue::from_static("nosniff");
 
+/// The headers of a streamed reply. The second one tells nginx to pass each piece on at once.
+pub fn streamed(content_type: &'static str) -> [(&'static str, &'static str); 2] {
+    [("content-type", content_type), ("x-accel-buffering", "no")]
+}
+
 /// The layer around every door of the public listener. There is only this one, because each layer
 /// costs an allocation and a copy of the layers below it.
 #[derive(Clone)]

@@ -164,7 +164,10 @@ pub const LINEARIZABLE_WAIT: Duration = Duration::from_secs(15);
 /// of the state for `Max-Engine-Age`.
 pub const FRESH_WAIT: Duration = Duration::from_secs(2);
 
-/// How long requests in flight may continue after a stop signal.
+/// Highest `http.drain_ms`: how long a node keeps accepting requests after a stop signal.
+pub const DRAIN_MS_MAX: u64 = 60_000;
+
+/// How long requests in flight may continue after that.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Longest `Idempotency-Key`, in characters.

@@ -61,6 +61,18 @@ impl Listener {
         })
     }
 
+    /// Closes the socket during `work`, so that proxies try another node instead of waiting for
+    /// this one. Returns the result of `work` even if the address is no longer free.
+    pub async fn closed_during<T>(self, work: impl Future<Output = T>) -> (Result<Self, Error>, T) {
+        drop(self.socket);
+        let done = work.await;
+        let socket = TcpListener::bind(self.address).await.and_then(TcpListener::into_std);
+        match socket {
+            Ok(socket) => (Ok(Self { socket, ..self }), done),
+            Err(source) => (Err(Error { address: self.address, source }), done),
+        }
+    }
+
     /// The bound address, with the actual port.
     pub fn address(&self) -> SocketAddr {
         self.address

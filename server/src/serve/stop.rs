@@ -1,7 +1,8 @@
-//! Signals that stop the process.
+//! Signals that stop the process, and the time that load balancers get to notice.
 
 use std::io;
 
+use holdfast_http::state::AppState;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// SIGTERM and SIGINT.
@@ -29,4 +30,16 @@ impl StopSignal {
             _ = self.interrupt.recv() => {}
         }
     }
+}
+
+/// Reports `stopping` but keeps serving, for `http.drain_ms` or until a second signal.
+pub(super) async fn drain(state: &AppState, stop: &mut StopSignal) {
+    let time = state.settings().transport.drain;
+    if time.is_zero() {
+        return;
+    }
+    tracing::info!(?time, "serving until load balancers have noticed; signal again to stop now");
+    state.readiness().set_stopping();
+    state.node().membership().transfer_leadership().await;
+    let _ = tokio::time::timeout(time, stop.received()).await;
 }

@@ -15,7 +15,7 @@ use holdfast_contract::ari::{
 };
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::catalogue::Hotel;
-use http::{HeaderMap, HeaderValue, header};
+use http::{HeaderMap, header};
 use tokio::task::yield_now;
 
 use super::bounds::Bounds;
@@ -23,6 +23,7 @@ use super::replies::{self, Gone, Replies};
 use super::{CSV, NDJSON, open_stream, source_name};
 use crate::auth::{Manager, Principal};
 use crate::doors::inventory::date;
+use crate::envelope::streamed;
 use crate::query::Query;
 use crate::reply::Reply;
 use crate::state::AppState;
@@ -55,10 +56,10 @@ pub async fn export(
     let (replies, body) = replies::channel(&Bounds::default(), open_stream(&state, principal.org)?);
     state.lanes().bulk().handle().spawn(write(state.clone(), selection, export, replies));
     let media = match format {
-        ExportFormat::Ndjson => HeaderValue::from_static(NDJSON),
-        _ => HeaderValue::from_static("text/csv; charset=utf-8"),
+        ExportFormat::Ndjson => NDJSON,
+        _ => "text/csv; charset=utf-8",
     };
-    Ok(([(header::CONTENT_TYPE, media)], body).into_response())
+    Ok((streamed(media), body).into_response())
 }
 
 fn accepted(headers: &HeaderMap) -> ExportFormat {

@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 
 use super::headers::Facts;
 use super::{Operation, each_operation, headers, refusals, schemas_of};
+use crate::ari::NDJSON;
 use crate::doors::availability::EVENT_STREAM;
 
 const PROBLEM: &str = "application/problem+json";
@@ -77,7 +78,9 @@ fn facts_of(operation: &Operation<'_>, schemas: &Map<String, Value>) -> Facts {
         spoken: SPOKEN.contains(&(operation.method, operation.path)),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
         tagged: versioned || PUBLIC.contains(&operation.path),
-        live: good.is_some_and(|(_, reply)| reply["content"].get(EVENT_STREAM).is_some()),
+        live: good.is_some_and(|(_, reply)| {
+            [EVENT_STREAM, NDJSON].iter().any(|media| reply["content"].get(media).is_some())
+        }),
     }
 }
 

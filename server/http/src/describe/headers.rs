@@ -104,7 +104,11 @@ fn answered() -> [(&'static str, &'static str, Value); 17] {
         ),
         ("Vary", "The request headers that the reply depends on.", text()),
         ("WWW-Authenticate", "The required authentication scheme.", text()),
-        ("X-Accel-Buffering", "`no`: a proxy should pass each event on at once.", text()),
+        (
+            "X-Accel-Buffering",
+            "`no`: a proxy should pass each piece of a stream on at once.",
+            text(),
+        ),
         ("X-Content-Type-Options", "`nosniff`: the body has the type in `Content-Type`.", text()),
         ("Content-Disposition", "The name under which to save the body.", text()),
         ("Content-Encoding", "The compression of the body.", text()),
@@ -194,6 +198,6 @@ pub struct Facts {
     pub download: bool,
     /// Its successful reply has an `ETag`.
     pub tagged: bool,
-    /// Its successful reply is a stream of server-sent events.
+    /// Its successful reply can be a stream of events or lines.
     pub live: bool,
 }

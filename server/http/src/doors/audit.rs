@@ -24,6 +24,7 @@ use utoipa_axum::routes;
 
 use crate::auth::{Admin, Manager};
 use crate::describe::name_of;
+use crate::envelope::streamed;
 use crate::query::{Id, Query};
 use crate::reply::Reply;
 use crate::state::AppState;
@@ -158,7 +159,7 @@ async fn export(state: AppState, search: Search, viewer: Viewer) -> Result<Respo
         }
     });
     let body = Body::from_stream(stream::iter([Ok(first)]).chain(others));
-    Ok(([(header::CONTENT_TYPE, NDJSON)], body).into_response())
+    Ok((streamed(NDJSON), body).into_response())
 }
 
 fn lines(viewer: &Viewer, found: &Found) -> Vec<u8> {

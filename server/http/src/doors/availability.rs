@@ -12,6 +12,7 @@ use http::HeaderMap;
 
 use crate::arrival::Arrival;
 use crate::connection::LongLived;
+use crate::envelope::streamed;
 use crate::limits::HEARTBEAT_EVERY;
 use crate::query::{Id, Query};
 use crate::state::AppState;
@@ -49,6 +50,5 @@ pub async fn follow(
         Ok(stream::start(listener, duration, heartbeat))
     };
     let body = state.lanes().readers().run(open).await?;
-    let head = [("content-type", EVENT_STREAM), ("x-accel-buffering", "no")];
-    Ok((head, Extension(LongLived), body).into_response())
+    Ok((streamed(EVENT_STREAM), Extension(LongLived), body).into_response())
 }

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use crate::address::{Networks, parse_networks};
 use crate::browser::Origins;
 use crate::head::host_name;
-use crate::limits::{REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
+use crate::limits::{DRAIN_MS_MAX, REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
 use crate::pace::Pace;
 use crate::tls;
 use crate::tls::{Files, Tls};
@@ -25,6 +25,9 @@ pub struct Transport {
     pub trusted_proxies: Arc<Networks>,
     /// Timeouts for clients. In a file: `[http.timeouts]`.
     pub pace: Pace,
+    /// How long the node keeps serving after a stop signal, so that load balancers see `/readyz`
+    /// first. Default 0. In a file: `drain_ms` under `[http]`.
+    pub drain: Duration,
     /// `None`: the public listener uses plain HTTP. In a file: `[http.tls]`.
     pub tls: Option<Files>,
     /// Origins whose pages may call the API. Default: none. In a file: `cors_origins` under
@@ -50,6 +53,8 @@ pub enum Error {
     Origin { found: String },
     #[error(transparent)]
     Tls(#[from] tls::Error),
+    #[error("http.drain_ms is {found}; it must be 0 to {DRAIN_MS_MAX} milliseconds")]
+    Drain { found: u64 },
     #[error("ops.hosts contains `{found}`; each must be a host name without a port")]
     Host { found: String },
     #[error("http.timeouts.{name} is {found}; it must be {least} to {most} milliseconds")]
@@ -64,6 +69,8 @@ pub struct Http {
     trusted_proxies: Vec<String>,
     #[serde(default)]
     timeouts: Timeouts,
+    #[serde(default)]
+    drain_ms: u64,
     #[serde(default)]
     cors_origins: Vec<String>,
     tls: Option<FileTls>,
@@ -110,7 +117,11 @@ impl Http {
         if let Some(files) = &tls {
             Tls::read(files.clone())?;
         }
-        Ok(Transport { trusted_proxies, pace, tls, origins, ops_hosts: Vec::new() })
+        if self.drain_ms > DRAIN_MS_MAX {
+            return Err(Error::Drain { found: self.drain_ms });
+        }
+        let drain = Duration::from_millis(self.drain_ms);
+        Ok(Transport { trusted_proxies, pace, drain, tls, origins, ops_hosts: Vec::new() })
     }
 }
 

@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use clap::{FromArgMatches, Parser, Subcommand};
 use holdfast_replication::OnProgress;
-use holdfast_tools::{ari, replay};
+use holdfast_tools::{ari, health, probe, replay};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::config::{Config, Flags, environment};
@@ -51,6 +51,10 @@ enum Subcommands {
     /// Send, fetch and compare availability, rates and inventory, as a partner
     #[command(subcommand)]
     Ari(ari::Command),
+    /// Search, hold and release a room of a test hotel with a partner's token; report as metrics
+    Probe(probe::Args),
+    /// Ask a node whether it is ready; exit code 1 if it is not
+    Health(health::Args),
     /// Create an access token; works while the node runs
     Token(token::Args),
     /// Check a configuration, or print the documented defaults
@@ -125,6 +129,8 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         Subcommands::Demo(args) => on_runtime(demo::run(args)).map(|()| true),
         Subcommands::Replay(args) => on_runtime(replay::run(args)),
         Subcommands::Ari(command) => on_runtime(ari::run(command)),
+        Subcommands::Probe(args) => on_runtime(probe::run(args)).map(|()| true),
+        Subcommands::Health(args) => on_runtime(health::run(args)).map(|()| true),
         Subcommands::Token(args) => token::run(&args).map(|()| true),
         Subcommands::Config(call) => config::run(call).map(|()| true),
         Subcommands::Admin(args) => on_runtime(admin::run(args)),

@@ -9,6 +9,7 @@ use arc_swap::ArcSwap;
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::{HotelId, HotelIx};
+use holdfast_engine::search::Filters;
 
 use crate::destinations::SuggestRequest;
 use crate::gazetteer::{Key, Kind, Query, Score};
@@ -43,6 +44,7 @@ impl HotelNames {
         }
         let entries = self.current(reader);
         let live = entries.iter().filter(|entry| entry.hotel.status == HotelStatus::Live);
+        let live = live.filter(|entry| entry.hotel.draft.property_type != Filters::TEST_HOTEL);
         let mut found: Vec<(Score, HotelId, HotelIx)> = live
             .filter_map(|entry| {
                 let weight = u32::from(entry.hotel.draft.stars);

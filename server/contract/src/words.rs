@@ -75,7 +75,7 @@ pub const AMENITIES: [&str; 60] = [
 ];
 
 /// Property types, by position.
-pub const PROPERTY_TYPES: [&str; 12] = [
+pub const PROPERTY_TYPES: [&str; 13] = [
     "hotel",
     "resort",
     "hostel",
@@ -88,6 +88,7 @@ pub const PROPERTY_TYPES: [&str; 12] = [
     "bungalow",
     "motel",
     "lodge",
+    "test",
 ];
 
 /// Bed types; they are stored as text.
@@ -133,7 +134,8 @@ macro_rules! word {
 word!(/// One of [`AMENITIES`].
     Amenity, AMENITIES, "An amenity of a hotel or room type.");
 word!(/// One of [`PROPERTY_TYPES`].
-    PropertyType, PROPERTY_TYPES, "A property type.");
+    PropertyType, PROPERTY_TYPES,
+    "A property type. Hotels of type `test` are found only by searches for that type.");
 word!(/// One of [`BEDS`].
     BedKind, BEDS, "A bed type.");
 

@@ -9,7 +9,7 @@ mod faults;
 mod input;
 mod pull;
 mod push;
-mod remote;
+pub(crate) mod remote;
 
 use std::fmt::Display;
 use std::io::Write;

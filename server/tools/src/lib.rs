@@ -4,6 +4,9 @@
 pub mod ari;
 pub mod client;
 pub mod demo;
+pub mod health;
 pub mod limits;
+pub mod probe;
 pub mod replay;
+mod server;
 mod table;

@@ -1,4 +1,4 @@
-//! Bounds of `holdfast ari`.
+//! Bounds of `holdfast ari`, `holdfast probe` and `holdfast health`.
 
 use std::time::Duration;
 
@@ -16,3 +16,12 @@ pub const ARI_ERRORS_LISTED_MAX: usize = 100;
 
 /// Hotels that `ari diff` fetches by name; for a file with more, it fetches the whole organisation.
 pub const DIFF_HOTELS_NAMED_MAX: usize = 50;
+
+/// How long `holdfast health` waits for the node.
+pub const HEALTH_WAIT_MAX: Duration = Duration::from_secs(4);
+
+/// How long a step of the probe may take, and a request for its metrics.
+pub const PROBE_STEP_MAX: Duration = Duration::from_secs(10);
+
+/// Connections that the probe serves its metrics on at once.
+pub const PROBE_CONNECTIONS_MAX: usize = 16;

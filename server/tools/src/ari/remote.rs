@@ -1,28 +1,18 @@
 //! The server that a command talks to, and how long to keep trying when it does not answer.
 
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use holdfast_app::clock;
 use http::HeaderName;
 
-use crate::client::{Client, Error, Limits, Request, backoff};
+use crate::client::{Client, Error, Request, backoff};
+use crate::server::Server;
 
 #[derive(Debug, clap::Args)]
 pub struct Remote {
-    /// URL of the server [default: $HOLDFAST_URL, or http://127.0.0.1:8080]
-    #[arg(long)]
-    url: Option<String>,
-    /// An API key or access token. Other users of this machine can see it [default: $HOLDFAST_TOKEN]
-    #[arg(long)]
-    token: Option<String>,
-    /// A file that contains the token
-    #[arg(long, value_name = "FILE", conflicts_with = "token")]
-    token_file: Option<PathBuf>,
-    /// For https: trust the certificates in this PEM file instead of the system's
-    #[arg(long, value_name = "FILE")]
-    ca_file: Option<PathBuf>,
+    #[command(flatten)]
+    server: Server,
     /// Give up after failing for this many seconds
     #[arg(long, value_name = "N", default_value_t = 120)]
     patience_s: u64,
@@ -30,17 +20,7 @@ pub struct Remote {
 
 impl Remote {
     pub fn client(&self) -> anyhow::Result<Client> {
-        let or_variable =
-            |flag: &Option<String>, name| flag.clone().or_else(|| std::env::var(name).ok());
-        let token = match &self.token_file {
-            Some(file) => std::fs::read_to_string(file)
-                .with_context(|| format!("cannot read {}", file.display()))?,
-            None => or_variable(&self.token, "HOLDFAST_TOKEN")
-                .context("no token: use --token-file or --token, or set HOLDFAST_TOKEN")?,
-        };
-        let url = or_variable(&self.url, "HOLDFAST_URL");
-        let url = url.as_deref().unwrap_or("http://127.0.0.1:8080");
-        Ok(Client::trusting(url, Limits::default(), self.ca_file.as_deref())?.with_token(&token)?)
+        self.server.client()
     }
 
     pub fn patience(&self) -> Patience {

@@ -74,17 +74,22 @@ impl Hotel {
         self.first.saturating_add(i64::try_from(night).unwrap().days())
     }
 
-    /// Holds and books a room of the first type for two nights from `night` on, with keys that end
-    /// in `key`; returns the booking's id.
-    pub async fn book(&self, partner: &Client, key: &str, night: usize) -> String {
+    /// The body of a hold for a room of the first type, for two nights from `night` on.
+    pub fn stay(&self, night: usize) -> Value {
         let kind = &self.room_types[0];
-        let held = json!({
+        json!({
             "hotel_id": self.id, "check_in": self.night(night), "check_out": self.night(night + 2),
             "lines": [{
                 "room_type_id": kind.id, "rate_plan_id": kind.rate_plan, "quantity": 1, "adults": 2,
                 "children_ages": [],
             }],
-        });
+        })
+    }
+
+    /// Holds and books a room of the first type for two nights from `night` on, with keys that end
+    /// in `key`; returns the booking's id.
+    pub async fn book(&self, partner: &Client, key: &str, night: usize) -> String {
+        let held = self.stay(night);
         let held = partner.post("/v1/holds", format!("hold-{key}"), &held).await.unwrap();
         let hold: String = held.field("id").unwrap();
         let body = json!({

@@ -29,6 +29,8 @@ pub struct Nodes {
     pub environment: BTreeMap<u64, Vec<(String, String)>>,
     /// A node's addresses; the same at every start.
     doors: BTreeMap<u64, SocketAddr>,
+    /// The operations listener of a node, if it must be the same at every start.
+    pub ops: BTreeMap<u64, SocketAddr>,
     /// The network namespace of a node, if it has one.
     spaces: BTreeMap<u64, String>,
     /// The program of a node, if it is not the one under test.
@@ -45,8 +47,8 @@ impl Nodes {
             assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
         }
         let doors = (1..).zip(free_ports(voters)).collect();
-        let (up, environment, spaces, programs) = Default::default();
-        Self { dir, up, environment, doors, spaces, programs }
+        let (up, environment, ops, spaces, programs) = Default::default();
+        Self { dir, up, environment, doors, ops, spaces, programs }
     }
 
     /// Creates the files of a cluster whose nodes each run in a namespace with their own address.
@@ -98,7 +100,7 @@ impl Nodes {
             }
         };
         let door = self.doors[&node];
-        let ops = SocketAddr::new(door.ip(), 0).to_string();
+        let ops = self.ops.get(&node).unwrap_or(&SocketAddr::new(door.ip(), 0)).to_string();
         command.args(["serve", "--http", &door.to_string(), "--ops", &ops, "--config"]);
         command.arg(self.file(node));
         command.envs(self.environment.get(&node).into_iter().flatten().cloned());

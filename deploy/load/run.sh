@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Starts a demo on free ports and runs the Locust scenario against it; for `./dev load`.
+# usage: run.sh BINARY
+set -euo pipefail
+holdfast=$1 work=$(mktemp -d)
+
+"$holdfast" demo --data-dir "$work/data" --http 127.0.0.1:0 --ops 127.0.0.1:0 >/dev/null &
+demo=$!
+trap 'kill "$demo" 2>/dev/null && wait "$demo"; rm -rf "$work"' EXIT
+
+url() { jq -r "\"http://\" + .$1" "$work/data/addresses.json"; }
+
+until { curl -sf -m 5 "$(url ops)/readyz"; } >/dev/null 2>&1; do
+    if ! kill -0 "$demo" 2>/dev/null || ((SECONDS > 600)); then
+        echo 'load: the demo did not become ready' >&2
+        exit 1
+    fi
+    sleep 1
+done
+for guest in {1..400}; do
+    "$holdfast" token --data-dir "$work/data" --role guest --sub "load-$guest"
+done >"$work/tokens"
+echo 'load: running for two minutes' >&2
+PYTHONDONTWRITEBYTECODE=1 locust --locustfile "$(dirname "$0")/locustfile.py" --headless \
+    --only-summary --loglevel ERROR --host "$(url http)" --tokens "$work/tokens" </dev/null

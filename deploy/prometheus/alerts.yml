@@ -1,0 +1,222 @@
+# Alerts for one cluster. `page` needs somebody now, `ticket` on the next working day.
+# docs/operations.md explains them; alerts.test.yml tests them.
+groups:
+  - name: holdfast
+    rules:
+      - alert: HoldfastNoLeader
+        expr: absent(holdfast_leads == 1 unless on (instance) holdfast_stuck == 1)
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "No node leads with a quorum."
+          guests: Guests can search, but cannot hold or book.
+          action: Start the missing voters, and check the network between nodes.
+
+      - alert: HoldfastNodeDown
+        expr: up{job="holdfast"} == 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          guests: Guests are not affected while a majority runs.
+          action: Start the node, or replace it.
+
+      - alert: HoldfastNodeStuck
+        expr: holdfast_stuck == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write, or its state is old."
+          guests: Guests who reach it get errors or old prices.
+          action: Run `holdfast health` there for the reason.
+
+      - alert: HoldfastMemberSilent
+        expr: holdfast_member_heard_seconds > 5 and on (instance) holdfast_leads == 1
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Node {{ $labels.node }} does not answer the leader."
+          guests: Guests are not affected while a majority answers.
+          action: Start the node, or check its network.
+
+      - alert: HoldfastMemberBehind
+        expr: holdfast_member_lag_entries > 10000 and on (instance) holdfast_leads == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Node {{ $labels.node }} is far behind the leader."
+          guests: Guests who reach it see old availability.
+          action: Check its disk and network.
+
+      - alert: HoldfastFrequentElections
+        expr: changes(holdfast_term[15m]) > 6
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} saw more than six elections in 15 minutes."
+          guests: Each delays bookings by about a second.
+          action: Give the nodes more processor time or a better network.
+
+      - alert: HoldfastServerErrors
+        expr: |-
+          sum by (instance) (rate(holdfast_http_requests_total{status=~"5.."}[5m]))
+          / sum by (instance) (rate(holdfast_http_requests_total[5m])) > 0.01
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} fails more than 1 % of its requests."
+          guests: Guests see errors.
+          action: Run `holdfast admin inspect --since 10m`; `engine.busy` means that the node needs more processors.
+
+      - alert: HoldfastSlowSearches
+        expr: |-
+          histogram_quantile(0.95, sum by (instance, le) (
+            rate(holdfast_http_request_seconds_bucket{door="/v1/search"}[5m]))) > 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "One search in twenty takes over a second on {{ $labels.instance }}."
+          guests: Guests wait for results.
+          action: Add processors or a learner.
+
+      - alert: HoldfastSlowBookings
+        expr: |-
+          histogram_quantile(0.95, sum by (instance, le) (
+            rate(holdfast_http_request_seconds_bucket{door="/v1/bookings",method="POST"}[5m]))) > 2
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "One booking in twenty takes over two seconds on {{ $labels.instance }}."
+          guests: Guests wait at checkout.
+          action: Check the disks and the payment provider.
+
+      - alert: HoldfastSlowDisk
+        expr: histogram_quantile(0.99, rate(holdfast_log_sync_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Syncs of the log take over 250 ms on {{ $labels.instance }}."
+          guests: Holds and bookings slow down.
+          action: Check the disk and what else uses it.
+
+      - alert: HoldfastDiskFilling
+        expr: predict_linear(holdfast_disk_free_bytes[1h], 6 * 3600) < 2^30
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} will have less than 1 GiB free within six hours."
+          guests: Guests cannot book once a majority of the disks is full.
+          action: Free space, or enlarge the disk.
+
+      - alert: HoldfastClockWrong
+        expr: holdfast_clock_alarm == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from log time."
+          guests: Tokens and holds of guests may expire at the wrong time.
+          action: Set the clock, and check its synchronisation.
+
+      - alert: HoldfastInconsistentState
+        expr: holdfast_invariant_refusals_total > 0
+        labels: {severity: page}
+        annotations:
+          summary: "A command found an inconsistent state on {{ $labels.instance }}."
+          guests: Guests of the affected hotel may be refused.
+          action: Keep the log, run `holdfast admin verify`, and report the bug.
+
+      - alert: HoldfastPanics
+        expr: increase(holdfast_http_panics_total[30m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "A request handler panicked on {{ $labels.instance }}."
+          guests: That request got a 500; other guests are not affected.
+          action: Report the bug with its log line.
+
+      - alert: HoldfastOneAddressDominates
+        expr: holdfast_http_address_alarm{listener="public"} == 1 or holdfast_http_address_rate_alarm == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "One address has half of the connections or requests of {{ $labels.instance }}."
+          guests: Guests behind that address are refused.
+          action: If the address in the log is your proxy, add it to `http.trusted_proxies`.
+
+      - alert: HoldfastCertificateUnusable
+        expr: holdfast_tls_reload_failing == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its new certificate."
+          guests: Guests cannot connect once the old one expires.
+          action: Correct the files that the log names.
+
+      - alert: HoldfastUpgradeUnfinished
+        expr: holdfast_version_in_force < holdfast_version_newest
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot activate its newer {{ $labels.of }}."
+          guests: Guests are served by the older rules.
+          action: Upgrade, start or remove the member that the leader logs.
+
+      - alert: HoldfastSnapshotOld
+        expr: holdfast_snapshot_age_seconds > 3 * 3600 and holdfast_applied_index - holdfast_snapshot_index > 1e6
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has a long log and no recent snapshot."
+          guests: Guests are not affected, but a restart takes longer.
+          action: Run `holdfast admin snapshot`, which says why it fails.
+
+      - alert: HoldfastBackupOld
+        expr: holdfast_leads == 1 unless on (instance) holdfast_backup_age_seconds < 300
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The backup is over five minutes old, or there is none."
+          guests: If all nodes were lost, guests would lose their newer bookings.
+          action: Configure `[backup]`, or correct what `holdfast admin backup` reports.
+
+      - alert: HoldfastBackupGap
+        expr: increase(holdfast_backup_holes_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The backup has a gap."
+          guests: Guests are not affected; states in the gap cannot be restored.
+          action: Find out why the backup was behind.
+
+      - alert: HoldfastAuditIncomplete
+        expr: holdfast_audit_missing_spans > 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} lacks a part of the audit trail."
+          guests: Guests are not affected.
+          action: Start the other members, or remove dead ones.
+
+      - alert: HoldfastFeedReaderBehind
+        expr: holdfast_feed_reader_lag_entries > 100000 and on (instance) holdfast_leads == 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The reader {{ $labels.reader }} is far behind the change feed."
+          guests: Guests are not affected; the feed and snapshots grow.
+          action: Start it, or run `holdfast admin feed forget`.
+
+      - alert: HoldfastProbeFailing
+        expr: holdfast_probe_success == 0
+        for: 150s
+        labels: {severity: page}
+        annotations:
+          summary: "The probe has failed three times in a row."
+          guests: Guests probably cannot search or hold either.
+          action: Read its log, which names the step and the reason.
+
+      - alert: HoldfastProbeMissing
+        expr: absent(holdfast_probe_success)
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "No probe reports."
+          guests: An outage that only guests see would go unnoticed.
+          action: Start `holdfast probe --listen`.

@@ -32,7 +32,7 @@ services:
   # Creates the keys, certificates and configuration files, the first time.
   init:
     <<: *holdfast
-    build: {context: .., dockerfile: deploy/docker/Dockerfile}
+    build: {context: .., dockerfile: deploy/docker/Dockerfile, args: {PROGRAM: compiled}}
     command: admin cluster new --if-missing --dir /etc/holdfast --nodes node-1:7400,node-2:7400,node-3:7400
     healthcheck: {disable: true}
     volumes: ["cluster:/etc/holdfast"]

@@ -47,8 +47,9 @@ FROM scratch
 LABEL org.opencontainers.image.title="Holdfast" org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=files /image /
 USER 65532:65532
+# The data directory is inside the volume, because a restore renames a new one into its place.
 ENV PATH=/usr/bin \
-    HOLDFAST_DATA_DIR=/var/lib/holdfast \
+    HOLDFAST_DATA_DIR=/var/lib/holdfast/data \
     HOLDFAST_HTTP_ADDRESS=0.0.0.0:8080 \
     HOLDFAST_OPS_ADDRESS=0.0.0.0:9090
 VOLUME /var/lib/holdfast

@@ -194,15 +194,6 @@ groups:
           guests: Guests are not affected.
           action: Start the other members, or remove dead ones.
 
-      - alert: HoldfastFeedReaderBehind
-        expr: holdfast_feed_reader_lag_entries > 100000 and on (instance) holdfast_leads == 1
-        for: 15m
-        labels: {severity: ticket}
-        annotations:
-          summary: "The reader {{ $labels.reader }} is far behind the change feed."
-          guests: Guests are not affected; the feed and snapshots grow.
-          action: Start it, or run `holdfast admin feed forget`.
-
       - alert: HoldfastProbeFailing
         expr: holdfast_probe_success == 0
         for: 150s

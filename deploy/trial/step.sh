@@ -8,6 +8,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 store=/var/cache/holdfast-image work=$(mktemp -d)
 export CONTAINERS_CONF=$store/containers.conf CONTAINERS_STORAGE_CONF=$store/storage.conf
 export BUILDAH_ISOLATION=chroot BUILDAH_FORMAT=docker
+# We run health checks ourselves, so podman needs no timers of systemd.
+export DISABLE_HC_SYSTEMD=true
 
 fail() {
     echo "image: $*" >&2
@@ -84,7 +86,7 @@ build() {
     else
         stand_in rust -v "$(rustc --print sysroot):/toolchain:ro"
         cargo fetch --locked
-        from=(-v "${CARGO_HOME:-$HOME/.cargo}/registry:/usr/local/cargo/registry" .)
+        from=(--build-arg PROGRAM=compiled -v "${CARGO_HOME:-$HOME/.cargo}/registry:/usr/local/cargo/registry" .)
     fi
     buildah bud --pull-never -f "$PWD/deploy/docker/Dockerfile" -t localhost/holdfast "${from[@]}"
     podman images localhost/holdfast
@@ -104,10 +106,20 @@ alone() {
     [[ $(podman inspect -f '{{.State.ExitCode}}' alone) == 0 ]] || fail 'it does not stop in order'
 }
 
+# Debian 12's podman lets the bridge change its hardware address as containers come and go. The others
+# then reach no name server for most of a minute. An address that was set stays.
+steady_network() {
+    podman network create holdfast_default
+    podman run -d --name anchor --network holdfast_default "$(named debian)" sleep infinity
+    ip link set "$(podman network inspect -f '{{.NetworkInterface}}' holdfast_default)" \
+        address 02:00:00:00:74:00
+} >/dev/null
+
 # Runs the `console` blocks of a section of the manual, and writes the manual with today's output.
 week() {
     local page=docs/operations.md line command section='' in_block='' commands=0
     mkdir -p "$(dirname "$1")"
+    steady_network
     while IFS= read -r -u 3 line; do
         [[ $line != '## '* ]] || section=$line
         [[ $line != '```' ]] || in_block=''

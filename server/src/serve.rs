@@ -6,6 +6,7 @@
 //!
 //! **Invariant:** the log closes after the last listener.
 
+mod public;
 mod recording;
 mod stop;
 
@@ -28,7 +29,7 @@ use holdfast_http::listen::Listener;
 use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
-use holdfast_http::{api, listen, ops, ops_thread, recorder, tls};
+use holdfast_http::{listen, ops, ops_thread, recorder, tls};
 use holdfast_objects::Place;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
 use holdfast_replication::{Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options};
@@ -37,9 +38,10 @@ use tokio::task::JoinHandle;
 
 use crate::config::{Config, MIB};
 use crate::data_dir::{Addresses, DataDir};
-use crate::limits::{SETTLE_LOOK_EVERY, TLS_LOOK_EVERY};
+use crate::limits::TLS_LOOK_EVERY;
 use crate::{config, data_dir, descriptors};
 
+use self::public::Public;
 use self::recording::Recording;
 pub use self::stop::StopSignal;
 
@@ -289,61 +291,6 @@ fn options(config: &Config, data_dir: &DataDir, lapsed: &Lapsed) -> Options {
         disk_reserve: config.disk_reserve_mib.saturating_mul(MIB),
         follower: Some(lapsed.follower()),
         ..Options::alone(data_dir.log_dir())
-    }
-}
-
-/// The public listener, before it is open.
-struct Public {
-    http: Listener,
-    state: AppState,
-    config: Arc<Config>,
-    stopping: watch::Receiver<bool>,
-    /// Says why the node cannot start.
-    fail: watch::Sender<Option<String>>,
-}
-
-impl Public {
-    /// Opens the listener once the cluster's settings are known.
-    async fn run(self) {
-        let Self { http, state, config, mut stopping, fail } = self;
-        let settled = tokio::select! {
-            biased;
-            settled = settle(&state, &config) => settled,
-            _ = stopping.wait_for(|stop| *stop) => return,
-        };
-        if let Err(error) = settled {
-            fail.send_replace(Some(error.to_string()));
-            return;
-        }
-        // The node answers from now on, but reports ready only once its state is complete.
-        let ready = async {
-            state.node().freshness().caught_up().await;
-            state.readiness().set_settled();
-            std::future::pending::<()>().await;
-        };
-        tokio::select! {
-            () = http.run(api::router(state.clone()), stopping) => {}
-            () = ready => {}
-            () = state.lanes().watch() => {}
-        }
-    }
-}
-
-/// Waits until the log has the cluster's settings. The first leader of a new cluster writes them.
-async fn settle(state: &AppState, config: &Config) -> Result<(), Error> {
-    let node = state.node();
-    loop {
-        match configure(node, config).await {
-            Ok(()) => return Ok(()),
-            Err(Error::Genesis(why)) if node.in_cluster() => {
-                // There is no leader yet, or another node wrote the settings and they have not
-                // arrived here.
-                tracing::debug!(why, "waiting for the cluster's settings");
-                let next = state.reader().applied_index().saturating_add(1);
-                node.freshness().wait_applied(next, SETTLE_LOOK_EVERY).await;
-            }
-            Err(error) => return Err(error),
-        }
     }
 }
 

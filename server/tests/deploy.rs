@@ -4,6 +4,10 @@
 
 #[path = "deploy/guests.rs"]
 mod guests;
+#[path = "deploy/install.rs"]
+mod install;
+#[path = "deploy/monitoring.rs"]
+mod monitoring;
 #[path = "deploy/probe.rs"]
 mod probe;
 #[path = "deploy/proxies.rs"]
@@ -15,6 +19,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
+use holdfast_testkit::described;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports};
 use holdfast_testkit::server::binary;
@@ -52,9 +57,9 @@ async fn cluster(sections: &str) -> (Nodes, Hotel) {
     (nodes, hotel)
 }
 
-/// A client that does not compare replies with the API's description.
+/// A client without a token.
 fn plain(address: impl std::fmt::Display) -> Client {
-    Client::new(&format!("http://{address}"), Limits::default()).unwrap()
+    described::client(&format!("http://{address}"), Limits::default())
 }
 
 /// The exit code, standard output and standard error of a command.

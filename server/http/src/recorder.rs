@@ -30,6 +30,7 @@ pub fn metrics() -> &'static PrometheusHandle {
             );
         }
         describe();
+        show_alarms();
         handle
     })
 }
@@ -41,6 +42,14 @@ pub async fn keep_up() {
         // Not on a worker: a busy node has some 100,000 samples each time.
         let _ = tokio::task::spawn_blocking(|| metrics().run_upkeep()).await;
     }
+}
+
+/// Alarms exist from the start, because Prometheus sees no increase in the first value of a series.
+fn show_alarms() {
+    metrics::counter!("holdfast_http_panics_total").increment(0);
+    metrics::gauge!("holdfast_http_address_alarm", "listener" => "public").set(0.0);
+    metrics::gauge!("holdfast_http_address_rate_alarm").set(0.0);
+    metrics::gauge!("holdfast_tls_reload_failing").set(0.0);
 }
 
 fn describe() {

@@ -27,7 +27,7 @@ use crate::ari::Streams;
 use crate::auth::Keys;
 use crate::auth::outside::OutsideIssuer;
 use crate::lanes::Lanes;
-use crate::ops::feed::ReadersShown;
+use crate::ops::feed::Shown;
 use crate::rate::Rates;
 use crate::settings::Settings;
 
@@ -65,7 +65,8 @@ struct Inner {
     /// Identifies in backups the deployment, and the key that decrypts guests' data.
     backed_up_as: (u128, Hash),
     backup: Arc<Told>,
-    readers_shown: ReadersShown,
+    readers_shown: Shown,
+    members_shown: Shown,
     telemetry: Telemetry,
 }
 
@@ -107,7 +108,8 @@ impl AppState {
                 Hash(key_name(&secrets.deployment_key)),
             ),
             backup: Arc::default(),
-            readers_shown: ReadersShown::default(),
+            readers_shown: Shown::default(),
+            members_shown: Shown::default(),
             telemetry,
         }))
     }
@@ -220,8 +222,13 @@ impl AppState {
         }
     }
 
+    /// The members in the metrics.
+    pub fn members_shown(&self) -> &Shown {
+        &self.0.members_shown
+    }
+
     /// The readers of the change feed in the metrics.
-    pub fn readers_shown(&self) -> &ReadersShown {
+    pub fn readers_shown(&self) -> &Shown {
         &self.0.readers_shown
     }
 

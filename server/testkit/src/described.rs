@@ -28,8 +28,8 @@ static CLOSED: LazyLock<Value> = LazyLock::new(|| {
 static VALIDATORS: LazyLock<Mutex<HashMap<String, Arc<Validator>>>> = LazyLock::new(Mutex::default);
 
 /// Standard HTTP headers.
-const PLAIN: [&str; 5] =
-    ["connection", "content-length", "content-type", "date", "transfer-encoding"];
+const PLAIN: [&str; 6] =
+    ["connection", "content-length", "content-type", "date", "server", "transfer-encoding"];
 
 /// Prefix of the headers for browsers if other origins are configured. Every reply has them, and
 /// the description does not, because it does not depend on the configuration.

@@ -9,7 +9,7 @@ use std::process::Command;
 use holdfast_server::cli::manual::{command, examples};
 use holdfast_server::config::{Config, Flags};
 use holdfast_server::serve;
-use holdfast_testkit::nodes::{Nodes, until};
+use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use serde_json::{Value, json};
 
 use crate::hotel::Hotel;
@@ -108,6 +108,7 @@ struct Stage {
 impl Stage {
     async fn new() -> Self {
         let (mut nodes, dir) = (Nodes::new(3), tempfile::tempdir().unwrap());
+        nodes.ops.insert(1, free_ports(1)[0]);
         (1..=2).for_each(|node| nodes.start(node));
         register_a_reader(&nodes).await;
         nodes.start(3);
@@ -132,6 +133,7 @@ impl Stage {
             "HOLDFAST_HTTP": "127.0.0.1:0", "HOLDFAST_OPS": "127.0.0.1:0",
             "HOLDFAST_TOKEN": token("partner"), "PARTNER_TOKEN": token("partner"),
             "ADMIN_TOKEN": token("admin"), "URL": nodes.url(1), "ADDRESS": address,
+            "OPS_URL": format!("http://{}", nodes.ops[&1]),
             "HOTEL": hotel.id, "ROOM_TYPE": hotel.room_types[0].id, "NIGHT": hotel.night(0),
             "RATE_PLAN": hotel.room_types[0].rate_plan, "BOOKING": booking,
             "TRACE_ID": refusal["trace_id"], "KEY_ID": key["id"], "PARTNER": key["partner_id"],

@@ -55,6 +55,7 @@ fn nginx(nodes: &Nodes, address: SocketAddr, dir: &Path) -> Running {
 fn haproxy(nodes: &Nodes, address: SocketAddr, dir: &Path) -> Running {
     let mut changes = vec![
         ("bind :80".into(), format!("bind {address}")),
+        ("log /dev/log daemon notice".into(), "quiet".into()),
         ("user haproxy".into(), "maxconn 200".into()),
         ("group haproxy".into(), String::new()),
     ];

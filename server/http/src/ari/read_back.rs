@@ -57,7 +57,7 @@ pub async fn export(
     state.lanes().bulk().handle().spawn(write(state.clone(), selection, export, replies));
     let media = match format {
         ExportFormat::Ndjson => NDJSON,
-        _ => "text/csv; charset=utf-8",
+        _ => "text/csv;charset=utf-8",
     };
     Ok((streamed(media), body).into_response())
 }

@@ -169,16 +169,16 @@ pub(super) fn show(state: &AppState) {
     state.readers_shown().replace(readers).iter().for_each(|removed| lag(removed).set(0.0));
 }
 
-/// The readers whose lag the metrics show. A gauge keeps its last value, so that of a removed reader
-/// is set to 0.
+/// The readers or members that the metrics show. A gauge keeps its last value, so that of a removed
+/// one is set to 0.
 #[derive(Debug, Default)]
-pub struct ReadersShown(Mutex<BTreeSet<String>>);
+pub struct Shown(Mutex<BTreeSet<String>>);
 
-impl ReadersShown {
-    /// Returns those that `readers` has no longer.
-    fn replace(&self, readers: BTreeSet<String>) -> Vec<String> {
+impl Shown {
+    /// Returns those that `names` has no longer.
+    pub(super) fn replace(&self, names: BTreeSet<String>) -> Vec<String> {
         let mut shown = self.0.lock();
-        let before = std::mem::replace(&mut *shown, readers);
+        let before = std::mem::replace(&mut *shown, names);
         before.difference(&shown).cloned().collect()
     }
 }

@@ -142,7 +142,13 @@ pub(super) async fn show(state: &AppState) {
         return;
     }
     let last = status.last_log.unwrap_or(0);
-    for member in node.membership().list().await {
+    let members = node.membership().list().await;
+    let labels = members.iter().map(|member| member.node.to_string()).collect();
+    for removed in state.members_shown().replace(labels) {
+        metrics::gauge!("holdfast_member_lag_entries", "node" => removed.clone()).set(0.0);
+        metrics::gauge!("holdfast_member_heard_seconds", "node" => removed).set(0.0);
+    }
+    for member in members {
         let label = member.node.to_string();
         if let Some(matched) = member.matched {
             let lag = last.saturating_sub(matched);

@@ -8,6 +8,7 @@
 
 use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
+use std::net::SocketAddr;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
@@ -47,6 +48,9 @@ pub enum Call {
         /// Address for traffic between nodes, once for each node; their ids are 1, 2, …
         #[arg(long, value_name = "HOST:PORT,…", value_delimiter = ',', required = true)]
         nodes: Vec<String>,
+        /// Do nothing if the directory has the configuration of these nodes already
+        #[arg(long)]
+        if_missing: bool,
     },
     /// Create a certificate and a configuration file for a node that joins a trial cluster
     Extend {
@@ -97,7 +101,13 @@ pub fn certs(call: CertsCall) -> anyhow::Result<Created> {
 
 pub fn run(call: Call) -> anyhow::Result<Created> {
     match call {
-        Call::New { dir, nodes } => new(&dir, &nodes),
+        // The last node's configuration is written last.
+        Call::New { dir, nodes, if_missing: true }
+            if dir.join(format!("node-{}.toml", nodes.len())).exists() =>
+        {
+            Ok(Created { authority: dir.join("certs/authority.pem"), nodes: Vec::new() })
+        }
+        Call::New { dir, nodes, .. } => new(&dir, &nodes),
         Call::Extend { dir, node, address } => add(&dir, &first_node(&dir)?, &[(node, &address)]),
     }
 }
@@ -153,6 +163,12 @@ fn configure(dir: &Path, shared: &Shared, node: u64, address: &str) -> anyhow::R
     let data = std::path::absolute(dir)?.join(format!("node-{node}"));
     let (id, voters) = (&shared.id, &shared.voters);
     let (http, ops) = (HTTP_FIRST + node - 1, OPS_FIRST + node - 1);
+    // A host name, such as a container's, may stand for another address at every start.
+    let listen = match (address.parse::<SocketAddr>(), address.rsplit_once(':')) {
+        (Err(_), Some(("localhost", port))) => format!("127.0.0.1:{port}"),
+        (Err(_), Some((_, port))) => format!("0.0.0.0:{port}"),
+        _ => address.to_owned(),
+    };
     let text = format!(
         r#"data_dir = {data:?}
 http = "127.0.0.1:{http}"
@@ -161,7 +177,7 @@ ops = "127.0.0.1:{ops}"
 [cluster]
 id = "{id}"
 node = {node}
-listen = "{address}"
+listen = "{listen}"
 keys = "keys"
 
 [cluster.tls]

@@ -43,6 +43,14 @@ pub const ARI_REDIS: [Aim; 2] =
     [Aim("lines ÷ Redis", AtLeast(1.4)), Aim("ranges ÷ Redis", AtLeast(90.0))];
 pub const ARI_MEMORY: Aim = Aim("growth during a long upload, MiB", AtMost(64.0));
 pub const BESIDE_UPLOAD: Aim = Aim("hold p99 beside an upload ÷ without", AtMost(3.0));
+pub const MIRROR_CELLS: Aim = Aim("inventory changes/s into the mirror", AtLeast(100e3));
+pub const MIRROR_BOOKINGS: Aim = Aim("bookings/s into the mirror", AtLeast(10e3));
+pub const MIRROR_PEER_CELLS: Aim = Aim("inventory: mirror ÷ logical replication", AtLeast(3.0));
+pub const MIRROR_PEER_BOOKINGS: Aim = Aim("bookings: mirror ÷ logical replication", AtLeast(3.0));
+pub const MIRROR_LAG: Aim = Aim("mirror's lag at 2,000 bookings/s, p99, s", AtMost(1.0));
+pub const MIRROR_BACKLOG: Aim = Aim("ten minutes of them caught up, s", AtMost(240.0));
+pub const BESIDE_MIRROR: Aim = Aim("hold p99 with the mirror ÷ without", AtMost(1.5));
+pub const RATE_BESIDE_MIRROR: Aim = Aim("holds/s with the mirror ÷ without", AtLeast(0.99));
 pub const REDIS_ALWAYS: Aim = Aim("hold over HTTP ÷ Redis, fsync always", AtLeast(2.7));
 pub const REDIS_EVERYSEC: Aim = Aim("hold over HTTP ÷ Redis, fsync everysec", AtLeast(2.2));
 pub const POSTGRES: Aim = Aim("hold over HTTP ÷ PostgreSQL function", AtLeast(5.5));

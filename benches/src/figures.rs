@@ -16,6 +16,8 @@ pub mod feed;
 pub mod http;
 pub mod memory;
 #[cfg(feature = "node")]
+pub mod mirror;
+#[cfg(feature = "node")]
 pub mod overload;
 #[cfg(feature = "node")]
 pub mod peers;

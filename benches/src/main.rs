@@ -68,6 +68,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   sign-ins  sign-ins a second, and holds beside them
   listeners memory of 10,000 idle availability streams, and how soon they see a change
   reads     searches a second that a follower and a learner add, each node with a share of a core
+  mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
@@ -105,6 +106,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "sign-ins",
         "listeners",
         "reads",
+        "mirror",
         "peers",
     ]
 } else {
@@ -255,6 +257,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "ari" => figures::http::ari::run(scale, scratch)?,
         "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
+        "mirror" => figures::mirror::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }
     Ok(())

@@ -167,7 +167,12 @@ impl World {
         verbs.into_iter().map(Command::plain).collect()
     }
 
-    fn line(self, room_type: RoomTypeIx, rate_plan: Option<RatePlanIx>, change: Change) -> Line {
+    pub fn line(
+        self,
+        room_type: RoomTypeIx,
+        rate_plan: Option<RatePlanIx>,
+        change: Change,
+    ) -> Line {
         Line {
             seq: 0,
             target: Target::RoomType(room_type),

@@ -53,6 +53,7 @@ pub enum Topic {
     SigningKey,
     Moderation,
     Transfer,
+    Mirror,
 }
 
 /// What a transaction did, for the change feed. It contains neither secrets nor personal data.

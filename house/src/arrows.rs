@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 22] = [
+pub const MAY_USE: [(&str, &[&str]); 24] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -26,6 +26,10 @@ pub const MAY_USE: [(&str, &[&str]); 22] = [
     ("server/telemetry", &["engine", "replication", "app", "contract"]),
     ("server/oidc", &["app"]),
     ("server/imports", &["engine", "snapshot", "replication", "app", "contract", "ari", "objects"]),
+    (
+        "server/mirror",
+        &["engine", "replication", "app", "audit", "contract", "identity", "imports"],
+    ),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -37,6 +41,7 @@ pub const MAY_USE: [(&str, &[&str]); 22] = [
             "audit",
             "identity",
             "imports",
+            "mirror",
             "contract",
             "ari",
             "objects",
@@ -46,7 +51,8 @@ pub const MAY_USE: [(&str, &[&str]); 22] = [
         ],
     ),
     ("server/tools", &["engine", "snapshot", "app", "contract", "ari"]),
-    ("server/testkit", &["app", "contract", "http", "tools"]),
+    ("server/testkit", &["app", "contract", "http", "tools", "postgres"]),
+    ("server/testkit/postgres", &[]),
     (
         "server",
         &[
@@ -64,10 +70,11 @@ pub const MAY_USE: [(&str, &[&str]); 22] = [
             "telemetry",
             "http",
             "tools",
+            "mirror",
             "testkit",
         ],
     ),
-    ("benches", &["engine", "snapshot", "replication", "server"]),
+    ("benches", &["engine", "snapshot", "replication", "server", "mirror", "postgres"]),
     ("fuzz/harness", &["engine", "snapshot", "replication", "contract", "ari"]),
     ("house", &[]),
 ];

@@ -24,7 +24,7 @@ use holdfast_snapshot::Files;
 use holdfast_snapshot::feed::block::Carried;
 pub use holdfast_snapshot::feed::block::Wanted;
 pub use holdfast_snapshot::feed::{
-    By, Change, ChangeError, Kind, Position, Raw, Role, Value, What, record,
+    By, Change, ChangeError, Kind, Owner, Position, Raw, Role, Value, What, record,
 };
 use parking_lot::Mutex;
 pub use read::{FeedBatch, FeedError, Subscription};

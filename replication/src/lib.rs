@@ -89,8 +89,8 @@ pub use log::{Damage, GuardError, GuardLag, LogDamage, LogError};
 pub use member::{Change, ChangeError, MemberRole, MemberStatus};
 pub use node::{
     BackupLog, ChangeFeed, ConfirmError, FatalError, Freshness, Membership, NoAnswer, Node,
-    OpenError, Question, Questions, Role, SnapshotTaker, Status, Stuck, Topic, Verification,
-    VersionStatus,
+    OpenError, Question, Questions, Role, ScanError, Scanned, SnapshotTaker, Status, Stuck, Topic,
+    Verification, VersionStatus,
 };
 pub use observer::Observer;
 pub use options::{Cluster, OnProgress, Options, Progress};

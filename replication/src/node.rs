@@ -42,7 +42,7 @@ pub use feed::{ChangeFeed, ConfirmError};
 pub use freshness::Freshness;
 pub use membership::Membership;
 pub use questions::{NoAnswer, Question, Questions, Topic};
-pub use snapshots::SnapshotTaker;
+pub use snapshots::{ScanError, Scanned, SnapshotTaker};
 pub use start::OpenError;
 pub use status::{FatalError, Role, Status, Stuck};
 use submitter::Submitter;

@@ -94,6 +94,8 @@ pub struct Config {
     pub backup: Option<Backup>,
     /// `s3://bucket/prefix` for uploaded files; `None`: the nodes' disks. In a file: `[media]`.
     pub media_store: Option<String>,
+    /// `None`: there is no mirror. In a file: `[mirror]`.
+    pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
     pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
@@ -135,6 +137,7 @@ impl Default for Config {
             cluster: None,
             backup: None,
             media_store: None,
+            mirror: None,
             traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
@@ -173,6 +176,8 @@ struct File {
     identity: oidc::File,
     #[serde(default)]
     media: media::File,
+    #[serde(default)]
+    mirror: holdfast_mirror::settings::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -275,6 +280,8 @@ pub enum Error {
     Backup(#[from] backup::Error),
     #[error(transparent)]
     Media(#[from] media::Error),
+    #[error(transparent)]
+    Mirror(#[from] holdfast_mirror::settings::Error),
 }
 
 impl Config {
@@ -307,6 +314,7 @@ impl Config {
             oidc: self.oidc.clone(),
             connections_max,
             media: None,
+            mirror: self.mirror.clone(),
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
         }
@@ -335,6 +343,7 @@ impl Config {
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
         self.media_store = file.media.check()?;
+        self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;

@@ -202,6 +202,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
             async move { state.identity().keep_up(stopping).await }
         }),
     ];
+    if let Some(mirror) = state.mirror() {
+        listeners.push(state.lanes().bulk().handle().spawn(mirror.clone().run(stopping.clone())));
+    }
     if let Some(tls) = tls {
         listeners.push(tokio::spawn(tls.watch(TLS_LOOK_EVERY, stopping.clone())));
     }

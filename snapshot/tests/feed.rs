@@ -314,6 +314,7 @@ fn sample(kind: Kind) -> What {
         Kind::SigningKeyChanged => What::SigningKeyChanged(noted()),
         Kind::ModerationChanged => What::ModerationChanged(noted()),
         Kind::HotelTransferred => What::HotelTransferred(noted()),
+        Kind::MirrorResynchronised => What::MirrorResynchronised(noted()),
     }
 }
 
@@ -326,8 +327,15 @@ fn samples() -> Vec<Change> {
     let kinds = Kind::ALL.iter().enumerate();
     let change = |(at, &kind): (usize, &Kind)| {
         let is_full = at.is_multiple_of(2);
-        let by =
-            By { role: Role::Guest, principal: 9, actor: 7, door: 2, address: 3, trace: [4; 16] };
+        let by = By {
+            role: Role::Guest,
+            principal: 9,
+            actor: 7,
+            door: 2,
+            address: 3,
+            trace: [4; 16],
+            key: 0,
+        };
         Change {
             position: Position { index: 0x0102, ordinal: at as u32 },
             at_ms: LogTimeMs(1_795_315_200_000),

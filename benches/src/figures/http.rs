@@ -6,6 +6,7 @@ pub mod ari;
 pub mod cluster;
 pub mod holds;
 pub mod listeners;
+pub mod mirrored;
 pub mod mixed;
 pub mod searches;
 pub mod sign_ins;

@@ -36,7 +36,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let (door, holds) = (Door::open(scratch, 0)?, Load::holds(scale));
     let node_dir = tempfile::tempdir_in(scratch)?;
     let node = runtime.block_on(durable::Loaded::open(node_dir.path()))?;
-    let start = |bin| runtime.block_on(Postgres::start(bin, scratch, ROOM_TYPES, NIGHTS));
+    let start = |_| runtime.block_on(Postgres::start(scratch, ROOM_TYPES, NIGHTS));
     let (postgres, redis) = (postgres::installed().map(start).transpose()?, redis::installed());
     let mut all = vec![
         Contender::new("Holdfast, HTTP", None, |_| {

@@ -4,17 +4,15 @@
 //! each hold it claims the idempotency key, locks the nights, checks the guest's quota, inserts the
 //! hold, and updates the nights: once as statements of a transaction, once as one function call.
 
-use std::os::unix::fs::PermissionsExt;
-use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
+pub use holdfast_postgres::installed;
 use tokio::task::JoinSet;
 use tokio_postgres::{Client, NoTls, Statement};
 
-use super::{Account, Peer, Year};
+use super::{Peer, Year};
 use crate::dice::Dice;
 use crate::report::Latencies;
 use crate::stopwatch::{now, rate};
@@ -63,50 +61,16 @@ pub enum Way {
 
 /// A running cluster.
 pub struct Postgres {
-    bin: PathBuf,
-    dir: tempfile::TempDir,
-    account: Option<Account>,
+    server: holdfast_postgres::Postgres,
     room_types: u32,
     nights: u32,
 }
 
-/// The directory with the programs of the newest installation.
-pub fn installed() -> Option<PathBuf> {
-    let versions = std::fs::read_dir("/usr/lib/postgresql").ok()?;
-    let mut found: Vec<(u32, PathBuf)> = versions
-        .filter_map(Result::ok)
-        .filter_map(|entry| {
-            let version = entry.file_name().to_str()?.parse().ok()?;
-            let bin = entry.path().join("bin");
-            bin.join("initdb").exists().then_some((version, bin))
-        })
-        .collect();
-    found.sort();
-    found.pop().map(|newest| newest.1)
-}
-
 impl Postgres {
     /// Creates and starts a cluster, and loads this many room types with a year of nights.
-    pub async fn start(
-        bin: PathBuf,
-        scratch: &Path,
-        room_types: u32,
-        nights: u32,
-    ) -> anyhow::Result<Self> {
-        let dir = tempfile::tempdir_in(scratch)?;
-        std::fs::set_permissions(dir.path(), std::fs::Permissions::from_mode(0o755))?;
-        let account = Account::find();
-        if let Some(account) = account {
-            account.own(dir.path())?;
-        }
-        let cluster = Self { bin, dir, account, room_types, nights };
-        cluster.run(
-            "initdb",
-            &["--no-sync", "-A", "trust", "-U", "bench", "-E", "UTF8", "--locale=C"],
-        )?;
-        let options =
-            format!("-k {} -c listen_addresses= {SETTINGS}", cluster.dir.path().display());
-        cluster.run("pg_ctl", &["start", "-w", "-o", &options, "-l", &cluster.path("log")])?;
+    pub async fn start(scratch: &Path, room_types: u32, nights: u32) -> anyhow::Result<Self> {
+        let server = holdfast_postgres::Postgres::start_in(scratch, SETTINGS);
+        let cluster = Self { server, room_types, nights };
         let client = cluster.connect().await?;
         client.batch_execute(SCHEMA).await?;
         client
@@ -130,24 +94,15 @@ impl Postgres {
     }
 
     fn path(&self, name: &str) -> String {
-        self.dir.path().join(name).display().to_string()
-    }
-
-    fn run(&self, program: &str, arguments: &[&str]) -> anyhow::Result<()> {
-        let mut command = Command::new(self.bin.join(program));
-        command.args(["-D", &self.path("data")]).args(arguments);
-        command.current_dir(self.dir.path()).stdin(Stdio::null()).stdout(Stdio::null());
-        command.stderr(Stdio::null());
-        if let Some(account) = self.account {
-            command.uid(account.uid).gid(account.gid);
-        }
-        let status = command.status().with_context(|| format!("{program} cannot be run"))?;
-        ensure!(status.success(), "{program} failed: {status}");
-        Ok(())
+        self.server.dir().join(name).display().to_string()
     }
 
     async fn connect(&self) -> anyhow::Result<Client> {
-        let parameters = format!("host={} user=bench dbname=postgres", self.dir.path().display());
+        let parameters = format!(
+            "host={} port={} user=postgres",
+            self.server.dir().display(),
+            self.server.port()
+        );
         let (client, connection) = tokio_postgres::connect(&parameters, NoTls).await?;
         // It ends with its client, which also reports its error.
         tokio::spawn(connection);
@@ -204,14 +159,6 @@ impl Postgres {
             latencies.add(&done??);
         }
         Ok(Peer { rate: rate(latencies.count(), start.elapsed()), latencies })
-    }
-}
-
-impl Drop for Postgres {
-    fn drop(&mut self) {
-        if let Err(error) = self.run("pg_ctl", &["stop", "-m", "immediate"]) {
-            eprintln!("the private PostgreSQL did not stop: {error}");
-        }
     }
 }
 

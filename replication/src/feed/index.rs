@@ -126,6 +126,12 @@ impl Index {
         self.blocks.get(first).map_or(self.open.head().after, |block| block.head.after)
     }
 
+    /// The number of changes in the blocks that begin at this position or later.
+    pub fn changes_in_blocks_from(&self, from: Position) -> u64 {
+        let heads = self.blocks.iter().map(|block| &block.head).chain([self.open.head()]);
+        heads.rev().take_while(|head| head.after >= from).map(|head| u64::from(head.changes)).sum()
+    }
+
     /// The position before the newest `changes` changes; a later one if fewer are in memory.
     pub fn before_newest(&self, changes: usize) -> Position {
         let mut missing = changes;

@@ -161,6 +161,15 @@ impl Feed {
         self.shared.index.lock().before_time(at_ms)
     }
 
+    /// How many changes after a position are kept, and the log time of the first.
+    pub async fn backlog(&self, after: Position) -> Result<(u64, Option<u64>), FeedError> {
+        let after = after.max(self.shared.index.lock().begin());
+        let batch = self.read(Some(after), Wanted::default()).await?;
+        let first_ms = batch.iter().next().transpose()?.map(|first| first.at_ms.0);
+        let later = self.shared.index.lock().changes_in_blocks_from(batch.next_after);
+        Ok((batch.iter().count() as u64 + later, first_ms))
+    }
+
     /// All changes after a position, including future ones.
     pub fn follow(&self, after: Option<Position>, wanted: Wanted) -> Subscription {
         let newest = self.shared.newest.subscribe();

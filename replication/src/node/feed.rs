@@ -68,6 +68,11 @@ impl ChangeFeed {
         self.feed.before_time(at_ms)
     }
 
+    /// How many changes after a position are kept, and the log time of the first.
+    pub async fn backlog(&self, after: Position) -> Result<(u64, Option<u64>), FeedError> {
+        self.feed.backlog(after).await
+    }
+
     /// What this node keeps of the change feed.
     pub fn status(&self) -> FeedStatus {
         self.feed.status()

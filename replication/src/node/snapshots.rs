@@ -7,6 +7,7 @@
 //! **Invariant**: only entries that the older kept snapshot covers are purged.
 
 mod policy;
+mod scan;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -14,6 +15,7 @@ use std::sync::Arc;
 use holdfast_snapshot::{ArchiveSegment, ArchiveSegmentError};
 use openraft::async_runtime::WatchReceiver;
 use policy::Due;
+pub use scan::{ScanError, Scanned};
 
 use crate::archive::Archive;
 use crate::backup::LogKeep;

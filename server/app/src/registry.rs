@@ -9,7 +9,7 @@ use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::ids::UserId;
 use holdfast_engine::registry::{Key, Note, Record, Value};
-use holdfast_engine::{Code, Command, Idempotency, Outcome, Principal, Verb};
+use holdfast_engine::{Code, Command, Idempotency, Outcome, Principal, Reader, Verb};
 
 use crate::app::{App, Applied, Done, OnBehalfOf};
 use crate::error::{Error, Unavailable};
@@ -52,6 +52,12 @@ pub trait Row: Encode + Decode<()> {
     fn key(id: u128) -> Key {
         Key { table: Self::TABLE as u8, id }
     }
+}
+
+/// The ids of a table after an id, in order.
+pub fn ids_of<R: Row>(state: &Reader, after: Option<u128>) -> impl Iterator<Item = u128> {
+    let ids = |after| state.registry().ids(R::TABLE as u8, after, REGISTRY_IDS_AT_ONCE);
+    std::iter::successors(Some(ids(after)), move |some| Some(ids(Some(*some.last()?)))).flatten()
 }
 
 /// What one attempt has read and wants to write. Reads do not see its own writes.
@@ -147,10 +153,7 @@ impl App {
 
     /// The records of a table after an id, by id.
     pub fn rows<R: Row>(&self, after: Option<u128>) -> impl Iterator<Item = (u128, R)> {
-        let ids = |after| self.reader().registry().ids(R::TABLE as u8, after, REGISTRY_IDS_AT_ONCE);
-        std::iter::successors(Some(ids(after)), move |some| Some(ids(Some(*some.last()?))))
-            .flatten()
-            .filter_map(|id| Some((id, self.row(id).ok()??)))
+        ids_of::<R>(self.reader(), after).filter_map(|id| Some((id, self.row(id).ok()??)))
     }
 
     fn decoded<R: Row>(&self, record: Option<&Record>) -> Result<Option<R>, Error> {

@@ -17,6 +17,7 @@ mod store;
 
 pub use audit::{Audit, Error, Options};
 pub use query::{Filter, Found, Order, Query};
+pub use redact::redact;
 pub use segment::{Damage, Segment};
 pub use span::Span;
 pub use store::restore;

@@ -87,6 +87,16 @@ impl Viewer {
     }
 
     pub fn record(&self, change: &Change) -> AuditRecord {
+        let mut values = values::of(&change.what, &self.reader);
+        if self.partner.is_some() {
+            values.remove("/terms", "owner");
+        }
+        let values::Values { subject, before, after } = values;
+        AuditRecord { subject, before, after, ..self.without_values(change) }
+    }
+
+    /// What happened, when and by whom, which is much cheaper to show.
+    pub fn without_values(&self, change: &Change) -> AuditRecord {
         let By { role, door, principal, .. } = change.by;
         let is_own = |id: PartnerId| self.partner.is_none_or(|own| own == id);
         let by = if is_own(PartnerId(principal)) { change.by } else { By::SYSTEM };
@@ -97,10 +107,6 @@ impl Viewer {
         });
         // A door that this build no longer has is shown by its number.
         let door_name = || self.doors.get(&door).cloned().unwrap_or_else(|| format!("{door:08x}"));
-        let mut values = values::of(&change.what, &self.reader);
-        if self.partner.is_some() {
-            values.remove("/terms", "owner");
-        }
         AuditRecord {
             position: change.position.to_string(),
             kind: change.what.kind().name().to_owned(),
@@ -113,9 +119,9 @@ impl Viewer {
             door: (door != 0).then(door_name),
             address_class: AddressClass::of_number(by.address).map(|it| it.name().to_owned()),
             trace_id: known(u128::from_be_bytes(by.trace)).map(|id| format!("{id:032x}")),
-            subject: values.subject,
-            before: values.before,
-            after: values.after,
+            subject: Value::Null,
+            before: Value::Null,
+            after: Value::Null,
         }
     }
 }

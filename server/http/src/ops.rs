@@ -10,6 +10,7 @@ mod hotels;
 mod identity;
 pub mod log;
 pub mod members;
+mod mirror;
 pub mod progress;
 mod refusals;
 mod snapshot;
@@ -98,6 +99,9 @@ const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/hotels/{id}/suspend", Method::POST, &[]),
     ("/v1/ops/progress", Method::GET, &[]),
     ("/v1/ops/backup", Method::POST, &[]),
+    ("/v1/ops/mirror", Method::GET, &[]),
+    ("/v1/ops/mirror/resync", Method::POST, &[]),
+    ("/v1/ops/mirror/verify", Method::POST, &[]),
     ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
     ("/v1/ops/feed/readers", Method::GET, &[]),
     ("/v1/ops/feed/readers/{reader}", Method::DELETE, &[]),
@@ -127,6 +131,9 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/hotels/{id}/suspend", post(hotels::set_on_sale::<false>))
         .route("/v1/ops/progress", get(progress::read))
         .route("/v1/ops/backup", post(backup::write))
+        .route("/v1/ops/mirror", get(mirror::status))
+        .route("/v1/ops/mirror/resync", post(mirror::resync))
+        .route("/v1/ops/mirror/verify", post(mirror::verify))
         .route("/v1/ops/feed", get(feed::tail))
         .route("/v1/ops/feed/readers", get(feed::readers))
         .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))

@@ -19,6 +19,8 @@ pub struct Settings {
     pub oidc: Option<holdfast_oidc::Settings>,
     /// The object store for uploaded files; `None`: the data directories of the nodes.
     pub media: Option<holdfast_objects::Place>,
+    /// `None`: there is no mirror.
+    pub mirror: Option<holdfast_mirror::Settings>,
     /// The default place of backups; `None` if none is configured.
     pub backup_to: Option<String>,
     /// Whether `/readyz` waits for [`crate::state::Readiness::set_loaded`] (the demo's data).

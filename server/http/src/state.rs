@@ -15,6 +15,7 @@ use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_identity::Identity;
 use holdfast_imports::Imports;
+use holdfast_mirror::Mirror;
 use holdfast_objects::Place;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
@@ -26,6 +27,7 @@ use zeroize::Zeroizing;
 use crate::ari::Streams;
 use crate::auth::Keys;
 use crate::auth::outside::OutsideIssuer;
+use crate::doors::audit::DOORS;
 use crate::lanes::Lanes;
 use crate::ops::feed::Shown;
 use crate::rate::Rates;
@@ -49,6 +51,7 @@ struct Inner {
     app: App,
     identity: Identity,
     imports: Arc<Imports>,
+    mirror: Option<Arc<Mirror>>,
     audit: Audit,
     cards: Cards,
     events: Events,
@@ -87,7 +90,9 @@ impl AppState {
         // By cluster, so that one restored from a backup never deletes the files of the original.
         let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
         let dir = settings.data_dir.join("imports");
+        let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, &DOORS);
         Self(Arc::new(Inner {
+            mirror: settings.mirror.clone().map(mirror),
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
             identity: Identity::new(app.clone(), keys, &settings.data_dir),
@@ -126,6 +131,10 @@ impl AppState {
 
     pub fn audit(&self) -> &Audit {
         &self.0.audit
+    }
+
+    pub fn mirror(&self) -> Option<&Arc<Mirror>> {
+        self.0.mirror.as_ref()
     }
 
     pub fn node(&self) -> &Node {

@@ -18,6 +18,11 @@ impl Sealed {
         Self { key: wrapped, bytes: key.seal(record, &Zeroizing::new(codec::encode(plain))) }
     }
 
+    /// Without its key.
+    pub fn ciphertext(&self) -> &[u8] {
+        &self.bytes
+    }
+
     pub fn open<T: Decode<()>>(&self, sealer: &Sealer, record: u128) -> Result<T, Error> {
         let key = sealer.unwrap_guest_key(record, &self.key);
         let plain = key.and_then(|key| key.open(record, &self.bytes));

@@ -124,6 +124,11 @@ impl Standing {
 }
 
 impl User {
+    /// The encrypted profile, without its key.
+    pub fn sealed_profile(&self) -> &[u8] {
+        self.profile.ciphertext()
+    }
+
     pub(crate) fn get(transaction: &mut Transaction<'_>, id: UserId) -> Result<Self, Error> {
         Ok(transaction.get(id.0)?.ok_or(Thing::User)?)
     }

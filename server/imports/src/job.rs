@@ -8,7 +8,7 @@ use holdfast_app::origin::Origin;
 use holdfast_app::registry::{Row, Table};
 use holdfast_ari::{Bounds, Encoding, Format, Numbering, Options};
 use holdfast_contract::ari::{Counts, DateOrder};
-use holdfast_contract::import::{CellChange, Failure, FileType, LineError};
+use holdfast_contract::import::{CellChange, Failure, FileType, LineError, Status};
 use holdfast_contract::language::Language;
 use holdfast_contract::limits::IMPORT_BYTES_MAX;
 use holdfast_engine::Principal;
@@ -128,6 +128,15 @@ impl Reading {
 }
 
 impl Job {
+    pub fn status(&self) -> Status {
+        match &self.end {
+            None if self.step == 0 => Status::Pending,
+            None => Status::Running,
+            Some(end) if end.failure.0.is_some() => Status::Failed,
+            Some(_) => Status::Done,
+        }
+    }
+
     pub fn options(&self) -> Options {
         Options {
             format: match self.file_type.0 {

@@ -28,7 +28,7 @@ use tokio::sync::watch;
 
 pub use self::accept::{Content, Order, Source, meaning};
 use self::files::Files;
-pub use self::job::Reading;
+pub use self::job::{Job, Reading};
 use self::queue::Transfers;
 
 /// The imports, as one node takes part in them.

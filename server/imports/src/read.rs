@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use holdfast_app::instant;
 use holdfast_app::principal::Principal;
-use holdfast_contract::import::{Fault, ImportView, ProgressView, ReportView, Status};
+use holdfast_contract::import::{Fault, ImportView, ProgressView, ReportView};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::ImportId;
 
@@ -29,12 +29,7 @@ impl Imports {
         Ok(ImportView {
             id: id.to_string(),
             hotel_id: job.hotel.to_string(),
-            status: match end {
-                None if job.step == 0 => Status::Pending,
-                None => Status::Running,
-                Some(end) if end.failure.0.is_some() => Status::Failed,
-                Some(_) => Status::Done,
-            },
+            status: job.status(),
             dry_run: job.dry_run,
             created_at: instant::utc(job.created_ms),
             ended_at: end.map(|end| instant::utc(end.at_ms)),

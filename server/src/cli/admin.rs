@@ -9,6 +9,7 @@ mod identity;
 mod inspect;
 mod log;
 mod members;
+mod mirror;
 mod node;
 mod snapshot;
 mod status;
@@ -59,6 +60,9 @@ enum Call {
     /// Read the change feed, and list or remove its readers
     #[command(subcommand)]
     Feed(feed::Call),
+    /// Show, check and resynchronise the copy in PostgreSQL
+    #[command(subcommand)]
+    Mirror(mirror::Call),
     /// List and change the members of the cluster
     #[command(subcommand)]
     Member(members::Call),
@@ -85,6 +89,7 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         Call::Backup(args) => return backup::run(&data_dir, args, json).await,
         Call::Restore(args) => backup::restore(&data_dir, args, json).await?,
         Call::Inspect(args) => return inspect::run(&client(&data_dir)?, args, json).await,
+        Call::Mirror(call) => return mirror::run(&data_dir, call, json).await,
         Call::Digest => verify::digest(&data_dir, json).await?,
         Call::Audit(args) => audit::run(&client(&data_dir)?, &args, json).await?,
         Call::Feed(call) => feed::run(&client(&data_dir)?, call, json).await?,

@@ -13,3 +13,5 @@ pub mod outside;
 mod remembered;
 pub mod server;
 pub mod spec;
+
+pub use holdfast_postgres as postgres;

@@ -10,6 +10,7 @@ use holdfast_server::cli::manual::{command, examples};
 use holdfast_server::config::{Config, Flags};
 use holdfast_server::serve;
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
+use holdfast_testkit::postgres::Postgres;
 use serde_json::{Value, json};
 
 use crate::hotel::Hotel;
@@ -103,11 +104,14 @@ struct Stage {
     nodes: Nodes,
     dir: tempfile::TempDir,
     variables: Value,
+    _mirror: Postgres,
 }
 
 impl Stage {
     async fn new() -> Self {
         let (mut nodes, dir) = (Nodes::new(3), tempfile::tempdir().unwrap());
+        let mirror = Postgres::start();
+        nodes.configure(&mirror.section());
         nodes.ops.insert(1, free_ports(1)[0]);
         (1..=2).for_each(|node| nodes.start(node));
         register_a_reader(&nodes).await;
@@ -138,7 +142,7 @@ impl Stage {
             "RATE_PLAN": hotel.room_types[0].rate_plan, "BOOKING": booking,
             "TRACE_ID": refusal["trace_id"], "KEY_ID": key["id"], "PARTNER": key["partner_id"],
         });
-        Self { nodes, dir, variables }
+        Self { nodes, dir, variables, _mirror: mirror }
     }
 
     /// Runs a line in a shell; returns its standard output.

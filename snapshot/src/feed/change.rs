@@ -4,10 +4,10 @@
 //! change | length u32 | version u8 = 1 | kind u8 | flags u8 | role u8 | index u64 | ordinal u32 |
 //!        | log time ms u64 |
 //!        | hotel u128 | partner u128 | principal u128 | door u32, address u8, trace 16 |
-//!        | actor u128 | record |
+//!        | actor u128 | key u128 | record |
 //! ```
 //!
-//! `length` counts the bytes after it. Bits 0 to 4 of `flags` say which parts from `hotel` on
+//! `length` counts the bytes after it. Bits 0 to 5 of `flags` say which parts from `hotel` on
 //! are present. **Invariant**: positions rise; no two changes have the same.
 
 use holdfast_engine::Principal;
@@ -29,6 +29,7 @@ const PARTNER: u8 = 1 << 1;
 const PRINCIPAL: u8 = 1 << 2;
 const ORIGIN: u8 = 1 << 3;
 const ACTOR: u8 = 1 << 4;
+const KEY: u8 = 1 << 5;
 
 impl Field for Position {
     #[inline]
@@ -126,11 +127,20 @@ pub struct By {
     pub address: u8,
     /// The request's trace id.
     pub trace: [u8; 16],
+    /// The digest of the request's idempotency key.
+    pub key: u128,
 }
 
 impl By {
-    pub const SYSTEM: Self =
-        Self { role: Role::System, principal: 0, actor: 0, door: 0, address: 0, trace: [0; 16] };
+    pub const SYSTEM: Self = Self {
+        role: Role::System,
+        principal: 0,
+        actor: 0,
+        door: 0,
+        address: 0,
+        trace: [0; 16],
+        key: 0,
+    };
 
     fn has_origin(&self) -> bool {
         self.door != 0 || self.address != 0 || u128::from_le_bytes(self.trace) != 0
@@ -187,6 +197,7 @@ impl Change {
             (PRINCIPAL, self.by.principal != 0),
             (ORIGIN, has_origin),
             (ACTOR, self.by.actor != 0),
+            (KEY, self.by.key != 0),
         ];
         let flags = flags.iter().filter(|(_, set)| *set).fold(0, |all, (flag, _)| all | flag);
         out.extend_from_slice(&[VERSION, self.what.kind().tag(), flags]);
@@ -209,6 +220,9 @@ impl Change {
         }
         if self.by.actor != 0 {
             self.by.actor.put(out);
+        }
+        if self.by.key != 0 {
+            self.by.key.put(out);
         }
         self.what.put(out);
         // Some KiB at most, since commands are bounded.
@@ -260,6 +274,9 @@ impl<'a> Raw<'a> {
         }
         if has(ACTOR) {
             by.actor = Field::take(&mut from)?;
+        }
+        if has(KEY) {
+            by.key = Field::take(&mut from)?;
         }
         Ok(Self { bytes, position, at_ms, by, hotel, partner, kind, record: from.0 })
     }
@@ -337,6 +354,7 @@ mod tests {
             by: By {
                 principal: 5,
                 actor: 6,
+                key: 8,
                 door: 3,
                 address: 1,
                 trace: [4; 16],

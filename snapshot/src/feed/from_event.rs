@@ -303,6 +303,7 @@ fn by(command: &Command) -> By {
         verb => verb.principal(),
     };
     let by = principal.map_or(By::SYSTEM, By::from);
+    let by = By { key: command.idempotency.map_or(0, |it| it.key), ..by };
     match command.origin.as_deref() {
         None => by,
         Some(&Origin { door, address, trace, actor, .. }) => {

@@ -143,4 +143,7 @@ kinds! {
     SigningKeyChanged(Noted) = 101, "signing_key.changed";
     ModerationChanged(Noted) = 102, "moderation.changed";
     HotelTransferred(Noted) = 103, "hotel.transferred";
+    /// The mirror was filled from a snapshot. Its history lacks the changes after position `before`
+    /// up to `after`, if they are given.
+    MirrorResynchronised(Noted) = 104, "mirror.resynchronised";
 }

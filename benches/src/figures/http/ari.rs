@@ -62,8 +62,7 @@ fn memory(partner: &mut Partner) -> anyhow::Result<()> {
 fn speed(door: &Door, partner: &mut Partner, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let year = partner.year;
-    let start =
-        |bin| runtime.block_on(Postgres::start(bin, scratch, year.room_types, Year::NIGHTS));
+    let start = |_| runtime.block_on(Postgres::start(scratch, year.room_types, Year::NIGHTS));
     let postgres = postgres::installed().map(start).transpose()?;
     let start = |program: &Path| runtime.block_on(Redis::start(program, scratch, Sync::Always));
     let redis = redis::installed().as_deref().map(start).transpose()?;

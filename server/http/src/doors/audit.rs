@@ -32,7 +32,7 @@ use crate::{api, ops};
 
 const NDJSON: &str = "application/x-ndjson";
 
-static DOORS: LazyLock<DoorNames> = LazyLock::new(|| doors().into_iter().collect());
+pub(crate) static DOORS: LazyLock<DoorNames> = LazyLock::new(|| doors().into_iter().collect());
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

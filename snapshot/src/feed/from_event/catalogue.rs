@@ -237,6 +237,7 @@ fn noted(note: &Note) -> What {
         Topic::SigningKey => What::SigningKeyChanged,
         Topic::Moderation => What::ModerationChanged,
         Topic::Transfer => What::HotelTransferred,
+        Topic::Mirror => What::MirrorResynchronised,
     };
     what(Noted { subject, action, before, after })
 }

@@ -1,0 +1,89 @@
+//! A connection to PostgreSQL.
+//!
+//! Transactions are plain statements, because a connection is dropped after any error.
+//! **Invariant:** dropping it closes the socket, which rolls back and releases the lock.
+
+mod lock;
+mod past;
+mod write;
+
+use std::sync::Arc;
+
+use tokio::task::JoinSet;
+use tokio_postgres::Client;
+use tokio_postgres::config::SslMode;
+use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+
+use crate::error::within;
+use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX, SILENCE_MAX};
+use crate::rows::Days;
+use crate::{Error, Mirror};
+
+/// Followed by the node's id, this names a connection in `pg_stat_activity`.
+const APPLICATION: &str = "holdfast node ";
+
+pub struct Database {
+    pub client: Client,
+    pub schema: String,
+    /// The days that are known to have partitions.
+    partitioned: Days,
+    _socket: JoinSet<()>,
+}
+
+impl Database {
+    pub async fn connect(mirror: &Mirror) -> Result<Self, Error> {
+        let mut config = mirror.settings.database.clone();
+        config.application_name(format!("{APPLICATION}{}", mirror.node.status().node));
+        config.connect_timeout(SILENCE_MAX).tcp_user_timeout(QUERY_WAIT_MAX * 3);
+        config.keepalives_idle(SILENCE_MAX).keepalives_interval(LOOK_EVERY);
+        let mut roots = RootCertStore::empty();
+        if config.get_ssl_mode() == SslMode::Require {
+            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+        } else {
+            config.ssl_mode(SslMode::Disable);
+        }
+        let tls = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
+        let tls = tls.with_safe_default_protocol_versions()?.with_root_certificates(roots);
+        let tls = MakeRustlsConnect::new(tls.with_no_client_auth());
+        within(QUERY_WAIT_MAX * config.get_hosts().len() as u32, async {
+            let (client, connection) = config.connect(tls).await?;
+            let mut socket = JoinSet::new();
+            // The client reports that the connection has ended.
+            socket.spawn(async { drop(connection.await) });
+            let schema = mirror.settings.schema.clone();
+            client.batch_execute(&session(&schema)).await?;
+            Ok(Self { client, schema, partitioned: Days::new(), _socket: socket })
+        })
+        .await
+    }
+
+    pub async fn run(&self, sql: &str) -> Result<(), Error> {
+        Ok(self.client.batch_execute(sql).await?)
+    }
+
+    /// Waits for work on this node, and shows meanwhile that the node is alive.
+    pub async fn alive_during<T>(&self, work: impl Future<Output = T>) -> Result<T, Error> {
+        let mut work = std::pin::pin!(work);
+        loop {
+            match tokio::time::timeout(LOOK_EVERY, &mut work).await {
+                Ok(done) => return Ok(done),
+                Err(_) => within(BATCH_WAIT_MAX, self.run("SELECT")).await?,
+            }
+        }
+    }
+}
+
+/// With the check of its client, the server ends a dead node's statement and releases the lock.
+fn session(schema: &str) -> String {
+    format!(
+        "SET search_path = \"{schema}\"; SET timezone = 'UTC'; SET datestyle = ISO;
+         SET client_min_messages = error; SET statement_timeout = 0; SET jit = off;
+         SET default_transaction_isolation = 'read committed';
+         SET temp_buffers = '64MB'; SET work_mem = '32MB';
+         SET client_connection_check_interval = '1s';
+         SELECT set_config(name, 'lz4', false) FROM pg_settings
+         WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)"
+    )
+}

@@ -1,0 +1,80 @@
+//! Why the mirror cannot be written or checked, in words for operators.
+
+use std::time::Duration;
+
+use holdfast_replication::feed::{ChangeError, FeedError};
+use holdfast_replication::{ArchiveError, ScanError, SnapshotError, SubmitError};
+use tokio_postgres::error::SqlState;
+
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("PostgreSQL: {}", causes(.0))]
+    Postgres(#[from] tokio_postgres::Error),
+    #[error("PostgreSQL did not finish within {} s; check its load and its locks", .0.as_secs())]
+    Slow(Duration),
+    #[error("TLS cannot be set up: {0}")]
+    Tls(#[from] tokio_rustls::rustls::Error),
+    #[error("the database has the encoding {0}; use one with UTF8")]
+    Encoding(String),
+    #[error("the schema cannot be migrated: {}", causes(.0))]
+    Migration(#[from] refinery::Error),
+    #[error("the schema has migration {0}, which only a later build knows; upgrade this node")]
+    SchemaAhead(i64),
+    #[error("column {table}.{column} has type {found} instead of {expected}; change it back")]
+    Type { table: &'static str, column: &'static str, found: String, expected: &'static str },
+    #[error(
+        "the schema mirrors another deployment ({0}); set another mirror.schema, or overwrite it \
+         with `holdfast admin mirror resync`"
+    )]
+    Foreign(String),
+    #[error("somebody else has changed mirror_position")]
+    Fenced,
+    #[error("mirror_position has no valid position; drop the schema, and it is rebuilt")]
+    Position,
+    #[error("this node is not in touch with a leader")]
+    CutOff,
+    #[error("the mirror is not being written: {0}")]
+    Stalled(String),
+    #[error("this node is already verifying the mirror")]
+    Verifying,
+    #[error("a night was retired during the comparison; repeat it")]
+    Retired,
+    #[error("the state lacks {0} or cannot read it, which is a bug")]
+    Lacking(String),
+    #[error(transparent)]
+    Feed(#[from] FeedError),
+    #[error(transparent)]
+    Change(#[from] ChangeError),
+    #[error(transparent)]
+    Archive(#[from] ArchiveError),
+    #[error(transparent)]
+    Snapshot(#[from] SnapshotError),
+    #[error(transparent)]
+    Scan(#[from] ScanError),
+    #[error(transparent)]
+    Submit(#[from] SubmitError),
+    #[error(transparent)]
+    Task(#[from] tokio::task::JoinError),
+}
+
+impl Error {
+    pub(crate) fn is(&self, code: &SqlState) -> bool {
+        matches!(self, Self::Postgres(error) if error.code() == Some(code))
+    }
+}
+
+/// Gives work that waits for PostgreSQL a time limit.
+pub(crate) fn within<T>(
+    limit: Duration,
+    work: impl Future<Output = Result<T, Error>>,
+) -> impl Future<Output = Result<T, Error>> {
+    let work = Box::pin(work);
+    async move { tokio::time::timeout(limit, work).await.map_err(|_| Error::Slow(limit))? }
+}
+
+/// One line. It leaves out the server's details, which may quote rows.
+fn causes(error: &(dyn std::error::Error + 'static)) -> String {
+    let chain = std::iter::successors(Some(error), |error| error.source());
+    let all: Vec<_> = chain.map(ToString::to_string).filter(|it| it != "db error").collect();
+    all.join(": ").lines().next().unwrap_or_default().to_owned()
+}

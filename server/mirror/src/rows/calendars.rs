@@ -1,0 +1,87 @@
+//! The rows of nights: rooms and prices.
+//!
+//! Their pages stay half empty, so that rewriting a whole calendar need not touch the index.
+//! **Invariant:** a night that has left the engine keeps its row.
+
+use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
+use holdfast_engine::inventory::Cell;
+use holdfast_engine::rates::{Dated, RateWord};
+use holdfast_engine::{Night, Reader};
+
+use super::Rows;
+use crate::binary::{Fits, Text};
+use crate::table::{Action, Table, table};
+
+/// Staging a snapshot sets this variable.
+const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::date)";
+
+table! {
+    INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
+    fn cell(hotel: &Hotel, room: &RoomType, night: Night, cell: Cell), month = night;
+    room_type_id: Text = room.id,
+    night: Date = night,
+    hotel_id: Text = hotel.id,
+    allotment: Int4 = cell.allotment(),
+    overbook: Int4 = cell.overbook(),
+    blocked: Int4 = cell.blocked(),
+    held: Int4 = cell.held(),
+    sold: Int4 = cell.sold(),
+    closed: Bool = cell.closed(),
+}
+
+table! {
+    PRICES { name: "rate_plan_prices", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
+    fn rate(hotel: &Hotel, plan: &RatePlan, night: Night, rate: RateWord), month = night;
+    rate_plan_id: Text = plan.id,
+    night: Date = night,
+    price_minor: Int8 = rate.price(),
+    currency: Text = hotel.draft.currency,
+    closed: Bool = rate.closed(),
+    closed_to_arrival: Bool = rate.closed_to_arrival(),
+    closed_to_departure: Bool = rate.closed_to_departure(),
+    min_stay_arrival: Int4 = limit(rate.min_stay_arrival()),
+    max_stay_arrival: Int4 = limit(rate.max_stay_arrival()),
+    min_stay_through: Int4 = limit(rate.min_stay_through()),
+    max_stay_through: Int4 = limit(rate.max_stay_through()),
+}
+
+impl Rows {
+    /// The rooms of these nights, both included.
+    pub fn cells(&mut self, state: &Reader, room: &RoomType, (from, to): (Night, Night)) {
+        let Some(hotel) = state.hotel(room.hotel) else { return };
+        for (night, cell) in still_kept(state, state.cells(room.ix, from, to)) {
+            match cell.0 {
+                0 => self.empty_night(&INVENTORY, room.id, night),
+                _ => self.cell(Action::Upsert, &hotel, room, night, cell),
+            }
+        }
+    }
+
+    /// The prices of these nights, both included.
+    pub fn rates(&mut self, state: &Reader, plan: &RatePlan, (from, to): (Night, Night)) {
+        let hotel = state.room_type(plan.room_type).and_then(|room| state.hotel(room.hotel));
+        let Some(hotel) = hotel else { return };
+        for (night, rate) in still_kept(state, state.rates(plan.ix, from, to)) {
+            match rate.with_overlaid(false).0 {
+                0 => self.empty_night(&PRICES, plan.id, night),
+                _ => self.rate(Action::Upsert, &hotel, plan, night, rate),
+            }
+        }
+    }
+
+    fn empty_night(&mut self, table: &'static Table, id: impl Fits<Text>, night: Night) {
+        let out = self.begin(table, Action::Delete);
+        id.put(out);
+        night.put(out);
+    }
+}
+
+/// Leaves out a night that was retired, and perhaps zeroed, while it was being read.
+fn still_kept<T>(state: &Reader, read: Vec<(Night, T)>) -> impl Iterator<Item = (Night, T)> {
+    let (first, _) = state.window().unwrap_or_default();
+    read.into_iter().filter(move |(night, _)| *night >= first)
+}
+
+fn limit(rule: Dated<u8>) -> Option<u8> {
+    (!rule.is_unset()).then(|| rule.over(None).unwrap_or(0))
+}

@@ -1,0 +1,164 @@
+//! Resynchronisation: when the feed cannot bring the tables up to date, a snapshot does.
+//!
+//! History that the feed still has follows afterwards. **Invariant:** all tables change in one
+//! transaction that blocks no reader, and the feed has a note of it before it commits.
+
+use std::sync::atomic::Ordering;
+
+use holdfast_engine::command::Transact;
+use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::{Command, Night, Verb};
+use holdfast_replication::feed::{Position, Wanted};
+
+use super::Runner;
+use crate::limits::RESYNC_RETRY_MAX;
+use crate::position::Progress;
+use crate::rows::STATE;
+use crate::{Error, schema, snapshot};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reason {
+    Empty,
+    /// New columns need their values.
+    Migrated,
+    Requested,
+    /// The feed no longer has the next change.
+    FeedGone,
+    /// The tables have changes that this log lacks.
+    Diverged,
+}
+
+impl Reason {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Empty => "empty",
+            Self::Migrated => "migrated",
+            Self::Requested => "requested",
+            Self::FeedGone => "feed_gone",
+            Self::Diverged => "diverged",
+        }
+    }
+}
+
+impl Runner<'_> {
+    pub async fn reason_at_start(&self) -> Result<Option<Reason>, Error> {
+        // Relaxed: only this task uses it.
+        let is_suspect = self.mirror.is_suspect.load(Ordering::Relaxed);
+        Ok(match self.stored.progress.schema_version {
+            0 => Some(Reason::Empty),
+            _ if is_suspect || !self.is_in_log().await? => Some(Reason::Diverged),
+            version if version < schema::VERSION => Some(Reason::Migrated),
+            _ => self.stored.awaits_resync().then_some(Reason::Requested),
+        })
+    }
+
+    pub async fn resync(&mut self, reason: Reason) -> Result<(), Error> {
+        let (node, before) = (&self.mirror.node, self.stored.progress);
+        tracing::info!(reason = reason.name(), "resynchronising the mirror");
+        self.back_off.most = RESYNC_RETRY_MAX;
+        // So that every node's status shows it, and a successor finishes it.
+        self.database.run("UPDATE mirror_position SET resyncs_asked = resyncs_asked + 1").await?;
+        let asked = self.database.stored().await?.ok_or(Error::Fenced)?.resyncs_asked;
+        let written = self.end_of_history(reason).await?;
+        *self.mirror.running.lock() = Some(written);
+
+        let index = self.database.alive_during(snapshot::take(node)).await??;
+        let (first_night, days) = snapshot::stage(node, index, &self.database).await?;
+        self.database.partition(&days).await?;
+        self.database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
+        for table in STATE {
+            self.database.check_types(table).await?;
+            self.database.run(&table.replace()).await?;
+        }
+        self.database.close_nights(Night::default(), first_night).await?;
+        // A feed at its bound would drop its oldest changes again before they are written.
+        let end = Position::after_entry(index);
+        let kept =
+            if reason == Reason::FeedGone { end } else { node.change_feed().status().oldest };
+        let position = written.max(kept).min(end);
+        self.database.alive_during(self.announce(reason, written, position)).await??;
+        self.commit(Progress {
+            position,
+            changed_ms: before.changed_ms.filter(|_| position == before.position),
+            snapshot_index: index,
+            imports_index: index,
+            first_night,
+            schema_version: schema::VERSION,
+            resyncs_done: asked,
+        })
+        .await?;
+        // Relaxed: only this task uses it.
+        self.mirror.is_suspect.store(false, Ordering::Relaxed);
+        metrics::counter!("holdfast_mirror_resyncs_total").increment(1);
+        tracing::info!(index, "the mirror is resynchronised");
+        Ok(())
+    }
+
+    /// Whether the last change that was written is one of this log, as far as the feed can tell.
+    /// After a restore or an accepted loss, positions are used again, but at later times.
+    async fn is_in_log(&self) -> Result<bool, Error> {
+        let Progress { position, changed_ms, imports_index, .. } = self.stored.progress;
+        let feed = self.mirror.node.change_feed();
+        if position.index.max(imports_index) > self.mirror.node.reader().applied_index() {
+            return Ok(false);
+        }
+        let Some(at_ms) = changed_ms.filter(|_| position > feed.status().oldest) else {
+            return Ok(true);
+        };
+        let just_before = match position.ordinal.checked_sub(1) {
+            Some(ordinal) => Position { ordinal, ..position },
+            None => Position::after_entry(position.index - 1),
+        };
+        let block = feed.after(Some(just_before), Wanted::default()).await?;
+        let found = block.iter().next().transpose()?;
+        Ok(found.is_some_and(|it| (it.position, it.at_ms) == (position, at_ms)))
+    }
+
+    /// The last change of this log that `audit_log` has.
+    async fn end_of_history(&self, reason: Reason) -> Result<Position, Error> {
+        if !matches!(reason, Reason::Empty | Reason::Diverged) {
+            return Ok(self.stored.progress.position);
+        }
+        let query = "SELECT (extract(epoch FROM at) * 1000)::int8, position FROM audit_log
+            ORDER BY at DESC, position DESC LIMIT 1";
+        let Some(last) = self.database.client.query_opt(query, &[]).await? else {
+            return Ok(Position::START);
+        };
+        let position: Position =
+            last.try_get::<_, &str>(1)?.parse().map_err(|_| Error::Position)?;
+        let at_ms = last.try_get::<_, i64>(0)?.cast_unsigned();
+        let feed = self.mirror.node.change_feed();
+        let mut end = feed.before_time(at_ms);
+        loop {
+            let block = feed.after(Some(end), Wanted::default()).await?;
+            let changes = block.iter().flatten();
+            let written = changes.take_while(|it| (it.at_ms.0, it.position) <= (at_ms, position));
+            match written.last() {
+                Some(change) => end = change.position,
+                None => return Ok(end),
+            }
+        }
+    }
+
+    /// Notes it in the feed. The history lacks the changes after `written`, up to `position`.
+    async fn announce(
+        &self,
+        reason: Reason,
+        written: Position,
+        position: Position,
+    ) -> Result<(), Error> {
+        let mut note = Note::new(Topic::Mirror, &self.database.schema, reason.name());
+        if written < position {
+            note = note.changed(&written.to_string(), &position.to_string());
+            tracing::warn!(
+                after = %written, upto = %position,
+                "the feed no longer has changes that the mirror lacks: a snapshot brings it up to \
+                 date, but its audit_log has a gap. Guests are not affected. Run `holdfast admin \
+                 audit` to read what is missing"
+            );
+        }
+        let transact = Transact { notes: vec![note], ..Transact::default() };
+        self.mirror.node.submit(Command::plain(Verb::Transact(transact.into())), None).await?;
+        Ok(())
+    }
+}

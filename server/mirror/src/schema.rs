@@ -1,0 +1,61 @@
+//! Brings the schema to this build's version, and gives the reporting role its rights.
+//!
+//! **Invariant:** nothing is written to a schema that a later build has migrated.
+
+use refinery::error::Kind;
+use refinery::{Migration, Runner};
+use tokio_postgres::error::SqlState;
+
+use crate::Error;
+use crate::database::Database;
+use crate::rows::{HISTORY, STATE};
+
+const MIGRATIONS: &[(&str, &str)] = &[("V1__tables", include_str!("../migrations/V1__tables.sql"))];
+
+/// The number of the newest migration.
+pub const VERSION: i64 = MIGRATIONS.len() as i64;
+
+impl Database {
+    /// For the holder of the lock.
+    pub async fn migrate(&mut self) -> Result<(), Error> {
+        let query = "SELECT current_setting('server_encoding'), current_schema() IS NULL";
+        let found = self.client.query_one(query, &[]).await?;
+        let encoding: String = found.try_get(0)?;
+        if encoding != "UTF8" {
+            return Err(Error::Encoding(encoding));
+        }
+        // `IF NOT EXISTS` would need the right to create it, even if it exists.
+        if found.try_get(1)? {
+            self.run(&format!("CREATE SCHEMA \"{}\"", self.schema)).await?;
+        }
+        let all = MIGRATIONS.iter().map(|(name, sql)| Migration::unapplied(name, sql));
+        let runner = Runner::new(&all.collect::<Result<Vec<_>, _>>()?).set_grouped(true);
+        runner.run_async(&mut self.client).await.map_err(|error| match error.kind() {
+            Kind::MissingVersion(it) if i64::from(it.version()) > VERSION => {
+                Error::SchemaAhead(it.version().into())
+            }
+            _ => error.into(),
+        })?;
+        for table in STATE.iter().chain(&HISTORY) {
+            self.check_types(table).await?;
+        }
+        self.grant().await
+    }
+
+    /// Not a migration, because the role may be created later, and a restore may lose its rights.
+    async fn grant(&self) -> Result<(), Error> {
+        let names: Vec<_> = STATE.iter().chain(&HISTORY).map(|table| table.name).collect();
+        match self.run(&include_str!("grants.sql").replace("TABLES", &names.join(","))).await {
+            Err(error) if error.is(&SqlState::INSUFFICIENT_PRIVILEGE) => {
+                tracing::warn!(
+                    %error,
+                    "the role holdfast_report cannot be set up: only its owner can read the mirror. \
+                     Guests are not affected. Run `CREATE ROLE holdfast_report` as an \
+                     administrator, then restart this node"
+                );
+                Ok(())
+            }
+            granted => granted,
+        }
+    }
+}

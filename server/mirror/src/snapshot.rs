@@ -1,0 +1,103 @@
+//! Copies a new snapshot into the staging tables, for a resynchronisation or a verification.
+//!
+//! **Invariant:** the rows are read from a file, so a slow database keeps nothing else waiting.
+
+use holdfast_app::registry::ids_of;
+use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx, UserId};
+use holdfast_engine::{Night, Reader};
+use holdfast_identity::users::User;
+use holdfast_replication::{Node, ScanError, Scanned, SnapshotError};
+use tokio::sync::mpsc;
+
+use crate::Error;
+use crate::database::Database;
+use crate::limits::{BATCH_PAUSE, CHUNK_BYTES};
+use crate::rows::{Days, HoldRow, Rows, STATE};
+use crate::table::Action;
+
+/// Takes a snapshot, after the one that may be under way. Returns its index.
+pub async fn take(node: &Node) -> Result<u64, Error> {
+    loop {
+        match Box::pin(node.snapshots().take()).await {
+            Err(SnapshotError::Running) => tokio::time::sleep(BATCH_PAUSE).await,
+            taken => return Ok(taken?.index),
+        }
+    }
+}
+
+/// Returns the snapshot's first night, and the days that need partitions.
+pub async fn stage(node: &Node, index: u64, database: &Database) -> Result<(Night, Days), Error> {
+    let (node, (full, mut chunks)) = (node.clone(), mpsc::channel(1));
+    let scan = move || Chunks { rows: Rows::default(), full }.scan(&node, index);
+    let scan = tokio::task::spawn_blocking(scan);
+    while let Some(rows) = database.alive_during(chunks.recv()).await? {
+        for ((action, _), (table, bytes)) in rows.parts {
+            if action != Action::Delete {
+                database.copy("stage_", table, action, bytes).await?;
+            }
+        }
+    }
+    let (first_night, days) = scan.await??;
+    let analyse = STATE.map(|it| format!("ANALYZE stage_{} ({});", it.name, it.first(it.key, "#")));
+    database
+        .run(&format!("{} SET holdfast.first_night = '{first_night}'", analyse.concat()))
+        .await?;
+    Ok((first_night, days))
+}
+
+struct Chunks {
+    rows: Rows,
+    full: mpsc::Sender<Rows>,
+}
+
+impl Chunks {
+    fn scan(mut self, node: &Node, index: u64) -> Result<(Night, Days), Error> {
+        // Stays need only ids from it, and those never change.
+        let live = node.reader();
+        let state = node.snapshots().scan(index, |record| {
+            match record {
+                Scanned::Hold(it) => {
+                    self.rows.hold(Action::Insert, it.terms.id, &HoldRow::of(live, it));
+                }
+                Scanned::Booking(it) => self.rows.booking(Action::Insert, live, it),
+            }
+            self.send_from(CHUNK_BYTES)
+        })?;
+        let window = state.window().unwrap_or_default();
+        self.catalogue(&state, window)?;
+        for id in ids_of::<User>(&state, None) {
+            self.rows.user(&state, UserId(id))?;
+            self.send_from(CHUNK_BYTES)?;
+        }
+        self.rows.imports(&state, 0)?;
+        self.send_from(0)?;
+        Ok((window.0, self.rows.days))
+    }
+
+    fn catalogue(&mut self, state: &Reader, window: (Night, Night)) -> Result<(), ScanError> {
+        for hotel in (0..).map_while(|at| state.hotel(HotelIx(at))) {
+            self.rows.hotel(Action::Insert, &hotel);
+            self.send_from(CHUNK_BYTES)?;
+        }
+        for room in (0..).map_while(|at| state.room_type(RoomTypeIx(at))) {
+            self.rows.room_type(Action::Insert, state, &room);
+            self.rows.cells(state, &room, window);
+            self.send_from(CHUNK_BYTES)?;
+        }
+        for plan in (0..).map_while(|at| state.rate_plan(RatePlanIx(at))) {
+            self.rows.rate_plan(Action::Insert, state, &plan);
+            self.rows.rates(state, &plan, window);
+            self.send_from(CHUNK_BYTES)?;
+        }
+        Ok(())
+    }
+
+    /// Passes the rows on if they have at least this many bytes.
+    fn send_from(&mut self, bytes: usize) -> Result<(), ScanError> {
+        if self.rows.bytes() < bytes {
+            return Ok(());
+        }
+        let chunk = Rows { parts: std::mem::take(&mut self.rows.parts), ..Rows::default() };
+        self.full.blocking_send(chunk).map_err(|_| ScanError::Stopped)
+    }
+}

@@ -1,0 +1,140 @@
+//! What operators see of the mirror and ask of it, at any node.
+//!
+//! Nodes learn of each other through the database. Without it, the lag is counted from the position
+//! that was last confirmed to the feed.
+
+use holdfast_app::clock;
+use holdfast_replication::feed::Position;
+use serde::{Deserialize, Serialize};
+use tokio::time::sleep;
+
+use crate::database::Database;
+use crate::error::within;
+use crate::limits::{BATCH_PAUSE, LOOK_EVERY, QUERY_WAIT_MAX, RESYNC_WAIT_MAX, RUNNER_WAIT_MAX};
+use crate::position::Stored;
+use crate::{Error, Mirror, READER};
+
+/// The data of `holdfast admin mirror status`.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Status {
+    /// `following`, `resynchronising`, `waiting` (for a runner) or `failing`.
+    pub state: String,
+    /// The node that writes the mirror.
+    pub runner: Option<u64>,
+    pub schema: String,
+    /// Every change up to this position is written.
+    pub position: String,
+    /// Later changes in this node's feed.
+    pub lag_changes: u64,
+    /// The age of the oldest of them.
+    pub lag_seconds: f64,
+    /// Why this node cannot reach or write the mirror.
+    pub error: Option<String>,
+}
+
+impl Mirror {
+    pub async fn status(&self) -> Result<Status, Error> {
+        let read = within(QUERY_WAIT_MAX, async {
+            let database = Database::connect(self).await?;
+            Ok((self.own_position(&database).await?, database.runner().await?))
+        });
+        let (is_due, position, runner, error) = match read.await {
+            Ok((stored, runner)) => (
+                stored.as_ref().is_none_or(Stored::awaits_resync),
+                stored.map(|it| it.progress.position),
+                runner,
+                self.failure.borrow().clone(),
+            ),
+            Err(error) => (false, self.confirmed(), None, Some(error.to_string())),
+        };
+        let state = match (runner, &error) {
+            (Some(_), _) if is_due => "resynchronising",
+            (_, Some(_)) => "failing",
+            (Some(_), None) => "following",
+            (None, None) => "waiting",
+        };
+        let position = position.unwrap_or_default();
+        let (lag_changes, lag_seconds) = self.lag(position).await?;
+        let (schema, position) = (self.settings.schema.clone(), position.to_string());
+        Ok(Status {
+            state: state.into(),
+            runner,
+            schema,
+            position,
+            lag_changes,
+            lag_seconds,
+            error,
+        })
+    }
+
+    /// Asks the runner for a resynchronisation, and waits for it. It goes on if the caller leaves.
+    pub async fn resync(&self) -> Result<Status, Error> {
+        within(RESYNC_WAIT_MAX, async {
+            let database = Database::connect(self).await?;
+            if database.stored().await?.is_none() {
+                self.wait_until(&database, |_| true).await?;
+            }
+            let asked = database.ask_for_resync(&self.cluster_id).await?.resyncs_asked;
+            self.wait_until(&database, |it| it.progress.resyncs_done >= asked).await
+        })
+        .await?;
+        self.status().await
+    }
+
+    /// Gives up once there was no runner for [`RUNNER_WAIT_MAX`] in all.
+    pub(crate) async fn wait_until(
+        &self,
+        database: &Database,
+        is_reached: impl Fn(&Stored) -> bool,
+    ) -> Result<(), Error> {
+        let mut patience = RUNNER_WAIT_MAX;
+        while !self.own_position(database).await?.as_ref().is_some_and(&is_reached) {
+            let start = clock::instant();
+            sleep(BATCH_PAUSE).await;
+            if database.runner().await?.is_none() {
+                patience = patience.checked_sub(start.elapsed()).ok_or_else(|| {
+                    let failure = self.failure.borrow().clone();
+                    Error::Stalled(failure.unwrap_or_else(|| "no node takes over".to_owned()))
+                })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses the schema of another deployment.
+    pub(crate) async fn own_position(&self, database: &Database) -> Result<Option<Stored>, Error> {
+        match database.stored().await? {
+            Some(it) if it.cluster_id != self.cluster_id => Err(Error::Foreign(it.cluster_id)),
+            stored => Ok(stored),
+        }
+    }
+
+    pub(crate) fn confirmed(&self) -> Option<Position> {
+        let readers = self.node.change_feed().status().readers;
+        readers.iter().find(|reader| reader.name == READER).map(|reader| reader.confirmed)
+    }
+
+    pub(crate) async fn keep_measuring(&self) {
+        metrics::counter!("holdfast_mirror_changes_total").increment(0);
+        metrics::counter!("holdfast_mirror_failures_total").increment(0);
+        metrics::counter!("holdfast_mirror_resyncs_total").increment(0);
+        loop {
+            let running = *self.running.lock();
+            metrics::gauge!("holdfast_mirror_running").set(u8::from(running.is_some()));
+            metrics::gauge!("holdfast_mirror_failing")
+                .set(u8::from(self.failure.borrow().is_some()));
+            let position = running.or_else(|| self.confirmed()).unwrap_or_default();
+            if let Ok((changes, seconds)) = self.lag(position).await {
+                metrics::gauge!("holdfast_mirror_lag_changes").set(changes as f64);
+                metrics::gauge!("holdfast_mirror_lag_seconds").set(seconds);
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    async fn lag(&self, position: Position) -> Result<(u64, f64), Error> {
+        let (changes, first_ms) = self.node.change_feed().backlog(position).await?;
+        let age_ms = first_ms.map_or(0, |at| self.node.now_ms().0.saturating_sub(at));
+        Ok((changes, age_ms as f64 / 1e3))
+    }
+}

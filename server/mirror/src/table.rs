@@ -1,0 +1,138 @@
+//! What the mirror knows of a table, and the statements that merge staged rows into it.
+//!
+//! In all statements, `t` is the table and `s` its staging table.
+
+/// A table of the mirror.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Table {
+    pub name: &'static str,
+    /// Names and types.
+    pub columns: &'static [(&'static str, &'static str)],
+    /// This many of the first columns are the primary key.
+    pub key: usize,
+    /// This many of the first columns name the rows that are deleted together.
+    pub unit: usize,
+    /// Which rows of `t` the engine must have; the others are history.
+    pub current: &'static str,
+    /// How full the pages of a partition get, in per cent.
+    pub fillfactor: u8,
+}
+
+/// What to do with a row. A batch does it in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Action {
+    /// The row has only the columns of [`Table::unit`].
+    Delete,
+    /// The row is known to be new, so it needs no staging.
+    Insert,
+    Upsert,
+    /// Updates the columns that are not null.
+    Patch,
+}
+
+/// Declares a [`Table`], and a method of `Rows` that adds a row to it. `month` picks its partition.
+macro_rules! table {
+    (
+        $table:ident { $($field:ident: $setting:expr),* }
+        fn $add:ident($($argument:ident: $of:ty),*) $(, month = $month:expr)?;
+        $($column:ident: $type:ident = $value:expr,)+
+    ) => {
+        #[allow(clippy::needless_update, reason = "some tables set every field")]
+        pub static $table: $crate::table::Table = $crate::table::Table {
+            columns: &[$((stringify!($column), $crate::binary::$type::NAME)),+],
+            $($field: $setting,)*
+            ..$crate::table::Table::USUAL
+        };
+
+        impl $crate::rows::Rows {
+            pub fn $add(&mut self, action: $crate::table::Action, $($argument: $of),*) {
+                $(self.cover(&$table, $month);)?
+                let out = self.begin(&$table, action);
+                $($crate::binary::Fits::<$crate::binary::$type>::put(&$value, out);)+
+            }
+        }
+    };
+}
+pub(crate) use table;
+
+impl Table {
+    pub const USUAL: Self =
+        Self { name: "", columns: &[], key: 1, unit: 1, current: "true", fillfactor: 100 };
+
+    /// The number of columns in a row for this action.
+    pub fn width(&self, action: Action) -> usize {
+        if action == Action::Delete { self.unit } else { self.columns.len() }
+    }
+
+    /// The first columns with commas between them, each in place of `#` in a pattern.
+    pub fn first(&self, count: usize, pattern: &str) -> String {
+        list(&self.columns[..count], pattern)
+    }
+
+    /// The same for all columns.
+    pub fn all(&self, pattern: &str) -> String {
+        list(self.columns, pattern)
+    }
+
+    fn values(&self, pattern: &str) -> String {
+        list(&self.columns[self.key..], pattern)
+    }
+
+    /// The condition that `t` and `s` agree in the first columns.
+    pub fn matches(&self, count: usize) -> String {
+        format!("({}) = ({})", self.first(count, "t.#"), self.first(count, "s.#"))
+    }
+
+    /// Creates an empty temporary table with the declared types.
+    pub fn temporary(&self, prefix: &str) -> String {
+        let column = |&(name, of): &(&str, &str)| {
+            format!("{name} {of}{}", if of == "text" { " COLLATE \"C\"" } else { "" })
+        };
+        let columns: Vec<_> = self.columns.iter().map(column).collect();
+        format!("CREATE TEMPORARY TABLE {prefix}{} ({});", self.name, columns.join(", "))
+    }
+
+    /// Applies the staged rows, and empties the staging table.
+    pub fn merge(&self, action: Action) -> String {
+        let (name, all) = (self.name, self.all("#"));
+        let statement = match action {
+            Action::Delete => {
+                format!(
+                    "DELETE FROM {name} t USING stage_{name} s WHERE {}",
+                    self.matches(self.unit)
+                )
+            }
+            Action::Insert | Action::Upsert => format!(
+                "INSERT INTO {name} ({all}) TABLE stage_{name} ON CONFLICT ({}) DO UPDATE SET {}",
+                self.first(self.key, "#"),
+                self.values("# = excluded.#"),
+            ),
+            Action::Patch => format!(
+                "UPDATE {name} t SET {} FROM stage_{name} s WHERE {}",
+                self.values("# = coalesce(s.#, t.#)"),
+                self.matches(self.key),
+            ),
+        };
+        format!("{statement}; TRUNCATE stage_{name}")
+    }
+
+    /// Makes the current rows equal to the staged ones, and writes only those that differ.
+    pub fn replace(&self) -> String {
+        let Self { name, current, .. } = self;
+        let (all, same_key) = (self.all("#"), self.matches(self.key));
+        let (set, old, new) = (self.values("# = s.#"), self.values("t.#"), self.values("s.#"));
+        format!(
+            "DELETE FROM {name} t
+             WHERE ({current}) AND NOT EXISTS (SELECT FROM stage_{name} s WHERE {same_key});
+             UPDATE {name} t SET {set} FROM stage_{name} s
+             WHERE {same_key} AND ({old}) IS DISTINCT FROM ({new});
+             INSERT INTO {name} ({all}) SELECT * FROM stage_{name} s
+             WHERE NOT EXISTS (SELECT FROM {name} t WHERE {same_key});
+             TRUNCATE stage_{name}"
+        )
+    }
+}
+
+fn list(columns: &[(&str, &str)], pattern: &str) -> String {
+    columns.iter().map(|(name, _)| pattern.replace('#', name)).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,101 @@
+//! When the feed cannot help, a snapshot repairs the mirror while its readers go on.
+
+use holdfast_engine::command::Transact;
+use holdfast_engine::limits::TEXT_BYTES_MAX;
+use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::{Command, Verb};
+use holdfast_replication::feed::Position;
+
+use super::rig::{DISCONNECT, Rig};
+
+/// A digest of what readers see.
+const SEEN: &str = "SELECT md5(string_agg(row, '' ORDER BY row)) FROM (
+    SELECT t::text AS row FROM bookings t UNION ALL SELECT t::text FROM inventory t
+    UNION ALL SELECT t::text FROM holds t UNION ALL SELECT t::text FROM hotels t) rows";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn past_the_bound_of_the_feed_readers_see_the_old_tables_and_then_the_new() {
+    let mut rig = Rig::start(8).await;
+    rig.pause().await;
+    rig.sql(DISCONNECT);
+    let (old, position) = (rig.sql(SEEN), rig.sql("SELECT position FROM mirror_position"));
+    rig.traffic(1_000).await;
+    let notes = vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled"); 16];
+    let filler = Command::plain(Verb::Transact(Transact { notes, ..Transact::default() }.into()));
+    while rig.node.change_feed().status().oldest == Position::START {
+        rig.send(vec![filler.clone()]).await;
+    }
+    rig.stall();
+    rig.resume();
+    rig.is_stalled().await;
+    assert_eq!(rig.mirror.status().await.unwrap().state, "resynchronising");
+    rig.traffic(200).await;
+    assert_eq!(rig.sql(SEEN), old);
+    rig.open_gate();
+    rig.has_equal_state().await;
+    assert_ne!(rig.sql(SEEN), old);
+    assert_eq!(rig.resyncs().await, "empty feed_gone");
+    let gap = "SELECT details->>'before' FROM audit_log WHERE details->>'action' = 'feed_gone'";
+    assert_eq!(rig.sql(gap), position);
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_names_differing_rows_and_a_resync_repairs_them() {
+    let rig = Rig::start(9).await;
+    let cell = rig.sql(
+        "UPDATE inventory SET sold = sold + 1, closed = NOT closed WHERE (room_type_id, night) =
+         (SELECT room_type_id, night FROM inventory LIMIT 1) RETURNING room_type_id || ' ' || night",
+    );
+    let booking = rig.sql("SELECT min(id) FROM bookings");
+    rig.sql(&format!("UPDATE payments SET booking_id = 'bkg_x' WHERE booking_id = '{booking}'"));
+    let verified = rig.verified().await;
+    let named =
+        verified.differences.iter().map(|it| format!("{} {}: {}", it.table, it.key, it.problem));
+    let expected = [
+        format!("inventory {cell}: differs in sold, closed"),
+        format!("payments {booking}: missing"),
+        "payments bkg_x: not in the engine".to_owned(),
+    ];
+    assert_eq!((verified.ok, named.collect::<Vec<_>>()), (false, expected.into()));
+    rig.mirror.resync().await.unwrap();
+    rig.is_equal().await;
+    assert_eq!(rig.resyncs().await, "empty requested");
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn changes_that_the_engine_has_lost_leave_the_tables() {
+    let mut rig = Rig::start(10).await;
+    // The restored log is shorter than the lost one, and then longer.
+    for (steps, resyncs) in [(0, "empty diverged"), (800, "empty diverged diverged")] {
+        rig.restart_after("cp -a node saved").await;
+        rig.resume();
+        rig.traffic_at_once(300).await;
+        rig.has_equal_state().await;
+        rig.restart_after("rm -r node; mv saved node").await;
+        rig.traffic_at_once(steps).await;
+        rig.resume();
+        rig.sees(&format!(
+            "SELECT resyncs_done = {} FROM mirror_position",
+            resyncs.split(' ').count()
+        ))
+        .await;
+        rig.has_equal_state().await;
+        assert_eq!(rig.resyncs().await, resyncs);
+        assert_eq!(rig.sql("SELECT count(*) - count(DISTINCT (at, position)) FROM audit_log"), "0");
+    }
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_deployment_takes_the_schema_only_on_request() {
+    let mut rig = Rig::start(11).await;
+    rig.pause().await;
+    rig.resume_as("theirs");
+    rig.traffic(100).await;
+    rig.fails_with("another deployment (ours)").await;
+    rig.mirror.resync().await.unwrap();
+    rig.is_equal().await;
+    rig.stop().await;
+}

@@ -1,0 +1,81 @@
+//! The schema's comments, partitions, rights and types, and schemas of other builds.
+
+use holdfast_mirror::settings::{Error, File};
+
+use super::rig::{DISCONNECT, Rig};
+
+const COLUMNS: &str =
+    "SELECT relname, attname FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
+    WHERE relnamespace = 'holdfast'::regnamespace AND relkind IN ('r', 'p', 'v') AND attnum > 0";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn everything_has_a_comment_and_reports_read_all_but_what_is_sealed() {
+    let rig = Rig::start(12).await;
+    let columns = |condition: &str| rig.sql(&format!("{COLUMNS} AND ({condition}) ORDER BY 1"));
+    assert_eq!(columns("col_description(c.oid, attnum) || obj_description(c.oid) IS NULL"), "");
+    assert_eq!(columns("attname ~ '_minor$' AND atttypid::regtype::text !~ '^bigint'"), "");
+    let may =
+        |rights| format!("has_column_privilege('holdfast_report', c.oid, attnum, '{rights}')");
+    let hidden = format!("NOT {} AND NOT relispartition AND relname !~ '^refinery'", may("SELECT"));
+    assert_eq!(columns(&hidden), "bookings|guest_sealed\nusers|profile_sealed");
+    assert_eq!(columns(&format!("relispartition AND {}", may("SELECT"))), "");
+    assert_eq!(columns(&may("INSERT, UPDATE")), "");
+    assert_eq!(rig.sql("SET ROLE holdfast_report; SELECT count(id) > 0 FROM bookings"), "t");
+    // It is November 2026, and nights are on sale until December.
+    for ahead in ["bookings_2027_01", "audit_log_2027_01", "inventory_2027_02"] {
+        assert_eq!(rig.sql(&format!("SELECT count(*) FROM {ahead}")), "0");
+    }
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_row_is_sent_to_a_column_of_another_type() {
+    let mut rig = Rig::start(13).await;
+    // PostgreSQL would take the eight bytes for an instant without a zone, or for a `numeric`.
+    rig.sql("ALTER TABLE payments ALTER created_at TYPE timestamp");
+    let payments = rig.sql("SELECT count(*) FROM payments");
+    rig.traffic(1_000).await;
+    rig.fails_with("payments.created_at has type timestamp instead of timestamptz").await;
+    rig.sql("ALTER TABLE hotels ALTER version TYPE numeric");
+    rig.fails_with("hotels.version has type numeric instead of int8").await;
+    assert_eq!(rig.sql("SELECT count(*) FROM payments"), payments);
+    rig.sql("ALTER TABLE payments ALTER created_at TYPE timestamptz");
+    rig.sql("ALTER TABLE hotels ALTER version TYPE bigint");
+    rig.is_equal().await;
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
+    let mut rig = Rig::start(14).await;
+    rig.sql(
+        "INSERT INTO refinery_schema_history VALUES (99, 'later', '2030-01-01T00:00:00Z', '1')",
+    );
+    rig.sql(DISCONNECT);
+    let stored = rig.sql("TABLE mirror_position");
+    rig.traffic(200).await;
+    rig.fails_with("migration 99, which only a later build knows").await;
+    assert_eq!(rig.sql("TABLE mirror_position"), stored);
+    // As if a migration had just added this column.
+    rig.sql(
+        "UPDATE hotels SET zone = ''; UPDATE mirror_position SET schema_version = schema_version - 1;
+         DELETE FROM refinery_schema_history WHERE version = 99",
+    );
+    rig.is_equal().await;
+    rig.stop().await;
+}
+
+#[test]
+fn settings_are_checked_and_never_show_the_password() {
+    let check = |url: &str, schema: &str| {
+        File { url: Some(url.into()), schema: Some(schema.into()) }.check()
+    };
+    let url = "postgres://pim:papaya@db/holdfast?sslmode=verify-full";
+    assert!(!format!("{:?}", check(url, &"a".repeat(63)).unwrap()).contains("papaya"));
+    for schema in ["", "1a", "A", "a\"b", "pg_a", &"a".repeat(64)] {
+        assert_eq!(check(url, schema), Err(Error::Schema(schema.into())));
+    }
+    for url in ["", "mysql://pim:papaya@db", "postgres://db?papaya=1"] {
+        assert_eq!(check(url, "a"), Err(Error::Url));
+    }
+}

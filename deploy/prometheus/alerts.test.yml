@@ -210,6 +210,37 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_feed_reader_lag_entries{instance="good"}', values: '50x90'}
+      - {series: 'holdfast_feed_reader_lag_entries{instance="bad"}', values: '200000x90'}
+      - {series: 'holdfast_leads{instance="good"}', values: '1x90'}
+      - {series: 'holdfast_leads{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastFeedReaderBehind", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_mirror_failing{instance="good"}', values: '0x90'}
+      - {series: 'holdfast_mirror_failing{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastMirrorFailing", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_mirror_lag_seconds{instance="good"}', values: '3x90'}
+      - {series: 'holdfast_mirror_lag_seconds{instance="bad"}', values: '120x90'}
+      - {series: 'holdfast_leads{instance="good"}', values: '1x90'}
+      - {series: 'holdfast_leads{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastMirrorBehind", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_probe_success{instance="good"}', values: '1x78 0 0 1x9'}
       - {series: 'holdfast_probe_success{instance="bad"}', values: '1x70 0x20'}
     promql_expr_test:

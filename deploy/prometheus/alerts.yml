@@ -194,6 +194,33 @@ groups:
           guests: Guests are not affected.
           action: Start the other members, or remove dead ones.
 
+      - alert: HoldfastFeedReaderBehind
+        expr: holdfast_feed_reader_lag_entries > 100000 and on (instance) holdfast_leads == 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The reader {{ $labels.reader }} is far behind the change feed."
+          guests: Guests are not affected; the feed and snapshots grow.
+          action: Start it, or run `holdfast admin feed forget`.
+
+      - alert: HoldfastMirrorFailing
+        expr: holdfast_mirror_failing == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach or write the mirror."
+          guests: Guests are not affected; reports from Postgres may be out of date.
+          action: Run `holdfast admin mirror status` there for the reason.
+
+      - alert: HoldfastMirrorBehind
+        expr: holdfast_mirror_lag_seconds > 60 and on (instance) holdfast_leads == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The mirror is over a minute behind."
+          guests: Guests are not affected; reports from Postgres are out of date.
+          action: Run `holdfast admin mirror status`, and check the load and the locks in Postgres.
+
       - alert: HoldfastProbeFailing
         expr: holdfast_probe_success == 0
         for: 150s

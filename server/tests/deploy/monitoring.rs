@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
+use holdfast_testkit::postgres::Postgres;
 use holdfast_tools::client::{Client, Request};
 use http::HeaderName;
 use regex::Regex;
@@ -38,7 +39,8 @@ fn every_alert_is_explained_and_passes_its_test() {
 async fn every_expression_finds_its_series_and_labels_in_a_live_cluster() {
     let dir = tempfile::tempdir().unwrap();
     let backup = format!("[backup]\nto = \"file://{}/backup\"\n", dir.path().display());
-    let (nodes, hotel) = cluster(&backup).await;
+    let postgres = Postgres::start();
+    let (nodes, hotel) = cluster(&(backup + &postgres.section())).await;
     let (_probe, probe) = probe::running(&nodes.up[&1]).await;
     let prometheus = Prometheus::start(&nodes, probe, dir.path());
     let partner = nodes.client(1, "partner");

@@ -129,10 +129,10 @@ fn files_of_a_later_version_are_refused_and_left_unchanged() {
     let newest = dir.path().join(newest.max().unwrap());
     let whole = fs::read(&newest).unwrap();
     let mut later = whole.clone();
-    later[8] += 1;
+    later[8] = 200;
     fs::write(&newest, &later).unwrap();
     let said = refused(dir.path()).said;
-    let says = "format version 2 is not readable by this build, which reads up to 1";
+    let says = "format version 200 is not readable by this build, which reads up to ";
     assert!(said.contains(says) && said.contains(newest.to_str().unwrap()), "{said}");
     fs::write(&newest, whole).unwrap();
 

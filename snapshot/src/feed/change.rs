@@ -260,6 +260,10 @@ impl<'a> Raw<'a> {
         if version != VERSION {
             return Err(ChangeError::Version(version));
         }
+        // A part that this build does not know would be read as the record.
+        if flags >= KEY << 1 {
+            return Err(ChangeError::Malformed);
+        }
         let has = |flag| flags & flag != 0;
         let role = Role::take(&mut from)?;
         let position = Position::take(&mut from)?;
@@ -374,7 +378,7 @@ mod tests {
         let mut bytes = Vec::new();
         let all = [whole, by_nobody, nothing];
         all.iter().for_each(|change| change.write(&mut bytes));
-        assert_eq!(bytes.len(), 3 * (4 + 4 + 12 + 8 + 2) + 16 * 5 + 5 + 16);
+        assert_eq!(bytes.len(), 3 * (4 + 4 + 12 + 8 + 2) + 16 * 5 + 5 + 16 + 16);
         let read: Result<Vec<_>, _> = frames(&bytes).map(|raw| raw?.change()).collect();
         assert_eq!(read.as_deref(), Ok(&all[..]));
     }
@@ -396,6 +400,7 @@ mod tests {
         };
         assert_eq!(with(4, 2), Some(ChangeError::Version(2)));
         assert_eq!(with(5, 255), Some(ChangeError::Kind(255)));
+        assert_eq!(with(6, bytes[6] | KEY << 1), Some(ChangeError::Malformed));
         assert_eq!(with(7, 4), Some(ChangeError::Malformed));
     }
 

@@ -71,6 +71,15 @@ pub fn plans(survey: &Survey, at: At) -> anyhow::Result<Vec<Plan>> {
     let Some(newest) = spans.iter().max_by_key(|span| span.to) else {
         bail!("{}", survey.can_be_restored());
     };
+    // A segment beyond it shows that the backup once went further.
+    let goes_on = survey.segments.last().is_some_and(|(first, _)| *first > newest.to);
+    if at == At::Latest && goes_on {
+        bail!(
+            "{at} cannot be restored: {}. To accept the loss of all that follows, use `--at {}`",
+            why_not(survey, at),
+            newest.to
+        );
+    }
     let reaches = |snapshot: &Manifest| -> Option<u64> {
         let chain = survey.chains.with(snapshot.index.saturating_add(1));
         let last = chain.map_or(snapshot.index, |chain| chain.last);

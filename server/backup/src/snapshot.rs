@@ -3,7 +3,7 @@
 //! **Invariant**: a segment is uploaded once, before the first manifest that needs it. It never
 //! expires, because every later snapshot lists it too.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
@@ -14,17 +14,20 @@ use tokio::task::{block_in_place, spawn_blocking};
 
 use crate::archiver::Source;
 
-/// Uploads those of the segments that the backup lacks.
+/// Uploads those of the segments that the backup lacks, or has with another size.
 pub(crate) async fn upload_segments(
     source: &Source,
     segments: &[ArchiveSegment],
 ) -> anyhow::Result<()> {
     let listed = source.place.list(ARCHIVE, None).await?;
-    let there: HashSet<String> = listed.into_iter().map(|listed| listed.name).collect();
+    let there: HashMap<_, _> = listed.into_iter().map(|it| (it.name, it.bytes)).collect();
     for &segment in segments {
         let (name, node) = (archive_name(&segment), source.node.clone());
-        if !there.contains(&name) {
+        if there.get(&name) != Some(&segment.bytes) {
             let file = spawn_blocking(move || node.snapshots().segment(&segment)).await??;
+            if there.contains_key(&name) {
+                source.place.remove(&name).await?;
+            }
             source.place.put_once(&name, file).await?;
         }
     }

@@ -37,6 +37,10 @@ pub async fn verify(
 ) -> anyhow::Result<Verified> {
     let survey = Survey::read(place).await?;
     let mut wrong = survey.wrong.clone();
+    // The survey names gaps between segments only.
+    if survey.segments.is_empty() && survey.spans().len() > 1 {
+        wrong.push(format!("the log is missing; {}", survey.can_be_restored()));
+    }
     let snapshots_at = survey.snapshots.iter().map(|snapshot| snapshot.index).collect();
     let mut state =
         Replaying { group: GroupId(survey.group), snapshots_at, ..Replaying::default() };

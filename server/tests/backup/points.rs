@@ -76,6 +76,8 @@ async fn a_point_that_cannot_be_restored_is_refused_with_the_range_that_can() {
     let missing = format!("entries {} to {} are missing", ends[1] + 1, ends[2]);
     assert!(hole.contains(&missing), "{missing}: {hole}");
     assert!(hole.contains(&format!("to {} (", ends[1])), "says what there is: {hole}");
+    let latest = making.refused(At::Latest).await;
+    assert!(latest.contains(&missing) && latest.contains(&format!("--at {}", ends[1])), "{latest}");
     assert_eq!(making.restored(At::Index(ends[1])).await.unwrap().0.index, ends[1]);
 
     // A damaged segment: everything before it can be restored.

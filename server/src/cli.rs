@@ -6,6 +6,7 @@
 mod admin;
 mod config;
 mod demo;
+mod health;
 pub mod manual;
 mod output;
 mod progress;
@@ -22,7 +23,7 @@ use std::time::Duration;
 
 use clap::{FromArgMatches, Parser, Subcommand};
 use holdfast_replication::OnProgress;
-use holdfast_tools::{ari, health, probe, replay};
+use holdfast_tools::{ari, probe, replay};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::config::{Config, Flags, environment};

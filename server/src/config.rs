@@ -3,7 +3,7 @@
 //! A new key needs a field here or in its section, and its lines in `config/reference.toml`. Values
 //! are checked before anything is opened, and the result never changes while the process runs.
 
-mod cluster;
+pub mod cluster;
 pub mod environment;
 mod layers;
 mod media;
@@ -365,16 +365,25 @@ impl Config {
         if self.audit_max_mib < AUDIT_BYTES_MIN / MIB {
             return Err(Error::AuditMax { found: self.audit_max_mib });
         }
-        if self.http == self.ops && self.http.port() != 0 {
+        let (http, ops) = (self.http.ip(), self.ops.ip());
+        let overlap = http == ops || http.is_unspecified() || ops.is_unspecified();
+        if overlap && self.http.port() == self.ops.port() && self.http.port() != 0 {
             return Err(Error::SameAddress { address: self.http });
         }
-        if let Err(error) = tracing_subscriber::EnvFilter::try_new(&self.log_filter) {
-            return Err(Error::Filter {
-                filter: self.log_filter.clone(),
-                message: error.to_string(),
-            });
-        }
-        Ok(())
+        check_filter(&self.log_filter)
+            .map_err(|message| Error::Filter { filter: self.log_filter.clone(), message })
+    }
+}
+
+/// `tracing` takes a misspelt level for the name of a module, and then logs nothing at all.
+fn check_filter(filter: &str) -> Result<(), String> {
+    tracing_subscriber::EnvFilter::try_new(filter).map_err(|error| error.to_string())?;
+    let is_level = |word: &str| word.parse::<tracing::level_filters::LevelFilter>().is_ok();
+    match filter.split(',').find(|part| !part.contains('=') && !is_level(part.trim())) {
+        Some(part) => Err(format!(
+            "`{part}` is not a level such as `info`; for a module, write `{part}=debug`"
+        )),
+        None => Ok(()),
     }
 }
 

@@ -46,17 +46,22 @@ impl Touching {
     }
 }
 
+/// The size of a reserve, if this machine has room for it.
+pub fn bytes_of(mib: u64) -> Result<usize, Error> {
+    let total = total_mib();
+    if u128::from(mib) * 100 > u128::from(total) * u128::from(MEMORY_RESERVE_PERCENT_MAX) {
+        return Err(Error::TooMuch { wanted: mib, total });
+    }
+    usize::try_from(mib * MIB).map_err(|_| Error::TooMuch { wanted: mib, total })
+}
+
 /// Reserves `mib` MiB for the allocator and starts to touch them; 0 does nothing. Call it once per
 /// process. Nobody has to wait: the first use of an untouched page is only slower.
 pub fn reserve(mib: u64) -> Result<Touching, Error> {
     if mib == 0 {
         return Ok(Touching(Vec::new()));
     }
-    let total = total_mib();
-    if u128::from(mib) * 100 > u128::from(total) * u128::from(MEMORY_RESERVE_PERCENT_MAX) {
-        return Err(Error::TooMuch { wanted: mib, total });
-    }
-    let bytes = usize::try_from(mib * MIB).map_err(|_| Error::TooMuch { wanted: mib, total })?;
+    let bytes = bytes_of(mib)?;
     let start = map(bytes)?;
     // Pinned: pages are never returned one by one, because the host would have to provide them
     // again.

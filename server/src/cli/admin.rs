@@ -20,6 +20,7 @@ mod watch;
 use std::path::PathBuf;
 
 use self::node::client;
+use crate::cli::output;
 use crate::config::environment;
 
 #[derive(Debug, clap::Args)]
@@ -81,13 +82,17 @@ enum Call {
 
 /// `false` if the command ran and its answer is no.
 pub async fn run(args: Args) -> anyhow::Result<bool> {
-    let Args { data_dir, json, call } = args;
-    let data_dir = environment::data_dir(data_dir)?;
+    let json = args.json;
+    output::with_verdict(json, answer(args).await)
+}
+
+async fn answer(Args { data_dir: given, json, call }: Args) -> anyhow::Result<bool> {
+    let data_dir = environment::data_dir(given.clone())?;
     match call {
         Call::Verify(args) => return verify::verify(&data_dir, args, json).await,
         Call::Snapshot(args) => snapshot::run(&data_dir, args, json).await?,
         Call::Backup(args) => return backup::run(&data_dir, args, json).await,
-        Call::Restore(args) => backup::restore(&data_dir, args, json).await?,
+        Call::Restore(args) => backup::restore(given, args, json).await?,
         Call::Inspect(args) => return inspect::run(&client(&data_dir)?, args, json).await,
         Call::Mirror(call) => return mirror::run(&data_dir, call, json).await,
         Call::Digest => verify::digest(&data_dir, json).await?,

@@ -1,11 +1,15 @@
 //! `holdfast config`: shows the configuration that a node would use, and the documented defaults.
 
+use std::fs::File;
 use std::path::PathBuf;
 
+use anyhow::Context;
 use serde_json::json;
 
 use super::output::{self, say};
 use crate::config::{Flags, Layers, Setting, environment, reference};
+use crate::data_dir::restored::deployment_key;
+use crate::memory;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Call {
@@ -25,10 +29,7 @@ pub enum Call {
 
 pub fn run(call: Call) -> anyhow::Result<()> {
     let Call::Check { file, flags, json } = call else { return say(reference::TEXT.trim_end()) };
-    let layers = Layers::of_file(environment::file(file).as_deref())?;
-    let layers = layers.with_environment()?.with_flags(&flags)?;
-    layers.check()?;
-    let settings = layers.effective();
+    let settings = output::with_verdict(json, check(file, &flags))?;
     if json {
         return output::json(&json!({"ok": true, "settings": settings}));
     }
@@ -36,4 +37,20 @@ pub fn run(call: Call) -> anyhow::Result<()> {
         say(format!("{:<48} # {source}", format!("{key} = {value}")))?;
     }
     say("# The configuration is valid.")
+}
+
+/// Also checks what a start needs of this machine.
+fn check(file: Option<PathBuf>, flags: &Flags) -> anyhow::Result<Vec<Setting>> {
+    let layers = Layers::of_file(environment::file(file).as_deref())?;
+    let layers = layers.with_environment()?.with_flags(flags)?;
+    let config = layers.check()?;
+    memory::bytes_of(config.memory_reserve_mib)?;
+    if let Some(cluster) = config.cluster {
+        cluster.keys.as_deref().map(deployment_key).transpose().context("cluster.keys")?;
+        for file in cluster.tls.into_iter().flat_map(|it| [it.authority, it.certificate, it.key]) {
+            File::open(&file)
+                .with_context(|| format!("cluster.tls: cannot read {}", file.display()))?;
+        }
+    }
+    Ok(layers.effective())
 }

@@ -27,6 +27,14 @@ pub fn json(value: &impl Serialize) -> anyhow::Result<()> {
     say(serde_json::to_string_pretty(value)?)
 }
 
+/// With `--json`, a command that fails says so on standard output too, in one line.
+pub fn with_verdict<T>(as_json: bool, result: anyhow::Result<T>) -> anyhow::Result<T> {
+    if let Some(error) = result.as_ref().err().filter(|_| as_json) {
+        say(serde_json::json!({"ok": false, "wrong": [super::one_line(error)]}))?;
+    }
+    result
+}
+
 /// Prints an answer as JSON, or else as `text` words it.
 pub fn show<T: Serialize>(
     answer: &T,

@@ -108,6 +108,12 @@ impl File {
     }
 }
 
+/// Whether it is a host and a port.
+pub fn is_address(text: &str) -> bool {
+    let (host, port) = text.rsplit_once(':').unwrap_or_default();
+    !host.is_empty() && port.parse().is_ok_and(|port: u16| port > 0)
+}
+
 fn voters(named: BTreeMap<String, String>) -> Result<BTreeMap<u64, String>, Error> {
     if named.is_empty() || named.len() > VOTERS_MAX {
         return Err(Error::Voters { found: named.len() });
@@ -116,8 +122,7 @@ fn voters(named: BTreeMap<String, String>) -> Result<BTreeMap<u64, String>, Erro
     for (id, address) in named {
         let node = id.parse().ok().filter(|node| *node > 0);
         let node = node.ok_or(Error::Node { found: id })?;
-        let (host, port) = address.rsplit_once(':').unwrap_or_default();
-        if host.is_empty() || !port.parse().is_ok_and(|port: u16| port > 0) {
+        if !is_address(&address) {
             return Err(Error::Address { node, address });
         }
         if let Some((one, _)) = voters.iter().find(|(_, other)| **other == address) {

@@ -11,12 +11,14 @@ use super::layers::{Layers, Source};
 use super::reference::{self, variable};
 use super::{DATA_DIR_DEFAULT, Error};
 
+/// Names the configuration file.
+const FILE: &str = "HOLDFAST_CONFIG";
 /// Edits within which an unknown variable counts as a misspelt key.
 const TYPO_EDITS: usize = 2;
 
 /// The configuration file: that of the command line, or `HOLDFAST_CONFIG`.
 pub fn file(given: Option<PathBuf>) -> Option<PathBuf> {
-    given.or_else(|| path("HOLDFAST_CONFIG"))
+    given.or_else(|| path(FILE))
 }
 
 /// The data directory for a command beside the node: that of the command line, or the one that
@@ -57,10 +59,17 @@ impl Layers {
 /// The nearest key, if an unknown variable seems to be meant as one.
 fn meant(name: &str, text: &str) -> Option<String> {
     // Kubernetes sets these for a service with a name such as `holdfast-ops`.
-    if name.contains("_SERVICE_") || name.contains("_PORT_") || text.starts_with("tcp://") {
+    let is_of_service = name.contains("_SERVICE_") || name.contains("_PORT_");
+    if name == FILE || is_of_service || text.starts_with("tcp://") {
         return None;
     }
-    let nearest = reference::nearest(name, reference::KEYS.iter().map(|key| variable(&key.name)));
+    let known = || reference::spellings().map(|(key, _)| variable(&key)).chain([FILE.to_owned()]);
+    // Such as HOLDFAST_DRAIN_MS. A single word could be another program's.
+    let own = name.strip_prefix("HOLDFAST").filter(|own| own.matches('_').count() > 1);
+    if let Some(with_section) = own.and_then(|own| known().find(|known| known.ends_with(own))) {
+        return Some(with_section);
+    }
+    let nearest = reference::nearest(name, known());
     let is_in_section = reference::sections().any(|it| name.starts_with(&(variable(it) + "_")));
     (is_in_section || strsim::damerau_levenshtein(name, &nearest) <= TYPO_EDITS).then_some(nearest)
 }

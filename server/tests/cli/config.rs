@@ -11,14 +11,17 @@ use serde_json::{Value, json};
 
 use crate::{HOLDFAST, Node, holdfast, text};
 
-/// A directory with `node.toml` and the certificate that the reference names.
+/// A directory with `node.toml` and the keys and certificates that the reference names.
 struct Setup(tempfile::TempDir);
 
 impl Setup {
     fn new() -> Self {
         let setup = Self(tempfile::tempdir().unwrap());
         let made = rcgen::generate_simple_self_signed(["a.example".to_owned()]).unwrap();
-        std::fs::create_dir(setup.0.path().join("certs")).unwrap();
+        let dir = setup.0.path().to_str().unwrap();
+        assert!(
+            holdfast(&["admin", "cluster", "new", "--dir", dir, "--nodes", "a:1"]).status.success()
+        );
         setup.write("certs/api.pem", &made.cert.pem());
         setup.write("certs/api.key", &made.signing_key.serialize_pem());
         setup
@@ -140,11 +143,17 @@ fn the_node_and_the_commands_beside_it_follow_the_environment() {
     let _node = Node::run(Command::new(HOLDFAST).envs(variables).arg("serve"), "serving");
     let status = Command::new(HOLDFAST).envs(variables).args(["admin", "status"]).output().unwrap();
     assert!(text(&status.stdout).contains("45 nights"), "{status:?}");
+    let health = Command::new(HOLDFAST).envs(variables).arg("health").output().unwrap();
+    assert_eq!(text(&health.stdout), "serving\n", "{health:?}");
+    let failed = holdfast(&["admin", "backup", "verify", "--from", "/nowhere", "--json"]);
+    assert_eq!(serde_json::from_slice::<Value>(&failed.stdout).unwrap()["ok"], false);
 }
 
 #[test]
 fn a_refusal_says_where_the_mistake_is_and_what_was_meant() {
     let setup = Setup::new();
+    let cluster =
+        format!("[cluster]\nid = {:?}\nnode = 1\nvoters = {{ 1 = \"a:1\" }}\n", "1".repeat(32));
     for (file, expected) in [
         ("\nhorizon = 1", "node.toml:2:1: `horizon` is unknown; did you mean `horizon_nights`?"),
         ("[limits]\nper_adress = 1", "mean `limits.per_address`"),
@@ -155,6 +164,14 @@ fn a_refusal_says_where_the_mistake_is_and_what_was_meant() {
         ("quota = [true]", "must be a section"),
         ("[log]\nformat = \"xml\"", "must be one of `auto`, `human`, `json`"),
         ("[backup]", "`backup.to` is missing"),
+        ("log.filter = \"inof\"", "`inof` is not a level"),
+        ("memory_reserve_mib = 999999999", "999999999"),
+        ("http = \"0.0.0.0:81\"\nops = \"127.0.0.1:81\"", ":81"),
+        (&format!("{cluster}keys = \"nowhere\""), "cluster.keys: cannot read"),
+        (
+            &format!("{cluster}tls = {{ authority = \"a\", certificate = \"b\", key = \"c\" }}"),
+            "cluster.tls: cannot read",
+        ),
         ("http = \"here\"", "`http.address` must be an IP address and a port"),
         ("\n[feed", "node.toml:2:6"),
         ("backup.to = \"s3://me:pass@b\"", "`backup.to` must not contain a password"),
@@ -165,6 +182,9 @@ fn a_refusal_says_where_the_mistake_is_and_what_was_meant() {
     for (variables, expected) in [
         ("HOLDFAST_FEED_MAX=1", "mean HOLDFAST_FEED_MAX_MIB?"),
         ("HOLDFAST_DATADIR=x", "mean HOLDFAST_DATA_DIR?"),
+        ("HOLDFAST_MIROR_URL_FILE=x", "mean HOLDFAST_MIRROR_URL_FILE?"),
+        ("HOLDFAST_CONFG=x", "mean HOLDFAST_CONFIG?"),
+        ("HOLDFAST_DRAIN_MS=1", "mean HOLDFAST_HTTP_DRAIN_MS?"),
         ("HOLDFAST_FEED_MAX_MIB=much", "HOLDFAST_FEED_MAX_MIB: `feed.max_mib` must be a whole"),
         ("HOLDFAST_FEED_MAX_MIB=1", "HOLDFAST_FEED_MAX_MIB: feed.max_mib is 1;"),
         ("HOLDFAST_CLUSTER_VOTERS=1=a:1,1=b:1", "`cluster.voters` must be"),

@@ -5,17 +5,11 @@ use anyhow::ensure;
 use crate::client::{Client, Limits, Request};
 use crate::limits::HEALTH_WAIT_MAX;
 
-#[derive(Debug, clap::Args)]
-pub struct Args {
-    /// URL of the node's operations listener
-    #[arg(long, default_value = "http://127.0.0.1:9090")]
-    url: String,
-}
-
-/// Prints the node's phase if it is ready; otherwise the error says why it is not.
-pub async fn run(args: Args) -> anyhow::Result<()> {
+/// Prints the node's phase if it is ready; otherwise the error says why it is not. `url` is that
+/// of its operations listener.
+pub async fn run(url: &str) -> anyhow::Result<()> {
     let limits = Limits { request: HEALTH_WAIT_MAX, ..Limits::default() };
-    let reply = Client::new(&args.url, limits)?.send(&Request::get("/readyz")).await?;
+    let reply = Client::new(url, limits)?.send(&Request::get("/readyz")).await?;
     let says = String::from_utf8_lossy(&reply.body);
     ensure!(reply.status != 503, "the node is not ready: {}", says.trim());
     ensure!(

@@ -18,7 +18,7 @@ use holdfast_tools::client::Request;
 use super::{node, time};
 use crate::cli::output;
 use crate::cli::progress::Progress;
-use crate::config::{Config, Flags};
+use crate::config::{Config, Flags, environment};
 use crate::restore::{self, Asked, Made, NewNode, keys_of};
 use crate::serve::StopSignal;
 
@@ -75,7 +75,7 @@ pub async fn run(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<bool
     ensure!(args.call.is_none() || args.to.is_none(), "--to is for writing a backup: leave it out");
     match args.call {
         None => write(data_dir, args.to, json).await.map(|()| true),
-        Some(Call::List(source)) => check::list(&source, json).await.map(|()| true),
+        Some(Call::List(source)) => check::list(&source, json).await,
         Some(Call::Verify(args)) => check::verify(&args, json).await,
     }
 }
@@ -106,18 +106,28 @@ async fn write(data_dir: &Path, mut to: Option<String>, json: bool) -> anyhow::R
     })
 }
 
-pub async fn restore(data_dir: &Path, args: RestoreArgs, json: bool) -> anyhow::Result<()> {
+/// `data_dir` is that of the command line.
+pub async fn restore(
+    data_dir: Option<PathBuf>,
+    args: RestoreArgs,
+    json: bool,
+) -> anyhow::Result<()> {
+    ensure!(
+        data_dir.is_none() || args.config.len() < 2,
+        "--data-dir names one node: set data_dir in each --config file"
+    );
+    let flags = Flags { data_dir, ..Flags::default() };
     let mut nodes = Vec::new();
     // The environment describes one node, not several.
     let load = if args.config.len() == 1 { Config::of_process } else { Config::load };
     for file in &args.config {
-        let config = load(Some(file), &Flags::default())?;
+        let config = load(Some(file), &flags)?;
         let names_cluster = config.cluster.is_some() || args.config.len() == 1;
         ensure!(names_cluster, "{} has no [cluster] section", file.display());
         nodes.push(NewNode { data_dir: config.data_dir, cluster: config.cluster });
     }
     if nodes.is_empty() {
-        nodes.push(NewNode { data_dir: data_dir.to_owned(), cluster: None });
+        nodes.push(NewNode { data_dir: environment::data_dir(flags.data_dir)?, cluster: None });
     }
     let keys = keys_of(args.keys.as_deref(), &nodes)?;
     let asked = Asked { from: args.source.open()?, at: args.at, nodes, keys };

@@ -18,6 +18,7 @@ use holdfast_replication::node_name;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
 use crate::cli::output;
+use crate::config::cluster::is_address;
 
 /// Ports of the first node; the following nodes use the next ones.
 const HTTP_FIRST: u64 = 8_080;
@@ -34,6 +35,7 @@ pub enum CertsCall {
         dir: PathBuf,
         /// Ids of the nodes
         #[arg(long, value_name = "ID,…", value_delimiter = ',', required = true)]
+        #[arg(value_parser = clap::value_parser!(u64).range(1..))]
         nodes: Vec<u64>,
     },
 }
@@ -47,6 +49,7 @@ pub enum Call {
         dir: PathBuf,
         /// Address for traffic between nodes, once for each node; their ids are 1, 2, …
         #[arg(long, value_name = "HOST:PORT,…", value_delimiter = ',', required = true)]
+        #[arg(value_parser = address)]
         nodes: Vec<String>,
         /// Do nothing if the directory has the configuration of these nodes already
         #[arg(long)]
@@ -61,9 +64,13 @@ pub enum Call {
         #[arg(long, value_name = "ID", value_parser = clap::value_parser!(u64).range(1..=NODE_MAX))]
         node: u64,
         /// The new node's address for traffic between nodes
-        #[arg(long, value_name = "HOST:PORT")]
+        #[arg(long, value_name = "HOST:PORT", value_parser = address)]
         address: String,
     },
+}
+
+fn address(text: &str) -> Result<String, &'static str> {
+    is_address(text).then(|| text.to_owned()).ok_or("must be like 10.0.0.1:7400")
 }
 
 /// The files that a command has created.

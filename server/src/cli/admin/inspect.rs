@@ -4,6 +4,7 @@
 mod history;
 
 use holdfast_contract::inspect::{Inspection, RefusalView, RequestView, Unanswered};
+use holdfast_contract::problem::codes;
 use holdfast_engine::Night;
 use holdfast_telemetry::ids;
 use holdfast_telemetry::limits::{INSPECT_ITEMS_DEFAULT, INSPECT_ITEMS_MAX};
@@ -24,7 +25,7 @@ pub struct Args {
     #[arg(long, value_name = "DATE", requires = "id")]
     night: Option<Night>,
     /// Only refusals with this error code, such as inventory.insufficient
-    #[arg(long)]
+    #[arg(long, value_parser = code)]
     code: Option<String>,
     /// From this time on: 2027-04-13T14:00:00+07:00, or an age such as 15m, 2h, 3d
     #[arg(long, value_name = "TIME", value_parser = time::parse)]
@@ -38,8 +39,15 @@ pub struct Args {
     limit: u16,
 }
 
+fn code(text: &str) -> Result<String, &'static str> {
+    let known = codes::problem(text).or_else(|| codes::find(codes::FIELDS, text));
+    known.map(|_| text.to_owned()).ok_or("no such error code; docs/errors.md lists them")
+}
+
 /// `false` if a node did not answer.
 pub async fn run(client: &Client, args: Args, json: bool) -> anyhow::Result<bool> {
+    let is_reversed = args.since.zip(args.until).is_some_and(|(since, until)| until < since);
+    anyhow::ensure!(!is_reversed, "--until must not be before --since");
     let history = history::read(client, &args).await?;
     let found = refusals(client, &args).await?;
     if let Some((history, id)) = history.as_ref().zip(args.id) {

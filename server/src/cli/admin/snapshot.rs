@@ -12,8 +12,8 @@ use holdfast_tools::client::Request;
 use serde_json::json;
 
 use super::node;
+use crate::cli::output;
 use crate::cli::progress::Progress;
-use crate::cli::{one_line, output};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -48,11 +48,6 @@ fn verify(file: &Path, json: bool) -> anyhow::Result<()> {
     let progress = Progress::start("loading the snapshot", None);
     let read = verify_snapshot_file(file).with_context(|| format!("cannot use {}", file.display()));
     drop(progress);
-    if let Err(error) = &read
-        && json
-    {
-        output::json(&json!({"ok": false, "wrong": [one_line(error)]}))?;
-    }
     let SnapshotInFile { head, bytes, blocks, records, archived, digest } = read?;
     let mut report = json!({
         "cluster": format!("{:032x}", head.cluster), "group": head.group, "index": head.index,

@@ -49,6 +49,11 @@ pub async fn verify(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<b
         }
         None => ask(&super::client(data_dir)?, args).await?,
     };
+    let last = report.last_index.unwrap_or(0);
+    anyhow::ensure!(
+        args.from <= last,
+        "nothing was checked: the log ends at entry {last}, before --from"
+    );
     let mut answer = serde_json::to_value(&report)?;
     answer["ok"] = (report.found == 0).into();
     output::show(&answer, json, |_| text(&report))?;

@@ -30,9 +30,10 @@ pub struct Args {
     scratch: Option<PathBuf>,
 }
 
-pub(super) async fn list(source: &Source, json: bool) -> anyhow::Result<()> {
+/// `false` if the headers show damage or a gap.
+pub(super) async fn list(source: &Source, json: bool) -> anyhow::Result<bool> {
     let survey = Survey::read(&source.open()?).await?;
-    output::show(&summary(&survey), json, |_| text(&survey))
+    output::show(&summary(&survey), json, |_| text(&survey)).map(|()| survey.wrong.is_empty())
 }
 
 /// `false` if something is damaged, or the trial restore failed.
@@ -52,7 +53,6 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
     let digest = json!(last.map(|(_, digest)| parts(&digest)));
     if json {
         let mut report = summary(&survey);
-        report["ok"] = is_good.into();
         report["snapshots_loaded"] = snapshots.into();
         report["entries_replayed"] = entries.into();
         report["restored"] = json!(proof);
@@ -61,7 +61,8 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
     }
     say(format!("{}\n{}", text(&survey), output::fields(&digest)))?;
     if let Some(Proof { index, hotels, keys_checked }) = proof {
-        let keys = if keys_checked { "the keys fit" } else { "use --keys to check the keys too" };
+        let keys =
+            if keys_checked { "deployment.key fits" } else { "use --keys to check the keys too" };
         say(format!("restored up to entry {index}, and started with {hotels} hotels; {keys}"))?;
     }
     let verdict = if is_good { "no damage found" } else { "do not rely on this backup" };
@@ -90,6 +91,7 @@ fn summary(survey: &Survey) -> Value {
         json!({"from_index": span.from, "from": from, "to_index": span.to, "to": to})
     });
     json!({
+        "ok": survey.wrong.is_empty(),
         "cluster": format!("{:032x}", survey.cluster),
         "group": survey.group,
         "snapshots": survey.snapshots.len(),

@@ -14,7 +14,7 @@ from collections import Counter
 from datetime import date, timedelta
 
 WEEK = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
-ROOMS = ["allotment", "overbook"]
+ROOMS = ["allotment", "overbook", "out_of_order"]
 FLAGS = ["closed", "closed_to_arrival", "closed_to_departure"]
 STAYS = ["min_stay_arrival", "max_stay_arrival", "min_stay_through", "max_stay_through"]
 DAYS = ["min_advance", "max_advance", "release_days"]

@@ -284,6 +284,7 @@ impl Requests {
             client_reference: None,
             block: None,
             promo: None,
+            sale: None,
         }
     }
 

@@ -1,5 +1,6 @@
 //! ARI lines: availability, rates and inventory, as partners write them for a range of nights.
 
+mod form;
 pub(crate) mod hotel;
 pub(crate) mod supersede;
 pub(crate) mod write;
@@ -25,13 +26,16 @@ pub enum OnConflict {
 
 /// What a line writes; `None` keeps a field as it is. A stay limit of 0, and `Some(None)` for the
 /// other rules, cancels the plan's default on these nights; `clear` lets the default apply again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Change {
+    /// Rooms that the hotel gives, including those that are out of order.
     pub allotment: Option<u16>,
     pub allotment_delta: Option<i16>,
     /// Rooms left to sell, instead of an allotment.
     pub available: Option<Available>,
     pub overbook: Option<u8>,
+    /// Rooms that cannot be let; the cell gets the allotment without them.
+    pub out_of_order: Option<u16>,
     /// Minor units for one night; needs a rate plan.
     pub price: Option<Amount>,
     pub min_stay_arrival: Option<u8>,
@@ -60,6 +64,7 @@ impl Change {
             || self.allotment_delta.is_some()
             || self.available.is_some()
             || self.overbook.is_some()
+            || self.out_of_order.is_some()
             || (self.closed.is_some() && !has_plan)
     }
 

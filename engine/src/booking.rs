@@ -125,6 +125,17 @@ impl Booking {
         Stay { check_in, check_out: until }
     }
 
+    /// When it was checked out, cancelled or marked as a no-show.
+    #[must_use]
+    pub const fn ended_ms(&self) -> Option<LogTimeMs> {
+        match self.status {
+            Status::Confirmed | Status::CheckedIn => None,
+            Status::CheckedOut(Departure { at_ms, .. })
+            | Status::Cancelled(Settlement { at_ms, .. })
+            | Status::NoShow(Settlement { at_ms, .. }) => Some(at_ms),
+        }
+    }
+
     /// What remains to be paid or refunded while the booking is active.
     #[must_use]
     pub fn balance(&self) -> Balance {

@@ -159,6 +159,30 @@ impl<'a> Fields<'a> {
     }
 }
 
+/// An option, and one that was added later, behind one tag: bit 0 for the first and bit 1 for the
+/// second. Without the second, the bytes are those of the first alone.
+#[derive(Debug)]
+pub struct Widened<A, B>(pub Option<A>, pub Option<B>);
+
+impl<A: Encode, B: Encode> Encode for Widened<A, B> {
+    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
+        (u8::from(self.0.is_some()) | u8::from(self.1.is_some()) << 1).encode(encoder)?;
+        self.0.iter().try_for_each(|first| first.encode(encoder))?;
+        self.1.iter().try_for_each(|second| second.encode(encoder))
+    }
+}
+
+impl<C, A: Decode<C>, B: Decode<C>> Decode<C> for Widened<A, B> {
+    fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
+        let tag = u8::decode(decoder)?;
+        if tag > 3 {
+            return Err(DecodeError::Other("a field unknown to this build"));
+        }
+        let first = (tag & 1 != 0).then(|| A::decode(decoder)).transpose()?;
+        Ok(Self(first, (tag & 2 != 0).then(|| B::decode(decoder)).transpose()?))
+    }
+}
+
 /// Encodes a type as another one. `$from` returns `None` for what this build does not know.
 macro_rules! encoded_as {
     ($type:ty, $form:ty, $to:expr, $from:expr) => {

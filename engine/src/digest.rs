@@ -121,7 +121,8 @@ impl Writer {
                 self.digest_of_retiring(),
             )]),
             cells: Self::words(shared.room_types.len(), |row| shared.cells.row(row))
-                .wrapping_add(Sum::of(self.closures.iter())),
+                .wrapping_add(Sum::of(self.closures.iter()))
+                .wrapping_add(self.digest_out_of_order()),
             rates: Self::words(shared.rate_plans.len(), |row| shared.rates.row(row))
                 .wrapping_add(self.digest_overlays()),
             catalogue: self.digest_catalogue(),
@@ -163,6 +164,15 @@ impl Writer {
                 }
             }
         }
+        sum.total
+    }
+
+    /// Without retired nights, which only reports read.
+    fn digest_out_of_order(&self) -> u128 {
+        let (mut sum, (first, _)) = (Sum::default(), self.shared.window().unwrap_or_default());
+        self.shared.out_of_order.for_each(|room_type, all| {
+            all.since(first).nights().iter().for_each(|night| sum.add(&(*room_type, *night)));
+        });
         sum.total
     }
 

@@ -78,7 +78,13 @@ impl DryRun {
         let (first, end) = self.after.window()?;
         let nights = self.before.cells(ix, first, end).into_iter();
         let nights = nights.zip(self.after.cells(ix, first, end));
-        let runs = nights.filter_map(|((night, old), (_, new))| run(night, [old, new])).collect();
+        let [was, now] = [&self.before, &self.after].map(|side| side.out_of_order(ix));
+        let mut runs = Vec::new();
+        for ((night, old), (_, new)) in nights {
+            runs.extend(run(night, [old, new]));
+            let given = [was.given(night, old), now.given(night, new)];
+            runs.extend(run(night, given.map(|given| given.out_of_order)));
+        }
         Some(Difference { room_type: self.after.room_type(ix)?.id, rate_plan: None, runs })
     }
 
@@ -174,6 +180,7 @@ impl Positions {
         let rate_plans = self.plans(&kind.rate_plans);
         to.room_types.push(RoomType { ix, hotel: HOTEL, rate_plans, ..kind }.into());
         to.mark_promised(ix, from.promised_at(old));
+        to.set_out_of_order(ix, from.out_of_order(old));
         let (first, end) = to.window()?;
         fill(&to.cells, ix.0, from.cells(old, first, end).iter().map(|it| (it.0, it.1.0)))
     }

@@ -5,11 +5,13 @@ mod form;
 mod lines;
 mod links;
 mod record;
+mod sale;
 
 pub use basis::Basis;
 pub use lines::Lines;
 pub use links::Links;
 pub(crate) use record::Record;
+pub use sale::Sale;
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -72,6 +74,14 @@ impl Line {
     pub fn nightly_total(&self) -> Vec<Amount> {
         let rooms = i64::from(self.quantity);
         self.quote.nightly_total().into_iter().map(|night| night.saturating_mul(rooms)).collect()
+    }
+
+    /// The room revenue of each night, for all rooms of the line: after the discount, without
+    /// service charge and taxes.
+    #[must_use]
+    pub fn nightly_room(&self) -> Vec<Amount> {
+        let rooms = i64::from(self.quantity);
+        self.quote.nightly_room().into_iter().map(|night| night.saturating_mul(rooms)).collect()
     }
 
     /// The deadlines of the policy's tiers: as promised or, if the line has none, by the rules of

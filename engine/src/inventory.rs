@@ -1,7 +1,9 @@
 //! Inventory: the counters of each room type and night, and the calendars that store them.
 
 mod cell;
+mod out_of_order;
 mod rows;
 
 pub use cell::Cell;
+pub use out_of_order::{Given, OutOfOrder};
 pub use rows::{Page, Row, Rows, Span};

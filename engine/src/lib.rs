@@ -46,6 +46,7 @@ pub mod quote;
 pub mod rates;
 pub mod refusal;
 pub mod registry;
+pub mod report;
 pub mod rules;
 pub mod search;
 pub mod state;

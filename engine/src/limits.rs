@@ -148,6 +148,8 @@ pub const FEED_READERS_MAX: usize = 64;
 pub const FEED_READER_BYTES_MAX: usize = 64;
 /// Bytes of a client reference.
 pub const REFERENCE_BYTES_MAX: usize = 128;
+/// Bytes in the name of a sales channel.
+pub const CHANNEL_BYTES_MAX: usize = 32;
 /// Bytes of the sealed personal data of one booking.
 pub const SEALED_BYTES_MAX: usize = 16 * 1_024;
 /// Bytes of a wrapped guest key.
@@ -243,6 +245,8 @@ pub const QUOTA_ROOMS: u32 = 20;
 pub const QUOTA_ROOM_NIGHTS: u32 = 300;
 /// Default delay between check-out and archiving, in days.
 pub const ARCHIVE_DAYS_DEFAULT: u16 = 30;
+/// Changes of a booking that the pace report knows. Later ones count from the last of these.
+pub const BOOKING_REVISIONS_MAX: usize = 16;
 /// When a booking leaves memory: entries of archived bookings that are dropped from the beginning
 /// of its principal's list.
 pub const GAPS_DROPPED_MAX: usize = 64;

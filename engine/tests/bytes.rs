@@ -191,6 +191,7 @@ fn lines() -> Vec<Line> {
             allotment_delta: Some(-2),
             available: Some(Available { rooms: 6, as_of: 7 }),
             overbook: Some(3),
+            out_of_order: None,
             price: Some(Amount(150_000)),
             min_stay_arrival: Some(1),
             max_stay_arrival: Some(2),
@@ -257,6 +258,7 @@ fn hold() -> Hold {
         client_reference: Some("my-1".to_owned()),
         block: Some(BlockId(6)),
         promo: Some(Box::new(PromoRequest { code: promo_code(), quoted: Some((PromoId(8), 9)) })),
+        sale: None,
     }
 }
 

@@ -25,6 +25,8 @@ fn values(reader: &Reader, hotel: HotelIx) -> Vec<(u128, Night, String)> {
         for (night, cell) in reader.cells(ix, first, end) {
             // New rooms are offered to the waitlist at once.
             all.push((kind.id.0, night, format!("{:?}", cell.with_held(0))));
+            let rooms = reader.out_of_order(ix).given(night, cell).out_of_order;
+            all.push((kind.id.0, night, format!("{rooms} out of order")));
         }
         for &ix in &kind.rate_plans {
             let id = reader.rate_plan(ix).unwrap().id.0;
@@ -44,6 +46,7 @@ fn predicted(dry: &DryRun) -> Vec<(u128, Night, [String; 2])> {
         all.extend(difference.runs.into_iter().map(|run| {
             let sides = match run.replaced {
                 Replaced::Cell(cells) => cells.map(|it| format!("{:?}", it.with_held(0))),
+                Replaced::OutOfOrder(rooms) => rooms.map(|it| format!("{it} out of order")),
                 Replaced::Rate(words) => words.map(|it| format!("{it:?}")),
                 Replaced::Rules(rules) => rules.map(|it| format!("{it:?}")),
                 Replaced::Unlisted => unreachable!("a dry run lists every night"),

@@ -20,6 +20,7 @@ mod outcomes;
 mod owners;
 mod promotions;
 mod records;
+mod reports;
 mod rules;
 mod search;
 mod stress;

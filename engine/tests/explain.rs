@@ -78,6 +78,7 @@ fn wish_for(party: &Party, product: Product, stay: Stay, rooms: u16) -> Hold {
         client_reference: None,
         block: None,
         promo: None,
+        sale: None,
     }
 }
 

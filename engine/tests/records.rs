@@ -65,6 +65,7 @@ fn booking_before() -> Booking {
             client_reference: Some("my-1".to_owned()),
             block: Some(BlockId(7)),
             waitlist: Some(WaitId(8)),
+            sale: None,
             promo: Some(Box::new(Taken {
                 promo: PromoId(9),
                 code: PromoCode::new("SAVE").unwrap(),

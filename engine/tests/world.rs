@@ -265,6 +265,7 @@ impl World {
             client_reference: None,
             block: None,
             promo: None,
+            sale: None,
         }
     }
 

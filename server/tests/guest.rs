@@ -58,6 +58,8 @@ mod people;
 mod promos;
 #[path = "guest/quotas.rs"]
 mod quotas;
+#[path = "guest/reports.rs"]
+mod reports;
 #[path = "guest/search.rs"]
 mod search;
 #[path = "guest/teams.rs"]

@@ -10,6 +10,7 @@ mod mirror {
     mod failures;
     mod following;
     mod operating;
+    mod reports;
     mod resync;
     mod rig;
     mod schema;

@@ -168,6 +168,7 @@ fn terms() -> Terms {
         block: None,
         waitlist: Some(WaitId(2)),
         promo: Some(Taken { promo: PromoId(7), off: Amount(100) }),
+        sale: None,
     }
 }
 

@@ -165,6 +165,7 @@ impl Change {
             (ALLOTMENT, allotted),
             (1 << 1, self.overbook.is_some()),
             (1 << 2, self.closed.is_some() && !has_plan),
+            (1 << 3, self.out_of_order.is_some()),
         ];
         let clears = |rule: Rules| self.clear.contains(rule);
         let of_word = [

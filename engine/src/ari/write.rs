@@ -5,16 +5,18 @@
 //! night (an allotment delta, a conflict with promises) is computed night by night. **Invariant**:
 //! a refused line has stored nothing.
 
+mod cells;
+
 use std::sync::atomic::Ordering;
 
-use super::{Change, Line, LineRefusal, OnConflict, Rules, Target};
+use self::cells::Cells;
+use super::{Change, Line, LineRefusal, Rules, Target};
 use crate::catalogue::RatePlan;
 use crate::catalogue::stay_rules::is_below;
 use crate::civil::Night;
 use crate::event::{Event, Run, Runs};
-use crate::ids::{RatePlanIx, RoomTypeIx};
-use crate::inventory::{Cell, Row};
-use crate::limits::{OVERBOOK_MAX, ROOMS_PER_CELL_MAX};
+use crate::ids::RatePlanIx;
+use crate::inventory::Row;
 use crate::rates::{Dated, DatedRules, RateWord, derived};
 use crate::state::{Reader, Shared};
 use crate::sync::AtomicU64;
@@ -81,16 +83,11 @@ fn walk<'a>(
     Ok(())
 }
 
-/// The calendar of the line's room type.
-fn cells_of<'a>(shared: &'a Shared, line: &Line) -> Option<Row<'a, AtomicU64>> {
-    line.room_type().and_then(|room_type| shared.cells.row(room_type.0))
-}
-
 /// Prefetches everything that a line may touch. It lies in many cache lines, which load faster in
 /// parallel.
 fn prefetch_for(shared: &Shared, line: &Line) {
     if line.change.touches_cells(line.rate_plan.is_some())
-        && let Some(row) = cells_of(shared, line)
+        && let Some(row) = line.room_type().and_then(|room_type| shared.cells.row(room_type.0))
     {
         row.prefetch(line.from, line.span());
     }
@@ -108,17 +105,7 @@ pub(crate) fn check(
     let mut changes = Changes::default();
     prefetch_for(shared, line);
     if line.change.touches_cells(line.rate_plan.is_some()) {
-        let row = cells_of(shared, line).ok_or(LineRefusal::UnknownRoomType)?;
-        let writing = Cells::of(line);
-        match writing.patch {
-            Some(patch) => changes.cells = patch.changes(row, line),
-            None => walk(row, line, |_, slot| {
-                // Relaxed: only the writer stores.
-                let before = Cell(slot.load(Ordering::Relaxed));
-                changes.cells |= writing.change(before)? != before;
-                Ok(())
-            })?,
-        }
+        changes.cells = Cells::of(shared, line).ok_or(LineRefusal::UnknownRoomType)?.check()?;
     }
     if let Some(rate_plan) = rate_plan {
         changes.words = check_words(shared, line, rate_plan)?;
@@ -160,12 +147,9 @@ impl Changes {
     pub(crate) fn store(self, shared: &Shared, line: &Line, events: &mut Vec<Event>) -> Vec<Run> {
         let mut runs = Vec::new();
         if self.cells
-            && let Target::RoomType(room_type) = line.target
-            && let Some(row) = shared.cells.row(room_type.0)
+            && let Some(cells) = Cells::of(shared, line)
         {
-            shared.cells.keep(room_type.0, line.from, line.span());
-            store_cells(row, (line, room_type), events, Runs::new(&mut runs));
-            shared.forget_rooms(room_type, line.from, line.span());
+            cells.store(shared, events, &mut runs);
         }
         let Some(rate_plan) = line.rate_plan else { return runs };
         if !self.words && self.overlay.is_empty() {
@@ -203,108 +187,6 @@ impl Changes {
             let word = RateWord(slot.load(Ordering::Relaxed)).with_overlaid(!rules.is_empty());
             slot.store(word.0, Ordering::Release);
         }
-    }
-}
-
-fn store_cells(
-    row: Row<'_, AtomicU64>,
-    (line, room_type): (&Line, RoomTypeIx),
-    events: &mut Vec<Event>,
-    mut runs: Runs<'_, Cell>,
-) {
-    let writing = Cells::of(line);
-    // Without promises, which differ from night to night.
-    let settings = Cell(u64::MAX).with_blocked(0).with_held(0).with_sold(0);
-    let written = writing.patch.map_or(settings.0, |patch| !patch.keep);
-    let stored = walk(row, line, |night, slot| {
-        // Relaxed: only the writer stores.
-        let before = Cell(slot.load(Ordering::Relaxed));
-        let after = writing.change(before)?;
-        // Release: pairs with the readers' Acquire.
-        slot.store(after.0, Ordering::Release);
-        runs.note(night, Cell(before.0 & written), Cell(after.0 & written));
-        // Most nights have no promises, and so no deficit.
-        if after.is_promised() && after.deficit() > before.deficit() {
-            let deficit = after.deficit();
-            events.push(Event::InventoryOversubscribed { room_type, night, deficit });
-        }
-        Ok(())
-    });
-    runs.finish();
-    debug_assert!(stored.is_ok(), "the nights were checked before");
-}
-
-/// What a line does to a cell.
-struct Cells<'a> {
-    change: &'a Change,
-    on_conflict: OnConflict,
-    closed: Option<bool>,
-    /// The whole change as one patch, if no night can be refused or needs its own value.
-    patch: Option<Patch>,
-}
-
-impl<'a> Cells<'a> {
-    fn of(line: &'a Line) -> Self {
-        let change = &line.change;
-        let closed = change.closed.filter(|_| line.rate_plan.is_none());
-        let rooms = change.allotment.map(u32::from);
-        let overbook = change.overbook.map(u32::from);
-        let widest = rooms.unwrap_or(ROOMS_PER_CELL_MAX) + overbook.unwrap_or(OVERBOOK_MAX);
-        let cannot_pass = widest <= ROOMS_PER_CELL_MAX || (rooms.is_none() && overbook.is_none());
-        let is_plain = change.allotment_delta.is_none()
-            && change.available.is_none()
-            && line.on_conflict == OnConflict::Accept
-            && cannot_pass;
-        let patch = is_plain.then(|| {
-            Patch::of(|word| {
-                let mut cell = Cell(word);
-                cell = rooms.map_or(cell, |rooms| cell.with_allotment(rooms));
-                cell = overbook.map_or(cell, |rooms| cell.with_overbook(rooms));
-                closed.map_or(cell, |closed| cell.with_closed(closed)).0
-            })
-        });
-        Self { change, on_conflict: line.on_conflict, closed, patch }
-    }
-
-    #[inline]
-    fn change(&self, before: Cell) -> Result<Cell, LineRefusal> {
-        match self.patch {
-            Some(patch) => Ok(Cell(patch.apply(before.0))),
-            None => self.change_for_itself(before),
-        }
-    }
-
-    fn change_for_itself(&self, before: Cell) -> Result<Cell, LineRefusal> {
-        let change = self.change;
-        let mut overbook = change.overbook.map_or(before.overbook(), u32::from);
-        let set = match change.available {
-            // `allotment + overbook = rooms left to sell + promised`.
-            Some(left) => (u32::from(left.rooms) + before.promised())
-                .checked_sub(overbook)
-                .ok_or(LineRefusal::BelowZero)?,
-            None => change.allotment.map_or(before.allotment(), u32::from),
-        };
-        let delta = i64::from(change.allotment_delta.unwrap_or(0));
-        let mut allotment =
-            u32::try_from(i64::from(set) + delta).map_err(|_| LineRefusal::BelowZero)?;
-        // A conflict: the new limit is below both what is promised and the old limit.
-        let least = before.promised().min(before.limit());
-        if allotment + overbook < least {
-            match self.on_conflict {
-                OnConflict::Accept => {}
-                OnConflict::Reject => return Err(LineRefusal::BelowPromised),
-                OnConflict::Clamp => {
-                    // Keep as much of the old allotment as is needed; overbooking covers the rest.
-                    allotment = allotment.max((least - overbook).min(before.allotment()));
-                    overbook = overbook.max(least - allotment.min(least));
-                }
-            }
-        }
-        if overbook > OVERBOOK_MAX || allotment + overbook > ROOMS_PER_CELL_MAX {
-            return Err(LineRefusal::TooLarge);
-        }
-        let after = before.with_allotment(allotment).with_overbook(overbook);
-        Ok(self.closed.map_or(after, |closed| after.with_closed(closed)))
     }
 }
 

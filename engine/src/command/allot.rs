@@ -74,9 +74,8 @@ impl Line {
         {
             return Err(LineRefusal::Contradiction);
         }
-        if let Some(rooms) = change.allotment.or(change.available.map(|left| left.rooms))
-            && u32::from(rooms) > ROOMS_PER_CELL_MAX
-        {
+        let rooms = change.allotment.or(change.available.map(|left| left.rooms));
+        if rooms.max(change.out_of_order).is_some_and(|it| u32::from(it) > ROOMS_PER_CELL_MAX) {
             return Err(LineRefusal::TooLarge);
         }
         change.check_values()

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use crate::admission::Demand;
 use crate::catalogue::Hotel;
-use crate::codec::{Decode, Encode};
+use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
+use crate::codec::{Decode, Encode, Widened};
 use crate::command::{Due, Principal, Steps, Stop};
 use crate::event::Event;
-use crate::hold::{self, Line, Lines, Links, Status, Terms};
+use crate::hold::{self, Line, Lines, Links, Sale, Status, Terms};
 use crate::ids::{BlockId, HoldId, HotelIx, RatePlanIx, RoomTypeIx, WaitId};
 use crate::limits::{
     CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_MAX, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
@@ -23,7 +24,7 @@ use crate::state::{Shared, Writer};
 use crate::stay::{self, Stay};
 
 /// A guest's request, priced at the door.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Hold {
     /// Generated at the door.
     pub id: HoldId,
@@ -42,7 +43,40 @@ pub struct Hold {
     pub block: Option<BlockId>,
     /// The promotion whose code the guest entered.
     pub promo: Option<Box<promo::PromoRequest>>,
+    /// Never a guest's. A complimentary stay has no promotion.
+    pub sale: Option<Box<Sale>>,
 }
+
+impl Encode for Hold {
+    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
+        let Self { id, hotel, principal, stay, lines, ttl_s, expected_total, .. } = self;
+        let Self { client_reference, block, promo, sale, .. } = self;
+        (id, hotel, principal, stay, lines, ttl_s, expected_total).encode(encoder)?;
+        (client_reference, block, Widened(promo.as_ref(), sale.as_ref())).encode(encoder)
+    }
+}
+
+impl<C> Decode<C> for Hold {
+    fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
+        let (id, hotel, principal, stay, lines, ttl_s, expected_total) = Decode::decode(decoder)?;
+        let (client_reference, block, Widened(promo, sale)) = Decode::decode(decoder)?;
+        Ok(Self {
+            id,
+            hotel,
+            principal,
+            stay,
+            lines,
+            ttl_s,
+            expected_total,
+            client_reference,
+            block,
+            promo,
+            sale,
+        })
+    }
+}
+
+impl_borrow_decode!(Hold);
 
 /// A number of rooms of one type, on one rate plan.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -132,6 +166,7 @@ impl Hold {
             client_reference: terms.client_reference().map(str::to_owned),
             block: terms.block(),
             promo: terms.promo().map(|taken| promo::PromoRequest::of(&taken.code)),
+            sale: terms.sale().cloned().map(Box::new),
         }
     }
 
@@ -150,6 +185,11 @@ impl Hold {
             && (HOLD_TTL_S_MIN..=ttl_s_max).contains(&self.ttl_s)
             && self.client_reference.as_ref().is_none_or(|text| text.len() <= REFERENCE_BYTES_MAX)
             && self.promo.as_ref().is_none_or(|asked| asked.is_valid())
+            && self.sale.as_ref().is_none_or(|sale| {
+                !self.principal.is_guest()
+                    && sale.channel.as_deref().is_none_or(Sale::is_channel)
+                    && !(sale.complimentary && self.promo.is_some())
+            })
             && self.lines.iter().all(|line| {
                 (1..=LINE_QUANTITY_MAX).contains(&line.quantity)
                     && line.adults >= 1
@@ -165,7 +205,7 @@ impl Hold {
         waitlist: Option<WaitId>,
     ) -> hold::Hold {
         let Priced { lines, currency, total, promo } = priced;
-        let client_reference = self.client_reference.clone();
+        let (client_reference, sale) = (self.client_reference.clone(), self.sale.clone());
         let terms = Arc::new(Terms {
             id: self.id,
             hotel: self.hotel,
@@ -176,7 +216,7 @@ impl Hold {
             total,
             currency,
             tax_version: writer.shared.tax_version(),
-            links: Links { client_reference, block: self.block, waitlist, promo }.boxed(),
+            links: Links { client_reference, block: self.block, waitlist, promo, sale }.boxed(),
             created_ms: writer.now_ms,
             basis: writer.basis_of(self.hotel),
         });
@@ -260,9 +300,11 @@ impl Hold {
     ) -> Result<(Lines, Amount), Refusal> {
         let mut total = Amount::ZERO;
         let mut lines = Lines::default();
-        let discount = promo.map(|promo| promo.draft.discount);
+        let is_free = self.sale.as_ref().is_some_and(|sale| sale.complimentary);
+        let discount =
+            promo.map(|promo| promo.draft.discount).or(is_free.then_some(Sale::DISCOUNT));
         let quoted = self.promo.as_deref().and_then(|asked| asked.quoted);
-        let is_quoted = quoted == promo.map(|promo| (promo.id, promo.version));
+        let is_quoted = !is_free && quoted == promo.map(|promo| (promo.id, promo.version));
         for line in &self.lines {
             let asked = stay::RoomRequest::of(self.stay, line);
             let quoted = asked.quoted.filter(|_| is_quoted);

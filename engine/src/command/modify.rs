@@ -83,6 +83,7 @@ impl Steps for Modify {
         if let Some(guest) = &self.guest {
             writer.keep_guest_key(guest.guest, self.guest_key.as_ref());
         }
+        writer.shared.history.revise(&booking, &changed);
         writer.change_terms(&booking, &changed);
         writer.events.push(Event::Before(Before::Booking(booking)));
         writer.events.push(Event::BookingChanged(Arc::clone(&changed)));

@@ -20,6 +20,8 @@ pub struct Run {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Replaced {
     Cell([Cell; 2]),
+    /// Rooms out of order.
+    OutOfOrder([u32; 2]),
     Rate([RateWord; 2]),
     Rules(Box<[DatedRules; 2]>),
     /// Further runs, beyond the bound.
@@ -29,6 +31,12 @@ pub enum Replaced {
 impl From<[Cell; 2]> for Replaced {
     fn from(cells: [Cell; 2]) -> Self {
         Self::Cell(cells)
+    }
+}
+
+impl From<[u32; 2]> for Replaced {
+    fn from(rooms: [u32; 2]) -> Self {
+        Self::OutOfOrder(rooms)
     }
 }
 

@@ -3,16 +3,17 @@
 //! Terms with a basis, deadlines or runs are in the later form: the tag of their promotion has its
 //! second bit set, which was unused before, and the new fields follow the earlier ones: `basis`,
 //! then for each line its `deadlines` and its quote's `runs`. Other terms are read and written as
-//! ever.
+//! ever. The third bit says that a sale follows the promotion.
 
 use super::{Line, Links, Terms};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
 use crate::codec::{Decode, Encode};
 use crate::few::Few;
 
-/// Bits of the tag: a promotion follows; the new fields follow at the end.
+/// Bits of the tag: a promotion follows; the new fields follow at the end; a sale follows.
 const PROMO: u8 = 1;
 const LATER: u8 = 2;
+const SALE: u8 = 4;
 
 impl Encode for Line {
     fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
@@ -59,12 +60,17 @@ impl Encode for Terms {
         let Self { tax_version, links: _, created_ms, basis, .. } = self;
         (id, hotel, principal, check_in, check_out, &**lines, total, currency).encode(encoder)?;
         (tax_version, self.client_reference(), self.block(), self.waitlist()).encode(encoder)?;
-        let promo = self.promo();
+        let (promo, sale) = (self.promo(), self.sale());
         let is_later = self.is_later_form();
-        let tag = u8::from(promo.is_some()) * PROMO + u8::from(is_later) * LATER;
+        let tag = u8::from(promo.is_some()) * PROMO
+            + u8::from(is_later) * LATER
+            + u8::from(sale.is_some()) * SALE;
         tag.encode(encoder)?;
         if let Some(promo) = promo {
             promo.encode(encoder)?;
+        }
+        if let Some(sale) = sale {
+            sale.encode(encoder)?;
         }
         created_ms.encode(encoder)?;
         if is_later {
@@ -83,10 +89,11 @@ impl<C> Decode<C> for Terms {
             Decode::decode(decoder)?;
         let (tax_version, client_reference, block, waitlist) = Decode::decode(decoder)?;
         let tag = u8::decode(decoder)?;
-        if tag & !(PROMO | LATER) != 0 {
+        if tag & !(PROMO | LATER | SALE) != 0 {
             return Err(DecodeError::Other("terms in a form unknown to this build"));
         }
         let promo = if tag & PROMO == 0 { None } else { Some(Decode::decode(decoder)?) };
+        let sale = if tag & SALE == 0 { None } else { Some(Decode::decode(decoder)?) };
         let created_ms = Decode::decode(decoder)?;
         let mut terms = Self {
             id,
@@ -98,7 +105,7 @@ impl<C> Decode<C> for Terms {
             total,
             currency,
             tax_version,
-            links: Links { client_reference, block, waitlist, promo }.boxed(),
+            links: Links { client_reference, block, waitlist, promo, sale }.boxed(),
             created_ms,
             basis: None,
         };

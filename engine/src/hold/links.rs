@@ -1,9 +1,9 @@
 //! What a hold refers to besides its rooms: a client's name for it, a block, a waitlist entry, a
-//! promotion.
+//! promotion, the way it was sold.
 //!
-//! Most holds have none of them, so their terms have one empty pointer for all four.
+//! Most holds have none of them, so their terms have one empty pointer for all.
 
-use super::Terms;
+use super::{Sale, Terms};
 use crate::ids::{BlockId, WaitId};
 use crate::promo::Taken;
 
@@ -14,6 +14,7 @@ pub struct Links {
     pub block: Option<BlockId>,
     pub waitlist: Option<WaitId>,
     pub promo: Option<Box<Taken>>,
+    pub sale: Option<Box<Sale>>,
 }
 
 impl Links {
@@ -21,10 +22,7 @@ impl Links {
     #[must_use]
     #[inline]
     pub fn boxed(self) -> Option<Box<Self>> {
-        match self {
-            Self { client_reference: None, block: None, waitlist: None, promo: None } => None,
-            links => Some(Box::new(links)),
-        }
+        (self != Self::default()).then(|| Box::new(self))
     }
 }
 
@@ -51,6 +49,25 @@ impl Terms {
     #[must_use]
     pub fn promo(&self) -> Option<&Taken> {
         self.links.as_ref()?.promo.as_deref()
+    }
+
+    /// What a partner or an admin said about it.
+    #[must_use]
+    pub fn sale(&self) -> Option<&Sale> {
+        self.links.as_ref()?.sale.as_deref()
+    }
+
+    /// The way it was sold, such as `direct`.
+    #[must_use]
+    pub fn channel(&self) -> &str {
+        let named = self.sale().and_then(|sale| sale.channel.as_deref());
+        named.unwrap_or(Sale::usual_channel(self.principal.is_guest()))
+    }
+
+    /// Whether it is free of charge.
+    #[must_use]
+    pub fn is_complimentary(&self) -> bool {
+        self.sale().is_some_and(|sale| sale.complimentary)
     }
 
     pub(crate) fn set_promo(&mut self, promo: Option<Box<Taken>>) {

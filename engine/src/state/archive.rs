@@ -46,6 +46,7 @@ impl Writer {
         self.archived.add(&archive::record(&booking));
         // Insert first: readers look in the table, then in `leaving`, and must find it.
         self.shared.leaving.insert(booking.id, Arc::clone(&booking));
+        self.shared.history.forget(&booking);
         self.shared.bookings.remove(&booking.id);
         self.bookings_count -= 1;
         self.owners.remove(booking.principal.owner(), Kept::Bookings);

@@ -55,6 +55,7 @@ pub struct Capture {
     quote_versions: Vec<u64>,
     promised_at: Vec<u64>,
     closures: Closures,
+    archived_until: Night,
     keys_by_age: Kept<(LogTimeMs, Key)>,
     references_until: BTreeMap<Night, Kept<Name>>,
     expiry: expiry::Kept,
@@ -150,6 +151,7 @@ impl Writer {
             usage: Arc::clone(usage),
             references: Arc::clone(references),
             closures: closures.clone(),
+            archived_until: shared.history.archived_until(),
             keys_by_age: keys.keep(),
             references_until: references_until
                 .iter_mut()
@@ -229,7 +231,8 @@ impl Capture {
         self.write_calendar(Part::Cells, cells, &mut out)?;
         self.write_calendar(Part::Rates, rates, &mut out)?;
         self.write_stays(&mut out)?;
-        self.write_books(&mut out)
+        self.write_books(&mut out)?;
+        self.write_for_reports(&mut out)
     }
 
     fn write_catalogue<E>(
@@ -303,5 +306,17 @@ impl Capture {
         shared.promos.captured(n, |_, promo| out.put(Part::Promos, promo))?;
         self.feed_readers.iter().try_for_each(|reader| out.put(Part::FeedReaders, &reader))?;
         shared.registry.records.captured(n, |key, record| out.put(Part::Registry, &(key, record)))
+    }
+
+    fn write_for_reports<E>(
+        &self,
+        out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
+    ) -> Result<(), E> {
+        let (n, shared) = (self.number, &self.shared);
+        shared.out_of_order.captured(n, |of, it| out.put(Part::OutOfOrder, &(of, it)))?;
+        shared.history.nights.captured(n, |of, it| out.put(Part::PastNights, &(of, it)))?;
+        shared.history.revisions.captured(n, |of, it| out.put(Part::Revisions, &(of, it)))?;
+        let until = Some(self.archived_until).filter(|night| *night != Night::default());
+        until.iter().try_for_each(|night| out.put(Part::ArchivedUntil, night))
     }
 }

@@ -102,7 +102,10 @@ impl Writer {
         }
         let nights = pass.to.0.saturating_sub(pass.from.0);
         match pass.row.checked_sub(self.shared.room_types.len()) {
-            None => self.shared.cells.keep(pass.row, pass.from, nights),
+            None => {
+                self.shared.cells.keep(pass.row, pass.from, nights);
+                self.shared.remember(RoomTypeIx(pass.row), pass.from, nights);
+            }
             Some(plan) => self.shared.rates.keep(plan, pass.from, nights),
         }
         if let Some(row) = self.calendar_row(pass.row) {

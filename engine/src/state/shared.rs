@@ -9,6 +9,7 @@ use dashmap::DashMap;
 
 use super::arrivals::Arrivals;
 use super::bounds::Bounds;
+use super::history::History;
 use super::keys::Keys;
 use super::listing::{Booker, Listing};
 use super::promos::Codes;
@@ -25,7 +26,7 @@ use crate::hold::{Hold, Record};
 use crate::ids::{
     BlockId, BookingId, HoldId, HotelIx, PartnerId, PromoId, RatePlanIx, RoomTypeIx, WaitId,
 };
-use crate::inventory::Rows;
+use crate::inventory::{OutOfOrder, Rows};
 use crate::limits::{HOTELS_MAX, RATE_PLANS_MAX, ROOM_TYPES_MAX};
 use crate::promo::Promo;
 use crate::quote::Taxes;
@@ -58,6 +59,8 @@ pub struct Shared {
     pub(crate) cells: Rows<AtomicU64>,
     pub(crate) rates: Rows<AtomicU64>,
     pub(crate) overlays: Overlays,
+    pub(crate) out_of_order: Table<RoomTypeIx, OutOfOrder>,
+    pub(crate) history: History,
     pub(crate) escrow: Arc<Escrow>,
     pub(crate) leases: Leases,
     quote_versions: Marks,
@@ -111,6 +114,8 @@ impl Shared {
             cells: Rows::new(ROOM_TYPES_MAX),
             rates: Rows::new(RATE_PLANS_MAX),
             overlays: Overlays::new(RATE_PLANS_MAX, bounds.overlay_nights),
+            out_of_order: Table::default(),
+            history: History::default(),
             leases: Leases::of(&escrow),
             escrow,
             quote_versions: Marks::new(RATE_PLANS_MAX),
@@ -371,6 +376,8 @@ impl Shared {
             cells,
             rates,
             overlays,
+            out_of_order,
+            history,
             partners,
             hotels,
             room_types,
@@ -401,7 +408,8 @@ impl Shared {
             waitlist,
             promos,
         ];
-        catalogue.into_iter().chain(stays).collect()
+        let reports: [&dyn Marked; 3] = [out_of_order, &history.nights, &history.revisions];
+        catalogue.into_iter().chain(stays).chain(reports).collect()
     }
 
     /// The quote versions of all plans, by position.

@@ -126,6 +126,7 @@ fn a_pickup_that_is_miscounted_and_a_block_that_is_lost_are_found() {
             client_reference: None,
             block: Some(id),
             promo: None,
+            sale: None,
         }));
         assert_eq!(house.verifier.findings(), []);
     };

@@ -39,8 +39,15 @@ use crate::world::{DAY, HOUR};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Given {
     pub allotment: i64,
+    pub out_of_order: i64,
     pub overbook: i64,
     pub closed: bool,
+}
+
+impl Given {
+    pub fn in_order(self) -> i64 {
+        (self.allotment - self.out_of_order).max(0)
+    }
 }
 
 #[derive(Debug)]
@@ -128,6 +135,8 @@ pub struct Hold {
     /// The waitlist entry to which it was offered.
     pub waitlist: Option<WaitId>,
     pub promo: Option<promos::Taken>,
+    /// What a complimentary stay takes off every night.
+    pub free: Option<holdfast_engine::quote::Discount>,
 }
 
 #[derive(Debug, Clone)]
@@ -433,9 +442,12 @@ impl Model {
             }
             for (Night(night), cell) in cells {
                 let given = self.given(room_type, night);
+                let written = reader
+                    .out_of_order(holdfast_engine::ids::RoomTypeIx(room_type))
+                    .given(Night(night), cell);
                 let unswept = self.unswept(reader, room_type, night);
                 let seen = (
-                    i64::from(cell.allotment()),
+                    [cell.allotment(), written.rooms, written.out_of_order].map(i64::from),
                     i64::from(cell.overbook()),
                     (cell.room_type_closed(), cell.hotel_closed()),
                     i64::from(cell.blocked()),
@@ -443,7 +455,7 @@ impl Model {
                     i64::from(cell.sold()),
                 );
                 let expected = (
-                    given.allotment,
+                    [given.in_order(), given.allotment, given.out_of_order],
                     given.overbook,
                     (given.closed, self.closed.contains(&(hotel, night))),
                     self.blocked_unswept(reader, room_type, night),

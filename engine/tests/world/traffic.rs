@@ -26,6 +26,7 @@ use holdfast_engine::command::{
     Extend, Genesis, Hold, HoldLine, NoShow, Release, SetHotelStatus, Sweep, Tick,
 };
 use holdfast_engine::command::{RemoveRatePlan, RemoveRoomType};
+use holdfast_engine::hold::Sale;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId,
@@ -339,10 +340,15 @@ impl Traffic {
             1..4 => quoted,
             _ => None,
         };
+        let principal = Self::principal(dice);
+        let sale = (!principal.is_guest() && promo.is_none()).then(|| {
+            Box::new(Sale { channel: Some("phone".to_owned()), complimentary: dice.one_in(2) })
+        });
         Verb::Hold(Hold {
             id,
             hotel,
-            principal: Self::principal(dice),
+            principal,
+            sale,
             stay,
             lines,
             ttl_s: if dice.one_in(30) {
@@ -815,6 +821,7 @@ fn some_change(dice: &mut Dice, index: u64) -> Change {
             18 => change.clear = change.clear.with(Rules(1 << dice.u16(7))),
             0..3 => change.allotment = Some(dice.of(&[0, 1, 2, 3, 4, 5, 6, 8, 4_094, 4_096])),
             3 => change.allotment_delta = Some(dice.of(&[1, -1, 2, -2, -9, 4_095, -32_768])),
+            4 if dice.one_in(2) => change.out_of_order = Some(dice.of(&[0, 0, 1, 1, 2, 9])),
             4 => change.overbook = Some(dice.of(&[0, 0, 1, 2, 255])),
             5..7 => {
                 change.price =

@@ -78,6 +78,7 @@ pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> 
         client_reference: None,
         block: None,
         promo: None,
+        sale: None,
     };
     keyed(key, Verb::Hold(hold))
 }

@@ -154,6 +154,7 @@ pub async fn book(node: &Node, number: u128, days_ahead: u16) {
         client_reference: Some(format!("mine {number}")),
         block: None,
         promo: None,
+        sale: None,
     };
     run(node, Verb::Hold(hold)).await;
     let payment = Payment {

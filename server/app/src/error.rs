@@ -27,6 +27,8 @@ pub enum Error {
     VersionMismatch,
     /// The expected total is not in this currency, which the hotel uses.
     CurrencyMismatch(Currency),
+    /// A guest has named a channel, or asked for a complimentary stay.
+    SaleByGuest,
     /// A change contains only part of the guest's data, and the rest has been erased.
     GuestErased,
     /// The guest's data exceeds the limit per booking.

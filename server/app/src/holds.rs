@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::codec::Encode;
+use holdfast_engine::codec::{Encode, Widened};
 use holdfast_engine::command::{Extend, Release};
-use holdfast_engine::hold::{Hold, Terms};
+use holdfast_engine::hold::{Hold, Sale, Terms};
 use holdfast_engine::ids::{BlockId, HoldId, HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::money::Amount;
 use holdfast_engine::promo::PromoCode;
@@ -35,6 +35,7 @@ pub struct HoldDraft {
     /// The block that the rooms are taken from.
     pub block: Option<NamedBlock>,
     pub promo: Option<PromoCode>,
+    pub sale: Sale,
 }
 
 /// A block as a request names it; `None` if the text is not a valid id.
@@ -96,7 +97,8 @@ impl HoldDraft {
         let promo = self.promo.as_ref().map(|code| code.as_str().to_owned());
         let lines = meaning_of(&self.lines);
         let block = self.block.map(|NamedBlock(id)| id);
-        let terms = (total, promo, self.client_reference.clone(), block);
+        let sale = Some(self.sale.clone()).filter(|sale| *sale != Sale::default());
+        let terms = (total, promo, self.client_reference.clone(), Widened(block, sale));
         (self.hotel, self.stay, lines, self.ttl_s, terms)
     }
 }

@@ -15,9 +15,10 @@ use crate::csv::Column;
 use crate::stored::{Calendar, Nights};
 
 /// The fields that have terms.
-const FIELDS: [Column; 15] = [
+const FIELDS: [Column; 16] = [
     Column::Allotment,
     Column::Overbook,
+    Column::OutOfOrder,
     Column::Price,
     Column::Closed,
     Column::ClosedToArrival,
@@ -111,6 +112,7 @@ fn values(field: Column, line: &Line<'_>, visit: impl FnMut(i64)) {
     let value = match field {
         Column::Allotment => unless_zero(line.allotment),
         Column::Overbook => unless_zero(line.overbook),
+        Column::OutOfOrder => unless_zero(line.out_of_order),
         Column::Price => line.price,
         Column::Closed => flag(line.closed),
         Column::ClosedToArrival => flag(line.closed_to_arrival),

@@ -8,6 +8,7 @@ use holdfast_contract::ari::{Clear, Line, OccupancyPrice};
 use holdfast_contract::check::minute_text;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::ids::RoomTypeIx;
+use holdfast_engine::inventory::Cell;
 use holdfast_engine::rates::{Dated, DatedRules, RateWord};
 use holdfast_engine::{Night, Reader};
 
@@ -72,14 +73,19 @@ impl Calendar<'_> {
             }
         } else if let Some(room_type) = &self.room_type {
             let cells = reader.cells(room_type.ix, from, to);
-            for (nights, (rooms, overbook, closed)) in
-                runs(cells, |_, cell| (cell.allotment(), cell.overbook(), cell.room_type_closed()))
-            {
-                let (allotment, overbook) = (Some(rooms.into()), Some(overbook.into()));
-                visit(
-                    nights,
-                    Line { allotment, overbook, closed: Some(closed), ..Line::default() },
-                );
+            let withdrawn = reader.out_of_order(room_type.ix);
+            let own = |night, cell: Cell| {
+                (withdrawn.given(night, cell), cell.overbook(), cell.room_type_closed())
+            };
+            for (nights, (given, overbook, closed)) in runs(cells, own) {
+                let line = Line {
+                    allotment: Some(given.rooms.into()),
+                    overbook: Some(overbook.into()),
+                    out_of_order: Some(given.out_of_order.into()),
+                    closed: Some(closed),
+                    ..Line::default()
+                };
+                visit(nights, line);
             }
         } else if let Some(any) = self.hotel.room_types.first() {
             let all = runs(reader.cells(*any, from, to), |_, cell| cell.hotel_closed());

@@ -8,6 +8,7 @@ mod word;
 
 use holdfast_engine::ari::{Available, Change, LineRefusal, OnConflict as EngineOnConflict, Rules};
 use holdfast_engine::civil::{Night, Weekdays};
+use holdfast_engine::limits::ROOMS_PER_CELL_MAX;
 use holdfast_engine::money::Amount;
 use holdfast_engine::rates::{CutOff, OccupancyPrices};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -52,7 +53,7 @@ pub struct Line<'a> {
     /// Only these days of the week; default: all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<Day>>,
-    /// The number of rooms that the hotel offers.
+    /// The number of rooms that the hotel offers, including those that are out of order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = 10, minimum = 0, maximum = 4_095)]
     pub allotment: Option<i64>,
@@ -72,6 +73,10 @@ pub struct Line<'a> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 0, maximum = 255)]
     pub overbook: Option<i64>,
+    /// Rooms that cannot be let. They are taken off the allotment until you write 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(minimum = 0, maximum = 4_095)]
+    pub out_of_order: Option<i64>,
     /// Price for one night in minor units of the hotel's currency; requires `rate_plan`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = 150_000, minimum = 0, maximum = 4_294_967_295i64)]
@@ -253,8 +258,10 @@ impl Line<'_> {
         let rooms = |pointer: &'static str, value: Option<i64>| match value {
             Some(..0) => Err(Refusal::new("inventory.below_zero", pointer, "must be at least 0")),
             Some(value) => u16::try_from(value)
+                .ok()
+                .filter(|rooms| u32::from(*rooms) <= ROOMS_PER_CELL_MAX)
                 .map(Some)
-                .map_err(|_| Refusal::new("inventory.too_large", pointer, too_large)),
+                .ok_or_else(|| Refusal::new("inventory.too_large", pointer, too_large)),
             None => Ok(None),
         };
         let overbook = rooms("/overbook", self.overbook)?
@@ -275,6 +282,7 @@ impl Line<'_> {
             allotment_delta,
             available: self.available(rooms("/available", self.available)?)?,
             overbook,
+            out_of_order: rooms("/out_of_order", self.out_of_order)?,
             price: self.price.map(Amount),
             min_stay_arrival: stay_limit("/min_stay_arrival", self.min_stay_arrival)?,
             max_stay_arrival: stay_limit("/max_stay_arrival", self.max_stay_arrival)?,
@@ -375,6 +383,8 @@ mod tests {
             (r#","allotment":70000"#, "inventory.too_large"),
             (r#","allotment":-1"#, "inventory.below_zero"),
             (r#","overbook":256"#, "inventory.too_large"),
+            (r#","out_of_order":4096"#, "inventory.too_large"),
+            (r#","out_of_order":-1"#, "inventory.below_zero"),
             (r#","min_stay_through":256"#, "ari.stay_limit_out_of_range"),
             (r#","max_stay_arrival":-1"#, "ari.stay_limit_out_of_range"),
         ] {

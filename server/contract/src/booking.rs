@@ -309,6 +309,8 @@ pub struct BookingView {
     /// The block that the rooms came from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub block_id: Option<String>,
+    pub channel: String,
+    pub complimentary: bool,
     /// The same as the `ETag`.
     pub version: u32,
     #[schema(format = DateTime)]
@@ -360,6 +362,8 @@ impl BookingView {
             client_reference: terms.client_reference().map(str::to_owned),
             promo_code: terms.promo().map(|taken| taken.code.to_string()),
             block_id: terms.block().map(|block| block.to_string()),
+            channel: terms.channel().into(),
+            complimentary: terms.is_complimentary(),
             version: booking.version,
             created_at: instant::local(booking.created_ms, &names.zone),
             changed_at: instant::local(booking.changed_ms, &names.zone),

@@ -3,13 +3,14 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use compact_str::CompactString;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::hold::{Hold, Status as EngineStatus, Terms};
+use holdfast_engine::hold::{Hold, Sale, Status as EngineStatus, Terms};
 use holdfast_engine::ids::{HoldId, HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::limits::{
-    ADULT_AGE, CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_DEFAULT, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
-    REFERENCE_BYTES_MAX,
+    ADULT_AGE, CHANNEL_BYTES_MAX, CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_DEFAULT, HOLD_TTL_S_MIN,
+    LINE_QUANTITY_MAX, REFERENCE_BYTES_MAX,
 };
 use holdfast_engine::zone::Zone;
 use holdfast_engine::{Night, Reader};
@@ -61,6 +62,13 @@ pub struct HoldBody {
     /// The group block from which to take all the rooms.
     #[serde(default)]
     pub block_id: Option<String>,
+    /// How it was sold, such as `phone`: up to 32 lower-case letters, digits and underscores. Only
+    /// for partners and admins. Default: `direct` for guests, otherwise `partner`.
+    #[serde(default)]
+    pub channel: Option<String>,
+    /// Whether the stay is free of charge. Only for partners and admins, and not with `promo_code`.
+    #[serde(default)]
+    pub complimentary: bool,
 }
 
 /// A waitlist entry: the rooms, as in a hold, and how long an offer remains valid.
@@ -84,6 +92,9 @@ pub struct WaitBody {
     /// The total that you have agreed to pay.
     expected_total: Option<MoneyBody>,
     client_reference: Option<String>,
+    channel: Option<String>,
+    #[schema(required = false)]
+    complimentary: bool,
 }
 
 /// A number of rooms of one type on one rate plan.
@@ -125,9 +136,23 @@ impl HoldBody {
                 .map(|text| check_reference(text, &mut check)),
             block: self.block_id.as_ref().map(|text| NamedBlock(text.parse().ok())),
             promo: check_code("/promo_code", self.promo_code.as_deref(), &mut check),
+            sale: self.check_sale(&mut check),
         };
         check.finish()?;
         Ok(draft)
+    }
+
+    fn check_sale(&self, check: &mut Check) -> Sale {
+        if self.channel.as_deref().is_some_and(|channel| !Sale::is_channel(channel)) {
+            let detail = format!(
+                "must have 1 to {CHANNEL_BYTES_MAX} lower-case letters, digits and underscores"
+            );
+            check.fault("/channel", "field.invalid", detail);
+        }
+        if self.complimentary && self.promo_code.is_some() {
+            check.fault("/promo_code", "field.unexpected", "a complimentary stay has no promotion");
+        }
+        Sale { channel: self.channel.clone(), complimentary: self.complimentary }
     }
 }
 
@@ -250,6 +275,9 @@ pub struct HoldView {
     /// The block that the rooms are taken from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub block_id: Option<String>,
+    #[schema(value_type = String)]
+    pub channel: CompactString,
+    pub complimentary: bool,
     #[schema(value_type = String, format = DateTime)]
     pub created_at: Shown<Local>,
 }
@@ -310,6 +338,8 @@ impl HoldView {
             client_reference: terms.client_reference().map(str::to_owned),
             promo_code: terms.promo().map(|taken| taken.code.to_string()),
             block_id: terms.block().map(|block| block.to_string()),
+            channel: terms.channel().into(),
+            complimentary: terms.is_complimentary(),
             created_at: Shown(Local::of(terms.created_ms, &names.zone)),
         }
     }

@@ -1,7 +1,7 @@
 //! The inventory that partners read back.
 
 use holdfast_engine::Night;
-use holdfast_engine::inventory::Cell;
+use holdfast_engine::inventory::{Cell, Given};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -11,8 +11,10 @@ pub struct CellView {
     pub room_type_id: String,
     #[schema(example = "2027-04-13", format = Date)]
     pub night: String,
-    /// Rooms that the hotel offers.
+    /// Rooms that the hotel offers, without those that are out of order.
     pub allotment: u32,
+    /// Rooms that cannot be let.
+    pub out_of_order: u32,
     /// Set aside for groups.
     pub blocked: u32,
     /// Rooms in active holds.
@@ -29,11 +31,17 @@ pub struct CellView {
 }
 
 impl CellView {
-    pub fn of(room_type_id: &str, night: Night, cell: Cell, version: &str) -> Self {
+    pub fn of(
+        room_type_id: &str,
+        night: Night,
+        (cell, given): (Cell, Given),
+        version: &str,
+    ) -> Self {
         Self {
             room_type_id: room_type_id.to_owned(),
             night: night.to_string(),
             allotment: cell.allotment(),
+            out_of_order: given.withdrawn(),
             blocked: cell.blocked(),
             held: cell.held(),
             sold: cell.sold(),

@@ -66,3 +66,7 @@ pub const IMPORT_BYTES_MAX: u64 = 256 * 1024 * 1024;
 
 /// Errors, and changes of a dry run, that an import lists without its report.
 pub const IMPORT_LISTED_MAX: usize = 100;
+/// Days before today that a pace report compares with, unless it is asked for another time.
+pub const PACE_DAYS_DEFAULT: u16 = 7;
+/// Channels that a summary lists.
+pub const REPORT_CHANNELS_MAX: usize = 200;

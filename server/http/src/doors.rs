@@ -24,6 +24,7 @@ pub mod overview;
 pub mod partners;
 pub mod promos;
 pub mod rate_plans;
+pub mod reports;
 pub mod room_types;
 pub mod search;
 pub mod sessions;
@@ -106,6 +107,9 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(inventory::read))
         .merge(imports::router())
         .routes(routes!(bookings::of_hotel::list))
+        .routes(routes!(reports::daily))
+        .routes(routes!(reports::pace))
+        .routes(routes!(reports::summary))
         .routes(routes!(blocks::create, blocks::list))
         .routes(routes!(blocks::read, blocks::change, blocks::release))
         .routes(routes!(promos::create, promos::list))

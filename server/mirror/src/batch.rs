@@ -35,7 +35,7 @@ impl Mirror {
             let mut batch = Batch { progress, ..Batch::default() };
             let touched = batch.read(&mirror)?;
             batch.progress.first_night = from.first_night.max(touched.first_night);
-            touched.into_rows(&mirror.node, &mut batch.rows)?;
+            touched.into_rows(&mirror.node, from.first_night, &mut batch.rows)?;
             batch.rows.imports(state, from.imports_index)?;
             batch.rows.cover_today(mirror.node.now_ms().night());
             Ok(batch)
@@ -57,8 +57,7 @@ impl Batch {
                 let subject = if raw.position.index > progress.snapshot_index {
                     touched.add(node.reader(), &change)
                 } else {
-                    // Its effect came with the snapshot; only its history is missing.
-                    Touched::default().add(node.reader(), &change)
+                    touched.add_before_snapshot(node.reader(), &change)
                 };
                 self.rows.change(&viewer, change, subject.as_deref());
                 (progress.position, progress.changed_ms) = (raw.position, Some(raw.at_ms));

@@ -29,6 +29,8 @@ pub struct Database {
     pub schema: String,
     /// The days that are known to have partitions.
     partitioned: Days,
+    /// How many bytes the lock's holder had copied, and since when.
+    copied: Option<(i64, tokio::time::Instant)>,
     _socket: JoinSet<()>,
 }
 
@@ -54,7 +56,7 @@ impl Database {
             socket.spawn(async { drop(connection.await) });
             let schema = mirror.settings.schema.clone();
             client.batch_execute(&session(&schema)).await?;
-            Ok(Self { client, schema, partitioned: Days::new(), _socket: socket })
+            Ok(Self { client, schema, partitioned: Days::new(), copied: None, _socket: socket })
         })
         .await
     }

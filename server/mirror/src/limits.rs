@@ -12,6 +12,8 @@ pub const BATCH_PAUSE: Duration = Duration::from_millis(100);
 pub const CHUNK_BYTES: usize = 4 * 1024 * 1024;
 /// Days after a table's latest row for which partitions are made ahead.
 pub const PARTITION_DAYS_AHEAD: u16 = 62;
+/// After a gap, history is taken from the feed only if that reaches back at least this far.
+pub const FEED_SHORT_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// How often the runner shows that it is alive, and the other nodes try to take over.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);

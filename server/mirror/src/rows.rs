@@ -20,7 +20,7 @@ use crate::binary::{Fits, Text};
 use crate::table::{Action, Table};
 
 /// The tables that show the state. Holds come after the bookings that they name.
-pub static STATE: [&Table; 11] = [
+pub static STATE: [&Table; 12] = [
     &catalogue::HOTELS,
     &catalogue::ROOM_TYPES,
     &catalogue::RATE_PLANS,
@@ -28,6 +28,7 @@ pub static STATE: [&Table; 11] = [
     &calendars::INVENTORY,
     &bookings::BOOKINGS,
     &bookings::ITEMS,
+    &bookings::REVISIONS,
     &bookings::PAYMENTS,
     &holds::HOLDS,
     &registry::USERS,

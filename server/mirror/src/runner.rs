@@ -68,7 +68,7 @@ impl Mirror {
 
     async fn take_over(self: &Arc<Self>, back_off: &mut BackOff) -> Result<Infallible, Error> {
         let mut database = Database::connect(self).await?;
-        while !within(QUERY_WAIT_MAX, self.try_lock(&database)).await? {
+        while !within(QUERY_WAIT_MAX, self.try_lock(&mut database)).await? {
             self.failure.send_replace(None);
             sleep(LOOK_EVERY).await;
         }
@@ -84,7 +84,7 @@ impl Mirror {
         Runner { mirror: self, database, stored, back_off }.run().await
     }
 
-    async fn try_lock(&self, database: &Database) -> Result<bool, Error> {
+    async fn try_lock(&self, database: &mut Database) -> Result<bool, Error> {
         self.check_in_touch()?;
         self.own_position(database).await?;
         database.try_lock().await
@@ -140,7 +140,7 @@ impl Runner<'_> {
         while !self.stored.awaits_resync() {
             mirror.check_in_touch()?;
             let reading = ahead.unwrap_or_else(|| read(self.stored.progress));
-            let batch = self.database.alive_during(reading).await???;
+            let batch = within(BATCH_WAIT_MAX, self.database.alive_during(reading)).await???;
             // With a backlog, the next batch is read while this one is written.
             ahead = batch.is_full.then(|| read(batch.progress));
             let next = clock::timer() + BATCH_PAUSE;

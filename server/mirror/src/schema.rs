@@ -10,7 +10,10 @@ use crate::Error;
 use crate::database::Database;
 use crate::rows::{HISTORY, STATE};
 
-const MIGRATIONS: &[(&str, &str)] = &[("V1__tables", include_str!("../migrations/V1__tables.sql"))];
+const MIGRATIONS: &[(&str, &str)] = &[
+    ("V1__tables", include_str!("../migrations/V1__tables.sql")),
+    ("V2__reports", include_str!("../migrations/V2__reports.sql")),
+];
 
 /// The number of the newest migration.
 pub const VERSION: i64 = MIGRATIONS.len() as i64;

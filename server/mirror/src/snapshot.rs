@@ -25,10 +25,23 @@ pub async fn take(node: &Node) -> Result<u64, Error> {
     }
 }
 
+/// Which nights of the inventory are staged.
+#[derive(Clone, Copy)]
+pub enum Nights {
+    Current,
+    /// Also the retired ones that the engine remembers, without their sold rooms.
+    Remembered,
+}
+
 /// Returns the snapshot's first night, and the days that need partitions.
-pub async fn stage(node: &Node, index: u64, database: &Database) -> Result<(Night, Days), Error> {
+pub async fn stage(
+    node: &Node,
+    index: u64,
+    nights: Nights,
+    database: &Database,
+) -> Result<(Night, Days), Error> {
     let (node, (full, mut chunks)) = (node.clone(), mpsc::channel(1));
-    let scan = move || Chunks { rows: Rows::default(), full }.scan(&node, index);
+    let scan = move || Chunks { rows: Rows::default(), nights, full }.scan(&node, index);
     let scan = tokio::task::spawn_blocking(scan);
     while let Some(rows) = database.alive_during(chunks.recv()).await? {
         for ((action, _), (table, bytes)) in rows.parts {
@@ -47,6 +60,7 @@ pub async fn stage(node: &Node, index: u64, database: &Database) -> Result<(Nigh
 
 struct Chunks {
     rows: Rows,
+    nights: Nights,
     full: mpsc::Sender<Rows>,
 }
 
@@ -79,9 +93,13 @@ impl Chunks {
             self.rows.hotel(Action::Insert, &hotel);
             self.send_from(CHUNK_BYTES)?;
         }
+        let first = match self.nights {
+            Nights::Current => window.0,
+            Nights::Remembered => state.first_reported(),
+        };
         for room in (0..).map_while(|at| state.room_type(RoomTypeIx(at))) {
             self.rows.room_type(Action::Insert, state, &room);
-            self.rows.cells(state, &room, window);
+            self.rows.cells(state, &room, (first, window.1));
             self.send_from(CHUNK_BYTES)?;
         }
         for plan in (0..).map_while(|at| state.rate_plan(RatePlanIx(at))) {

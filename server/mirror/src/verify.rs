@@ -64,7 +64,7 @@ impl Mirror {
             self.wait_for_runner(&database, index).await?;
             database.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT").await?;
             self.stage_moved(&database, index).await?;
-            snapshot::stage(&self.node, index, &database).await?;
+            snapshot::stage(&self.node, index, snapshot::Nights::Current, &database).await?;
             database.run("SET LOCAL enable_nestloop = off").await?;
             let mut verified = Verified { ok: true, index, tables: vec![], differences: vec![] };
             for table in STATE {

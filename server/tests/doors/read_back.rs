@@ -42,7 +42,7 @@ async fn filled(house: &House, partner: &Client) -> (Hotel, String) {
     let derived = create(partner, &plans, &plan).await;
     let values = [
         json!({"to": night(365), "allotment": 10, "price": 150_005}),
-        json!({"to": night(90), "days": ["fri", "sat"], "price": 0, "overbook": 2}),
+        json!({"to": night(90), "days": ["fri", "sat"], "price": 0, "overbook": 2, "out_of_order": 1}),
         json!({"min_stay_arrival": 2, "max_stay_arrival": 9, "closed_to_arrival": true}),
         json!({"to": night(4), "min_stay_through": null, "max_stay_through": 8, "closed": true}),
         json!({"to": night(5), "min_advance": 0, "max_advance": null, "release_days": null}),

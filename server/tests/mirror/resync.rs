@@ -1,5 +1,7 @@
 //! When the feed cannot help, a snapshot repairs the mirror while its readers go on.
 
+use std::time::Duration;
+
 use holdfast_engine::command::Transact;
 use holdfast_engine::limits::TEXT_BYTES_MAX;
 use holdfast_engine::registry::{Note, Topic};
@@ -13,6 +15,45 @@ const SEEN: &str = "SELECT md5(string_agg(row, '' ORDER BY row)) FROM (
     SELECT t::text AS row FROM bookings t UNION ALL SELECT t::text FROM inventory t
     UNION ALL SELECT t::text FROM holds t UNION ALL SELECT t::text FROM hotels t) rows";
 
+/// Fills the feed until it has dropped every change so far.
+async fn drop_changes(rig: &Rig) {
+    let notes = vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled"); 16];
+    let filler = Command::plain(Verb::Transact(Transact { notes, ..Transact::default() }.into()));
+    let newest = Position::after_entry(rig.node.reader().applied_index());
+    while rig.node.change_feed().status().oldest <= newest {
+        rig.send(vec![filler.clone()]).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_a_gap_the_history_that_the_feed_still_has_is_written() {
+    let mut rig = Rig::start(16).await;
+    rig.pause().await;
+    drop_changes(&rig).await;
+    rig.time.advance(Duration::from_secs(2 * 86_400));
+    rig.resume();
+    rig.has_equal_state().await;
+    let gap = "SELECT details->>'after' FROM audit_log WHERE details->>'action' = 'feed_gone'";
+    assert_eq!(rig.resyncs().await, "empty feed_gone");
+    assert_eq!(rig.sql(gap), rig.node.change_feed().status().oldest.to_string());
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_resync_behind_a_backlog_loses_no_hold_that_the_engine_has_forgotten() {
+    let mut rig = Rig::start(17).await;
+    rig.pause().await;
+    rig.traffic(1_500).await;
+    rig.sql("UPDATE mirror_position SET resyncs_asked = resyncs_asked + 1");
+    rig.resume();
+    rig.is_equal().await;
+    let made =
+        rig.sql("SELECT DISTINCT subject_id FROM audit_log WHERE type = 'hold.created' ORDER BY 1");
+    assert!(made.lines().any(|id| rig.node.reader().hold(id.parse().unwrap()).is_none()));
+    assert_eq!(rig.sql("SELECT id FROM holds ORDER BY 1"), made);
+    rig.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn past_the_bound_of_the_feed_readers_see_the_old_tables_and_then_the_new() {
     let mut rig = Rig::start(8).await;
@@ -20,11 +61,7 @@ async fn past_the_bound_of_the_feed_readers_see_the_old_tables_and_then_the_new(
     rig.sql(DISCONNECT);
     let (old, position) = (rig.sql(SEEN), rig.sql("SELECT position FROM mirror_position"));
     rig.traffic(1_000).await;
-    let notes = vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled"); 16];
-    let filler = Command::plain(Verb::Transact(Transact { notes, ..Transact::default() }.into()));
-    while rig.node.change_feed().status().oldest == Position::START {
-        rig.send(vec![filler.clone()]).await;
-    }
+    drop_changes(&rig).await;
     rig.stall();
     rig.resume();
     rig.is_stalled().await;

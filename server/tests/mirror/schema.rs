@@ -21,6 +21,9 @@ async fn everything_has_a_comment_and_reports_read_all_but_what_is_sealed() {
     assert_eq!(columns(&format!("relispartition AND {}", may("SELECT"))), "");
     assert_eq!(columns(&may("INSERT, UPDATE")), "");
     assert_eq!(rig.sql("SET ROLE holdfast_report; SELECT count(id) > 0 FROM bookings"), "t");
+    let codes =
+        "SELECT DISTINCT details->'after'->>'code' = '' FROM audit_log WHERE type ~ '^promo'";
+    assert_eq!(rig.sql(codes), "t");
     // It is November 2026, and nights are on sale until December.
     for ahead in ["bookings_2027_01", "audit_log_2027_01", "inventory_2027_02"] {
         assert_eq!(rig.sql(&format!("SELECT count(*) FROM {ahead}")), "0");
@@ -56,12 +59,19 @@ async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
     rig.traffic(200).await;
     rig.fails_with("migration 99, which only a later build knows").await;
     assert_eq!(rig.sql("TABLE mirror_position"), stored);
-    // As if a migration had just added this column.
+    // As the first migration left it.
+    rig.pause().await;
     rig.sql(
-        "UPDATE hotels SET zone = ''; UPDATE mirror_position SET schema_version = schema_version - 1;
-         DELETE FROM refinery_schema_history WHERE version = 99",
+        "DROP TABLE booking_revisions CASCADE; ALTER TABLE inventory DROP out_of_order CASCADE;
+         ALTER TABLE holds DROP channel CASCADE, DROP complimentary CASCADE;
+         ALTER TABLE bookings DROP channel CASCADE, DROP complimentary CASCADE;
+         UPDATE mirror_position SET schema_version = 1;
+         DELETE FROM refinery_schema_history WHERE version > 1",
     );
+    rig.resume();
+    rig.sees("SELECT schema_version > 1 FROM mirror_position").await;
     rig.is_equal().await;
+    assert_eq!(rig.resyncs().await, "empty migrated");
     rig.stop().await;
 }
 

@@ -18,8 +18,8 @@ use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
 
 use super::record::{
     Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Payment,
-    Retired, Rooms, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values, Waiting, Wish,
-    Written,
+    Retired, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values, Waiting,
+    Wish, Written,
 };
 use super::{By, Change, Position, PublicIds, What};
 
@@ -176,6 +176,10 @@ impl PublicIds {
             block: terms.block(),
             waitlist: terms.waitlist(),
             promo,
+            sale: terms.sale().map(|sale| Sale {
+                channel: terms.channel().to_owned(),
+                complimentary: sale.complimentary,
+            }),
         })
     }
 

@@ -48,8 +48,10 @@ macro_rules! records {
 
 // After the macro, which it uses.
 mod edit;
+mod terms;
 
 pub use edit::{AdultsPrice, Edit, Setting, Term, Values};
+pub use terms::Terms;
 
 /// The new version of something, with the old one where it was changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -237,22 +239,10 @@ records! {
         first: Night,
     }
 
-    /// The terms of a hold, which its booking keeps.
-    Terms {
-        hold: HoldId,
-        /// To whom it belongs, whoever made it.
-        owner: Owner,
-        check_in: Night,
-        check_out: Night,
-        lines: Vec<Line>,
-        /// For all rooms, with service charge and taxes.
-        total: Amount,
-        currency: Currency,
-        tax_version: u32,
-        client_reference: Option<String>,
-        block: Option<BlockId>,
-        waitlist: Option<WaitId>,
-        promo: Option<Taken>,
+    /// How a stay was sold.
+    Sale {
+        channel: String,
+        complimentary: bool,
     }
 
     Line {

@@ -4,6 +4,8 @@
 //! records that do not fit together. Returns the state only after the last record, so no reader
 //! sees half of it.
 
+mod reports;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -260,8 +262,7 @@ impl Loading {
                 shared.registry.write([(key, Some(record))]);
                 true
             }),
-            // The callers handle all other parts.
-            _ => Err(LoadError::Misfit { part: from.part }),
+            _ => reports::put(&shared, from),
         }
     }
 

@@ -84,6 +84,14 @@ parts! {
     Feed = 32,
     /// Each key with its record.
     Registry = 33,
+    /// By room type.
+    OutOfOrder = 34,
+    /// The rooms of retired nights, by room type.
+    PastNights = 35,
+    /// By booking.
+    Revisions = 36,
+    /// One record, once a booking is archived: the latest check-out of those.
+    ArchivedUntil = 37,
 }
 
 /// Bytes before a page's bitmap.

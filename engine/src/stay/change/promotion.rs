@@ -2,10 +2,11 @@
 //!
 //! Nights that the booking keeps also keep their discount. New nights and rooms get the promotion
 //! if it is valid for the changed stay, judged by the time at which the hold was made. If the stay
-//! gets shorter than the promotion's minimum, it loses the whole discount.
+//! gets shorter than the promotion's minimum, it loses the whole discount. A complimentary
+//! stay remains free.
 
 use super::Change;
-use crate::hold::Line;
+use crate::hold::{Line, Sale};
 use crate::money::Amount;
 use crate::promo::{self, Promo, Taken};
 use crate::quote::Discount;
@@ -28,7 +29,10 @@ impl Change<'_> {
     /// How the booking's promotion applies after the change, without regard to the money it has
     /// left.
     pub(super) fn going(&self) -> Going {
-        let Some(taken) = self.terms.promo() else { return Going::default() };
+        let Some(taken) = self.terms.promo() else {
+            let discount = self.terms.is_complimentary().then_some(Sale::DISCOUNT);
+            return Going { lost: false, discount };
+        };
         let stay = self.moment.stay;
         if stay.nights() < taken.min_nights && stay.nights() < self.terms.nights() {
             return Going { lost: true, discount: None };

@@ -168,6 +168,7 @@ impl House {
             client_reference: Some(format!("ref {id}")),
             block: None,
             promo: None,
+            sale: None,
         }
     }
 

@@ -35,6 +35,7 @@ fn join(house: &mut House, id: WaitId, hold: HoldId) {
         client_reference: None,
         block: None,
         promo: None,
+        sale: None,
     };
     house.run(Verb::JoinWaitlist(JoinWaitlist { id, wish }));
 }

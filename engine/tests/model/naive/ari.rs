@@ -49,6 +49,9 @@ fn names(line: &Line, absolute: bool) -> (Vec<&'static str>, Vec<&'static str>) 
     if (allots || adds) && !(absolute && adds) {
         of_cell.push("allotment");
     }
+    if change.out_of_order.is_some() {
+        of_cell.push("out of order");
+    }
     if change.overbook.is_some() {
         of_cell.push("overbook");
     }
@@ -297,10 +300,16 @@ impl Model {
         if let Some(rooms) = change.overbook {
             after.overbook = i64::from(rooms);
         }
+        if let Some(rooms) = change.out_of_order {
+            after.out_of_order = i64::from(rooms);
+        }
         let promised =
             self.held(key.0, key.1) + self.sold(key.0, key.1) + self.blocked(key.0, key.1);
         if let Some(left) = change.available {
             after.allotment = i64::from(left.rooms) + promised - after.overbook;
+            if after.allotment >= 0 {
+                after.allotment += after.out_of_order;
+            }
         }
         if let Some(closed) = change.closed.filter(|_| line.rate_plan.is_none()) {
             after.closed = closed;
@@ -308,15 +317,19 @@ impl Model {
         if after.allotment < 0 {
             return Err(LineRefusal::BelowZero);
         }
-        let limit = |given: Given| given.allotment + given.overbook;
+        let limit = |given: Given| given.in_order() + given.overbook;
         let is_cut = limit(after) < limit(before) && limit(after) < promised;
         match line.on_conflict {
             OnConflict::Reject if is_cut => return Err(LineRefusal::BelowPromised),
             OnConflict::Clamp if is_cut => {
                 // Keep as much of the old allotment, then of the old overbooking, as the promised
                 // rooms need.
-                while limit(after) < promised && after.allotment < before.allotment {
-                    after.allotment += 1;
+                while limit(after) < promised && after.in_order() < before.in_order() {
+                    if after.out_of_order > before.out_of_order {
+                        after.out_of_order -= 1;
+                    } else {
+                        after.allotment += 1;
+                    }
                 }
                 while limit(after) < promised && limit(after) < limit(before) {
                     after.overbook += 1;
@@ -324,7 +337,7 @@ impl Model {
             }
             _ => {}
         }
-        if limit(after) > 4_095 {
+        if after.allotment + after.overbook > 4_095 {
             return Err(LineRefusal::TooLarge);
         }
         Ok(after)

@@ -127,7 +127,7 @@ impl Model {
                 let held = self.held(kind, night);
                 let promised = held + self.sold(kind, night) + self.blocked(kind, night);
                 let own = self.left_of(id, kind, night);
-                let free = (given.allotment + given.overbook - promised).max(0);
+                let free = (given.in_order() + given.overbook - promised).max(0);
                 let picked = self.picked_up(id, kind, night, live);
                 let wanted = (i64::from(line.rooms) - picked).max(0);
                 if wanted > own && wanted > free + own {

@@ -147,6 +147,7 @@ impl Model {
             made_in: self.hotels[wish.hotel.at()].draft.clone(),
             waitlist: None,
             promo,
+            free: free(wish),
         };
         self.touch(wish.hotel.0);
         if let Some(reference) = &wish.client_reference {
@@ -222,7 +223,7 @@ impl Model {
     pub(super) fn left(&self, room_type: u32, night: u16) -> i64 {
         let given = self.given(room_type, night);
         let promised = self.held(room_type, night) + self.sold(room_type, night);
-        (given.allotment + given.overbook - promised - self.blocked(room_type, night)).max(0)
+        (given.in_order() + given.overbook - promised - self.blocked(room_type, night)).max(0)
     }
 
     /// The blockers of a night for this many more rooms.
@@ -325,7 +326,7 @@ impl Model {
         let shares = self.shares(hotel, nights.start, self.taxes.len());
         let listed = self.listed(line, wish.hotel.0, nights).unwrap();
         let nights = listed.len();
-        let discount = self.promo_of(wish).map(|promo| promo.draft.discount);
+        let discount = self.promo_of(wish).map(|promo| promo.draft.discount).or(free(wish));
         let off = promos::off_all(&listed, discount);
         Line {
             room_type: line.room_type.0,
@@ -542,6 +543,12 @@ fn over(status: Status) -> Answer {
 fn is_restriction(reason: &Reason) -> bool {
     let rooms = matches!(reason, Reason::Insufficient { .. } | Reason::BlockInsufficient { .. });
     !rooms && !reason.is_promo() && !matches!(reason, Reason::TooManyGuests)
+}
+
+/// The discount of a complimentary stay.
+fn free(wish: &Wish) -> Option<holdfast_engine::quote::Discount> {
+    let is_free = wish.sale.as_ref().is_some_and(|sale| sale.complimentary);
+    is_free.then_some(holdfast_engine::quote::Discount::PercentBp(10_000))
 }
 
 /// The order of codes: closed, no price, restricted, too many guests, promotion, no rooms.

@@ -218,7 +218,7 @@ impl Model {
 
     /// What happens to the promotion of a changed booking, apart from its money cap.
     pub(super) fn going(&self, before: &Hold, after: &Hold) -> Going {
-        let Some(taken) = before.promo else { return Going::default() };
+        let Some(taken) = before.promo else { return Going { lost: false, discount: before.free } };
         let nights = after.nights().len();
         if nights < taken.min_nights.into() && nights < before.nights().len() {
             return Going { lost: true, discount: None };

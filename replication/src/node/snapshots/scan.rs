@@ -40,7 +40,7 @@ pub enum ScanError {
 
 impl SnapshotTaker {
     /// Visits every hold and booking of the snapshot that was just taken as of `index`. Returns a
-    /// state that has only its catalogue, cells, rate words and registry. Blocks.
+    /// state that has only its catalogue, calendars and registry. Blocks.
     pub fn scan(
         &self,
         index: u64,
@@ -61,7 +61,10 @@ impl SnapshotTaker {
                 | Part::RatePlans
                 | Part::Cells
                 | Part::Rates
-                | Part::Registry => state.put(Decoded::of(block.part, block.bytes)?)?,
+                | Part::Registry
+                | Part::OutOfOrder
+                | Part::PastNights
+                | Part::ArchivedUntil => state.put(Decoded::of(block.part, block.bytes)?)?,
                 _ => {}
             }
         }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use holdfast_engine::admission::{Admission, Demand, Ticket};
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan};
 use holdfast_engine::command::{Hold, HoldLine};
+use holdfast_engine::hold::Sale;
 use holdfast_engine::ids::{BlockId, HoldId};
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{PromoCode, PromoRequest};
@@ -27,7 +28,7 @@ use crate::refused::{Decided, NearestStay, Price, Quote, Refused, product_ids};
 pub(crate) struct HoldRequest {
     pub hotel: Arc<Hotel>,
     pub hold: Hold,
-    /// The discount of the promotion, if there is one.
+    /// The discount of its promotion, or of a complimentary stay.
     discount: Option<Discount>,
 }
 
@@ -37,6 +38,10 @@ impl OnBehalfOf<'_> {
     pub(crate) fn resolve(self, draft: &HoldDraft) -> Result<HoldRequest, Error> {
         let app = self.app;
         let reader = app.reader();
+        let sale = draft.sale.clone().unless_usual(self.acting());
+        if sale.is_some() && self.acting().is_guest() {
+            return Err(Error::SaleByGuest);
+        }
         let hotel = self.holdable_hotel(draft)?;
         let expected_total = expected_in(draft.expected_total.as_ref(), hotel.draft.currency)?;
         let mut rate_plans = Vec::with_capacity(draft.lines.len());
@@ -53,7 +58,8 @@ impl OnBehalfOf<'_> {
         reader.prefetch(&Demand::of(draft.stay, wanted));
         // Read before the quotes that use it, so that a change in between shows as an outdated version.
         let promo = draft.promo.as_ref().map(|code| named_promo(app, &hotel, code));
-        let discount = promo.as_ref().and_then(|promo| promo.1);
+        let free = draft.sale.complimentary.then_some(Sale::DISCOUNT);
+        let discount = promo.as_ref().and_then(|promo| promo.1).or(free);
         let lines = draft.lines.iter().zip(&rate_plans).map(|(line, rate_plan)| {
             let mut line = hold_line(line, rate_plan);
             let room = RoomRequest::of(draft.stay, &line).with(discount);
@@ -72,6 +78,7 @@ impl OnBehalfOf<'_> {
             client_reference: draft.client_reference.clone(),
             block,
             promo: promo.map(|promo| promo.0),
+            sale,
         };
         Ok(HoldRequest { hotel, hold, discount })
     }

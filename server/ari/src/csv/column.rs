@@ -38,6 +38,7 @@ columns! {
     Available "available",
     AsOfVersion "as_of_version",
     Overbook "overbook",
+    OutOfOrder "out_of_order",
     Price "price",
     PriceMinor "price_minor",
     Currency "currency",

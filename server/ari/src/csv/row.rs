@@ -88,6 +88,7 @@ impl Header {
             Column::Available => line.available = whole()?,
             Column::AsOfVersion => line.as_of_version = Some(text.into()),
             Column::Overbook => line.overbook = whole()?,
+            Column::OutOfOrder => line.out_of_order = whole()?,
             Column::Price | Column::PriceMinor => line.price = Some(self.price(text, line)?),
             Column::Closed => line.closed = Some(flag(text)?),
             Column::ClosedToArrival => line.closed_to_arrival = Some(flag(text)?),

@@ -67,6 +67,7 @@ impl Sheet {
             Column::To => line.to.to_string(),
             Column::Allotment => line.allotment?.to_string(),
             Column::Overbook => line.overbook?.to_string(),
+            Column::OutOfOrder => line.out_of_order?.to_string(),
             Column::Price | Column::PriceMinor => price(line.price?),
             Column::Currency => currency.code().to_owned(),
             Column::Closed => flag(line.closed?),

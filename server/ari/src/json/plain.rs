@@ -28,6 +28,7 @@ pub fn read<'a>(text: &'a str, line: &mut Line<'a>) -> Option<()> {
             "to" => once(&mut to, rest.word()?),
             "allotment" => once(&mut line.allotment, rest.number()?),
             "overbook" => once(&mut line.overbook, rest.number()?),
+            "out_of_order" => once(&mut line.out_of_order, rest.number()?),
             "price" => once(&mut line.price, rest.number()?),
             "currency" => once(&mut line.currency, rest.word()?),
             "min_stay_arrival" => once(&mut line.min_stay_arrival, rest.number()?),
@@ -101,7 +102,7 @@ mod tests {
         r#"{"seq": 1, "hotel":"a","room_type":"b","rate_plan":"c","from":"d","to":"e","allotment":0,"#,
         r#""overbook":2,"price":999999999999999999,"currency":"f","min_stay_arrival":3,"#,
         r#""max_stay_arrival":4,"min_stay_through":5,"max_stay_through":6,"closed":true,"#,
-        r#""closed_to_arrival":false,"closed_to_departure":true}"#
+        r#""closed_to_arrival":false,"closed_to_departure":true,"out_of_order":1}"#
     );
 
     fn is_plain(text: &str) -> bool {

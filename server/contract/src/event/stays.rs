@@ -21,6 +21,8 @@ pub struct BookingEvent {
     check_out: String,
     lines: Vec<BookedRooms>,
     total: Money,
+    channel: String,
+    complimentary: bool,
     /// The fee of a cancellation or a no-show.
     fee: Option<Money>,
     refund: Option<Money>,
@@ -109,6 +111,8 @@ impl From<&Booking> for BookingEvent {
             check_out: terms.check_out.to_string(),
             lines: lines.collect(),
             total: money(terms.total),
+            channel: terms.channel().to_owned(),
+            complimentary: terms.is_complimentary(),
             fee: settled.map(|left| money(left.fee)),
             refund: settled.map(|left| money(left.refund)),
         }

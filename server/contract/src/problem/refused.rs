@@ -35,6 +35,9 @@ impl From<Error> for Problem {
                 "currency.mismatch",
                 format!("this is sold in {}", currency.code()),
             ),
+            Error::SaleByGuest => {
+                Self::forbidden("Only the hotel can set `channel` or `complimentary`.")
+            }
             Error::GuestErased => {
                 Self::field("/guest", "field.required", "the guest's data has been erased")
             }

@@ -91,6 +91,7 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
+        ["hotels", "reports", _] => (&[Scope::BookingsRead], &[]),
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),

@@ -170,9 +170,11 @@ const BLOCK: [&str; 12] = [
 /// Errors in a guest's data.
 const GUEST: [&str; 3] = ["email.invalid", "field.required", "phone.invalid"];
 /// Errors in the body of a hold.
-const HOLD: [&str; 10] = [
+const HOLD: [&str; 12] = [
+    "auth.forbidden",
     "block.not_found",
     "block.state",
+    "field.unexpected",
     "hotel.not_found",
     "list.length",
     "list.too_long",
@@ -205,6 +207,9 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ],
         ("get", "/v1/hotels/{id}/calendar" | "/v1/hotels/{id}/inventory") => {
             vec![&["date.invalid", "date.order"]]
+        }
+        ("get", _) if path.contains("/reports/") => {
+            vec![&["date.invalid", "date.order", "instant.invalid"]]
         }
         ("get", "/v1/hotels/{id}/availability/stream") => {
             vec![&["date.invalid", "date.order", "events.too_many"]]

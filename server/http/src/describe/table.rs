@@ -5,9 +5,9 @@ use holdfast_contract::limits::{
     PROBLEM_TEXT_CHARS_MAX, WORD_BYTES_MAX,
 };
 use holdfast_engine::limits::{
-    ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN, LINE_QUANTITY_MAX,
-    MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, REFERENCE_BYTES_MAX, SERVICE_BP_MAX,
-    STAY_LIMIT_MAX, TEXT_BYTES_MAX, VAT_BP_MAX, WAITLIST_OFFER_S_MAX,
+    ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, CHANNEL_BYTES_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN,
+    LINE_QUANTITY_MAX, MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, REFERENCE_BYTES_MAX,
+    SERVICE_BP_MAX, STAY_LIMIT_MAX, TEXT_BYTES_MAX, VAT_BP_MAX, WAITLIST_OFFER_S_MAX,
 };
 use holdfast_identity::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
 
@@ -61,6 +61,7 @@ const WORD: Form = Text(1, WORD_BYTES_MAX);
 
 #[rustfmt::skip] // A table with one row per name.
 pub const WORDS: &[(&str, &str, Form)] = &[
+    ("adr", "Average daily rate: the revenue of a paid room-night, rounded half up.", Plain),
     ("adults", "Adults in each room.", ADULTS),
     ("amenities", "Amenities, in the order of the vocabulary.", Plain),
     ("amount", "Minor units of the currency (satang for THB).", Plain),
@@ -74,6 +75,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("cancellation", "The cancellation fees.", Plain),
     ("changed_at", "When it last changed.", Instant),
     ("changed_since", "Created or changed at this time or later.", Instant),
+    ("channel", "How it was sold, such as `direct` or `partner`.", Chars("a-z0-9_", CHANNEL_BYTES_MAX)),
     ("check_in", "The first night of the stay, as a local date at the hotel.", Date),
     ("check_in_time", "Earliest arrival time, local to the hotel.", Time),
     ("check_out", "The day of departure, as a local date at the hotel; its night is not part of the stay.", Date),
@@ -84,6 +86,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("parameter.stars", "One or more star ratings, separated by commas.", Pattern("^[0-5](,[0-5])*$")),
     ("parameter.amenities", "Required amenities, separated by commas.", Pattern("^[a-z0-9_]+(,[a-z0-9_]+)*$")),
     ("parameter.status", "One or more statuses, separated by commas.", Statuses),
+    ("parameter.as_of", "A date or an instant.", Text(10, 64)),
     ("parameter.after", "The position of an event.", Pattern("^[0-9a-f]{24}$")),
     ("Last-Event-ID", "The `id` of the last event that you have received.", Pattern("^([0-9a-f]{24})?$")),
     ("wait_s", "Seconds to wait.", Range(0, EVENTS_WAIT_S_MAX as i64)),
@@ -101,6 +104,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("client_reference", "Your own unique reference.", Text(1, REFERENCE_BYTES_MAX)),
     ("closed", "Whether sales are closed.", Plain),
     ("code", "Stable code for programs.", Text(1, 64)),
+    ("complimentary", "Whether the stay is free of charge.", Plain),
     ("created_at", "Creation time.", Instant),
     ("currency", "An ISO 4217 code.", Currency),
     ("cursor", "The `next_cursor` of the previous page; leave it out for the first page.", Text(1, 512)),
@@ -163,6 +167,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("reference", "A short reference.", Text(0, 256)),
     ("refund", "The amount to refund.", Plain),
     ("requests", "The guest's free-text requests to the hotel.", Text(0, TEXT_BYTES_MAX)),
+    ("revpar", "Revenue per available room, rounded half up.", Plain),
     ("room_type", "The room type's id.", Id("rt")),
     ("room_type_id", "The room type's id.", Id("rt")),
     ("room_types", "The room types.", Plain),

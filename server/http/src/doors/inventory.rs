@@ -40,29 +40,38 @@ pub struct Range {
 type Place = (u32, Night);
 
 impl Range {
-    fn nights(&self) -> Result<(Night, Night), Problem> {
-        let (from, to) = (date("?from", &self.from)?, date("?to", &self.to)?);
-        if to < from {
-            return Err(Problem::field("?to", "date.order", "must not be before `from`"));
-        }
-        if usize::from(to.0 - from.0) >= INVENTORY_NIGHTS_MAX {
-            let detail = format!("at most {INVENTORY_NIGHTS_MAX} nights per request");
-            return Err(Problem::field("?to", "field.range", detail));
-        }
-        Ok((from, to))
+    pub(super) fn nights(&self) -> Result<(Night, Night), Problem> {
+        nights(&self.from, &self.to)
+    }
+
+    pub(super) fn page_size(&self) -> Result<usize, Problem> {
+        self.limit.map_or(Ok(INVENTORY_PAGE_DEFAULT), |limit| page::limit(Some(limit)))
     }
 
     /// The last item of the previous page.
-    fn after(&self) -> Result<Option<Place>, Problem> {
+    pub(super) fn after(&self) -> Result<Option<Place>, Problem> {
         let Some(cursor) = &self.cursor else { return Ok(None) };
         let [a, b, c, d, night @ ..] = page::decode_cursor::<6>(cursor)?;
         Ok(Some((u32::from_be_bytes([a, b, c, d]), Night(u16::from_be_bytes(night)))))
     }
 }
 
-fn key((room_type, night): Place) -> [u8; 6] {
+pub(super) fn key((room_type, night): Place) -> [u8; 6] {
     let ([a, b, c, d], [e, f]) = (room_type.to_be_bytes(), night.0.to_be_bytes());
     [a, b, c, d, e, f]
+}
+
+/// Reads `?from` and `?to`.
+pub(super) fn nights(from: &str, to: &str) -> Result<(Night, Night), Problem> {
+    let (from, to) = (date("?from", from)?, date("?to", to)?);
+    if to < from {
+        return Err(Problem::field("?to", "date.order", "must not be before `from`"));
+    }
+    if usize::from(to.0 - from.0) >= INVENTORY_NIGHTS_MAX {
+        let detail = format!("at most {INVENTORY_NIGHTS_MAX} nights per request");
+        return Err(Problem::field("?to", "field.range", detail));
+    }
+    Ok((from, to))
 }
 
 /// Reads a date from a query parameter.
@@ -87,7 +96,7 @@ pub async fn read(
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
     let (from, to) = range.nights()?;
-    let most = range.limit.map_or(Ok(INVENTORY_PAGE_DEFAULT), |limit| page::limit(Some(limit)))?;
+    let most = range.page_size()?;
     let after = range.after()?;
     let reader = state.reader();
     let room_types = hotel.room_types.iter().filter(|ix| after.is_none_or(|after| ix.0 >= after.0));
@@ -100,9 +109,11 @@ pub async fn read(
         let seen = after.filter(|after| after.0 == ix);
         let from = seen.map_or(from, |(_, night)| from.max(night.plus(1)));
         let cells = reader.cells(room_type.ix, from, to);
-        cells
-            .into_iter()
-            .map(move |(night, cell)| (key((ix, night)), CellView::of(&id, night, cell, &version)))
+        let withdrawn = reader.out_of_order(room_type.ix);
+        cells.into_iter().map(move |(night, cell)| {
+            let rooms = (cell, withdrawn.given(night, cell));
+            (key((ix, night)), CellView::of(&id, night, rooms, &version))
+        })
     });
     Ok(Reply::ok(&page::cut(most, cells)))
 }

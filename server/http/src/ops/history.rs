@@ -121,7 +121,8 @@ fn cell(
     filter.cell = Some((id, night));
     let version = holdfast_contract::position::position_text(reader.promised_at(room_type.ix));
     let cell = reader.cells(room_type.ix, night, night).pop();
-    Ok(cell.map(|(night, cell)| json!(CellView::of(&id.to_string(), night, cell, &version))))
+    let rooms = cell.map(|(_, cell)| (cell, reader.out_of_order(room_type.ix).given(night, cell)));
+    Ok(rooms.map(|rooms| json!(CellView::of(&id.to_string(), night, rooms, &version))))
 }
 
 fn shown(view: &Value) -> Value {

@@ -79,7 +79,9 @@ impl Touched {
             }
             What::InventoryChanged(it) => {
                 // A line for a plan may set rooms too, but most set only prices.
-                let only_prices = it.values.edits.iter().all(|edit| edit.term == Term::Price);
+                let only_prices = it.values.edits.iter().all(|edit| edit.term == Term::Price)
+                    // An allotment may change unseen while all its rooms are out of order.
+                    && state.room_type_by_id(it.room_type).is_some_and(|room| state.out_of_order(room.ix).nights().is_empty());
                 if it.rate_plan.is_none() || !only_prices {
                     self.cells.add(it.room_type, it.from, it.to);
                 }
@@ -100,13 +102,24 @@ impl Touched {
         })
     }
 
+    /// For a change whose effect came with a snapshot, unless that had forgotten the hold.
+    pub fn add_before_snapshot(&mut self, state: &Reader, change: &Change) -> Option<String> {
+        let mut alone = Self::default();
+        let subject = alone.add(state, change);
+        for id in alone.holds.into_keys().filter(|id| state.hold(*id).is_none()) {
+            self.holds.entry(id).or_default().apply(change);
+        }
+        subject
+    }
+
     /// Counts a night each time it was touched.
     pub fn nights(&self) -> usize {
         self.cells.nights + self.rates.nights
     }
 
-    /// Reads the rows from the state. Blocks for archived bookings.
-    pub fn into_rows(self, node: &Node, rows: &mut Rows) -> Result<(), Error> {
+    /// Reads the rows from the state, except the rooms of nights before `first`, which the tables have
+    /// counted already. Blocks for archived bookings.
+    pub fn into_rows(self, node: &Node, first: Night, rows: &mut Rows) -> Result<(), Error> {
         let state = node.reader();
         for id in self.hotels {
             rows.hotel(Action::Upsert, &*found(id, state.hotel_by_id(id))?);
@@ -118,7 +131,7 @@ impl Touched {
             rows.rate_plan(Action::Upsert, state, &*found(id, state.rate_plan_by_id(id))?);
         }
         for (id, from, to) in self.cells.merged() {
-            rows.cells(state, &*found(id, state.room_type_by_id(id))?, (from, to));
+            rows.cells(state, &*found(id, state.room_type_by_id(id))?, (from.max(first), to));
         }
         for (id, from, to) in self.rates.merged() {
             rows.rates(state, &*found(id, state.rate_plan_by_id(id))?, (from, to));

@@ -2,6 +2,8 @@
 //!
 //! It only saves work: what keeps two runners from writing a change twice is the position.
 
+use holdfast_app::clock;
+
 use super::{APPLICATION, Database};
 use crate::Error;
 use crate::limits::SILENCE_MAX;
@@ -12,16 +14,31 @@ const KEY: &str = "x'486f6c64'::int, hashtext($1) & x'7fffffff'::int";
 impl Database {
     /// Takes the lock if it is free. Disconnects a holder that is frozen or cut off, because its
     /// connection could otherwise stay for hours.
-    pub async fn try_lock(&self) -> Result<bool, Error> {
-        let evict = format!(
-            "SELECT pg_terminate_backend(pid) {} AND wait_event_type = 'Client'
-             AND state_change < now() - interval '{} s'",
-            holder(),
-            SILENCE_MAX.as_secs(),
-        );
-        self.client.execute(&evict, &[&self.schema]).await?;
+    pub async fn try_lock(&mut self) -> Result<bool, Error> {
+        if !self.is_holder_copying().await? {
+            let evict = format!(
+                "SELECT pg_terminate_backend(pid) {} AND wait_event_type = 'Client'
+                 AND state_change < now() - interval '{} s'",
+                holder(),
+                SILENCE_MAX.as_secs(),
+            );
+            self.client.execute(&evict, &[&self.schema]).await?;
+        }
         let lock = format!("SELECT pg_try_advisory_lock({KEY})");
         Ok(self.client.query_one(&lock, &[&self.schema]).await?.try_get(0)?)
+    }
+
+    /// Whether rows still arrive from it. Over a slow link, one `COPY` looks like a long silence.
+    async fn is_holder_copying(&mut self) -> Result<bool, Error> {
+        let query = format!(
+            "SELECT bytes_processed FROM pg_stat_progress_copy WHERE pid IN (SELECT pid {})",
+            holder()
+        );
+        let row = self.client.query_opt(&query, &[&self.schema]).await?;
+        let bytes = row.and_then(|row| row.try_get(0).ok());
+        let known = self.copied.filter(|(known, _)| Some(*known) == bytes);
+        self.copied = known.or(bytes.map(|bytes| (bytes, clock::timer())));
+        Ok(self.copied.is_some_and(|(_, since)| clock::timer() < since + SILENCE_MAX))
     }
 
     /// The node that holds the lock.

@@ -1,6 +1,6 @@
-//! The sold rooms of nights that have left the engine.
+//! What has left the engine: the sold rooms of past nights, and holds that it has forgotten.
 //!
-//! **Invariant:** they equal the rooms of their bookings, even if the mirror lagged when the night
+//! **Invariant:** sold rooms equal those of their bookings, even if the mirror lagged when the night
 //! was retired, or a no-show was recorded days later.
 
 use holdfast_engine::Night;
@@ -22,6 +22,19 @@ impl Database {
              AND was.night >= '{from}' AND was.night < '{to}' AND t.night >= '{from}'
              AND t.night < '{to}' AND (was.held, was.sold) <> (0, coalesce(s.sold, 0))"
         ))
+        .await
+    }
+
+    /// Ends the holds that were live in the tables, and that the staged snapshot no longer has. If the
+    /// feed still says how one ended, that follows.
+    pub async fn end_forgotten_holds(&self) -> Result<(), Error> {
+        self.run(
+            "UPDATE holds t SET booking_id = b.id, ended_at = coalesce(b.created_at, t.expires_at),
+                 status = CASE WHEN b.id IS NULL THEN 'expired' ELSE 'confirmed' END
+             FROM holds was LEFT JOIN stage_bookings b ON b.hold_id = was.id
+             WHERE t.id = was.id AND was.ended_at IS NULL
+             AND NOT EXISTS (SELECT FROM stage_holds s WHERE s.id = was.id)",
+        )
         .await
     }
 

@@ -1,12 +1,14 @@
-//! The rows of a booking: itself, its items and its payment.
+//! The rows of a booking: itself, its items, its payment and its revisions.
 //!
-//! **Invariant:** all three show the same version. The client's reference is left out, because
+//! **Invariant:** all show the same version. The client's reference is left out, because
 //! people write names into it.
 
 use holdfast_engine::Reader;
 use holdfast_engine::booking::{Booking, Settlement, Status};
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
+use holdfast_engine::state::Revision;
 use holdfast_replication::feed::Owner;
 
 use super::Rows;
@@ -39,11 +41,10 @@ table! {
     promo_id: Text = booking.terms.promo().map(|it| it.promo),
     version: Int8 = booking.version,
     changed_at: Timestamptz = booking.changed_ms,
-    ended_at: Timestamptz = match booking.status {
-        Status::CheckedOut(departure) => Some(departure.at_ms),
-        _ => settlement(booking).map(|it| it.at_ms),
-    },
+    ended_at: Timestamptz = booking.ended_ms(),
     guest_sealed: Bytea = booking.guest.bytes[..],
+    channel: Text = booking.terms.channel(),
+    complimentary: Bool = booking.terms.is_complimentary(),
 }
 
 table! {
@@ -65,8 +66,20 @@ table! {
     provincial_fee_minor: Int8 = all_rooms(line, line.quote.fee),
     total_minor: Int8 = line.total(),
     currency: Text = booking.terms.currency,
-    nightly_room_minor: Int8Array =
-        line.quote.nightly_room().into_iter().map(|it| all_rooms(line, it)).collect::<Vec<_>>(),
+    nightly_room_minor: Int8Array = line.nightly_room(),
+}
+
+// The engine forgets them when it archives the booking.
+table! {
+    REVISIONS { name: "booking_revisions", key: 2, current: "false" }
+    fn revision(booking: &Booking, since_ms: LogTimeMs, revision: &Revision);
+    booking_id: Text = booking.id,
+    version: Int8 = revision.version,
+    valid_from: Timestamptz = since_ms,
+    valid_until: Timestamptz = revision.until_ms,
+    check_in: Date = revision.books.check_in,
+    rooms: Int4 = revision.books.rooms,
+    nightly_room_minor: Int8Array = revision.books.nightly,
 }
 
 table! {
@@ -96,6 +109,11 @@ impl Rows {
         }
         for (number, line) in (1..).zip(&booking.terms.lines) {
             self.item(Action::Insert, state, booking, number, line);
+        }
+        let mut since_ms = booking.created_ms;
+        for revision in state.revisions(booking) {
+            self.revision(Action::Upsert, booking, since_ms, &revision);
+            since_ms = revision.until_ms;
         }
     }
 }

@@ -4,7 +4,7 @@
 //! **Invariant:** a night that has left the engine keeps its row.
 
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
-use holdfast_engine::inventory::Cell;
+use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::rates::{Dated, RateWord};
 use holdfast_engine::{Night, Reader};
 
@@ -17,16 +17,17 @@ const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::
 
 table! {
     INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
-    fn cell(hotel: &Hotel, room: &RoomType, night: Night, cell: Cell), month = night;
-    room_type_id: Text = room.id,
+    fn cell(room: (&Hotel, &RoomType), night: Night, cell: Cell, given: Given), month = night;
+    room_type_id: Text = room.1.id,
     night: Date = night,
-    hotel_id: Text = hotel.id,
+    hotel_id: Text = room.0.id,
     allotment: Int4 = cell.allotment(),
     overbook: Int4 = cell.overbook(),
     blocked: Int4 = cell.blocked(),
     held: Int4 = cell.held(),
     sold: Int4 = cell.sold(),
     closed: Bool = cell.closed(),
+    out_of_order: Int4 = given.withdrawn(),
 }
 
 table! {
@@ -46,13 +47,16 @@ table! {
 }
 
 impl Rows {
-    /// The rooms of these nights, both included.
+    /// The rooms of these nights, both included. Retired ones come without their sold rooms, which
+    /// the caller must count.
     pub fn cells(&mut self, state: &Reader, room: &RoomType, (from, to): (Night, Night)) {
         let Some(hotel) = state.hotel(room.hotel) else { return };
-        for (night, cell) in still_kept(state, state.cells(room.ix, from, to)) {
-            match cell.0 {
-                0 => self.empty_night(&INVENTORY, room.id, night),
-                _ => self.cell(Action::Upsert, &hotel, room, night, cell),
+        let (cells, withdrawn) = (state.cells_ever(room.ix, from, to), state.out_of_order(room.ix));
+        let first = state.first_reported();
+        for (night, cell) in from.until(to.plus(1)).zip(cells).filter(|it| it.0 >= first) {
+            match (cell.0, withdrawn.given(night, cell)) {
+                (0, Given { rooms: 0, .. }) => self.empty_night(&INVENTORY, room.id, night),
+                (_, given) => self.cell(Action::Upsert, (&hotel, room), night, cell, given),
             }
         }
     }

@@ -1,7 +1,7 @@
 //! The rows of a change itself: its line in the audit log, and its idempotency key.
 
 use holdfast_contract::audit::{AuditRecord, Viewer};
-use holdfast_replication::feed::{Change, Kind, Value};
+use holdfast_replication::feed::{Change, Kind, Value, What};
 use serde::{Serialize, Serializer};
 
 use super::Rows;
@@ -35,6 +35,12 @@ table! {
 impl Rows {
     pub fn change(&mut self, viewer: &Viewer, mut change: Change, subject: Option<&str>) {
         holdfast_audit::redact(&mut change.what);
+        // Whoever reads a code can redeem it.
+        if let What::PromoAdded(it) | What::PromoChanged(it) | What::PromoRemoved(it) =
+            &mut change.what
+        {
+            it.before.iter_mut().chain([&mut it.after]).for_each(|promo| promo.code.clear());
+        }
         let shown = viewer.without_values(&change);
         self.audit(Action::Insert, &change, &shown, subject);
         if change.by.key != 0 {

@@ -22,7 +22,6 @@ pub struct HoldRow {
     ended_ms: Option<LogTimeMs>,
 }
 
-#[derive(Clone, Copy)]
 struct Made {
     hotel: Option<HotelId>,
     owner: Owner,
@@ -30,6 +29,8 @@ struct Made {
     rooms: u32,
     total: (Amount, Currency),
     at_ms: LogTimeMs,
+    channel: String,
+    complimentary: bool,
 }
 
 /// An ended hold is history, unless a restore has lost its booking.
@@ -40,18 +41,20 @@ table! {
     HOLDS { name: "holds", current: CURRENT }
     fn hold(id: HoldId, hold: &HoldRow);
     id: Text = id,
-    hotel_id: Text = hold.made.map(|it| it.hotel),
-    owner_id: Text = hold.made.map(|it| it.owner),
+    hotel_id: Text = hold.made.as_ref().map(|it| it.hotel),
+    owner_id: Text = hold.made.as_ref().map(|it| it.owner),
     status: Text = hold.status,
-    check_in: Date = hold.made.map(|it| it.stay.0),
-    check_out: Date = hold.made.map(|it| it.stay.1),
-    rooms: Int4 = hold.made.map(|it| it.rooms),
-    total_minor: Int8 = hold.made.map(|it| it.total.0),
-    currency: Text = hold.made.map(|it| it.total.1),
+    check_in: Date = hold.made.as_ref().map(|it| it.stay.0),
+    check_out: Date = hold.made.as_ref().map(|it| it.stay.1),
+    rooms: Int4 = hold.made.as_ref().map(|it| it.rooms),
+    total_minor: Int8 = hold.made.as_ref().map(|it| it.total.0),
+    currency: Text = hold.made.as_ref().map(|it| it.total.1),
     booking_id: Text = hold.booking,
-    created_at: Timestamptz = hold.made.map(|it| it.at_ms),
+    created_at: Timestamptz = hold.made.as_ref().map(|it| it.at_ms),
     expires_at: Timestamptz = hold.expires_ms,
     ended_at: Timestamptz = hold.ended_ms,
+    channel: Text = hold.made.as_ref().map(|it| &it.channel),
+    complimentary: Bool = hold.made.as_ref().map(|it| it.complimentary),
 }
 
 impl HoldRow {
@@ -64,6 +67,8 @@ impl HoldRow {
             rooms: terms.rooms(),
             total: (terms.total, terms.currency),
             at_ms: terms.created_ms,
+            channel: terms.channel().to_owned(),
+            complimentary: terms.is_complimentary(),
         });
         let (status, booking) = match hold.status {
             Status::Active => ("active", None),
@@ -88,6 +93,8 @@ impl HoldRow {
                     rooms: terms.lines.iter().map(|line| u32::from(line.rooms)).sum(),
                     total: (terms.total, terms.currency),
                     at_ms: change.at_ms,
+                    channel: terms.channel().to_owned(),
+                    complimentary: terms.is_complimentary(),
                 });
                 ("active", Some(held.expires_ms), None)
             }

@@ -8,10 +8,11 @@ use std::sync::atomic::Ordering;
 use holdfast_engine::command::Transact;
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Command, Night, Verb};
+use holdfast_replication::SubmitError;
 use holdfast_replication::feed::{Position, Wanted};
 
 use super::Runner;
-use crate::limits::RESYNC_RETRY_MAX;
+use crate::limits::{FEED_SHORT_MS, RESYNC_RETRY_MAX};
 use crate::position::Progress;
 use crate::rows::STATE;
 use crate::{Error, schema, snapshot};
@@ -63,18 +64,22 @@ impl Runner<'_> {
         *self.mirror.running.lock() = Some(written);
 
         let index = self.database.alive_during(snapshot::take(node)).await??;
-        let (first_night, days) = snapshot::stage(node, index, &self.database).await?;
+        let (first_night, days) =
+            snapshot::stage(node, index, snapshot::Nights::Remembered, &self.database).await?;
         self.database.partition(&days).await?;
         self.database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
+        if reason != Reason::Diverged {
+            self.database.end_forgotten_holds().await?;
+        }
         for table in STATE {
             self.database.check_types(table).await?;
             self.database.run(&table.replace()).await?;
         }
         self.database.close_nights(Night::default(), first_night).await?;
-        // A feed at its bound would drop its oldest changes again before they are written.
-        let end = Position::after_entry(index);
-        let kept =
-            if reason == Reason::FeedGone { end } else { node.change_feed().status().oldest };
+        let (end, feed) = (Position::after_entry(index), node.change_feed().status());
+        // A feed that turns over quickly would drop its oldest changes again before they are written.
+        let is_short = feed.oldest_ms.is_none_or(|ms| ms + FEED_SHORT_MS > node.now_ms().0);
+        let kept = if reason == Reason::FeedGone && is_short { end } else { feed.oldest };
         let position = written.max(kept).min(end);
         self.database.alive_during(self.announce(reason, written, position)).await??;
         self.commit(Progress {
@@ -158,7 +163,11 @@ impl Runner<'_> {
             );
         }
         let transact = Transact { notes: vec![note], ..Transact::default() };
-        self.mirror.node.submit(Command::plain(Verb::Transact(transact.into())), None).await?;
+        let (node, command) = (&self.mirror.node, Command::plain(Verb::Transact(transact.into())));
+        match node.submit(command.clone(), None).await {
+            Err(SubmitError::NotLeader { .. }) => node.resubmit(command).await?,
+            submitted => submitted?,
+        };
         Ok(())
     }
 }

@@ -62,6 +62,9 @@ pub fn of(runs: &[Run]) -> Vec<Edit> {
                 compare([PRICE], words, add);
             }
             Replaced::Cell(cells) => compare(OF_CELL, cells, add),
+            Replaced::OutOfOrder([before, after]) => {
+                add(Term::OutOfOrder, Setting::Number(*before), Setting::Number(*after));
+            }
             Replaced::Rate(words) => compare(OF_RATE, words, add),
             Replaced::Rules(rules) => compare(OF_RULES, rules, add),
             Replaced::Unlisted => add(Term::Unlisted, Setting::Flag(true), Setting::Flag(true)),

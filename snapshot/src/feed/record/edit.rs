@@ -76,6 +76,8 @@ pub enum Term {
     MaxAdvance,
     CutOff,
     OccupancyPrices,
+    /// `Allotment` is without these rooms.
+    OutOfOrder,
 }
 
 choices!(Term {
@@ -96,6 +98,7 @@ choices!(Term {
     MaxAdvance = 14, "max_advance";
     CutOff = 15, "cut_off";
     OccupancyPrices = 16, "occupancy_prices";
+    OutOfOrder = 17, "out_of_order";
 });
 
 impl Term {

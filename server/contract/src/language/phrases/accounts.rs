@@ -55,6 +55,8 @@ super::phrases! {
     "API keys cannot use this operation; sign in."
         => "ใช้คีย์ API กับคำสั่งนี้ไม่ได้ โปรดเข้าสู่ระบบ";
     "This operation is for owners of the organisation." => "คำสั่งนี้ใช้ได้เฉพาะเจ้าขององค์กร";
+    "Only the hotel can set `channel` or `complimentary`."
+        => "เฉพาะโรงแรมเท่านั้นที่กำหนด `channel` หรือ `complimentary` ได้";
     "The organisation is suspended; contact the marketplace."
         => "องค์กรถูกระงับ โปรดติดต่อผู้ให้บริการ";
     "This deployment has no accounts of its own; use its external issuer."

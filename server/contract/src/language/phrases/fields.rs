@@ -166,4 +166,9 @@ super::phrases! {
     "dates from 1970 to 2148 are understood" => "รองรับวันที่ตั้งแต่ ค.ศ. 1970 ถึง 2148";
     "expected 1 to {most} of A-Z, 0-9, `-` and `_`, in either case"
         => "ต้องเป็น A-Z, 0-9, `-` หรือ `_` จำนวน 1 ถึง {most} ตัว ใช้ตัวพิมพ์เล็กหรือใหญ่ก็ได้";
+    "must have 1 to {most} lower-case letters, digits and underscores"
+        => "ต้องเป็นอักษรอังกฤษตัวพิมพ์เล็ก ตัวเลข หรือขีดล่าง จำนวน 1 ถึง {most} ตัว";
+    "a complimentary stay has no promotion" => "การเข้าพักแบบไม่คิดค่าใช้จ่ายใช้โปรโมชันไม่ได้";
+    "must not be before {first}; earlier nights are only in the PostgreSQL mirror"
+        => "ต้องไม่อยู่ก่อน {first} คืนก่อนหน้านั้นมีเฉพาะในฐานข้อมูลสำเนา PostgreSQL";
 }

@@ -65,7 +65,9 @@ fn owner<'a>(line: &'a Line<'_>, field: &str) -> Result<&'a str, LineRefusal> {
         "closed" => {
             rate_plan.or(room_type).or(line.hotel.as_deref()).ok_or(LineRefusal::UnknownHotel)
         }
-        "allotment" | "overbook" => room_type.ok_or(LineRefusal::HotelTakesClosedOnly),
+        "allotment" | "overbook" | "out_of_order" => {
+            room_type.ok_or(LineRefusal::HotelTakesClosedOnly)
+        }
         _ => rate_plan.ok_or(LineRefusal::NeedsRatePlan),
     }
 }

@@ -1,0 +1,86 @@
+//! A hotel's reports at the doors, with figures worked out by hand.
+
+use serde_json::{Value, json};
+
+use crate::house::House;
+
+fn pick(from: &Value, pointers: &str) -> Value {
+    pointers.split(' ').map(|pointer| from.pointer(pointer).expect(pointer).clone()).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_reports_count_rooms_out_of_order_channels_and_complimentary_stays() {
+    let house = House::open().await;
+    let hotel = house.hotel("Counted", (1, 10), |_| {}).await;
+    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let (night, nights) = ("from=2027-01-20&to=2027-01-20", "from=2027-01-20&to=2027-01-21");
+    let get = async |what: &str| desk.get(&format!("/v1/hotels/{}/{what}", hotel.id)).await;
+    let room_type =
+        get(&format!("inventory?{night}")).await.body["items"][0]["room_type_id"].take();
+    let broken = json!({"seq": 1, "room_type": room_type, "from": "2027-01-20", "to": "2027-01-20", "out_of_order": 2});
+    house.ari("repairs", &broken).await;
+
+    let paid = guest.books("paid", &hotel.hold("2027-01-20", "2027-01-22", 3)).await;
+    assert_eq!(pick(&paid.body, "/channel /complimentary"), json!(["direct", false]));
+    // 3,000.00 with taxes are 2,548.85 without; the first night has the odd satang.
+    assert_eq!(paid.body["quote"]["room"]["amount"], 3 * 254_885);
+    house.wait(86_400);
+    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let get = async |what: &str| desk.get(&format!("/v1/hotels/{}/{what}", hotel.id)).await;
+    let mut gift = hotel.hold("2027-01-20", "2027-01-21", 1);
+    gift["complimentary"] = json!(true);
+    guest.post("/v1/holds", "gift", &gift).await.refuses(403, "auth.forbidden");
+    gift["channel"] = json!("Walk in");
+    desk.post("/v1/holds", "gift", &gift).await.refuses(422, "field.invalid");
+    gift["channel"] = json!("walk_in");
+    let free = desk.books("gift", &gift).await;
+    assert_eq!(
+        pick(&free.body, "/channel /complimentary /total/amount"),
+        json!(["walk_in", true, 0])
+    );
+
+    let cell = get(&format!("inventory?{night}")).await.expect(200);
+    assert_eq!(
+        pick(&cell.body["items"][0], "/allotment /out_of_order /available"),
+        json!([8, 2, 4])
+    );
+    let daily = get(&format!("reports/daily?{nights}&limit=1")).await.expect(200).body;
+    assert_eq!(
+        pick(
+            &daily["items"][0],
+            "/rooms /sold /occupancy /occupancy_sellable /adr/amount /revpar/amount"
+        ),
+        json!([10, 4, 0.4, 0.5, 127_443, 38_233])
+    );
+    let cursor = daily["next_cursor"].as_str().unwrap();
+    let next = get(&format!("reports/daily?{nights}&cursor={cursor}")).await.expect(200).body;
+    assert_eq!(
+        pick(&next, "/items/0/night /items/0/sold /next_cursor"),
+        json!(["2027-01-21", 3, null])
+    );
+
+    let summary = get(&format!("reports/summary?{nights}")).await.expect(200).body;
+    assert_eq!(
+        pick(
+            &summary,
+            "/rooms /sold /room_revenue/amount /channels/1/channel /channels/1/adr /arrivals/length_of_stay_nights"
+        ),
+        json!([20, 7, 3 * 254_885, "walk_in", null, 1.5])
+    );
+    let booked_at = paid.body["created_at"].as_str().unwrap();
+    for as_of in [&booked_at[..10], &booked_at.replace('+', "%2B")] {
+        let pace = get(&format!("reports/pace?{nights}&as_of={as_of}")).await.expect(200).body;
+        assert_eq!(
+            pick(&pace, "/total/sold_earlier /total/pickup /items/1/pickup"),
+            json!([6, 1, 0]),
+            "{as_of}"
+        );
+    }
+
+    get("reports/summary?from=2020-01-01&to=2020-01-31").await.refuses(422, "field.range");
+    get(&format!("reports/pace?{nights}&as_of=yesterday")).await.refuses(422, "date.invalid");
+    let path = format!("/v1/hotels/{}/reports/summary?{nights}", hotel.id);
+    house.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
+    guest.get(&path).await.refuses(403, "auth.forbidden");
+    house.close().await;
+}

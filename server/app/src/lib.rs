@@ -20,6 +20,7 @@ pub mod instant;
 pub mod limits;
 pub mod offers;
 pub mod origin;
+pub mod outbound;
 pub mod partners;
 pub mod payment;
 pub mod personal;

@@ -3,16 +3,18 @@
 //! It does not decide when to fetch. Its errors are for the log. Redirects are not followed.
 
 use anyhow::{Context, ensure};
+use holdfast_app::outbound::Service;
 use reqwest::redirect::Policy;
 use reqwest::{Client, Url};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tokio::task::spawn_blocking;
-use tokio::time::timeout;
 
 use crate::keys::KeySet;
 use crate::limits::{DOCUMENT_BYTES_MAX, FETCH_TIMEOUT};
 use crate::settings::{Settings, Source, trusted};
+
+const ISSUER: Service = Service { name: "issuer", timeout: FETCH_TIMEOUT };
 
 /// OpenID Connect Discovery 1.0, section 3.
 #[derive(Deserialize)]
@@ -38,7 +40,7 @@ pub async fn keys(settings: &Settings) -> anyhow::Result<KeySet> {
         let Jwks { keys } = document(&url).await.context(url)?;
         Ok(KeySet::of(&keys))
     };
-    timeout(FETCH_TIMEOUT, fetch).await.context("the issuer did not answer in time")?
+    ISSUER.call(fetch).await
 }
 
 async fn discover(url: &Url, configured: &str) -> anyhow::Result<Url> {

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 24] = [
+pub const MAY_USE: [(&str, &[&str]); 25] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -30,6 +30,7 @@ pub const MAY_USE: [(&str, &[&str]); 24] = [
         "server/mirror",
         &["engine", "replication", "app", "audit", "contract", "identity", "imports"],
     ),
+    ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -42,6 +43,7 @@ pub const MAY_USE: [(&str, &[&str]); 24] = [
             "identity",
             "imports",
             "mirror",
+            "outbox",
             "contract",
             "ari",
             "objects",
@@ -71,6 +73,7 @@ pub const MAY_USE: [(&str, &[&str]); 24] = [
             "http",
             "tools",
             "mirror",
+            "outbox",
             "testkit",
         ],
     ),

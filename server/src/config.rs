@@ -96,6 +96,9 @@ pub struct Config {
     pub media_store: Option<String>,
     /// `None`: there is no mirror. In a file: `[mirror]`.
     pub mirror: Option<holdfast_mirror::Settings>,
+    /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
+    /// a file: `allow_private` under `[webhooks]`.
+    pub webhooks_allow_private: bool,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
     pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
@@ -138,6 +141,7 @@ impl Default for Config {
             backup: None,
             media_store: None,
             mirror: None,
+            webhooks_allow_private: false,
             traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
@@ -178,6 +182,8 @@ struct File {
     media: media::File,
     #[serde(default)]
     mirror: holdfast_mirror::settings::File,
+    #[serde(default)]
+    webhooks: FileWebhooks,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -204,6 +210,12 @@ struct FileSize {
 #[serde(deny_unknown_fields)]
 struct FileQuota {
     cell_share: Option<bool>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FileWebhooks {
+    allow_private: Option<bool>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -315,6 +327,7 @@ impl Config {
             connections_max,
             media: None,
             mirror: self.mirror.clone(),
+            webhooks_allow_private: self.webhooks_allow_private,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
         }
@@ -342,6 +355,7 @@ impl Config {
         take(&mut self.audit_max_mib, file.audit.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
+        take(&mut self.webhooks_allow_private, file.webhooks.allow_private);
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;

@@ -3,6 +3,7 @@
 //! **Invariant:** all connections together leave enough descriptors for the log, archive, snapshots
 //! and backups, so clients can never keep the log from writing.
 
+use holdfast_outbox::limits::{OUTBOUND_CONNECTIONS_MAX, OUTBOUND_CONNECTIONS_MIN};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::limits::{CONNECTIONS_MAX, CONNECTIONS_MIN, DESCRIPTORS_RESERVED, OPS_CONNECTIONS_MAX};
@@ -16,6 +17,8 @@ pub struct Budget {
     pub ops: usize,
     /// From other nodes; 0 on a standalone node.
     pub peers: usize,
+    /// To the receivers of webhooks: a few of the reserved ones, and what guests cannot use.
+    pub outbound: usize,
 }
 
 /// The limit of open files is too low.
@@ -59,7 +62,9 @@ fn share_out(descriptors: usize, peers: usize) -> Result<Budget, TooFew> {
         return Err(TooFew { found: descriptors, needed });
     }
     let left = descriptors - DESCRIPTORS_RESERVED - OPS_CONNECTIONS_MAX - peers;
-    Ok(Budget { descriptors, public: left.min(CONNECTIONS_MAX), ops: OPS_CONNECTIONS_MAX, peers })
+    let public = left.min(CONNECTIONS_MAX);
+    let outbound = (OUTBOUND_CONNECTIONS_MIN + (left - public)).min(OUTBOUND_CONNECTIONS_MAX);
+    Ok(Budget { descriptors, public, ops: OPS_CONNECTIONS_MAX, peers, outbound })
 }
 
 #[cfg(test)]
@@ -70,15 +75,17 @@ mod tests {
     #[test]
     fn connections_leave_the_reserved_descriptors_free() {
         for peers in [0, 256] {
-            for descriptors in [1_024, 4_096, 10_000, 11_000, 65_536, usize::MAX] {
+            for descriptors in [1_024, 4_096, 10_000, 11_000, 17_000, 65_536, usize::MAX] {
                 let budget = share_out(descriptors, peers).unwrap();
-                let connections = budget.public + budget.ops + budget.peers;
+                let outbound = budget.outbound - OUTBOUND_CONNECTIONS_MIN;
+                let connections = budget.public + budget.ops + budget.peers + outbound;
                 assert!(connections + DESCRIPTORS_RESERVED <= descriptors, "{budget:?}");
                 assert!(budget.public >= CONNECTIONS_MIN && budget.public <= CONNECTIONS_MAX);
                 assert_eq!(budget.ops, OPS_CONNECTIONS_MAX);
             }
         }
         assert_eq!(share_out(65_536, 256).unwrap().public, CONNECTIONS_MAX);
+        assert_eq!(share_out(65_536, 256).unwrap().outbound, OUTBOUND_CONNECTIONS_MAX);
     }
 
     #[test]
@@ -95,7 +102,8 @@ mod tests {
         let kept = LOG_FILES_OPEN_MAX + ARCHIVE_FILES_OPEN_MAX;
         // For snapshots, backups, listeners and files that are being written.
         let others = ARCHIVE_FILES_OPEN_MAX / 2;
-        assert!(usize::try_from(kept + others).unwrap() <= DESCRIPTORS_RESERVED);
+        let files = usize::try_from(kept + others).unwrap();
+        assert!(files + OUTBOUND_CONNECTIONS_MIN <= DESCRIPTORS_RESERVED);
     }
 
     #[test]

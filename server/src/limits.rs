@@ -13,7 +13,8 @@ pub const CONNECTIONS_MAX: usize = 16_000;
 /// Fewest connections on the public listener with which the node starts.
 pub const CONNECTIONS_MIN: usize = 64;
 
-/// File descriptors reserved for the log, the archive, snapshots, backups and the process itself.
+/// File descriptors reserved for the log, the archive, snapshots, backups, a few webhooks and the
+/// process itself.
 pub const DESCRIPTORS_RESERVED: usize = 320;
 
 /// How often the node checks whether the public listener's certificate files have changed.

@@ -145,7 +145,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let media = place_of_media(&config)?;
     // Bind the ports before the replay, so that a port in use is reported at once.
     let tls = config.transport.tls.clone().map(Tls::read).transpose()?;
-    let (http, ops) = listeners(&config).await?;
+    let (http, ops, outbound) = listeners(&config).await?;
     let http = http.over(tls.clone());
     let lanes = Lanes::open().map_err(Error::Threads)?;
     let lapsed = Lapsed::default();
@@ -185,9 +185,11 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let addresses = Addresses { http: http.address(), ops: ops.address() };
     let (stop, stopping) = watch::channel(false);
     let (fail, failed) = watch::channel(None);
+    let bulk = state.lanes().bulk().handle();
     let mut listeners = vec![
         tokio::spawn(state.audit().clone().run(stopping.clone())),
-        state.lanes().bulk().handle().spawn(state.imports().clone().run(stopping.clone())),
+        bulk.spawn(state.imports().clone().run(stopping.clone())),
+        bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()
@@ -203,7 +205,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         }),
     ];
     if let Some(mirror) = state.mirror() {
-        listeners.push(state.lanes().bulk().handle().spawn(mirror.clone().run(stopping.clone())));
+        listeners.push(bulk.spawn(mirror.clone().run(stopping.clone())));
     }
     if let Some(tls) = tls {
         listeners.push(tokio::spawn(tls.watch(TLS_LOOK_EVERY, stopping.clone())));
@@ -235,8 +237,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     Ok(server)
 }
 
-/// Opens both listeners, with as many connections as the limit of open files allows.
-async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
+/// Opens both listeners, with as many connections as the limit of open files allows. Also returns
+/// how many are left for webhooks.
+async fn listeners(config: &Config) -> Result<(Listener, Listener, usize), Error> {
     let peers = if config.cluster.is_some() { PEER_CONNECTIONS_MAX } else { 0 };
     let threads = DoorThreads::start().map_err(Error::Threads)?;
     let budget = descriptors::take(peers, threads.descriptors())?;
@@ -245,6 +248,7 @@ async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
         public = budget.public,
         ops = budget.ops,
         peers = budget.peers,
+        outbound = budget.outbound,
         "maximum number of connections, given the limit of open files"
     );
     let transport = &config.transport;
@@ -255,7 +259,7 @@ async fn listeners(config: &Config) -> Result<(Listener, Listener), Error> {
         .per_address(config.limits.connections_per_address)
         .paced(transport.pace);
     let ops = Listener::bind(config.ops, budget.ops).await?;
-    Ok((http, ops.named("ops").paced(transport.pace)))
+    Ok((http, ops.named("ops").paced(transport.pace), budget.outbound))
 }
 
 fn place_of_media(config: &Config) -> Result<Option<Place>, Error> {

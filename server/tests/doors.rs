@@ -54,5 +54,7 @@ mod tools;
 mod traces;
 #[path = "doors/watched.rs"]
 mod watched;
+#[path = "doors/webhooks.rs"]
+mod webhooks;
 
 use holdfast_testkit::described;

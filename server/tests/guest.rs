@@ -66,5 +66,7 @@ mod search;
 mod teams;
 #[path = "guest/today.rs"]
 mod today;
+#[path = "guest/webhooks.rs"]
+mod webhooks;
 
 use holdfast_testkit::described;

@@ -28,6 +28,7 @@ use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::room_type::RoomTypeBody;
 use holdfast_contract::tax::TaxesBody;
+use holdfast_contract::webhook::{WebhookBody, WebhookPatch};
 use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
 use holdfast_engine::ids::{HotelId, RatePlanId, RatePlanIx, RoomTypeId};
 use holdfast_engine::{Code, Verb};
@@ -100,6 +101,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
         b"UploadBody" => _ = parse::<UploadBody>(body)?.check()?,
         b"VerifyBody" => _ = parse::<VerifyBody>(body)?,
+        b"WebhookBody" => _ = parse::<WebhookBody>(body)?.check()?,
+        b"WebhookPatch" => _ = parse::<WebhookPatch>(body)?.check()?,
         _ => return Ok(false),
     }
     Ok(true)

@@ -38,6 +38,11 @@ pub enum Table {
     ImportOutcomes = 16,
     ImportErrors = 17,
     ImportQueue = 18,
+    Webhooks = 19,
+    WebhookLists = 20,
+    WebhookProgress = 21,
+    WebhookAttempts = 22,
+    WebhookFloor = 23,
 }
 
 /// A record of one table.

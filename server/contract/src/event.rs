@@ -78,7 +78,7 @@ impl EventParams {
     }
 }
 
-fn is_named(kind: Kind, name: &str) -> bool {
+pub(crate) fn is_named(kind: Kind, name: &str) -> bool {
     kind.name() == name || kind.name().split('.').next() == name.strip_suffix(".*")
 }
 

@@ -56,6 +56,7 @@ mod stay_rules;
 pub mod tax;
 pub mod text;
 pub mod verified;
+pub mod webhook;
 pub mod words;
 
 use serde::Deserialize as _;

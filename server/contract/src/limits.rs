@@ -70,3 +70,9 @@ pub const IMPORT_LISTED_MAX: usize = 100;
 pub const PACE_DAYS_DEFAULT: u16 = 7;
 /// Channels that a summary lists.
 pub const REPORT_CHANNELS_MAX: usize = 200;
+
+/// Bytes of the URL of a webhook.
+pub const WEBHOOK_URL_BYTES_MAX: usize = 2_048;
+
+/// Types of events, or families of them, that a webhook names.
+pub const WEBHOOK_TYPES_MAX: usize = 64;

@@ -48,7 +48,8 @@ const PAGE: &str = include_str!("../assets/docs.html");
         (name = "ari", description = "Availability, rates and inventory in bulk"),
         (name = "admins", description = "Administration of the marketplace"),
         (name = "identity", description = "Accounts, sessions and signing keys"),
-        (name = "organisations", description = "A partner's organisation, users and API keys")
+        (name = "organisations", description = "A partner's organisation, users and API keys"),
+        (name = "webhooks", description = "A partner's events, sent to its own systems")
     )
 )]
 pub struct Base;

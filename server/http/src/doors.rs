@@ -32,6 +32,7 @@ pub mod states;
 pub mod taxes;
 pub mod teams;
 pub mod waitlist;
+pub mod webhooks;
 
 use holdfast_app::Done;
 use http::StatusCode;
@@ -118,6 +119,7 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(bookings::desk::check_out))
         .routes(routes!(bookings::desk::no_show))
         .routes(routes!(events::list))
+        .merge(webhooks::router())
 }
 
 fn admins() -> OpenApiRouter<AppState> {

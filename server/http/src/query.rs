@@ -92,3 +92,6 @@ impl IdKind for holdfast_engine::ids::ApiKeyId {
 impl IdKind for holdfast_engine::ids::ChangeId {
     const NAME: &'static str = "change";
 }
+impl IdKind for holdfast_contract::webhook::WebhookId {
+    const NAME: &'static str = "webhook";
+}

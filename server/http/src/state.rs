@@ -17,6 +17,7 @@ use holdfast_identity::Identity;
 use holdfast_imports::Imports;
 use holdfast_mirror::Mirror;
 use holdfast_objects::Place;
+use holdfast_outbox::Webhooks;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
@@ -49,7 +50,8 @@ pub struct AppState(Arc<Inner>);
 
 struct Inner {
     app: App,
-    identity: Identity,
+    identity: Arc<Identity>,
+    webhooks: Arc<Webhooks>,
     imports: Arc<Imports>,
     mirror: Option<Arc<Mirror>>,
     audit: Audit,
@@ -91,11 +93,15 @@ impl AppState {
         let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
         let dir = settings.data_dir.join("imports");
         let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, &DOORS);
+        let identity = Arc::new(Identity::new(app.clone(), keys, &settings.data_dir));
+        let webhooks =
+            Webhooks::new(app.clone(), identity.clone(), settings.webhooks_allow_private);
         Self(Arc::new(Inner {
             mirror: settings.mirror.clone().map(mirror),
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
-            identity: Identity::new(app.clone(), keys, &settings.data_dir),
+            webhooks: webhooks.into(),
+            identity,
             app,
             audit: audit.working_on(lanes.bulk().handle().clone()),
             cards: Cards::default(),
@@ -161,6 +167,10 @@ impl AppState {
 
     pub fn imports(&self) -> &Arc<Imports> {
         &self.0.imports
+    }
+
+    pub fn webhooks(&self) -> &Arc<Webhooks> {
+        &self.0.webhooks
     }
 
     /// Hotels as search results show them.

@@ -42,6 +42,7 @@ pub use self::lockout::Network;
 use self::outbox::Outbox;
 use self::passwords::Hasher;
 pub use self::passwords::Password;
+pub use self::sealed::Sealed;
 
 /// The embedded identity on one node. Each module adds its use cases.
 pub struct Identity {

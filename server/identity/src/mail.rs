@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use crate::users::Language::{self, English, Thai};
 
-/// A mail with a token.
+/// A mail with a token, or with the id of what it is about.
 pub struct Mail<'a> {
     /// A UUIDv7: it begins with the time.
     pub id: u128,
@@ -21,6 +21,7 @@ pub enum Kind<'a> {
     Verification,
     Reset,
     Invitation { organisation: &'a str },
+    WebhookDisabled,
 }
 
 /// The milliseconds since 1970 in the id of a mail.
@@ -32,9 +33,19 @@ impl Mail<'_> {
     pub fn message(&self) -> String {
         let Self { id, to, token, .. } = *self;
         let (subject, text) = self.words();
-        let (language, closing) = match self.language {
-            English => ("en", "If you did not expect this mail, do not use the token."),
-            Thai => ("th", "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้"),
+        let (language, closing) = match (self.kind, self.language) {
+            (Kind::WebhookDisabled, English) => (
+                "en",
+                "Read its delivery log, repair the receiver, and set the status to \"active\".\n\
+                 It then continues with the first undelivered event, if that is still kept.",
+            ),
+            (Kind::WebhookDisabled, Thai) => (
+                "th",
+                "โปรดดูบันทึกการส่ง แก้ไขระบบปลายทาง แล้วตั้งสถานะเป็น \"active\"\n\
+                 ระบบจะส่งต่อจากเหตุการณ์แรกที่ยังส่งไม่สำเร็จ หากยังเก็บเหตุการณ์นั้นอยู่",
+            ),
+            (_, English) => ("en", "If you did not expect this mail, do not use the token."),
+            (_, Thai) => ("th", "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้"),
         };
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
@@ -72,6 +83,16 @@ impl Mail<'_> {
             (Kind::Invitation { organisation }, Thai) => (
                 "คำเชิญให้เข้าร่วมองค์กร",
                 format!("คุณได้รับเชิญให้เข้าร่วม {organisation}\nโปรดใช้รหัสนี้เพื่อตอบรับภายใน 7 วัน"),
+            ),
+            (Kind::WebhookDisabled, English) => (
+                "A webhook was disabled",
+                "This webhook has failed for three days, or has answered 410 Gone.\n\
+                 No more events are sent to it:"
+                    .into(),
+            ),
+            (Kind::WebhookDisabled, Thai) => (
+                "เว็บฮุกถูกปิดใช้งาน",
+                "เว็บฮุกนี้ส่งไม่สำเร็จติดต่อกัน 3 วัน หรือปลายทางตอบ 410 Gone\nระบบจึงหยุดส่งเหตุการณ์:".into(),
             ),
         }
     }

@@ -98,7 +98,12 @@ impl Identity {
         self.mail_to(account, Kind::Verification, &token).await;
     }
 
-    async fn mail_to(&self, Account { profile, .. }: &Account, kind: Kind<'_>, token: &str) {
+    pub(crate) async fn mail_to(
+        &self,
+        Account { profile, .. }: &Account,
+        kind: Kind<'_>,
+        token: &str,
+    ) {
         let (to, language) = (profile.email.as_str(), profile.language);
         self.outbox.put(&Mail { id: self.mint(), to, language, kind, token }).await;
     }

@@ -28,8 +28,8 @@ impl Sealed {
         let plain = key.and_then(|key| key.open(record, &self.bytes));
         plain.ok().and_then(|plain| codec::decode(&plain).ok()).ok_or_else(|| {
             tracing::error!(
-                "an account or a signing key cannot be decrypted: guests may be unable to sign in \
-                 at this node. Check that keys/deployment.key is the cluster's"
+                "an account, a signing key or a webhook cannot be decrypted: guests may be unable \
+                 to sign in at this node. Check that keys/deployment.key is the cluster's"
             );
             Error::Internal
         })

@@ -19,6 +19,7 @@ use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
 pub use self::invitations::{Acceptance, Invitation, Invitee};
 use crate::error::check_room;
 use crate::limits::MEMBERS_MAX;
+use crate::mail::Kind;
 use crate::users::{Rank, Standing, User};
 use crate::{Error, Identity};
 
@@ -112,6 +113,15 @@ impl Identity {
             move_user(transaction, user, Standing::Guest)
         });
         Ok(removed.await?.with(()))
+    }
+
+    /// Mails the owners of an organisation. Records that cannot be read have been logged.
+    pub async fn tell_webhook_disabled(&self, partner: PartnerId, webhook: &str) {
+        let members = self.team(partner).unwrap_or_default().members;
+        let owners = members.into_iter().filter(|(_, rank)| *rank == Rank::Owner);
+        for account in owners.filter_map(|(id, _)| self.account(id).ok()) {
+            self.mail_to(&account, Kind::WebhookDisabled, webhook).await;
+        }
     }
 
     pub(crate) fn team(&self, partner: PartnerId) -> Result<Team, Error> {

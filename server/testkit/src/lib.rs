@@ -10,6 +10,7 @@ pub mod hotel;
 pub mod nodes;
 pub mod outbox;
 pub mod outside;
+pub mod receiver;
 mod remembered;
 pub mod server;
 pub mod spec;

@@ -7,6 +7,7 @@ made just now (`world.py`). Every status is counted, and written at the end for 
 import atexit
 import collections
 import json
+import re
 
 import schemathesis
 from schemathesis.core.parameters import ParameterLocation
@@ -64,6 +65,10 @@ def before_call(_context, case, kwargs):
         seconds = seconds[0] if isinstance(seconds, list) and len(seconds) == 1 else seconds
         if seconds in (None, [], {}) or (str(seconds).isdecimal() and int(seconds) <= most):
             case.query[name] = 0
+
+    if isinstance(case.body, dict) and isinstance(case.body.get("url"), str):
+        # The node would call whoever has a host that the tool has made up.
+        case.body["url"] = re.sub(r"^(https?://[^/?#]+)", r"\1.invalid", case.body["url"])
 
     def sign(request):
         request.headers["Authorization"] = SIGNED_IN[case.id]

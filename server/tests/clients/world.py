@@ -33,6 +33,7 @@ KINDS = {
     "api-keys": "key",
     "changes": "chg",
     "imports": "imp",
+    "webhooks": "whk",
 }
 OUTBOX = pathlib.Path("data/outbox")
 LINES = "application/x-ndjson"
@@ -113,6 +114,7 @@ BEFORE_ANY = {
     "/v1/blocks": BLOCKED,
     "/v1/waitlist": [*FULL, ("post", "/v1/waitlist", {})],
     "/v1/promo-codes": PROMOTED,
+    "/v1/webhooks": [("post", "/v1/webhooks", {}), ("post", "/v1/webhooks/{id}/test", {})],
     "/": LIVE,
 }
 
@@ -182,6 +184,8 @@ class World:
         """What stands for a name in a path."""
         if name == "id":
             return self.made[KINDS[path.split("/{id}")[0].rsplit("/", 1)[-1]]]
+        if name == "delivery":
+            return self.made["dlv"]
         if name == "token":
             return self.made["hfu"] if path == UPLOAD else self.mailed("hfi")
         return {"code": self.code, "province": "TH-83", "source": self.code}[name]
@@ -228,6 +232,14 @@ class World:
             ours = World()
             ours.do("get", "/v1/partner", {})
             ours.do("post", "/v1/admin/partners/{id}/approve", {})
+            self.do(method, path, said)
+            return
+        if path == "/v1/webhooks" and '"capacity.share_reached"' in reply.text:
+            # The tool's own webhooks have used up the organisation's.
+            ours = World()
+            for _ in range(8):
+                ours.do("get", path, {})
+                ours.do("delete", "/v1/webhooks/{id}", {})
             self.do(method, path, said)
             return
         if '"import.running"' in reply.text and time.monotonic() < self.give_up:

@@ -94,6 +94,7 @@ async fn doors(house: &House) -> (Value, Vec<Door>) {
                     "bookings" => format!("bkg_{digits}"),
                     "blocks" => format!("blk_{digits}"),
                     "waitlist" => format!("wait_{digits}"),
+                    "webhooks" => format!("whk_{digits}"),
                     _ => "10".to_owned(),
                 },
             };

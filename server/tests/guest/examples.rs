@@ -81,6 +81,8 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&admin, "put", "/v1/admin/taxes/{province}", "TH-83"),
         (&partner, "post", "/v1/promo-codes", ""),
         (&partner, "put", "/v1/promo-codes/{code}", "SONGKRAN"),
+        (&partner, "post", "/v1/webhooks", ""),
+        (&partner, "patch", "/v1/webhooks/{id}", "whk"),
     ] {
         walk.send(caller, method, path, about).await;
     }

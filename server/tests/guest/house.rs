@@ -6,10 +6,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
+use holdfast_replication::limits::FEED_BYTES_DEFAULT;
 use holdfast_replication::{DrivenTime, Node, Options};
 use holdfast_server::App;
 use holdfast_server::auth::Role;
@@ -74,15 +76,24 @@ impl House {
 
     /// With payment providers that use this node's clock.
     pub async fn open_with(payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
-        Self::open_under(Quota::default(), payments).await
+        Self::open_under(Quota::default(), payments, false).await
     }
 
     /// With limits on what one guest may hold.
     pub async fn open_capped(quota: Quota) -> Self {
-        Self::open_under(quota, |_| Payments::mock()).await
+        Self::open_under(quota, |_| Payments::mock(), false).await
     }
 
-    async fn open_under(quota: Quota, payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
+    /// It sends webhooks, also to this machine, and keeps only a short change feed.
+    pub async fn open_sending() -> Self {
+        Self::open_under(Quota::default(), |_| Payments::mock(), true).await
+    }
+
+    async fn open_under(
+        quota: Quota,
+        payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,
+        sends: bool,
+    ) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let data_dir = DataDir::open(dir.path()).unwrap();
         let time = Arc::new(DrivenTime::new(NOW_MS));
@@ -90,14 +101,19 @@ impl House {
         let options = Options {
             time: time.clone(),
             follower: Some(lapsed.follower()),
+            feed_bytes_max: Some(if sends { 16 << 20 } else { FEED_BYTES_DEFAULT }),
             ..Options::alone(data_dir.log_dir())
         };
         let node = Node::open(options).await.unwrap();
         let genesis = Genesis { horizon_nights: HORIZON_NIGHTS_DEFAULT, quota };
         node.submit(Command::plain(Verb::Genesis(genesis)), None).await.unwrap();
         let cluster = data_dir.identity().cluster_id.clone();
-        let config =
-            Config { data_dir: dir.path().to_owned(), limits: Shares::LOAD, ..Config::default() };
+        let config = Config {
+            data_dir: dir.path().to_owned(),
+            limits: Shares::LOAD,
+            webhooks_allow_private: sends,
+            ..Config::default()
+        };
         let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
@@ -120,7 +136,9 @@ impl House {
             let state = state.clone();
             async move {
                 let doors = listener.run(api::router(state.clone()), stopping.clone());
-                tokio::join!(doors, lapsed.run(state.app().payments(), stopping));
+                let webhooks = sends.then(|| state.webhooks().clone().run(64, stopping.clone()));
+                let webhooks = OptionFuture::from(webhooks);
+                tokio::join!(doors, webhooks, lapsed.run(state.app().payments(), stopping));
             }
         });
         Self { state, time, client, stop, listener, dir: Some(dir) }

@@ -40,6 +40,7 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
             world.posts(&owner, &path, &json!([])).await.field("id").unwrap()
         }
         "blocks" => world.block().await,
+        "webhooks" => world.webhook().await,
         "waitlist" => {
             let wish = world.awaited().await;
             world.posts(&guest, "/v1/waitlist", &wish).await.field("id").unwrap()

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::accounts::{of_organisations, of_oversight, of_users};
 use crate::house::Who;
+use crate::webhooks::of_webhooks;
 use crate::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
 };
@@ -137,6 +138,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         "auth" | "me" => of_users(world, operation).await,
         "partner" => of_organisations(world, operation).await,
         "admin" => of_admins(world, operation).await,
+        "webhooks" => of_webhooks(world, operation).await,
         _ if operation == "POST /v1/ari" => {
             let line = json!({
                 "seq": 1, "room_type": world.large.0, "from": world.night(310),

@@ -13,6 +13,7 @@ mod parts;
 mod refusals;
 mod requests;
 mod titles;
+mod webhooks;
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
@@ -39,6 +40,7 @@ const TABLE: &[&[(&str, &str)]] = &[
     refusals::ROWS,
     requests::ROWS,
     titles::ROWS,
+    webhooks::ROWS,
 ];
 
 static INDEX: LazyLock<Index> = LazyLock::new(Index::new);

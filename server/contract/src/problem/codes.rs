@@ -11,6 +11,7 @@ mod imports;
 mod lines;
 mod requests;
 mod things;
+mod webhooks;
 
 use holdfast_engine::Code;
 use http::StatusCode;
@@ -50,8 +51,14 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 5] =
-    [requests::REQUESTS, engine::ENGINE, things::THINGS, accounts::ACCOUNTS, imports::IMPORTS];
+pub const PROBLEMS: [&[Known]; 6] = [
+    requests::REQUESTS,
+    engine::ENGINE,
+    things::THINGS,
+    accounts::ACCOUNTS,
+    imports::IMPORTS,
+    webhooks::WEBHOOKS,
+];
 /// Codes of one invalid field; a problem with a single invalid field has the field's code.
 pub const FIELDS: &[Known] = fields::FIELDS;
 /// Codes of blockers: why a stay cannot be booked.

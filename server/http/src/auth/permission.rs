@@ -32,14 +32,14 @@ impl Needs {
             ["auth" | "me", ..] => true,
             // Guests who have booked still arrive.
             ["bookings", ..] => path != "/v1/bookings",
-            ["partner" | "holds" | "waitlist", ..] => removes,
+            ["partner" | "holds" | "waitlist" | "webhooks", ..] => removes,
             _ => false,
         };
         Self {
             scopes: scopes(&parts, reads),
             owner: match parts[..] {
                 ["partner", "users"] => !reads,
-                ["partner", _, ..] => true,
+                ["partner", _, ..] | ["webhooks", ..] => true,
                 _ => false,
             },
             good_standing: !reads && !is_allowed_while_suspended,

@@ -58,6 +58,7 @@ const LISTS: &[(&str, usize)] = &[
     ("rate_plans", RATE_PLANS_PER_ROOM_TYPE_MAX),
     ("room_types", ROOM_TYPES_PER_HOTEL_MAX),
     ("tiers", HOLD_LINES_MAX * POLICY_TIERS_MAX),
+    ("types", holdfast_contract::limits::WEBHOOK_TYPES_MAX),
 ];
 
 /// Sets the maximum length of the lists of every type.

@@ -108,6 +108,10 @@ fn of(method: &str, path: &str) -> Option<Value> {
             "requests": "A quiet room, please.",
         }),
         ("patch", "/v1/bookings/{id}") => json!({"requests": "We arrive after ten."}),
+        ("post", "/v1/webhooks") => {
+            json!({"url": "https://pms.example/holdfast", "types": ["booking.*"]})
+        }
+        ("patch", "/v1/webhooks/{id}") => json!({"types": ["booking.*", "hold.*"]}),
         _ => return of_accounts(path),
     })
 }

@@ -59,6 +59,7 @@ fn describe_path(operation: Operation<'_>) {
         "invitations" => ("invitation", "inv"),
         "api-keys" => ("API key", "key"),
         "imports" => ("import", "imp"),
+        "webhooks" => ("webhook", "whk"),
         "changes" => ("change", "chg"),
         _ => return,
     };

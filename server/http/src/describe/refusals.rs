@@ -5,6 +5,7 @@
 
 mod accounts;
 mod imports;
+mod webhooks;
 
 use holdfast_contract::problem::codes::Known;
 use serde_json::{Map, Value, json};
@@ -347,6 +348,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     }
     groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
     groups.extend(imports::codes(path));
+    groups.push(webhooks::codes(method, path));
     groups.extend(missing(path));
     groups.extend(own(method, path));
     let mut codes: Vec<&str> = groups.into_iter().flatten().copied().collect();
@@ -372,6 +374,7 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "invitations" => &["invitation.not_found"],
         "api-keys" => &["api_key.not_found"],
         "imports" => &["import.not_found"],
+        "webhooks" => &["webhook.not_found"],
         "changes" => &["change.not_found"],
         _ => &["not_found"],
     })

@@ -2,7 +2,7 @@
 
 use holdfast_contract::limits::{
     EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, IMPORT_BYTES_MAX, PAGE_MAX, PHONE_CHARS_MAX,
-    PROBLEM_TEXT_CHARS_MAX, WORD_BYTES_MAX,
+    PROBLEM_TEXT_CHARS_MAX, WEBHOOK_URL_BYTES_MAX, WORD_BYTES_MAX,
 };
 use holdfast_engine::limits::{
     ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, CHANNEL_BYTES_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN,
@@ -256,6 +256,9 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("parameter.token", "The token from the mail.", Pattern("^hfi_[0-9a-f]{80}$")),
     ("TransferBody.partner", "The id of the new organisation.", Id("ptn")),
     ("ReturnBody.reason", "The reason.", Text(1, TEXT_BYTES_MAX)),
+    ("url", "The `https` URL to which events are posted, on the public internet.", Text(1, WEBHOOK_URL_BYTES_MAX)),
+    ("types", "The types of events to send; `booking.*` means all that begin with `booking.`.", Pattern(r"^[a-z_]+\.([a-z_]+|\*)$")),
+    ("parameter.delivery", "The `id` of a message in the delivery log.", Id("dlv")),
     // Names with another meaning in one type.
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),

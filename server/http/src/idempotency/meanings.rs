@@ -17,6 +17,7 @@ use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody,
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::room_type::RoomTypeBody;
+use holdfast_contract::webhook::WebhookBody;
 use holdfast_engine::codec::{Encode, encode};
 use holdfast_engine::ids::UploadId;
 use holdfast_engine::money::Currency;
@@ -46,6 +47,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/promo-codes", 0xa15b_f883_6c7d_0f70),
     ("post /v1/room-types/{id}/rate-plans", 0xe8d4_f31c_c3f1_8858),
     ("post /v1/waitlist", 0x7b19_a10a_039e_47c6),
+    ("post /v1/webhooks", 0x378d_4bfc_83e1_ad76),
 ];
 
 /// The meaning of the example of an operation's body; `None` without a body.
@@ -92,6 +94,7 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
             Some(holdfast_imports::meaning(&upload, &reading, true))
         }
         "post /v1/imports/uploads" => bytes(&read::<UploadBody>(example).meaning()),
+        "post /v1/webhooks" => bytes(&read::<WebhookBody>(example).check().unwrap().meaning()),
         _ => {
             assert_eq!(*example, json!({}), "{operation} takes a body and a key: add it here");
             None

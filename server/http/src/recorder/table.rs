@@ -170,4 +170,10 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "The version that the log requires, by kind (`of`)"),
     ("holdfast_version_newest", Gauge, "version",
         "The newest version that this node supports, by kind (`of`)"),
+    ("holdfast_webhook_lag_seconds", Histogram(SECONDS), "seconds",
+        "Age of an event when a webhook's receiver accepted it"),
+    ("holdfast_webhooks_disabled_total", Counter, "webhooks",
+        "Webhooks that were disabled because they failed for three days or answered 410"),
+    ("holdfast_webhooks_failing", Gauge, "webhooks",
+        "Webhooks that wait to repeat a failed delivery; reported by the leader"),
 ];

@@ -38,4 +38,6 @@ super::phrases! {
     "province" => "จังหวัด";
     "rate plan" => "แผนราคา";
     "waitlist" => "คิวรอห้องว่าง";
+    "webhook" => "เว็บฮุก";
+    "delivery" => "รายการส่ง";
 }

@@ -123,6 +123,12 @@ super::codes! {
     ["token.invalid", 422] "Invalid token from a mail"
         "The token is wrong, was used, or has expired."
         "Request a new mail.";
+    ["url.forbidden", 422] "URL not allowed"
+        "The URL is not `https`, or its host is not on the public internet."
+        "Send an `https` URL that can be reached from the internet.";
+    ["url.invalid", 422] "Invalid URL"
+        "The text is not a URL, is too long, or has a user, a password or a fragment."
+        "Send a URL such as `https://pms.example/holdfast`, with an international name in Punycode.";
     ["word.unknown", 422] "Unknown word"
         "The field accepts only words from a list, and this is not one of them."
         "Send one of the words in the field's description.";

@@ -1,0 +1,47 @@
+//! Webhooks as one node takes part in them: any node manages them, and the leader sends.
+//!
+//! Doors write only an [`endpoint::Endpoint`], and the leader alone writes a
+//! [`progress::Progress`], so that neither keeps the other's transactions from succeeding.
+
+mod endpoint;
+#[cfg(test)]
+mod layouts;
+mod log;
+mod manage;
+mod message;
+mod progress;
+mod runner;
+mod seats;
+mod secret;
+mod turn;
+
+use std::sync::Arc;
+
+use holdfast_app::App;
+use holdfast_identity::Identity;
+use tokio::sync::watch;
+
+use crate::dial::Dialer;
+
+/// Each module adds its use cases.
+pub struct Webhooks {
+    app: App,
+    identity: Arc<Identity>,
+    dialer: Dialer,
+}
+
+impl Webhooks {
+    /// `allow_private` allows plain HTTP, and addresses that are not public.
+    pub fn new(app: App, identity: Arc<Identity>, allow_private: bool) -> Self {
+        Self { app, identity, dialer: Dialer::new(allow_private) }
+    }
+
+    /// Sends while this node leads, over at most so many connections.
+    pub async fn run(self: Arc<Self>, connections: usize, mut stopping: watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = Box::pin(self.keep_sending(connections)) => {}
+        }
+    }
+}

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Verifies webhooks with the published Standard Webhooks libraries. It reads a list of {secret, headers, body} and prints
+# whether each is genuine. Without an argument it only installs them: once, with pinned versions, outside the clone.
+# usage: run.sh [python | javascript]
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+pins=$(cat "$here/package.json" "$here/requirements.txt" | sha256sum | cut -c1-12)
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast-dev/receivers-$pins
+mkdir -p "$tools"
+(
+    # Tests start side by side.
+    flock 9
+    [[ ! -e $tools/READY ]] || exit 0
+    echo "receivers: installing the pinned tools into $tools"
+    cp "$here/package.json" "$tools/"
+    (cd "$tools" && npm install --no-audit --no-fund --ignore-scripts --loglevel=error)
+    python3 -m venv "$tools/venv"
+    "$tools/venv/bin/pip" install -q --disable-pip-version-check --no-compile -r "$here/requirements.txt"
+    touch "$tools/READY"
+) 9>"$tools/lock" >&2 </dev/null
+case ${1:-} in
+python) exec "$tools/venv/bin/python" "$here/verify.py" ;;
+javascript) NODE_PATH=$tools/node_modules exec node "$here/verify.cjs" ;;
+esac

@@ -21,6 +21,7 @@ use holdfast_engine::limits::{
 };
 use holdfast_http::settings::{Settings, shares, transport};
 use holdfast_oidc::settings as oidc;
+use holdfast_outbox::mail::settings as mail;
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
 };
@@ -96,6 +97,8 @@ pub struct Config {
     pub media_store: Option<String>,
     /// `None`: there is no mirror. In a file: `[mirror]`.
     pub mirror: Option<holdfast_mirror::Settings>,
+    /// `None`: no mail is sent. In a file: `[mail]`.
+    pub mail: Option<mail::Settings>,
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
     /// a file: `allow_private` under `[webhooks]`.
     pub webhooks_allow_private: bool,
@@ -141,6 +144,7 @@ impl Default for Config {
             backup: None,
             media_store: None,
             mirror: None,
+            mail: None,
             webhooks_allow_private: false,
             traces: None,
             transport: Transport::default(),
@@ -184,6 +188,8 @@ struct File {
     mirror: holdfast_mirror::settings::File,
     #[serde(default)]
     webhooks: FileWebhooks,
+    #[serde(default)]
+    mail: mail::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -291,6 +297,8 @@ pub enum Error {
     #[error(transparent)]
     Backup(#[from] backup::Error),
     #[error(transparent)]
+    Mail(#[from] mail::Error),
+    #[error(transparent)]
     Media(#[from] media::Error),
     #[error(transparent)]
     Mirror(#[from] holdfast_mirror::settings::Error),
@@ -327,6 +335,7 @@ impl Config {
             connections_max,
             media: None,
             mirror: self.mirror.clone(),
+            mail: self.mail.clone(),
             webhooks_allow_private: self.webhooks_allow_private,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
@@ -356,6 +365,7 @@ impl Config {
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
         take(&mut self.webhooks_allow_private, file.webhooks.allow_private);
+        self.mail = file.mail.check()?;
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;

@@ -190,6 +190,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         tokio::spawn(state.audit().clone().run(stopping.clone())),
         bulk.spawn(state.imports().clone().run(stopping.clone())),
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
+        bulk.spawn(state.mailer().clone().run(stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()

@@ -20,6 +20,8 @@ mod events;
 mod house;
 #[path = "doors/languages.rs"]
 mod languages;
+#[path = "doors/mail.rs"]
+mod mail;
 #[path = "doors/metrics.rs"]
 mod metrics;
 #[path = "doors/names.rs"]

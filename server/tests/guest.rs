@@ -40,6 +40,8 @@ mod idempotency;
 mod journey;
 #[path = "guest/keeps.rs"]
 mod keeps;
+#[path = "guest/mail.rs"]
+mod mail;
 #[path = "guest/offers.rs"]
 mod offers;
 #[path = "guest/oversight.rs"]

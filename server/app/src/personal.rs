@@ -36,6 +36,9 @@ pub struct Personal {
     /// Free-text requests to the hotel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requests: Option<String>,
+    /// The language of mails, which is that of the request that booked.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reads_thai: bool,
 }
 
 impl std::fmt::Debug for Guest {
@@ -139,6 +142,7 @@ mod tests {
     #[test]
     fn personal_data_survives_encryption_and_decryption() {
         let personal = Personal {
+            reads_thai: false,
             guest: Guest {
                 name: "ก".into(),
                 email: "a@b".into(),
@@ -165,7 +169,8 @@ mod tests {
             phone: Some("081".into()),
             phone_e164: None,
         };
-        let personal = Personal { guest: guest.clone(), requests: Some("cot".into()) };
+        let personal =
+            Personal { guest: guest.clone(), requests: Some("cot".into()), reads_thai: false };
         let text = format!("{guest:?} {personal:?}");
         assert!(["Somchai", "a@b", "081", "cot"].iter().all(|word| !text.contains(word)), "{text}");
     }

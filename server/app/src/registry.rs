@@ -43,6 +43,9 @@ pub enum Table {
     WebhookProgress = 21,
     WebhookAttempts = 22,
     WebhookFloor = 23,
+    Letters = 24,
+    DeadLetters = 25,
+    LettersFollowed = 26,
 }
 
 /// A record of one table.

@@ -108,6 +108,7 @@ impl BookingBody {
         let personal = Personal {
             guest: self.guest.check(&mut check),
             requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
+            reads_thai: false,
         };
         if personal.check_size().is_err() {
             let detail =

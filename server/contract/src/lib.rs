@@ -32,6 +32,7 @@ pub mod json;
 pub mod jwks;
 pub mod language;
 pub mod limits;
+pub mod mail;
 pub mod moderation;
 pub mod money;
 pub mod offer;

@@ -18,6 +18,7 @@ pub mod holds;
 pub mod hotels;
 pub mod imports;
 pub mod inventory;
+pub mod mail;
 pub mod moderation;
 pub mod offers;
 pub mod overview;
@@ -131,4 +132,6 @@ fn admins() -> OpenApiRouter<AppState> {
         .routes(routes!(hotels::approval::transfer))
         .merge(moderation::router())
         .routes(routes!(taxes::read, taxes::set))
+        .routes(routes!(mail::list))
+        .routes(routes!(mail::retry))
 }

@@ -21,6 +21,8 @@ pub struct Settings {
     pub media: Option<holdfast_objects::Place>,
     /// `None`: there is no mirror.
     pub mirror: Option<holdfast_mirror::Settings>,
+    /// `None`: only mails about accounts are written, as files.
+    pub mail: Option<holdfast_outbox::mail::Settings>,
     /// Whether webhooks may use plain HTTP, and addresses that are not public.
     pub webhooks_allow_private: bool,
     /// The default place of backups; `None` if none is configured.

@@ -17,7 +17,8 @@ use holdfast_identity::Identity;
 use holdfast_imports::Imports;
 use holdfast_mirror::Mirror;
 use holdfast_objects::Place;
-use holdfast_outbox::Webhooks;
+use holdfast_outbox::mail::Queue;
+use holdfast_outbox::{Mailer, Webhooks};
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
@@ -52,6 +53,7 @@ struct Inner {
     app: App,
     identity: Arc<Identity>,
     webhooks: Arc<Webhooks>,
+    mailer: Arc<Mailer>,
     imports: Arc<Imports>,
     mirror: Option<Arc<Mirror>>,
     audit: Audit,
@@ -93,7 +95,9 @@ impl AppState {
         let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
         let dir = settings.data_dir.join("imports");
         let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, &DOORS);
-        let identity = Arc::new(Identity::new(app.clone(), keys, &settings.data_dir));
+        let courier = settings.mail.is_some().then(|| Box::new(Queue(app.clone())) as _);
+        let identity = Identity::new(app.clone(), keys, &settings.data_dir).mailing_by(courier);
+        let (identity, mail) = (Arc::new(identity), settings.mail.clone());
         let webhooks =
             Webhooks::new(app.clone(), identity.clone(), settings.webhooks_allow_private);
         Self(Arc::new(Inner {
@@ -101,6 +105,7 @@ impl AppState {
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
             webhooks: webhooks.into(),
+            mailer: Mailer::new(app.clone(), identity.clone(), mail, &settings.data_dir).into(),
             identity,
             app,
             audit: audit.working_on(lanes.bulk().handle().clone()),
@@ -167,6 +172,10 @@ impl AppState {
 
     pub fn imports(&self) -> &Arc<Imports> {
         &self.0.imports
+    }
+
+    pub fn mailer(&self) -> &Arc<Mailer> {
+        &self.0.mailer
     }
 
     pub fn webhooks(&self) -> &Arc<Webhooks> {

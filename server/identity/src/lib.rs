@@ -2,8 +2,8 @@
 //! tokens.
 //!
 //! All of it is in the replicated registry, so every node knows it. It knows neither HTTP nor
-//! external issuers. **Invariant:** no password, token or API key is stored, and addresses and names
-//! are stored only encrypted.
+//! external issuers. **Invariant:** no password, token or API key is stored, except in a mail that
+//! waits to be sent. That, addresses and names are stored only encrypted.
 
 mod accounts;
 pub mod api_keys;
@@ -16,7 +16,7 @@ mod lockout;
 mod mail;
 mod outbox;
 mod passwords;
-mod private_file;
+pub mod private_file;
 mod recovery;
 pub mod rotation;
 mod sealed;
@@ -39,6 +39,8 @@ pub use self::error::Error;
 use self::keys::Keys;
 use self::limits::{OUTBOX_PRUNE_EVERY, UPKEEP_EVERY};
 pub use self::lockout::Network;
+pub use self::mail::Written;
+pub use self::outbox::Courier;
 use self::outbox::Outbox;
 use self::passwords::Hasher;
 pub use self::passwords::Password;
@@ -69,6 +71,13 @@ impl Identity {
             published: tokio::sync::Mutex::default(),
             uses: Mutex::default(),
         }
+    }
+
+    /// Gives all mails to `courier`, if there is one, instead of leaving them as files.
+    #[must_use]
+    pub fn mailing_by(mut self, courier: Option<Box<dyn Courier>>) -> Self {
+        self.outbox.courier = courier;
+        self
     }
 
     /// Until the node stops: stores the uses of API keys, publishes the signing key for the command

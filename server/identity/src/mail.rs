@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** of all that a client has written, only a checked address is in a header.
 
+use holdfast_engine::codec::{Decode, Encode};
 use jiff::Timestamp;
 
 use crate::users::Language::{self, English, Thai};
@@ -24,29 +25,48 @@ pub enum Kind<'a> {
     WebhookDisabled,
 }
 
+/// A mail in words. The layout is stored, encrypted, while it waits to be sent.
+#[derive(Encode, Decode)]
+pub struct Written {
+    pub to: String,
+    pub language: Language,
+    pub subject: String,
+    pub text: String,
+    pub token: String,
+    pub closing: String,
+}
+
 /// The milliseconds since 1970 in the id of a mail.
 pub const fn written_ms(id: u128) -> u64 {
     (id >> 80) as u64
 }
 
 impl Mail<'_> {
-    pub fn message(&self) -> String {
-        let Self { id, to, token, .. } = *self;
+    pub fn written(&self) -> Written {
         let (subject, text) = self.words();
-        let (language, closing) = match (self.kind, self.language) {
-            (Kind::WebhookDisabled, English) => (
-                "en",
+        let (to, token, closing) = (self.to.into(), self.token.into(), self.closing().into());
+        Written { to, language: self.language, subject: subject.into(), text, token, closing }
+    }
+
+    const fn closing(&self) -> &'static str {
+        match (self.kind, self.language) {
+            (Kind::WebhookDisabled, English) => {
                 "Read its delivery log, repair the receiver, and set the status to \"active\".\n\
-                 It then continues with the first undelivered event, if that is still kept.",
-            ),
-            (Kind::WebhookDisabled, Thai) => (
-                "th",
+                 It then continues with the first undelivered event, if that is still kept."
+            }
+            (Kind::WebhookDisabled, Thai) => {
                 "โปรดดูบันทึกการส่ง แก้ไขระบบปลายทาง แล้วตั้งสถานะเป็น \"active\"\n\
-                 ระบบจะส่งต่อจากเหตุการณ์แรกที่ยังส่งไม่สำเร็จ หากยังเก็บเหตุการณ์นั้นอยู่",
-            ),
-            (_, English) => ("en", "If you did not expect this mail, do not use the token."),
-            (_, Thai) => ("th", "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้"),
-        };
+                 ระบบจะส่งต่อจากเหตุการณ์แรกที่ยังส่งไม่สำเร็จ หากยังเก็บเหตุการณ์นั้นอยู่"
+            }
+            (_, English) => "If you did not expect this mail, do not use the token.",
+            (_, Thai) => "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้",
+        }
+    }
+
+    pub fn message(&self) -> String {
+        let (id, Written { to, language, subject, text, token, closing }) =
+            (self.id, self.written());
+        let language = if language == Thai { "th" } else { "en" };
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
         let message = format!(

@@ -1,40 +1,63 @@
 //! The directory in which a node leaves the mails that it has written, one file `<id>.eml` each.
 //!
-//! It delivers nothing. A mail that cannot be written is logged and can be requested again; the
-//! request does not fail, because that would tell whether an address has an account.
+//! With a [`Courier`], they go there instead. A mail that cannot be written is logged and can be
+//! requested again; the request does not fail, because that would tell whether an address has an
+//! account.
 
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::pin::Pin;
 
 use holdfast_app::clock;
 
 use crate::limits::{INVITATION_MS, OUTBOX_MAILS_MAX};
-use crate::mail::{Mail, written_ms};
+use crate::mail::{Mail, Written, written_ms};
 use crate::private_file::{aside, if_there, replace};
 
-pub struct Outbox(PathBuf);
+/// Whoever sends mails.
+pub trait Courier: Send + Sync {
+    /// Without a mail, it takes as long and sends nothing. It logs its own failures.
+    fn take(
+        &self,
+        id: u128,
+        mail: Option<Written>,
+    ) -> Pin<Box<dyn Future<Output = ()> + Send + '_>>;
+}
+
+pub struct Outbox {
+    directory: PathBuf,
+    pub courier: Option<Box<dyn Courier>>,
+}
 
 impl Outbox {
     pub const fn new(directory: PathBuf) -> Self {
-        Self(directory)
+        Self { directory, courier: None }
     }
 
     pub async fn put(&self, mail: &Mail<'_>) {
-        let (path, message) = (self.0.join(format!("{:032x}.eml", mail.id)), mail.message());
+        if let Some(courier) = &self.courier {
+            return courier.take(mail.id, Some(mail.written())).await;
+        }
+        let (path, message) =
+            (self.directory.join(format!("{:032x}.eml", mail.id)), mail.message());
         self.report(aside(move || replace(&path, message.as_bytes())).await);
     }
 
     /// Takes as long as [`Self::put`], and leaves no mail.
     pub async fn rehearse(&self) {
-        let path = self.0.join(".rehearsal");
+        if let Some(courier) = &self.courier {
+            return courier.take(0, None).await;
+        }
+        let path = self.directory.join(".rehearsal");
         let work = move || replace(&path, b"\n").and_then(|()| if_there(fs::remove_file(path)));
         self.report(aside(work).await);
     }
 
     /// Deletes mails whose tokens have expired, and the oldest beyond the limit.
     pub async fn prune(&self) {
-        let (directory, since_ms) = (self.0.clone(), clock::wall_clock_ms() - INVITATION_MS);
+        let (directory, since_ms) =
+            (self.directory.clone(), clock::wall_clock_ms() - INVITATION_MS);
         self.report(aside(move || if_there(prune(&directory, since_ms, OUTBOX_MAILS_MAX))).await);
     }
 
@@ -42,7 +65,7 @@ impl Outbox {
         if let Err(error) = result {
             tracing::error!(
                 %error,
-                outbox = %self.0.display(),
+                outbox = %self.directory.display(),
                 "the outbox cannot be written: guests and partners get no mails. Check its disk \
                  and permissions"
             );

@@ -115,11 +115,14 @@ impl Identity {
         Ok(removed.await?.with(()))
     }
 
-    /// Mails the owners of an organisation. Records that cannot be read have been logged.
-    pub async fn tell_webhook_disabled(&self, partner: PartnerId, webhook: &str) {
+    /// The owners of an organisation, by id. A record that cannot be read has been logged.
+    pub fn owners(&self, partner: PartnerId) -> impl Iterator<Item = UserId> + use<> {
         let members = self.team(partner).unwrap_or_default().members;
-        let owners = members.into_iter().filter(|(_, rank)| *rank == Rank::Owner);
-        for account in owners.filter_map(|(id, _)| self.account(id).ok()) {
+        members.into_iter().filter(|(_, rank)| *rank == Rank::Owner).map(|(id, _)| id)
+    }
+
+    pub async fn tell_webhook_disabled(&self, partner: PartnerId, webhook: &str) {
+        for account in self.owners(partner).filter_map(|id| self.account(id).ok()) {
             self.mail_to(&account, Kind::WebhookDisabled, webhook).await;
         }
     }

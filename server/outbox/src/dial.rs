@@ -23,18 +23,15 @@ use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, join};
 use tokio::net::TcpStream;
-use tokio::sync::{OnceCell, Semaphore};
+use tokio::sync::Semaphore;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::timeout;
-use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use self::public::is_public;
 use crate::limits::{
     ADDRESSES_TRIED_MAX, ANSWER_BODY_WAIT_MAX, CONNECT_WAIT_MAX, LOOKUPS_MAX, RECEIVED_BYTES_MAX,
 };
+use crate::tls::Tls;
 
 /// Why an attempt failed. The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -66,8 +63,7 @@ pub struct Dialer {
     /// Blocks.
     resolve: fn(&str) -> io::Result<Vec<IpAddr>>,
     lookups: Arc<Semaphore>,
-    /// Made at the first use, because the system has hundreds of certificates.
-    tls: OnceCell<TlsConnector>,
+    tls: Tls,
 }
 
 /// An open connection. Dropping it closes the socket.
@@ -82,7 +78,7 @@ impl Dialer {
     pub fn new(allow_private: bool) -> Self {
         let resolve = |name: &str| Ok((name, 0).to_socket_addrs()?.map(|it| it.ip()).collect());
         let lookups = Arc::new(Semaphore::new(LOOKUPS_MAX));
-        Self { allow_private, resolve, lookups, tls: OnceCell::new() }
+        Self { allow_private, resolve, lookups, tls: Tls::default() }
     }
 
     /// Whether a URL can be allowed, as far as that is known without looking up its name.
@@ -112,9 +108,7 @@ impl Dialer {
         if !url.is_https {
             return Connection::over(socket).await;
         }
-        let name = ServerName::try_from(url.host.clone()).or(Err(Failure::Tls))?;
-        let secured = self.tls().await?.connect(name, socket).await;
-        Connection::over(secured.or(Err(Failure::Tls))?).await
+        Connection::over(self.tls.over(socket, &url.host).await.or(Err(Failure::Tls))?).await
     }
 
     async fn look_up(&self, name: String, seat: impl Send + 'static) -> Option<Vec<IpAddr>> {
@@ -125,29 +119,6 @@ impl Dialer {
         });
         found.await.ok()?.ok()
     }
-
-    async fn tls(&self) -> Result<&TlsConnector, Failure> {
-        let load = async || {
-            let roots = spawn_blocking(|| rustls_native_certs::load_native_certs().certs).await;
-            let roots = roots.unwrap_or_default();
-            if roots.is_empty() {
-                tracing::error!(
-                    "the system has no root certificates: partners get no webhooks over https. \
-                     Guests are not affected. Install them or set SSL_CERT_FILE, and restart"
-                );
-            }
-            trusting(roots).ok_or(Failure::Tls)
-        };
-        self.tls.get_or_try_init(load).await
-    }
-}
-
-fn trusting(certificates: Vec<CertificateDer<'static>>) -> Option<TlsConnector> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(certificates);
-    let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
-    let config = config.with_safe_default_protocol_versions().ok()?;
-    Some(Arc::new(config.with_root_certificates(roots).with_no_client_auth()).into())
 }
 
 async fn first_that_answers(addresses: &[IpAddr], port: u16) -> Result<TcpStream, Failure> {

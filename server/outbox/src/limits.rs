@@ -1,4 +1,4 @@
-//! The bounds of webhooks, and of what a receiver can cost.
+//! The bounds of webhooks and mail, and of what a receiver can cost.
 
 use std::time::Duration;
 
@@ -68,3 +68,34 @@ pub const PROGRESS_CONFIRM_EVERY: Duration = Duration::from_secs(5);
 pub const PROGRESS_AT_ONCE: usize = 128;
 /// Age up to which undelivered events are put into snapshots, in milliseconds.
 pub const BACKLOG_CARRIED_MS: u64 = 60 * 60 * 1_000;
+
+/// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.
+pub const MAILS_WAITING_MAX: usize = 1_000_000;
+/// Owners of an organisation who get the mails about a booking; those who registered first.
+pub const MAILED_OWNERS_MAX: usize = 10;
+/// Mails whose results are stored together. A change of leader may send as many again.
+pub const MAILS_AT_ONCE: usize = 64;
+/// Connections to the mail server.
+pub const SMTP_CONNECTIONS_MAX: usize = 4;
+/// Bytes of one reply of the mail server.
+pub const SMTP_REPLY_BYTES_MAX: u64 = 16 * 1024;
+/// Timeout of one mail, from connecting to the server's last reply.
+pub const MAIL_TIMEOUT: Duration = Duration::from_secs(60);
+/// The pause after the first failure, in milliseconds; it doubles with each further one.
+pub const MAIL_PAUSE_FIRST_MS: u64 = 1_000;
+/// The longest pause of a mail that the server has put off, in milliseconds.
+pub const MAIL_PAUSE_MAX_MS: u64 = 15 * 60 * 1_000;
+/// The longest pause of all mails while the server cannot be used, in milliseconds.
+pub const SMTP_PAUSE_MAX_MS: u64 = 30 * 1_000;
+/// How long a mail may be put off before it becomes a dead letter, in milliseconds.
+pub const MAIL_PATIENCE_MS: u64 = 3 * 24 * 60 * 60 * 1_000;
+/// How often the leader looks for mails to send, at most.
+pub const MAILS_LOOK_EVERY: Duration = Duration::from_millis(100);
+/// Waiting mails for which that pause is longer by as much again.
+pub const MAILS_PER_LOOK: usize = 2_000;
+/// Dead letters; a new one replaces the oldest.
+pub const DEAD_LETTERS_MAX: usize = 10_000;
+/// How long a dead letter is kept, in milliseconds.
+pub const DEAD_LETTER_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
+/// Dead letters that one request queues again.
+pub const DEAD_LETTERS_RETRIED_MAX: usize = 1_000;

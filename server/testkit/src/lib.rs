@@ -13,6 +13,7 @@ pub mod outside;
 pub mod receiver;
 mod remembered;
 pub mod server;
+pub mod smtp;
 pub mod spec;
 
 pub use holdfast_postgres as postgres;

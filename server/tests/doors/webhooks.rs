@@ -41,7 +41,7 @@ fn verified(language: &str, messages: &Value) -> Value {
     serde_json::from_slice(&child.wait_with_output().unwrap().stdout).unwrap()
 }
 
-fn is_in_a_file(path: &Path, text: &str) -> bool {
+pub fn is_in_a_file(path: &Path, text: &str) -> bool {
     match std::fs::read_dir(path) {
         Ok(entries) => entries.flatten().any(|entry| is_in_a_file(&entry.path(), text)),
         Err(_) => String::from_utf8_lossy(&std::fs::read(path).unwrap_or_default()).contains(text),

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::OptionFuture;
+use futures_util::future::{OptionFuture, join};
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
@@ -76,24 +76,31 @@ impl House {
 
     /// With payment providers that use this node's clock.
     pub async fn open_with(payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
-        Self::open_under(Quota::default(), payments, false).await
+        Self::open_under(Quota::default(), payments, None).await
     }
 
     /// With limits on what one guest may hold.
     pub async fn open_capped(quota: Quota) -> Self {
-        Self::open_under(quota, |_| Payments::mock(), false).await
+        Self::open_under(quota, |_| Payments::mock(), None).await
     }
 
     /// It sends webhooks, also to this machine, and keeps only a short change feed.
     pub async fn open_sending() -> Self {
-        Self::open_under(Quota::default(), |_| Payments::mock(), true).await
+        Self::open_mailing(json!({})).await
+    }
+
+    /// The same with a section `[mail]`.
+    pub async fn open_mailing(section: Value) -> Self {
+        let section = serde_json::from_value(section).unwrap();
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section)).await
     }
 
     async fn open_under(
         quota: Quota,
         payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,
-        sends: bool,
+        mail: Option<holdfast_outbox::mail::settings::File>,
     ) -> Self {
+        let sends = mail.is_some();
         let dir = tempfile::tempdir().unwrap();
         let data_dir = DataDir::open(dir.path()).unwrap();
         let time = Arc::new(DrivenTime::new(NOW_MS));
@@ -112,6 +119,7 @@ impl House {
             data_dir: dir.path().to_owned(),
             limits: Shares::LOAD,
             webhooks_allow_private: sends,
+            mail: mail.and_then(|section| section.check().unwrap()),
             ..Config::default()
         };
         let lanes = Lanes::open().unwrap();
@@ -136,9 +144,11 @@ impl House {
             let state = state.clone();
             async move {
                 let doors = listener.run(api::router(state.clone()), stopping.clone());
-                let webhooks = sends.then(|| state.webhooks().clone().run(64, stopping.clone()));
-                let webhooks = OptionFuture::from(webhooks);
-                tokio::join!(doors, webhooks, lapsed.run(state.app().payments(), stopping));
+                let outbox = OptionFuture::from(sends.then(|| {
+                    let mail = state.mailer().clone().run(stopping.clone());
+                    join(mail, state.webhooks().clone().run(64, stopping.clone()))
+                }));
+                tokio::join!(doors, outbox, lapsed.run(state.app().payments(), stopping));
             }
         });
         Self { state, time, client, stop, listener, dir: Some(dir) }

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Verifies webhooks with the published Standard Webhooks libraries. It reads a list of {secret, headers, body} and prints
-# whether each is genuine. Without an argument it only installs them: once, with pinned versions, outside the clone.
-# usage: run.sh [python | javascript]
+# Receivers that others have written. `python` and `javascript` are the Standard Webhooks libraries: they read a list of
+# {secret, headers, body} and print whether each is genuine. `smtp` is a mail server. Without an argument it only installs
+# them: once, with pinned versions, outside the clone.
+# usage: run.sh [python | javascript | smtp ARGUMENTS...]
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 pins=$(cat "$here/package.json" "$here/requirements.txt" | sha256sum | cut -c1-12)
@@ -21,4 +22,5 @@ mkdir -p "$tools"
 case ${1:-} in
 python) exec "$tools/venv/bin/python" "$here/verify.py" ;;
 javascript) NODE_PATH=$tools/node_modules exec node "$here/verify.cjs" ;;
+smtp) exec "$tools/venv/bin/python" "$here/smtp.py" "${@:2}" ;;
 esac

@@ -359,6 +359,9 @@ async fn of_admins(world: &World<'_>, operation: &str) -> Case {
             let body = json!({"from": world.night(350), "fee_bp": 200});
             Case::new(operation, &admin(), path, 200).matching(etag).says(body)
         }
+        "POST /v1/admin/dead-letters/retry" => {
+            Case::new(operation, &admin(), "/v1/admin/dead-letters/retry", 200)
+        }
         _ => of_oversight(world, operation).await,
     }
 }

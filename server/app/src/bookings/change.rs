@@ -46,12 +46,13 @@ impl ChangeDraft {
         if self.guest.is_none() && self.requests.is_none() {
             return Ok(None);
         }
+        let reads_thai = before.as_ref().is_some_and(|before| before.reads_thai);
         let (guest, requests) = match before {
             Some(before) => (Some(before.guest), before.requests),
             None => (None, None),
         };
         let guest = self.guest.clone().or(guest).ok_or(Error::GuestErased)?;
-        let personal = Personal { guest, requests: self.requests.clone().or(requests) };
+        let personal = Personal { guest, requests: self.requests.clone().or(requests), reads_thai };
         personal.check_size()?;
         Ok(Some(personal))
     }

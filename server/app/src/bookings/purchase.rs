@@ -49,7 +49,8 @@ pub struct Means {
 impl BookingDraft {
     /// The meaning of the request; equal if and only if two requests ask for the same.
     pub fn meaning(&self) -> impl Encode + use<> {
-        let Personal { guest, requests } = &self.personal;
+        // A retry may ask for its reply in another language.
+        let Personal { guest, requests, reads_thai: _ } = &self.personal;
         // An empty text counts as none.
         let requests = requests.clone().filter(|text| !text.is_empty());
         let total = self.expected_total.as_ref().map(Expected::meaning);

@@ -13,6 +13,7 @@ use holdfast_app::bookings::Visible;
 use holdfast_app::bookings::purchase::Purchase;
 use holdfast_contract::booking::{BookingBody, BookingView};
 use holdfast_contract::hold::Names;
+use holdfast_contract::language::Language;
 use holdfast_contract::page;
 use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::{Document, Problem};
@@ -24,6 +25,7 @@ use http::StatusCode;
 use crate::auth::AnyPrincipal;
 use crate::body::Json;
 use crate::idempotency::IdempotencyKey;
+use crate::language::Requested;
 use crate::query::{Id, Query};
 use crate::reply::Reply;
 use crate::state::AppState;
@@ -48,7 +50,8 @@ pub fn reply(
 /// Book a hold
 ///
 /// Pays for the hold and confirms it. With `tok_timeout` the provider does not answer, which gives
-/// 504; a retry with the same key continues the same payment.
+/// 504; a retry with the same key continues the same payment. Mails to the guest are in the language
+/// of this request.
 #[utoipa::path(post, path = "/v1/bookings", tag = "guests", request_body = BookingBody,
     params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
     responses((status = 201, body = BookingView),
@@ -60,9 +63,11 @@ pub async fn create(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
     key: IdempotencyKey,
+    Requested(language): Requested,
     Json(body): Json<BookingBody>,
 ) -> Result<Reply, Problem> {
-    let draft = body.check()?;
+    let mut draft = body.check()?;
+    draft.personal.reads_thai = language == Language::Th;
     let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
     let by = state.on_behalf_of(&principal);
     let booked = Purchase { by, draft: &draft, idempotency }.run().await;

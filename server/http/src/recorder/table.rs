@@ -112,6 +112,11 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Log entries that share one sync"),
     ("holdfast_log_sync_seconds", Histogram(SECONDS), "seconds",
         "Time to write and sync one batch of log entries"),
+    ("holdfast_mails_total", Counter, "mails",
+        "Attempts to send a mail, by `result`: sent, deferred, unsure (it may arrive twice), dead \
+         or obsolete"),
+    ("holdfast_mails_waiting", Gauge, "mails",
+        "Mails in the queue; reported by the leader"),
     ("holdfast_member_heard_seconds", Gauge, "seconds",
         "Time since a member (`node`) answered; reported by the leader"),
     ("holdfast_member_lag_entries", Gauge, "entries",

@@ -7,6 +7,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
+use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
 use super::*;
@@ -91,7 +92,7 @@ async fn tls_needs_a_trusted_certificate_for_the_name() {
         ("https://pms.example", Vec::new(), Err(Failure::Tls)),
     ] {
         let (listener, url) = listen(start).await;
-        let tls = OnceCell::new_with(trusting(roots));
+        let tls = Tls::trusting(roots);
         let dialer = Dialer { resolve: |_| Ok(vec![HERE]), tls, ..Dialer::new(true) };
         let receiver = async {
             let mut socket = acceptor.accept(listener.accept().await?.0).await?;

@@ -14,7 +14,7 @@ use holdfast_contract::webhook::WebhookId;
 use holdfast_engine::ids::PartnerId;
 use holdfast_replication::feed::record::Noted;
 use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted, What};
-use tokio::task::{JoinError, JoinSet};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
 use self::slots::Slots;
@@ -24,30 +24,10 @@ use super::endpoint::{ACTION, Endpoint};
 use super::progress::Floor;
 use super::seats::Seats;
 use super::turn::GIVEN_UP;
+use crate::error::Error;
 use crate::limits::{
     PROGRESS_CONFIRM_EVERY, PROGRESS_STORE_EVERY, WEBHOOKS_LOOK_EVERY, WEBHOOKS_READ_PAUSE,
 };
-
-/// Why work was interrupted.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("{0:?}")]
-    App(holdfast_app::Error),
-    #[error(transparent)]
-    Feed(#[from] FeedError),
-    #[error(transparent)]
-    Task(#[from] JoinError),
-    #[error("another node has taken over")]
-    Replaced,
-    #[error("this node's state is behind its change feed")]
-    Behind,
-}
-
-impl From<holdfast_app::Error> for Error {
-    fn from(error: holdfast_app::Error) -> Self {
-        Self::App(error)
-    }
-}
 
 /// One term of this node as the sender. Dropping it ends all its attempts.
 struct Runner {

@@ -22,9 +22,9 @@ use super::endpoint::{Endpoint, Reason, Request};
 use super::log::Attempt;
 use super::message::{Message, Subject};
 use super::progress::Progress;
-use super::runner::Error;
 use super::seats::{Seat, Seats};
 use crate::dial::Failure;
+use crate::error::Error;
 use crate::limits::{
     DELIVERY_PATIENCE_MS, DELIVERY_PAUSE_FIRST_MS, DELIVERY_PAUSE_MAX_MS, OUTBOUND_PER_WEBHOOK_MAX,
     UNREADABLE_PAUSE_MS,

@@ -12,8 +12,8 @@ use holdfast_engine::ids::PartnerId;
 use holdfast_replication::feed::{Kind, Position};
 use tokio::task::JoinSet;
 
-use super::Error;
 use super::store::Changed;
+use crate::error::Error;
 use crate::webhooks::Webhooks;
 use crate::webhooks::endpoint::Endpoint;
 use crate::webhooks::log::{self, Attempt};

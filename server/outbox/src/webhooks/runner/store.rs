@@ -8,7 +8,7 @@ use holdfast_app::registry::Transaction;
 use holdfast_replication::feed::Position;
 use tokio::time::sleep;
 
-use super::Error;
+use crate::error::Error;
 use crate::limits::{BACKLOG_CARRIED_MS, PROGRESS_AT_ONCE, PROGRESS_STORE_EVERY};
 use crate::webhooks::endpoint::Endpoint;
 use crate::webhooks::log::{self, Attempt};

@@ -1,0 +1,84 @@
+//! Mail as one node takes part in it: any node queues, and the leader sends.
+//!
+//! The queue is a table of the registry. **Invariant:** a mail leaves it only when the server has
+//! taken it, when it becomes a dead letter, or when what it is about is gone.
+
+mod calendar;
+mod dead;
+#[cfg(test)]
+mod layouts;
+mod letter;
+mod page;
+mod queue;
+mod sender;
+pub mod settings;
+mod smtp;
+mod stays;
+mod words;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use holdfast_app::App;
+use holdfast_identity::Identity;
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+pub use self::queue::Queue;
+pub use self::settings::Settings;
+use crate::limits::{MAILS_LOOK_EVERY, PROGRESS_CONFIRM_EVERY};
+use crate::tls::Tls;
+
+/// Each module adds its part.
+pub struct Mailer {
+    app: App,
+    identity: Arc<Identity>,
+    /// `None`: nothing is queued or sent.
+    settings: Option<Settings>,
+    data_dir: PathBuf,
+    tls: Tls,
+}
+
+impl Mailer {
+    /// With `settings`, `identity` must give its mails to a [`Queue`].
+    pub fn new(
+        app: App,
+        identity: Arc<Identity>,
+        settings: Option<Settings>,
+        data_dir: &Path,
+    ) -> Self {
+        Self { app, identity, settings, data_dir: data_dir.to_owned(), tls: Tls::default() }
+    }
+
+    /// Queues and sends while this node leads.
+    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
+        let work = async {
+            loop {
+                self.until_leads(true).await;
+                let Some(settings) = &self.settings else {
+                    self.stop_following().await;
+                    sleep(PROGRESS_CONFIRM_EVERY).await;
+                    continue;
+                };
+                tokio::select! {
+                    biased;
+                    () = self.until_leads(false) => {}
+                    () = Box::pin(self.keep_following()) => {}
+                    () = Box::pin(self.keep_sending(settings)) => {}
+                }
+                metrics::gauge!("holdfast_mails_waiting").set(0.0);
+            }
+        };
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = work => {}
+        }
+    }
+
+    async fn until_leads(&self, leads: bool) {
+        while self.app.node().leads() != leads {
+            sleep(MAILS_LOOK_EVERY).await;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! What is stored of a mail that is not sent yet.
+//!
+//! One about a stay only names it, and is worded when it is sent. **Invariant:** no record has an
+//! address, a name or a token unless it is encrypted.
+
+use bincode::{Decode, Encode};
+use holdfast_app::outbound::Breaker;
+use holdfast_app::registry::{Row, Table};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::{BookingId, HoldId, UserId};
+use holdfast_identity::Sealed;
+use holdfast_replication::feed::Position;
+
+use crate::limits::DEAD_LETTER_MS_KEPT;
+
+/// Stored by the id that its `Message-ID` has.
+#[derive(Debug, Clone, Encode, Decode)]
+pub struct Letter {
+    pub content: Content,
+    pub queued_ms: LogTimeMs,
+    pub breaker: Option<Breaker>,
+}
+
+/// The tags of this and the next two are stored: append only.
+#[derive(Debug, Clone, Encode, Decode)]
+pub enum Content {
+    /// A [`holdfast_identity::Written`].
+    Account(Sealed),
+    /// To the guest, or to an owner of the hotel.
+    Booking {
+        id: BookingId,
+        event: Event,
+        owner: Option<UserId>,
+    },
+    Offer {
+        hold: HoldId,
+        guest: UserId,
+    },
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Event {
+    Confirmed,
+    Changed,
+    Cancelled,
+}
+
+/// Why a mail was not taken.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Fault {
+    /// With this SMTP status.
+    Refused(u16),
+    /// The connection failed, or timed out.
+    Interrupted,
+    /// The address is not valid, or the server cannot take its characters.
+    Address,
+    /// It cannot be decrypted or worded. The log says why.
+    Unreadable,
+}
+
+/// A mail that is no longer tried.
+#[derive(Debug, Clone, Encode, Decode)]
+pub struct Dead {
+    pub letter: Letter,
+    pub fault: Fault,
+    pub at_ms: LogTimeMs,
+}
+
+/// The mails about all changes up to here have been queued. The only record of its table.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Followed(pub Position);
+
+impl Row for Letter {
+    const TABLE: Table = Table::Letters;
+}
+
+impl Row for Dead {
+    const TABLE: Table = Table::DeadLetters;
+
+    fn expires_ms(&self) -> Option<LogTimeMs> {
+        Some(self.at_ms + DEAD_LETTER_MS_KEPT)
+    }
+}
+
+impl Row for Followed {
+    const TABLE: Table = Table::LettersFollowed;
+}
+
+impl Followed {
+    pub const ID: u128 = 0;
+}
+
+impl Letter {
+    pub const fn new(content: Content, queued_ms: LogTimeMs) -> Self {
+        Self { content, queued_ms, breaker: None }
+    }
+}

@@ -1,0 +1,94 @@
+//! A worded mail, and its form as a MIME message with a text and an HTML part.
+//!
+//! Both parts are made from the same values. **Invariant:** the template escapes all of them, and
+//! the HTML loads nothing from anywhere.
+
+use std::time::{Duration, UNIX_EPOCH};
+
+use askama::Template;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_identity::Written;
+use lettre::address::Envelope;
+use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Mailbox, MultiPart};
+use lettre::{Address, Message};
+
+use super::Mailer;
+use super::letter::{Content, Fault};
+use super::words::Words;
+
+pub struct Page {
+    pub to: String,
+    pub words: Words,
+    pub subject: String,
+    pub text: String,
+    /// A token or an id to copy; empty for none.
+    pub code: String,
+    pub sections: Vec<Section>,
+    pub closing: String,
+    /// An iCalendar file.
+    pub calendar: Option<String>,
+}
+
+pub struct Section {
+    pub title: &'static str,
+    pub rows: Vec<(String, String)>,
+}
+
+#[derive(Template)]
+#[template(path = "mail.txt")]
+struct Text<'a> {
+    page: &'a Page,
+}
+
+#[derive(Template)]
+#[template(path = "mail.html")]
+struct Html<'a> {
+    page: &'a Page,
+}
+
+impl Mailer {
+    /// `None` if what it is about is gone, or who it is for.
+    pub(super) fn page(&self, id: u128, content: &Content) -> Result<Option<Page>, Fault> {
+        Ok(match *content {
+            Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
+            Content::Offer { hold, guest } => self.about_offer(hold, guest),
+            Content::Account(ref sealed) => {
+                let Written { to, language, subject, text, token: code, closing } =
+                    sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;
+                let (words, sections) = (language.into(), Vec::new());
+                Some(Page { to, words, subject, text, code, sections, closing, calendar: None })
+            }
+        })
+    }
+}
+
+impl Page {
+    /// Every attempt has the same `Message-ID`, by which mail programs drop a repetition.
+    pub fn message(&self, from: &Mailbox, id: u128, at: LogTimeMs) -> Result<Message, Fault> {
+        let to: Address = self.to.parse().or(Err(Fault::Address))?;
+        let envelope = Envelope::new(Some(from.email.clone()), vec![to.clone()]);
+        let header = |name, value: &str| {
+            HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned())
+        };
+        let head = Message::builder()
+            .envelope(envelope.or(Err(Fault::Address))?)
+            .from(from.clone())
+            .to(to.into())
+            .subject(&self.subject)
+            .date(UNIX_EPOCH + Duration::from_millis(at.0))
+            .message_id(Some(format!("<{id:032x}@{}>", from.email.domain())))
+            .raw_header(header("Content-Language", self.words.tag()))
+            .raw_header(header("Auto-Submitted", "auto-generated"));
+        let text = Text { page: self }.render().or(Err(Fault::Unreadable))?;
+        let html = Html { page: self }.render().or(Err(Fault::Unreadable))?;
+        let mut body = MultiPart::alternative_plain_html(text, html);
+        if let Some(calendar) = self.calendar.clone() {
+            let kind = ContentType::parse("text/calendar; charset=utf-8; method=PUBLISH");
+            let file = Attachment::new("booking.ics".to_owned());
+            let file = file.body(calendar, kind.or(Err(Fault::Unreadable))?);
+            body = MultiPart::mixed().multipart(body).singlepart(file);
+        }
+        head.multipart(body).or(Err(Fault::Unreadable))
+    }
+}

@@ -1,0 +1,171 @@
+//! How mails come into the queue: from the change feed, and from requests about accounts.
+//!
+//! **Invariant:** the mails about a change are queued in one transaction with the position that
+//! covers it, and so once.
+
+use std::convert::Infallible;
+
+use futures_util::future::BoxFuture;
+use holdfast_app::{App, clock};
+use holdfast_engine::ids::UserId;
+use holdfast_engine::search::Filters;
+use holdfast_identity::{Courier, Sealed, Written};
+use holdfast_replication::feed::{Change, FeedError, Kind, Position, Role, Wanted, What};
+use tokio::task::yield_now;
+use tokio::time::sleep;
+
+use super::Mailer;
+use super::letter::{Content, Event, Followed, Letter};
+use crate::error::Error;
+use crate::limits::{
+    MAILED_OWNERS_MAX, MAILS_LOOK_EVERY, MAILS_WAITING_MAX, PROGRESS_CONFIRM_EVERY,
+};
+
+/// The name under which the change feed knows this reader.
+const READER: &str = "mail";
+const MAILED: [Kind; 4] =
+    [Kind::BookingConfirmed, Kind::BookingChanged, Kind::BookingCancelled, Kind::WaitlistOffered];
+
+/// Takes the mails about accounts.
+pub struct Queue(pub App);
+
+impl Courier for Queue {
+    fn take(&self, id: u128, mail: Option<Written>) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let Self(app) = self;
+            let content = mail.map(|mail| Content::Account(Sealed::new(app.sealer(), id, &mail)));
+            let letter = content.map(|content| Letter::new(content, app.now_ms()));
+            let queued = app.transact(|transaction| {
+                transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
+                letter.iter().for_each(|letter| transaction.put(id, letter));
+                Ok::<_, holdfast_app::Error>(())
+            });
+            if let Err(error) = queued.await {
+                tracing::error!(
+                    ?error,
+                    "a mail about an account may not have been queued: the guest or partner has \
+                     to ask for it again. Check the cluster, and holdfast_mails_waiting"
+                );
+            }
+        })
+    }
+}
+
+impl Mailer {
+    pub(super) async fn keep_following(&self) {
+        loop {
+            let Err(error) = self.follow().await;
+            tracing::warn!(
+                %error,
+                "mails about bookings cannot be queued, which is tried again: guests get them \
+                 late. Check the disk, the cluster and holdfast_mails_waiting if this goes on"
+            );
+            sleep(PROGRESS_CONFIRM_EVERY).await;
+        }
+    }
+
+    /// After `[mail]` was removed: the feed need not keep anything for it.
+    pub(super) async fn stop_following(&self) {
+        if self.app.has_row::<Followed>(Followed::ID)
+            && self.app.node().change_feed().confirm(READER, None).await.is_ok()
+        {
+            tracing::warn!(
+                "this node leads and has no mail.from: guests no longer get mails about their \
+                 bookings. If that is not intended, give all nodes the same [mail]"
+            );
+            let removed = self.app.transact(|transaction| {
+                transaction.remove::<Followed>(Followed::ID);
+                Ok::<_, Error>(())
+            });
+            // The next round repeats it.
+            let _ = removed.await;
+        }
+    }
+
+    async fn follow(&self) -> Result<Infallible, Error> {
+        let (app, feed) = (&self.app, self.app.node().change_feed());
+        let begun = app.transact(|transaction| {
+            let now = Followed(Position::after_entry(app.reader().applied_index()));
+            let followed = transaction.get(Followed::ID)?.unwrap_or(now);
+            transaction.put(Followed::ID, &followed);
+            Ok::<_, Error>(followed)
+        });
+        let mut stored = begun.await?.made;
+        let oldest = feed.status().oldest;
+        if stored.0 < oldest {
+            tracing::error!(
+                after = %stored.0, upto = %oldest,
+                "changes are no longer kept that were not mailed: guests who booked then get no \
+                 mail. The audit trail lists them; raise feed.max_mib"
+            );
+        }
+        let mut changes = feed.follow(Some(stored.0.max(oldest)), Wanted::default());
+        let mut confirm_at = clock::timer();
+        loop {
+            let (batch, mut letters) = (changes.next().await?, Vec::new());
+            let upto = batch.next_after;
+            if !app.node().freshness().wait_applied(upto.index, PROGRESS_CONFIRM_EVERY).await {
+                return Err(Error::Behind);
+            }
+            for raw in batch.iter() {
+                let raw = raw.map_err(FeedError::from)?;
+                if raw.kind().is_some_and(|kind| MAILED.contains(&kind)) {
+                    let contents = self.contents(&raw.change().map_err(FeedError::from)?);
+                    letters.extend(contents.into_iter().map(|it| Letter::new(it, raw.at_ms)));
+                }
+            }
+            let confirms = clock::timer() >= confirm_at;
+            if confirms || !letters.is_empty() {
+                stored = self.queue(&letters, stored, Followed(upto)).await?;
+            }
+            if confirms {
+                // If it fails, the feed keeps more until the next one.
+                let _ = feed.confirm(READER, Some(upto)).await;
+                confirm_at = clock::timer() + PROGRESS_CONFIRM_EVERY;
+            }
+            if batch.is_newest { sleep(MAILS_LOOK_EVERY).await } else { yield_now().await }
+        }
+    }
+
+    async fn queue(
+        &self,
+        letters: &[Letter],
+        from: Followed,
+        to: Followed,
+    ) -> Result<Followed, Error> {
+        let queued = self.app.transact(|transaction| {
+            if transaction.get(Followed::ID)? != Some(from) {
+                return Err(Error::Replaced);
+            }
+            transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
+            letters.iter().for_each(|letter| transaction.put(self.app.mint(0), letter));
+            transaction.put(Followed::ID, &to);
+            Ok(to)
+        });
+        Ok(queued.await?.made)
+    }
+
+    /// Who is told of a change.
+    fn contents(&self, change: &Change) -> Vec<Content> {
+        let hotel = change.hotel.and_then(|hotel| self.app.reader().hotel_by_id(hotel));
+        let Some(hotel) = hotel.filter(|it| it.draft.property_type != Filters::TEST_HOTEL) else {
+            return Vec::new();
+        };
+        let (id, event) = match &change.what {
+            What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
+            What::BookingChanged(it) => (it.after.id, Event::Changed),
+            What::BookingCancelled(it) => (it.after.id, Event::Cancelled),
+            What::WaitlistOffered(it) if it.owner.role == Role::Guest => {
+                let guest = UserId(it.owner.id);
+                return it.offer.map(|hold| Content::Offer { hold, guest }).into_iter().collect();
+            }
+            _ => return Vec::new(),
+        };
+        let owners = self.identity.owners(hotel.partner).take(MAILED_OWNERS_MAX).map(Some);
+        [None]
+            .into_iter()
+            .chain(owners)
+            .map(|owner| Content::Booking { id, event, owner })
+            .collect()
+    }
+}

@@ -1,0 +1,122 @@
+//! The section `[mail]`.
+//!
+//! **Invariant:** neither an error nor `Debug` shows the password.
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+use http::uri::Authority;
+use lettre::message::Mailbox;
+use lettre::transport::smtp::authentication::Credentials;
+use serde::Deserialize;
+
+/// Who sends, and how.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Settings {
+    pub(super) from: Mailbox,
+    /// `None`: mails are files in `dir`.
+    pub(super) server: Option<Server>,
+    /// Relative to the data directory.
+    pub(super) dir: PathBuf,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Server {
+    pub host: String,
+    pub port: u16,
+    pub security: Security,
+    pub credentials: Option<Credentials>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Security {
+    /// Only for a loopback address.
+    Plain,
+    StartTls,
+    Tls,
+}
+
+/// The section as written.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct File {
+    from: Option<String>,
+    smtp: Option<String>,
+    password: Option<String>,
+    dir: Option<PathBuf>,
+}
+
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    #[error("mail.from must be the sender's address, such as Holdfast <no-reply@example.com>")]
+    From,
+    #[error("mail.smtp must look like smtp://user@host:587 or smtps://user@host:465")]
+    Smtp,
+    #[error("mail.password and a user in mail.smtp must be given together")]
+    Password,
+}
+
+impl File {
+    /// `None` without a sender's address.
+    pub fn check(self) -> Result<Option<Settings>, Error> {
+        let Some(from) = self.from else {
+            return if self.smtp.is_some() { Err(Error::From) } else { Ok(None) };
+        };
+        let from = from.parse::<Mailbox>().ok().filter(|it| it.email.to_string().is_ascii());
+        Ok(Some(Settings {
+            from: from.ok_or(Error::From)?,
+            server: self.smtp.map(|url| server(&url, self.password)).transpose()?,
+            dir: self.dir.unwrap_or_else(|| "outbox".into()),
+        }))
+    }
+}
+
+fn server(url: &str, password: Option<String>) -> Result<Server, Error> {
+    let (scheme, rest) = url.split_once("://").ok_or(Error::Smtp)?;
+    let (user, place) = rest.rsplit_once('@').map_or((None, rest), |it| (Some(it.0), it.1));
+    let place: Authority = place.parse().or(Err(Error::Smtp))?;
+    let host = place.host().trim_matches(['[', ']']).to_owned();
+    let is_here = host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let (security, usual) = match scheme {
+        "smtp" if is_here => (Security::Plain, 25),
+        "smtp" => (Security::StartTls, 587),
+        "smtps" => (Security::Tls, 465),
+        _ => return Err(Error::Smtp),
+    };
+    let port = if place == place.host() { Some(usual) } else { place.port_u16() };
+    let port = port.filter(|_| !host.is_empty()).ok_or(Error::Smtp)?;
+    let credentials = match (user, password) {
+        (Some(user), Some(password)) => Some(Credentials::new(user.to_owned(), password)),
+        (None, None) => None,
+        _ => return Err(Error::Password),
+    };
+    Ok(Server { host, port, security, credentials })
+}
+
+impl std::fmt::Debug for File {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        out.debug_struct("File").field("from", &self.from).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_loopback_address_goes_without_tls() {
+        for (url, expected) in [
+            ("smtp://127.0.0.1", Ok((Security::Plain, 25))),
+            ("smtp://[::1]:2525", Ok((Security::Plain, 2525))),
+            ("smtp://10.0.0.1", Ok((Security::StartTls, 587))),
+            ("smtps://mail.example", Ok((Security::Tls, 465))),
+            ("smtp://mail.example:65536", Err(Error::Smtp)),
+            ("https://mail.example", Err(Error::Smtp)),
+            ("smtp://user@mail.example", Err(Error::Password)),
+        ] {
+            assert_eq!(server(url, None).map(|it| (it.security, it.port)), expected, "{url}");
+        }
+        let server = server("smtp://a@b.example@mail.example", Some("sesame".into())).unwrap();
+        assert!(server.host == "mail.example" && !format!("{server:?}").contains("sesame"));
+    }
+}

@@ -1,0 +1,85 @@
+//! The language of one mail, and how it writes dates, times and amounts.
+//!
+//! Thai dates have the year of the Buddhist era, and say so.
+
+use holdfast_app::instant::Local;
+use holdfast_contract::language::Language;
+use holdfast_contract::money::Money;
+use holdfast_engine::catalogue::Text;
+use holdfast_engine::money::{Amount, iso4217};
+use holdfast_identity::users;
+use jiff::civil::{Date, DateTime};
+
+const THAI_MONTHS: [&str; 12] = [
+    "มกราคม",
+    "กุมภาพันธ์",
+    "มีนาคม",
+    "เมษายน",
+    "พฤษภาคม",
+    "มิถุนายน",
+    "กรกฎาคม",
+    "สิงหาคม",
+    "กันยายน",
+    "ตุลาคม",
+    "พฤศจิกายน",
+    "ธันวาคม",
+];
+const BUDDHIST_ERA_YEARS: i16 = 543;
+
+#[derive(Debug, Clone, Copy)]
+pub struct Words(pub Language);
+
+impl From<users::Language> for Words {
+    fn from(language: users::Language) -> Self {
+        Self(match language {
+            users::Language::Thai => Language::Th,
+            users::Language::English => Language::En,
+        })
+    }
+}
+
+impl Words {
+    pub const fn say<'t>(self, english: &'t str, thai: &'t str) -> &'t str {
+        match self.0 {
+            Language::En => english,
+            Language::Th => thai,
+        }
+    }
+
+    pub const fn tag(&self) -> &'static str {
+        self.say("en", "th")
+    }
+
+    pub fn name(self, name: &Text) -> String {
+        self.0.of(name).to_owned()
+    }
+
+    pub fn date(self, date: Date) -> String {
+        match self.0 {
+            Language::En => date.strftime("%a %-d %B %Y").to_string(),
+            Language::Th => {
+                let month = THAI_MONTHS[usize::from(date.month().unsigned_abs()) - 1];
+                format!("{} {month} พ.ศ. {}", date.day(), date.year() + BUDDHIST_ERA_YEARS)
+            }
+        }
+    }
+
+    pub fn at(self, date: Date, minute: u16) -> String {
+        let (date, clock) = (self.date(date), holdfast_contract::check::minute_text(minute));
+        format!("{date}{}{clock}{}", self.say(", ", " เวลา "), self.say("", " น."))
+    }
+
+    /// As the clock of its place shows it, with the offset: an hour may occur twice.
+    pub fn instant(self, instant: Local) -> String {
+        let text = instant.to_string();
+        let Ok(local) = text.parse::<DateTime>() else { return text };
+        let minute = u16::from(local.hour().unsigned_abs()) * 60;
+        let at = self.at(local.date(), minute + u16::from(local.minute().unsigned_abs()));
+        format!("{at} (UTC{})", &text[text.len() - "+00:00".len()..])
+    }
+}
+
+pub fn money(money: &Money) -> String {
+    let text = iso4217::find(&money.currency).map(|it| iso4217::text(Amount(money.amount), it));
+    text.unwrap_or_else(|| format!("{} {}", money.amount, money.currency))
+}

@@ -79,3 +79,5 @@ pub const API_KEY_USES_AT_ONCE: usize = 1_000;
 pub const UPKEEP_EVERY: Duration = Duration::from_secs(1);
 /// Accounts that one page of a filtered list looks at; the page may then be short.
 pub const USERS_SCANNED_MAX: usize = 10_000;
+/// Owners of an organisation who get its mails; those who registered first.
+pub const MAILED_OWNERS_MAX: usize = 10;

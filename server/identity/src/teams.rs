@@ -18,7 +18,7 @@ use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
 
 pub use self::invitations::{Acceptance, Invitation, Invitee};
 use crate::error::check_room;
-use crate::limits::MEMBERS_MAX;
+use crate::limits::{MAILED_OWNERS_MAX, MEMBERS_MAX};
 use crate::mail::Kind;
 use crate::users::{Rank, Standing, User};
 use crate::{Error, Identity};
@@ -115,14 +115,15 @@ impl Identity {
         Ok(removed.await?.with(()))
     }
 
-    /// The owners of an organisation, by id. A record that cannot be read has been logged.
-    pub fn owners(&self, partner: PartnerId) -> impl Iterator<Item = UserId> + use<> {
+    /// The owners who get an organisation's mails, by id. A record that cannot be read has been logged.
+    pub fn mailed_owners(&self, partner: PartnerId) -> impl Iterator<Item = UserId> + use<> {
         let members = self.team(partner).unwrap_or_default().members;
-        members.into_iter().filter(|(_, rank)| *rank == Rank::Owner).map(|(id, _)| id)
+        let owners = members.into_iter().filter(|(_, rank)| *rank == Rank::Owner);
+        owners.map(|(id, _)| id).take(MAILED_OWNERS_MAX)
     }
 
     pub async fn tell_webhook_disabled(&self, partner: PartnerId, webhook: &str) {
-        for account in self.owners(partner).filter_map(|id| self.account(id).ok()) {
+        for account in self.mailed_owners(partner).filter_map(|id| self.account(id).ok()) {
             self.mail_to(&account, Kind::WebhookDisabled, webhook).await;
         }
     }

@@ -26,7 +26,7 @@ pub const LOG_PAGE_ATTEMPTS: u64 = 16;
 /// Records of one delivery log; a new one replaces the oldest. Part of the format.
 pub const LOG_PAGES: u64 = 8;
 
-/// Connections to receivers, if there are enough descriptors. Failing webhooks get half of them.
+/// Connections to receivers, if there are enough descriptors.
 pub const OUTBOUND_CONNECTIONS_MAX: usize = 4_096;
 /// The same if there are none to spare; they are part of `DESCRIPTORS_RESERVED`.
 pub const OUTBOUND_CONNECTIONS_MIN: usize = 32;
@@ -34,7 +34,8 @@ pub const OUTBOUND_CONNECTIONS_MIN: usize = 32;
 pub const OUTBOUND_PER_PARTNER_MAX: usize = 32;
 /// Of those, to one webhook, each for other hotels.
 pub const OUTBOUND_PER_WEBHOOK_MAX: usize = 8;
-/// Names that are being looked up; each takes a thread.
+/// Names that are being looked up; each takes a thread. Failing webhooks and tests get at most half of
+/// these, and half of the connections.
 pub const LOOKUPS_MAX: usize = 256;
 /// Addresses of one name that are tried.
 pub const ADDRESSES_TRIED_MAX: usize = 4;
@@ -67,12 +68,12 @@ pub const PROGRESS_CONFIRM_EVERY: Duration = Duration::from_secs(5);
 /// Webhooks whose progress one transaction stores.
 pub const PROGRESS_AT_ONCE: usize = 128;
 /// Age up to which undelivered events are put into snapshots, in milliseconds.
-pub const BACKLOG_CARRIED_MS: u64 = 60 * 60 * 1_000;
+pub const BACKLOG_CARRIED_MS: u64 = 5 * 60 * 1_000;
 
 /// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.
 pub const MAILS_WAITING_MAX: usize = 1_000_000;
-/// Owners of an organisation who get the mails about a booking; those who registered first.
-pub const MAILED_OWNERS_MAX: usize = 10;
+/// Changes of one booking that are mailed, because a guest can name any address.
+pub const MAILED_CHANGES_MAX: u32 = 10;
 /// Mails whose results are stored together. A change of leader may send as many again.
 pub const MAILS_AT_ONCE: usize = 64;
 /// Connections to the mail server.

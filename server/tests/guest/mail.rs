@@ -5,7 +5,10 @@ use holdfast_app::registry::Table;
 use holdfast_engine::command::Transact;
 use holdfast_engine::registry::Key;
 use holdfast_engine::{Command, Verb};
-use holdfast_outbox::limits::{DEAD_LETTERS_MAX, DEAD_LETTERS_RETRIED_MAX, MAIL_PATIENCE_MS};
+use holdfast_identity::limits::MAILS_PER_HOUR_MAX;
+use holdfast_outbox::limits::{
+    DEAD_LETTERS_MAX, DEAD_LETTERS_RETRIED_MAX, MAIL_PATIENCE_MS, MAILED_CHANGES_MAX,
+};
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;
@@ -220,5 +223,40 @@ async fn without_a_server_mails_are_files() {
     house.register("bob@example.com").await;
     until("it is written", async || !house.mails("bob@example.com").is_empty()).await;
     assert!(house.mails("bob@example.com")[0].contains("Content-Type: text/html"));
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn neither_changes_nor_retries_send_any_number_of_mails_to_an_address() {
+    let (house, mut smtp) = open().await;
+    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+    let booked = book(&house, &hotel, "ann@example.com", "en").await;
+    let path = booked.header("location").unwrap();
+    let mails = 1 + MAILED_CHANGES_MAX as usize;
+    for count in 1..=mails {
+        smtp.mail("ann@example.com", count).await;
+        let change = json!({"requests": format!("{count} cots")});
+        let change = Request::new(Method::PATCH, path).if_match("*").json(&change);
+        house.guest("ann").send(change).await.expect(200);
+    }
+    // The feed is mailed in order, so a mail about the last change would come before this one.
+    book(&house, &hotel, "bob@example.com", "en").await;
+    smtp.mail("bob@example.com", 1).await;
+    until("all is sent", async || waiting(&house) == 0).await;
+    house.guest("ann").delete(path).await.expect(200);
+    let last = smtp.mail("ann@example.com", mails + 1).await;
+    assert!(last["subject"].as_str().unwrap().contains("cancelled"), "{}", last["subject"]);
+
+    let (owner, invited) =
+        (house.partner("chain"), json!({"email": "o@example.com", "role": "staff"}));
+    for count in 1..=usize::from(MAILS_PER_HOUR_MAX) {
+        owner.post("/v1/partner/invitations", "k", &invited).await.expect(201);
+        smtp.mail("o@example.com", count).await;
+        until("all is sent", async || waiting(&house) == 0).await;
+    }
+    // Without a server, a mail would wait.
+    drop(smtp);
+    owner.post("/v1/partner/invitations", "k", &invited).await.expect(201);
+    assert_eq!(waiting(&house), 0);
     house.close().await;
 }

@@ -82,7 +82,8 @@ impl Invitation {
 
 impl Identity {
     /// Mails an invitation, which replaces an earlier one for the same address. The answer does not
-    /// tell whether the address has an account. A retry writes the same mail again.
+    /// tell whether the address has an account. A retry writes the same mail again, within the
+    /// hourly limit.
     pub async fn invite(
         &self,
         caller: &Principal,
@@ -95,6 +96,10 @@ impl Identity {
         let done: Done<(InvitationId, _)> = applied.await?.answer()?;
         let id = done.made.0.0;
         if let Some(open) = self.app.row::<Invitation>(id)? {
+            let again = Counted::Invitations(partner, open.address);
+            if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
+                return Ok(done);
+            }
             let token = &Purpose::Invitation.make(self.app.sealer(), (id, 0), open.salt);
             let organisation = &self.app.organisation(partner)?.partner.name;
             let (kind, language) = (Kind::Invitation { organisation }, invitee.language);

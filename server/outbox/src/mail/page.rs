@@ -51,6 +51,7 @@ impl Mailer {
     /// `None` if what it is about is gone, or who it is for.
     pub(super) fn page(&self, id: u128, content: &Content) -> Result<Option<Page>, Fault> {
         Ok(match *content {
+            Content::Booking { id, .. } if self.is_unreadable(id) => return Err(Fault::Unreadable),
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Account(ref sealed) => {

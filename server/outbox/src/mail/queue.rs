@@ -18,7 +18,7 @@ use super::Mailer;
 use super::letter::{Content, Event, Followed, Letter};
 use crate::error::Error;
 use crate::limits::{
-    MAILED_OWNERS_MAX, MAILS_LOOK_EVERY, MAILS_WAITING_MAX, PROGRESS_CONFIRM_EVERY,
+    MAILED_CHANGES_MAX, MAILS_LOOK_EVERY, MAILS_WAITING_MAX, PROGRESS_CONFIRM_EVERY,
 };
 
 /// The name under which the change feed knows this reader.
@@ -153,7 +153,9 @@ impl Mailer {
         };
         let (id, event) = match &change.what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
-            What::BookingChanged(it) => (it.after.id, Event::Changed),
+            What::BookingChanged(it) if it.after.version <= 1 + MAILED_CHANGES_MAX => {
+                (it.after.id, Event::Changed)
+            }
             What::BookingCancelled(it) => (it.after.id, Event::Cancelled),
             What::WaitlistOffered(it) if it.owner.role == Role::Guest => {
                 let guest = UserId(it.owner.id);
@@ -161,7 +163,7 @@ impl Mailer {
             }
             _ => return Vec::new(),
         };
-        let owners = self.identity.owners(hotel.partner).take(MAILED_OWNERS_MAX).map(Some);
+        let owners = self.identity.mailed_owners(hotel.partner).map(Some);
         [None]
             .into_iter()
             .chain(owners)

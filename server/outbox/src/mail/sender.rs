@@ -170,6 +170,14 @@ impl Mailer {
     async fn store(&self, fates: &[(&Queued, Fate)]) {
         while !fates.is_empty() {
             if let Ok(done) = self.app.transact(|it| self.write(it, fates)).await {
+                let dead = done.made.iter().filter(|result| **result == "dead").count();
+                if dead > 0 {
+                    tracing::warn!(
+                        dead,
+                        "mails were given up: their guests or partners do not get them. Read GET \
+                         /v1/admin/dead-letters; if all are refused, correct [mail] and retry them"
+                    );
+                }
                 for result in done.made {
                     metrics::counter!("holdfast_mails_total", "result" => result).increment(1);
                 }

@@ -71,6 +71,15 @@ impl Mailer {
         })
     }
 
+    /// Whether the guest's key exists, and yet does not open the booking.
+    pub(super) fn is_unreadable(&self, id: BookingId) -> bool {
+        let reader = self.app.reader();
+        reader.booking(id).is_some_and(|booking| {
+            reader.guest_key(booking.guest.guest, booking.guest.key).is_some()
+                && self.app.personal_of(&booking).is_none()
+        })
+    }
+
     pub(super) fn about_offer(&self, id: HoldId, guest: UserId) -> Option<Page> {
         let is_open = |hold: &Hold| matches!(hold.status_at(self.app.now_ms()), Status::Active);
         let hold = self.app.reader().hold(id).filter(is_open)?;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::limits::OUTBOUND_PER_PARTNER_MAX;
+use crate::limits::{LOOKUPS_MAX, OUTBOUND_PER_PARTNER_MAX};
 
 /// It is free again when its last copy is dropped.
 pub type Seat = Arc<[OwnedSemaphorePermit]>;
@@ -23,7 +23,8 @@ pub struct Seats {
 impl Seats {
     pub fn new(count: usize) -> Self {
         let of = |count| Arc::new(Semaphore::new(count));
-        Self { count, own: of(0), failing: of(count / 2), all: of(count) }
+        // A seat may be a lookup that hangs, too.
+        Self { count, own: of(0), failing: of(count.min(LOOKUPS_MAX) / 2), all: of(count) }
     }
 
     /// The same seats, for another organisation.
@@ -69,7 +70,11 @@ mod tests {
         let failing: Vec<_> = std::iter::from_fn(|| take(true)).collect();
         let others: Vec<_> = std::iter::from_fn(|| take(false)).collect();
         assert_eq!((failing.len(), others.len()), (8, 4));
-        let large = Seats::new(1_000).for_another();
+        let large = Seats::new(1_000);
+        let failing: Vec<_> =
+            std::iter::from_fn(|| large.for_another().take(true).now_or_never()).collect();
+        assert_eq!(failing.len(), LOOKUPS_MAX / 2);
+        let large = large.for_another();
         let of_large: Vec<_> = std::iter::from_fn(|| large.spare()).collect();
         assert_eq!(of_large.len(), OUTBOUND_PER_PARTNER_MAX);
     }

@@ -89,7 +89,8 @@ impl Turn {
         }
         let url: String = endpoint.url.open(app.sealer(), self.id)?;
         let url = Url::parse(&url).ok_or(holdfast_app::Error::Internal)?;
-        let seat = self.seats.take(self.progress.breaker.is_some()).await;
+        // A test opens no breaker, however long it hangs.
+        let seat = self.seats.take(self.progress.breaker.is_some() || request.is_some()).await;
         let caller = Caller::new(&webhooks, &endpoint, version, url);
         match request {
             Some(request) => self.send_requested(&caller, request, seat).await,

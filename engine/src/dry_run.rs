@@ -14,7 +14,7 @@ use crate::civil::{LogTimeMs, Night};
 use crate::command::Allot;
 use crate::event::{Replaced, Run};
 use crate::ids::{HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx};
-use crate::inventory::Rows;
+use crate::inventory::{Given, Rows};
 use crate::limits::OVERLAY_NIGHTS_MAX;
 use crate::outcome::Outcome;
 use crate::state::{Bounds, Reader, State, Writer};
@@ -83,7 +83,7 @@ impl DryRun {
         for ((night, old), (_, new)) in nights {
             runs.extend(run(night, [old, new]));
             let given = [was.given(night, old), now.given(night, new)];
-            runs.extend(run(night, given.map(|given| given.out_of_order)));
+            runs.extend(run(night, given.map(Given::withdrawn)));
         }
         Some(Difference { room_type: self.after.room_type(ix)?.id, rate_plan: None, runs })
     }

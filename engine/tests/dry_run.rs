@@ -25,7 +25,7 @@ fn values(reader: &Reader, hotel: HotelIx) -> Vec<(u128, Night, String)> {
         for (night, cell) in reader.cells(ix, first, end) {
             // New rooms are offered to the waitlist at once.
             all.push((kind.id.0, night, format!("{:?}", cell.with_held(0))));
-            let rooms = reader.out_of_order(ix).given(night, cell).out_of_order;
+            let rooms = reader.out_of_order(ix).given(night, cell).withdrawn();
             all.push((kind.id.0, night, format!("{rooms} out of order")));
         }
         for &ix in &kind.rate_plans {

@@ -3,6 +3,7 @@
 //! It reaches back as far as bookings stay in memory. **Invariant**: no command reads it, so it is
 //! in snapshots, but in no digest.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -38,7 +39,7 @@ pub(crate) struct Past {
 #[derive(Debug, Default)]
 pub(crate) struct History {
     /// In order, and without empty cells.
-    pub nights: Table<RoomTypeIx, Arc<Vec<Past>>>,
+    pub nights: Table<RoomTypeIx, Arc<VecDeque<Past>>>,
     /// Oldest first.
     pub revisions: Table<BookingId, Arc<Vec<Revision>>>,
     /// The latest check-out of an archived booking.
@@ -95,8 +96,9 @@ impl Shared {
     #[must_use]
     pub fn cells_ever(&self, room_type: RoomTypeIx, from: Night, to: Night) -> Vec<Cell> {
         let (first, end) = self.window().unwrap_or_default();
-        // A slot that waits to be zeroed still has its night, while it is one of the spare ones.
-        let in_ring = first.minus(SPARE_NIGHTS / 2)..end;
+        // A slot that waits to be zeroed still has its night: the window's end waits for it.
+        let ring = self.settings().map_or(0, |it| it.horizon_nights.saturating_add(SPARE_NIGHTS));
+        let in_ring = end.minus(ring)..end;
         let row = self.cells.row(room_type.0);
         let read = |night| {
             let slot = row.filter(|_| in_ring.contains(&night)).and_then(|row| row.slot(night));
@@ -121,26 +123,33 @@ impl Shared {
         let (Some(row), first) = (self.cells.row(room_type.0), self.first_reported()) else {
             return;
         };
-        let known = self.history.nights.get(&room_type).unwrap_or_default();
-        let mut all: Vec<_> = known.iter().filter(|past| past.until > first).copied().collect();
-        for (slot, night) in row.nights(from, nights).zip(from.until(from.plus(nights))) {
-            // Relaxed: only the writer stores.
-            let Cell(cell) = retired(Cell(slot.load(Ordering::Relaxed)));
-            match all.last_mut() {
-                Some(last) if (last.until, last.cell) == (night, cell) => {
-                    last.until = night.plus(1);
-                }
-                _ if cell != 0 => all.push(Past { from: night, until: night.plus(1), cell }),
-                _ => {}
-            }
+        if !self.history.nights.contains(&room_type) {
+            self.history.nights.add(room_type, Arc::default());
         }
-        if all.is_empty() {
+        let is_empty = self.history.nights.change(&room_type, |all| {
+            // In place, unless a capture or a reader has the list.
+            let all = Arc::make_mut(all);
+            while all.pop_front_if(|past| past.until <= first).is_some() {}
+            for (slot, night) in row.nights(from, nights).zip(from.until(from.plus(nights))) {
+                // Relaxed: only the writer stores.
+                let Cell(cell) = retired(Cell(slot.load(Ordering::Relaxed)));
+                let until = night.plus(1);
+                match all.back_mut() {
+                    Some(last) if (last.until, last.cell) == (night, cell) => last.until = until,
+                    _ if cell != 0 => all.push_back(Past { from: night, until, cell }),
+                    _ => {}
+                }
+            }
+            all.is_empty()
+        });
+        if is_empty == Some(true) {
             self.history.nights.remove(&room_type);
-        } else {
-            self.history.nights.insert(room_type, Arc::new(all));
         }
         // Those of the window are state, and stay whatever reports cover.
-        self.set_out_of_order(room_type, self.out_of_order(room_type).since(first.min(from)));
+        let (out_of_order, first) = (self.out_of_order(room_type), first.min(from));
+        if out_of_order.nights().first().is_some_and(|(night, _)| *night < first) {
+            self.set_out_of_order(room_type, out_of_order.since(first));
+        }
     }
 }
 

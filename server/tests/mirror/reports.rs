@@ -143,11 +143,10 @@ fn both_equal_pandas_for_five_thousand_generated_stays() {
 
 #[test]
 fn both_equal_pandas_for_the_published_demand() {
-    match std::env::var_os("HOLDFAST_DEMAND_CSV") {
+    let Some(file) = std::env::var_os("HOLDFAST_DEMAND_CSV") else {
         // Write directly to standard error, so that the skipped test is visible.
-        None => {
-            drop(writeln!(std::io::stderr(), "reports: SKIPPED, HOLDFAST_DEMAND_CSV is not set"))
-        }
-        file => compare_with_pandas(file),
-    }
+        let _ = writeln!(std::io::stderr(), "reports: SKIPPED, HOLDFAST_DEMAND_CSV is not set");
+        return;
+    };
+    compare_with_pandas(Some(file));
 }

@@ -86,7 +86,7 @@ impl<'a> Cells<'a> {
                 None => {
                     let was = self.out_of_order.given(night, before);
                     let (after, given) = self.change(before, was)?;
-                    of_entries.note(night, was.out_of_order, given.out_of_order);
+                    of_entries.note(night, was.withdrawn(), given.withdrawn());
                     let has_entry = was.out_of_order + given.out_of_order > 0;
                     entries.extend(has_entry.then_some((night, given)));
                     after

@@ -79,9 +79,7 @@ impl Touched {
             }
             What::InventoryChanged(it) => {
                 // A line for a plan may set rooms too, but most set only prices.
-                let only_prices = it.values.edits.iter().all(|edit| edit.term == Term::Price)
-                    // An allotment may change unseen while all its rooms are out of order.
-                    && state.room_type_by_id(it.room_type).is_some_and(|room| state.out_of_order(room.ix).nights().is_empty());
+                let only_prices = it.values.edits.iter().all(|edit| edit.term == Term::Price);
                 if it.rate_plan.is_none() || !only_prices {
                     self.cells.add(it.room_type, it.from, it.to);
                 }

@@ -38,6 +38,15 @@ impl Database {
         .await
     }
 
+    /// Deletes the revisions of changes that the engine has lost, because their versions are used again.
+    pub async fn drop_lost_revisions(&self) -> Result<(), Error> {
+        self.run(
+            "DELETE FROM booking_revisions r WHERE NOT EXISTS
+             (SELECT FROM bookings b WHERE b.id = r.booking_id AND r.version < b.version)",
+        )
+        .await
+    }
+
     /// Adds (`+`) or subtracts (`-`) the rooms of these bookings on the nights before `first`.
     pub async fn shift_past(&self, sign: char, ids: &[String], first: Night) -> Result<(), Error> {
         if !ids.is_empty() {

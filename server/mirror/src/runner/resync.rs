@@ -75,6 +75,7 @@ impl Runner<'_> {
             self.database.check_types(table).await?;
             self.database.run(&table.replace()).await?;
         }
+        self.database.drop_lost_revisions().await?;
         self.database.close_nights(Night::default(), first_night).await?;
         let (end, feed) = (Position::after_entry(index), node.change_feed().status());
         // A feed that turns over quickly would drop its oldest changes again before they are written.

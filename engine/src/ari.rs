@@ -168,7 +168,8 @@ impl Line {
     }
 }
 
-/// Encoded as the room type of a line that targets a hotel.
+/// Encoded as the room type of a line that targets a hotel. Any other is read as well: early logs
+/// have them.
 const NO_ROOM_TYPE: RoomTypeIx = RoomTypeIx(u32::MAX);
 
 encoded_as!(

@@ -490,6 +490,34 @@ fn old_entries_read_back_as_they_were_written() {
     }
 }
 
+/// Whether a byte belongs to the room type of an ARI line for a whole hotel, which is not read: it
+/// follows a present hotel, and is written as the greatest number.
+fn is_unread(entry: &Batch, bytes: &[u8], at: usize) -> bool {
+    let lines = entry.commands.iter().flat_map(|command| match &command.verb {
+        Verb::Allot(allot) => &allot.lines[..],
+        _ => &[],
+    });
+    lines.map(|line| line.target).any(|target| {
+        let Target::Hotel(hotel) = target else { return false };
+        let written = [&[1][..], &hotel.0.to_le_bytes(), &[0xFF; 4]].concat();
+        (5..9).any(|before| at >= before && bytes[at - before..].starts_with(&written))
+    })
+}
+
+#[test]
+fn only_the_room_type_of_a_line_for_a_hotel_is_ignored() {
+    for (at, verb) in samples().into_iter().enumerate() {
+        let (name, entry) = (name(&verb), entry(at, verb));
+        let bytes = Encoding::NEWEST.write(&entry);
+        for bit in 0..bytes.len() * 8 {
+            let mut other = bytes.clone();
+            other[bit / 8] ^= 1 << (bit % 8);
+            let is_same = Encoding::read(&other).is_ok_and(|other| other == entry);
+            assert_eq!(is_same, is_unread(&entry, &bytes, bit / 8), "{name}, bit {bit}");
+        }
+    }
+}
+
 #[test]
 fn every_verb_has_its_fixture() {
     let names: BTreeSet<_> = samples().iter().map(name).collect();
@@ -529,9 +557,10 @@ proptest! {
         let short = &bytes[..cut.index(bytes.len())];
         prop_assert!(Encoding::read(short).is_err(), "a truncated entry is not read");
         let at = at.index(bytes.len());
+        let is_unread = is_unread(&entry, &bytes, at);
         bytes[at] ^= 1 << bit;
         if let Ok(other) = Encoding::read(&bytes) {
-            prop_assert_ne!(other, entry);
+            prop_assert_eq!(other == entry, is_unread);
         }
     }
 }

@@ -131,6 +131,7 @@ pub fn confirm(requests: &mut Requests, hold: Living) -> Command {
             method: "mock".into(),
             provider_reference: "ch_0123456789".into(),
             amount: Amount::ZERO,
+            ledger: None,
         },
         expected_total: None,
         revive: false,

@@ -241,6 +241,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_payments_failing{instance="good"}', values: '0x70 1x20'}
+      - {series: 'holdfast_payments_failing{instance="bad"}', values: '0x60 1x30'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastPaymentsFailing", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_probe_success{instance="good"}', values: '1x78 0 0 1x9'}
       - {series: 'holdfast_probe_success{instance="bad"}', values: '1x70 0x20'}
     promql_expr_test:

@@ -221,6 +221,15 @@ groups:
           guests: Guests are not affected; reports from Postgres are out of date.
           action: Run `holdfast admin mirror status`, and check the load and the locks in Postgres.
 
+      - alert: HoldfastPaymentsFailing
+        expr: holdfast_payments_failing > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Captures, charges or refunds have had no result for a quarter of an hour."
+          guests: Guests are charged or refunded late.
+          action: Find the bookings in the leader's log, and check the payment provider.
+
       - alert: HoldfastProbeFailing
         expr: holdfast_probe_success == 0
         for: 150s

@@ -1,6 +1,7 @@
 //! Bookings: confirmed holds.
 
 pub mod fees;
+pub mod ledger;
 
 use std::sync::Arc;
 
@@ -76,7 +77,7 @@ pub struct WrappedKey {
 }
 
 /// What was paid, and how.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
     /// The payment intent that was recorded first; 0 if none was needed.
     pub intent: u128,
@@ -84,7 +85,10 @@ pub struct Payment {
     pub method: String,
     /// The provider's own reference.
     pub provider_reference: String,
+    /// What the guest has paid and not got back: see [`ledger::Ledger::paid`].
     pub amount: Amount,
+    /// `None` until there is something to keep in it.
+    pub ledger: Option<Box<ledger::Ledger>>,
 }
 
 /// A booking in its current state. The archive's records contain the same bytes.

@@ -62,6 +62,11 @@ pub enum Event {
         principal: Principal,
         intent: u128,
     },
+    /// The step with this number was recorded in the booking's ledger.
+    Paid {
+        booking: Arc<Booking>,
+        step: u8,
+    },
     /// Checked in, checked out, or marked as a no-show.
     BookingChanged(Arc<Booking>),
     /// New quotes use this version of the tax table.

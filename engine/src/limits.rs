@@ -61,6 +61,10 @@ pub const HOLD_LIFE_S_MAX: u32 = 45 * 60;
 pub const HOLD_EXTENSIONS_MAX: u8 = 2;
 /// Longest time for which a payment in flight suspends the expiry of its hold, in milliseconds.
 pub const PAYMENT_MS_MAX: u64 = 2 * 60 * 1_000;
+/// Longest time for which a hold waits for a bank transfer, in seconds.
+pub const TRANSFER_WINDOW_S_MAX: u32 = 60 * 60;
+/// Steps in the ledger of one booking: its capture, charges, refunds and disputes.
+pub const PAYMENT_STEPS_MAX: usize = 128;
 /// Where a deployment limits a guest's share of a cell: one guest may hold one in this many of the
 /// rooms that would be free without that guest's holds, and always at least one.
 pub const QUOTA_SHARE_OF_FREE: u32 = 4;

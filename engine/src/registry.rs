@@ -54,6 +54,7 @@ pub enum Topic {
     Moderation,
     Transfer,
     Mirror,
+    Payment,
 }
 
 /// What a transaction did, for the change feed. It contains neither secrets nor personal data.

@@ -227,6 +227,7 @@ impl Touched {
             }
             Event::BookingCancelled(booking)
             | Event::BookingChanged(booking)
+            | Event::Paid { booking, .. }
             | Event::BookingArchived(booking) => {
                 self.add_owner(Owner::Booking(booking.id), &booking.terms);
             }

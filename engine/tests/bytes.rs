@@ -302,6 +302,7 @@ fn confirm() -> Confirm {
             method: "mock".to_owned(),
             provider_reference: "p-1".to_owned(),
             amount: Amount(-1),
+            ledger: None,
         },
         expected_total: Some(Amount(6)),
         revive: true,

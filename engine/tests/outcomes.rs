@@ -11,6 +11,7 @@ mod catalogue;
 mod changes;
 mod holds;
 mod keeps;
+mod ledgers;
 mod locks;
 mod money;
 mod parties;

@@ -93,6 +93,7 @@ fn booking_before() -> Booking {
             method: "mock".to_owned(),
             provider_reference: "p-1".to_owned(),
             amount: Amount(19),
+            ledger: None,
         },
         version: 2,
         fee_floor: Amount(1),

@@ -327,6 +327,7 @@ pub fn payment(amount: i64) -> Payment {
         method: "mock".to_owned(),
         provider_reference: "ref".to_owned(),
         amount: Amount(amount),
+        ledger: None,
     }
 }
 

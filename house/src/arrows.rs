@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 25] = [
+pub const MAY_USE: [(&str, &[&str]); 26] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -31,6 +31,7 @@ pub const MAY_USE: [(&str, &[&str]); 25] = [
         &["engine", "replication", "app", "audit", "contract", "identity", "imports"],
     ),
     ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
+    ("server/payments", &["engine", "replication", "app"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -44,6 +45,7 @@ pub const MAY_USE: [(&str, &[&str]); 25] = [
             "imports",
             "mirror",
             "outbox",
+            "payments",
             "contract",
             "ari",
             "objects",
@@ -74,6 +76,7 @@ pub const MAY_USE: [(&str, &[&str]); 25] = [
             "tools",
             "mirror",
             "outbox",
+            "payments",
             "testkit",
         ],
     ),

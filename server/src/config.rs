@@ -99,6 +99,10 @@ pub struct Config {
     pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: no mail is sent. In a file: `[mail]`.
     pub mail: Option<mail::Settings>,
+    /// The ways to pay. Default: the mock provider. In a file: `[payments]`.
+    pub payments: holdfast_payments::Settings,
+    /// Whether the leader captures, charges and refunds. Only a benchmark turns it off.
+    pub settles_payments: bool,
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
     /// a file: `allow_private` under `[webhooks]`.
     pub webhooks_allow_private: bool,
@@ -145,6 +149,8 @@ impl Default for Config {
             media_store: None,
             mirror: None,
             mail: None,
+            payments: holdfast_payments::Settings::default(),
+            settles_payments: true,
             webhooks_allow_private: false,
             traces: None,
             transport: Transport::default(),
@@ -190,6 +196,8 @@ struct File {
     webhooks: FileWebhooks,
     #[serde(default)]
     mail: mail::File,
+    #[serde(default)]
+    payments: holdfast_payments::settings::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -299,6 +307,8 @@ pub enum Error {
     #[error(transparent)]
     Mail(#[from] mail::Error),
     #[error(transparent)]
+    Payments(#[from] holdfast_payments::settings::Error),
+    #[error(transparent)]
     Media(#[from] media::Error),
     #[error(transparent)]
     Mirror(#[from] holdfast_mirror::settings::Error),
@@ -336,6 +346,7 @@ impl Config {
             media: None,
             mirror: self.mirror.clone(),
             mail: self.mail.clone(),
+            payments: self.payments.clone(),
             webhooks_allow_private: self.webhooks_allow_private,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
             ready_after_load: self.ready_after_load,
@@ -366,6 +377,7 @@ impl Config {
         take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
         take(&mut self.webhooks_allow_private, file.webhooks.allow_private);
         self.mail = file.mail.check()?;
+        self.payments = file.payments.check()?;
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;

@@ -15,7 +15,6 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use holdfast_app::App;
-use holdfast_app::payment::Payments;
 use holdfast_app::payment::lapsed::Lapsed;
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_backup::keeper::Keeper;
@@ -31,6 +30,7 @@ use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
 use holdfast_http::{listen, ops, ops_thread, recorder, tls};
 use holdfast_objects::Place;
+use holdfast_payments::Worker;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
 use holdfast_replication::{Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options};
 use tokio::sync::watch;
@@ -148,10 +148,10 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let (http, ops, outbound) = listeners(&config).await?;
     let http = http.over(tls.clone());
     let lanes = Lanes::open().map_err(Error::Threads)?;
-    let lapsed = Lapsed::default();
+    let (lapsed, payments) = (Lapsed::default(), Worker::default());
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
-    let options =
-        Options { on_progress, observer: Some(observer), ..options(&config, &data_dir, &lapsed) };
+    let (observer, follower) = (Some(observer), Some(payments.follower(lapsed.follower())));
+    let options = Options { on_progress, observer, follower, ..options(&config, &data_dir) };
     let (http, node) = match config.http.port() {
         // No proxy knows this port, and the system might give it to another process.
         0 => (Ok(http), Node::open(options).await),
@@ -176,7 +176,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     };
     let cluster_id = data_dir.identity().cluster_id.clone();
     let secrets = data_dir.secrets();
-    let app = App::new(node, &secrets.deployment_key, Payments::mock());
+    let app = App::new(node, &secrets.deployment_key, config.payments.open());
     let settings = Settings { media, ..config.doors(http.connections_max()) };
     let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
     recording.start(&state);
@@ -198,13 +198,16 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         tokio::spawn({
             let state = state.clone();
             let stopping = stopping.clone();
-            async move { lapsed.run(state.app().payments(), stopping).await }
+            async move { lapsed.run(state.app(), stopping).await }
         }),
         tokio::spawn({
             let (state, stopping) = (state.clone(), stopping.clone());
             async move { state.identity().keep_up(stopping).await }
         }),
     ];
+    if config.settles_payments {
+        listeners.push(bulk.spawn(payments.run(state.app().clone(), stopping.clone())));
+    }
     if let Some(mirror) = state.mirror() {
         listeners.push(bulk.spawn(mirror.clone().run(stopping.clone())));
     }
@@ -280,7 +283,7 @@ fn audit_options(config: &Config, data_dir: &DataDir) -> AuditOptions {
     AuditOptions { log_dir: data_dir.log_dir(), bytes_max, after_loss: config.accept_loss }
 }
 
-fn options(config: &Config, data_dir: &DataDir, lapsed: &Lapsed) -> Options {
+fn options(config: &Config, data_dir: &DataDir) -> Options {
     let cluster = config.cluster.as_ref().map(|cluster| Cluster {
         id: cluster.id,
         disk: data_dir.disk_id(),
@@ -297,7 +300,6 @@ fn options(config: &Config, data_dir: &DataDir, lapsed: &Lapsed) -> Options {
         log_kept: config.log_kept,
         feed_bytes_max: Some(config.feed_max_mib.saturating_mul(MIB)),
         disk_reserve: config.disk_reserve_mib.saturating_mul(MIB),
-        follower: Some(lapsed.follower()),
         ..Options::alone(data_dir.log_dir())
     }
 }

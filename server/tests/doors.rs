@@ -34,6 +34,8 @@ mod onboarding;
 mod operators;
 #[path = "doors/order.rs"]
 mod order;
+#[path = "doors/payments.rs"]
+mod payments;
 #[path = "doors/pricing.rs"]
 mod pricing;
 #[path = "doors/privacy.rs"]

@@ -14,6 +14,8 @@ mod caching;
 mod calendar;
 #[path = "guest/cancellations.rs"]
 mod cancellations;
+#[path = "guest/cards.rs"]
+mod cards;
 #[path = "guest/changes.rs"]
 mod changes;
 #[path = "guest/deposits.rs"]
@@ -68,6 +70,8 @@ mod search;
 mod teams;
 #[path = "guest/today.rs"]
 mod today;
+#[path = "guest/transfers.rs"]
+mod transfers;
 #[path = "guest/webhooks.rs"]
 mod webhooks;
 

@@ -18,6 +18,8 @@ mod house;
 mod keys;
 #[path = "writes/lag.rs"]
 mod lag;
+#[path = "writes/payments.rs"]
+mod payments;
 #[path = "writes/webhooks.rs"]
 mod webhooks;
 #[path = "writes/world.rs"]

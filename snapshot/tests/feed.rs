@@ -316,6 +316,22 @@ fn sample(kind: Kind) -> What {
         Kind::ModerationChanged => What::ModerationChanged(noted()),
         Kind::HotelTransferred => What::HotelTransferred(noted()),
         Kind::MirrorResynchronised => What::MirrorResynchronised(noted()),
+        Kind::PaymentChanged => What::PaymentChanged(paid()),
+        Kind::PaymentNoted => What::PaymentNoted(noted()),
+    }
+}
+
+fn paid() -> holdfast_snapshot::feed::record::Paid {
+    use holdfast_engine::booking::ledger::{Kind, State};
+    holdfast_snapshot::feed::record::Paid {
+        booking: BookingId(4),
+        step: 1,
+        kind: Kind::Refund,
+        state: State::Done,
+        amount: Amount(5),
+        by_hand: true,
+        paid: Amount(6),
+        currency: Currency::THB,
     }
 }
 

@@ -50,12 +50,13 @@ impl Confirm {
         }
     }
 
-    fn is_within_bounds(&self) -> bool {
+    pub(super) fn is_within_bounds(&self) -> bool {
         !(self.revive && self.expected_total.is_none())
             && fits_sealed(&self.guest)
             && self.guest_key.as_ref().is_none_or(fits_wrapped)
             && self.payment.method.len() <= PAYMENT_METHOD_BYTES_MAX
             && self.payment.provider_reference.len() <= PROVIDER_REFERENCE_BYTES_MAX
+            && self.payment.has_valid_ledger()
     }
 }
 
@@ -81,14 +82,7 @@ impl Steps for WithHold<'_, Confirm> {
         if revival.is_none() && verb.expected_total.is_some_and(|agreed| agreed != terms.total) {
             return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());
         }
-        if writer.shared.bookings.contains(&verb.booking) {
-            return Err(Code::StateConflict.into());
-        }
-        writer.check_bookings(terms.principal)?;
-        if revival.is_none() && !(writer.cells_hold(terms) && writer.promo_reserved(terms)) {
-            return Err(Code::Invariant.into());
-        }
-        Ok(revival)
+        self.check_sale(writer, revival)
     }
 
     fn apply(&self, revival: Option<Revival>, writer: &mut Writer) -> Outcome {
@@ -113,6 +107,25 @@ impl Steps for WithHold<'_, Confirm> {
         writer.sell(hold, &booking);
         writer.events.push(Event::Booked(Arc::clone(&booking)));
         Outcome::Booked(booking)
+    }
+}
+
+impl WithHold<'_, Confirm> {
+    /// Refusals in order: the booking's id is taken, capacity, an inconsistent state.
+    pub(super) fn check_sale(
+        &self,
+        writer: &Writer,
+        revival: Option<Revival>,
+    ) -> Result<Option<Revival>, Stop> {
+        let terms = &self.hold.terms;
+        if writer.shared.bookings.contains(&self.verb.booking) {
+            return Err(Code::StateConflict.into());
+        }
+        writer.check_bookings(terms.principal)?;
+        if revival.is_none() && !(writer.cells_hold(terms) && writer.promo_reserved(terms)) {
+            return Err(Code::Invariant.into());
+        }
+        Ok(revival)
     }
 }
 

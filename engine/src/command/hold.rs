@@ -97,7 +97,7 @@ pub struct HoldLine {
 /// The lines of a request that passed all checks, and their total price.
 pub(crate) struct Priced {
     lines: Lines,
-    currency: Currency,
+    pub(super) currency: Currency,
     pub(super) total: Amount,
     promo: Option<Box<Taken>>,
 }
@@ -206,7 +206,7 @@ impl Hold {
     ) -> hold::Hold {
         let Priced { lines, currency, total, promo } = priced;
         let (client_reference, sale) = (self.client_reference.clone(), self.sale.clone());
-        let terms = Arc::new(Terms {
+        let terms = Terms {
             id: self.id,
             hotel: self.hotel,
             principal: self.principal,
@@ -219,7 +219,13 @@ impl Hold {
             links: Links { client_reference, block: self.block, waitlist, promo, sale }.boxed(),
             created_ms: writer.now_ms,
             basis: writer.basis_of(self.hotel),
-        });
+        };
+        self.take_on(writer, Arc::new(terms))
+    }
+
+    /// Creates the hold with these terms, which have the rooms and nights of the request.
+    #[inline]
+    pub(super) fn take_on(&self, writer: &mut Writer, terms: Arc<Terms>) -> hold::Hold {
         let expires_ms = writer.now_ms + u64::from(self.ttl_s) * 1_000;
         let hold = hold::Hold {
             terms: Arc::clone(&terms),

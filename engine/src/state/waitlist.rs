@@ -146,6 +146,7 @@ fn hotel_of(writer: &Writer, event: &Event) -> Option<HotelIx> {
         | Event::NightsRetired { .. }
         | Event::TaxesChanged { .. }
         | Event::PaymentLapsed { .. }
+        | Event::Paid { .. }
         | Event::BookingArchived(_)
         | Event::WaitlistChanged(_)
         | Event::PromoChanged(_)

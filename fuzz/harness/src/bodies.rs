@@ -23,6 +23,7 @@ use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
 use holdfast_contract::organisation::{
     AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
 };
+use holdfast_contract::payment::{AmountBody, PaymentSettings};
 use holdfast_contract::problem::{Problem, codes};
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
@@ -74,6 +75,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
             Check::one(|check| body.name.map(|name| check_name(&name, check)))?;
         }
         b"ApiKeyBody" => _ = parse::<ApiKeyBody>(body)?.check()?,
+        b"AmountBody" => _ = parse::<AmountBody>(body)?.check()?,
+        b"PaymentSettings" => _ = parse::<PaymentSettings>(body)?.check()?,
         b"ApprovalBody" => _ = parse::<ApprovalBody>(body)?,
         b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,
         b"BlockPatch" => _ = parse::<BlockPatch>(body)?,

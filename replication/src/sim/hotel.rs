@@ -93,6 +93,7 @@ pub(crate) fn confirm(key: u128, hold: u128) -> Command {
         method: "mock".into(),
         provider_reference: String::new(),
         amount: Amount::ZERO,
+        ledger: None,
     };
     let confirm = Confirm {
         hold: HoldId(hold),

@@ -162,6 +162,7 @@ pub async fn book(node: &Node, number: u128, days_ahead: u16) {
         method: "mock".into(),
         provider_reference: String::new(),
         amount: Amount::ZERO,
+        ledger: None,
     };
     let confirm = Confirm {
         hold: HoldId(number),

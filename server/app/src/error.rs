@@ -3,7 +3,7 @@
 //! It owns the reasons and the data needed to describe them. Texts, statuses and document fields
 //! belong to the contract.
 
-use holdfast_engine::money::Currency;
+use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::{Reader, Refusal};
 use holdfast_replication::SubmitError;
 
@@ -109,11 +109,16 @@ pub enum KeyError {
 /// Why a payment failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PaymentError {
-    MethodUnknown,
+    /// The deployment has these.
+    MethodUnknown(Vec<&'static str>),
+    /// The method cannot pay this hotel: not in its currency, or without a payee.
+    MethodNotTaken,
+    /// The caller has asked for too many PromptPay codes today.
+    TooManyCodes { retry_after_s: u32 },
+    /// An amount that a hotel reports is not within what is open.
+    NotOpen { most: Amount, currency: Currency },
     /// The provider of this method does not know the token.
-    TokenUnknown {
-        method: String,
-    },
+    TokenUnknown { method: String },
     /// The provider did not answer in time: the payment may have succeeded.
     Unknown,
 }

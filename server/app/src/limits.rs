@@ -15,6 +15,51 @@ pub const LAPSED_PER_PRINCIPAL_MAX: usize = 1_024;
 /// How long a request waits for a payment provider before it answers that the result is unknown.
 pub const PAYMENT_WAIT_MAX: Duration = Duration::from_secs(4);
 
+/// How long a capture, charge, refund or void may take before it is tried again.
+pub const PAYMENT_STEP_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// The pauses after which a void is repeated while the provider does not find the payment.
+pub const VOID_PAUSES: [Duration; 4] = [
+    Duration::from_secs(2),
+    Duration::from_secs(60),
+    Duration::from_secs(600),
+    Duration::from_secs(3_600),
+];
+
+/// Steps in a booking's ledger up to which further charges are made; then the guest pays at the
+/// hotel.
+pub const CHARGE_STEPS_MAX: usize = 48;
+
+/// The same for refunds; then the hotel refunds by hand.
+pub const REFUND_STEPS_MAX: usize = 120;
+
+/// Days before check-in on which a hotel may have the balance charged.
+pub const BALANCE_DAYS_MAX: u16 = 365;
+
+/// How long an answer of the mock provider takes with `tok_slow`.
+pub const MOCK_SLOW: Duration = Duration::from_secs(2);
+
+/// Calls that the mock provider remembers for `tok_lost`.
+pub const MOCK_LOST_ANSWERS_MAX: usize = 65_536;
+
+/// PromptPay transfers that are kept; then new ones are refused.
+pub const TRANSFERS_MAX: usize = 1_000_000;
+
+/// PromptPay codes that one guest may ask for in a day.
+pub const CODES_PER_GUEST_MAX: u32 = 20;
+
+/// The same for a partner or an admin.
+pub const CODES_PER_ORGANISATION_MAX: u32 = 2_000;
+
+/// How long a transfer for which no money came is kept after its window, in milliseconds.
+pub const TRANSFER_UNPAID_MS_KEPT: u64 = 7 * 24 * 3_600 * 1_000;
+
+/// How long one that made its booking is kept after its last payment, in milliseconds.
+pub const TRANSFER_PAID_MS_KEPT: u64 = 30 * 24 * 3_600 * 1_000;
+
+/// Payments that are recorded for one PromptPay code.
+pub const TRANSFER_PAYMENTS_MAX: usize = 16;
+
 /// How long a write that this node would refuse waits for a leader to confirm the node's state;
 /// long enough for an election.
 pub const CONFIRM_WAIT: Duration = Duration::from_secs(5);

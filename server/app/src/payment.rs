@@ -1,31 +1,48 @@
-//! Payment providers, behind one small trait.
+//! Payments: the port to providers, and what is decided about a booking's money (docs/payments.md).
 //!
-//! It owns the bounded wait. It knows neither holds nor bookings: a payment intent, recorded in the
-//! log before a provider is asked, is the only link. **Invariant:** asking a provider again about
-//! the same intent never charges twice.
+//! This file owns the port and its bounded waits. **Invariant:** every call names an intent that is
+//! in the log already, and asking a provider again about the same intent never moves money twice.
 
+pub mod by_hand;
+pub mod hotel;
 pub mod lapsed;
 mod mock;
+pub mod plan;
+pub mod promptpay;
+pub mod transfer;
 
 use futures_util::future::BoxFuture;
 use holdfast_engine::money::{Amount, Currency};
 use uuid::Uuid;
 
-use crate::limits::PAYMENT_WAIT_MAX;
+use self::promptpay::PromptPay;
+use crate::limits::{PAYMENT_STEP_WAIT_MAX, PAYMENT_WAIT_MAX};
+use crate::outbound::{Service, TimedOut};
 
 pub use mock::Mock;
+
+/// Calls for which a guest waits.
+pub const AUTHORISATIONS: Service = Service { name: "authorisation", timeout: PAYMENT_WAIT_MAX };
+/// All other calls.
+pub const STEPS: Service = Service { name: "payment", timeout: PAYMENT_STEP_WAIT_MAX };
 
 /// A payment intent as text, for the API and for providers.
 pub fn intent_text(intent: u128) -> String {
     format!("pay_{}", Uuid::from_u128(intent).simple())
 }
 
+/// Reads what [`intent_text`] wrote.
+pub fn read_intent(text: &str) -> Option<u128> {
+    Some(Uuid::try_parse(text.strip_prefix("pay_")?).ok()?.as_u128())
+}
+
 /// A payment to authorise.
 #[derive(Debug, Clone)]
 pub struct Charge {
-    /// Identifies the payment at the provider; the same on every attempt.
+    /// Identifies the payment at the provider; the same on every attempt. Its booking gets the same
+    /// bits as its id.
     pub intent: u128,
-    /// Minor units.
+    /// Minor units. With 0, the provider only checks the means of payment and keeps it.
     pub amount: Amount,
     pub currency: Currency,
     /// The provider's token for the guest's payment method.
@@ -42,6 +59,50 @@ pub enum Authorisation {
     Declined,
 }
 
+/// A capture, charge or refund.
+#[derive(Debug, Clone, Copy)]
+pub struct Order<'a> {
+    pub intent: u128,
+    /// The number of the step in the booking's ledger. With the intent it is our own reference of a
+    /// charge or refund.
+    pub step: usize,
+    /// The provider's reference of the authorisation or, for a refund, of the payment it returns.
+    pub reference: &'a str,
+    /// Minor units, above 0.
+    pub amount: Amount,
+    pub currency: Currency,
+}
+
+/// How an order has ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Moved {
+    /// `amount` is at most what was ordered.
+    Done { reference: String, amount: Amount },
+    /// The whole amount was taken, and the guest's bank already disputes it under this reference.
+    Disputed { dispute: String },
+    /// No money has moved, and none will for this order.
+    Failed,
+}
+
+/// Why there is no definite answer. The call may have had its effect.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Unanswered {
+    /// Other calls would fail too.
+    #[error("the provider cannot be used: {0}")]
+    Unreachable(String),
+    #[error("the provider's answer is not definite: {0}")]
+    Unclear(String),
+}
+
+impl From<TimedOut> for Unanswered {
+    fn from(error: TimedOut) -> Self {
+        Self::Unreachable(error.to_string())
+    }
+}
+
+/// It may never complete; dropping it undoes nothing.
+pub type Answer<'a, T> = BoxFuture<'a, Result<T, Unanswered>>;
+
 /// A payment provider.
 pub trait PaymentProvider: Send + Sync {
     /// Its name in requests.
@@ -50,51 +111,96 @@ pub trait PaymentProvider: Send + Sync {
     /// Whether a token has the provider's format; checked before anything is recorded.
     fn knows(&self, token: &str) -> bool;
 
-    /// Reserves the money. It may never return; dropping the future releases nothing.
-    fn authorise<'a>(&'a self, charge: &'a Charge) -> BoxFuture<'a, Authorisation>;
+    fn takes(&self, _currency: Currency) -> bool {
+        true
+    }
 
-    /// Releases the money of a failed intent. Repeating this, or an unknown intent, changes
-    /// nothing.
-    fn void(&self, intent: u128) -> BoxFuture<'_, ()>;
+    /// Reserves the money, and keeps the means of payment for later charges.
+    fn authorise<'a>(&'a self, charge: &'a Charge) -> Answer<'a, Authorisation>;
+
+    /// Releases the money of an intent that has no booking. Returns `false` if an authorisation may
+    /// still show up; then it is called again later.
+    fn void(&self, intent: u128) -> Answer<'_, bool>;
+
+    /// Takes the reserved money.
+    fn capture<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved>;
+
+    /// Takes more from the same means of payment, without the guest.
+    fn charge<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved>;
+
+    fn refund<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved>;
+
+    /// What became of a charge or refund, by our own reference; `None` if it never arrived. Asked
+    /// before an order is repeated, because providers forget idempotency keys.
+    fn status<'a>(&'a self, _order: Order<'a>, _is_refund: bool) -> Answer<'a, Option<Moved>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
 }
 
-/// The providers of this deployment.
+/// The ways to pay in this deployment.
 pub struct Payments {
     providers: Vec<Box<dyn PaymentProvider>>,
+    promptpay: Option<PromptPay>,
 }
 
 impl Payments {
     pub fn new(providers: Vec<Box<dyn PaymentProvider>>) -> Self {
-        Self { providers }
+        Self { providers, promptpay: None }
     }
 
     /// The test provider, which moves no money.
     pub fn mock() -> Self {
-        Self::new(vec![Box::new(Mock)])
+        Self::new(vec![Box::new(Mock::default())])
+    }
+
+    #[must_use]
+    pub fn with_promptpay(self, promptpay: Option<PromptPay>) -> Self {
+        Self { promptpay, ..self }
     }
 
     pub fn provider(&self, method: &str) -> Option<&dyn PaymentProvider> {
         self.providers.iter().map(AsRef::as_ref).find(|provider| provider.method() == method)
     }
 
-    /// Releases the money that any provider has reserved for an intent; waits for each as long as a
-    /// guest's request would.
-    pub async fn void(&self, intent: u128) {
+    pub fn promptpay(&self) -> Option<&PromptPay> {
+        self.promptpay.as_ref()
+    }
+
+    /// The names of all methods.
+    pub fn methods(&self) -> Vec<&'static str> {
+        let providers = self.providers.iter().map(|provider| provider.method());
+        providers.chain(self.promptpay.as_ref().map(|_| promptpay::METHOD)).collect()
+    }
+
+    /// Releases the money that any provider has reserved for an intent. Returns whether all are
+    /// sure that nothing is left.
+    pub async fn void(&self, intent: u128) -> bool {
+        let mut is_settled = true;
         for provider in &self.providers {
-            if tokio::time::timeout(PAYMENT_WAIT_MAX, provider.void(intent)).await.is_err() {
+            is_settled &= STEPS.call(provider.void(intent)).await.unwrap_or_else(|error| {
                 tracing::warn!(
-                    method = provider.method(),
-                    "the payment provider did not confirm in time that a payment was voided: a \
-                     guest's money may stay reserved. Check it with the provider"
+                    %error, method = provider.method(), intent = intent_text(intent),
+                    "a payment without a booking was not voided, which is tried again for an hour: \
+                     a guest's money may stay reserved. Check the provider if this goes on"
                 );
-            }
+                false
+            });
         }
+        is_settled
     }
 }
 
 impl dyn PaymentProvider + '_ {
     /// Asks the provider and waits as long as a guest's request may; `None` without an answer.
     pub async fn ask(&self, charge: &Charge) -> Option<Authorisation> {
-        tokio::time::timeout(PAYMENT_WAIT_MAX, self.authorise(charge)).await.ok()
+        let answer = AUTHORISATIONS.call(self.authorise(charge)).await;
+        let warn = |error: &Unanswered| {
+            tracing::warn!(
+                %error, method = self.method(),
+                "an authorisation got no answer: the guest was told to retry. Check the provider \
+                 and [payments] if this goes on"
+            );
+        };
+        answer.inspect_err(warn).ok()
     }
 }

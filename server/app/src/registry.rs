@@ -46,6 +46,10 @@ pub enum Table {
     Letters = 24,
     DeadLetters = 25,
     LettersFollowed = 26,
+    PaymentSettings = 27,
+    Transfers = 28,
+    OpenPayments = 29,
+    TransfersAsked = 30,
 }
 
 /// A record of one table.

@@ -3,7 +3,7 @@
 //! **Invariant**: keys are part of the stored format. A query may use a key only for kinds of
 //! changes that have always had it.
 
-use holdfast_engine::ids::{RatePlanId, RoomTypeId};
+use holdfast_engine::ids::{BookingId, RatePlanId, RoomTypeId};
 use holdfast_snapshot::feed::{Kind, Raw, What};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -33,6 +33,8 @@ pub fn subjects(what: &What) -> [u128; 2] {
         | What::BookingCheckedIn(it)
         | What::BookingCheckedOut(it)
         | What::BookingNoShow(it) => [it.after.id.0, it.after.terms.hold.0],
+        What::PaymentChanged(it) => [it.booking.0, 0],
+        What::PaymentNoted(it) => [it.subject.parse().map_or(0, |id: BookingId| id.0), 0],
         _ => [0, 0],
     }
 }

@@ -1,9 +1,11 @@
 //! Booking requests and replies, with guests' personal data before encryption and after decryption.
 
 use holdfast_app::bookings::purchase::{BookingDraft, Means};
-use holdfast_app::payment::intent_text;
+use holdfast_app::payment::plan;
+use holdfast_app::payment::transfer::Transfer;
 use holdfast_app::personal::{self, Personal};
 use holdfast_engine::booking::{Booking, Settlement, Status as EngineStatus};
+use holdfast_engine::money::Amount;
 use serde::{Deserialize, Serialize};
 use unicode_segmentation::UnicodeSegmentation;
 use utoipa::{IntoParams, ToSchema};
@@ -11,12 +13,11 @@ use utoipa::{IntoParams, ToSchema};
 use super::check::Check;
 use super::hold::{LineView, Names};
 use super::money::{Money, MoneyBody, check_expected};
+use super::payment::{PaymentBody, PaymentStatus, PaymentView};
 use super::phone;
 use super::quote::{PolicyView, QuoteView};
 use super::text::check_line;
-use crate::limits::{
-    EMAIL_BYTES_MAX, NAME_GRAPHEMES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX, WORD_BYTES_MAX,
-};
+use crate::limits::{EMAIL_BYTES_MAX, NAME_GRAPHEMES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX};
 use crate::problem::Problem;
 use holdfast_app::instant;
 use holdfast_app::limits::PERSONAL_BYTES_MAX;
@@ -81,27 +82,6 @@ impl From<personal::Guest> for Guest {
     }
 }
 
-/// The payment.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct PaymentBody {
-    /// `mock` is the only one.
-    #[schema(value_type = PaymentMethod, example = "mock")]
-    pub method: String,
-    /// A token of the payment provider: `tok_ok`, `tok_declined`, `tok_timeout`.
-    #[schema(example = "tok_ok")]
-    pub token: String,
-}
-
-/// Payment methods.
-#[derive(ToSchema)]
-#[schema(rename_all = "snake_case")]
-#[expect(dead_code, reason = "the words of `PaymentBody::method`")]
-enum PaymentMethod {
-    /// For testing; moves no money.
-    Mock,
-}
-
 impl BookingBody {
     pub fn check(&self) -> Result<BookingDraft, Problem> {
         let mut check = Check::new();
@@ -115,14 +95,7 @@ impl BookingBody {
                 format!("guest and requests may have at most {PERSONAL_BYTES_MAX} bytes together");
             check.fault("/guest", "text.too_long", detail);
         }
-        for (pointer, word) in
-            [("/payment/method", &self.payment.method), ("/payment/token", &self.payment.token)]
-        {
-            if word.is_empty() || word.len() > WORD_BYTES_MAX {
-                let detail = format!("must have 1 to {WORD_BYTES_MAX} bytes");
-                check.fault(pointer, "field.range", detail);
-            }
-        }
+        self.payment.check(&mut check);
         if self.revive && self.expected_total.is_none() {
             check.fault("/expected_total", "field.required", "required with `revive`");
         }
@@ -135,7 +108,7 @@ impl BookingBody {
             revive: self.revive,
             payment: Means {
                 method: self.payment.method.clone(),
-                token: self.payment.token.clone(),
+                token: self.payment.token.clone().unwrap_or_default(),
             },
         })
     }
@@ -198,6 +171,10 @@ pub enum BookingStatus {
     CheckedOut,
     Cancelled,
     NoShow,
+    /// Not a booking yet: the rooms wait for a PromptPay transfer.
+    AwaitingPayment,
+    /// It never became one.
+    Expired,
 }
 
 impl From<EngineStatus> for BookingStatus {
@@ -210,17 +187,6 @@ impl From<EngineStatus> for BookingStatus {
             EngineStatus::NoShow(_) => Self::NoShow,
         }
     }
-}
-
-/// A payment.
-#[derive(Debug, Clone, Serialize, ToSchema)]
-pub struct PaymentView {
-    /// The payment's id at the provider.
-    pub intent: String,
-    pub method: String,
-    /// The provider's own reference.
-    pub reference: String,
-    pub amount: Money,
 }
 
 /// Options of a cancellation.
@@ -251,13 +217,20 @@ pub struct SettlementView {
 /// What the guest still has to pay, and what is refunded, after a change.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct BalanceView {
-    /// Payable now: the part of the deposit that has not been paid.
+    /// Payable now: the part of the deposit that has not been paid. A card is charged by itself.
     pub due: Money,
     /// To the guest. Never so much that less remains than the fee for cancelling would have been at
     /// the time of the change.
     pub refund: Money,
     /// Payable by the guest at the hotel.
     pub at_hotel: Money,
+    /// Charged to the card on `scheduled_on`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scheduled: Option<Money>,
+    /// The date at the hotel on which the balance after the deposit is charged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(format = Date)]
+    pub scheduled_on: Option<String>,
     /// Fees that earlier changes kept in addition to the total, for nights removed when that was no
     /// longer free. Cancelling never costs more than this plus the total.
     pub retained: Money,
@@ -312,7 +285,7 @@ pub struct BookingView {
     pub block_id: Option<String>,
     pub channel: String,
     pub complimentary: bool,
-    /// The same as the `ETag`.
+    /// The same as the `ETag`; 0 until a transfer has made the booking.
     pub version: u32,
     #[schema(format = DateTime)]
     pub created_at: String,
@@ -349,12 +322,7 @@ impl BookingView {
             policy: PolicyView::of(booking, &names.zone),
             guest,
             requests,
-            payment: PaymentView {
-                intent: intent_text(booking.payment.intent),
-                method: booking.payment.method.clone(),
-                reference: booking.payment.provider_reference.clone(),
-                amount: Money::new(booking.payment.amount, terms.currency),
-            },
+            payment: PaymentView::of(booking, &names.zone),
             balance: BalanceView::of(booking),
             dry_run: false,
             cancellation,
@@ -370,6 +338,21 @@ impl BookingView {
             changed_at: instant::local(booking.changed_ms, &names.zone),
         }
     }
+
+    /// Turns the view of a transfer's booking into that of one that is not made.
+    #[must_use]
+    pub fn unpaid(mut self, transfer: &Transfer, is_awaited: bool, names: &Names<'_>) -> Self {
+        self.payment.expires_at = Some(instant::local(transfer.expires_ms, &names.zone));
+        self.version = 0;
+        if is_awaited {
+            self.payment.show_code(&transfer.code);
+            return Self { status: BookingStatus::AwaitingPayment, ..self };
+        }
+        let has_paid = !transfer.payments.is_empty();
+        self.payment.status =
+            if has_paid { PaymentStatus::Refunded } else { PaymentStatus::Expired };
+        Self { status: BookingStatus::Expired, balance: None, ..self }
+    }
 }
 
 impl BalanceView {
@@ -379,10 +362,14 @@ impl BalanceView {
         }
         let balance = booking.balance();
         let money = |amount| Money::new(amount, booking.terms.currency);
+        let scheduled = plan::scheduled(booking);
+        let later = scheduled.map_or(Amount::ZERO, |(_, amount)| amount);
         Some(Self {
             due: money(balance.due),
             refund: money(balance.refund),
-            at_hotel: money(balance.at_hotel),
+            at_hotel: money(balance.at_hotel.saturating_sub(later).max(Amount::ZERO)),
+            scheduled: scheduled.map(|_| money(later)),
+            scheduled_on: scheduled.map(|(on, _)| on.to_string()),
             retained: money(balance.retained),
         })
     }

@@ -224,6 +224,8 @@ pub enum HoldStatus {
     Active,
     /// A payment is in progress.
     Confirming,
+    /// The rooms wait for a PromptPay transfer.
+    AwaitingPayment,
     /// The hold is a booking.
     Confirmed,
     Released,
@@ -261,7 +263,11 @@ pub struct HoldView {
     pub lines: Vec<LineView>,
     /// The guaranteed price of a booking made from this hold.
     pub quote: QuoteView,
-    /// When the hold expires; while `confirming`, the payment's deadline.
+    /// If it is booked by card, the rest after the deposit is charged on this date at the hotel.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, format = Date)]
+    pub balance_due_on: Option<Shown<Night>>,
+    /// When the hold expires; during a payment, the payment's deadline.
     #[schema(value_type = String, format = DateTime)]
     pub expires_at: Shown<Local>,
     pub extensions_left: u8,
@@ -332,6 +338,7 @@ impl HoldView {
             check_out: Shown(terms.check_out),
             lines: names.lines_of(terms),
             quote: QuoteView::of(terms.into(), &names.zone, &names.lines),
+            balance_due_on: None,
             expires_at: Shown(Local::of(expires_ms, &names.zone)),
             extensions_left: names.extensions_max,
             booking_id: None,

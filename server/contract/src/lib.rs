@@ -39,6 +39,7 @@ pub mod offer;
 pub mod organisation;
 pub mod overview;
 pub mod page;
+pub mod payment;
 mod phone;
 pub mod position;
 mod pricing;

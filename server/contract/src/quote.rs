@@ -67,7 +67,7 @@ pub struct StayQuote {
     pub nights: Vec<NightView>,
     #[serde(flatten)]
     pub amounts: Amounts,
-    /// The part of the total that is paid at booking; the rest is paid at the hotel.
+    /// The part of the total that is paid at booking; the rest is paid later.
     pub deposit: Money,
     /// Sorted by deadline; after the last one the fee is the whole total. Empty: free until
     /// check-in.
@@ -92,7 +92,7 @@ pub struct QuoteView {
     pub lines: Vec<LineQuote>,
     #[serde(flatten)]
     pub amounts: Amounts,
-    /// The part of the total that is paid at booking; the rest is paid at the hotel.
+    /// The part of the total that is paid at booking; the rest is paid later.
     pub deposit: Money,
     /// Version of the tax table that was used.
     pub tax_version: u32,

@@ -79,7 +79,8 @@ fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
     }
 }
 
-async fn read(request: Request) -> Result<Bytes, Problem> {
+/// The bytes of a body, within the limits of size and time.
+pub async fn read(request: Request) -> Result<Bytes, Problem> {
     let limit = pace_of(request.extensions()).body;
     let announced = request.headers().get(header::CONTENT_LENGTH);
     let announced = announced.and_then(|value| value.to_str().ok()?.parse::<u64>().ok());

@@ -23,6 +23,7 @@ pub mod moderation;
 pub mod offers;
 pub mod overview;
 pub mod partners;
+pub mod payments;
 pub mod promos;
 pub mod rate_plans;
 pub mod reports;
@@ -119,6 +120,7 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(bookings::desk::check_in))
         .routes(routes!(bookings::desk::check_out))
         .routes(routes!(bookings::desk::no_show))
+        .merge(payments::router())
         .routes(routes!(events::list))
         .merge(webhooks::router())
 }

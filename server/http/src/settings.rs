@@ -23,6 +23,7 @@ pub struct Settings {
     pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: only mails about accounts are written, as files.
     pub mail: Option<holdfast_outbox::mail::Settings>,
+    pub payments: holdfast_payments::Settings,
     /// Whether webhooks may use plain HTTP, and addresses that are not public.
     pub webhooks_allow_private: bool,
     /// The default place of backups; `None` if none is configured.

@@ -19,6 +19,7 @@ use holdfast_mirror::Mirror;
 use holdfast_objects::Place;
 use holdfast_outbox::mail::Queue;
 use holdfast_outbox::{Mailer, Webhooks};
+use holdfast_payments::inbox::Inbox;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
@@ -54,6 +55,7 @@ struct Inner {
     identity: Arc<Identity>,
     webhooks: Arc<Webhooks>,
     mailer: Arc<Mailer>,
+    inbox: Inbox,
     imports: Arc<Imports>,
     mirror: Option<Arc<Mirror>>,
     audit: Audit,
@@ -105,6 +107,7 @@ impl AppState {
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
             webhooks: webhooks.into(),
+            inbox: Inbox::new(app.clone(), settings.payments.clone()),
             mailer: Mailer::new(app.clone(), identity.clone(), mail, &settings.data_dir).into(),
             identity,
             app,
@@ -172,6 +175,11 @@ impl AppState {
 
     pub fn imports(&self) -> &Arc<Imports> {
         &self.0.imports
+    }
+
+    /// Takes the webhooks of payment providers.
+    pub fn inbox(&self) -> &Inbox {
+        &self.0.inbox
     }
 
     pub fn mailer(&self) -> &Arc<Mailer> {

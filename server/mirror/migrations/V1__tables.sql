@@ -269,18 +269,26 @@ CREATE TABLE payments (
     owed_minor bigint NOT NULL,
     currency text NOT NULL,
     created_at timestamptz NOT NULL,
+    captured_minor bigint NOT NULL,
+    refunded_minor bigint NOT NULL,
+    disputed_minor bigint NOT NULL,
     PRIMARY KEY (booking_id)
 );
 COMMENT ON TABLE payments IS 'The payment of each booking. Amounts are in minor units.';
 COMMENT ON COLUMN payments.booking_id IS 'The booking.';
 COMMENT ON COLUMN payments.method IS 'The payment provider.';
 COMMENT ON COLUMN payments.provider_reference IS 'The reference that the provider gave.';
-COMMENT ON COLUMN payments.amount_minor IS 'What was paid.';
+COMMENT ON COLUMN payments.amount_minor IS
+    'What the guest has paid and not got back, with the steps that are under way.';
 COMMENT ON COLUMN payments.refund_minor IS
-    'What the guest gets back after a change, cancellation or no-show.';
-COMMENT ON COLUMN payments.owed_minor IS 'What the guest owes now: an unpaid fee or deposit.';
+    'The refund of a cancellation or no-show; for other bookings, what is still to be refunded.';
+COMMENT ON COLUMN payments.owed_minor IS
+    'The fee that was unpaid at a cancellation or no-show; for other bookings, the unpaid deposit.';
 COMMENT ON COLUMN payments.currency IS 'ISO 4217 code.';
 COMMENT ON COLUMN payments.created_at IS 'When the booking was confirmed.';
+COMMENT ON COLUMN payments.captured_minor IS 'All that was taken from the guest, before refunds.';
+COMMENT ON COLUMN payments.refunded_minor IS 'All that was returned to the guest.';
+COMMENT ON COLUMN payments.disputed_minor IS 'Disputes that are open or lost.';
 
 CREATE TABLE users (
     id text COLLATE "C" NOT NULL,

@@ -9,6 +9,7 @@ mod dead;
 mod layouts;
 mod letter;
 mod page;
+mod payments;
 mod queue;
 mod sender;
 pub mod settings;

@@ -52,6 +52,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
         "the demo is one node without TLS: unset HOLDFAST_CLUSTER_… and HOLDFAST_HTTP_TLS_…"
     );
     config.ready_after_load = true;
+    config.payments = config.payments.for_demo();
     // A few clients load the data as fast as the node answers.
     config.limits = Shares::LOAD;
     // The demo's output is for people, so log only warnings and errors by default.

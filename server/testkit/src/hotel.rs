@@ -87,7 +87,7 @@ impl Hotel {
     }
 
     /// Holds and books a room of the first type for two nights from `night` on, with keys that end
-    /// in `key`; returns the booking's id.
+    /// in `key`; returns the booking's id once it is captured.
     pub async fn book(&self, partner: &Client, key: &str, night: usize) -> String {
         let held = self.stay(night);
         let held = partner.post("/v1/holds", format!("hold-{key}"), &held).await.unwrap();
@@ -97,7 +97,9 @@ impl Hotel {
             "payment": {"method": "mock", "token": "tok_ok"},
         });
         let booked = partner.post("/v1/bookings", format!("book-{key}"), &body).await.unwrap();
-        booked.field("id").unwrap()
+        let id = booked.field("id").unwrap();
+        settled(partner, &id).await;
+        id
     }
 
     async fn fill(&self, partner: &Client) {
@@ -156,4 +158,16 @@ fn id_of(body: &Value) -> String {
 fn tomorrow(date: &str) -> Date {
     let now = jiff::fmt::rfc2822::parse(date).unwrap().timestamp();
     now.to_zoned(jiff::tz::offset(7).to_time_zone()).date().tomorrow().unwrap()
+}
+
+/// Waits until the leader has nothing more to do about a booking's payment.
+pub async fn settled(client: &Client, booking: &str) {
+    crate::nodes::until("the payment is settled", async || {
+        let read = client.get(format!("/v1/bookings/{booking}")).await.ok();
+        let read = read.and_then(|reply| reply.ok::<Value>().ok());
+        read.is_some_and(|it| {
+            it["payment"]["status"] != "authorised" && it["payment"]["status"] != "pending"
+        })
+    })
+    .await;
 }

@@ -15,5 +15,6 @@ mod remembered;
 pub mod server;
 pub mod smtp;
 pub mod spec;
+pub mod stripe;
 
 pub use holdfast_postgres as postgres;

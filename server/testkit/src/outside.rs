@@ -12,8 +12,13 @@ pub struct Running {
 
 impl Running {
     pub fn start(name: &str) -> Self {
+        Self::start_in("issuers", name)
+    }
+
+    /// One of another folder of the tests.
+    pub fn start_in(folder: &str, name: &str) -> Self {
         let mut command =
-            Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/issuers/run.sh"));
+            Command::new(format!("{}/../tests/{folder}/run.sh", env!("CARGO_MANIFEST_DIR")));
         let child = command.arg(name).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let mut running = Self { child, said: HashMap::new() };
         let mut line = String::new();

@@ -62,6 +62,7 @@ async fn traffic(dir: &Path) {
             let gone = partner.send(&Request::delete(format!("/v1/bookings/{id}"))).await.unwrap();
             assert!(gone.status < 300, "{}", gone.refusal());
         }
+        holdfast_testkit::hotel::settled(&partner, &id).await;
     }
     let cut = json!({
         "seq": 1, "room_type": hotel.room_types[0].id, "from": hotel.night(0),

@@ -74,6 +74,8 @@ HELD = [*LIVE, ("post", "/v1/holds", {})]
 BOOKED = [*HELD, ("post", "/v1/bookings", {})]
 EXPECTED = [*LIVE, ("post", "/v1/holds", TODAY), ("post", "/v1/bookings", {})]
 STAYING = [*EXPECTED, ("post", "/v1/bookings/{id}/check-in", {})]
+AWAITED = [*HELD, ("post", "/v1/bookings", {"payment": {"method": "promptpay"}})]
+TRANSFERRED = [*AWAITED, ("post", "/v1/bookings/{id}/payment/confirm", {})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
 PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
 REGISTERED = [("post", "/v1/auth/register", {})]
@@ -94,6 +96,9 @@ BEFORE = {
     "post /v1/bookings/{id}/check-in": EXPECTED,
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
+    "post /v1/bookings/{id}/payment/confirm": AWAITED,
+    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(115)})],
+    "post /v1/bookings/{id}/payment/refunded": [*TRANSFERRED, ("delete", "/v1/bookings/{id}", {})],
     "post /v1/bookings": HELD,
     "post /v1/holds/{id}": HELD,
     "post /v1/waitlist": FULL,
@@ -188,7 +193,7 @@ class World:
             return self.made["dlv"]
         if name == "token":
             return self.made["hfu"] if path == UPLOAD else self.mailed("hfi")
-        return {"code": self.code, "province": "TH-83", "source": self.code}[name]
+        return {"code": self.code, "provider": "mock", "province": "TH-83", "source": self.code}[name]
 
     def mailed(self, prefix):
         """The token of that kind in the mails to this world's user."""

@@ -165,7 +165,7 @@ async fn filters_pages_and_exports_agree_across_a_restart() {
         audit(&house, "limit=200").await[0]["at"].as_str().unwrap().trim_end_matches("+00:00")
     );
     let all = audit(&house, &format!("limit=3&until={until}")).await;
-    for record in all.iter().filter(|record| record["type"] != "nights.retired") {
+    for record in all.iter().filter(|record| record["role"] != "system") {
         let origin = ["principal", "actor", "door", "address_class", "trace_id"];
         assert!(origin.iter().all(|field| record[field].is_string()), "{record}");
     }
@@ -183,7 +183,10 @@ async fn filters_pages_and_exports_agree_across_a_restart() {
         ("trace_id", booked, "/trace_id"),
     ] {
         let value = like.pointer(pointer);
-        let wanted = all.iter().filter(|record| record.pointer(pointer) == value);
+        let is_paid =
+            |record: &Value| filter == "booking" && record.pointer("/after/booking") == value;
+        let wanted =
+            all.iter().filter(|record| record.pointer(pointer) == value || is_paid(record));
         let query = format!("{filter}={}&limit=2", value.unwrap().as_str().unwrap());
         assert!(audit(&house, &query).await.iter().eq(wanted), "{query}");
     }
@@ -254,11 +257,13 @@ async fn a_bookings_history_is_its_partners_and_the_audit_has_no_personal_data()
         "payment": {"method": "mock", "token": "tok_ok"},
     });
     let id = create(&guest, "/v1/bookings", &booking).await;
+    holdfast_testkit::hotel::settled(&guest, &id).await;
     let path = format!("/v1/bookings/{id}");
     let change = Request::new(Method::PATCH, &path).if_match("*").json(&json!({"requests": NAME}));
     guest.send(&change).await.unwrap().ok::<Value>().unwrap();
     partner.send(&Request::delete(&path)).await.unwrap().ok::<Value>().unwrap();
 
+    holdfast_testkit::hotel::settled(&guest, &id).await;
     let path = format!("{path}/history?order=oldest");
     let history = items(&partner, &path).await;
     let steps = history
@@ -266,11 +271,14 @@ async fn a_bookings_history_is_its_partners_and_the_audit_has_no_personal_data()
         .map(|it| json!([it["type"], it["role"], it["principal"], it["before"]["status"]]));
     let wanted = json!([
         ["booking.confirmed", "guest", null, null],
+        ["payment.changed", "system", null, null],
         ["booking.changed", "guest", null, "confirmed"],
         ["booking.cancelled", "partner", org_of(NAME).to_string(), "confirmed"],
+        ["payment.changed", "system", null, null],
+        ["payment.changed", "system", null, null],
     ]);
     assert_eq!(steps.collect::<Value>(), wanted);
-    assert_eq!(history[1]["after"]["guest_changed"], true);
+    assert_eq!(history[2]["after"]["guest_changed"], true);
     problem(&house.partner("other").get(&path).await.unwrap(), 404, "booking.not_found");
     problem(&guest.get(&path).await.unwrap(), 403, "auth.forbidden");
 

@@ -11,6 +11,7 @@ use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
+use holdfast_payments::Worker;
 use holdfast_replication::limits::FEED_BYTES_DEFAULT;
 use holdfast_replication::{DrivenTime, Node, Options};
 use holdfast_server::App;
@@ -76,12 +77,12 @@ impl House {
 
     /// With payment providers that use this node's clock.
     pub async fn open_with(payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
-        Self::open_under(Quota::default(), payments, None).await
+        Self::open_under(Quota::default(), payments, None, None).await
     }
 
     /// With limits on what one guest may hold.
     pub async fn open_capped(quota: Quota) -> Self {
-        Self::open_under(quota, |_| Payments::mock(), None).await
+        Self::open_under(quota, |_| Payments::mock(), None, None).await
     }
 
     /// It sends webhooks, also to this machine, and keeps only a short change feed.
@@ -92,14 +93,24 @@ impl House {
     /// The same with a section `[mail]`.
     pub async fn open_mailing(section: Value) -> Self {
         let section = serde_json::from_value(section).unwrap();
-        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section)).await
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None).await
+    }
+
+    /// With the sections `[payments]` and `[mail]`. Only this one captures, charges and refunds.
+    pub async fn open_paying(payments: Value, mail: Value) -> Self {
+        let section: holdfast_payments::settings::File = serde_json::from_value(payments).unwrap();
+        let (settings, mail) = (section.check().unwrap(), serde_json::from_value(mail).unwrap());
+        Self::open_under(Quota::default(), |_| settings.open(), Some(mail), Some(settings.clone()))
+            .await
     }
 
     async fn open_under(
         quota: Quota,
         payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,
         mail: Option<holdfast_outbox::mail::settings::File>,
+        paying: Option<holdfast_payments::Settings>,
     ) -> Self {
+        let (worker, pays) = (Worker::default(), paying.is_some());
         let sends = mail.is_some();
         let dir = tempfile::tempdir().unwrap();
         let data_dir = DataDir::open(dir.path()).unwrap();
@@ -107,7 +118,7 @@ impl House {
         let lapsed = Lapsed::default();
         let options = Options {
             time: time.clone(),
-            follower: Some(lapsed.follower()),
+            follower: Some(worker.follower(lapsed.follower())),
             feed_bytes_max: Some(if sends { 16 << 20 } else { FEED_BYTES_DEFAULT }),
             ..Options::alone(data_dir.log_dir())
         };
@@ -120,6 +131,7 @@ impl House {
             limits: Shares::LOAD,
             webhooks_allow_private: sends,
             mail: mail.and_then(|section| section.check().unwrap()),
+            payments: paying.unwrap_or_default(),
             ..Config::default()
         };
         let lanes = Lanes::open().unwrap();
@@ -148,7 +160,9 @@ impl House {
                     let mail = state.mailer().clone().run(stopping.clone());
                     join(mail, state.webhooks().clone().run(64, stopping.clone()))
                 }));
-                tokio::join!(doors, outbox, lapsed.run(state.app().payments(), stopping));
+                let worker = pays.then(|| worker.run(state.app().clone(), stopping.clone()));
+                let worker = OptionFuture::from(worker);
+                tokio::join!(doors, outbox, worker, lapsed.run(state.app(), stopping));
             }
         });
         Self { state, time, client, stop, listener, dir: Some(dir) }

@@ -5,9 +5,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use futures_util::future::{self, BoxFuture};
+use futures_util::future;
 use holdfast_replication::DrivenTime;
-use holdfast_server::payment::{Authorisation, Charge, PaymentProvider, Payments};
+use holdfast_server::payment::{
+    Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Payments,
+};
 use serde_json::json;
 use tokio::sync::Notify;
 
@@ -48,7 +50,7 @@ impl PaymentProvider for Fickle {
         true
     }
 
-    fn authorise<'a>(&'a self, charge: &'a Charge) -> BoxFuture<'a, Authorisation> {
+    fn authorise<'a>(&'a self, charge: &'a Charge) -> Answer<'a, Authorisation> {
         let mut asked = self.asked.lock().unwrap();
         let first = asked.is_empty();
         asked.push(charge.intent);
@@ -58,13 +60,25 @@ impl PaymentProvider for Fickle {
             "late" => self.time.advance(Duration::from_secs(121)),
             _ => {}
         }
-        future::ready(Authorisation::Granted { reference: charge.intent.to_string() }).boxed()
+        future::ready(Ok(Authorisation::Granted { reference: charge.intent.to_string() })).boxed()
     }
 
-    fn void(&self, intent: u128) -> BoxFuture<'_, ()> {
+    fn void(&self, intent: u128) -> Answer<'_, bool> {
         self.voided.lock().unwrap().insert(intent);
         self.told.notify_one();
-        future::ready(()).boxed()
+        future::ready(Ok(true)).boxed()
+    }
+
+    fn capture<'a>(&'a self, _: Order<'a>) -> Answer<'a, Moved> {
+        future::pending().boxed()
+    }
+
+    fn charge<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
+        self.capture(order)
+    }
+
+    fn refund<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
+        self.capture(order)
     }
 }
 

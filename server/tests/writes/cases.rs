@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::accounts::{of_organisations, of_oversight, of_users};
 use crate::house::Who;
+use crate::payments::of_payments;
 use crate::webhooks::of_webhooks;
 use crate::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
@@ -43,6 +44,8 @@ pub fn operations(methods: &[&str]) -> Vec<String> {
     });
     let of_those = |operation: &String| methods.contains(&operation.split(' ').next().unwrap());
     let mut found: Vec<_> = all.filter(of_those).collect();
+    // It has a signature instead of a caller and a key; the tests of payments try it.
+    found.retain(|operation| !operation.contains("/v1/payments/webhooks/"));
     found.sort();
     found
 }
@@ -128,6 +131,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
     let guest = Who(Role::Guest, unique("guest"));
     let path = operation.split(' ').nth(1).unwrap();
     match path.split('/').nth(2).unwrap() {
+        _ if path.contains("/payment") => of_payments(world, operation, &guest).await,
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,

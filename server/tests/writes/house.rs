@@ -21,7 +21,6 @@ use holdfast_server::data_dir::DataDir;
 use holdfast_server::http::api;
 use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
-use holdfast_server::payment::Payments;
 use holdfast_server::state::AppState;
 use holdfast_telemetry::Telemetry;
 use tempfile::TempDir;
@@ -117,7 +116,8 @@ impl House {
         let lanes = Lanes::open().unwrap();
         let secrets = first.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data.log_dir())).unwrap();
-        let app = App::new(node, &secrets.deployment_key, Payments::mock());
+        let app =
+            App::new(node, &secrets.deployment_key, Config::default().payments.for_demo().open());
         let telemetry = Telemetry::new(data.root(), None);
         let config = Config { data_dir: data.root().to_owned(), ..Config::default() };
         let state = AppState::new(

@@ -17,9 +17,9 @@ use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
 use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
 
 use super::record::{
-    Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Payment,
-    Retired, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values, Waiting,
-    Wish, Written,
+    Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Paid,
+    Payment, Retired, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values,
+    Waiting, Wish, Written,
 };
 use super::{By, Change, Position, PublicIds, What};
 
@@ -137,6 +137,7 @@ impl PublicIds {
                 let lapsed = Lapsed { hold, owner: principal.into(), intent };
                 ((None, None), What::PaymentLapsed(lapsed))
             }
+            Event::Paid { booking, step } => (self.at(booking.terms.hotel)?, paid(booking, *step)?),
             &Event::TaxesChanged { version } => {
                 ((None, None), What::TaxesChanged(Taxes { version }))
             }
@@ -315,6 +316,20 @@ fn by(command: &Command) -> By {
             By { actor, door, address, trace, ..by }
         }
     }
+}
+
+fn paid(booking: &booking::Booking, number: u8) -> Result<What, Unknown> {
+    let step = booking.payment.steps().get(usize::from(number)).ok_or(Unknown)?;
+    Ok(What::PaymentChanged(Paid {
+        booking: booking.id,
+        step: number,
+        kind: step.kind,
+        state: step.state,
+        amount: step.amount,
+        by_hand: step.by_hand,
+        paid: booking.payment.amount,
+        currency: booking.terms.currency,
+    }))
 }
 
 fn status(status: booking::Status) -> BookingStatus {

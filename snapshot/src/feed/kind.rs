@@ -4,8 +4,8 @@
 
 use super::fields::{Field, Value};
 use super::record::{
-    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Noted, Oversubscribed, Partner, Promo,
-    RatePlan, Retired, RoomType, Taxes, Waiting, Written,
+    Block, Booking, Changed, Held, Hold, Hotel, Lapsed, Noted, Oversubscribed, Paid, Partner,
+    Promo, RatePlan, Retired, RoomType, Taxes, Waiting, Written,
 };
 use crate::Malformed;
 use crate::format::Fields;
@@ -146,4 +146,8 @@ kinds! {
     /// The mirror was filled from a snapshot. Its history lacks the changes after position `before`
     /// up to `after`, if they are given.
     MirrorResynchronised(Noted) = 104, "mirror.resynchronised";
+    /// A capture, charge, refund or dispute was begun or has ended.
+    PaymentChanged(Paid) = 112, "payment.changed";
+    /// What no ledger has: money without a booking, and a hotel's payment settings.
+    PaymentNoted(Noted) = 113, "payment.noted";
 }

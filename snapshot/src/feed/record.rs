@@ -4,6 +4,7 @@
 //! the format no field is changed, moved or removed; kinds are only added, each with a new tag.
 
 use holdfast_engine::Night;
+use holdfast_engine::booking::ledger::{Kind as StepKind, State as StepState};
 use holdfast_engine::catalogue::{
     Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
 };
@@ -320,6 +321,19 @@ records! {
         amount: Amount,
     }
 
+    /// A step in the ledger of a booking.
+    Paid {
+        booking: BookingId,
+        step: u8,
+        kind: StepKind,
+        state: StepState,
+        amount: Amount,
+        by_hand: bool,
+        /// What the guest has paid and not got back, after this step.
+        paid: Amount,
+        currency: Currency,
+    }
+
     /// A guest on a waitlist.
     Waiting {
         id: WaitId,
@@ -359,4 +373,17 @@ choices!(BookingStatus {
     CheckedOut(on: Night) = 2, "checked_out";
     Cancelled(left: Settlement) = 3, "cancelled";
     NoShow(left: Settlement) = 4, "no_show";
+});
+
+choices!(StepKind {
+    Capture = 0, "capture";
+    Charge = 1, "charge";
+    Refund = 2, "refund";
+    Dispute = 3, "dispute";
+});
+
+choices!(StepState {
+    Pending = 0, "pending";
+    Done = 1, "done";
+    Failed = 2, "failed";
 });

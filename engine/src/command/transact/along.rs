@@ -1,10 +1,10 @@
-//! The change of the catalogue or the inventory that goes with a transaction.
+//! The change of the catalogue, the inventory or a payment that goes with a transaction.
 
 use std::sync::Arc;
 
 use crate::catalogue::{Hotel, HotelStatus};
 use crate::codec::{self, Decode, Encode};
-use crate::command::{AddPartner, Allot, ChangeHotel, SetHotelStatus, Steps};
+use crate::command::{AddPartner, Allot, ChangeHotel, Pay, SetHotelStatus, Steps};
 use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
@@ -44,6 +44,7 @@ pub enum Along {
         /// Must exist.
         outcomes: Key,
     },
+    Pay(Box<Pay>),
 }
 
 impl Along {
@@ -53,6 +54,7 @@ impl Along {
             Self::AddPartner(add) => add.run(writer),
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::ChangeHotel(change) => change.run(writer),
+            Self::Pay(pay) => pay.run(writer),
             Self::SetHotelStatus { set, version } => match as_read(writer, set.hotel, *version) {
                 Ok(_) => set.run(writer),
                 Err(code) => code.into(),

@@ -178,6 +178,7 @@ impl House {
             method: "mock".into(),
             provider_reference: String::new(),
             amount: Amount::ZERO,
+            ledger: None,
         };
         self.run(Verb::Confirm(Confirm {
             hold: HoldId(hold),

@@ -34,7 +34,8 @@ impl OnBehalfOf<'_> {
         let verb = Verb::Cancel(Cancel { booking: booking.id, principal: self.acting(), version });
         let applied = self.app.submit(Command::plain(verb), None).await?;
         let cancelled = applied.of_kind(|outcome| match outcome {
-            Outcome::Cancelled(booking) => Ok(booking),
+            // Without the refund that may have followed the first request.
+            Outcome::Cancelled(booking) => Ok(Arc::new(booking.as_changed())),
             other => Err(other),
         });
         cancelled.map(Cancelled::Now)

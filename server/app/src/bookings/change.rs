@@ -5,7 +5,7 @@ use std::sync::Arc;
 use holdfast_engine::booking::{Booking, fees};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::Encode;
-use holdfast_engine::command::Modify;
+use holdfast_engine::command::{Along, Modify, Pay};
 use holdfast_engine::stay::{StayRequest, check_change};
 use holdfast_engine::{Code, Command, Idempotency, Night, Refusal, Verb};
 
@@ -88,9 +88,26 @@ impl Change<'_> {
         };
         self.found.check_open(self.by.app)?;
         let verb = Verb::Modify(self.modify().await?);
+        self.keep_agreed().await?;
         changed(
             self.by.app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?,
         )
+    }
+
+    /// A hotel sets its own prices, so its change of a guest's stay must not reach the guest's card.
+    async fn keep_agreed(&self) -> Result<(), Error> {
+        let (booking, ChangeDraft { check_in, check_out, lines, .. }) =
+            (&self.found.booking, self.draft);
+        let may_cost_more = check_in.is_some() || check_out.is_some() || lines.is_some();
+        let is_kept = booking.payment.ledger.as_ref().is_some_and(|it| it.agreed.is_some());
+        if may_cost_more && !is_kept && self.by.acting() != booking.principal {
+            let kept = self.by.transact(None, |transaction| {
+                transaction.along(Along::Pay(Pay::Agreed(booking.id).into()));
+                Ok::<_, Error>(())
+            });
+            kept.await?;
+        }
+        Ok(())
     }
 
     async fn modify(&self) -> Result<Modify, Error> {

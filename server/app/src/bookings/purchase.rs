@@ -4,12 +4,16 @@
 //! retry with its key continues the same payment. **Invariant:** no booking without an authorised
 //! payment, and no payment that its hold does not name.
 
+mod by_transfer;
+
 use std::sync::Arc;
 
+use holdfast_engine::booking::ledger::Ledger;
 use holdfast_engine::booking::{Booking, Payment};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::Encode;
 use holdfast_engine::command::{BeginPayment, Confirm, DeclinePayment};
-use holdfast_engine::hold::{Confirming, Hold, Status};
+use holdfast_engine::hold::{Confirming, Hold, Status, Terms};
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
@@ -18,7 +22,9 @@ use crate::app::{Applied, Done, OnBehalfOf, unexpected};
 use crate::error::{Error, KeyError, PaymentError};
 use crate::holds::{Expected, expected_in};
 use crate::idempotency::Begun;
-use crate::payment::{Authorisation, Charge, PaymentProvider};
+use crate::payment::promptpay::{self, PromptPay};
+use crate::payment::transfer::Transfer;
+use crate::payment::{AUTHORISATIONS, Authorisation, Charge, PaymentProvider};
 use crate::personal::{Guest, Personal};
 use crate::refused::{Price, Quote, Refused};
 use crate::waits;
@@ -42,7 +48,7 @@ pub struct BookingDraft {
 #[derive(Debug, Clone)]
 pub struct Means {
     pub method: String,
-    /// The provider's token.
+    /// The provider's token; empty for PromptPay.
     pub token: String,
 }
 
@@ -94,66 +100,110 @@ pub struct Purchase<'a> {
     pub idempotency: Idempotency,
 }
 
+/// The result of a request to book.
+#[derive(Debug)]
+pub enum Bought {
+    Booked(Arc<Booking>),
+    /// The rooms wait for the guest to pay this code.
+    Awaited(Box<Transfer>),
+}
+
+#[derive(Clone, Copy)]
+enum Way<'a> {
+    Provider(&'a dyn PaymentProvider),
+    Transfer(&'a PromptPay),
+}
+
 /// The log's answer to the start of a payment.
 enum Started {
     /// The hold waits for this intent.
-    Waiting { intent: u128, amount: Amount },
+    Waiting { intent: u128, terms: Arc<Terms> },
     /// The request has already finished elsewhere.
     Ended(Applied),
 }
 
 impl Purchase<'_> {
     /// Pays for the hold and confirms it. A refusal because of the price has the new one.
-    pub async fn run(&self) -> Result<Done<Arc<Booking>>, Error> {
+    pub async fn run(&self) -> Result<Done<Bought>, Error> {
         let applied = self.pay_and_confirm().await.map_err(|error| self.with_price(error))?;
-        applied.of_kind(|outcome| match outcome {
-            Outcome::Booked(booking) => Ok(booking),
-            other => Err(other),
-        })
+        if let Outcome::Booked(booking) = &applied.made {
+            return Ok(applied.with(Bought::Booked(Arc::clone(booking))));
+        }
+        let awaited = applied.answer::<BookingId>()?;
+        let transfer = self.by.app.transfer(awaited.made)?.ok_or(Error::Internal)?;
+        Ok(awaited.with(Bought::Awaited(transfer.into())))
     }
 
     async fn pay_and_confirm(&self) -> Result<Applied, Error> {
-        let provider = self.provider()?;
+        let way = self.way()?;
         let _claim = match self.by.app.begin(self.idempotency)? {
             Begun::Stored(applied) => return Ok(applied),
             Begun::First(claim) => claim,
         };
-        let (hold, _) = self.by.visible_hold(self.draft.hold)?;
+        let (hold, hotel) = self.by.visible_hold(self.draft.hold)?;
         let name = self.look_at(&hold)?;
-        let currency = hold.terms.currency;
-        let expected_total = expected_in(self.draft.expected_total.as_ref(), currency)?;
-        let hold = hold.terms.id;
-        let (intent, amount) = match self.start(hold, name, expected_total).await? {
+        let expected_total = expected_in(self.draft.expected_total.as_ref(), hold.terms.currency)?;
+        match way {
+            Way::Provider(provider) if provider.takes(hold.terms.currency) => {}
+            Way::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
+            Way::Transfer(promptpay) => self.check_transfer(promptpay, &hotel, &hold.terms)?,
+        }
+        let (intent, terms) = match self.start(hold.terms.id, name, expected_total).await? {
             Started::Ended(applied) => return Ok(applied),
-            Started::Waiting { intent, amount } => (intent, amount),
+            Started::Waiting { intent, terms } => (intent, terms),
         };
+        let (method, amount) = (self.draft.payment.method.clone(), terms.deposit_due());
+        let payment =
+            Payment { intent, method, provider_reference: String::new(), amount, ledger: None };
+        match way {
+            Way::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
+            // A code without an amount would let the payer type any.
+            Way::Transfer(_) if amount == Amount::ZERO => self.confirm(terms.id, payment).await,
+            Way::Transfer(promptpay) => {
+                Box::pin(self.await_transfer(promptpay, &hotel, terms, payment)).await
+            }
+        }
+    }
+
+    async fn pay_by(
+        &self,
+        provider: &dyn PaymentProvider,
+        hotel: &Hotel,
+        terms: &Terms,
+        payment: Payment,
+    ) -> Result<Applied, Error> {
+        let (intent, amount) = (payment.intent, payment.amount);
+        let days = self.by.app.balance_days(hotel, terms)?;
+        let ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
         let token = self.draft.payment.token.clone();
         // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
-        let charge = Charge { intent, amount, currency, token };
+        let charge = Charge { intent, amount, currency: terms.currency, token };
         match waits::outside(waits::in_turn(Box::pin(provider.ask(&charge)))).await {
             Some(Authorisation::Granted { reference }) => {
-                let payment = Payment {
-                    intent,
-                    method: self.draft.payment.method.clone(),
-                    provider_reference: reference,
-                    amount,
-                };
-                self.confirm(hold, payment, provider).await
+                let payment = Payment { provider_reference: reference, ledger, ..payment };
+                let confirmed = self.confirm(terms.id, payment).await;
+                let refused = confirmed.as_ref().err().and_then(Error::refused);
+                if refused.is_some_and(|it| it.refusal.code == Code::HoldExpired) {
+                    // The log reports the payment as lapsed too, and then a failure is retried.
+                    let _ =
+                        waits::outside(Box::pin(AUTHORISATIONS.call(provider.void(intent)))).await;
+                }
+                confirmed
             }
-            Some(Authorisation::Declined) => self.decline(hold, intent).await,
+            Some(Authorisation::Declined) => self.decline(terms.id, intent).await,
             None => Err(PaymentError::Unknown.into()),
         }
     }
 
     /// Checked before anything is recorded: an unknown method or token is an invalid field.
-    fn provider(&self) -> Result<&dyn PaymentProvider, Error> {
-        let Means { method, token } = &self.draft.payment;
-        let provider =
-            self.by.app.payments().provider(method).ok_or(PaymentError::MethodUnknown)?;
-        if provider.knows(token) {
-            return Ok(provider);
+    fn way(&self) -> Result<Way<'_>, Error> {
+        let (Means { method, token }, all) = (&self.draft.payment, self.by.app.payments());
+        match (all.provider(method), all.promptpay()) {
+            (Some(provider), _) if provider.knows(token) => Ok(Way::Provider(provider)),
+            (Some(_), _) => Err(PaymentError::TokenUnknown { method: method.clone() }.into()),
+            (None, Some(promptpay)) if method == promptpay::METHOD => Ok(Way::Transfer(promptpay)),
+            (None, _) => Err(PaymentError::MethodUnknown(all.methods()).into()),
         }
-        Err(PaymentError::TokenUnknown { method: method.clone() }.into())
     }
 
     /// The name of this request in the hold, or a refusal that the hold's state already decides.
@@ -191,25 +241,19 @@ impl Purchase<'_> {
         let applied = self.submit(Verb::BeginPayment(begin)).await?;
         match &applied.made {
             Outcome::HoldChanged(hold) => match hold.status {
-                Status::Confirming(payment) => Ok(Started::Waiting {
-                    intent: payment.intent,
-                    amount: hold.terms.deposit_due(),
-                }),
+                Status::Confirming(payment) => {
+                    Ok(Started::Waiting { intent: payment.intent, terms: Arc::clone(&hold.terms) })
+                }
                 _ => Err(unexpected(&applied.made)),
             },
-            Outcome::Booked(_) => Ok(Started::Ended(applied)),
+            Outcome::Booked(_) | Outcome::Answered(_) => Ok(Started::Ended(applied)),
             other => Err(unexpected(other)),
         }
     }
 
-    async fn confirm(
-        &self,
-        hold: HoldId,
-        payment: Payment,
-        provider: &dyn PaymentProvider,
-    ) -> Result<Applied, Error> {
-        let intent = payment.intent;
-        let booking = BookingId(self.by.app.mint(hold.group()));
+    async fn confirm(&self, hold: HoldId, payment: Payment) -> Result<Applied, Error> {
+        // So whatever a provider says about the intent finds its booking.
+        let (intent, booking) = (payment.intent, BookingId(payment.intent));
         let guest = self.by.app.seal(booking, &self.draft.personal);
         let confirm = Confirm {
             hold,
@@ -223,20 +267,12 @@ impl Purchase<'_> {
             expected_total: None,
             revive: false,
         };
-        let confirmed = self.submit(Verb::Confirm(confirm)).await;
-        match &confirmed {
-            // The hold still waits for this payment; when there is capacity again, a retry
-            // continues from here.
-            Err(Error::Refused(refused))
-                if matches!(refused.refusal.code, Code::ShareReached | Code::KeysShare) => {}
+        match self.submit(Verb::Confirm(confirm)).await {
             // The money is reserved and the hold waits for it, whatever kept the confirmation out
             // of the log; a retry continues from here.
-            Err(error) if is_for_now(error) => return Err(PaymentError::Unknown.into()),
-            Err(Error::Internal) | Ok(_) => {}
-            // The hold ended while the provider was asked.
-            Err(_) => provider.void(intent).await,
+            Err(error) if is_for_now(&error) => Err(PaymentError::Unknown.into()),
+            confirmed => confirmed,
         }
-        confirmed
     }
 
     async fn decline(&self, hold: HoldId, intent: u128) -> Result<Applied, Error> {
@@ -266,7 +302,7 @@ impl Purchase<'_> {
 }
 
 /// Whether the error is temporary: this node, the cluster or the deployment accepts no more now.
-fn is_for_now(error: &Error) -> bool {
+pub(crate) fn is_for_now(error: &Error) -> bool {
     match error {
         Error::Unavailable(_) => true,
         Error::Refused(refused) => matches!(

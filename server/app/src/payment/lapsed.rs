@@ -7,15 +7,17 @@
 //! applies the log never waits for a provider, and one principal's payments never displace
 //! another's.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Event, Principal};
 use holdfast_replication::Follower;
 use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, sleep_until};
 
-use crate::limits::{LAPSED_PAYMENTS_MAX, LAPSED_PER_PRINCIPAL_MAX};
-use crate::payment::Payments;
+use crate::limits::{LAPSED_PAYMENTS_MAX, LAPSED_PER_PRINCIPAL_MAX, VOID_PAUSES};
+use crate::{App, clock};
 
 /// Intents to void. Clones share them.
 #[derive(Debug, Clone, Default)]
@@ -101,18 +103,40 @@ impl Lapsed {
     }
 
     /// Voids abandoned payments one after the other until the server stops.
-    pub async fn run(self, payments: &Payments, mut stopping: watch::Receiver<bool>) {
+    pub async fn run(self, app: &App, mut stopping: watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = self.keep_voiding(app) => {}
+        }
+    }
+
+    async fn keep_voiding(&self, app: &App) {
+        // When, which intent, and after how many tries.
+        let mut again: BTreeSet<(Instant, u128, usize)> = BTreeSet::new();
         loop {
-            while let Some(intent) = self.next() {
-                if *stopping.borrow() {
-                    return;
+            let due = again.first().map(|it| it.0);
+            let next = match due {
+                Some(at) if at <= clock::timer() => again.pop_first().map(|it| (it.1, it.2)),
+                _ => self.next().map(|intent| (intent, 0)),
+            };
+            let Some((intent, tries)) = next else {
+                tokio::select! {
+                    biased;
+                    () = self.0.woken.notified() => {}
+                    () = sleep_until(due.unwrap_or_else(clock::timer)), if due.is_some() => {}
                 }
-                payments.void(intent).await;
+                continue;
+            };
+            // No provider has heard of a transfer.
+            if !matches!(app.transfer(BookingId(intent)), Ok(Some(_)))
+                && !app.payments().void(intent).await
+                && let Some(pause) = VOID_PAUSES.get(tries)
+                && again.len() < LAPSED_PAYMENTS_MAX
+            {
+                again.insert((clock::timer() + *pause, intent, tries + 1));
             }
-            tokio::select! {
-                () = self.0.woken.notified() => {}
-                _ = stopping.wait_for(|stop| *stop) => return,
-            }
+            tokio::task::yield_now().await;
         }
     }
 }

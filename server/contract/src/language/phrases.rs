@@ -10,6 +10,7 @@ mod imports;
 mod issuer;
 mod lines;
 mod parts;
+mod payments;
 mod refusals;
 mod requests;
 mod titles;
@@ -37,6 +38,7 @@ const TABLE: &[&[(&str, &str)]] = &[
     issuer::ROWS,
     lines::ROWS,
     parts::ROWS,
+    payments::ROWS,
     refusals::ROWS,
     requests::ROWS,
     titles::ROWS,

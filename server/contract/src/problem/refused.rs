@@ -127,8 +127,27 @@ fn of_key(error: KeyError) -> Problem {
 
 fn of_payment(error: &PaymentError) -> Problem {
     match error {
-        PaymentError::MethodUnknown => {
-            Problem::field("/payment/method", "payment.method_unknown", "must be `mock`")
+        PaymentError::MethodUnknown(methods) => {
+            let methods: Vec<_> = methods.iter().map(|method| format!("`{method}`")).collect();
+            let methods = methods.join(", ");
+            let detail = format!("must be one of this deployment's methods: {methods}");
+            Problem::field("/payment/method", "payment.method_unknown", detail)
+        }
+        PaymentError::MethodNotTaken => {
+            let detail = "cannot pay for this stay; choose another method";
+            Problem::field("/payment/method", "payment.method_not_taken", detail)
+        }
+        PaymentError::TooManyCodes { retry_after_s } => Problem::new(
+            StatusCode::TOO_MANY_REQUESTS,
+            "payment.too_many_codes",
+            "You have asked for too many PromptPay codes in a day. Pay by card, or wait.",
+        )
+        .retry_after(*retry_after_s),
+        PaymentError::NotOpen { most, currency } => {
+            let code = currency.code();
+            let detail =
+                format!("must be 1 to {most} minor units of {code}, which is what is open");
+            Problem::field("/amount", "payment.amount", detail)
         }
         PaymentError::TokenUnknown { method } => {
             let detail = format!("is not a token of `{method}`");

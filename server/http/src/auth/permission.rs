@@ -38,7 +38,7 @@ impl Needs {
         Self {
             scopes: scopes(&parts, reads),
             owner: match parts[..] {
-                ["partner", "users"] => !reads,
+                ["partner", "users"] | ["hotels", "payment-settings"] => !reads,
                 ["partner", _, ..] | ["webhooks", ..] => true,
                 _ => false,
             },
@@ -91,7 +91,7 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
-        ["hotels", "reports", _] => (&[Scope::BookingsRead], &[]),
+        ["hotels", "reports", _] | ["hotels", "payments"] => (&[Scope::BookingsRead], &[]),
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),

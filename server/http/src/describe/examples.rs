@@ -108,6 +108,12 @@ fn of(method: &str, path: &str) -> Option<Value> {
             "requests": "A quiet room, please.",
         }),
         ("patch", "/v1/bookings/{id}") => json!({"requests": "We arrive after ten."}),
+        ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
+            json!({"amount": {"amount": 10_000, "currency": "THB"}})
+        }
+        ("put", "/v1/hotels/{id}/payment-settings") => {
+            json!({"promptpay": "+66812345678", "balance_days": 7})
+        }
         ("post", "/v1/webhooks") => {
             json!({"url": "https://pms.example/holdfast", "types": ["booking.*"]})
         }

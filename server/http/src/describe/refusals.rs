@@ -278,8 +278,10 @@ fn guests_own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
             &[
                 "hold.quota_exceeded",
                 "payment.declined",
+                "payment.method_not_taken",
                 "payment.method_unknown",
                 "payment.token_unknown",
+                "payment.too_many_codes",
                 "payment.unknown",
                 "reference.duplicate",
             ],
@@ -298,6 +300,14 @@ fn guests_own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
             ],
         ],
         ("delete", "/v1/bookings/{id}") => vec![&["booking.state"]],
+        ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
+            vec![&["booking.state", "payment.amount"]]
+        }
+        ("put", "/v1/hotels/{id}/payment-settings") => vec![&["payment.payee_invalid"]],
+        ("post", "/v1/payments/webhooks/{provider}") => vec![
+            &["booking.not_found", "booking.state", "request.body_timeout"],
+            &["payment.provider_unknown", "payment.signature", "payment.unknown"],
+        ],
         ("post", _) if path.starts_with("/v1/bookings/{id}/") => vec![&["booking.state"]],
         _ => Vec::new(),
     }

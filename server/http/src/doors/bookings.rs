@@ -8,9 +8,11 @@ pub mod of_hotel;
 use std::sync::Arc;
 
 use axum::extract::State;
-use holdfast_app::Done;
 use holdfast_app::bookings::Visible;
-use holdfast_app::bookings::purchase::Purchase;
+use holdfast_app::bookings::purchase::{Bought, Purchase};
+use holdfast_app::payment::promptpay;
+use holdfast_app::payment::transfer::Transfer;
+use holdfast_app::{Done, Error};
 use holdfast_contract::booking::{BookingBody, BookingView};
 use holdfast_contract::hold::Names;
 use holdfast_contract::language::Language;
@@ -22,7 +24,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::BookingId;
 use http::StatusCode;
 
-use crate::auth::AnyPrincipal;
+use crate::auth::{AnyPrincipal, Principal};
 use crate::body::Json;
 use crate::idempotency::IdempotencyKey;
 use crate::language::Requested;
@@ -34,6 +36,37 @@ use crate::state::AppState;
 pub fn view(state: &AppState, hotel: &Hotel, booking: &Booking) -> BookingView {
     let personal = state.app().personal_of(booking);
     BookingView::of(booking, personal, &Names::of(state.reader(), hotel, &booking.terms))
+}
+
+/// The booking that a transfer is for, while there is none.
+fn unpaid(state: &AppState, hotel: &Hotel, transfer: &Transfer, is_awaited: bool) -> BookingView {
+    let names = Names::of(state.reader(), hotel, &transfer.booking.terms);
+    view(state, hotel, &transfer.booking).unpaid(transfer, is_awaited, &names)
+}
+
+/// The current state of a booking, or of one that waits or has waited for a transfer.
+pub async fn as_it_is(
+    state: &AppState,
+    caller: &Principal,
+    id: BookingId,
+) -> Result<Reply, Problem> {
+    let (by, app) = (state.on_behalf_of(caller), state.app());
+    // First: it may be booked between the two reads.
+    let transfer = by.visible_transfer(id).map(|it| (app.awaits(&it.0), it));
+    let (mut view, booking) = match by.visible_booking(id).await {
+        Ok(Visible { booking, hotel, .. }) => (view(state, &hotel, &booking), booking),
+        Err(Error::NotFound(_)) => {
+            let (is_awaited, (transfer, hotel)) = transfer?;
+            (unpaid(state, &hotel, &transfer, is_awaited), Arc::new(transfer.booking))
+        }
+        Err(error) => return Err(error.into()),
+    };
+    if booking.payment.method == promptpay::METHOD
+        && let Some(open) = app.open_payment(&booking)?
+    {
+        view.payment.add_unbooked(open.unbooked);
+    }
+    Ok(Reply::ok(&view).etag(view.version))
 }
 
 /// The reply to a command whose outcome is a booking.
@@ -49,12 +82,15 @@ pub fn reply(
 
 /// Book a hold
 ///
-/// Pays for the hold and confirms it. With `tok_timeout` the provider does not answer, which gives
-/// 504; a retry with the same key continues the same payment. Mails to the guest are in the language
-/// of this request.
+/// Authorises the payment and confirms the hold; the money is captured a moment later. If the provider
+/// does not answer, the reply is 504, and a retry with the same key continues the same payment. With
+/// `promptpay` the reply is 202 with a QR code, and the booking is made when the money arrives. Mails
+/// to the guest are in the language of this request.
 #[utoipa::path(post, path = "/v1/bookings", tag = "guests", request_body = BookingBody,
     params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
     responses((status = 201, body = BookingView),
+        (status = 202, description = "`awaiting_payment`, with the code in `payment`",
+            body = BookingView),
         (status = 402, description = "`payment.declined`; the hold remains valid", body = Document),
         (status = 410, description = "`hold.expired`", body = Document),
         (status = 504, description = "`payment.unknown`", body = Document),
@@ -72,8 +108,17 @@ pub async fn create(
     let by = state.on_behalf_of(&principal);
     let booked = Purchase { by, draft: &draft, idempotency }.run().await;
     let booked = booked.map_err(|error| Problem::from(error).of_hold(draft.hold))?;
-    let place = format!("/v1/bookings/{}", booked.made.id);
-    Ok(reply(&state, StatusCode::CREATED, &booked)?.location(&place))
+    let (id, reply) = match &booked.made {
+        Bought::Booked(booking) => {
+            (booking.id, reply(&state, StatusCode::CREATED, &booked.with(Arc::clone(booking)))?)
+        }
+        Bought::Awaited(transfer) => {
+            let Booking { id, terms, .. } = &transfer.booking;
+            let view = unpaid(&state, &*state.app().hotel_of(terms)?, transfer, true);
+            (*id, Reply::new(StatusCode::ACCEPTED, &view).etag(view.version).done(&booked))
+        }
+    };
+    Ok(reply.location(&format!("/v1/bookings/{id}")))
 }
 
 /// List your bookings
@@ -112,7 +157,8 @@ pub async fn list(
 
 /// Read a booking
 ///
-/// Also works for archived bookings, which are returned as they were when they were archived.
+/// Also works for archived bookings, which are returned as they were when they were archived, and for
+/// those that wait or have waited for a PromptPay transfer.
 #[utoipa::path(get, path = "/v1/bookings/{id}", tag = "guests", params(("id" = String, Path)),
     security(("bearer" = [])),
     responses((status = 200, body = BookingView), (status = "default", body = Document)))]
@@ -121,6 +167,5 @@ pub async fn read(
     AnyPrincipal(principal): AnyPrincipal,
     Id(id): Id<BookingId>,
 ) -> Result<Reply, Problem> {
-    let Visible { booking, hotel, .. } = state.on_behalf_of(&principal).visible_booking(id).await?;
-    Ok(Reply::ok(&view(&state, &hotel, &booking)).etag(booking.version))
+    as_it_is(&state, &principal, id).await
 }

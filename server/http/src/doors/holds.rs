@@ -5,10 +5,12 @@ use std::sync::Arc;
 use axum::extract::State;
 use holdfast_app::Done;
 use holdfast_app::holds::Held;
-use holdfast_contract::hold::{ExtendBody, HoldBody, HoldView, Names};
+use holdfast_contract::hold::{ExtendBody, HoldBody, HoldStatus, HoldView, Names};
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_contract::shown::Shown;
 use holdfast_engine::Code;
-use holdfast_engine::hold::Hold;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::{Hold, Status};
 use holdfast_engine::ids::HoldId;
 use http::StatusCode;
 
@@ -46,7 +48,8 @@ pub async fn create(
     let held = held.map_err(|error| not_final(error.into()).of_stay(&draft))?;
     let Held { terms, expires_ms } = &held.made;
     let hotel = state.app().hotel_of(terms)?;
-    let view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));
+    let mut view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));
+    view.balance_due_on = state.app().balance_due_on(&hotel, terms)?.map(Shown);
     let place = format!("/v1/holds/{}", terms.id);
     Ok(Reply::new(StatusCode::CREATED, &view).location(&place).done(&held))
 }
@@ -75,8 +78,16 @@ pub async fn read(
     Id(id): Id<HoldId>,
 ) -> Result<Reply, Problem> {
     let (hold, hotel) = state.on_behalf_of(&principal).visible_hold(Some(id))?;
-    let names = Names::of(state.reader(), &hotel, &hold.terms);
-    Ok(Reply::ok(&HoldView::of(&hold, hold.status_at(state.now_ms()), &names)))
+    Ok(Reply::ok(&view(&state, &hotel, &hold, hold.status_at(state.now_ms()))?))
+}
+
+fn view(state: &AppState, hotel: &Hotel, hold: &Hold, status: Status) -> Result<HoldView, Problem> {
+    let mut view = HoldView::of(hold, status, &Names::of(state.reader(), hotel, &hold.terms));
+    view.balance_due_on = state.app().balance_due_on(hotel, &hold.terms)?.map(Shown);
+    if state.app().awaits_transfer(status) {
+        view.status = HoldStatus::AwaitingPayment;
+    }
+    Ok(view)
 }
 
 /// Extend a hold
@@ -124,6 +135,5 @@ pub async fn release(
 fn changed(state: &AppState, done: &Done<Arc<Hold>>) -> Result<Reply, Problem> {
     let hold: &Hold = &done.made;
     let hotel = state.app().hotel_of(&hold.terms)?;
-    let names = Names::of(state.reader(), &hotel, &hold.terms);
-    Ok(Reply::ok(&HoldView::of(hold, hold.status, &names)).done(done))
+    Ok(Reply::ok(&view(state, &hotel, hold, hold.status)?).done(done))
 }

@@ -14,6 +14,7 @@ use holdfast_contract::import::UploadBody;
 use holdfast_contract::language::Language;
 use holdfast_contract::moderation::ReturnBody;
 use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
+use holdfast_contract::payment::AmountBody;
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::room_type::RoomTypeBody;
@@ -34,6 +35,8 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
     ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
+    ("post /v1/bookings/{id}/payment/received", 0),
+    ("post /v1/bookings/{id}/payment/refunded", 0),
     ("post /v1/holds", 0x7b19_a10a_039e_47c6),
     ("post /v1/holds/{id}/extend", 0xe5dd_a423_dd03_6f77),
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
@@ -77,6 +80,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         "post /v1/holds/{id}/extend" => bytes(&read::<ExtendBody>(example).check().unwrap()),
         "post /v1/bookings" => bytes(&read::<BookingBody>(example).check().unwrap().meaning()),
         "patch /v1/bookings/{id}" => bytes(&read::<ChangeBody>(example).check().unwrap().meaning()),
+        "post /v1/bookings/{id}/payment/received" | "post /v1/bookings/{id}/payment/refunded" => {
+            bytes(&read::<AmountBody>(example).check().unwrap().meaning())
+        }
         "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
         "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
         "post /v1/partner/invitations" => {

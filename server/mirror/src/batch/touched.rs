@@ -25,6 +25,7 @@ pub struct Touched {
     rates: Ranges<RatePlanId>,
     holds: BTreeMap<HoldId, HoldRow>,
     bookings: BTreeMap<BookingId, Action>,
+    payments: BTreeSet<BookingId>,
     users: BTreeSet<UserId>,
     /// Earlier nights were retired.
     pub first_night: Night,
@@ -91,6 +92,8 @@ impl Touched {
                     None => it.room_type.to_string(),
                 }
             }
+            What::PaymentChanged(it) => note(&mut self.payments, it.booking),
+            What::PaymentNoted(it) => it.subject.clone(),
             What::UserChanged(it) => note(&mut self.users, it.subject.parse().ok()?),
             What::NightsRetired(it) => {
                 self.first_night = it.first;
@@ -137,12 +140,15 @@ impl Touched {
         for (id, hold) in self.holds {
             rows.hold(hold.action(), id, &hold);
         }
+        let booking = |id| match state.booking(id) {
+            Some(booking) => Ok(booking),
+            None => found(id, Handle::current().block_on(node.archived(id))?),
+        };
+        for id in self.payments.into_iter().filter(|id| !self.bookings.contains_key(id)) {
+            rows.paid(&*booking(id)?);
+        }
         for (id, action) in self.bookings {
-            let booking = match state.booking(id) {
-                Some(booking) => booking,
-                None => found(id, Handle::current().block_on(node.archived(id))?)?,
-            };
-            rows.booking(action, state, &booking);
+            rows.booking(action, state, &*booking(id)?);
         }
         self.users.into_iter().try_for_each(|id| rows.user(state, id))
     }

@@ -93,9 +93,16 @@ table! {
     owed_minor: Int8 = settlement(booking).map_or(booking.balance().due, |it| it.owed),
     currency: Text = booking.terms.currency,
     created_at: Timestamptz = booking.created_ms,
+    captured_minor: Int8 = booking.payment.captured(),
+    refunded_minor: Int8 = booking.payment.refunded(),
+    disputed_minor: Int8 = booking.payment.disputed(),
 }
 
 impl Rows {
+    pub fn paid(&mut self, booking: &Booking) {
+        self.payment(Action::Upsert, booking);
+    }
+
     pub fn booking(&mut self, action: Action, state: &Reader, booking: &Booking) {
         self.booking_itself(action, state, booking);
         self.payment(action, booking);

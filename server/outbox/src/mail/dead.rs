@@ -49,6 +49,7 @@ impl Mailer {
         let (kind, booking) = match letter.content {
             Content::Account(_) => ("account", None),
             Content::Offer { .. } => ("waitlist_offer", None),
+            Content::Payment { id, .. } => ("payment", Some(id)),
             Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),
             Content::Booking { id, event: Event::Changed, .. } => ("booking_changed", Some(id)),
             Content::Booking { id, event: Event::Cancelled, .. } => ("booking_cancelled", Some(id)),

@@ -36,6 +36,11 @@ pub enum Content {
         hold: HoldId,
         guest: UserId,
     },
+    /// To the guest of a booking, or of a transfer for one.
+    Payment {
+        id: BookingId,
+        trouble: super::payments::Trouble,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]

@@ -54,6 +54,7 @@ impl Mailer {
             Content::Booking { id, .. } if self.is_unreadable(id) => return Err(Fault::Unreadable),
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
+            Content::Payment { id, trouble } => self.about_payment(id, trouble),
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
                     sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;

@@ -23,8 +23,15 @@ use crate::limits::{
 
 /// The name under which the change feed knows this reader.
 const READER: &str = "mail";
-const MAILED: [Kind; 4] =
-    [Kind::BookingConfirmed, Kind::BookingChanged, Kind::BookingCancelled, Kind::WaitlistOffered];
+const MAILED: [Kind; 7] = [
+    Kind::BookingConfirmed,
+    Kind::BookingChanged,
+    Kind::BookingCancelled,
+    Kind::WaitlistOffered,
+    Kind::PaymentChanged,
+    Kind::PaymentLapsed,
+    Kind::PaymentNoted,
+];
 
 /// Takes the mails about accounts.
 pub struct Queue(pub App);
@@ -147,6 +154,9 @@ impl Mailer {
 
     /// Who is told of a change.
     fn contents(&self, change: &Change) -> Vec<Content> {
+        if let Some(content) = self.payment_content(&change.what) {
+            return vec![content];
+        }
         let hotel = change.hotel.and_then(|hotel| self.app.reader().hotel_by_id(hotel));
         let Some(hotel) = hotel.filter(|it| it.draft.property_type != Filters::TEST_HOTEL) else {
             return Vec::new();

@@ -116,7 +116,7 @@ impl Mailer {
         Some((profile.email, profile.language.into()))
     }
 
-    fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {
+    pub(super) fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {
         let (draft, reader) = (&hotel.draft, self.app.reader());
         let mut rows = vec![
             row(words.say("Hotel", "โรงแรม"), words.name(&draft.name)),
@@ -177,6 +177,11 @@ fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'s
 
 fn price(words: Words, view: &BookingView) -> Section {
     let (amounts, balance) = (&view.quote.amounts, view.balance.as_ref());
+    // A step may still be under way when the mail about its change is written.
+    let [charged, refunded] = ["charge", "refund"].map(|kind| {
+        let steps = view.payment.steps.iter().filter(|it| it.kind == kind && it.result != "failed");
+        Money { amount: steps.map(|step| step.amount.amount).sum(), ..view.total.clone() }
+    });
     let all = [
         ("Rooms", "ค่าห้องพัก", Some(&amounts.room)),
         ("Service charge", "ค่าบริการ", Some(&amounts.service_charge)),
@@ -185,6 +190,8 @@ fn price(words: Words, view: &BookingView) -> Section {
         ("Total", "ยอดรวม", Some(&amounts.total)),
         ("Discount, already deducted", "ส่วนลดที่หักแล้ว", Some(&amounts.promo)),
         ("Paid at booking", "ชำระเมื่อจอง", Some(&view.payment.amount)),
+        ("Charged later", "เรียกเก็บเพิ่มภายหลัง", Some(&charged)),
+        ("Refunded after changes", "คืนเงินจากการแก้ไข", balance.map(|_| &refunded)),
         ("Due now", "ยอดค้างชำระ", balance.map(|it| &it.due)),
         ("To pay at the hotel", "ชำระที่โรงแรม", balance.map(|it| &it.at_hotel)),
         ("Fee for changes", "ค่าธรรมเนียมการแก้ไข", balance.map(|it| &it.retained)),
@@ -194,7 +201,12 @@ fn price(words: Words, view: &BookingView) -> Section {
         let amount = amount.filter(|it| it.amount != 0 || english == "Total")?;
         Some(row(words.say(english, thai), money(amount)))
     });
-    Section { title: words.say("Price", "ราคา"), rows: rows.collect() }
+    let scheduled = balance.and_then(|it| {
+        let on = words.date(it.scheduled_on.as_ref()?.parse().ok()?);
+        let name = format!("{} {on}", words.say("To be charged on", "จะเรียกเก็บวันที่"));
+        Some((name, money(it.scheduled.as_ref()?)))
+    });
+    Section { title: words.say("Price", "ราคา"), rows: rows.chain(scheduled).collect() }
 }
 
 fn cancellation(words: Words, view: &BookingView) -> Section {

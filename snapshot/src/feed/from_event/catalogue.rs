@@ -238,6 +238,7 @@ fn noted(note: &Note) -> What {
         Topic::Moderation => What::ModerationChanged,
         Topic::Transfer => What::HotelTransferred,
         Topic::Mirror => What::MirrorResynchronised,
+        Topic::Payment => What::PaymentNoted,
     };
     what(Noted { subject, action, before, after })
 }

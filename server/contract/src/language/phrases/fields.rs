@@ -30,7 +30,6 @@ super::phrases! {
     "the guest's data has been erased" => "ข้อมูลของผู้เข้าพักถูกลบแล้ว";
     "it has no room type; add one with a rate plan" => "ยังไม่มีประเภทห้อง โปรดเพิ่มประเภทห้องพร้อมแผนราคา";
     "no room type has a rate plan; add one" => "ยังไม่มีห้องประเภทใดที่มีแผนราคา โปรดเพิ่มแผนราคา";
-    "must be `mock`" => "ต้องเป็น `mock`";
     "must not be before the first date" => "ต้องไม่อยู่ก่อนวันเริ่มต้น";
     "must be at most 10000" => "ต้องไม่เกิน 10000";
     "its deadline must be later than that of the previous tier"

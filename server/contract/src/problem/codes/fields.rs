@@ -78,9 +78,18 @@ super::codes! {
     ["occupancy.too_few", 422] "Every room needs an adult"
         "There are fewer adults than rooms."
         "Ask for fewer rooms, or name more adults.";
+    ["payment.amount", 422] "The amount is not open"
+        "The amount is 0, in another currency, or more than is owed or to be refunded."
+        "Read the booking, and report at most what it shows as open.";
+    ["payment.method_not_taken", 422] "The hotel does not take this method"
+        "The method does not support the hotel's currency, or PromptPay has no payee or no deposit to collect."
+        "Book again with another method and a new `Idempotency-Key`.";
     ["payment.method_unknown", 422] "Unknown payment method"
         "This deployment does not support the payment method."
         "Send a method that the operation's description names.";
+    ["payment.payee_invalid", 422] "Invalid PromptPay id"
+        "The text is neither a Thai mobile number in E.164 nor a tax id with a right check digit."
+        "Send the number as `+66` and nine digits, without spaces or brackets.";
     ["payment.token_unknown", 422] "Unknown payment token"
         "The payment provider does not know the token."
         "Get a token from the provider and send it unchanged.";

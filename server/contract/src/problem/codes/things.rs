@@ -84,6 +84,15 @@ super::codes! {
     ["payment.declined", 402] "The payment was declined"
         "The provider declined the payment; the hold remains valid."
         "Book again with another payment token and a new `Idempotency-Key` before the hold expires.";
+    ["payment.provider_unknown", 404] "Payment provider not found"
+        "The deployment takes no webhooks from the provider in the path."
+        "Check the path, `payments.providers` and the provider's `webhook_secret`.";
+    ["payment.signature", 400] "Invalid signature"
+        "The webhook's signature is wrong or missing, or its timestamp is more than five minutes away."
+        "Check the signing secret and both clocks, and send the body unchanged.";
+    ["payment.too_many_codes", 429] "Too many PromptPay codes"
+        "The caller has asked for as many PromptPay codes as one day allows."
+        "Pay by card, or wait as long as `Retry-After` says.";
     ["payment.unknown", 504] "Payment status unknown"
         "The payment provider did not answer in time."
         "Retry with the same `Idempotency-Key`; otherwise the hold expires.";

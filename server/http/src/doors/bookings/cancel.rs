@@ -1,6 +1,7 @@
 //! Cancels a booking for the fee in its own policy, or returns what that would cost.
 
 use axum::extract::State;
+use holdfast_app::Error;
 use holdfast_app::bookings::cancel::{Cancelled, settlement};
 use holdfast_contract::booking::{BookingView, CancelParams, SettlementView};
 use holdfast_contract::hold::Names;
@@ -19,7 +20,7 @@ use crate::state::AppState;
 /// Cancel a booking
 ///
 /// Possible before check-in. The reply contains fee and refund. Repeating the request returns the
-/// first answer.
+/// first answer. For a booking that waits for a transfer, it ends the wait, and the hold goes on.
 #[utoipa::path(delete, path = "/v1/bookings/{id}", tag = "guests",
     params(("id" = String, Path), CancelParams, ("If-Match" = Option<String>, Header)),
     security(("bearer" = [])),
@@ -32,7 +33,20 @@ pub async fn cancel(
     Query(params): Query<CancelParams>,
 ) -> Result<Reply, Problem> {
     let caller = state.on_behalf_of(&principal);
-    let found = caller.visible_booking(id).await?;
+    let found = match caller.visible_booking(id).await {
+        Err(Error::NotFound(_)) => {
+            let (transfer, _) = caller.visible_transfer(id)?;
+            if !params.dry_run {
+                caller.abandon_transfer(&transfer).await?;
+            }
+            if state.reader().booking(id).is_none() {
+                return super::as_it_is(&state, &principal, id).await;
+            }
+            // The money has come first, and cancelling now may cost a fee.
+            return Err(Problem::version_mismatch().of_request());
+        }
+        found => found?,
+    };
     let (booking, hotel) = (&found.booking, &found.hotel);
     if booking.status == Status::Confirmed {
         found.check_version(version)?;

@@ -4,7 +4,9 @@
 
 use holdfast_app::origin::DoorCode;
 use holdfast_engine::ari::Target;
-use holdfast_engine::command::{Allot, Along, Hold, Principal, SetHotelStatus, Transact};
+use holdfast_engine::command::{
+    Allot, Along, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
+};
 use holdfast_engine::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::quote::tax::Scope;
 use holdfast_engine::{Command, Reader, Verb};
@@ -117,6 +119,7 @@ impl Words<'_> {
             Along::Resume { partner, .. } => format!("put the hotels of {partner} back on sale"),
             Along::Transfer { hotel, to, .. } => format!("give {} to {to}", self.hotel(*hotel)),
             Along::Allot { allot, .. } => format!("import: {}", self.allot(allot)),
+            Along::Pay(pay) => payment(pay),
         });
         let notes = notes.iter().map(|note| format!("record {}: {}", note.subject, note.action));
         let parts: Vec<_> = along.chain(notes).collect();
@@ -124,6 +127,18 @@ impl Words<'_> {
             return format!("write {} of the registry's records", writes.len());
         }
         parts.join("; ")
+    }
+}
+
+fn payment(pay: &Pay) -> String {
+    match pay {
+        Pay::Record(RecordStep { booking, number, step, .. }) => {
+            let (kind, state) = (step.kind.name(), format!("{:?}", step.state).to_lowercase());
+            format!("record step {number} of {booking}: {kind} of {} is {state}", step.amount)
+        }
+        Pay::Agreed(id) => format!("limit the card of {id} to what it costs now"),
+        Pay::Await(it) => format!("let {} wait {} s for a transfer", it.hold, it.window_s),
+        Pay::Arrive(it) => format!("book {} as {}: its transfer has arrived", it.hold, it.booking),
     }
 }
 

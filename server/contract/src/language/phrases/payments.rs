@@ -1,0 +1,29 @@
+//! Titles and details about payments.
+
+super::phrases! {
+    "The amount is not open" => "ไม่มียอดค้างตามจำนวนนี้";
+    "The hotel does not take this method" => "โรงแรมไม่รับวิธีชำระเงินนี้";
+    "Invalid PromptPay id" => "หมายเลขพร้อมเพย์ไม่ถูกต้อง";
+    "Invalid signature" => "ลายเซ็นไม่ถูกต้อง";
+    "Payment provider not found" => "ไม่พบผู้ให้บริการชำระเงิน";
+    "Too many PromptPay codes" => "ขอคิวอาร์โค้ดพร้อมเพย์บ่อยเกินไป";
+    "You have asked for too many PromptPay codes in a day. Pay by card, or wait."
+        => "คุณขอคิวอาร์โค้ดพร้อมเพย์เกินจำนวนที่กำหนดต่อวัน โปรดชำระด้วยบัตรหรือรอก่อน";
+    "required with this method" => "ต้องระบุเมื่อใช้วิธีชำระเงินนี้";
+    "must be one of this deployment's methods: {methods}"
+        => "ต้องเป็นวิธีชำระเงินที่ระบบนี้รองรับ: {methods}";
+    "cannot pay for this stay; choose another method"
+        => "ใช้ชำระค่าที่พักรายการนี้ไม่ได้ โปรดเลือกวิธีอื่น";
+    "must be 1 to {most} minor units of {code}, which is what is open"
+        => "ต้องอยู่ระหว่าง 1 ถึง {most} หน่วยย่อยของ {code} ซึ่งเป็นยอดค้าง";
+    "must be a Thai mobile number such as `+66812345678`, without spaces, or a tax id of 13 digits"
+        => "ต้องเป็นหมายเลขมือถือไทย เช่น `+66812345678` โดยไม่เว้นวรรค หรือเลขประจำตัวผู้เสียภาษี 13 หลัก";
+    "This deployment takes no webhooks from this provider."
+        => "ระบบนี้ไม่รับเว็บฮุกจากผู้ให้บริการรายนี้";
+    "The signature is wrong or missing, or its timestamp is more than five minutes away."
+        => "ลายเซ็นไม่ถูกต้อง ไม่มีลายเซ็น หรือเวลาที่ลงนามต่างจากปัจจุบันเกินห้านาที";
+    "The body has not the form that this provider's webhooks have."
+        => "เนื้อหาไม่ตรงกับรูปแบบเว็บฮุกของผู้ให้บริการรายนี้";
+    "The provider did not say what this webhook is about; send it again."
+        => "ผู้ให้บริการยังไม่ตอบรายละเอียดของเว็บฮุกนี้ โปรดส่งอีกครั้ง";
+}

@@ -1,0 +1,310 @@
+//! A booking's payment, what hotels report about money, and their payment settings
+//! (docs/payments.md).
+
+use holdfast_app::holds::Expected;
+use holdfast_app::instant;
+use holdfast_app::limits::BALANCE_DAYS_MAX;
+use holdfast_app::payment::by_hand::Open;
+use holdfast_app::payment::hotel::Settings;
+use holdfast_app::payment::intent_text;
+use holdfast_app::payment::plan::{self, Standing};
+use holdfast_app::payment::promptpay::Payee;
+use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::money::Amount;
+use holdfast_engine::zone::Zone;
+use qrcode::render::svg;
+use qrcode::{EcLevel, QrCode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::check::Check;
+use crate::limits::{AMOUNT_MAX, WORD_BYTES_MAX};
+use crate::money::{Money, MoneyBody};
+use crate::problem::Problem;
+
+/// The payment.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PaymentBody {
+    /// A deployment may have only some of them.
+    #[schema(value_type = PaymentMethod, example = "mock")]
+    pub method: String,
+    /// For `stripe`, the id of a PaymentMethod. For `mock`: `tok_ok`, `tok_declined`, `tok_timeout`,
+    /// `tok_slow`, `tok_lost`, `tok_partial` or `tok_dispute`. Not needed for `promptpay`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "tok_ok")]
+    pub token: Option<String>,
+}
+
+/// Payment methods.
+#[derive(ToSchema)]
+#[schema(rename_all = "snake_case")]
+#[expect(dead_code, reason = "the words of `PaymentBody::method`")]
+enum PaymentMethod {
+    /// For testing; moves no money.
+    Mock,
+    Stripe,
+    Promptpay,
+}
+
+impl PaymentBody {
+    pub(crate) fn check(&self, check: &mut Check) {
+        let words =
+            [("/payment/method", Some(&self.method)), ("/payment/token", self.token.as_ref())];
+        for (pointer, word) in words {
+            if word.is_some_and(|word| word.is_empty() || word.len() > WORD_BYTES_MAX) {
+                let detail = format!("must have 1 to {WORD_BYTES_MAX} bytes");
+                check.fault(pointer, "field.range", detail);
+            }
+        }
+        if self.token.is_none() && self.method != holdfast_app::payment::promptpay::METHOD {
+            check.fault("/payment/token", "field.required", "required with this method");
+        }
+    }
+}
+
+/// The state of a booking's money. `pending`: the provider is being asked. `due` and `failed`: the
+/// guest pays the hotel directly. `to_refund`: the hotel refunds by hand.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PaymentStatus {
+    NotRequired,
+    AwaitingPayment,
+    Expired,
+    Authorised,
+    Pending,
+    Captured,
+    PartlyRefunded,
+    Refunded,
+    Due,
+    Failed,
+    ToRefund,
+    Disputed,
+}
+
+impl From<Standing> for PaymentStatus {
+    fn from(standing: Standing) -> Self {
+        match standing {
+            Standing::NotRequired => Self::NotRequired,
+            Standing::Authorised => Self::Authorised,
+            Standing::Pending => Self::Pending,
+            Standing::Captured => Self::Captured,
+            Standing::PartlyRefunded => Self::PartlyRefunded,
+            Standing::Refunded => Self::Refunded,
+            Standing::Due => Self::Due,
+            Standing::Failed => Self::Failed,
+            Standing::ToRefund => Self::ToRefund,
+            Standing::Disputed => Self::Disputed,
+        }
+    }
+}
+
+/// A booking's money. It changes without a new `version` of the booking.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct PaymentView {
+    /// The payment's id at the provider.
+    pub intent: String,
+    pub method: String,
+    /// The provider's own reference.
+    pub reference: String,
+    /// What was due at booking.
+    pub amount: Money,
+    pub status: PaymentStatus,
+    /// All that the guest has paid so far.
+    pub captured: Money,
+    /// All that the guest has got back so far.
+    pub refunded: Money,
+    /// Every movement of money, oldest first.
+    #[schema(max_items = 128)]
+    pub steps: Vec<PaymentStep>,
+    /// What the hotel has to return by hand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to_refund: Option<Money>,
+    /// Until when the rooms wait for a transfer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<String>,
+    /// While `awaiting_payment`: the text of the PromptPay code.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub qr_payload: Option<String>,
+    /// The same code as an SVG document.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub qr_svg: Option<String>,
+}
+
+/// One movement of money.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct PaymentStep {
+    /// `capture`, `charge`, `refund` or `dispute`.
+    pub kind: &'static str,
+    /// `pending`, `done` or `failed`; for a dispute `open`, `lost` or `won`.
+    pub result: &'static str,
+    pub amount: Money,
+    /// Whether the money moved outside any provider.
+    pub by_hand: bool,
+    /// When it ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(format = DateTime)]
+    pub at: Option<String>,
+    /// The provider's own reference, if it differs from the payment's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+}
+
+impl PaymentView {
+    pub(crate) fn of(booking: &Booking, zone: &Zone) -> Self {
+        let (payment, standing) = (&booking.payment, plan::standing(booking));
+        let money = |amount| Money::new(amount, booking.terms.currency);
+        let step = |step: &Step| PaymentStep {
+            kind: step.kind.name(),
+            result: match (step.kind, step.state) {
+                (Kind::Dispute, State::Pending) => "open",
+                (Kind::Dispute, State::Done) => "lost",
+                (Kind::Dispute, State::Failed) => "won",
+                (_, State::Pending) => "pending",
+                (_, State::Done) => "done",
+                (_, State::Failed) => "failed",
+            },
+            amount: money(step.amount),
+            by_hand: step.by_hand,
+            at: (step.state != State::Pending).then(|| instant::local(step.at_ms, zone)),
+            reference: Some(step.reference.clone()).filter(|it| !it.is_empty()),
+        };
+        Self {
+            intent: intent_text(payment.intent),
+            method: payment.method.clone(),
+            reference: payment.provider_reference.clone(),
+            amount: money(payment.authorised()),
+            status: standing.into(),
+            captured: money(payment.captured()),
+            refunded: money(payment.refunded()),
+            steps: payment.steps().iter().map(step).collect(),
+            to_refund: (standing == Standing::ToRefund).then(|| money(plan::to_refund(booking))),
+            expires_at: None,
+            qr_payload: None,
+            qr_svg: None,
+        }
+    }
+
+    /// Shows the code that the guest scans.
+    pub fn show_code(&mut self, text: &str) {
+        let code = QrCode::with_error_correction_level(text, EcLevel::M).ok();
+        self.qr_svg = code.map(|code| code.render::<svg::Color<'_>>().build());
+        self.qr_payload = Some(text.to_owned());
+        self.status = PaymentStatus::AwaitingPayment;
+    }
+
+    /// Adds money that came late, twice or with another amount.
+    pub fn add_unbooked(&mut self, unbooked: Amount) {
+        if unbooked > Amount::ZERO {
+            let none = Money { amount: 0, ..self.amount.clone() };
+            let sum = self.to_refund.get_or_insert(none);
+            sum.amount = sum.amount.saturating_add(unbooked.0);
+            if self.status != PaymentStatus::AwaitingPayment {
+                self.status = PaymentStatus::ToRefund;
+            }
+        }
+    }
+}
+
+/// Money that has moved outside any provider.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AmountBody {
+    /// At least 1, and at most what is open.
+    #[schema(value_type = MoneyBody)]
+    pub amount: Money,
+}
+
+impl AmountBody {
+    pub fn check(&self) -> Result<Expected, Problem> {
+        let Money { amount, currency } = &self.amount;
+        let amount = Check::one(|check| check.range("/amount/amount", *amount, 0..=AMOUNT_MAX))?;
+        Ok(Expected { amount: Amount(amount), currency: currency.to_string() })
+    }
+}
+
+/// How a hotel is paid.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PaymentSettings {
+    /// Who gets PromptPay transfers: a Thai mobile number in E.164, or a tax id of 13 digits.
+    /// Without it, the marketplace does, if it has an id.
+    #[serde(default)]
+    #[schema(example = "+66812345678", pattern = r"^(\+66[689][0-9]{8}|[0-9]{13})$")]
+    pub promptpay: Option<String>,
+    /// After a deposit, the rest is charged to the card this many days before check-in. Without it,
+    /// the guest pays the rest at the hotel.
+    #[serde(default)]
+    #[schema(maximum = 365)]
+    pub balance_days: Option<u16>,
+}
+
+impl PaymentSettings {
+    pub fn check(&self) -> Result<(Option<Payee>, Option<u16>), Problem> {
+        Check::one(|check| {
+            let payee = self.promptpay.as_ref().map(|text| text.parse());
+            if matches!(payee, Some(Err(_))) {
+                let detail = "must be a Thai mobile number such as `+66812345678`, without spaces, \
+                              or a tax id of 13 digits";
+                check.fault("/promptpay", "payment.payee_invalid", detail);
+            }
+            let days = |days| check.range("/balance_days", days, 0..=BALANCE_DAYS_MAX);
+            (payee.and_then(Result::ok), self.balance_days.map(days))
+        })
+    }
+}
+
+/// How a hotel is paid, as stored.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct PaymentSettingsView {
+    /// Who gets PromptPay transfers; `null` for the marketplace.
+    pub promptpay: Option<String>,
+    /// Days before check-in on which the rest after a deposit is charged; `null`: it is paid at the
+    /// hotel.
+    pub balance_days: Option<u16>,
+    pub version: u32,
+}
+
+impl PaymentSettingsView {
+    pub fn of(settings: &Settings) -> Self {
+        let promptpay = settings.promptpay.as_ref().map(|payee| payee.as_str().to_owned());
+        Self { promptpay, balance_days: settings.balance_days, version: settings.version }
+    }
+}
+
+/// A booking whose money needs a person.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct OpenPayment {
+    pub booking_id: String,
+    /// The booking's reference, which its PromptPay code has too.
+    pub reference: String,
+    pub hotel_id: String,
+    /// `awaiting_payment`, `expired` or `to_refund`.
+    pub status: PaymentStatus,
+    /// The amount of a code that is not paid.
+    pub awaited: Option<Money>,
+    /// The end of that code's window.
+    pub expires_at: Option<String>,
+    /// What has to be returned by hand.
+    pub to_refund: Money,
+}
+
+impl OpenPayment {
+    pub fn of(open: &Open, hotel: &Hotel, is_awaited: bool) -> Self {
+        Self {
+            booking_id: open.booking.to_string(),
+            reference: open.booking.reference(),
+            hotel_id: hotel.id.to_string(),
+            status: match open.awaited {
+                _ if open.to_refund() > Amount::ZERO => PaymentStatus::ToRefund,
+                Some(_) if is_awaited => PaymentStatus::AwaitingPayment,
+                _ => PaymentStatus::Expired,
+            },
+            awaited: open.awaited.map(|(amount, _)| Money::new(amount, open.currency)),
+            expires_at: open.awaited.map(|(_, until)| instant::local(until, &hotel.zone)),
+            to_refund: Money::new(open.to_refund(), open.currency),
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! What the mails about payments say: a declined charge, a transfer that did not come, and money
+//! that is returned.
+//!
+//! **Invariant:** a mail is dropped if what it would say is no longer true when it is sent.
+
+use bincode::{Decode, Encode};
+use holdfast_app::payment::plan::{self, Standing};
+use holdfast_app::payment::transfer::TO_REFUND;
+use holdfast_contract::language::Language;
+use holdfast_contract::money::Money;
+use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::ledger::{Kind, State};
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
+use holdfast_replication::feed::What;
+
+use super::Mailer;
+use super::letter::Content;
+use super::page::{Page, Section};
+use super::words::{Words, money};
+
+/// The tags are stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Trouble {
+    Declined,
+    /// The window of a transfer has ended.
+    Lapsed,
+    ToRefund,
+}
+
+impl Mailer {
+    /// The mail that a change of a payment calls for.
+    pub(super) fn payment_content(&self, what: &What) -> Option<Content> {
+        let (id, trouble) = match what {
+            What::PaymentChanged(it) if it.kind == Kind::Charge && it.state == State::Failed => {
+                (it.booking, Trouble::Declined)
+            }
+            // A card's guest has had the answer.
+            What::PaymentLapsed(it) => {
+                (self.app.transfer(BookingId(it.intent)).ok()??.booking.id, Trouble::Lapsed)
+            }
+            What::PaymentNoted(it) if it.action == TO_REFUND => {
+                (it.subject.parse().ok()?, Trouble::ToRefund)
+            }
+            _ => return None,
+        };
+        Some(Content::Payment { id, trouble })
+    }
+
+    pub(super) fn about_payment(&self, id: BookingId, trouble: Trouble) -> Option<Page> {
+        let (booking, amount) = self.still_open(id, trouble)?;
+        let (personal, hotel) =
+            (self.app.personal_of(&booking)?, self.app.hotel_of(&booking.terms));
+        let hotel = hotel.ok()?;
+        let words = Words(if personal.reads_thai { Language::Th } else { Language::En });
+        let [title, text, label, closing] = sentences(trouble).map(|(en, th)| words.say(en, th));
+        let rows = [
+            (words.say("Reference", "หมายเลขการจอง"), id.reference()),
+            (label, money(&Money::new(amount, booking.terms.currency))),
+        ];
+        let rows = rows.map(|(name, value)| (name.to_owned(), value)).to_vec();
+        let payment =
+            Section { title: words.say("Payment", "การชำระเงิน"), rows };
+        Some(Page {
+            to: personal.guest.email,
+            words,
+            subject: format!("{title}: {} ({})", words.name(&hotel.draft.name), id.reference()),
+            text: text.to_owned(),
+            code: String::new(),
+            sections: vec![payment, self.stay(words, &hotel, &booking.terms)],
+            closing: closing.to_owned(),
+            calendar: None,
+        })
+    }
+
+    fn still_open(&self, id: BookingId, trouble: Trouble) -> Option<(Booking, Amount)> {
+        let transfer = || self.app.transfer(id).ok().flatten();
+        let (amount, booking) = match trouble {
+            Trouble::Declined => {
+                let booking = self.app.reader().booking(id);
+                let booking = booking.filter(|it| plan::standing(it) == Standing::Failed)?;
+                let declined =
+                    booking.payment.steps().iter().rfind(|it| it.kind == Kind::Charge)?;
+                (declined.amount, Booking::clone(&booking))
+            }
+            Trouble::Lapsed => {
+                let booking = transfer().filter(|it| it.payments.is_empty())?.booking;
+                (booking.payment.amount, booking)
+            }
+            Trouble::ToRefund => {
+                let booking = transfer()?.booking;
+                (self.app.open_payment(&booking).ok()??.unbooked, booking)
+            }
+        };
+        (amount > Amount::ZERO).then_some((booking, amount))
+    }
+}
+
+/// The beginning of the subject, the first sentence, the name of the amount, and the last sentence.
+const fn sentences(trouble: Trouble) -> [(&'static str, &'static str); 4] {
+    match trouble {
+        Trouble::Declined => [
+            ("Payment failed", "ชำระเงินไม่สำเร็จ"),
+            (
+                "We could not charge your card. This does not change your booking.",
+                "เราเรียกเก็บเงินจากบัตรของคุณไม่สำเร็จ สถานะการจองของคุณไม่เปลี่ยนแปลง",
+            ),
+            ("Not paid", "ยอดค้างชำระ"),
+            ("Please pay this amount to the hotel.", "โปรดชำระยอดนี้กับโรงแรมโดยตรง"),
+        ],
+        Trouble::Lapsed => [
+            ("Payment not received", "ยังไม่ได้รับการชำระเงิน"),
+            (
+                "Your PromptPay transfer did not arrive in time, so the rooms are no longer held.",
+                "เราไม่ได้รับเงินโอนผ่านพร้อมเพย์ภายในเวลาที่กำหนด จึงไม่ได้กันห้องไว้ให้แล้ว",
+            ),
+            ("Amount", "จำนวนเงิน"),
+            (
+                "Please do not pay this code any more. If you have paid it, you get either the \
+                 rooms or your money back, and another mail.",
+                "โปรดอย่าชำระเงินด้วยคิวอาร์โค้ดนี้อีก หากคุณชำระแล้ว คุณจะได้รับห้องพักหรือเงินคืน \
+                 และเราจะแจ้งทางอีเมลอีกครั้ง",
+            ),
+        ],
+        Trouble::ToRefund => [
+            ("Your transfer will be refunded", "เราจะคืนเงินที่คุณโอน"),
+            (
+                "We have received a transfer that has made no booking: it came when the rooms were \
+                 gone, came twice, or had another amount than the code.",
+                "เราได้รับเงินโอนที่ใช้ยืนยันการจองไม่ได้ เนื่องจากห้องไม่ว่างแล้ว โอนซ้ำ \
+                 หรือยอดเงินไม่ตรงกับคิวอาร์โค้ด",
+            ),
+            ("Refund due", "ยอดเงินคืน"),
+            (
+                "The hotel has been told to return it. Please quote the reference when you contact it.",
+                "เราได้แจ้งโรงแรมให้คืนเงินแล้ว โปรดแจ้งหมายเลขการจองเมื่อติดต่อโรงแรม",
+            ),
+        ],
+    }
+}

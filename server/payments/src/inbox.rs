@@ -1,0 +1,125 @@
+//! Webhooks from providers: a bank reports a transfer, and Stripe a dispute or a failed refund.
+//!
+//! **Invariant:** nothing of a body is read before its signature is checked, and a webhook is
+//! acknowledged only when the log has its effect. A repetition changes nothing.
+
+use holdfast_app::payment::transfer::Payment;
+use holdfast_app::payment::{STEPS, promptpay};
+use holdfast_app::{App, waits};
+use holdfast_engine::booking::ledger::{Kind, Step};
+use holdfast_engine::money::Amount;
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::limits::TRANSACTION_ID_BYTES_MAX;
+pub use crate::signature::Signed;
+use crate::stripe::{self, Stripe};
+use crate::{Settings, settle};
+
+/// Takes the webhooks of one node.
+pub struct Inbox {
+    app: App,
+    settings: Settings,
+    stripe: Option<Stripe>,
+}
+
+/// Why a webhook was not taken.
+#[derive(Debug)]
+pub enum Error {
+    /// The deployment takes none from this provider.
+    Provider,
+    Signature,
+    /// It is genuine, but has not the documented form.
+    Body,
+    /// The provider did not say what the webhook is about.
+    Unanswered,
+    App(holdfast_app::Error),
+}
+
+impl From<holdfast_app::Error> for Error {
+    fn from(error: holdfast_app::Error) -> Self {
+        Self::App(error)
+    }
+}
+
+/// What a bank, or an adapter for it, sends.
+#[derive(Deserialize)]
+struct Arrived {
+    reference: String,
+    transaction_id: String,
+    amount: Money,
+}
+
+#[derive(Deserialize)]
+struct Money {
+    amount: i64,
+    currency: String,
+}
+
+impl Inbox {
+    pub fn new(app: App, settings: Settings) -> Self {
+        Self { app, stripe: settings.stripe.clone().map(Stripe::new), settings }
+    }
+
+    pub async fn take(&self, provider: &str, request: Signed<'_>) -> Result<(), Error> {
+        let Settings { mock, stripe: account, bank_secret, .. } = &self.settings;
+        match (provider, account.as_ref().zip(self.stripe.as_ref()), bank_secret) {
+            // It has no secret, so nothing is believed.
+            ("mock", ..) if *mock => Ok(()),
+            (stripe::METHOD, Some((account, stripe)), _) => {
+                let is_genuine = request.is_of_stripe(&account.webhook_secret.0);
+                self.of_stripe(stripe, self.read(is_genuine, request).await?).await
+            }
+            (promptpay::METHOD, _, Some(secret)) => {
+                self.of_bank(self.read(request.is_standard(&secret.0), request).await?).await
+            }
+            _ => Err(Error::Provider),
+        }
+    }
+
+    /// Also catches up with the leader: what the webhook is about may be newer than this node.
+    async fn read<'a, T: Deserialize<'a>>(
+        &self,
+        is_genuine: bool,
+        request: Signed<'a>,
+    ) -> Result<T, Error> {
+        if !is_genuine {
+            return Err(Error::Signature);
+        }
+        if self.app.node().in_cluster() {
+            self.app.confirmed().await?;
+        }
+        serde_json::from_slice(request.body).or(Err(Error::Body))
+    }
+
+    async fn of_bank(&self, arrived: Arrived) -> Result<(), Error> {
+        let Arrived { reference, transaction_id, amount: Money { amount, currency } } = arrived;
+        let is_id = (1..=TRANSACTION_ID_BYTES_MAX).contains(&transaction_id.len())
+            && transaction_id.bytes().all(|byte| byte.is_ascii_graphic());
+        if !is_id || amount <= 0 || currency != "THB" {
+            return Err(Error::Body);
+        }
+        let (transaction, at_ms) = (Some(transaction_id), self.app.now_ms());
+        let payment = Payment { transaction, amount: Amount(amount), at_ms };
+        self.app.receive(&reference.to_ascii_uppercase(), &payment, None).await?;
+        Ok(())
+    }
+
+    async fn of_stripe(&self, stripe: &Stripe, event: Value) -> Result<(), Error> {
+        let object = &event["data"]["object"];
+        match (object["object"].as_str(), object["status"].as_str(), stripe::origin(object)) {
+            (Some("dispute"), ..) => {
+                let id = object["id"].as_str().ok_or(Error::Body)?;
+                let found = waits::outside(STEPS.call(stripe.dispute(id))).await;
+                let Some(found) = found.or(Err(Error::Unanswered))? else { return Ok(()) };
+                let step = Step::new(Kind::Dispute, found.state, found.amount);
+                let step = Step { reference: id.to_owned(), ..step };
+                Ok(settle::dispute(&self.app, found.booking, &step).await?)
+            }
+            (Some("refund"), Some("failed" | "canceled"), Some((booking, Some(step)))) => {
+                Ok(settle::refund_failed(&self.app, booking, step).await?)
+            }
+            _ => Ok(()),
+        }
+    }
+}

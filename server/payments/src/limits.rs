@@ -1,0 +1,39 @@
+//! Bounds of payments.
+
+use std::time::Duration;
+
+/// Bookings whose payments the leader works on at once.
+pub const BOOKINGS_AT_ONCE: usize = 128;
+
+/// Changed bookings that wait for the worker; beyond that, it looks at all bookings again.
+pub const CHANGED_BOOKINGS_MAX: usize = 262_144;
+
+/// How often the worker takes the changed bookings; their steps then share log entries.
+pub const PAYMENTS_LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// Bookings that it looks at between two pauses when it looks at all.
+pub const BOOKINGS_PER_TURN: usize = 4_096;
+
+/// The pause after a step has first got no answer, in milliseconds. It doubles each time.
+pub const STEP_PAUSE_FIRST_MS: u64 = 500;
+
+/// The longest pause between two attempts at a step, in milliseconds. A step is never given up.
+pub const STEP_PAUSE_MAX_MS: u64 = 15 * 60 * 1_000;
+
+/// The longest pause between two attempts to reach a provider that is down, in milliseconds.
+pub const PROVIDER_PAUSE_MAX_MS: u64 = 30 * 1_000;
+
+/// How long rooms wait for a PromptPay transfer by default, in minutes.
+pub const TRANSFER_MINUTES_DEFAULT: u32 = 15;
+
+/// How far the timestamp of a provider's webhook may be from this node's clock, in seconds.
+pub const WEBHOOK_TOLERANCE_S: u64 = 300;
+
+/// Bytes of a bank's id for a transaction.
+pub const TRANSACTION_ID_BYTES_MAX: usize = 128;
+
+/// Bytes of an answer from Stripe.
+pub const STRIPE_ANSWER_BYTES_MAX: usize = 4 * 1_024 * 1_024;
+
+/// Pages of 100 that are read of a list at Stripe.
+pub const STRIPE_PAGES_MAX: usize = 10;

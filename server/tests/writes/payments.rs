@@ -1,0 +1,38 @@
+//! The requests of `cases` about payments.
+
+use holdfast_server::client::Request;
+use http::Method;
+use serde_json::json;
+
+use crate::cases::{Case, unknown};
+use crate::house::Who;
+use crate::world::{World, booking_body, partner};
+
+pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Case {
+    let owner = partner();
+    if operation == "PUT /v1/hotels/{id}/payment-settings" {
+        let path = format!("/v1/hotels/{}/payment-settings", world.draft_hotel().await);
+        let etag = world.etag(&owner, &path).await;
+        let case = Case::new(operation, &owner, path, 200);
+        return case.matching(etag).says(json!({"balance_days": 7}));
+    }
+    let night = world.nights();
+    let mut order = booking_body(&world.hold(guest, night).await, "Somchai");
+    order["payment"] = json!({"method": "promptpay"});
+    let id = world.posts(guest, "/v1/bookings", &order).await.field("id").unwrap();
+    let (booking, action) = (format!("/v1/bookings/{id}"), operation.rsplit('/').next().unwrap());
+    let case = Case::new(operation, &owner, format!("{booking}/payment/{action}"), 200);
+    let opens = match action {
+        "confirm" => return case.says(json!({})),
+        "received" => {
+            let longer = json!({"check_out": world.night(night + 3)});
+            Request::new(Method::PATCH, &booking).if_match("*").json(&longer)
+        }
+        "refunded" => Request::delete(&booking),
+        _ => unknown(operation),
+    };
+    world.posts(&owner, &format!("{booking}/payment/confirm"), &json!({})).await;
+    world.does(guest, opens).await;
+    let amount = |satang| json!({"amount": {"amount": satang, "currency": "THB"}});
+    case.says(amount(100)).or(amount(200))
+}

@@ -39,6 +39,11 @@ impl Child {
         Self::spawn("server", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
     }
 
+    /// The same, but payments are only authorised.
+    pub fn authorising(data_dir: &Path, reserve_mib: u64) -> anyhow::Result<Self> {
+        Self::spawn("authorising", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
+    }
+
     /// The same, sending this share of its requests' spans to a collector.
     pub fn traced(
         data_dir: &Path,
@@ -121,9 +126,9 @@ pub fn run_role() -> anyhow::Result<bool> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     match (role.as_str(), arguments.as_slice()) {
-        ("server", [data_dir, reserve_mib, traces @ ..]) => {
+        ("server" | "authorising", [data_dir, reserve_mib, traces @ ..]) => {
             memory::reserve(reserve_mib.parse()?)?.wait()?;
-            runtime.block_on(server(data_dir, traces))?;
+            runtime.block_on(server(data_dir, traces, role == "server"))?;
         }
         ("node", [data_dir, node, listen, voters, learner @ ..]) => {
             runtime.block_on(one_of(Path::new(data_dir), (node, listen), voters, learner))?;
@@ -135,14 +140,15 @@ pub fn run_role() -> anyhow::Result<bool> {
     Ok(true)
 }
 
-async fn server(data_dir: &str, traces: &[String]) -> anyhow::Result<()> {
+async fn server(data_dir: &str, traces: &[String], settles_payments: bool) -> anyhow::Result<()> {
     telemetry::start_logs(LogFormat::Json, LOG_FILTER_DEFAULT);
     let any = SocketAddr::from(([127, 0, 0, 1], 0));
     let limits = Shares::LOAD;
     let data_dir = data_dir.into();
     let sample_ratio = traces.get(1).map(|ratio| ratio.parse()).transpose()?;
     let traces = config::telemetry::File { otlp: traces.first().cloned(), sample_ratio }.check()?;
-    serves(Config { data_dir, http: any, ops: any, limits, traces, ..Config::default() }).await
+    let config = Config { data_dir, http: any, ops: any, limits, traces, ..Config::default() };
+    serves(Config { settles_payments, ..config }).await
 }
 
 async fn member(file: &str) -> anyhow::Result<()> {

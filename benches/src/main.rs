@@ -67,6 +67,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   ari       the bulk stream beside PostgreSQL and Redis, its memory, and holds beside it
   sign-ins  sign-ins a second, and holds beside them
   listeners memory of 10,000 idle availability streams, and how soon they see a change
+  saga      hold and book with the capture that follows, beside the authorisation alone
   reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   peers     the same holds in PostgreSQL and Redis
@@ -105,6 +106,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "ari",
         "sign-ins",
         "listeners",
+        "saga",
         "reads",
         "mirror",
         "peers",
@@ -256,6 +258,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "listeners" => figures::http::listeners::run(scale, scratch)?,
         "ari" => figures::http::ari::run(scale, scratch)?,
         "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
+        "saga" => figures::http::saga::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         "mirror" => figures::mirror::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,

@@ -8,6 +8,7 @@ pub mod holds;
 pub mod listeners;
 pub mod mirrored;
 pub mod mixed;
+pub mod saga;
 pub mod searches;
 pub mod sign_ins;
 pub mod traces;

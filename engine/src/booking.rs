@@ -73,7 +73,15 @@ pub struct Sealed {
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct WrappedKey {
     pub key: u128,
+    /// Empty once it is destroyed.
     pub bytes: Vec<u8>,
+}
+
+impl WrappedKey {
+    #[must_use]
+    pub const fn is_destroyed(&self) -> bool {
+        self.bytes.is_empty()
+    }
 }
 
 /// What was paid, and how.

@@ -20,6 +20,7 @@ mod ledger;
 mod listing;
 mod out_of_order;
 pub(crate) mod owners;
+mod people;
 mod prefetching;
 mod promos;
 mod reader;

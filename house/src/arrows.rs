@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 26] = [
+pub const MAY_USE: [(&str, &[&str]); 27] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -32,6 +32,7 @@ pub const MAY_USE: [(&str, &[&str]); 26] = [
     ),
     ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
     ("server/payments", &["engine", "replication", "app"]),
+    ("server/privacy", &["engine", "app", "identity", "outbox"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -46,6 +47,7 @@ pub const MAY_USE: [(&str, &[&str]); 26] = [
             "mirror",
             "outbox",
             "payments",
+            "privacy",
             "contract",
             "ari",
             "objects",

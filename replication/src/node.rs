@@ -152,6 +152,11 @@ impl Node {
         read.unwrap_or(Err(ArchiveError::Closed))
     }
 
+    /// Visits every booking that the archive has written. Reads all of it, and blocks.
+    pub fn for_each_archived(&self, mut visit: impl FnMut(Booking)) -> Result<(), ArchiveError> {
+        self.0.archive.for_each(u64::MAX, |kept| kept.booking().map(&mut visit))
+    }
+
     /// The members of the group, and changes to them.
     pub fn membership(&self) -> &Membership {
         &self.0.membership

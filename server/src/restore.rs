@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use futures_util::{StreamExt, stream};
+use holdfast_app::erasure::List;
 use holdfast_app::seal;
 use holdfast_replication::GroupId;
 use holdfast_replication::backup::{Home, Rebuild, StoredEntry};
@@ -21,7 +22,7 @@ use crate::data_dir::restored::{Restored, Role, deployment_key};
 use crate::limits::BACKUP_SEGMENTS_AHEAD;
 use holdfast_backup::plan::{At, Plan};
 use holdfast_backup::survey::Survey;
-use holdfast_backup::{audit, plan};
+use holdfast_backup::{audit, erasures, plan};
 use holdfast_objects::Place;
 
 /// What to restore, and where.
@@ -32,6 +33,7 @@ pub struct Asked {
     pub nodes: Vec<NewNode>,
     /// Keys of the original cluster.
     pub keys: PathBuf,
+    pub erasures: erasures::Sources,
 }
 
 /// A node to create.
@@ -53,6 +55,8 @@ pub struct Made {
     /// Entries after the snapshot.
     pub entries: u64,
     pub bytes: u64,
+    /// All erasures that were found. The nodes apply those that the restored state lacks.
+    pub erasures: usize,
 }
 
 /// Restores the backup; `tell` receives progress messages.
@@ -70,6 +74,7 @@ async fn restore_with(
     let survey = Survey::read(&asked.from).await?;
     check_nodes(&asked.nodes, &survey)?;
     let plans = plan::plans(&survey, asked.at)?;
+    let erased = read_erasures(asked).await?;
     let mut failed = Vec::new();
     for plan in &plans {
         let Manifest { index, keys, .. } = plan.base;
@@ -94,9 +99,21 @@ async fn restore_with(
         tell("fetching the audit trail");
         let log_dirs: Vec<_> = making.nodes.iter().map(|(node, _)| node.log_dir()).collect();
         audit::restore(&asked.from, index, &log_dirs, &tell).await?;
-        return making.finish(asked);
+        return making.finish(asked, &erased);
     }
     bail!("{} cannot be restored: {}", asked.at, failed.join("; "))
+}
+
+async fn read_erasures(asked: &Asked) -> anyhow::Result<List> {
+    let places: Vec<_> = asked.erasures.places.iter().chain([&asked.from]).collect();
+    let (list, wrong) = erasures::read(&places).await?;
+    ensure!(
+        wrong.is_empty() || asked.erasures.accept_loss,
+        "erased people could come back: {}. To restore all the same, use --accept-lost-erasures, \
+         and erase them again",
+        wrong.join("; ")
+    );
+    Ok(list)
 }
 
 /// Checks that the nodes are all the voters of one new cluster.
@@ -155,7 +172,8 @@ impl Making {
             };
             nodes.push((restored, role));
         }
-        let made = Made { index: 0, log_time_ms: 0, snapshot_index: 0, entries: 0, bytes: 0 };
+        let made =
+            Made { index: 0, log_time_ms: 0, snapshot_index: 0, entries: 0, bytes: 0, erasures: 0 };
         let group = GroupId(group);
         Ok(Self { group, nodes, rebuilds: Vec::new(), voters, cluster: of, made })
     }
@@ -239,18 +257,19 @@ impl Making {
         Ok(false)
     }
 
-    fn finish(self, asked: &Asked) -> anyhow::Result<Made> {
+    fn finish(self, asked: &Asked, erased: &List) -> anyhow::Result<Made> {
         let finish = || -> anyhow::Result<()> {
             for rebuild in self.rebuilds {
                 rebuild.finish()?;
             }
             for (restored, role) in self.nodes {
+                restored.leave_erasures(erased)?;
                 restored.finish(role, &asked.keys)?;
             }
             Ok(())
         };
         tokio::task::block_in_place(finish)?;
-        Ok(self.made)
+        Ok(Made { erasures: erased.erasures.len(), ..self.made })
     }
 }
 

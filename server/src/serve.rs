@@ -82,6 +82,8 @@ pub enum Error {
     Media(anyhow::Error),
     #[error("the node refused its first command: {0}")]
     Genesis(String),
+    #[error("cannot apply erasures.pending of the data directory ({0}); restore the backup again")]
+    Erasures(std::io::Error),
     #[error(
         "a node of a cluster cannot continue after a loss, because other nodes rely on what it \
          acknowledged. Remove it from the cluster, and let this machine join under a new id"
@@ -191,6 +193,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         bulk.spawn(state.imports().clone().run(stopping.clone())),
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
         bulk.spawn(state.mailer().clone().run(stopping.clone())),
+        bulk.spawn(state.privacy().clone().keep_up(stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()

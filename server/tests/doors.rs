@@ -14,6 +14,8 @@ mod auth;
 mod catalogue;
 #[path = "doors/collector.rs"]
 mod collector;
+#[path = "doors/erasure.rs"]
+mod erasure;
 #[path = "doors/events.rs"]
 mod events;
 #[path = "doors/house.rs"]

@@ -58,6 +58,8 @@ mod parties;
 mod payments;
 #[path = "guest/people.rs"]
 mod people;
+#[path = "guest/privacy.rs"]
+mod privacy;
 #[path = "guest/promos.rs"]
 mod promos;
 #[path = "guest/quotas.rs"]

@@ -256,7 +256,9 @@ async fn restored(dir: &Path) -> anyhow::Result<(Made, Vec<PathBuf>)> {
         nodes.push(NewNode { data_dir, cluster });
     }
     let (from, keys) = (Place::open(&place(dir), false)?, dir.join("keys"));
-    let made = restore(&Asked { from, at: At::Latest, nodes, keys }, |_| {}).await?;
+    let made =
+        restore(&Asked { from, at: At::Latest, nodes, keys, erasures: Default::default() }, |_| {})
+            .await?;
     Ok((made, files))
 }
 

@@ -122,13 +122,13 @@ fn check_arrivals(writer: &Writer, findings: &mut Findings) {
     }
 }
 
-/// The key for a booking's personal data is kept.
+/// The key for a booking's personal data is kept, or was destroyed.
 fn check_guest_keys(writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
     for (id, booking) in shared.bookings.iter() {
         let guest = &booking.guest;
         let keys = shared.guest_keys.get(&guest.guest);
-        // A guest without an entry was erased, or never had a key.
+        // A guest without an entry never had a key. A destroyed key keeps its id.
         if keys.is_some_and(|keys| keys.iter().all(|known| known.key != guest.key)) {
             let about = Subject::new("guest_keys", format!("of {id}"));
             findings.add(about, format!("{:032x}", guest.key), "not kept");

@@ -171,6 +171,29 @@ fn a_guests_key_is_kept_once() {
     assert_eq!(world.reader.guest_key_newest(7).unwrap().key, 8);
 }
 
+#[test]
+fn a_destroyed_key_never_comes_back_and_other_keys_stay() {
+    use holdfast_engine::command::{Along, Transact};
+
+    let (mut world, product) = World::open(20);
+    let book = |world: &mut World, key| {
+        let hold = world.hold(product, stay(3, 1), 1);
+        let guest_key = Some(WrappedKey { key, bytes: vec![1] });
+        let confirm = Confirm { guest_key, ..world.confirmation(hold) };
+        assert!(matches!(world.run(Verb::Confirm(confirm)), Outcome::Booked(_)));
+    };
+    [8, 9].into_iter().for_each(|key| book(&mut world, key));
+    for guest in [6, 7] {
+        let along = Some(Along::DestroyKeys { guest, keys: vec![9, 10] });
+        let destroy = Verb::Transact(Transact { along, ..Transact::default() }.into());
+        assert!(matches!(world.run(destroy), Outcome::Done));
+    }
+    book(&mut world, 9);
+    assert_eq!(world.reader.guest_key(7, 9), None);
+    assert_eq!(world.reader.guest_key_ids(7), [8]);
+    assert_eq!(world.reader.guest_key_newest(7).unwrap().key, 8);
+}
+
 fn cancellations() -> BTreeSet<&'static str> {
     let (mut world, product) = World::open(20);
     let early = world.book(product, stay(3, 2), 1);

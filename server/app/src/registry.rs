@@ -50,6 +50,7 @@ pub enum Table {
     Transfers = 28,
     OpenPayments = 29,
     TransfersAsked = 30,
+    Erasures = 32,
 }
 
 /// A record of one table.

@@ -88,18 +88,20 @@ pub struct Archiver {
     keeps_log: bool,
     /// The snapshot that this chain started with, if it was taken for that.
     begun_with: Option<Manifest>,
+    /// How many erasures the place is known to have.
+    erasures: usize,
 }
 
 impl Archiver {
     /// For the configured place: entries stay in the log until they are backed up.
     pub fn steady(source: Source) -> Self {
         source.node.backup_log().keep_from(0);
-        Self { source, tip: None, keeps_log: true, begun_with: None }
+        Self { source, tip: None, keeps_log: true, begun_with: None, erasures: 0 }
     }
 
     /// For a place that receives a single backup.
     pub fn once(source: Source) -> Self {
-        Self { source, tip: None, keeps_log: false, begun_with: None }
+        Self { source, tip: None, keeps_log: false, begun_with: None, erasures: 0 }
     }
 
     pub fn source(&self) -> &Source {
@@ -168,7 +170,11 @@ impl Archiver {
                 done.hole |= is_anew;
                 continue;
             };
-            match self.cut(tip).await {
+            let cut = self.cut(tip).await;
+            // After the cut, so that no segment has an erasure that the list lacks.
+            let Source { node, place, .. } = &self.source;
+            crate::erasures::write(node.reader(), place, &mut self.erasures).await?;
+            match cut {
                 Ok(None) => return Ok(done),
                 Ok(Some(segment)) => {
                     let bytes = segment.bytes.len() as u64;

@@ -9,6 +9,7 @@
 
 pub mod archiver;
 pub mod audit;
+pub mod erasures;
 pub mod keeper;
 pub mod limits;
 pub mod plan;

@@ -75,6 +75,7 @@ pub async fn verify(
     }
     tell("reading the audit trail");
     wrong.extend(crate::audit::verify(place).await?);
+    wrong.extend(crate::erasures::read(&[place]).await?.1);
     let last = state.replay.and_then(|replay| replay.last().map(|last| (last, replay.digest())));
     Ok(Verified { survey, snapshots, entries: state.entries, last, wrong })
 }

@@ -19,8 +19,8 @@ const EXTENSIONS: [&str; 7] = [";ext=", "extension", "ext", "ต่อ", "x", "#
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NoNumber;
 
-/// Converts a number to E.164; numbers without a country code are Thai. `Ok(None)` if no numbering
-/// plan knows it, `Err` if it is not a number.
+/// Converts a number to E.164; a leading `00` is `+`, and numbers without either are Thai.
+/// `Ok(None)` if no numbering plan knows it, `Err` if it is not a number.
 pub fn read(text: &str) -> Result<Option<String>, NoNumber> {
     if text.chars().count() > PHONE_CHARS_MAX {
         return Err(NoNumber);
@@ -37,10 +37,15 @@ pub fn read(text: &str) -> Result<Option<String>, NoNumber> {
     if !written_well || !extension.is_none_or(is_extension) {
         return Err(NoNumber);
     }
+    let digits_of = |text: &str| text.chars().filter(char::is_ascii_digit).collect::<String>();
     // A trunk prefix in brackets is dialled only within the country.
-    let dialled = if pluses == 1 { main.replace("(0)", "") } else { main.to_owned() };
-    let dialled: String =
-        dialled.chars().filter(|symbol| symbol.is_ascii_digit() || *symbol == '+').collect();
+    let international = digits_of(&main.replace("(0)", ""));
+    let dialled = match international.strip_prefix("00") {
+        _ if pluses == 1 => format!("+{international}"),
+        // The library would take a third digit for a Thai carrier's: `0081 90…` would be `+1 90…`.
+        Some(rest) => format!("+{rest}"),
+        None => digits_of(main),
+    };
     let known = phonenumber::parse(Some(country::TH), dialled).ok();
     let known = known.filter(phonenumber::is_valid);
     Ok(known.map(|number| number.format().mode(Mode::E164).to_string()))
@@ -97,6 +102,11 @@ mod tests {
             ("02 123 4567 #5", Some("+6621234567")),
             ("+1 (202) 456-1414", Some("+12024561414")),
             ("+44 20 7946 0958", Some("+442079460958")),
+            ("0081 90 1234 5678", Some("+819012345678")),
+            ("๐๐ ๘๑ ๙๐ ๑๒๓๔ ๕๖๗๘", Some("+819012345678")),
+            ("(0044) (0)20 7946 0958", Some("+442079460958")),
+            ("001 202 456 1414", Some("+12024561414")),
+            ("0066 81 234 5678", Some("+66812345678")),
             // Unknown to every numbering plan, but accepted.
             ("191 000", None),
             ("+999 12 345 678", None),

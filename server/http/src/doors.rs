@@ -24,6 +24,7 @@ pub mod offers;
 pub mod overview;
 pub mod partners;
 pub mod payments;
+pub mod privacy;
 pub mod promos;
 pub mod rate_plans;
 pub mod reports;

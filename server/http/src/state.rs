@@ -20,6 +20,7 @@ use holdfast_objects::Place;
 use holdfast_outbox::mail::Queue;
 use holdfast_outbox::{Mailer, Webhooks};
 use holdfast_payments::inbox::Inbox;
+use holdfast_privacy::Privacy;
 use holdfast_replication::Node;
 use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
@@ -56,6 +57,7 @@ struct Inner {
     webhooks: Arc<Webhooks>,
     mailer: Arc<Mailer>,
     inbox: Inbox,
+    privacy: Privacy,
     imports: Arc<Imports>,
     mirror: Option<Arc<Mirror>>,
     audit: Audit,
@@ -102,13 +104,20 @@ impl AppState {
         let (identity, mail) = (Arc::new(identity), settings.mail.clone());
         let webhooks =
             Webhooks::new(app.clone(), identity.clone(), settings.webhooks_allow_private);
+        let mailer = Arc::new(Mailer::new(app.clone(), identity.clone(), mail, &settings.data_dir));
         Self(Arc::new(Inner {
             mirror: settings.mirror.clone().map(mirror),
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
             events: Events::new(app.clone(), settings.connections_max, per_address),
             webhooks: webhooks.into(),
             inbox: Inbox::new(app.clone(), settings.payments.clone()),
-            mailer: Mailer::new(app.clone(), identity.clone(), mail, &settings.data_dir).into(),
+            privacy: Privacy::new(
+                app.clone(),
+                identity.clone(),
+                mailer.clone(),
+                &settings.data_dir,
+            ),
+            mailer,
             identity,
             app,
             audit: audit.working_on(lanes.bulk().handle().clone()),
@@ -188,6 +197,11 @@ impl AppState {
 
     pub fn webhooks(&self) -> &Arc<Webhooks> {
         &self.0.webhooks
+    }
+
+    /// Exports and erasures.
+    pub fn privacy(&self) -> &Privacy {
+        &self.0.privacy
     }
 
     /// Hotels as search results show them.

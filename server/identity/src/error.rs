@@ -31,6 +31,10 @@ pub enum Error {
     NotAGuest,
     /// The organisation would have no owner.
     LastOwner,
+    /// The person has a stay that is not over, or is paying for one.
+    HasBookings,
+    /// The user has booked under an address that they have not verified.
+    Unverified,
     /// An expiry is not in the future.
     ExpiryPast,
     /// There are `most` of them already.

@@ -59,7 +59,7 @@ pub struct User {
     pub is_locked: bool,
     pub created_ms: LogTimeMs,
     /// The digest of the e-mail address.
-    pub(crate) address: u128,
+    pub address: u128,
     pub(crate) profile: Sealed,
     pub(crate) password: Hash,
     /// Of the tokens to reset the password.
@@ -216,11 +216,12 @@ impl Identity {
         self.app.sealer().guest_digest(email)
     }
 
-    pub(crate) fn user(&self, id: UserId) -> Result<User, Error> {
+    pub fn user(&self, id: UserId) -> Result<User, Error> {
         Ok(self.app.row(id.0)?.ok_or(Thing::User)?)
     }
 
-    pub(crate) fn user_at(&self, address: u128) -> Result<Option<User>, Error> {
+    /// By the digest of the e-mail address.
+    pub fn user_at(&self, address: u128) -> Result<Option<User>, Error> {
         let Some(Address(id)) = self.app.row(address)? else { return Ok(None) };
         Ok(self.app.row(id.0)?)
     }

@@ -100,3 +100,5 @@ pub const DEAD_LETTERS_MAX: usize = 10_000;
 pub const DEAD_LETTER_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
 /// Dead letters that one request queues again.
 pub const DEAD_LETTERS_RETRIED_MAX: usize = 1_000;
+/// Bytes at the start of a mail's file in which an erasure looks for its recipient.
+pub const MAIL_HEAD_BYTES_MAX: u64 = 4_096;

@@ -5,6 +5,7 @@
 
 mod calendar;
 mod dead;
+mod erasure;
 #[cfg(test)]
 mod layouts;
 mod letter;
@@ -56,6 +57,10 @@ impl Mailer {
         let work = async {
             loop {
                 self.until_leads(true).await;
+                // A restored queue may have mails to people who were erased since.
+                while holdfast_app::erasure::are_pending(&self.data_dir) {
+                    sleep(MAILS_LOOK_EVERY).await;
+                }
                 let Some(settings) = &self.settings else {
                     self.stop_following().await;
                     sleep(PROGRESS_CONFIRM_EVERY).await;

@@ -8,6 +8,7 @@ use std::fs;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
+use holdfast_app::erasure::{List, PENDING_FILE};
 use holdfast_app::random;
 use holdfast_snapshot::MACHINE;
 
@@ -61,6 +62,14 @@ impl Restored {
     /// Identifies this disk to the other nodes of a cluster.
     pub fn disk(&self) -> u128 {
         self.disk
+    }
+
+    /// Leaves the erasures that the node must have before it serves guests.
+    pub fn leave_erasures(&self, list: &List) -> Result<(), Error> {
+        if list.erasures.is_empty() {
+            return Ok(());
+        }
+        replace(&self.beside.join(PENDING_FILE), &list.to_bytes())
     }
 
     /// Adds keys and identity, then renames the directory to its final name.

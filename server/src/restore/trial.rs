@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use anyhow::{Context, bail, ensure};
+use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_engine::digest::Digest;
 use holdfast_objects::Place;
@@ -60,6 +61,7 @@ impl Trial<'_> {
             at: self.expected.as_ref().map_or(At::Latest, |(index, _)| At::Index(*index)),
             nodes: vec![NewNode { data_dir: root.to_owned(), cluster: None }],
             keys,
+            erasures: Sources::default(),
         };
         let made = if let Some(keys) = self.keys {
             restore(&asked(keys.to_owned()), tell).await?

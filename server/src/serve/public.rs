@@ -49,11 +49,12 @@ impl Public {
 }
 
 /// Waits until the log has the cluster's settings. The first leader of a new cluster writes them.
+/// A restored state must also have all erasures before anybody reads it.
 async fn settle(state: &AppState, config: &Config) -> Result<(), Error> {
     let node = state.node();
     loop {
         match configure(node, config).await {
-            Ok(()) => return Ok(()),
+            Ok(()) => return state.privacy().apply_restored().await.map_err(Error::Erasures),
             Err(Error::Genesis(why)) if node.in_cluster() => {
                 // There is no leader yet, or another node wrote the settings and they have not
                 // arrived here.

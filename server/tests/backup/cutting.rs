@@ -90,7 +90,13 @@ async fn open(dir: &Path, day: u64) -> (Node, Arc<DrivenTime>) {
 async fn restored(dir: &TempDir, at: At, point: &Point) -> Made {
     let data_dir: PathBuf = dir.path().join("restored");
     let nodes = vec![NewNode { data_dir: data_dir.clone(), cluster: None }];
-    let asked = Asked { from: place(dir), at, nodes, keys: dir.path().join("keys") };
+    let asked = Asked {
+        from: place(dir),
+        at,
+        nodes,
+        keys: dir.path().join("keys"),
+        erasures: Default::default(),
+    };
     let made = restore(&asked, |_| {}).await.unwrap();
     let (node, _) = open(&data_dir.join("log"), point.day).await;
     let (_, digest) = node.verification().digest().await.unwrap();

@@ -131,7 +131,7 @@ impl Making {
 
     pub fn asked(&self, at: At, data_dir: &Path) -> Asked {
         let nodes = vec![NewNode { data_dir: data_dir.to_owned(), cluster: None }];
-        Asked { from: self.place(), at, nodes, keys: self.keys() }
+        Asked { from: self.place(), at, nodes, keys: self.keys(), erasures: Default::default() }
     }
 
     /// The reason why a restore is refused. It must leave no files behind.

@@ -14,7 +14,7 @@ const HOUR_S: u64 = 3_600;
 const TICKS_MAX: usize = 50;
 
 /// Moves the clock on until a booking has left memory.
-async fn wait_until_archived(house: &House, hours: u64, booking: &str) {
+pub async fn wait_until_archived(house: &House, hours: u64, booking: &str) {
     let id: BookingId = booking.parse().unwrap();
     house.wait(hours * HOUR_S);
     for _ in 0..TICKS_MAX {

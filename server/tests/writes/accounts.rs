@@ -67,6 +67,7 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
         "PATCH /v1/me" => {
             own(200).matching(world.etag(&user, "/v1/me").await).says(json!({"name": "Ann"}))
         }
+        "DELETE /v1/me" => own(204),
         "DELETE /v1/me/sessions/{id}" => {
             let listed = world.does(&user, Request::get("/v1/me/sessions")).await;
             new(

@@ -153,6 +153,7 @@ async fn a_write_can_be_read_at_once_on_the_same_node() {
             (405, _) => continue,
             // These are read with new tokens.
             _ if ["POST /v1/auth/register", "POST /v1/partner"].contains(&&*operation) => continue,
+            (401, _) => assert_eq!(operation, "DELETE /v1/me"),
             (404, _) => assert!(operation.starts_with("DELETE"), "{operation}: {}", text(&read)),
             (status, etag) => {
                 assert_eq!(status, 200, "{operation}: {}", text(&read));

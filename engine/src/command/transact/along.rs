@@ -1,4 +1,4 @@
-//! The change of the catalogue, the inventory or a payment that goes with a transaction.
+//! The change of the catalogue, the inventory, a payment or guests' keys that goes with a transaction.
 
 use std::sync::Arc;
 
@@ -45,6 +45,11 @@ pub enum Along {
         outcomes: Key,
     },
     Pay(Box<Pay>),
+    /// Destroys those of a guest's keys that have these ids. It is never refused.
+    DestroyKeys {
+        guest: u128,
+        keys: Vec<u128>,
+    },
 }
 
 impl Along {
@@ -55,6 +60,10 @@ impl Along {
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::ChangeHotel(change) => change.run(writer),
             Self::Pay(pay) => pay.run(writer),
+            Self::DestroyKeys { guest, keys } => {
+                writer.destroy_guest_keys(*guest, keys);
+                Outcome::Done
+            }
             Self::SetHotelStatus { set, version } => match as_read(writer, set.hotel, *version) {
                 Ok(_) => set.run(writer),
                 Err(code) => code.into(),

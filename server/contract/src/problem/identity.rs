@@ -68,6 +68,14 @@ impl From<Error> for Problem {
                 "partner.last_owner",
                 "An organisation needs an owner; invite another one first.",
             ),
+            Error::HasBookings => Self::conflict(
+                "user.has_bookings",
+                "A stay is not over, or is being paid for. Cancel it, or wait until after check-out.",
+            ),
+            Error::Unverified => Self::conflict(
+                "user.unverified",
+                "Verify the e-mail address first, so that the bookings made under it are erased too.",
+            ),
             Error::ExpiryPast => {
                 Self::field("/expires_at", "instant.invalid", "must be in the future")
             }

@@ -10,6 +10,7 @@ use holdfast_engine::limits::{
     NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX, POLICY_TIERS_MAX, PROMO_HOTELS_MAX,
     RATE_PLANS_PER_ROOM_TYPE_MAX, ROOM_TYPES_PER_HOTEL_MAX,
 };
+use holdfast_privacy::limits::EXPORT_ITEMS_MAX;
 use serde_json::{Map, Value, json};
 
 use super::{each_object, is_of, schemas_of};
@@ -37,6 +38,11 @@ const LISTS: &[(&str, usize)] = &[
     // The runs of three calendars, each with fewer than eight fields on average.
     ("EventData.edits", 3 * 8 * holdfast_engine::limits::ARI_RUNS_MAX),
     ("EventPage.items", holdfast_contract::limits::PAGE_MAX),
+    ("ExportView.bookings", EXPORT_ITEMS_MAX),
+    ("ExportView.holds", EXPORT_ITEMS_MAX),
+    ("ExportView.invitations", EXPORT_ITEMS_MAX),
+    ("ExportView.sessions", holdfast_identity::limits::SESSIONS_PER_USER_MAX),
+    ("ExportView.waitlist", EXPORT_ITEMS_MAX),
     ("ImportView.changes", IMPORT_LISTED_MAX),
     ("ImportView.errors", IMPORT_LISTED_MAX),
     ("KeySet.keys", holdfast_identity::limits::SIGNING_KEYS_MAX),

@@ -25,7 +25,8 @@ use crate::state::AppState;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
-        .routes(routes!(read, change))
+        .routes(routes!(read, change, super::privacy::erase))
+        .routes(routes!(super::privacy::export))
         .routes(routes!(change_password))
         .routes(routes!(forgot))
         .routes(routes!(reset))

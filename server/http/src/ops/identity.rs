@@ -14,6 +14,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
 use holdfast_identity::keys::{PublicKey, key_id};
 use holdfast_identity::users::{Rank, Standing};
+use holdfast_privacy::Named;
 use http::Method;
 use serde::Deserialize;
 use serde_json::json;
@@ -34,6 +35,7 @@ pub const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/users/{id}/lock", Method::POST, &[]),
     ("/v1/ops/users/{id}/unlock", Method::POST, &[]),
     ("/v1/ops/users/{id}/role", Method::PUT, &[]),
+    ("/v1/ops/erasures", Method::POST, &[]),
     ("/v1/ops/partners", Method::GET, &["status", "limit", "cursor"]),
     ("/v1/ops/partners/{id}/approve", Method::POST, &[]),
     ("/v1/ops/partners/{id}/suspend", Method::POST, &[]),
@@ -50,6 +52,7 @@ pub fn router() -> Router<AppState> {
         .route("/v1/ops/users/{id}/lock", post(set_locked::<true>))
         .route("/v1/ops/users/{id}/unlock", post(set_locked::<false>))
         .route("/v1/ops/users/{id}/role", put(set_role))
+        .route("/v1/ops/erasures", post(erase))
         .route("/v1/ops/partners", get(organisations))
         .route("/v1/ops/partners/{id}/approve", post(approve))
         .route("/v1/ops/partners/{id}/suspend", post(suspend))
@@ -63,6 +66,14 @@ pub fn router() -> Router<AppState> {
 struct NewRole {
     role: String,
     partner_id: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct NewErasure {
+    /// An id or an e-mail address.
+    user: String,
+    force: bool,
 }
 
 #[derive(Deserialize)]
@@ -115,6 +126,33 @@ async fn set_role(
     };
     state.identity().catch_up().await?;
     Ok(accounts::shown(&state.identity().set_role(id, standing).await?.made))
+}
+
+async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> Answer {
+    let named = match new.user.parse() {
+        Ok(id) => Named::User(id),
+        Err(_) if new.user.contains('@') => Named::Address(&new.user),
+        Err(_) => {
+            let detail = "must be a user's id or an e-mail address";
+            return Err(Problem::field("/user", "field.invalid", detail));
+        }
+    };
+    let erased = match state.privacy().erase(&Principal::operator(), named, new.force).await {
+        Ok(done) => done.made,
+        Err(error) => {
+            let mut problem = Problem::from(error);
+            match &*problem.code {
+                "user.unverified" => problem.detail.push_str(" Or name the address, not the id."),
+                "user.has_bookings" | "partner.last_owner" => {
+                    problem.detail.push_str(" Or use --force.");
+                }
+                _ => {}
+            }
+            return Err(problem);
+        }
+    };
+    let id = erased.user.map(|id| id.to_string());
+    Ok(Reply::ok(&json!({"id": id, "status": "erased", "keys_destroyed": erased.keys.len()})))
 }
 
 async fn organisations(

@@ -38,7 +38,7 @@ pub struct Invitee {
 pub struct Invitation {
     pub id: InvitationId,
     pub expires_ms: LogTimeMs,
-    pub(crate) partner: PartnerId,
+    pub partner: PartnerId,
     /// `None` if the sender had no session.
     pub(crate) by: Option<UserId>,
     /// The digest of the e-mail address.
@@ -74,7 +74,7 @@ impl Invitee {
 }
 
 impl Invitation {
-    fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
+    pub(crate) fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
         transaction.remove::<Self>(self.id.0);
         transaction.note(Note::new(Topic::Invitation, &self.id, action).of(self.partner));
     }
@@ -179,7 +179,8 @@ impl Identity {
         let Acceptance { caller, password, name, from } = how;
         let enter = |transaction: &mut Transaction<'_>, mut user: User| {
             transaction.get::<Invitation>(secret.id)?.ok_or(Thing::Invitation)?;
-            let sender = open.by.map(|id| User::get(transaction, id)).transpose()?;
+            let sender = open.by.map(|id| transaction.get::<User>(id.0)).transpose()?;
+            let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
             let owner = Standing::Member(open.partner, Rank::Owner);
             if sender.is_some_and(|sender| sender.standing != owner || sender.is_locked) {
                 return Err(Thing::Invitation.into());

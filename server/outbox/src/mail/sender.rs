@@ -144,7 +144,7 @@ impl Mailer {
         let call = async {
             let Some(server) = &settings.server else {
                 let path = self.data_dir.join(&settings.dir).join(format!("{id:032x}.eml"));
-                let bytes = message.formatted();
+                let bytes = self.file_of(id, message);
                 return Ok(private_file::aside(move || private_file::replace(&path, &bytes)).await?);
             };
             // After a failure it is dropped, whatever state it is in.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
 use holdfast_app::instant;
+use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::ops::backup::{Asked as Wanted, BackedUp};
@@ -68,6 +69,12 @@ pub struct RestoreArgs {
     /// single node is restored to --data-dir
     #[arg(long, value_name = "FILE")]
     config: Vec<PathBuf>,
+    /// A later backup of the same deployment, whose erasures are applied too; may be repeated
+    #[arg(long, value_name = "URL")]
+    erasures_from: Vec<String>,
+    /// Restore even if the list of erasures is damaged, so that erased people may come back
+    #[arg(long)]
+    accept_lost_erasures: bool,
 }
 
 /// `false` if the command found damage.
@@ -130,18 +137,29 @@ pub async fn restore(
         nodes.push(NewNode { data_dir: environment::data_dir(flags.data_dir)?, cluster: None });
     }
     let keys = keys_of(args.keys.as_deref(), &nodes)?;
-    let asked = Asked { from: args.source.open()?, at: args.at, nodes, keys };
+    let places = args.erasures_from.iter().map(|place| Place::open(place, false));
+    let erasures = Sources {
+        places: places.collect::<Result<_, _>>()?,
+        accept_loss: args.accept_lost_erasures,
+    };
+    let asked = Asked { from: args.source.open()?, at: args.at, nodes, keys, erasures };
     let progress = Progress::start("listing the backup", Some(asked.from.clone()));
     let made = unless_stopped(restore::restore(&asked, |step| progress.step(step))).await?;
     drop(progress);
-    output::show(&made, json, |Made { index, log_time_ms, snapshot_index, entries, bytes }| {
-        let dirs = asked.nodes.iter().map(|node| format!("\n  {}", node.data_dir.display()));
-        let (at, dirs) = (utc(*log_time_ms), dirs.collect::<String>());
-        format!(
-            "restored up to entry {index} ({at}): snapshot at {snapshot_index} and {entries} \
-             entries, {bytes} bytes read{dirs}"
-        )
-    })
+    output::show(
+        &made,
+        json,
+        |Made { index, log_time_ms, snapshot_index, entries, bytes, erasures }| {
+            let dirs = asked.nodes.iter().map(|node| format!("\n  {}", node.data_dir.display()));
+            let (at, dirs) = (utc(*log_time_ms), dirs.collect::<String>());
+            let erased = (*erasures > 0).then(|| format!(", {erasures} erasures to keep"));
+            let erased = erased.unwrap_or_default();
+            format!(
+                "restored up to entry {index} ({at}): snapshot at {snapshot_index} and {entries} \
+             entries, {bytes} bytes read{erased}{dirs}"
+            )
+        },
+    )
 }
 
 /// After Ctrl-C, drops `work` at the end of its step, so that its unfinished files are removed.

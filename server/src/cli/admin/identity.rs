@@ -10,13 +10,14 @@ use crate::cli::output;
 
 const USER: &[&str] =
     &["id", "email", "email_verified", "name", "role", "partner_id", "partner_role", "locked"];
+const ERASED: &[&str] = &["id", "status", "keys_destroyed"];
 const PARTNER: &[&str] = &["id", "name", "status", "created_at"];
 const KEY: &[&str] = &["id", "partner_id", "name", "scopes", "last_used_at", "expires_at"];
 const SIGNING_KEY: &[&str] = &["id", "status", "retired_at", "verifies_until"];
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Call {
-    /// List users, lock them, and give them roles
+    /// List users, lock them, give them roles, and erase them
     #[command(subcommand)]
     User(UserCall),
     /// List, approve and suspend partner organisations
@@ -57,6 +58,15 @@ pub enum UserCall {
         /// The organisation of an owner or of staff
         #[arg(long, value_name = "ID", required_if_eq_any([("role", "owner"), ("role", "staff")]))]
         partner: Option<PartnerId>,
+    },
+    /// Erase a person for good: the account, and their data in bookings. An address also names a
+    /// guest without an account
+    Erase {
+        #[command(flatten)]
+        whom: Whom,
+        /// Even if a stay is not over, or an organisation loses its last owner
+        #[arg(long)]
+        force: bool,
     },
 }
 
@@ -116,6 +126,7 @@ pub enum SigningKeyCall {
 
 pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> {
     let (answer, columns) = match call {
+        Call::User(call @ UserCall::Erase { .. }) => (user(client, call).await?, ERASED),
         Call::User(call) => (user(client, call).await?, USER),
         Call::Partner(call) => (partner(client, call).await?, PARTNER),
         Call::Key(KeyCall::List { partner }) => {
@@ -144,6 +155,9 @@ async fn user(client: &Client, call: UserCall) -> anyhow::Result<Value> {
         UserCall::Show(whom) => Request::get(whom.path(client).await?),
         UserCall::Lock(whom) => Request::post(whom.path(client).await? + "/lock"),
         UserCall::Unlock(whom) => Request::post(whom.path(client).await? + "/unlock"),
+        UserCall::Erase { whom, force } => {
+            Request::post("/v1/ops/erasures").json(&json!({"user": whom.user, "force": force}))
+        }
         UserCall::Role { whom, role, partner } => {
             let body = json!({"role": role, "partner_id": text(partner)});
             Request::put(whom.path(client).await? + "/role").json(&body)

@@ -14,6 +14,8 @@ super::phrases! {
     "Requested too often" => "ทำรายการบ่อยเกินไป";
     "The organisation awaits approval" => "องค์กรอยู่ระหว่างรออนุมัติ";
     "The last owner cannot leave" => "นำเจ้าของคนสุดท้ายออกไม่ได้";
+    "The user has a stay that is not over" => "ผู้ใช้มีการเข้าพักที่ยังไม่สิ้นสุด";
+    "The address is not verified" => "อีเมลยังไม่ได้รับการยืนยัน";
     "The organisation is not approved" => "องค์กรยังไม่ได้รับการอนุมัติ";
     "The organisation is suspended" => "องค์กรถูกระงับ";
     "Session not found" => "ไม่พบเซสชัน";
@@ -43,6 +45,10 @@ super::phrases! {
         => "ผู้ใช้นี้เป็นผู้ดูแลระบบหรือสังกัดองค์กรอยู่แล้ว";
     "An organisation needs an owner; invite another one first."
         => "องค์กรต้องมีเจ้าของ โปรดเชิญเจ้าของคนใหม่ก่อน";
+    "A stay is not over, or is being paid for. Cancel it, or wait until after check-out."
+        => "มีการเข้าพักที่ยังไม่สิ้นสุดหรืออยู่ระหว่างชำระเงิน โปรดยกเลิกการจอง หรือรอจนพ้นวันเช็กเอาต์";
+    "Verify the e-mail address first, so that the bookings made under it are erased too."
+        => "โปรดยืนยันอีเมลก่อน เพื่อให้ข้อมูลในการจองที่ใช้อีเมลนี้ถูกลบด้วย";
     "must be in the future" => "ต้องเป็นเวลาในอนาคต";
     "must name at least one scope" => "ต้องระบุขอบเขตสิทธิ์อย่างน้อยหนึ่งรายการ";
     "There may be at most {most} of these; remove one first."

@@ -51,10 +51,16 @@ super::codes! {
     ["session.not_found", 404] "Session not found"
         "You have no such session. Tokens from the command line or an external issuer have none."
         "List your sessions.";
+    ["user.has_bookings", 409] "The user has a stay that is not over"
+        "The hotel needs the guest's data for a booking that is confirmed or checked in, or is being paid for."
+        "`GET /v1/me/export` lists the bookings. Cancel it, wait until after check-out, or contact the marketplace.";
     ["user.has_role", 409] "The user has another role"
         "The user is an admin or already belongs to an organisation."
         "Leave that organisation, or use another address.";
     ["user.not_found", 404] "User not found"
         "There is no such user. Tokens from the command line or an external issuer have no account."
         "Check the id, or sign in with an account.";
+    ["user.unverified", 409] "The address is not verified"
+        "The account has booked under its address. Only who reads that address's mail may erase its bookings."
+        "Verify the address, or contact the marketplace.";
 }

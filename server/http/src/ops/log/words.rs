@@ -118,6 +118,7 @@ impl Words<'_> {
             Along::Suspend { partner, .. } => format!("take the hotels of {partner} off sale"),
             Along::Resume { partner, .. } => format!("put the hotels of {partner} back on sale"),
             Along::Transfer { hotel, to, .. } => format!("give {} to {to}", self.hotel(*hotel)),
+            Along::DestroyKeys { keys, .. } => format!("destroy {} of a guest's keys", keys.len()),
             Along::Allot { allot, .. } => format!("import: {}", self.allot(allot)),
             Along::Pay(pay) => payment(pay),
         });

@@ -1,0 +1,58 @@
+//! What the state has of one person: finding it, and destroying their keys.
+//!
+//! No index serves these rare requests, so the searches read whole tables. **Invariant**: a
+//! destroyed key keeps its id, so no later command can bring it back, and verification can tell it
+//! from a lost one.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::{Reader, Writer};
+use crate::booking::{Booking, WrappedKey};
+use crate::command::Principal;
+use crate::hold::Hold;
+use crate::waitlist::Entry;
+
+impl Writer {
+    /// Ignores ids that the guest does not have.
+    pub(crate) fn destroy_guest_keys(&self, guest: u128, ids: &[u128]) {
+        let ids: BTreeSet<_> = ids.iter().collect();
+        self.shared.guest_keys.change(&guest, |keys| {
+            for key in keys.iter_mut().filter(|key| ids.contains(&key.key)) {
+                key.bytes = Vec::new();
+            }
+        });
+    }
+}
+
+impl Reader {
+    /// The ids of a guest's keys that are not destroyed, oldest first.
+    #[must_use]
+    pub fn guest_key_ids(&self, guest: u128) -> Vec<u128> {
+        let ids = |keys: &Vec<WrappedKey>| {
+            keys.iter().filter(|key| !key.is_destroyed()).map(|key| key.key).collect()
+        };
+        self.shared.guest_keys.look(&guest, ids).unwrap_or_default()
+    }
+
+    /// Visits the bookings in memory, then those on their way to the archive; one that leaves
+    /// meanwhile may come twice. Keep `visit` short: the writer may wait for it.
+    pub fn for_each_booking(&self, mut visit: impl FnMut(&Arc<Booking>)) {
+        self.shared.bookings.for_each(|_, booking| visit(booking));
+        self.shared.leaving.iter().for_each(|booking| visit(booking.value()));
+    }
+
+    /// A principal's holds, live or ended, in no order. Reads all holds.
+    #[must_use]
+    pub fn holds_by(&self, principal: Principal) -> Vec<Hold> {
+        let holds = self.shared.holds.iter().map(|(_, record)| record.unpack());
+        holds.filter(|hold| hold.terms.principal == principal).collect()
+    }
+
+    /// A principal's waitlist entries, open or ended, in no order. Reads all entries.
+    #[must_use]
+    pub fn waitlist_entries_by(&self, principal: Principal) -> Vec<Arc<Entry>> {
+        let entries = self.shared.waitlist.iter().map(|(_, entry)| entry);
+        entries.filter(|entry| entry.wish.principal == principal).collect()
+    }
+}

@@ -1,0 +1,68 @@
+//! Removes a person from accounts, teams and invitations, as part of an erasure's transaction.
+//!
+//! Who may erase whom is decided by `holdfast-privacy`. **Invariant:** no record that is left names
+//! an erased user as a member, or holds the key of their profile.
+
+use holdfast_app::partners::Status;
+use holdfast_app::registry::Transaction;
+use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
+
+use crate::lockout::Failures;
+use crate::teams::{Invitation, Invitee, Team};
+use crate::users::{Address, Rank, Standing, User};
+use crate::{Error, Identity};
+
+impl Identity {
+    /// The open invitations to an address, by its digest; oldest first. Reads all invitations.
+    pub fn invitations_to(&self, address: u128) -> impl Iterator<Item = (Invitation, Invitee)> {
+        let all = self.app.rows::<Invitation>(None);
+        all.filter(move |(_, it)| it.address == address).filter_map(|(id, invitation)| {
+            let invitee = invitation.invitee.open(self.app.sealer(), id).ok()?;
+            Some((invitation, invitee))
+        })
+    }
+
+    pub fn erase_invitation(
+        transaction: &mut Transaction<'_>,
+        id: InvitationId,
+    ) -> Result<(), Error> {
+        if let Some(open) = transaction.get::<Invitation>(id.0)? {
+            open.end(transaction, "withdrawn");
+        }
+        Ok(())
+    }
+
+    /// Refuses the only owner of an organisation, unless that still waits for approval.
+    pub fn check_dispensable(
+        &self,
+        transaction: &mut Transaction<'_>,
+        id: UserId,
+    ) -> Result<(), Error> {
+        let Standing::Member(partner, Rank::Owner) = User::get(transaction, id)?.standing else {
+            return Ok(());
+        };
+        let members = Team::get(transaction, partner)?.members;
+        let has_other = members.iter().any(|(other, rank)| *other != id && *rank == Rank::Owner);
+        let is_pending = self.app.partner_status(partner) == Status::Pending;
+        if has_other || is_pending { Ok(()) } else { Err(Error::LastOwner) }
+    }
+
+    /// Removes the account, if it exists, with its sessions. Returns the organisation that it has
+    /// left.
+    pub fn erase_user(
+        transaction: &mut Transaction<'_>,
+        id: UserId,
+    ) -> Result<Option<PartnerId>, Error> {
+        let Some(mut user) = transaction.get::<User>(id.0)? else { return Ok(None) };
+        if let Some(partner) = user.standing.partner() {
+            let mut team = Team::get(transaction, partner)?;
+            team.members.remove(&id);
+            transaction.put(partner.0, &team);
+        }
+        user.end_sessions(transaction, None);
+        transaction.remove::<User>(id.0);
+        transaction.remove::<Address>(user.address);
+        transaction.remove::<Failures>(user.address);
+        Ok(user.standing.partner())
+    }
+}

@@ -1,0 +1,171 @@
+//! Finds what is held about a person, for an export and before an erasure.
+//!
+//! It reads whole tables, on a thread that may block, and one search at a time. **Invariant:** a
+//! booking whose key was destroyed is no longer found by its address.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use holdfast_app::Error as AppError;
+use holdfast_app::error::{Thing, Unavailable};
+use holdfast_app::principal::Principal;
+use holdfast_engine::Principal as Booker;
+use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::hold::Hold;
+use holdfast_engine::ids::{BookingId, UserId};
+use holdfast_engine::waitlist::Entry;
+use holdfast_identity::Error;
+use holdfast_identity::sessions::Session;
+use holdfast_identity::teams::{Invitation, Invitee};
+use holdfast_identity::users::Account;
+use tokio::time::timeout;
+
+use crate::Privacy;
+use crate::limits::{EXPORT_ITEMS_MAX, PERSON_SEARCH_WAIT_MAX};
+
+/// Who is searched for.
+#[derive(Clone)]
+pub(crate) struct Person {
+    pub user: Option<UserId>,
+    /// The digest of their address, if it is known to be theirs.
+    pub address: Option<u128>,
+    /// The ids of that address's keys.
+    pub keys: Vec<u128>,
+}
+
+/// What a search has found. Each list has at most [`EXPORT_ITEMS_MAX`] items.
+#[derive(Default)]
+pub struct Found {
+    /// Those that the person has made as a guest, and those under their address.
+    pub bookings: BTreeMap<BookingId, Arc<Booking>>,
+    /// The number of older bookings that are left out.
+    pub more_bookings: usize,
+    /// Newest first, like the next two.
+    pub holds: Vec<Hold>,
+    pub waitlist: Vec<Arc<Entry>>,
+    pub invitations: Vec<(Invitation, Invitee)>,
+    /// Whether a stay is not over, even one that is left out.
+    pub(crate) has_open_stay: bool,
+}
+
+/// Everything about a caller.
+pub struct Export {
+    /// `None` for a token of the command line or of an external issuer.
+    pub account: Option<Account>,
+    pub sessions: Vec<Session>,
+    pub found: Found,
+}
+
+impl Person {
+    fn has(&self, booking: &Booking) -> bool {
+        let sealed = &booking.guest;
+        self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
+            || (self.address == Some(sealed.guest) && self.keys.contains(&sealed.key))
+    }
+}
+
+impl Privacy {
+    /// Fails with `Busy` if other searches take too long.
+    pub async fn export(&self, caller: &Principal) -> Result<Export, Error> {
+        self.identity.catch_up().await?;
+        let (account, sessions) = match self.identity.account(caller.user) {
+            Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
+            Err(Error::App(AppError::NotFound(Thing::User))) => (None, Vec::new()),
+            Err(error) => return Err(error),
+        };
+        let verified = account.as_ref().filter(|account| account.user.is_verified);
+        let person = self.person(Some(caller.user), verified.map(|it| it.user.address));
+        let found = self.search(move |privacy| privacy.find(&person, true)).await?;
+        Ok(Export { account, sessions, found })
+    }
+
+    pub(crate) fn person(&self, user: Option<UserId>, address: Option<u128>) -> Person {
+        let keys = address.map(|address| self.app.reader().guest_key_ids(address));
+        Person { user, address, keys: keys.unwrap_or_default() }
+    }
+
+    /// Runs `work` when it is its turn. The turn lasts until the work ends, even if the caller is
+    /// gone.
+    pub(crate) async fn search<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.searching.clone().acquire_owned());
+        let Ok(Ok(turn)) = turn.await else {
+            return Err(AppError::Unavailable(Unavailable::Busy { retry_after_s: 1 }).into());
+        };
+        let privacy = self.clone();
+        let searched = tokio::task::spawn_blocking(move || {
+            let _turn = turn;
+            work(&privacy)
+        });
+        // The panic hook has logged the cause.
+        searched.await.or(Err(AppError::Internal))?
+    }
+
+    /// Blocks.
+    pub(crate) fn find(&self, person: &Person, with_archive: bool) -> Result<Found, Error> {
+        let (reader, mut found) = (self.app.reader(), Found::default());
+        // In the direction in which bookings move, so that none is missed.
+        reader.for_each_booking(|booking| {
+            if person.has(booking) {
+                self.add(&mut found, Arc::clone(booking));
+            }
+        });
+        if with_archive {
+            self.add_archived(&mut found, person)?;
+        }
+        if let Some(user) = person.user {
+            found.holds = reader.holds_by(Booker::Guest(user.0));
+            found.waitlist = reader.waitlist_entries_by(Booker::Guest(user.0));
+        }
+        if let Some(address) = person.address {
+            found.invitations = self.identity.invitations_to(address).collect();
+        }
+        keep_newest(&mut found.holds, |hold| hold.terms.id.0);
+        keep_newest(&mut found.waitlist, |entry| entry.id.0);
+        keep_newest(&mut found.invitations, |(invitation, _)| invitation.id.0);
+        Ok(found)
+    }
+
+    fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), AppError> {
+        let read = self.app.node().for_each_archived(|booking| {
+            if person.has(&booking) {
+                self.add(found, Arc::new(booking));
+            }
+        });
+        read.map_err(|error| {
+            tracing::error!(
+                %error,
+                "the archive cannot be searched: guests get 500 for an export or an erasure at \
+                 this node. Check the disk that holds the archive"
+            );
+            AppError::Internal
+        })
+    }
+
+    fn add(&self, found: &mut Found, booking: Arc<Booking>) {
+        found.has_open_stay |= self.is_open(&booking);
+        found.bookings.insert(booking.id, booking);
+        if found.bookings.len() > EXPORT_ITEMS_MAX {
+            found.bookings.pop_first();
+            found.more_bookings += 1;
+        }
+    }
+
+    /// Hotels do not always check guests out, so a stay also ends with its check-out day.
+    fn is_open(&self, booking: &Booking) -> bool {
+        let terms = &booking.terms;
+        matches!(booking.status, Status::Confirmed | Status::CheckedIn)
+            && self.app.reader().hotel(terms.hotel).is_some_and(|hotel| {
+                terms.zone(&hotel).night_at(self.app.now_ms()) <= terms.check_out
+            })
+    }
+}
+
+/// Ids begin with the time.
+fn keep_newest<T>(items: &mut Vec<T>, id: impl Fn(&T) -> u128) {
+    items.sort_unstable_by_key(|item| Reverse(id(item)));
+    items.truncate(EXPORT_ITEMS_MAX);
+}

@@ -1,0 +1,16 @@
+//! Bounds of exports and erasures.
+
+use std::time::Duration;
+
+/// Exports and erasures that search one node's tables at the same time.
+pub const PERSON_SEARCHES_MAX: usize = 1;
+/// How long an export or an erasure waits for its turn; then it gets 503.
+pub const PERSON_SEARCH_WAIT_MAX: Duration = Duration::from_secs(10);
+/// Items of each list in an export; the newest are kept.
+pub const EXPORT_ITEMS_MAX: usize = 5_000;
+/// Invitations, and waiting mails, that one erasure removes; further ones expire by themselves.
+pub const ERASED_RECORDS_MAX: usize = 500;
+/// How often a node looks for new erasures, and retries those of a restore.
+pub const ERASURES_LOOK_EVERY: Duration = Duration::from_secs(1);
+/// After this time a node looks at its mail files again: a mail may have been on its way.
+pub const ERASED_FILES_AGAIN_AFTER: Duration = Duration::from_secs(60);

@@ -1,0 +1,180 @@
+//! Export and erasure: what belongs to a person, when an erasure is refused, and what it leaves.
+
+use holdfast_app::principal::Principal;
+use holdfast_app::registry::Table;
+use holdfast_testkit::nodes::{free_ports, until};
+use serde_json::{Value, json};
+
+use crate::archive::wait_until_archived;
+use crate::house::{Caller, Hotel, House, booking};
+use crate::people::{Device, PASSWORD};
+
+const ANN: &str = "ann@example.com";
+const BOB: &str = "bob@example.com";
+
+/// Books a night of January 2027 under an address; returns the booking's path.
+async fn book(caller: &Caller, hotel: &Hotel, email: &str, day: u8) -> String {
+    let key = holdfast_server::random::bits().to_string();
+    let [from, to] = [day, day + 1].map(|day| format!("2027-01-{day}"));
+    let mut body = booking(&caller.holds(&key, &hotel.hold(&from, &to, 1)).await, "tok_ok");
+    body["guest"]["email"] = json!(email);
+    format!("/v1/bookings/{}", caller.post("/v1/bookings", &key, &body).await.expect(201).id())
+}
+
+async fn verify(house: &House, email: &str) {
+    let token = house.mailed(email, "hfv_");
+    house.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+}
+
+/// The paths of the bookings in an export, sorted.
+async fn exported(caller: &Caller) -> Vec<String> {
+    let export = caller.get("/v1/me/export").await.expect(200).body;
+    let path = |booking: &Value| format!("/v1/bookings/{}", booking["id"].as_str().unwrap());
+    sorted(export["bookings"].as_array().unwrap().iter().map(path))
+}
+
+fn sorted(paths: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    let mut paths: Vec<_> = paths.into_iter().map(|path| path.to_string()).collect();
+    paths.sort();
+    paths
+}
+
+async fn read(house: &House, path: &str) -> Value {
+    house.admin().get(path).await.expect(200).body
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_verified_address_is_exported_and_erased_whoever_booked_and_facts_stay() {
+    let house = House::open().await;
+    let hotel = house.hotel("Past", (1, 9), |_| {}).await;
+    let (ann, desk) = (house.register(ANN).await.caller, house.partner("chain"));
+    let own = book(&ann, &hotel, ANN, 12).await;
+    let by_desk = book(&desk, &hotel, "Ann@Example.com", 12).await;
+    let for_bob = book(&ann, &hotel, BOB, 12).await;
+    let bobs = book(&house.guest("bob"), &hotel, BOB, 12).await;
+    assert_eq!(exported(&ann).await, sorted([&own, &for_bob]));
+    assert_eq!(exported(&house.guest("bob")).await, sorted([&bobs]));
+    verify(&house, ANN).await;
+    let all = sorted([&own, &by_desk, &for_bob]);
+    assert_eq!(exported(&ann).await, all);
+    let export = ann.get("/v1/me/export").await;
+    assert_eq!(export.header("cache-control"), Some("no-store"));
+    assert_eq!(export.body["user"], ann.get("/v1/me").await.body);
+    assert_eq!(export.body["sessions"], ann.get("/v1/me/sessions").await.body["items"]);
+    assert_eq!(export.body["holds"].as_array().unwrap().len(), 2);
+    assert!(export.body["bookings"].as_array().unwrap().contains(&read(&house, &own).await));
+
+    wait_until_archived(&house, 36 * 24, own.rsplit('/').next().unwrap()).await;
+    until("the archive has them", async || house.state.reader().leaving_count() == 0).await;
+    let ann = house.device(house.sign_in(ANN, PASSWORD).await);
+    assert_eq!(exported(&ann.caller).await, all);
+    let mut facts = [read(&house, &own).await, read(&house, &by_desk).await];
+    ann.caller.delete("/v1/me").await.expect(204);
+
+    for (path, facts) in [&own, &by_desk].into_iter().zip(&mut facts) {
+        assert_eq!(facts["guest"].take()["name"], "สมชาย ใจดี");
+        facts.as_object_mut().unwrap().remove("requests").unwrap();
+        assert_eq!(read(&house, path).await, *facts);
+    }
+    for path in [&for_bob, &bobs] {
+        assert_eq!(read(&house, path).await["guest"]["email"], BOB);
+    }
+    ann.caller.get("/v1/me").await.refuses(401, "auth.revoked");
+    house.refresh(&ann).await.refuses(401, "auth.revoked");
+    house.sign_in(ANN, PASSWORD).await.refuses(401, "auth.invalid_credentials");
+    // Whoever has the address next inherits nothing.
+    let next = house.register(ANN).await.caller;
+    verify(&house, ANN).await;
+    assert_eq!(exported(&next).await, [""; 0]);
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_unverified_account_neither_exports_nor_erases_the_bookings_of_its_address() {
+    let house = House::open().await;
+    let hotel = house.hotel("Squat", (1, 9), |_| {}).await;
+    let anns = book(&house.guest("ann"), &hotel, ANN, 12).await;
+    let stranger = house.register(ANN).await.caller;
+    assert_eq!(exported(&stranger).await, [""; 0]);
+    stranger.delete("/v1/me").await.expect(204);
+    assert_eq!(read(&house, &anns).await["guest"]["email"], ANN);
+
+    // Its own booking shares the key with Ann's, so it can be erased only together with hers.
+    let stranger = house.register(ANN).await.caller;
+    stranger.delete(&book(&stranger, &hotel, ANN, 12).await).await.expect(200);
+    stranger.delete("/v1/me").await.refuses(409, "user.unverified");
+    assert_eq!(read(&house, &anns).await["guest"]["email"], ANN);
+    house.guest("ann").delete("/v1/me").await.refuses(404, "user.not_found");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erasure_waits_for_stays_and_payments_and_leaves_waitlists() {
+    let house = House::open().await;
+    let hotel = house.hotel("Busy", (1, 1), |_| {}).await;
+    let (ann, desk) = (house.register(ANN).await.caller, house.partner("chain"));
+    verify(&house, ANN).await;
+    let hold = ann.holds("slow", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
+    ann.post("/v1/bookings", "slow", &booking(&hold, "tok_timeout")).await.expect(504);
+    ann.delete("/v1/me").await.refuses(409, "user.has_bookings");
+    house.wait(3_600);
+
+    let sign_in = async || house.device(house.sign_in(ANN, PASSWORD).await).caller;
+    let ann = sign_in().await;
+    let for_bob = book(&ann, &hotel, BOB, 25).await;
+    ann.delete("/v1/me").await.refuses(409, "user.has_bookings");
+    ann.delete(&for_bob).await.expect(200);
+    book(&desk, &hotel, ANN, 11).await;
+    book(&desk, &hotel, BOB, 28).await;
+    let wish = hotel.hold("2027-01-28", "2027-01-29", 1);
+    let entry = ann.post("/v1/waitlist", "wait", &wish).await.expect(201).id();
+    assert_eq!(ann.get("/v1/me/export").await.body["waitlist"][0]["id"], entry);
+    // The day of the check-out, which the hotel never reports, and the day after it.
+    house.wait(2 * 86_400);
+    sign_in().await.delete("/v1/me").await.refuses(409, "user.has_bookings");
+    house.wait(86_400);
+    sign_in().await.delete("/v1/me").await.expect(204);
+    assert_eq!(read(&house, &format!("/v1/waitlist/{entry}")).await["status"], "cancelled");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_last_owner_is_not_erased_and_invitations_end_with_their_sender_or_invitee() {
+    let house = House::open().await;
+    let (Device { caller: ann, .. }, partner) = house.founder(ANN).await;
+    let (operator, id) = (Principal::operator(), partner.parse().unwrap());
+    house.state.on_behalf_of(&operator).approve_partner(id, None).await.unwrap();
+    ann.delete("/v1/me").await.refuses(409, "partner.last_owner");
+
+    let eve = house.register("eve@example.com").await.caller;
+    verify(&house, "eve@example.com").await;
+    house.invite(&ann, "eve@example.com", "staff").await;
+    assert_eq!(eve.get("/v1/me/export").await.body["invitations"][0]["partner_id"], partner);
+    eve.delete("/v1/me").await.expect(204);
+    assert_eq!(ann.get("/v1/partner/invitations").await.body["items"], json!([]));
+
+    let door = house.invite(&ann, "late@example.com", "staff").await;
+    let bob = house.colleague(&ann, BOB, "owner").await.caller;
+    ann.delete("/v1/me").await.expect(204);
+    let accepted = house.nobody().auth(&door, json!({"password": PASSWORD})).await;
+    accepted.refuses(404, "invitation.not_found");
+    assert_eq!(bob.get("/v1/partner/users").await.body["items"].as_array().unwrap().len(), 1);
+    bob.delete("/v1/me").await.refuses(409, "partner.last_owner");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erasure_removes_the_waiting_mails_of_that_person_alone() {
+    let nobody_listens = format!("smtp://{}", free_ports(1)[0]);
+    let house =
+        House::open_mailing(json!({"from": "desk@example.com", "smtp": nobody_listens})).await;
+    let waiting = || house.state.reader().registry().count(Table::Letters as u8);
+    let ann = house.register(ANN).await.caller;
+    house.register(BOB).await;
+    house.nobody().auth("password/forgot", json!({"email": ANN})).await.expect(202);
+    until("the mails wait", async || waiting() == 3).await;
+    ann.delete("/v1/me").await.expect(204);
+    let to = |email| house.state.mailer().letters_to(house.state.sealer().guest_digest(email));
+    assert_eq!((waiting(), to(ANN).count(), to(BOB).count()), (1, 0, 1));
+    house.close().await;
+}

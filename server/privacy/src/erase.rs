@@ -47,6 +47,8 @@ impl Privacy {
         named: Named<'_>,
         force: bool,
     ) -> Result<Done<Erasure>, Error> {
+        // Users cannot keep an operator waiting.
+        let turn = if *by == Principal::operator() { None } else { Some(self.turn().await?) };
         self.identity.catch_up().await?;
         let (user, address, owns_address) = match named {
             Named::User(id) => {
@@ -61,7 +63,7 @@ impl Privacy {
         let person = self.person(user, owns_address.then_some(address));
         let erasure = Erasure { user, address, owns_address, keys: person.keys.clone() };
         let planned = erasure.clone();
-        let searched = self.search(move |privacy| {
+        let searched = self.search(turn, move |privacy| {
             if !force {
                 privacy.check(&planned, &privacy.find(&person, !owns_address)?)?;
             }
@@ -88,7 +90,7 @@ impl Privacy {
     /// Applies an erasure that a restored state lacks. It was checked when it was first made.
     pub(crate) async fn erase_again(&self, id: u128, erasure: &Erasure) -> Result<(), Error> {
         let planned = erasure.clone();
-        let traces = self.search(move |privacy| Ok(privacy.traces(&planned))).await?;
+        let traces = self.search(None, move |privacy| Ok(privacy.traces(&planned))).await?;
         let erased = self.app.transact(|transaction| match transaction.get::<Erasure>(id)? {
             // Another node was faster.
             Some(_) => Ok(()),

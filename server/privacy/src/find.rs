@@ -1,6 +1,6 @@
 //! Finds what is held about a person, for an export and before an erasure.
 //!
-//! It reads whole tables, on a thread that may block, and one search at a time. **Invariant:** a
+//! It reads whole tables, on a thread that may block, and for one user at a time. **Invariant:** a
 //! booking whose key was destroyed is no longer found by its address.
 
 use std::cmp::Reverse;
@@ -19,6 +19,7 @@ use holdfast_identity::Error;
 use holdfast_identity::sessions::Session;
 use holdfast_identity::teams::{Invitation, Invitee};
 use holdfast_identity::users::Account;
+use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
 use crate::Privacy;
@@ -68,6 +69,7 @@ impl Person {
 impl Privacy {
     /// Fails with `Busy` if other searches take too long.
     pub async fn export(&self, caller: &Principal) -> Result<Export, Error> {
+        let turn = self.turn().await?;
         self.identity.catch_up().await?;
         let (account, sessions) = match self.identity.account(caller.user) {
             Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
@@ -76,7 +78,7 @@ impl Privacy {
         };
         let verified = account.as_ref().filter(|account| account.user.is_verified);
         let person = self.person(Some(caller.user), verified.map(|it| it.user.address));
-        let found = self.search(move |privacy| privacy.find(&person, true)).await?;
+        let found = self.search(Some(turn), move |privacy| privacy.find(&person, true)).await?;
         Ok(Export { account, sessions, found })
     }
 
@@ -85,16 +87,19 @@ impl Privacy {
         Person { user, address, keys: keys.unwrap_or_default() }
     }
 
-    /// Runs `work` when it is its turn. The turn lasts until the work ends, even if the caller is
-    /// gone.
+    /// Waits until other users' searches have ended.
+    pub(crate) async fn turn(&self) -> Result<OwnedSemaphorePermit, AppError> {
+        let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.searching.clone().acquire_owned());
+        let turn = turn.await.ok().and_then(Result::ok);
+        turn.ok_or(AppError::Unavailable(Unavailable::Busy { retry_after_s: 1 }))
+    }
+
+    /// Runs `work` where it may block. The turn lasts until it ends, even if the caller is gone.
     pub(crate) async fn search<T: Send + 'static>(
         &self,
+        turn: Option<OwnedSemaphorePermit>,
         work: impl FnOnce(&Self) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.searching.clone().acquire_owned());
-        let Ok(Ok(turn)) = turn.await else {
-            return Err(AppError::Unavailable(Unavailable::Busy { retry_after_s: 1 }).into());
-        };
         let privacy = self.clone();
         let searched = tokio::task::spawn_blocking(move || {
             let _turn = turn;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// Exports and erasures that search one node's tables at the same time.
+/// Users' exports and erasures that search one node's tables at the same time.
 pub const PERSON_SEARCHES_MAX: usize = 1;
 /// How long an export or an erasure waits for its turn; then it gets 503.
 pub const PERSON_SEARCH_WAIT_MAX: Duration = Duration::from_secs(10);

@@ -9,7 +9,8 @@ pub fn mails(data_dir: &Path, to: &str) -> Vec<String> {
     let mut paths: Vec<_> = files.map(|file| file.path()).collect();
     paths.retain(|path| path.extension().is_some_and(|ending| ending == "eml"));
     paths.sort();
-    let mails = paths.iter().map(|path| fs::read_to_string(path).unwrap());
+    // An erasure may delete one meanwhile.
+    let mails = paths.iter().filter_map(|path| fs::read_to_string(path).ok());
     mails.filter(|mail| mail.contains(&format!("\r\nTo: {to}\r\n"))).collect()
 }
 

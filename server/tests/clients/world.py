@@ -3,6 +3,7 @@
 Things are made through the doors by those whose they are, with the bodies that the description gives as examples.
 """
 
+import contextlib
 import datetime
 import json
 import os
@@ -197,7 +198,11 @@ class World:
 
     def mailed(self, prefix):
         """The token of that kind in the mails to this world's user."""
-        mails = (file.read_text(encoding="utf-8") for file in OUTBOX.glob("*.eml"))
+        mails = []
+        for file in OUTBOX.glob("*.eml"):
+            # The mails of an erased user are deleted.
+            with contextlib.suppress(FileNotFoundError):
+                mails.append(file.read_text(encoding="utf-8"))
         return re.search(f"{prefix}_[0-9a-f]+", "".join(mail for mail in mails if self.email in mail))[0]
 
     def real(self, example):

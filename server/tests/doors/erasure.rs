@@ -85,8 +85,11 @@ async fn an_erased_guest_is_in_no_file_of_three_nodes_nor_in_the_mirror() {
     until("the mails are written", async || everywhere(&nodes, &PIECES[..3]).len() >= 3).await;
     until("so are the others", async || everywhere(&nodes, &["Somsri"]).len() >= 2).await;
     (1..=3).for_each(|node| drop(nodes.call(node, &["snapshot"]).unwrap()));
+    let backup = Dir::new();
+    let to = backup.path().to_str().unwrap();
+    let before = nodes.call(1, &["backup", "--to", to]).unwrap()["last_index"].to_string();
 
-    // The node with the files misses the erasure, and learns of it after its restart.
+    // The leader has written mails. It misses the erasure, and learns of it after its restart.
     let killed = nodes.leader().await;
     nodes.up.remove(&killed).unwrap().kill();
     let leader = nodes.leader().await;
@@ -114,6 +117,35 @@ async fn an_erased_guest_is_in_no_file_of_three_nodes_nor_in_the_mirror() {
     assert_eq!(guest_of(&partner, &again).await["name"], "Somebody Else");
     assert_eq!(guest_of(&partner, &own).await, Value::Null);
     assert_eq!(nodes.call(1, &["verify"]).unwrap()["ok"], true);
+
+    nodes.call(leader, &["backup", "--to", to]).unwrap();
+    let restored = restore_cluster(nodes, &["--from", to, "--at", &before]).await;
+    for node in 1..=3 {
+        let admin = restored.client(node, "admin");
+        assert_eq!(guest_of(&admin, &own).await, Value::Null);
+        assert_eq!(guest_of(&admin, &other).await["name"], "Somsri Jaidee");
+    }
+    restored.digests_agree().await;
+}
+
+/// Replaces a cluster by one from its backup.
+async fn restore_cluster(lost: Nodes, flags: &[&str]) -> Nodes {
+    let mut new = Nodes::new(3);
+    for name in ["keys/signing.key", "keys/deployment.key"] {
+        let [from, to] = [&lost, &new].map(|nodes| nodes.file(1).with_file_name(name));
+        fs::copy(from, to).unwrap();
+    }
+    drop(lost);
+    let mut command = Command::new(binary());
+    command.args(["admin", "restore"]).args(flags);
+    for node in 1..=3 {
+        command.arg("--config").arg(new.file(node));
+    }
+    let done = command.output().unwrap();
+    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    (1..=3).for_each(|node| new.start(node));
+    new.all_ready().await;
+    new
 }
 
 /// Runs an admin command for a node in this process; returns its JSON.

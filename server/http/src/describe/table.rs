@@ -260,6 +260,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("types", "The types of events to send; `booking.*` means all that begin with `booking.`.", Pattern(r"^[a-z_]+\.([a-z_]+|\*)$")),
     ("parameter.delivery", "The `id` of a message in the delivery log.", Id("dlv")),
     // Names with another meaning in one type.
+    ("ExportView.user", "Your account; `null` if your token has none.", Plain),
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),
     ("AriLine.min_stay_arrival", "Nights; 0 for no limit.", Plain),

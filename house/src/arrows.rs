@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 27] = [
+pub const MAY_USE: [(&str, &[&str]); 28] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -33,6 +33,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
     ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
     ("server/payments", &["engine", "replication", "app"]),
     ("server/privacy", &["engine", "app", "identity", "outbox"]),
+    ("server/documents", &["engine", "app", "contract"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -48,6 +49,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
             "outbox",
             "payments",
             "privacy",
+            "documents",
             "contract",
             "ari",
             "objects",

@@ -16,7 +16,7 @@ pub struct Row {
 }
 
 /// The parts of the page: the name of a table's constant, its heading, and a description.
-const PARTS: [(&str, &str, &str); 9] = [
+const PARTS: [(&str, &str, &str); 10] = [
     (
         "REQUESTS",
         "Requests",
@@ -26,6 +26,7 @@ const PARTS: [(&str, &str, &str); 9] = [
     ("THINGS", "Holds, bookings and what they need", "Business refusals."),
     ("ACCOUNTS", "Accounts and organisations", "Signing in, teams, API keys, moderation."),
     ("IMPORTS", "Imports", "Files, their jobs, and presigned uploads."),
+    ("RECEIPTS", "Receipts", "Receipts and tax invoices of bookings."),
     ("WEBHOOKS", "Webhooks", "Endpoints of partners, and what is sent to them."),
     (
         "FIELDS",

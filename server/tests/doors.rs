@@ -48,6 +48,8 @@ mod problems;
 mod promos;
 #[path = "doors/read_back.rs"]
 mod read_back;
+#[path = "doors/receipts.rs"]
+mod receipts;
 #[path = "doors/refusals.rs"]
 mod refusals;
 #[path = "doors/rules.rs"]

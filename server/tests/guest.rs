@@ -64,6 +64,10 @@ mod privacy;
 mod promos;
 #[path = "guest/quotas.rs"]
 mod quotas;
+#[path = "guest/receipts.rs"]
+mod receipts;
+#[path = "guest/reminders.rs"]
+mod reminders;
 #[path = "guest/reports.rs"]
 mod reports;
 #[path = "guest/search.rs"]

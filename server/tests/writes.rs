@@ -20,6 +20,8 @@ mod keys;
 mod lag;
 #[path = "writes/payments.rs"]
 mod payments;
+#[path = "writes/receipts.rs"]
+mod receipts;
 #[path = "writes/webhooks.rs"]
 mod webhooks;
 #[path = "writes/world.rs"]

@@ -27,6 +27,7 @@ use holdfast_contract::payment::{AmountBody, PaymentSettings};
 use holdfast_contract::problem::{Problem, codes};
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
+use holdfast_contract::receipt::{ReceiptBody, SellerBody, VoidBody};
 use holdfast_contract::room_type::RoomTypeBody;
 use holdfast_contract::tax::TaxesBody;
 use holdfast_contract::webhook::{WebhookBody, WebhookPatch};
@@ -104,6 +105,9 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
         b"UploadBody" => _ = parse::<UploadBody>(body)?.check()?,
         b"VerifyBody" => _ = parse::<VerifyBody>(body)?,
+        b"ReceiptBody" => _ = parse::<ReceiptBody>(body)?.check()?,
+        b"SellerBody" => _ = parse::<SellerBody>(body)?.check()?,
+        b"VoidBody" => _ = parse::<VoidBody>(body)?,
         b"WebhookBody" => _ = parse::<WebhookBody>(body)?.check()?,
         b"WebhookPatch" => _ = parse::<WebhookPatch>(body)?.check()?,
         _ => return Ok(false),

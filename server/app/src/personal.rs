@@ -4,6 +4,8 @@
 //! Every guest, identified by e-mail address, has a separate key; the guest's id is a digest that
 //! only this deployment can compute. **Invariant:** nothing here is logged.
 
+mod beside;
+
 use holdfast_engine::Reader;
 use holdfast_engine::booking::{Booking, Sealed, WrappedKey};
 use holdfast_engine::codec::Encode;

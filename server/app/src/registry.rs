@@ -51,6 +51,12 @@ pub enum Table {
     OpenPayments = 29,
     TransfersAsked = 30,
     Erasures = 32,
+    Receipts = 42,
+    ReceiptLists = 43,
+    ReceiptNumbers = 44,
+    Sellers = 45,
+    Letterheads = 46,
+    ArrivalsMailed = 47,
 }
 
 /// A record of one table.

@@ -47,6 +47,7 @@ pub mod problem;
 pub mod promo;
 pub mod quote;
 pub mod rate_plan;
+pub mod receipt;
 pub mod report;
 pub mod room_type;
 pub mod search;

@@ -71,6 +71,9 @@ pub const PACE_DAYS_DEFAULT: u16 = 7;
 /// Channels that a summary lists.
 pub const REPORT_CHANNELS_MAX: usize = 200;
 
+/// Visible characters of a buyer's address on a receipt.
+pub const ADDRESS_GRAPHEMES_MAX: usize = 300;
+
 /// Bytes of the URL of a webhook.
 pub const WEBHOOK_URL_BYTES_MAX: usize = 2_048;
 

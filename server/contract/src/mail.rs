@@ -8,7 +8,8 @@ use utoipa::ToSchema;
 pub struct DeadLetterView {
     /// The part of its `Message-ID` before the `@`.
     pub id: String,
-    /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `payment` or `waitlist_offer`.
+    /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `payment`,
+    /// `pre_arrival` or `waitlist_offer`.
     pub kind: &'static str,
     pub booking_id: Option<String>,
     /// The address to which it would go now; `null` if it is no longer needed.

@@ -2,7 +2,7 @@
 //!
 //! It checks the form of a URL. Which addresses may be called is the outbox's decision.
 
-mod ids;
+pub(crate) mod ids;
 mod url;
 
 use holdfast_app::events::Access;

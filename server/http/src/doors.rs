@@ -27,6 +27,7 @@ pub mod payments;
 pub mod privacy;
 pub mod promos;
 pub mod rate_plans;
+pub mod receipts;
 pub mod reports;
 pub mod room_types;
 pub mod search;
@@ -122,6 +123,7 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(bookings::desk::check_out))
         .routes(routes!(bookings::desk::no_show))
         .merge(payments::router())
+        .merge(receipts::router())
         .routes(routes!(events::list))
         .merge(webhooks::router())
 }

@@ -68,6 +68,9 @@ impl IdKind for holdfast_engine::ids::HoldId {
 impl IdKind for holdfast_engine::ids::BookingId {
     const NAME: &'static str = "booking";
 }
+impl IdKind for holdfast_contract::receipt::ReceiptId {
+    const NAME: &'static str = "receipt";
+}
 impl IdKind for holdfast_engine::ids::BlockId {
     const NAME: &'static str = "block";
 }

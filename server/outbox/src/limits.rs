@@ -74,6 +74,18 @@ pub const BACKLOG_CARRIED_MS: u64 = 5 * 60 * 1_000;
 pub const MAILS_WAITING_MAX: usize = 1_000_000;
 /// Changes of one booking that are mailed, because a guest can name any address.
 pub const MAILED_CHANGES_MAX: u32 = 10;
+/// Days before check-in from which a guest gets the pre-arrival mail.
+pub const ARRIVAL_MAILED_DAYS: u16 = 3;
+/// The hour at the hotel from which that mail is queued.
+pub const ARRIVAL_HOUR_FIRST: u16 = 9;
+/// The hour at the hotel from which it waits for the next day.
+pub const ARRIVAL_HOUR_END: u16 = 20;
+/// Age of a booking before it gets that mail, in milliseconds.
+pub const ARRIVAL_BOOKED_MS_MIN: u64 = 24 * 60 * 60 * 1_000;
+/// How often the leader looks for such bookings, in milliseconds of log time.
+pub const ARRIVALS_LOOK_EVERY_MS: u64 = 15 * 60 * 1_000;
+/// Bookings that it looks at in one step.
+pub const ARRIVALS_AT_ONCE: usize = 256;
 /// Mails whose results are stored together. A change of leader may send as many again.
 pub const MAILS_AT_ONCE: usize = 64;
 /// Connections to the mail server.

@@ -3,6 +3,7 @@
 //! The queue is a table of the registry. **Invariant:** a mail leaves it only when the server has
 //! taken it, when it becomes a dead letter, or when what it is about is gone.
 
+mod arrival;
 mod calendar;
 mod dead;
 mod erasure;
@@ -70,6 +71,7 @@ impl Mailer {
                     biased;
                     () = self.until_leads(false) => {}
                     () = Box::pin(self.keep_following()) => {}
+                    () = Box::pin(self.keep_reminding()) => {}
                     () = Box::pin(self.keep_sending(settings)) => {}
                 }
                 metrics::gauge!("holdfast_mails_waiting").set(0.0);

@@ -92,6 +92,7 @@ async fn doors(house: &House) -> (Value, Vec<Door>) {
                     "rate-plans" => hotel.rate_plan.clone(),
                     "holds" => format!("hold_{digits}"),
                     "bookings" => format!("bkg_{digits}"),
+                    "receipts" => format!("rct_{digits}"),
                     "blocks" => format!("blk_{digits}"),
                     "waitlist" => format!("wait_{digits}"),
                     "webhooks" => format!("whk_{digits}"),

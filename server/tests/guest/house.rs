@@ -377,6 +377,10 @@ impl Answer {
         self.reply.header(name)
     }
 
+    pub fn bytes(&self) -> &[u8] {
+        &self.reply.body
+    }
+
     /// Whether the reply's `Vary` header names this request header.
     pub fn varies_by(&self, name: &str) -> bool {
         let listed = self.reply.headers.get_all("vary").iter();

@@ -89,7 +89,8 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     assert_eq!(mail["stays"], stay("2027-02-03", "CONFIRMED"));
     says(&smtp.mail("o@example.com", 3).await, &["Booking changed"]);
 
-    house.wait(20 * 86_400);
+    // Before the hour of the pre-arrival mail.
+    house.wait(20 * 86_400 - 3 * 3_600);
     let ended = house.guest("ann").delete(path).await.expect(200).body["cancellation"].clone();
     assert_eq!([&ended["fee"]["amount"], &ended["refund"]["amount"]], [150_000, 300_000]);
     assert_eq!(smtp.mail("สมชาย@example.com", 3).await["stays"], stay("2027-02-03", "CANCELLED"));

@@ -35,6 +35,7 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
         "rate-plans" => world.rate_plan(&world.room_type(&hotel).await).await,
         "holds" => world.hold(&guest, world.nights()).await,
         "bookings" => world.booking(&guest, world.nights()).await,
+        "receipts" => world.receipt(&guest).await,
         "imports" => {
             let path = format!("/v1/hotels/{hotel}/inventory/import");
             world.posts(&owner, &path, &json!([])).await.field("id").unwrap()

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::accounts::{of_organisations, of_oversight, of_users};
 use crate::house::Who;
 use crate::payments::of_payments;
+use crate::receipts::of_receipts;
 use crate::webhooks::of_webhooks;
 use crate::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
@@ -132,6 +133,9 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
     let path = operation.split(' ').nth(1).unwrap();
     match path.split('/').nth(2).unwrap() {
         _ if path.contains("/payment") => of_payments(world, operation, &guest).await,
+        _ if path.contains("/receipts") || path.ends_with("/seller") => {
+            of_receipts(world, operation, &guest).await
+        }
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,

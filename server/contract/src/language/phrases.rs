@@ -11,6 +11,7 @@ mod issuer;
 mod lines;
 mod parts;
 mod payments;
+mod receipts;
 mod refusals;
 mod requests;
 mod titles;
@@ -39,6 +40,7 @@ const TABLE: &[&[(&str, &str)]] = &[
     lines::ROWS,
     parts::ROWS,
     payments::ROWS,
+    receipts::ROWS,
     refusals::ROWS,
     requests::ROWS,
     titles::ROWS,

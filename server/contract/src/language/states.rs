@@ -63,6 +63,8 @@ const STATES: &[(&str, &str, &str, &str)] = &[
     ("import", "running", "Running", "กำลังนำเข้า"),
     ("import", "done", "Done", "เสร็จสิ้น"),
     ("import", "failed", "Failed", "ไม่สำเร็จ"),
+    ("receipt", "issued", "Issued", "ออกแล้ว"),
+    ("receipt", "voided", "Void", "ยกเลิกแล้ว"),
     ("webhook", "active", "Active", "เปิดใช้งาน"),
     ("webhook", "disabled", "Disabled", "ปิดใช้งาน"),
     ("delivery", "delivered", "Delivered", "ส่งสำเร็จ"),

@@ -9,6 +9,7 @@ mod engine;
 mod fields;
 mod imports;
 mod lines;
+mod receipts;
 mod requests;
 mod things;
 mod webhooks;
@@ -51,12 +52,13 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 6] = [
+pub const PROBLEMS: [&[Known]; 7] = [
     requests::REQUESTS,
     engine::ENGINE,
     things::THINGS,
     accounts::ACCOUNTS,
     imports::IMPORTS,
+    receipts::RECEIPTS,
     webhooks::WEBHOOKS,
 ];
 /// Codes of one invalid field; a problem with a single invalid field has the field's code.

@@ -1,5 +1,5 @@
-//! The ids of webhooks and of their messages. The engine knows neither; they have the form of its
-//! ids.
+//! The ids of webhooks, of their messages, and of receipts. The engine knows none of them; they have
+//! the form of its ids.
 
 use std::fmt;
 use std::str::FromStr;
@@ -30,6 +30,8 @@ macro_rules! id {
     };
 }
 
+id!(/// A receipt.
+    ReceiptId, "rct");
 id!(/// A webhook.
     WebhookId, "whk");
 id!(/// A message to a webhook, in all its attempts.

@@ -32,6 +32,7 @@ impl Needs {
             ["auth" | "me", ..] => true,
             // Guests who have booked still arrive.
             ["bookings", ..] => path != "/v1/bookings",
+            ["receipts", ..] => true,
             ["partner" | "holds" | "waitlist" | "webhooks", ..] => removes,
             _ => false,
         };
@@ -92,6 +93,11 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
         ["hotels", "reports", _] | ["hotels", "payments"] => (&[Scope::BookingsRead], &[]),
+        ["receipts", ..] | ["hotels", "receipts"] => {
+            (&[Scope::BookingsRead], &[Scope::BookingsWrite])
+        }
+        ["hotels", "seller"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
+        ["hotels", "reports", _] => (&[Scope::BookingsRead], &[]),
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),

@@ -17,13 +17,14 @@ const PROBLEM: &str = "application/problem+json";
 /// version.
 const PUBLIC: [&str; 3] = ["/.well-known/jwks.json", "/v1/destinations", "/v1/states"];
 /// Operations whose successful replies have texts in the requested language.
-const SPOKEN: [(&str, &str); 9] = [
+const SPOKEN: [(&str, &str); 10] = [
     ("get", "/v1/destinations"),
     ("get", "/v1/hotels/{id}"),
     ("get", "/v1/hotels/{id}/calendar"),
     ("get", "/v1/hotels/{id}/explain"),
     ("get", "/v1/hotels/{id}/offers"),
     ("get", "/v1/imports/{id}"),
+    ("get", "/v1/receipts/{id}"),
     ("get", "/v1/search"),
     ("get", "/v1/states"),
     ("post", "/v1/ari"),
@@ -74,7 +75,7 @@ fn facts_of(operation: &Operation<'_>, schemas: &Map<String, Value>) -> Facts {
     let versioned = shown.is_some_and(|schema| schema.pointer("/properties/version").is_some());
     Facts {
         keyed: named("Idempotency-Key"),
-        download: operation.path == "/v1/imports/{id}/report",
+        download: ["/v1/imports/{id}/report", "/v1/receipts/{id}"].contains(&operation.path),
         spoken: SPOKEN.contains(&(operation.method, operation.path)),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
         tagged: versioned || PUBLIC.contains(&operation.path),

@@ -114,6 +114,16 @@ fn of(method: &str, path: &str) -> Option<Value> {
         ("put", "/v1/hotels/{id}/payment-settings") => {
             json!({"promptpay": "+66812345678", "balance_days": 7})
         }
+        ("post", "/v1/bookings/{id}/receipts") => json!({"buyer": {
+            "name": "บริษัท ตัวอย่าง จำกัด", "address": "99 ถนนสีลม เขตบางรัก กรุงเทพฯ 10500",
+            "tax_id": "0105500000003", "branch": "00000",
+        }}),
+        ("post", "/v1/receipts/{id}/void") => json!({"reason": "wrong_buyer"}),
+        ("put", "/v1/hotels/{id}/seller") => json!({
+            "name": {"th": "บริษัท ริมทะเล จำกัด", "en": "Seaside Co., Ltd."},
+            "address": {"th": "1 ถนนทวีวงศ์ ภูเก็ต 83150", "en": "1 Thawiwong Road, Phuket 83150"},
+            "tax_id": "0835500000007", "branch": "00000",
+        }),
         ("post", "/v1/webhooks") => {
             json!({"url": "https://pms.example/holdfast", "types": ["booking.*"]})
         }

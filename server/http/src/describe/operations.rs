@@ -51,6 +51,7 @@ fn describe_path(operation: Operation<'_>) {
         "rate-plans" => ("rate plan", "rp"),
         "holds" => ("hold", "hold"),
         "bookings" => ("booking", "bkg"),
+        "receipts" => ("receipt", "rct"),
         "blocks" => ("block", "blk"),
         "waitlist" => ("waitlist entry", "wl"),
         "partners" => ("organisation", "ptn"),

@@ -5,6 +5,7 @@
 
 mod accounts;
 mod imports;
+mod receipts;
 mod webhooks;
 
 use holdfast_contract::problem::codes::Known;
@@ -308,6 +309,7 @@ fn guests_own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
             &["booking.not_found", "booking.state", "request.body_timeout"],
             &["payment.provider_unknown", "payment.signature", "payment.unknown"],
         ],
+        ("post", "/v1/bookings/{id}/receipts") => Vec::new(),
         ("post", _) if path.starts_with("/v1/bookings/{id}/") => vec![&["booking.state"]],
         _ => Vec::new(),
     }
@@ -358,6 +360,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     }
     groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
     groups.extend(imports::codes(path));
+    groups.extend(receipts::codes(method, path));
     groups.push(webhooks::codes(method, path));
     groups.extend(missing(path));
     groups.extend(own(method, path));
@@ -376,6 +379,7 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "rate-plans" => &["rate_plan.not_found"],
         "holds" => &["hold.not_found"],
         "bookings" => &["booking.not_found"],
+        "receipts" => &["receipt.not_found"],
         "blocks" => &["block.not_found"],
         "waitlist" => &["waitlist.not_found"],
         "partners" => &["partner.not_found"],

@@ -17,6 +17,7 @@ use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody,
 use holdfast_contract::payment::AmountBody;
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
+use holdfast_contract::receipt::{ReceiptBody, VoidBody};
 use holdfast_contract::room_type::RoomTypeBody;
 use holdfast_contract::webhook::WebhookBody;
 use holdfast_engine::codec::{Encode, encode};
@@ -37,6 +38,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
     ("post /v1/bookings/{id}/payment/received", 0),
     ("post /v1/bookings/{id}/payment/refunded", 0),
+    ("post /v1/bookings/{id}/receipts", 0xd954_0475_7afb_66e3),
     ("post /v1/holds", 0x7b19_a10a_039e_47c6),
     ("post /v1/holds/{id}/extend", 0xe5dd_a423_dd03_6f77),
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
@@ -48,6 +50,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
     ("post /v1/partner/invitations", 0x0e61_6f82_8ce4_33c5),
     ("post /v1/promo-codes", 0xa15b_f883_6c7d_0f70),
+    ("post /v1/receipts/{id}/void", 0xb18b_177d_8d4a_a482),
     ("post /v1/room-types/{id}/rate-plans", 0xe8d4_f31c_c3f1_8858),
     ("post /v1/waitlist", 0x7b19_a10a_039e_47c6),
     ("post /v1/webhooks", 0x378d_4bfc_83e1_ad76),
@@ -83,6 +86,8 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         "post /v1/bookings/{id}/payment/received" | "post /v1/bookings/{id}/payment/refunded" => {
             bytes(&read::<AmountBody>(example).check().unwrap().meaning())
         }
+        "post /v1/bookings/{id}/receipts" => bytes(&read::<ReceiptBody>(example).check().unwrap()),
+        "post /v1/receipts/{id}/void" => bytes(&read::<VoidBody>(example).reason),
         "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
         "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
         "post /v1/partner/invitations" => {

@@ -48,6 +48,7 @@ impl Mailer {
     fn view(&self, id: u128, Dead { letter, fault, at_ms }: &Dead) -> DeadLetterView {
         let (kind, booking) = match letter.content {
             Content::Account(_) => ("account", None),
+            Content::Arrival(id) => ("pre_arrival", Some(id)),
             Content::Offer { .. } => ("waitlist_offer", None),
             Content::Payment { id, .. } => ("payment", Some(id)),
             Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),

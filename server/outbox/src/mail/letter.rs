@@ -41,6 +41,8 @@ pub enum Content {
         id: BookingId,
         trouble: super::payments::Trouble,
     },
+    /// To the guest, some days before check-in.
+    Arrival(BookingId),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]

@@ -53,6 +53,8 @@ impl Mailer {
         Ok(match *content {
             Content::Booking { id, .. } if self.is_unreadable(id) => return Err(Fault::Unreadable),
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
+            Content::Arrival(id) if self.is_unreadable(id) => return Err(Fault::Unreadable),
+            Content::Arrival(id) => self.about_arrival(id),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
             Content::Account(ref sealed) => {

@@ -37,6 +37,7 @@ super::phrases! {
     "promo code" => "รหัสโปรโมชัน";
     "province" => "จังหวัด";
     "rate plan" => "แผนราคา";
+    "receipt" => "ใบเสร็จรับเงิน";
     "waitlist" => "คิวรอห้องว่าง";
     "webhook" => "เว็บฮุก";
     "delivery" => "รายการส่ง";

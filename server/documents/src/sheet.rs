@@ -1,0 +1,177 @@
+//! What a receipt says to people, in Thai or English. HTML and PDF only arrange it.
+//!
+//! Thai dates have the year of the Buddhist era. **Invariant:** every amount is the view's, or a sum
+//! of two of them.
+
+use holdfast_contract::language::Language;
+use holdfast_contract::money::Money;
+use holdfast_contract::receipt::{ItemView, Purpose, Reason, ReceiptView, VoidView};
+use holdfast_contract::text::Text;
+use holdfast_engine::money::{Amount, iso4217};
+use jiff::civil::Date;
+
+const BUDDHIST_ERA_YEARS: i16 = 543;
+const HEAD_OFFICE: &str = "00000";
+
+/// A label, and its value.
+pub(crate) type Pair = (String, String);
+
+/// A worded receipt.
+pub struct Sheet {
+    pub(crate) language: &'static str,
+    pub(crate) title: &'static str,
+    pub(crate) number: String,
+    /// Says that it is void, and why.
+    pub(crate) warning: Option<String>,
+    /// A name, and the lines below it.
+    pub(crate) seller: (String, Vec<String>),
+    /// A heading, and the lines below it.
+    pub(crate) buyer: (String, Vec<String>),
+    pub(crate) facts: Vec<Pair>,
+    pub(crate) columns: Pair,
+    pub(crate) items: Vec<Pair>,
+    pub(crate) sums: Vec<Pair>,
+    pub(crate) total: Pair,
+    /// Always Thai.
+    pub(crate) words: Option<String>,
+    pub(crate) closing: &'static str,
+}
+
+impl Sheet {
+    pub fn of(view: &ReceiptView, language: Language) -> Self {
+        let it = Words(language);
+        let pair = |english, thai, value| (it.say(english, thai).to_owned(), value);
+        let sum = |english, thai, money: &Money| pair(english, thai, amount(money));
+        let mut facts = vec![
+            pair("Number", "เลขที่", number(view.number)),
+            pair("Date", "วันที่", it.date(&view.issued_at)),
+            pair("Booking", "หมายเลขการจอง", view.booking_reference.clone()),
+            pair("Check-in", "เช็กอิน", it.date(&view.check_in)),
+            pair("Check-out", "เช็กเอาต์", it.date(&view.check_out)),
+        ];
+        if !view.replaces.is_empty() {
+            let numbers: Vec<_> = view.replaces.iter().copied().map(number).collect();
+            facts.push(pair("Replaces", "ออกแทนเลขที่", numbers.join(", ")));
+        }
+        let before_vat =
+            Money { amount: view.total.amount - view.vat.amount, ..view.total.clone() };
+        let mut sums = vec![sum("Service charge", "ค่าบริการ", &view.service_charge)];
+        if view.provincial_fee.amount != 0 {
+            sums.push(sum("Provincial fee", "ค่าธรรมเนียมจังหวัด", &view.provincial_fee));
+        }
+        sums.push(sum("Total before VAT", "รวมก่อนภาษีมูลค่าเพิ่ม", &before_vat));
+        sums.push(sum("VAT", "ภาษีมูลค่าเพิ่ม", &view.vat));
+        let item = |item: &ItemView| (it.item(view.purpose, item), amount(&item.net));
+        let currency = format!("{} ({})", it.say("Amount", "จำนวนเงิน"), view.total.currency);
+        Self {
+            language: it.say("en", "th"),
+            title: if view.tax_invoice {
+                it.say("Receipt / Tax invoice", "ใบเสร็จรับเงิน / ใบกำกับภาษี")
+            } else {
+                it.say("Receipt", "ใบเสร็จรับเงิน")
+            },
+            number: number(view.number),
+            warning: view.voided.as_ref().map(|voided| it.warning(voided)),
+            seller: it.seller(view),
+            buyer: (it.say("Received from", "ได้รับเงินจาก").to_owned(), it.buyer(view)),
+            facts,
+            columns: pair("Description", "รายการ", currency),
+            items: view.lines.iter().map(item).collect(),
+            sums,
+            total: sum("Total received", "รวมเงินที่ได้รับ", &view.total),
+            words: view.total_in_words.as_ref().map(|words| format!("({words})")),
+            closing: it.say(
+                "This document was made by a computer. Dates are those at the hotel.",
+                "เอกสารนี้จัดทำด้วยระบบคอมพิวเตอร์ วันที่เป็นไปตามเวลาของโรงแรม และใช้ปีพุทธศักราช",
+            ),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Words(Language);
+
+impl Words {
+    fn say<'t>(self, english: &'t str, thai: &'t str) -> &'t str {
+        self.0.one_of(thai, english)
+    }
+
+    fn text(self, text: &Text) -> String {
+        self.say(&text.en, &text.th).to_owned()
+    }
+
+    /// Of a date, or of an instant at the hotel.
+    fn date(self, text: &str) -> String {
+        let Ok(date) = text.parse::<Date>() else { return text.to_owned() };
+        match self.0 {
+            Language::En => date.strftime("%-d %B %Y").to_string(),
+            Language::Th => {
+                format!("{}/{}", date.strftime("%d/%m"), date.year() + BUDDHIST_ERA_YEARS)
+            }
+        }
+    }
+
+    fn seller(self, view: &ReceiptView) -> (String, Vec<String>) {
+        let hotel = self.text(&view.hotel_name);
+        let Some(seller) = &view.seller else { return (hotel, Vec::new()) };
+        let tax_id = self.tax_id(&seller.tax_id, Some(&seller.branch));
+        (self.text(&seller.name), vec![hotel, self.text(&seller.address), tax_id])
+    }
+
+    fn buyer(self, view: &ReceiptView) -> Vec<String> {
+        let Some(buyer) = &view.buyer else {
+            return vec![self.say("(Personal data erased)", "(ข้อมูลส่วนบุคคลถูกลบแล้ว)").to_owned()];
+        };
+        let tax_id = buyer.tax_id.as_ref().map(|id| self.tax_id(id, buyer.branch.as_deref()));
+        [Some(buyer.name.clone()), buyer.address.clone(), tax_id].into_iter().flatten().collect()
+    }
+
+    fn tax_id(self, id: &str, branch: Option<&str>) -> String {
+        let branch = match branch {
+            None => String::new(),
+            Some(HEAD_OFFICE) => format!(" ({})", self.say("head office", "สำนักงานใหญ่")),
+            Some(branch) => format!(" ({} {branch})", self.say("branch", "สาขาที่")),
+        };
+        format!("{} {id}{branch}", self.say("Tax ID", "เลขประจำตัวผู้เสียภาษี"))
+    }
+
+    fn item(self, purpose: Purpose, item: &ItemView) -> String {
+        let what = match (item.rooms_booked.zip(item.room_type_name.as_ref()), purpose) {
+            (Some((rooms, name)), _) => {
+                format!("{}: {rooms} × {}", self.say("Accommodation", "ค่าห้องพัก"), self.text(name))
+            }
+            (_, Purpose::Cancellation) => self.say("Cancellation fee", "ค่าธรรมเนียมการยกเลิก").into(),
+            (_, Purpose::NoShow) => self.say("No-show fee", "ค่าธรรมเนียมกรณีไม่เข้าพัก").into(),
+            _ => self.say("Fee for changes", "ค่าธรรมเนียมการแก้ไข").into(),
+        };
+        match purpose {
+            Purpose::PartOfStay => format!("{what} ({})", self.say("part payment", "ชำระบางส่วน")),
+            _ => what,
+        }
+    }
+
+    fn warning(self, voided: &VoidView) -> String {
+        let why = match voided.reason {
+            Reason::WrongBuyer => self.say("wrong details of the buyer", "ข้อมูลผู้ซื้อไม่ถูกต้อง"),
+            Reason::WrongSeller => self.say("wrong details of the seller", "ข้อมูลผู้ขายไม่ถูกต้อง"),
+            Reason::AmountChanged => self.say("the amount has changed", "ยอดเงินเปลี่ยนแปลง"),
+            Reason::IssuedInError => self.say("issued in error", "ออกเอกสารผิดพลาด"),
+        };
+        let next = voided.replaced_by.map(|next| {
+            format!("{} {}", self.say(". Replaced by", " ออกฉบับใหม่แทนเลขที่"), number(next))
+        });
+        let (void, date) = (self.say("VOID since", "ยกเลิกแล้ว เมื่อ"), self.date(&voided.at));
+        format!("{void} {date}: {why}{}", next.unwrap_or_default())
+    }
+}
+
+fn number(number: u32) -> String {
+    format!("{number:06}")
+}
+
+/// Without its currency, which the column names.
+fn amount(money: &Money) -> String {
+    let text = iso4217::find(&money.currency).map(|it| iso4217::text(Amount(money.amount), it));
+    let text = text.unwrap_or_else(|| money.amount.to_string());
+    text.trim_end_matches(money.currency.as_str()).trim_end().to_owned()
+}

@@ -138,10 +138,7 @@ impl Mailer {
             let plan = reader.rate_plan(line.rate_plan).map(|it| words.name(&it.draft.name));
             let (room, plan) = (room.unwrap_or_default(), plan.unwrap_or_default());
             let (adults, children) = (line.adults, line.children.len());
-            let party = match words.0 {
-                Language::En => format!("adults: {adults}, children: {children} per room"),
-                Language::Th => format!("ผู้ใหญ่ {adults} เด็ก {children} ต่อห้อง"),
-            };
+            let party = party(words, adults.into(), children);
             rows.push((format!("{} × {room} ({plan})", line.quantity), party));
         }
         Section { title: words.say("Stay", "การเข้าพัก"), rows }
@@ -150,6 +147,20 @@ impl Mailer {
 
 fn row(name: &str, value: String) -> (String, String) {
     (name.to_owned(), value)
+}
+
+/// The guests of one room.
+fn party(words: Words, adults: usize, children: usize) -> String {
+    let some = |count: usize, [one, many, thai]: [&str; 3]| match (words.0, count) {
+        (_, 0) => None,
+        (Language::En, 1) => Some(format!("1 {one}")),
+        (Language::En, _) => Some(format!("{count} {many}")),
+        (Language::Th, _) => Some(format!("{thai} {count} คน")),
+    };
+    let both =
+        [some(adults, ["adult", "adults", "ผู้ใหญ่"]), some(children, ["child", "children", "เด็ก"])];
+    let both: Vec<_> = both.into_iter().flatten().collect();
+    both.join(words.say(", ", " ")) + words.say(" per room", "ต่อห้อง")
 }
 
 /// The beginning of the subject, and the first sentence.

@@ -70,6 +70,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   saga      hold and book with the capture that follows, beside the authorisation alone
   reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
+  outbox    how soon the mail and the webhook of a booking arrive, at 1,000 bookings a second
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
@@ -109,6 +110,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "saga",
         "reads",
         "mirror",
+        "outbox",
         "peers",
     ]
 } else {
@@ -261,6 +263,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "saga" => figures::http::saga::run(scale, scratch)?,
         "reads" => figures::reads::run(scale, scratch)?,
         "mirror" => figures::mirror::run(scale, scratch)?,
+        "outbox" => figures::http::outbox::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }
     Ok(())

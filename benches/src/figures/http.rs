@@ -9,6 +9,7 @@ pub mod listeners;
 pub mod mirrored;
 pub mod mixed;
 pub mod saga;
+pub mod outbox;
 pub mod searches;
 pub mod sign_ins;
 pub mod traces;

@@ -64,7 +64,8 @@ fn in_background(scratch: &Path) -> anyhow::Result<Postgres> {
     start.join().map_err(|_| anyhow!("PostgreSQL did not start"))?
 }
 
-fn open(scratch: &Path, section: &str) -> anyhow::Result<Door> {
+/// A server with these further sections in its configuration.
+pub(super) fn open(scratch: &Path, section: &str) -> anyhow::Result<Door> {
     Door::with_world(
         scratch,
         |first| World::of(100, first),

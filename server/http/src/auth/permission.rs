@@ -97,7 +97,6 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
         ["hotels", "seller"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
-        ["hotels", "reports", _] => (&[Scope::BookingsRead], &[]),
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),

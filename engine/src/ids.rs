@@ -158,6 +158,8 @@ id!(/// An invitation to a partner organisation.
     InvitationId, "inv");
 id!(/// An API key; not its secret.
     ApiKeyId, "key");
+id!(/// A search that a user has saved.
+    SavedSearchId, "sav");
 id!(/// A change of a hotel that needs an admin's approval.
     ChangeId, "chg");
 id!(/// The import of a file.

@@ -4,6 +4,7 @@
 //! remainder. **Invariant**: nothing overflows silently: a result that does not fit is `None`.
 
 mod amount;
+pub mod fx;
 pub mod iso4217;
 
 pub use amount::Amount;

@@ -55,6 +55,7 @@ pub enum Topic {
     Transfer,
     Mirror,
     Payment,
+    Fx,
 }
 
 /// What a transaction did, for the change feed. It contains neither secrets nor personal data.

@@ -45,6 +45,7 @@ const NOT_SENT: &[&str] = &[
     "quoted",
     "split",
     "starts_with",
+    "strptime",
 ];
 
 /// Except for texts that begin like this: serde's messages, and a reply written by hand.

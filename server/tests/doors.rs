@@ -54,6 +54,8 @@ mod receipts;
 mod refusals;
 #[path = "doors/rules.rs"]
 mod rules;
+#[path = "doors/saved_searches.rs"]
+mod saved_searches;
 #[path = "doors/shapes.rs"]
 mod shapes;
 #[path = "doors/tools.rs"]

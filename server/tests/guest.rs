@@ -18,6 +18,8 @@ mod cancellations;
 mod cards;
 #[path = "guest/changes.rs"]
 mod changes;
+#[path = "guest/currencies.rs"]
+mod currencies;
 #[path = "guest/deposits.rs"]
 mod deposits;
 #[path = "guest/description.rs"]
@@ -70,6 +72,8 @@ mod receipts;
 mod reminders;
 #[path = "guest/reports.rs"]
 mod reports;
+#[path = "guest/saved_searches.rs"]
+mod saved_searches;
 #[path = "guest/search.rs"]
 mod search;
 #[path = "guest/teams.rs"]

@@ -316,6 +316,7 @@ fn sample(kind: Kind) -> What {
         Kind::ModerationChanged => What::ModerationChanged(noted()),
         Kind::HotelTransferred => What::HotelTransferred(noted()),
         Kind::MirrorResynchronised => What::MirrorResynchronised(noted()),
+        Kind::FxChanged => What::FxChanged(noted()),
         Kind::PaymentChanged => What::PaymentChanged(paid()),
         Kind::PaymentNoted => What::PaymentNoted(noted()),
     }

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use crate::catalogue::{Hotel, HotelStatus, Offering, TaxProfile};
 use crate::ids::{HotelId, HotelIx};
+use crate::money::Currency;
 use crate::state::shared::Names;
 use crate::zone;
 
@@ -57,21 +58,22 @@ pub struct Entry {
     end: u32,
 }
 
-/// Whether a hotel is on sale, and whether it is in the default time zone. One byte, so that an
-/// entry fills three quarters of a cache line.
+/// Whether a hotel is on sale, and whether it has the default time zone and currency. One byte, so
+/// that an entry fills three quarters of a cache line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sale {
     Off,
-    /// In the default zone, whose today a search computes only once.
+    /// In the default zone and in baht: a search computes today and the reference rate only once.
     Home,
-    /// In another zone: today is computed for each hotel.
+    /// In another zone or currency: both are computed for each hotel.
     Abroad,
 }
 
 impl Sale {
     fn of(hotel: &Hotel) -> Self {
+        let is_home = hotel.zone.name() == zone::DEFAULT && hotel.draft.currency == Currency::THB;
         match hotel.status {
-            HotelStatus::Live if hotel.zone.name() == zone::DEFAULT => Self::Home,
+            HotelStatus::Live if is_home => Self::Home,
             HotelStatus::Live => Self::Abroad,
             _ => Self::Off,
         }

@@ -2,6 +2,7 @@
 //! time.
 
 mod ahead;
+mod compare;
 mod question;
 mod ranked;
 mod split;
@@ -11,6 +12,8 @@ use std::cell::OnceCell;
 use std::sync::atomic::Ordering;
 
 use ahead::Ahead;
+pub use compare::Comparison;
+use compare::Scale;
 pub use question::{Filters, Found, Query, Sort};
 
 use super::page::{Best, Page};
@@ -28,9 +31,15 @@ use crate::stay::{self, Moment, Open, Rooms, is_barred_by_clock};
 
 impl Reader {
     /// Answers a search from the current cells and rate words. Hotels that are not live, or where
-    /// nothing can be booked, are left out.
+    /// nothing can be booked, are left out. Prices are compared in baht, without reference rates.
     #[must_use]
     pub fn search(&self, query: &Query) -> Page {
+        self.search_by(query, Comparison::BAHT)
+    }
+
+    /// As [`Self::search`], with prices compared in a currency of the caller's choice.
+    #[must_use]
+    pub fn search_by(&self, query: &Query, comparison: Comparison<'_>) -> Page {
         // Outside the window, the slots of a calendar belong to other nights.
         let within = |(first, end)| first <= query.stay.check_in && query.stay.check_out <= end;
         if !self.window().is_some_and(within) {
@@ -44,6 +53,7 @@ impl Reader {
             taxes: &taxes,
             span: &span,
             home_is_past: OnceCell::new(),
+            scale: Scale::new(self, query, comparison),
             rooms: query.party.rooms(),
             same: query.party.same_guests(),
         };
@@ -103,7 +113,7 @@ impl Reader {
             Looked::Sums(sums) => sums,
         };
         let least = sums.iter().flatten().map(|least| least.sum).min();
-        let may_count = least.and_then(|sum| asked.query.least_key(candidate, (asked.rooms, sum)));
+        let may_count = least.and_then(|sum| asked.least_key(candidate, (asked.rooms, sum)));
         if may_count.is_some_and(|key| best.is_behind_page((key, candidate.entry.id))) {
             best.count(1);
         } else if let Some(found) = offer(asked, candidate, sums) {
@@ -273,6 +283,7 @@ struct SearchRequest<'a> {
     span: &'a Span,
     /// Whether the check-in is in the past in the default zone.
     home_is_past: OnceCell<bool>,
+    scale: Scale<'a>,
     rooms: u16,
     /// The guests of every room, if all rooms are alike.
     same: Option<&'a room::Guests>,
@@ -356,42 +367,12 @@ fn found(
     (offering, available): (Offering, u32),
     (total, split): (Amount, Option<Vec<Share>>),
 ) -> Option<Found> {
-    let query = asked.query;
-    if query.filters.min_price.is_some_and(|least| total < least)
-        || query.filters.max_price.is_some_and(|most| total > most)
-    {
-        return None;
-    }
     let Entry { hotel, id, .. } = *candidate.entry;
-    let (distance_m, key) = (candidate.distance_m, query.key(candidate, total));
+    let (distance_m, key) = (candidate.distance_m, asked.key(candidate, total)?);
     Some(Found { hotel, id, offering, available, split, total, distance_m, key })
 }
 
 impl Query {
-    /// The sort key of a hotel at this total.
-    fn key(&self, candidate: &Candidate<'_>, total: Amount) -> i64 {
-        let (total, stars) = (total.0, i64::from(candidate.entry.stars));
-        match self.sort {
-            Sort::Recommended => total.saturating_mul(10) / (10 + 3 * stars),
-            Sort::Price => total,
-            Sort::PriceDesc => -total,
-            Sort::Stars => -stars,
-            Sort::Distance => candidate.distance_m.map_or(total, i64::from),
-        }
-    }
-
-    /// A lower bound of the hotel's sort key, from the sum of its listed prices: taxes only add to
-    /// it. `None` if there is none, or if the total decides whether the hotel is a result at all.
-    fn least_key(&self, candidate: &Candidate<'_>, (rooms, sum): (u16, Amount)) -> Option<i64> {
-        let Filters { min_price, max_price, .. } = self.filters;
-        let is_by_total = min_price.is_some() || max_price.is_some();
-        // Listed prices never come near the end of 64 bits. If they did, computing the offer would
-        // fail later.
-        let total = sum.checked_mul(i64::from(rooms)).filter(|total| total.0 < i64::MAX / 100)?;
-        let bounds = !is_by_total && !matches!(self.sort, Sort::PriceDesc);
-        bounds.then(|| self.key(candidate, total))
-    }
-
     fn admits(&self, offering: &Offering) -> bool {
         self.filters.meal_plan.is_none_or(|plan| plan == offering.meal_plan)
             && (!self.filters.free_cancellation || offering.free_cancellation)

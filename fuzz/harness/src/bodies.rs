@@ -13,6 +13,7 @@ use holdfast_contract::block::{BlockBody, BlockPatch};
 use holdfast_contract::booking::BookingBody;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::check::Check;
+use holdfast_contract::fx::{FxBody, ecb};
 use holdfast_contract::hold::{ExtendBody, HoldBody};
 use holdfast_contract::hotel::HotelBody;
 use holdfast_contract::import::{ObjectBody, UploadBody};
@@ -29,6 +30,7 @@ use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::receipt::{ReceiptBody, SellerBody, VoidBody};
 use holdfast_contract::room_type::RoomTypeBody;
+use holdfast_contract::saved_search::SavedSearchBody;
 use holdfast_contract::tax::TaxesBody;
 use holdfast_contract::webhook::{WebhookBody, WebhookPatch};
 use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
@@ -50,6 +52,11 @@ fn seeds() -> Vec<Vec<u8>> {
 fn check(input: &[u8]) -> bool {
     let Some(space) = input.iter().position(|byte| *byte == b' ') else { return false };
     let (name, body) = (&input[..space], &input[space + 1..]);
+    if name == b"EcbFile" {
+        // A seed is one line, so `|` stands for a line break.
+        let file: Vec<u8> = body.iter().map(|&it| if it == b'|' { b'\n' } else { it }).collect();
+        return ecb::read(&file).map_err(check_problem).is_ok();
+    }
     let is_json =
         str::from_utf8(body).is_ok_and(|text| serde_json::from_str::<IgnoredAny>(text).is_ok());
     match read(name, body) {
@@ -85,6 +92,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ChangeBody" => _ = parse::<ChangeBody>(body)?.check()?,
         b"ExtendBody" => _ = parse::<ExtendBody>(body)?.check()?,
         b"ForgotBody" => _ = email(&parse::<ForgotBody>(body)?.email)?,
+        b"FxBody" => _ = parse::<FxBody>(body)?.check()?,
         b"HoldBody" => _ = parse::<HoldBody>(body)?.check()?,
         b"HotelBody" => hotel(&parse(body)?)?,
         b"InvitationBody" => _ = parse::<InvitationBody>(body)?.check(Language::En)?,
@@ -99,6 +107,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ResetBody" => _ = password(&parse::<ResetBody>(body)?.password)?,
         b"ReturnBody" => _ = parse::<ReturnBody>(body)?.check()?,
         b"RoomTypeBody" => room_type(&parse(body)?)?,
+        b"SavedSearchBody" => _ = parse::<SavedSearchBody>(body)?.check()?,
         b"SignInBody" => _ = email(&parse::<SignInBody>(body)?.email)?,
         b"SignOutBody" => _ = parse::<SignOutBody>(body)?,
         b"TaxesBody" => _ = parse::<TaxesBody>(body)?.check()?,

@@ -71,6 +71,7 @@ pub enum Thing {
     Session,
     Invitation,
     ApiKey,
+    SavedSearch,
 }
 
 impl Thing {
@@ -91,6 +92,7 @@ impl Thing {
             Self::Session => "session",
             Self::Invitation => "invitation",
             Self::ApiKey => "api_key",
+            Self::SavedSearch => "saved_search",
         }
     }
 }

@@ -13,6 +13,7 @@ pub mod destinations;
 pub mod erasure;
 pub mod error;
 pub mod events;
+pub mod fx;
 pub mod gazetteer;
 pub mod holds;
 pub mod hotel_names;

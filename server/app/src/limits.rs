@@ -107,6 +107,9 @@ pub const PERSONAL_BYTES_MAX: usize = 12 * 1024;
 /// Radius of a search around a hotel, in metres.
 pub const AROUND_HOTEL_M: u32 = 5_000;
 
+/// How long replaced reference rates are kept for the later pages of searches, in milliseconds.
+pub const FX_REPLACED_MS_KEPT: u64 = 24 * 60 * 60 * 1_000;
+
 /// How often a transaction is decided while others change what it reads; then the answer is 503.
 pub const TRANSACTION_ATTEMPTS_MAX: usize = 64;
 

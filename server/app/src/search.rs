@@ -1,12 +1,15 @@
 //! Search: the hotels of an area with rooms for a stay, each with its cheapest offer.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::HotelId;
+use holdfast_engine::money::Currency;
+use holdfast_engine::money::fx::Rates;
 use holdfast_engine::party::Party;
-use holdfast_engine::search::{Area, Filters, Found, Page, Query, Sort};
+use holdfast_engine::search::{Area, Comparison, Filters, Found, Page, Query, Sort};
 use holdfast_engine::stay::{self, Stay};
 use holdfast_engine::zone::{self, Zone};
 use holdfast_engine::{Code, Reader};
@@ -28,6 +31,10 @@ pub struct SearchRequest {
     /// The sort key and id of the last hotel on the previous page.
     pub after: Option<(i64, HotelId)>,
     pub limit: usize,
+    /// The guest's currency, in which prices are compared; `None` for the baht.
+    pub currency: Option<Currency>,
+    /// The reference rates of the previous page; `None` for the current ones.
+    pub rates: Option<Rates>,
 }
 
 /// Where to look.
@@ -48,6 +55,8 @@ pub struct SearchResult {
     pub next_after: Option<(i64, HotelId)>,
     /// Log time of the search.
     pub now_ms: LogTimeMs,
+    /// The reference rates, if the search has met a hotel with another currency.
+    pub rates: Option<Rates>,
 }
 
 /// A hotel with its cheapest offer.
@@ -57,6 +66,13 @@ pub struct FoundOffer {
     pub hotel: Arc<Hotel>,
     pub room_type: Arc<RoomType>,
     pub rate_plan: Arc<RatePlan>,
+}
+
+impl SearchRequest {
+    /// The currency of the price filters and of the order.
+    pub fn compared_in(&self) -> Currency {
+        self.currency.unwrap_or(Currency::THB)
+    }
 }
 
 impl App {
@@ -70,14 +86,16 @@ impl App {
         // A hotel's own maximum, and its own today, filter the answers.
         stay::check_dates_anywhere(reader, asked.stay)
             .map_err(|refused| Error::judged(refused, reader))?;
-        let (area, usual) = match asked.place {
-            Place::Area(area) => (area, Sort::Recommended),
-            Place::Hotel(id) => {
-                let (hotel, _) = self.visible_hotel(principal, id)?;
-                (around(&hotel), Sort::Distance)
-            }
+        let area = self.area_of(principal, asked.place)?;
+        let usual = match asked.place {
+            Place::Area(_) => Sort::Recommended,
+            Place::Hotel(_) => Sort::Distance,
         };
-        let page = reader.search(&Query {
+        // Most searches meet one currency, and never read the rates. Unreadable ones are logged.
+        let (currency, used) = (asked.compared_in(), OnceCell::new());
+        let read = || asked.rates.clone().or_else(|| self.fx_rates().ok()).unwrap_or(Rates::NONE);
+        let conversion = |from| used.get_or_init(read).conversion(from, currency);
+        let query = Query {
             area,
             stay: asked.stay,
             now: now_ms,
@@ -86,17 +104,44 @@ impl App {
             sort: asked.sort.unwrap_or(usual),
             after: asked.after,
             limit: asked.limit,
-        });
+        };
+        let page = reader.search_by(&query, Comparison { currency, conversion: &conversion });
         check_past(reader, &page, asked.stay, now_ms)?;
         let last = page.items.last().filter(|_| page.more);
         let next_after = last.map(|last| (last.key, last.id));
         let items = page.items.into_iter().filter_map(|found| {
             let hotel = reader.hotel(found.hotel)?;
+            if hotel.draft.currency != currency {
+                used.get_or_init(read);
+            }
             let room_type = reader.room_type(found.offering.room_type)?;
             let rate_plan = reader.rate_plan(found.offering.rate_plan)?;
             Some(FoundOffer { found, hotel, room_type, rate_plan })
         });
-        Ok(SearchResult { items: items.collect(), total: page.total, next_after, now_ms })
+        let items = items.collect();
+        Ok(SearchResult { items, total: page.total, next_after, now_ms, rates: used.into_inner() })
+    }
+
+    /// The cheapest offer that a search finds for anyone. `None` if there is none, or if no rate
+    /// tells whether it passes the price filters.
+    pub fn cheapest(&self, asked: &SearchRequest) -> Result<Option<FoundOffer>, Error> {
+        let first =
+            SearchRequest { sort: Some(Sort::Price), after: None, limit: 1, ..asked.clone() };
+        let SearchResult { mut items, rates, .. } = self.search(None, &first)?;
+        let to = asked.compared_in();
+        Ok(items.pop().filter(|offer| {
+            let from = offer.hotel.draft.currency;
+            let has_rate = from == to || rates.is_some_and(|it| it.conversion(from, to).is_some());
+            has_rate || !asked.filters.has_price()
+        }))
+    }
+
+    /// Refuses a hotel that the caller may not see.
+    pub fn area_of(&self, principal: Option<&Principal>, place: Place) -> Result<Area, Error> {
+        match place {
+            Place::Area(area) => Ok(area),
+            Place::Hotel(id) => Ok(around(&self.visible_hotel(principal, id)?.0)),
+        }
     }
 }
 

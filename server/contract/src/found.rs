@@ -10,13 +10,14 @@ use std::fmt::{self, Display, Formatter};
 use holdfast_app::instant::Local;
 use holdfast_app::search::{FoundOffer as AppOffer, SearchRequest, SearchResult};
 use holdfast_engine::catalogue::{Hotel, Text as EngineText};
-use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{HotelId, RatePlanId, RoomTypeId};
+use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::party::Share;
 use serde::{Serialize, Serializer};
 use utoipa::ToSchema;
 
 pub use self::cards::{Card, Cards};
+use super::fx::FxUsed;
 use super::language::Language;
 use super::money::Money;
 use super::quote::{average_night, free_until};
@@ -66,8 +67,16 @@ pub struct FoundOffer<'a> {
     #[serde(serialize_with = "as_rooms")]
     #[schema(value_type = Vec<RoomsView>)]
     pub party: &'a [Share],
-    /// Price of all rooms and nights, including taxes.
+    /// Price of all rooms and nights, including taxes, in the hotel's currency.
     pub total: Money,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approx: Option<Money>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fx: Option<Box<FxUsed>>,
+    /// `true` if no reference rate converts `total` to the search's currency; otherwise left out.
+    /// Price filters then do not apply, and the hotel is listed last wherever prices are compared.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub no_rate: bool,
     /// `total` divided by `nights`.
     pub average_night: Money,
     /// `null` if free cancellation is not, or no longer, possible.
@@ -112,9 +121,11 @@ impl<'a> SearchPage<'a> {
     ) -> Self {
         let items = found.items.iter();
         Self {
-            items: items.map(|one| FoundItem::of(one, asked, found.now_ms, wording)).collect(),
+            items: items.map(|one| FoundItem::of(one, asked, found, wording)).collect(),
             total: found.total,
-            next_cursor: found.next_after.map(|last| params.cursor_after(last)),
+            next_cursor: found
+                .next_after
+                .map(|last| params.cursor_after(last, found.rates.as_ref())),
         }
     }
 }
@@ -140,12 +151,13 @@ impl<'a> FoundItem<'a> {
     fn of(
         one: &'a AppOffer,
         asked: &'a SearchRequest,
-        now_ms: LogTimeMs,
+        page: &SearchResult,
         Wording { language, cards }: Wording<'_>,
     ) -> Self {
         let AppOffer { found, hotel, room_type, rate_plan } = one;
         let (draft, nights) = (&hotel.draft, asked.stay.nights());
-        let until = free_until(&rate_plan.draft.policy, hotel, asked.stay.check_in, now_ms);
+        let until = free_until(&rate_plan.draft.policy, hotel, asked.stay.check_in, page.now_ms);
+        let (approx, fx) = converted((found.total, draft.currency), asked, page);
         Self {
             hotel: cards.of(hotel, language),
             offer: FoundOffer {
@@ -157,12 +169,33 @@ impl<'a> FoundItem<'a> {
                 available: found.available,
                 party: found.split.as_deref().unwrap_or(asked.party.even()),
                 total: Money::new(found.total, draft.currency),
+                no_rate: approx.is_none() && draft.currency != asked.compared_in(),
+                approx,
+                fx,
                 average_night: average_night(found.total, nights, draft.currency),
                 free_cancellation_until: until,
             },
             distance_km: found.distance_m.map(|metres| f64::from(metres) / 1_000.0),
         }
     }
+}
+
+/// The total in the search's currency, and the rate. Neither is shown where nobody has asked for a
+/// currency and the hotel has the usual one.
+fn converted(
+    (total, from): (Amount, Currency),
+    asked: &SearchRequest,
+    page: &SearchResult,
+) -> (Option<Money>, Option<Box<FxUsed>>) {
+    let to = asked.compared_in();
+    if from == to {
+        return (asked.currency.map(|_| Money::new(total, to)), None);
+    }
+    let converted = page.rates.as_ref().and_then(|rates| {
+        let conversion = rates.conversion(from, to)?;
+        Some((Money::new(conversion.of(total)?, to), Box::new(FxUsed::of(rates, &conversion))))
+    });
+    converted.unzip()
 }
 
 /// A province by its administrative code, shown as its ISO 3166-2 code.

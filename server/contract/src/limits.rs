@@ -40,6 +40,15 @@ pub const RADIUS_KM_DEFAULT: f64 = 10.0;
 /// Largest radius of a search near a point, in kilometres.
 pub const RADIUS_KM_MAX: f64 = 500.0;
 
+/// The parameters of a saved search as JSON, in bytes.
+pub const SAVED_QUERY_BYTES_MAX: usize = 2_048;
+
+/// Reference rates; more than there are currencies.
+pub const FX_RATES_MAX: usize = 200;
+
+/// Longest name of the source of reference rates, in grapheme clusters.
+pub const FX_SOURCE_GRAPHEMES_MAX: usize = 40;
+
 /// Longest e-mail address, in bytes (RFC 5321).
 pub const EMAIL_BYTES_MAX: usize = 254;
 

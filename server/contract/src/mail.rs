@@ -9,7 +9,7 @@ pub struct DeadLetterView {
     /// The part of its `Message-ID` before the `@`.
     pub id: String,
     /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `payment`,
-    /// `pre_arrival` or `waitlist_offer`.
+    /// `pre_arrival`, `waitlist_offer` or `price_fall`.
     pub kind: &'static str,
     pub booking_id: Option<String>,
     /// The address to which it would go now; `null` if it is no longer needed.

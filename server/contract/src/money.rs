@@ -1,5 +1,7 @@
 //! Amounts in the API: minor units and a currency, never a float.
 
+mod display;
+
 use compact_str::CompactString;
 use holdfast_app::holds::Expected;
 use holdfast_engine::money::{Amount, Currency, iso4217};
@@ -39,8 +41,13 @@ impl Money {
 /// Reads an ISO 4217 currency that has minor units; adds an error and returns the baht if there is
 /// none.
 pub fn check_currency(text: &str, check: &mut Check) -> Currency {
+    check_currency_at("/currency", text, check)
+}
+
+/// As [`check_currency`], for a field with another name.
+pub fn check_currency_at(pointer: &str, text: &str, check: &mut Check) -> Currency {
     iso4217::find(text).unwrap_or_else(|| {
-        check.fault("/currency", "currency.unknown", "must be an ISO 4217 code such as `THB`");
+        check.fault(pointer, "currency.unknown", "must be an ISO 4217 code such as `THB`");
         Currency::THB
     })
 }

@@ -1,17 +1,21 @@
 //! Searches: the query parameters, and the cursor for the next page.
 //!
-//! **Invariant:** a cursor is bound to its query; with another query it is refused.
+//! **Invariant:** a cursor is bound to its query; with another query it is refused. It names the
+//! reference rates that its page has used, so that new ones do not reorder the later pages.
 
+use holdfast_app::App;
 use holdfast_app::gazetteer::{Gazetteer, Kind};
 use holdfast_app::search::{Place, SearchRequest};
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
+use holdfast_engine::money::fx::Rates;
 use holdfast_engine::search::{Area, Filters, Sort};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::check::Check;
 use super::language::Language;
+use super::money::check_currency_at;
 use super::page::{decode_cursor, digest_of, encode_cursor, foreign_cursor, limit};
 use super::rate_plan::MealPlan;
 use super::stay::{PartyParams, check_party, check_stay};
@@ -56,9 +60,14 @@ pub struct SearchParams {
     #[param(schema_with = super::stay::party_schema)]
     #[serde(default)]
     pub party: Vec<String>,
-    /// Minimum price of the whole stay, in minor units.
+    /// The guest's currency: that of `approx`, of `min_price` and `max_price`, and of the order by
+    /// price. Default `THB`.
+    #[param(example = "USD")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// Minimum price of the whole stay, in minor units of `currency`.
     pub min_price: Option<i64>,
-    /// Maximum price of the whole stay, in minor units.
+    /// Maximum price of the whole stay, in minor units of `currency`.
     pub max_price: Option<i64>,
     /// One or more star ratings, separated by commas.
     #[param(example = "4,5")]
@@ -82,6 +91,9 @@ pub struct SearchParams {
     #[param(inline)]
     pub lang: Option<Language>,
 }
+
+/// The digest of the query with the last key and hotel, and the version of the rates.
+type Cursor = ([u8; 32], Option<u32>);
 
 /// The sort order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -113,6 +125,8 @@ impl SearchParams {
         let party = check_party(self.party(), &mut check);
         let place = self.check_place(&mut check);
         let filters = self.check_filters(&mut check);
+        let currency =
+            self.currency.as_ref().map(|it| check_currency_at("?currency", it, &mut check));
         check.finish()?;
         let centred = !matches!(place, Some(Place::Area(Area::Province(_) | Area::Box { .. })));
         if self.sort == Some(SortWord::Distance) && !centred {
@@ -122,7 +136,31 @@ impl SearchParams {
         // A missing place has already added an error, so this fallback is never searched.
         let place = place.unwrap_or(Place::Area(everywhere));
         let (sort, limit, after) = (self.sort.map(Sort::from), limit(self.limit)?, self.after()?);
-        Ok(SearchRequest { place, stay, party, filters, sort, after, limit })
+        Ok(SearchRequest { place, stay, party, filters, sort, after, limit, currency, rates: None })
+    }
+
+    /// The reference rates that the previous page has used, if any.
+    pub fn rates(&self, app: &App) -> Result<Option<Rates>, Problem> {
+        let Some((_, Some(version))) = self.cursor()? else { return Ok(None) };
+        let current = app.fx_rates()?;
+        if version > current.version {
+            return Err(Problem::behind());
+        }
+        let rates = if version == current.version {
+            Some(current)
+        } else {
+            app.replaced_fx_rates(version)?
+        };
+        let detail = "has expired with its reference rates; start again without a cursor";
+        rates.map(Some).ok_or_else(|| Problem::field("?cursor", "cursor.invalid", detail))
+    }
+
+    fn cursor(&self) -> Result<Option<Cursor>, Problem> {
+        let Some(cursor) = &self.cursor else { return Ok(None) };
+        Ok(Some(match decode_cursor::<36>(cursor) {
+            Ok([bytes @ .., a, b, c, d]) => (bytes, Some(u32::from_be_bytes([a, b, c, d]))),
+            Err(_) => (decode_cursor(cursor)?, None),
+        }))
     }
 
     fn party(&self) -> PartyParams<'_> {
@@ -199,8 +237,7 @@ impl SearchParams {
 
     /// The key and hotel after which the page begins.
     pub fn after(&self) -> Result<Option<(i64, HotelId)>, Problem> {
-        let Some(cursor) = &self.cursor else { return Ok(None) };
-        let bytes: [u8; 32] = decode_cursor(cursor)?;
+        let Some((bytes, _)) = self.cursor()? else { return Ok(None) };
         let (digest, rest) = bytes.split_at(8);
         if digest != self.digest() {
             return Err(foreign_cursor());
@@ -213,12 +250,13 @@ impl SearchParams {
         Ok(Some((key, HotelId(number(hotel)))))
     }
 
-    /// The cursor of the page after `last`.
-    pub fn cursor_after(&self, (key, hotel): (i64, HotelId)) -> String {
-        let mut bytes = Vec::with_capacity(32);
+    /// The cursor of the page after this key and hotel, which has used these rates.
+    pub fn cursor_after(&self, (key, hotel): (i64, HotelId), rates: Option<&Rates>) -> String {
+        let mut bytes = Vec::with_capacity(36);
         bytes.extend_from_slice(&self.digest());
         bytes.extend_from_slice(&key.to_be_bytes());
         bytes.extend_from_slice(&hotel.0.to_be_bytes());
+        bytes.extend(rates.into_iter().flat_map(|rates| rates.version.to_be_bytes()));
         encode_cursor(&bytes)
     }
 }

@@ -55,10 +55,33 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for MaybeJson<T> {
     }
 }
 
-fn expect_json(headers: &HeaderMap) -> Result<(), Problem> {
+/// A JSON body of type `T`, or a small CSV file.
+#[derive(Debug)]
+pub enum JsonOrCsv<T> {
+    Json(T),
+    Csv(Bytes),
+}
+
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for JsonOrCsv<T> {
+    type Rejection = Problem;
+
+    async fn from_request(request: Request, state: &S) -> Result<Self, Problem> {
+        if !essence(request.headers()).is_some_and(|it| it.eq_ignore_ascii_case("text/csv")) {
+            return Json::from_request(request, state).await.map(|Json(body)| Self::Json(body));
+        }
+        refuse_encoding(request.headers())?;
+        read(request).await.map(Self::Csv)
+    }
+}
+
+/// The media type without its parameters.
+fn essence(headers: &HeaderMap) -> Option<&str> {
     let found = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let essence = found.map(|text| text.split(';').next().unwrap_or_default().trim());
-    match essence {
+    found.map(|text| text.split(';').next().unwrap_or_default().trim())
+}
+
+fn expect_json(headers: &HeaderMap) -> Result<(), Problem> {
+    match essence(headers) {
         Some(essence) if essence.eq_ignore_ascii_case("application/json") => Ok(()),
         _ => Err(Problem::new(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,

@@ -14,6 +14,7 @@ pub mod calendar;
 pub mod destinations;
 pub mod events;
 pub mod explain;
+pub mod fx;
 pub mod holds;
 pub mod hotels;
 pub mod imports;
@@ -30,6 +31,7 @@ pub mod rate_plans;
 pub mod receipts;
 pub mod reports;
 pub mod room_types;
+pub mod saved_searches;
 pub mod search;
 pub mod sessions;
 pub mod states;
@@ -86,6 +88,8 @@ fn guests() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(destinations::suggest))
         .routes(routes!(search::search))
+        .routes(routes!(saved_searches::create, saved_searches::list))
+        .routes(routes!(saved_searches::delete))
         .routes(routes!(offers::read))
         .routes(routes!(calendar::read))
         .routes(routes!(explain::read))
@@ -137,6 +141,7 @@ fn admins() -> OpenApiRouter<AppState> {
         .routes(routes!(hotels::approval::transfer))
         .merge(moderation::router())
         .routes(routes!(taxes::read, taxes::set))
+        .routes(routes!(fx::read, fx::set))
         .routes(routes!(mail::list))
         .routes(routes!(mail::retry))
 }

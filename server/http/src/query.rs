@@ -92,6 +92,9 @@ impl IdKind for holdfast_engine::ids::InvitationId {
 impl IdKind for holdfast_engine::ids::ApiKeyId {
     const NAME: &'static str = "api_key";
 }
+impl IdKind for holdfast_engine::ids::SavedSearchId {
+    const NAME: &'static str = "saved_search";
+}
 impl IdKind for holdfast_engine::ids::ChangeId {
     const NAME: &'static str = "change";
 }

@@ -20,6 +20,7 @@ mod passwords;
 pub mod private_file;
 mod recovery;
 pub mod rotation;
+pub mod saved_searches;
 mod sealed;
 mod secret;
 pub mod sessions;

@@ -26,6 +26,13 @@ pub const SESSION_MS_MAX: u64 = 365 * 86_400_000;
 /// Sessions of one user; another one ends the one that was refreshed longest ago.
 pub const SESSIONS_PER_USER_MAX: usize = 32;
 
+/// Saved searches of one user.
+pub const SAVED_SEARCHES_PER_USER_MAX: usize = 20;
+/// Users with saved searches.
+pub const SAVING_USERS_MAX: usize = 1_000_000;
+/// Saved searches of all users whose price is watched.
+pub const PRICE_WATCHES_MAX: usize = 1_000_000;
+
 /// Shortest password, in characters.
 pub const PASSWORD_CHARS_MIN: usize = 8;
 /// Longest password, in characters.

@@ -114,3 +114,12 @@ pub const DEAD_LETTER_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
 pub const DEAD_LETTERS_RETRIED_MAX: usize = 1_000;
 /// Bytes at the start of a mail's file in which an erasure looks for its recipient.
 pub const MAIL_HEAD_BYTES_MAX: u64 = 4_096;
+
+/// The least fall of a saved search's lowest price that is mailed, in basis points.
+pub const PRICE_FALL_BP_MIN: u16 = 100;
+/// The pause between two mails about prices to one user, in milliseconds.
+pub const PRICE_MAIL_PAUSE_MS: u64 = 24 * 60 * 60 * 1_000;
+/// The shortest pause between two rounds of checks of saved searches.
+pub const PRICE_ROUND_PAUSE_MIN: Duration = Duration::from_millis(250);
+/// After a round, the leader pauses this many times as long as the round took.
+pub const PRICE_ROUND_PAUSE_FACTOR: u32 = 4;

@@ -12,6 +12,7 @@ mod layouts;
 mod letter;
 mod page;
 mod payments;
+mod price_fall;
 mod queue;
 mod sender;
 pub mod settings;
@@ -72,6 +73,7 @@ impl Mailer {
                     () = self.until_leads(false) => {}
                     () = Box::pin(self.keep_following()) => {}
                     () = Box::pin(self.keep_reminding()) => {}
+                    () = Box::pin(self.keep_watching_prices()) => {}
                     () = Box::pin(self.keep_sending(settings)) => {}
                 }
                 metrics::gauge!("holdfast_mails_waiting").set(0.0);

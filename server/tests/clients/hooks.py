@@ -112,6 +112,7 @@ RELATIVE = {
     "/max_stay_arrival",
     "/max_stay_through",
     "/price_max",
+    "/search/bbox",
     "?bbox",
     "?to",
 }

@@ -107,8 +107,8 @@ openapi-python-client generate --path openapi.json --output-path py --meta none 
     cat python.log >&2
     exit 1
 }
-# It knows no streams of lines; that it leaves nothing else out is what counts.
-left_out=$(grep '^WARNING' python.log | grep -vE 'parsing (GET|POST) /v1/(ari|hotels/.id./inventory/import) within' || true)
+# It knows neither streams of lines nor CSV; that it leaves nothing else out is what counts.
+left_out=$(grep '^WARNING' python.log | grep -vE 'parsing (GET|POST|PUT) /v1/(ari|admin/fx|hotels/.id./inventory/import) within' || true)
 [[ -z $left_out ]] || {
     cat python.log >&2
     exit 1

@@ -31,6 +31,7 @@ KINDS = {
     "partners": "ptn",
     "users": "usr",
     "sessions": "ses",
+    "saved-searches": "sav",
     "invitations": "inv",
     "api-keys": "key",
     "changes": "chg",
@@ -109,6 +110,7 @@ BEFORE = {
 }
 BEFORE_ANY = {
     "/v1/auth": REGISTERED,
+    "/v1/me/saved-searches": [*REGISTERED, ("post", "/v1/me/saved-searches", {})],
     "/v1/me": [*REGISTERED, ("get", "/v1/me/sessions", {})],
     "/v1/partner/invitations": INVITED,
     "/v1/partner/users": [*INVITED, ("post", "/v1/auth/invitations/{token}/accept", {})],

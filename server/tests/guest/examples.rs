@@ -79,6 +79,8 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&partner, "post", "/v1/hotels/{id}/submit", "htl"),
         (&admin, "post", "/v1/admin/hotels/{id}/approve", "htl"),
         (&admin, "put", "/v1/admin/taxes/{province}", "TH-83"),
+        (&admin, "put", "/v1/admin/fx", ""),
+        (&guest, "post", "/v1/me/saved-searches", ""),
         (&partner, "post", "/v1/promo-codes", ""),
         (&partner, "put", "/v1/promo-codes/{code}", "SONGKRAN"),
         (&partner, "post", "/v1/webhooks", ""),

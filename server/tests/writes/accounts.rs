@@ -46,6 +46,11 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
     let (user, tokens) = world.user(&email).await;
     let own = |status| new(operation, &user, "", status);
     let refresh = json!({"refresh_token": tokens["refresh_token"]});
+    let saved = |name: &str| {
+        let (check_in, check_out) = (world.night(20), world.night(22));
+        let search = json!({"destination": "prv_83", "check_in": check_in, "check_out": check_out});
+        json!({"name": name, "search": search, "notify": true})
+    };
     match operation.trim_start_matches("POST /v1/auth/") {
         "register" => own(201).says(json!({"email": address(), "password": PASSWORD})),
         "token" => own(200).says(json!({"email": email, "password": PASSWORD})),
@@ -68,6 +73,11 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
             own(200).matching(world.etag(&user, "/v1/me").await).says(json!({"name": "Ann"}))
         }
         "DELETE /v1/me" => own(204),
+        "POST /v1/me/saved-searches" => own(201).says(saved("One")).or(saved("Another")),
+        "DELETE /v1/me/saved-searches/{id}" => {
+            let made = world.posts(&user, "/v1/me/saved-searches", &saved("One")).await;
+            new(operation, &user, &made.field("id").unwrap(), 204)
+        }
         "DELETE /v1/me/sessions/{id}" => {
             let listed = world.does(&user, Request::get("/v1/me/sessions")).await;
             new(

@@ -367,6 +367,11 @@ async fn of_admins(world: &World<'_>, operation: &str) -> Case {
             let body = json!({"from": world.night(350), "fee_bp": 200});
             Case::new(operation, &admin(), path, 200).matching(etag).says(body)
         }
+        "PUT /v1/admin/fx" => {
+            let etag = world.etag(&admin(), "/v1/admin/fx").await;
+            let body = json!({"date": "2020-01-02", "source": "ECB", "base": "EUR", "rates": []});
+            Case::new(operation, &admin(), "/v1/admin/fx", 200).matching(etag).says(body)
+        }
         "POST /v1/admin/dead-letters/retry" => {
             Case::new(operation, &admin(), "/v1/admin/dead-letters/retry", 200)
         }

@@ -146,6 +146,8 @@ kinds! {
     /// The mirror was filled from a snapshot. Its history lacks the changes after position `before`
     /// up to `after`, if they are given.
     MirrorResynchronised(Noted) = 104, "mirror.resynchronised";
+    /// The reference rates were replaced; `before` and `after` are their dates.
+    FxChanged(Noted) = 110, "fx.changed";
     /// A capture, charge, refund or dispute was begun or has ended.
     PaymentChanged(Paid) = 112, "payment.changed";
     /// What no ledger has: money without a booking, and a hotel's payment settings.

@@ -27,7 +27,7 @@ pub struct Query {
 /// Conditions on the results.
 #[derive(Debug, Clone, Default)]
 pub struct Filters {
-    /// Total of the stay in minor units.
+    /// Total of the stay, in minor units of the currency in which the search compares.
     pub min_price: Option<Amount>,
     pub max_price: Option<Amount>,
     /// If bit n is set, hotels with n stars match; 0 matches all hotels.
@@ -47,7 +47,7 @@ pub enum Sort {
     Price,
     PriceDesc,
     Stars,
-    /// Distance from the centre of a circle. For other areas it sorts by price, but doors refuse
+    /// Distance from the centre of a circle. For other areas all hotels tie, but doors refuse
     /// that.
     Distance,
 }
@@ -62,7 +62,7 @@ pub struct Found {
     pub available: u32,
     /// How the party shares the rooms at this price; `None` for the even split.
     pub split: Option<Vec<Share>>,
-    /// All rooms, whole stay, minor units.
+    /// All rooms, whole stay, minor units of the hotel's currency.
     pub total: Amount,
     pub distance_m: Option<u32>,
     /// Its sort key.

@@ -95,7 +95,7 @@ impl Reader {
         let cheapest = summary.cheapest().map(|at| (at, sum));
         let candidate = Candidate { cheapest, ..candidate };
         let least = if summary.adds_taxes() { asked.with_taxes(candidate.entry, sum) } else { sum };
-        match asked.query.least_key(&candidate, (1, least)) {
+        match asked.least_key(&candidate, (1, least)) {
             Some(key) => Rank::AtLeast(key, candidate),
             None => Rank::Unknown(candidate),
         }

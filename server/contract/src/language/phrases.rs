@@ -14,6 +14,7 @@ mod payments;
 mod receipts;
 mod refusals;
 mod requests;
+mod searches;
 mod titles;
 mod webhooks;
 
@@ -43,6 +44,7 @@ const TABLE: &[&[(&str, &str)]] = &[
     receipts::ROWS,
     refusals::ROWS,
     requests::ROWS,
+    searches::ROWS,
     titles::ROWS,
     webhooks::ROWS,
 ];

@@ -11,6 +11,7 @@ mod imports;
 mod lines;
 mod receipts;
 mod requests;
+mod searches;
 mod things;
 mod webhooks;
 
@@ -59,6 +60,7 @@ pub const PROBLEMS: [&[Known]; 7] = [
     accounts::ACCOUNTS,
     imports::IMPORTS,
     receipts::RECEIPTS,
+    searches::SEARCHES,
     webhooks::WEBHOOKS,
 ];
 /// Codes of one invalid field; a problem with a single invalid field has the field's code.

@@ -43,6 +43,8 @@ const LISTS: &[(&str, usize)] = &[
     ("ExportView.invitations", EXPORT_ITEMS_MAX),
     ("ExportView.sessions", holdfast_identity::limits::SESSIONS_PER_USER_MAX),
     ("ExportView.waitlist", EXPORT_ITEMS_MAX),
+    ("FxBody.rates", holdfast_contract::limits::FX_RATES_MAX),
+    ("FxView.rates", holdfast_contract::limits::FX_RATES_MAX),
     ("ImportView.changes", IMPORT_LISTED_MAX),
     ("ImportView.errors", IMPORT_LISTED_MAX),
     ("KeySet.keys", holdfast_identity::limits::SIGNING_KEYS_MAX),

@@ -15,6 +15,7 @@ const WRITTEN_FOR: Night = Night(20_909);
 /// The schema of a body without fields.
 const EMPTY: &str = "#/components/schemas/Empty";
 
+const ECB_FILE: &str = "Date, USD, THB, \n30 October 2026, 1.1172, 37.683, \n";
 const HOTEL: &str = "htl_06f2k9d0c5xk7v8zq1m3n4p5r6";
 const ROOM_TYPE: &str = "rt_06f2k9d0c5xk7v8zq1m3n4p5r6";
 const RATE_PLAN: &str = "rp_06f2k9d0c5xk7v8zq1m3n4p5r6";
@@ -29,6 +30,7 @@ pub fn give(document: &mut Value) {
         let media = content.and_then(Value::as_object_mut).into_iter().flatten();
         for (kind, media) in media {
             let example = match kind.as_str() {
+                "text/csv" if operation.path == "/v1/admin/fx" => Some(json!(ECB_FILE)),
                 "text/csv" | "application/octet-stream" => Some(rows()),
                 "application/x-ndjson" => Some(line()),
                 "multipart/form-data" => Some(json!({"file": rows()})),
@@ -92,6 +94,14 @@ fn of(method: &str, path: &str) -> Option<Value> {
         ("patch", "/v1/blocks/{id}") => json!({"name": "Wedding of May and Nok"}),
         ("post" | "put", "/v1/promo-codes" | "/v1/promo-codes/{code}") => promo(),
         ("put", "/v1/admin/taxes/{province}") => json!({"from": "2027-01-01", "fee_bp": 100}),
+        ("put", "/v1/admin/fx") => json!({
+            "date": "2027-01-01", "source": "ECB", "base": "EUR",
+            "rates": [{"currency": "THB", "rate": "37.683"}, {"currency": "USD", "rate": "1.1172"}],
+        }),
+        ("post", "/v1/me/saved-searches") => json!({
+            "name": "Songkran in Phuket", "notify": true,
+            "search": {"destination": "prv_83", "check_in": "2027-04-13", "check_out": "2027-04-15"},
+        }),
         ("post", "/v1/imports/uploads") => {
             json!({"content_type": "text/csv", "bytes": rows().as_str()?.len()})
         }

@@ -57,6 +57,7 @@ fn describe_path(operation: Operation<'_>) {
         "partners" => ("organisation", "ptn"),
         "users" => ("user", "usr"),
         "sessions" => ("session", "ses"),
+        "saved-searches" => ("saved search", "sav"),
         "invitations" => ("invitation", "inv"),
         "api-keys" => ("API key", "key"),
         "imports" => ("import", "imp"),

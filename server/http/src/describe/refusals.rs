@@ -6,6 +6,7 @@
 mod accounts;
 mod imports;
 mod receipts;
+mod searches;
 mod webhooks;
 
 use holdfast_contract::problem::codes::Known;
@@ -192,6 +193,7 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
     match (method, path) {
         ("get", "/v1/search") => {
             let own: &[&str] = &[
+                "currency.unknown",
                 "hotel.not_found",
                 "search.no_centre",
                 "search.place",
@@ -361,6 +363,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
     groups.extend(imports::codes(path));
     groups.extend(receipts::codes(method, path));
+    groups.extend(searches::codes(method, path));
     groups.push(webhooks::codes(method, path));
     groups.extend(missing(path));
     groups.extend(own(method, path));
@@ -385,6 +388,7 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "partners" => &["partner.not_found"],
         "users" => &["user.not_found"],
         "sessions" => &["session.not_found"],
+        "saved-searches" => &["saved_search.not_found"],
         "invitations" => &["invitation.not_found"],
         "api-keys" => &["api_key.not_found"],
         "imports" => &["import.not_found"],

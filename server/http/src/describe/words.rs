@@ -66,6 +66,8 @@ fn give_text(fields: &mut Map<String, Value>, text: &str) {
 }
 
 fn word(owner: &str, name: &str) -> Option<(&'static str, Form)> {
+    // Its fields are the parameters of a search.
+    let owner = if owner == "SavedQuery" { "parameter" } else { owner };
     let exact = format!("{owner}.{name}");
     let found = |wanted: &str| WORDS.iter().find(|row| row.0 == wanted);
     let own = found(&exact);

@@ -16,6 +16,8 @@ use crate::state::AppState;
 ///
 /// Every live hotel in the area with rooms for the stay, and its cheapest offer. Prices and
 /// availability are those at the time of the search and may have changed when you create a hold.
+///
+/// Prices in different currencies are compared by the reference rate that each offer names.
 #[utoipa::path(get, path = "/v1/search", tag = "guests", params(SearchParams),
     security((), ("bearer" = [])),
     responses((status = 200, body = SearchPage<'static>), (status = "default", body = Document)))]
@@ -25,7 +27,8 @@ pub async fn search(
     Query(params): Query<SearchParams>,
     request: Request,
 ) -> Result<Reply, Problem> {
-    let asked = params.check()?;
+    let mut asked = params.check()?;
+    asked.rates = params.rates(state.app())?;
     let found = state.app().search(principal.as_deref(), &asked)?;
     let language = Language::choose(params.lang, request.headers());
     let page = SearchPage::of(&params, &asked, &found, Wording { language, cards: state.cards() });

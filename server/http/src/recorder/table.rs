@@ -147,6 +147,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Bookings with a step that has had no result and is retried; reported by the leader"),
     ("holdfast_payments_waiting", Gauge, "bookings",
         "Bookings with a step that is due or under way; reported by the leader"),
+    ("holdfast_price_checks_total", Counter, "searches",
+        "Saved searches that the leader has run to see whether their price has fallen"),
     ("holdfast_queued_commands", Gauge, "commands",
         "Commands that wait to be proposed"),
     ("holdfast_quota_refusals_total", Counter, "requests",

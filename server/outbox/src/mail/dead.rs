@@ -51,6 +51,7 @@ impl Mailer {
             Content::Arrival(id) => ("pre_arrival", Some(id)),
             Content::Offer { .. } => ("waitlist_offer", None),
             Content::Payment { id, .. } => ("payment", Some(id)),
+            Content::PriceFall { .. } => ("price_fall", None),
             Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),
             Content::Booking { id, event: Event::Changed, .. } => ("booking_changed", Some(id)),
             Content::Booking { id, event: Event::Cancelled, .. } => ("booking_cancelled", Some(id)),

@@ -7,8 +7,9 @@ use bincode::{Decode, Encode};
 use holdfast_app::outbound::Breaker;
 use holdfast_app::registry::{Row, Table};
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{BookingId, HoldId, UserId};
+use holdfast_engine::ids::{BookingId, HoldId, SavedSearchId, UserId};
 use holdfast_identity::Sealed;
+use holdfast_identity::saved_searches::Price;
 use holdfast_replication::feed::Position;
 
 use crate::limits::DEAD_LETTER_MS_KEPT;
@@ -43,6 +44,11 @@ pub enum Content {
     },
     /// To the guest, some days before check-in.
     Arrival(BookingId),
+    /// Saved searches whose price has fallen, each with the price before.
+    PriceFall {
+        user: UserId,
+        falls: Vec<(SavedSearchId, Option<Price>)>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]

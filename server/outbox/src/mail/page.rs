@@ -57,6 +57,7 @@ impl Mailer {
             Content::Arrival(id) => self.about_arrival(id),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
+            Content::PriceFall { user, ref falls } => self.about_price_fall(user, falls)?,
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
                     sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;

@@ -54,6 +54,10 @@ impl Words {
         self.0.of(name).to_owned()
     }
 
+    pub fn money(self, money: &Money) -> String {
+        money.display(self.0)
+    }
+
     pub fn date(self, date: Date) -> String {
         match self.0 {
             Language::En => date.strftime("%a %-d %B %Y").to_string(),

@@ -239,6 +239,7 @@ fn noted(note: &Note) -> What {
         Topic::Transfer => What::HotelTransferred,
         Topic::Mirror => What::MirrorResynchronised,
         Topic::Payment => What::PaymentNoted,
+        Topic::Fx => What::FxChanged,
     };
     what(Noted { subject, action, before, after })
 }

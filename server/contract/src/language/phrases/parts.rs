@@ -29,6 +29,7 @@ super::phrases! {
     "partner" => "พาร์ทเนอร์";
     "change" => "คำขอแก้ไข";
     "user" => "ผู้ใช้";
+    "saved search" => "การค้นหาที่บันทึกไว้";
     "session" => "เซสชัน";
     "invitation" => "คำเชิญ";
     "api key" => "คีย์";

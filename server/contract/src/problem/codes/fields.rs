@@ -105,7 +105,7 @@ super::codes! {
     ["province.unknown", 422] "Unknown province"
         "The text is neither a province's code nor its name."
         "Send an ISO 3166-2 code such as `TH-83`, or the name in Thai or English.";
-    ["search.no_centre", 400] "No centre to measure from"
+    ["search.no_centre", 400, 422] "No centre to measure from"
         "Results cannot be sorted by distance, because the given place has no centre."
         "Search with `near` or around a town or hotel, or use another sort order.";
     ["search.place", 422] "Exactly one place is required"

@@ -1,0 +1,91 @@
+//! What the mail about lower prices says, in Thai and English.
+//!
+//! **Invariant:** its prices are those that the searches find when it is sent. A search that has
+//! been deleted, or whose price is up again, is left out.
+
+use holdfast_contract::money::Money;
+use holdfast_engine::ids::{SavedSearchId, UserId};
+use holdfast_identity::saved_searches::{Price, saved_searches_of};
+
+use super::{Fall, is_mailed};
+use crate::mail::Mailer;
+use crate::mail::letter::Fault;
+use crate::mail::page::{Page, Section};
+use crate::mail::words::Words;
+
+impl Mailer {
+    /// `None` if nothing is left to tell.
+    pub(in crate::mail) fn about_price_fall(
+        &self,
+        user: UserId,
+        falls: &[(SavedSearchId, Option<Price>)],
+    ) -> Result<Option<Page>, Fault> {
+        let searches = saved_searches_of(&self.app, user).or(Err(Fault::Unreadable))?;
+        let account = self.identity.account(user).ok().filter(|it| is_mailed(&it.user));
+        let Some(profile) = account.map(|account| account.profile) else { return Ok(None) };
+        let words = Words::from(profile.language);
+        let told = falls.iter().filter_map(|&(id, before)| {
+            let search = searches.iter().find(|search| search.id == id)?;
+            let (name, fall) = (&search.draft.name, self.fall(search, before)?);
+            Some((name, self.about_fall(words, name, &fall, before)))
+        });
+        let (names, sections): (Vec<_>, Vec<_>) = told.unzip();
+        let title = words.say("Lower price", "ราคาลดลง");
+        let subject = match names[..] {
+            [] => return Ok(None),
+            [name] => format!("{title}: {name}"),
+            [name, ..] => format!("{title}: {name} (+{})", names.len() - 1),
+        };
+        let text = words.say(
+            "There is a better offer for a search that you have saved. The price is for the whole \
+             stay, with taxes, and can change until you hold the rooms.",
+            "การค้นหาที่คุณบันทึกไว้มีข้อเสนอที่ดีกว่าเดิม ราคานี้เป็นราคาตลอดการเข้าพักรวมภาษีแล้ว \
+             และอาจเปลี่ยนแปลงได้จนกว่าคุณจะกันห้อง",
+        );
+        let closing = words.say(
+            "You get at most one such mail a day. To stop them, delete the saved search.",
+            "คุณจะได้รับอีเมลลักษณะนี้ไม่เกินวันละหนึ่งฉบับ หากไม่ต้องการรับ โปรดลบการค้นหาที่บันทึกไว้",
+        );
+        Ok(Some(Page {
+            to: profile.email,
+            words,
+            subject,
+            text: text.to_owned(),
+            code: String::new(),
+            sections,
+            closing: closing.to_owned(),
+            calendar: None,
+        }))
+    }
+
+    fn about_fall(&self, words: Words, name: &str, fall: &Fall, before: Option<Price>) -> Section {
+        let (stay, now) = (fall.asked.stay, Price::of(&fall.offer));
+        let shown = |price: Price| words.money(&Money::new(price.amount, price.currency));
+        let nothing = || words.say("No offer", "ไม่มีข้อเสนอ").to_owned();
+        let mut rows = vec![
+            (words.say("Name", "ชื่อ"), name.to_owned()),
+            (words.say("Check-in", "เช็กอิน"), words.date(stay.check_in.date())),
+            (words.say("Check-out", "เช็กเอาต์"), words.date(stay.check_out.date())),
+            (words.say("Hotel", "โรงแรม"), words.name(&fall.offer.hotel.draft.name)),
+            (words.say("Room", "ห้อง"), words.name(&fall.offer.room_type.draft.name)),
+            (words.say("Before", "ราคาเดิม"), before.map_or_else(nothing, shown)),
+            (words.say("Now", "ราคาปัจจุบัน"), shown(now)),
+        ];
+        let currency = fall.asked.compared_in();
+        if currency != now.currency
+            && let Ok(rates) = self.app.fx_rates()
+            && let Some(conversion) = rates.conversion(now.currency, currency)
+            && let Some(amount) = conversion.of(now.amount)
+        {
+            let (approx, day) = (shown(Price { amount, currency }), words.date(rates.date.date()));
+            rows.push((
+                words.say("About", "ประมาณ"),
+                format!("{approx} ({}, {day})", rates.source),
+            ));
+        }
+        let rows = rows.into_iter().map(|(label, value)| (label.to_owned(), value)).collect();
+        Section {
+            title: words.say("Saved search", "การค้นหาที่บันทึกไว้"), rows
+        }
+    }
+}

@@ -72,7 +72,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
         (booked.body["reference"].as_str().unwrap(), booked.header("location").unwrap());
     let mail = smtp.mail("สมชาย@example.com", 1).await;
     assert_eq!(mail["subject"], format!("ยืนยันการจอง: {name} ({reference})"));
-    says(&mail, &["4,500.00 THB", "2,250.00 THB", "25 มกราคม พ.ศ. 2570 เวลา 18:00 น. (UTC+07:00)"]);
+    says(&mail, &["฿4,500.00", "฿2,250.00", "25 มกราคม พ.ศ. 2570 เวลา 18:00 น. (UTC+07:00)"]);
     let stay = |end, status| json!(vec![["2027-02-01", end, status, name]; 2]);
     assert_eq!(mail["stays"], stay("2027-02-04", "CONFIRMED"));
     let has_markup = |part: &str| mail[part].as_str().unwrap().contains("Ann <b>&");
@@ -85,7 +85,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     let change = Request::new(Method::PATCH, path).if_match("*").json(&change);
     house.guest("ann").send(change).await.expect(200);
     let mail = smtp.mail("สมชาย@example.com", 2).await;
-    says(&mail, &["แก้ไขการจอง", "3,000.00 THB"]);
+    says(&mail, &["แก้ไขการจอง", "฿3,000.00"]);
     assert_eq!(mail["stays"], stay("2027-02-03", "CONFIRMED"));
     says(&smtp.mail("o@example.com", 3).await, &["Booking changed"]);
 
@@ -95,7 +95,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     assert_eq!([&ended["fee"]["amount"], &ended["refund"]["amount"]], [150_000, 300_000]);
     assert_eq!(smtp.mail("สมชาย@example.com", 3).await["stays"], stay("2027-02-03", "CANCELLED"));
     let text = smtp.mail("o@example.com", 4).await["text"].as_str().unwrap().replace('\r', "");
-    assert!(text.contains("Fee: 1,500.00 THB\n  Refund due: 3,000.00 THB"), "{text}");
+    assert!(text.contains("Fee: THB\u{a0}1,500.00\n  Refund due: THB\u{a0}3,000.00"), "{text}");
     assert!(house.mails("o@example.com").is_empty());
     house.close().await;
 }

@@ -16,7 +16,7 @@ use super::Mailer;
 use super::calendar::Stay;
 use super::letter::Event;
 use super::page::{Page, Section};
-use super::words::{Words, money};
+use super::words::Words;
 
 impl Mailer {
     pub(super) fn about_booking(
@@ -87,7 +87,7 @@ impl Mailer {
         let hotel = self.app.reader().hotel(terms.hotel)?;
         let mut stay = self.stay(words, &hotel, terms);
         let until = words.instant(Local::of(hold.expires_ms, &terms.zone(&hotel)));
-        let total = money(&Money::new(terms.total, terms.currency));
+        let total = words.money(&Money::new(terms.total, terms.currency));
         stay.rows.push(row(words.say("Total", "ยอดรวม"), total));
         stay.rows.push(row(words.say("Held until", "กันห้องไว้ถึง"), until));
         let title = words.say("Rooms are available", "มีห้องว่างแล้ว");
@@ -210,7 +210,7 @@ fn price(words: Words, view: &BookingView) -> Section {
     ];
     let rows = all.into_iter().filter_map(|(english, thai, amount)| {
         let amount = amount.filter(|it| it.amount != 0 || english == "Total")?;
-        Some(row(words.say(english, thai), money(amount)))
+        Some(row(words.say(english, thai), words.money(amount)))
     });
     let scheduled = balance.and_then(|it| {
         let on = words.date(it.scheduled_on.as_ref()?.parse().ok()?);
@@ -223,22 +223,25 @@ fn price(words: Words, view: &BookingView) -> Section {
 fn cancellation(words: Words, view: &BookingView) -> Section {
     if let Some(ended) = &view.cancellation {
         let mut rows = vec![
-            row(words.say("Fee", "ค่าธรรมเนียม"), money(&ended.fee)),
-            row(words.say("Refund due", "ยอดเงินคืน"), money(&ended.refund)),
+            row(words.say("Fee", "ค่าธรรมเนียม"), words.money(&ended.fee)),
+            row(words.say("Refund due", "ยอดเงินคืน"), words.money(&ended.refund)),
         ];
         if ended.owed.amount != 0 {
-            rows.push(row(words.say("Still owed", "ยอดค้างชำระ"), money(&ended.owed)));
+            rows.push(row(words.say("Still owed", "ยอดค้างชำระ"), words.money(&ended.owed)));
         }
         return Section { title: words.say("Cancellation", "การยกเลิก"), rows };
     }
     let tiers = view.policy.tiers.iter().map(|tier| {
-        (format!("{} {}", words.say("Until", "ถึง"), words.instant(tier.until.0)), money(&tier.fee))
+        (
+            format!("{} {}", words.say("Until", "ถึง"), words.instant(tier.until.0)),
+            words.money(&tier.fee),
+        )
     });
     let last = match view.policy.tiers[..] {
         [] => words.say("At any time", "ทุกช่วงเวลา"),
         _ => words.say("After that", "หลังจากนั้น"),
     };
-    let rows = tiers.chain([row(last, money(&view.policy.fee_after))]).collect();
+    let rows = tiers.chain([row(last, words.money(&view.policy.fee_after))]).collect();
     let title = words.say("Fee if cancelled (hotel time)", "ค่าธรรมเนียมหากยกเลิก (เวลาของโรงแรม)");
     Section { title, rows }
 }

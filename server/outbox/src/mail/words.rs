@@ -6,7 +6,6 @@ use holdfast_app::instant::Local;
 use holdfast_contract::language::Language;
 use holdfast_contract::money::Money;
 use holdfast_engine::catalogue::Text;
-use holdfast_engine::money::{Amount, iso4217};
 use holdfast_identity::users;
 use jiff::civil::{Date, DateTime};
 
@@ -81,9 +80,4 @@ impl Words {
         let at = self.at(local.date(), minute + u16::from(local.minute().unsigned_abs()));
         format!("{at} (UTC{})", &text[text.len() - "+00:00".len()..])
     }
-}
-
-pub fn money(money: &Money) -> String {
-    let text = iso4217::find(&money.currency).map(|it| iso4217::text(Amount(money.amount), it));
-    text.unwrap_or_else(|| format!("{} {}", money.amount, money.currency))
 }

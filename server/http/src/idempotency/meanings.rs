@@ -19,9 +19,10 @@ use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::receipt::{ReceiptBody, VoidBody};
 use holdfast_contract::room_type::RoomTypeBody;
+use holdfast_contract::saved_search::SavedSearchBody;
 use holdfast_contract::webhook::WebhookBody;
 use holdfast_engine::codec::{Encode, encode};
-use holdfast_engine::ids::UploadId;
+use holdfast_engine::ids::{UploadId, UserId};
 use holdfast_engine::money::Currency;
 use holdfast_imports::Reading;
 use serde::de::DeserializeOwned;
@@ -46,6 +47,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/hotels/{id}/inventory/import", 0xbf29_f7e5_b5b0_64f1),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
     ("post /v1/imports/uploads", 0x96de_a9e8_fbd1_2aa8),
+    ("post /v1/me/saved-searches", 0x9140_2e22_68e8_9b5f),
     ("post /v1/partner", 0xf1c4_9bf2_1bf4_e034),
     ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
     ("post /v1/partner/invitations", 0x0e61_6f82_8ce4_33c5),
@@ -88,6 +90,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         }
         "post /v1/bookings/{id}/receipts" => bytes(&read::<ReceiptBody>(example).check().unwrap()),
         "post /v1/receipts/{id}/void" => bytes(&read::<VoidBody>(example).reason),
+        "post /v1/me/saved-searches" => {
+            bytes(&(UserId(1), read::<SavedSearchBody>(example).check().unwrap().0))
+        }
         "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
         "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
         "post /v1/partner/invitations" => {

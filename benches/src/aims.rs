@@ -64,6 +64,7 @@ pub const ENGINE_BOOKINGS: Aim = Aim("holds confirmed per second in the engine",
 pub const ARI: Aim = Aim("ARI cells/s in the engine", AtLeast(200e6));
 pub const HOLD_BYTES: Aim = Aim("resident bytes of a live hold with its key", AtMost(600.0));
 pub const BOOKING_BYTES: Aim = Aim("further bytes of a booking with its key", AtMost(900.0));
+pub const BESIDE_OUTBOX: Aim = Aim("hold p99 with mail and webhooks ÷ without", AtMost(1.5));
 pub const MAIL_LAG: Aim = Aim("mail's lag at 1,000 bookings/s, p99, s", AtMost(1.0));
 pub const WEBHOOK_LAG: Aim = Aim("webhook's lag at 1,000 bookings/s, p99, s", AtMost(1.0));
 

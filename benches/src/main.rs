@@ -70,7 +70,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   saga      hold and book with the capture that follows, beside the authorisation alone
   reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
-  outbox    how soon the mail and the webhook of a booking arrive, at 1,000 bookings a second
+  outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast

@@ -45,6 +45,17 @@ impl Receipts<'_> {
         self.page(most, ids.into_iter().filter(|id| Some(*id) > after))
     }
 
+    /// For an export: those of a booking that the caller may read, oldest first.
+    pub fn readable_of(self, id: BookingId) -> Result<Vec<ReceiptView>, Problem> {
+        let mut views = Vec::new();
+        for id in self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids {
+            if let Ok(receipt) = self.visible(self.app.row(id)?) {
+                views.push(self.view(&receipt)?);
+            }
+        }
+        Ok(views)
+    }
+
     /// By number.
     pub fn of_hotel(self, id: HotelId, params: &ListParams) -> Result<Page<ReceiptView>, Problem> {
         let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?.ix;

@@ -6,7 +6,8 @@
 
 use holdfast_contract::receipt::Purpose;
 use holdfast_engine::Reader;
-use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::booking::ledger::State;
+use holdfast_engine::booking::{Booking, Payment, Status};
 use holdfast_engine::money::{Amount, split};
 
 use crate::stored::{Item, Parts};
@@ -33,7 +34,7 @@ pub fn next(reader: &Reader, booking: &Booking, stated: &[Parts]) -> Option<Shar
     };
     let charged = divide(charge, &stay)?;
     // What was paid beyond the charge goes back to the guest.
-    let parts = rest(&charged, booking.payment.amount.min(charge), stated)?;
+    let parts = rest(&charged, received(&booking.payment).min(charge), stated)?;
     if let Some(purpose) = fee {
         return Some(Share { purpose, items: vec![Item { rooms: None, amount: parts[0] }], parts });
     }
@@ -51,6 +52,12 @@ pub fn next(reader: &Reader, booking: &Booking, stated: &[Parts]) -> Option<Shar
     }
     let purpose = if total(&parts) == charge { Purpose::Stay } else { Purpose::PartOfStay };
     Some(Share { purpose, items, parts })
+}
+
+/// An authorisation counts, because the bank has agreed to it. A running charge may be declined.
+fn received(payment: &Payment) -> Amount {
+    let running = payment.steps().iter().filter(|it| it.kind.takes() && it.state == State::Pending);
+    running.fold(payment.amount, |rest, step| rest.saturating_sub(step.amount))
 }
 
 pub fn total(parts: &Parts) -> Amount {
@@ -82,7 +89,25 @@ fn add(all: impl Iterator<Item = Parts>) -> Parts {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_engine::booking::ledger::{Kind, Ledger, Step};
+
     use super::*;
+
+    #[test]
+    fn a_charge_is_received_only_once_it_is_done() {
+        for (state, expected) in [(State::Pending, 700), (State::Failed, 700), (State::Done, 900)] {
+            let steps = vec![Step::new(Kind::Charge, state, Amount(200))];
+            let ledger = Ledger { steps, ..Ledger::new(Amount(700), None) };
+            let payment = Payment {
+                intent: 1,
+                method: "mock".to_owned(),
+                provider_reference: String::new(),
+                amount: ledger.paid(),
+                ledger: Some(Box::new(ledger)),
+            };
+            assert_eq!(received(&payment), Amount(expected));
+        }
+    }
 
     #[test]
     fn payments_of_any_size_add_up_to_each_part_of_the_booking() {

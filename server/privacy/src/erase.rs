@@ -14,6 +14,7 @@ use holdfast_engine::ids::{InvitationId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::waitlist::Entry;
 use holdfast_engine::{Command, Principal as Booker, Verb};
+use holdfast_identity::saved_searches::remove_saved_searches;
 use holdfast_identity::{Error, Identity};
 use holdfast_outbox::Mailer;
 
@@ -154,6 +155,7 @@ fn write(
     let mut note = Note::new(Topic::User, &erasure.user.unwrap_or(UserId(id)), "erased");
     if let Some(user) = erasure.user {
         // All records that are kept per user are removed here.
+        remove_saved_searches(transaction, user)?;
         note.partner = Identity::erase_user(transaction, user)?;
     }
     for invitation in &traces.invitations {

@@ -90,6 +90,39 @@ async fn a_verified_address_is_exported_and_erased_whoever_booked_and_facts_stay
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn receipts_and_saved_searches_are_exported_and_lose_their_person() {
+    let house = House::open().await;
+    let hotel = house.hotel("Paper", (1, 9), |_| {}).await;
+    let (ann, desk) = (house.register(ANN).await.caller, house.partner("chain"));
+    verify(&house, ANN).await;
+    let mut receipts = Vec::new();
+    for (caller, key) in [(&ann, "own"), (&desk, "desk")] {
+        let path = format!("{}/receipts", book(caller, &hotel, ANN, 12).await);
+        receipts.push(caller.post(&path, key, &json!({})).await.expect(201).body);
+    }
+    let search =
+        json!({"destination": "prv_83", "check_in": "2027-02-01", "check_out": "2027-02-02"});
+    let search = json!({"name": "Honeymoon", "search": search, "notify": true});
+    let saved = ann.post("/v1/me/saved-searches", "saved", &search).await.expect(201).body;
+    let export = ann.get("/v1/me/export").await.expect(200).body;
+    // The other receipt may name a buyer who is not Ann.
+    assert_eq!(export["receipts"], json!([receipts[0]]));
+    assert_eq!(export["saved_searches"], json!([saved]));
+
+    house.wait(5 * 86_400);
+    house.device(house.sign_in(ANN, PASSWORD).await).caller.delete("/v1/me").await.expect(204);
+    for mut receipt in receipts {
+        assert_eq!(receipt["buyer"].take()["name"], "สมชาย ใจดี");
+        let path = format!("/v1/receipts/{}", receipt["id"].as_str().unwrap());
+        assert_eq!(read(&house, &path).await, receipt);
+    }
+    for table in [Table::SavedSearches, Table::PriceWatches] {
+        assert_eq!(house.state.reader().registry().count(table as u8), 0);
+    }
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_unverified_account_neither_exports_nor_erases_the_bookings_of_its_address() {
     let house = House::open().await;
     let hotel = house.hotel("Squat", (1, 9), |_| {}).await;

@@ -24,33 +24,47 @@ const IS_IDLE: &str = "SELECT written_at - changed_at > '1 s' AND now() - writte
 
 pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let postgres = in_background(scratch)?;
-    let half = Load::holds(scale);
-    let door = open(scratch, "")?;
-    let peak = half.run(&door.server, &door.place())?.show(1, "holds at the peak");
-    let half = Load { pace: Pace::Open(peak / 2.0), ..half };
-    drop(door);
-    let (plain, mirrored) = (open(scratch, "")?, open(scratch, &postgres.section())?);
-    wait_until_idle(&postgres)?;
-    let mut rounds = Vec::new();
-    for round in scale.rounds() {
-        let measure = |door: &Door, name| {
-            let before = CpuTime::of(door.server.id());
-            let measured = half.run(&door.server, &door.place())?;
-            wait_until_idle(&postgres)?;
-            let latencies = &measured.done.latencies;
-            let cpu_us = CpuTime::of(door.server.id()).since(&before).each_us(latencies.count());
-            anyhow::Ok((latencies.at(0.99).as_secs_f64(), measured.show(round, name), cpu_us))
-        };
-        let (without, with) =
-            (measure(&plain, "half, no mirror")?, measure(&mirrored, "half, mirror")?);
-        rounds.push([with.0 / without.0, with.1 / without.1, with.2 - without.2]);
-    }
-    let [tail, rate, added_us] = medians(&rounds);
+    let mirrored = || open(scratch, &postgres.section());
+    let [tail, rate, added_us] =
+        beside(scale, scratch, "mirror", mirrored, || wait_until_idle(&postgres))?;
     let remark = "in the node, until the mirror has caught up; here PostgreSQL runs at nice 19";
     row("processor time added to a hold", &format!("{added_us:.1} µs"), remark);
     aims::BESIDE_MIRROR.measured(tail);
     aims::RATE_BESIDE_MIRROR.measured(rate);
     Ok(())
+}
+
+/// Holds at half of the peak rate, on a plain server and on one that has `name`. Returns the ratios
+/// of p99 and of the rate, and the microseconds that it adds to a hold until `settle` returns.
+pub(super) fn beside(
+    scale: Scale,
+    scratch: &Path,
+    name: &str,
+    start: impl FnOnce() -> anyhow::Result<Door>,
+    settle: impl Fn() -> anyhow::Result<()>,
+) -> anyhow::Result<[f64; 3]> {
+    let half = Load::holds(scale);
+    let door = open(scratch, "")?;
+    let peak = half.run(&door.server, &door.place())?.show(1, "holds at the peak");
+    let half = Load { pace: Pace::Open(peak / 2.0), ..half };
+    drop(door);
+    let (plain, other) = (open(scratch, "")?, start()?);
+    settle()?;
+    let mut rounds = Vec::new();
+    for round in scale.rounds() {
+        let measure = |door: &Door, name: String| {
+            let before = CpuTime::of(door.server.id());
+            let measured = half.run(&door.server, &door.place())?;
+            settle()?;
+            let latencies = &measured.done.latencies;
+            let cpu_us = CpuTime::of(door.server.id()).since(&before).each_us(latencies.count());
+            anyhow::Ok((latencies.at(0.99).as_secs_f64(), measured.show(round, &name), cpu_us))
+        };
+        let without = measure(&plain, format!("half, no {name}"))?;
+        let with = measure(&other, format!("half, {name}"))?;
+        rounds.push([with.0 / without.0, with.1 / without.1, with.2 - without.2]);
+    }
+    Ok(medians(&rounds))
 }
 
 /// With the lowest priority, as docs/mirror.md advises for a database on a node's machine.

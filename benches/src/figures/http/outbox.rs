@@ -1,4 +1,5 @@
-//! How long after a booking its mail and its webhook arrive, at a steady rate of bookings.
+//! How long after a booking its mail and its webhook arrive, at a steady rate of bookings, and
+//! what both cost a hold.
 //!
 //! Both receivers are in this process, and answer at once. A booking's id says when its request was
 //! handled, so a lag includes the payment and the log.
@@ -45,8 +46,11 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "[mail]\nfrom = \"desk@example.com\"\nsmtp = \"smtp://{smtp}\"\n\
          [webhooks]\nallow_private = true\n"
     );
-    let door = mirrored::open(scratch, &sections)?;
-    subscribe(&door, receiver)?;
+    let start = || {
+        let door = mirrored::open(scratch, &sections)?;
+        subscribe(&door, receiver).map(|()| door)
+    };
+    let door = start()?;
     // A hold comes before each booking.
     let load =
         Load { what: What::Any, then: Then::Book, pace: Pace::Open(2.0 * per_s as f64), time };
@@ -72,6 +76,10 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let [mail, webhook] = medians(&rounds);
     aims::MAIL_LAG.measured(mail);
     aims::WEBHOOK_LAG.measured(webhook);
+    drop(door);
+    let [tail, _, added_us] = mirrored::beside(scale, scratch, "outbox", start, || Ok(()))?;
+    row("processor time added to a hold", &format!("{added_us:.1} µs"), "both read the whole feed");
+    aims::BESIDE_OUTBOX.measured(tail);
     Ok(())
 }
 

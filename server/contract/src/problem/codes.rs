@@ -53,7 +53,7 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 7] = [
+pub const PROBLEMS: [&[Known]; 8] = [
     requests::REQUESTS,
     engine::ENGINE,
     things::THINGS,

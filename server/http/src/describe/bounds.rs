@@ -41,6 +41,8 @@ const LISTS: &[(&str, usize)] = &[
     ("ExportView.bookings", EXPORT_ITEMS_MAX),
     ("ExportView.holds", EXPORT_ITEMS_MAX),
     ("ExportView.invitations", EXPORT_ITEMS_MAX),
+    ("ExportView.receipts", EXPORT_ITEMS_MAX),
+    ("ExportView.saved_searches", holdfast_identity::limits::SAVED_SEARCHES_PER_USER_MAX),
     ("ExportView.sessions", holdfast_identity::limits::SESSIONS_PER_USER_MAX),
     ("ExportView.waitlist", EXPORT_ITEMS_MAX),
     ("FxBody.rates", holdfast_contract::limits::FX_RATES_MAX),

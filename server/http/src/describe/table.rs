@@ -275,6 +275,9 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("parameter.delivery", "The `id` of a message in the delivery log.", Id("dlv")),
     // Names with another meaning in one type.
     ("ExportView.user", "Your account; `null` if your token has none.", Plain),
+    ("BalanceView.scheduled", "Charged to the card on `scheduled_on`.", Plain),
+    ("OpenPayment.awaited", "The amount of a code that is not paid.", Plain),
+    ("PaymentView.to_refund", "What the hotel has to return by hand.", Plain),
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),
     ("AriLine.min_stay_arrival", "Nights; 0 for no limit.", Plain),

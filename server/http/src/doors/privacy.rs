@@ -9,9 +9,14 @@ use holdfast_contract::booking::BookingView;
 use holdfast_contract::hold::{HoldView, Names};
 use holdfast_contract::organisation::Rank;
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_contract::receipt::ReceiptView;
+use holdfast_contract::saved_search::SavedSearchView;
+use holdfast_documents::Receipts;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::hold::Hold;
+use holdfast_identity::saved_searches::saved_searches_of;
 use holdfast_identity::teams::{Invitation, Invitee};
+use holdfast_privacy::limits::EXPORT_ITEMS_MAX;
 use holdfast_privacy::{Export, Named};
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -37,10 +42,14 @@ pub struct ExportView {
     pub bookings: Vec<BookingView>,
     /// The number of older bookings that are left out.
     pub more_bookings: u32,
+    /// The receipts of the bookings that you have made, newest first.
+    pub receipts: Vec<ReceiptView>,
     /// Your holds that are still kept, newest first.
     pub holds: Vec<HoldView>,
     /// Your waitlist entries that are still kept, newest first.
     pub waitlist: Vec<WaitlistView>,
+    /// Your saved searches, oldest first.
+    pub saved_searches: Vec<SavedSearchView>,
     /// Open invitations to your address, if it is verified.
     pub invitations: Vec<InvitedView>,
 }
@@ -115,14 +124,23 @@ fn view(state: &AppState, caller: &Principal, export: &Export) -> Result<ExportV
     };
     let sessions = sessions.iter().map(|it| SessionView::of(it, Some(it.id) == caller.session()));
     let waitlist = found.waitlist.iter().map(|entry| waitlist::view(state, entry));
+    let saved = saved_searches_of(state.app(), caller.user)?;
+    let saved = saved.iter().map(|it| SavedSearchView::of(it.id, it.created_ms, &it.draft));
+    let mut receipts = Vec::new();
+    for booking in found.bookings.values().rev() {
+        let own = Receipts { app: state.app(), caller }.readable_of(booking.id)?;
+        receipts.extend(own.into_iter().rev().take(EXPORT_ITEMS_MAX - receipts.len()));
+    }
     Ok(ExportView {
         exported_at: instant::utc(now),
         user: account.as_ref().map(UserView::of),
         sessions: sessions.collect(),
         bookings: found.bookings.values().rev().map(|it| booking(it)).collect::<Result<_, _>>()?,
         more_bookings: found.more_bookings.try_into().unwrap_or(u32::MAX),
+        receipts,
         holds: found.holds.iter().map(hold).collect::<Result<_, _>>()?,
         waitlist: waitlist.collect::<Result<_, _>>()?,
+        saved_searches: saved.collect::<Result<_, _>>()?,
         invitations: found.invitations.iter().map(invited).collect(),
     })
 }

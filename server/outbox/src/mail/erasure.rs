@@ -50,14 +50,20 @@ impl Mailer {
 
     /// The bytes of a mail as a file.
     pub(super) fn file_of(&self, id: u128, message: &Message) -> Vec<u8> {
-        let booking = match self.app.row::<Letter>(id) {
-            Ok(Some(Letter { content: Content::Booking { id, .. }, .. })) => {
-                self.app.reader().booking(id)
-            }
-            _ => None,
-        };
-        let header = booking.map(|booking| format!("{KEY_HEADER}{:032x}\r\n", booking.guest.key));
+        let key = self.app.row::<Letter>(id).ok().flatten().and_then(|it| self.key_of(&it.content));
+        let header = key.map(|key| format!("{KEY_HEADER}{key:032x}\r\n"));
         [header.unwrap_or_default().into_bytes(), message.formatted()].concat()
+    }
+
+    /// The id of the key of the guest whose booking a mail is about.
+    fn key_of(&self, content: &Content) -> Option<u128> {
+        match *content {
+            Content::Booking { id, .. } | Content::Payment { id, .. } | Content::Arrival(id) => {
+                let booked = self.app.reader().booking(id).map(|booking| booking.guest.key);
+                booked.or_else(|| Some(self.app.transfer(id).ok()??.booking.guest.key))
+            }
+            Content::Account(_) | Content::Offer { .. } | Content::PriceFall { .. } => None,
+        }
     }
 
     /// Deletes this node's files of mails to erased people, and about their bookings. Blocks.

@@ -17,7 +17,7 @@ use holdfast_replication::feed::What;
 use super::Mailer;
 use super::letter::Content;
 use super::page::{Page, Section};
-use super::words::{Words, money};
+use super::words::Words;
 
 /// The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -56,7 +56,7 @@ impl Mailer {
         let [title, text, label, closing] = sentences(trouble).map(|(en, th)| words.say(en, th));
         let rows = [
             (words.say("Reference", "หมายเลขการจอง"), id.reference()),
-            (label, money(&Money::new(amount, booking.terms.currency))),
+            (label, words.money(&Money::new(amount, booking.terms.currency))),
         ];
         let rows = rows.map(|(name, value)| (name.to_owned(), value)).to_vec();
         let payment =

@@ -215,7 +215,7 @@ fn price(words: Words, view: &BookingView) -> Section {
     let scheduled = balance.and_then(|it| {
         let on = words.date(it.scheduled_on.as_ref()?.parse().ok()?);
         let name = format!("{} {on}", words.say("To be charged on", "จะเรียกเก็บวันที่"));
-        Some((name, money(it.scheduled.as_ref()?)))
+        Some((name, words.money(it.scheduled.as_ref()?)))
     });
     Section { title: words.say("Price", "ราคา"), rows: rows.chain(scheduled).collect() }
 }

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 28] = [
+pub const MAY_USE: [(&str, &[&str]); 29] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -58,6 +58,28 @@ pub const MAY_USE: [(&str, &[&str]); 28] = [
             "backup",
         ],
     ),
+    (
+        "server/web",
+        &[
+            "engine",
+            "snapshot",
+            "replication",
+            "app",
+            "audit",
+            "identity",
+            "imports",
+            "mirror",
+            "outbox",
+            "payments",
+            "privacy",
+            "documents",
+            "contract",
+            "ari",
+            "backup",
+            "telemetry",
+            "http",
+        ],
+    ),
     ("server/tools", &["engine", "snapshot", "app", "contract", "ari"]),
     ("server/testkit", &["app", "contract", "http", "tools", "postgres"]),
     ("server/testkit/postgres", &[]),
@@ -81,6 +103,7 @@ pub const MAY_USE: [(&str, &[&str]); 28] = [
             "mirror",
             "outbox",
             "payments",
+            "web",
             "testkit",
         ],
     ),
@@ -112,6 +135,9 @@ pub const NEVER_IN_ENGINE: [&str; 4] = ["rand", "getrandom", "fastrand", "chrono
 
 /// Outside crates that the tests of another folder may use as well.
 const TESTED_WITH: [(&str, &str); 1] = [("axum", "server/tools")];
+
+/// Outside crates that a second folder may use.
+const ALSO_IN: [(&str, &str); 1] = [("axum", "server/web")];
 
 const KINDS: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
 
@@ -169,6 +195,7 @@ pub fn direct(members: &[Member]) -> Vec<String> {
             if let Some((_, owner)) = ONLY_IN.iter().find(|(n, _)| *n == name)
                 && !Path::new(folder).starts_with(owner)
                 && folder != "benches"
+                && !ALSO_IN.contains(&(name.as_str(), folder))
                 && (!TESTED_WITH.contains(&(name.as_str(), folder)) || ordinary.contains(&name))
             {
                 complaints.push(format!("{folder} depends on {name}: only {owner} may"));

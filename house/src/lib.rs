@@ -13,6 +13,7 @@ pub mod bounds;
 pub mod configuration;
 pub mod fuzzing;
 pub mod map;
+pub mod pages;
 pub mod phrases;
 pub mod promises;
 pub mod refusals;
@@ -55,6 +56,15 @@ pub fn codes(root: &Path) -> io::Result<Vec<String>> {
 /// Every `.rs` file of the crates in `folders`, sorted, with its path from the root. Skips build
 /// output.
 pub fn sources(root: &Path, folders: &[String]) -> io::Result<Vec<(PathBuf, String)>> {
+    texts(root, folders, &["rs"])
+}
+
+/// The same for the files with one of these endings.
+pub fn texts(
+    root: &Path,
+    folders: &[String],
+    endings: &[&str],
+) -> io::Result<Vec<(PathBuf, String)>> {
     let mut found = Vec::new();
     // A crate's folder may be inside another's, which already includes its files.
     let is_within = |folder: &str, other: &String| {
@@ -69,7 +79,7 @@ pub fn sources(root: &Path, folders: &[String]) -> io::Result<Vec<(PathBuf, Stri
                 if path.file_name().is_some_and(|n| n != "target") {
                     open.push(path);
                 }
-            } else if path.extension().is_some_and(|e| e == "rs") {
+            } else if path.extension().is_some_and(|e| endings.iter().any(|it| e == *it)) {
                 let text = fs::read_to_string(&path)?;
                 let short = path.strip_prefix(root).unwrap_or(&path).to_path_buf();
                 found.push((short, text));

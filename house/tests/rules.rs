@@ -5,8 +5,8 @@ use std::fs;
 
 use holdfast_house::arrows::{self, Member};
 use holdfast_house::{
-    bounds, codes, fuzzing, limits, map, phrases, promises, read_toml, refusals, root, shape,
-    sources,
+    bounds, codes, fuzzing, limits, map, pages, phrases, promises, read_toml, refusals, root,
+    shape, sources, texts,
 };
 
 fn folders() -> Vec<String> {
@@ -148,4 +148,12 @@ fn the_map_names_every_module_and_only_what_exists() {
     let files = sources(&root(), &folders()).expect("the sources can be read");
     let files: Vec<_> = files.into_iter().map(|(path, _)| path).collect();
     none(&map::unmapped(&page, &folders(), &files, &|path| root().join(path).exists()));
+}
+
+#[test]
+fn every_text_of_a_page_has_its_thai_and_every_asset_exists() {
+    let web = root().join("server/web");
+    let folders = ["src", "templates", "thai"].map(str::to_owned);
+    let files = texts(&web, &folders, &["rs", "html", "tsv"]).expect("the pages can be read");
+    none(&pages::incomplete(&files, &|name| web.join("assets").join(name).is_file()));
 }

@@ -106,6 +106,8 @@ pub struct Config {
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
     /// a file: `allow_private` under `[webhooks]`.
     pub webhooks_allow_private: bool,
+    /// `None`: there are no pages. In a file: `[pages]`.
+    pub pages: Option<holdfast_web::Settings>,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
     pub traces: Option<telemetry::Traces>,
     /// How the listeners treat clients and proxies. In a file: `[http]`.
@@ -152,6 +154,7 @@ impl Default for Config {
             payments: holdfast_payments::Settings::default(),
             settles_payments: true,
             webhooks_allow_private: false,
+            pages: Some(holdfast_web::Settings::default()),
             traces: None,
             transport: Transport::default(),
             limits: Shares::default(),
@@ -198,6 +201,8 @@ struct File {
     mail: mail::File,
     #[serde(default)]
     payments: holdfast_payments::settings::File,
+    #[serde(default)]
+    pages: holdfast_web::settings::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
 }
@@ -309,6 +314,8 @@ pub enum Error {
     #[error(transparent)]
     Payments(#[from] holdfast_payments::settings::Error),
     #[error(transparent)]
+    Pages(#[from] holdfast_web::settings::Error),
+    #[error(transparent)]
     Media(#[from] media::Error),
     #[error(transparent)]
     Mirror(#[from] holdfast_mirror::settings::Error),
@@ -378,6 +385,7 @@ impl Config {
         take(&mut self.webhooks_allow_private, file.webhooks.allow_private);
         self.mail = file.mail.check()?;
         self.payments = file.payments.check()?;
+        self.pages = file.pages.check()?;
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;

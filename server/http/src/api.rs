@@ -1,5 +1,7 @@
 //! The public listener: all doors and their description.
 
+use std::sync::Arc;
+
 use utoipa::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -7,6 +9,7 @@ use super::connection::Routes;
 use super::direct::Direct;
 use super::envelope::{self, Envelope};
 use super::operations::Operations;
+use super::pages::{Rules, Site};
 use super::query::known::Known;
 use super::{ari, describe, docs, doors, identity};
 use crate::state::AppState;
@@ -25,14 +28,22 @@ pub fn document() -> serde_json::Value {
 
 /// The router of the public listener, and the short path beside it.
 pub fn router(state: AppState) -> Routes {
+    with_pages(state, |_| None)
+}
+
+/// The same, with the pages that `site` makes.
+pub fn with_pages(state: AppState, site: impl FnOnce(Rules) -> Option<Site>) -> Routes {
     let (router, document) = all().split_for_parts();
     let described = describe::finish(&document);
-    let operations = Operations::of(&described);
-    let envelope = Envelope::new(state.clone(), operations, Known::of(&document));
+    let operations = Arc::new(Operations::of(&described));
+    let site = site(Rules(Arc::clone(&operations)));
+    let (pages, refusal) = site.map(|site| (site.router, site.refusal)).unzip();
+    let envelope = Envelope::new(state.clone(), operations, Known::of(&document), refusal);
     let origins = state.settings().transport.origins.clone();
     let clock = state.clone();
     let router = router
         .merge(docs::router(described, move || clock.now_ms()))
+        .merge(pages.unwrap_or_default())
         .fallback(envelope::no_such_route)
         .method_not_allowed_fallback(envelope::no_such_method)
         .layer(envelope.clone())

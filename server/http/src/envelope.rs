@@ -37,13 +37,14 @@ use super::direct::Direct;
 use super::lanes::Class;
 use super::observed::Observed;
 use super::operations::{Operation, Operations};
+use super::pages::{self, Refusal, Rendered};
 use super::query::known::Known;
 use super::rate::{Told, Who};
 use super::trace::{TRACEPARENT, Trace};
 use super::{browser, caching, head, language, origin};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
-use crate::limits::{FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
+use crate::limits::{FILE_REQUEST_TIMEOUT, FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
 use crate::state::AppState;
 
 pub const ENGINE_INDEX: HeaderName = HeaderName::from_static("engine-index");
@@ -70,8 +71,10 @@ pub struct Envelope(Arc<Front>);
 /// What all requests share.
 struct Front {
     state: AppState,
-    operations: Operations,
+    operations: Arc<Operations>,
     known: Known,
+    /// `None` without pages.
+    refusal: Option<Refusal>,
     /// Refusals may be confirmed with a leader.
     in_cluster: bool,
 }
@@ -85,10 +88,15 @@ pub struct Enveloped<D> {
 
 impl Envelope {
     /// `known` names the query parameters of the `operations`.
-    pub fn new(state: AppState, operations: Operations, known: Known) -> Self {
+    pub fn new(
+        state: AppState,
+        operations: Arc<Operations>,
+        known: Known,
+        refusal: Option<Refusal>,
+    ) -> Self {
         // The state of a standalone node is always complete.
         let in_cluster = state.node().in_cluster();
-        Self(Arc::new(Front { state, operations, known, in_cluster }))
+        Self(Arc::new(Front { state, operations, known, refusal, in_cluster }))
     }
 
     /// Answers a request at this door.
@@ -151,6 +159,9 @@ impl Front {
         let mut passage = Passage::of(&request, &self.operations);
         let Passage { operation, class, .. } = passage;
         let asked = Asked::of(&request);
+        let page =
+            (operation.is_none() && self.refusal.is_some() && pages::is_navigation(&request))
+                .then(|| Box::new((request.uri().clone(), request.headers().clone())));
         let wants_freshness = caching::wants_freshness(request.headers());
         let (told, refused) = within_rate(class, &mut request, &self.state);
         let admitted = match refused {
@@ -169,12 +180,17 @@ impl Front {
         };
         // Read this first: entries applied later only make the reply fresher than it says.
         let whole_as_of = self.state.node().freshness().whole_as_of();
-        let (response, index) = match fresh {
+        let (mut response, index) = match fresh {
             Err(problem) => (problem.into_response(), None),
             Ok(index) => (self.guarded(&passage, request, door).await, Some(index)),
         };
         let stamp = Stamp { told, language: asked.language, wants_freshness, whole_as_of, index };
         passage.observed.note_refusal(&self.state, &passage.trace, &response);
+        if let Some((page, refusal)) = page.zip(self.refusal.as_ref())
+            && let Some(Unrendered(problem)) = response.extensions_mut().remove()
+        {
+            response = refusal(&page.0, &page.1, problem);
+        }
         let response = self.finish(response, &passage.trace, stamp);
         let response = caching::leave(&asked, browser::compressed(&asked.codings, response).await);
         passage.record(response.status());
@@ -209,13 +225,17 @@ impl Front {
         let origin = origin::of(&request, passage.operation.map(|it| it.door), &passage.trace);
         // Boxed once, because everything around it copies it.
         let answered: BoxFuture<'static, Response> =
-            if self.in_cluster && confirmed::may_change(&request) {
+            if self.in_cluster && passage.operation.is_some() && confirmed::may_change(&request) {
                 Box::pin(confirmed::refusals(self.state.clone(), request, door))
             } else {
                 door.answer(request, &self.state)
             };
         let answered = holdfast_app::origin::scope(origin, passage.observed.timed(answered));
-        let limit = passage.operation.map_or(REQUEST_TIMEOUT, |operation| operation.timeout);
+        let limit = match (passage.operation, &passage.path) {
+            (Some(operation), _) => operation.timeout,
+            (None, Some(path)) if pages::takes_file(path.as_str()) => FILE_REQUEST_TIMEOUT,
+            (None, _) => REQUEST_TIMEOUT,
+        };
         let answered = in_time(pin!(place.run(answered)), limit, http2).await;
         match answered {
             Some(Some(response)) => in_our_words(response),
@@ -376,8 +396,9 @@ async fn in_time<F: Future>(answered: F, limit: Duration, http2: bool) -> Option
 /// not change.
 pub fn in_our_words(response: Response) -> Response {
     let status = response.status();
-    let ours = response.extensions().get::<Unrendered>().is_some();
-    if ours || !(status.is_client_error() || status.is_server_error()) {
+    let marks = response.extensions();
+    let is_ours = || marks.get::<Unrendered>().is_some() || marks.get::<Rendered>().is_some();
+    if !(status.is_client_error() || status.is_server_error()) || is_ours() {
         return response;
     }
     let (code, detail) = match status {

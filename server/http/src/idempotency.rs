@@ -75,6 +75,12 @@ impl<S: Send + Sync> FromRequestParts<S> for MaybeIdempotencyKey {
 }
 
 impl IdempotencyKey {
+    /// The key of a form that is posted to `uri`.
+    pub fn of_form(key: u128, uri: http::Uri) -> Result<Self, Problem> {
+        let key = HeaderValue::try_from(format!("{key:032x}")).map_err(|_| Problem::internal())?;
+        Ok(Self { key, method: http::Method::POST, uri })
+    }
+
     /// The digests for a command, from this caller and the `meaning` of the request: the validated
     /// draft, never the body itself.
     pub fn bind(

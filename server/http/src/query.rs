@@ -20,8 +20,13 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
-        T::deserialize(Pairs::of(parts.uri.query().unwrap_or_default())).map(Self).map_err(refused)
+        parse_query(parts.uri.query().unwrap_or_default()).map(Self)
     }
+}
+
+/// Reads a query string, without its `?`.
+pub fn parse_query<T: DeserializeOwned>(query: &str) -> Result<T, Problem> {
+    T::deserialize(Pairs::of(query)).map_err(refused)
 }
 
 fn refused(fault: Fault) -> Problem {

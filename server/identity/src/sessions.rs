@@ -5,7 +5,7 @@
 //! 4.14.2).
 
 use holdfast_app::error::Thing;
-use holdfast_app::principal::Principal;
+use holdfast_app::principal::{Credential, Principal};
 use holdfast_app::registry::{Row, Table, Transaction};
 use holdfast_app::{Done, random};
 use holdfast_engine::civil::LogTimeMs;
@@ -17,7 +17,7 @@ use crate::limits::{SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX};
 use crate::lockout::Claim;
 use crate::secret::{Purpose, Secret};
 use crate::tally::Counted;
-use crate::users::{Account, Standing, User};
+use crate::users::{Account, Rank, Standing, User};
 use crate::{Error, Identity, Network, Password};
 
 /// A sign-in on one device.
@@ -113,6 +113,30 @@ impl Identity {
         let mut done = done.await?;
         let made = done.made.take().ok_or(Error::RefreshReused)?;
         Ok(done.with(made))
+    }
+
+    /// Who has this refresh token, with the role that they have now, by this node's state. It is not
+    /// used up, so a browser can send it with many requests at once. `None` if it does not work.
+    pub fn resume(&self, token: &str) -> Result<Option<(Principal, Account)>, Error> {
+        let Some(secret) = Purpose::Refresh.read(token) else { return Ok(None) };
+        let session = self.app.row::<Session>(secret.id)?.filter(|it| {
+            secret.is_genuine(self.app.sealer(), it.salt) && secret.number == it.generation
+        });
+        let Some(session) = session else { return Ok(None) };
+        let Some(mut user) = self.app.row::<User>(session.user.0)? else { return Ok(None) };
+        if session.as_guest {
+            user.standing = Standing::Guest;
+        }
+        let is_owner = user.standing.rank() == Some(Rank::Owner);
+        let principal = Principal {
+            role: user.standing.role(),
+            user: user.id,
+            org: user.standing.partner(),
+            subject: user.id.to_string(),
+            expires_s: session.end_ms().0 / 1_000,
+            credential: Credential::Session { id: session.id, is_owner },
+        };
+        Ok(Some((principal, self.opened(user)?)))
     }
 
     /// Ends the session of a refresh token, even of a used one.

@@ -40,8 +40,12 @@ impl Public {
             state.readiness().set_settled();
             std::future::pending::<()>().await;
         };
+        let pages = config.pages.clone();
+        let routes = api::with_pages(state.clone(), |rules| {
+            pages.map(|settings| holdfast_web::site(state.clone(), rules, settings))
+        });
         tokio::select! {
-            () = http.run(api::router(state.clone()), stopping) => {}
+            () = http.run(routes, stopping) => {}
             () = ready => {}
             () = state.lanes().watch() => {}
         }

@@ -104,7 +104,7 @@ impl StatesView {
 }
 
 /// The label of one state.
-pub fn label(language: Language, kind: &str, value: &'static str) -> &'static str {
+pub fn label<'v>(language: Language, kind: &str, value: &'v str) -> &'v str {
     let found = all(language).find(|state| (state.kind, state.value) == (kind, value));
     found.map_or(value, |state| state.label)
 }

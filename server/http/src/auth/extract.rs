@@ -207,14 +207,21 @@ fn in_role(
     state: &AppState,
     roles: &[Role],
 ) -> Result<Arc<Principal>, Problem> {
-    let principal = optional(headers, extensions, state)?.ok_or_else(|| {
+    let principal = optional(headers, extensions, state)?;
+    check_role(principal.as_deref(), roles)?;
+    principal.ok_or_else(Problem::internal)
+}
+
+/// 401 without a principal, 403 if it has none of the roles.
+pub fn check_role(principal: Option<&Principal>, roles: &[Role]) -> Result<(), Problem> {
+    let principal = principal.ok_or_else(|| {
         Problem::unauthorized(
             "auth.missing",
             "This operation requires `Authorization: Bearer <token>`.",
         )
     })?;
     if roles.contains(&principal.role) {
-        return Ok(principal);
+        return Ok(());
     }
     let wanted: Vec<_> = roles.iter().map(|role| role.one()).collect();
     let (wanted, found) = (wanted.join(" or "), principal.role.one());

@@ -5,7 +5,7 @@
 //! even if the client disconnects.
 
 mod form;
-mod incoming;
+pub(crate) mod incoming;
 mod uploads;
 
 use axum::body::Body;

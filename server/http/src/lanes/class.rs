@@ -24,7 +24,7 @@ impl Class {
     pub fn of(method: &Method, door: &str) -> Self {
         if matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) {
             Self::Read
-        } else if door == "/v1/bookings" || door.starts_with("/v1/bookings/") {
+        } else if door.strip_prefix("/v1").unwrap_or(door).split('/').nth(1) == Some("bookings") {
             Self::Booking
         } else {
             Self::Hold

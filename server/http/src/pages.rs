@@ -1,0 +1,78 @@
+//! What pages need from the listener: a place in its envelope, and the rules of its operations.
+//!
+//! The pages themselves are in `holdfast-web`. **Invariant:** a page may do only what an operation
+//! of the API allows the same caller.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::Request;
+use axum::response::Response;
+use holdfast_app::partners::Status;
+use holdfast_contract::problem::Problem;
+use http::{HeaderMap, Method, Uri, header};
+
+pub use crate::arrival::ClientNetwork;
+use crate::auth::permission::status;
+use crate::auth::{Access, Principal, extract};
+pub use crate::body::read as read_body;
+pub use crate::doors::imports::incoming::Incoming;
+pub use crate::idempotency::IdempotencyKey;
+use crate::operations::Operations;
+pub use crate::query::{Id, IdKind, Query, parse_query};
+use crate::state::AppState;
+
+/// Pages, to be served beside the API.
+pub struct Site {
+    pub router: Router<AppState>,
+    /// Shows a problem that a browser's request has met outside the router.
+    pub refusal: Refusal,
+}
+
+pub type Refusal = Box<dyn Fn(&Uri, &HeaderMap, Problem) -> Response + Send + Sync>;
+
+/// In the extensions of a reply with an error status: it is a page, and stays one.
+#[derive(Debug, Clone, Copy)]
+pub struct Rendered;
+
+/// Who may use which operation.
+#[derive(Clone)]
+pub struct Rules(pub(crate) Arc<Operations>);
+
+impl Rules {
+    /// 401 or 403 unless the caller may use `operation`, such as `post /v1/holds`; 500 if there is
+    /// no such operation.
+    pub async fn admit(
+        &self,
+        operation: &str,
+        caller: Option<&Principal>,
+        state: &AppState,
+    ) -> Result<(), Problem> {
+        let (method, path) = operation.split_once(' ').unwrap_or_default();
+        let method = Method::from_bytes(method.to_ascii_uppercase().as_bytes()).ok();
+        let found = method.and_then(|method| self.0.of_call(&method, path));
+        let found = found.ok_or_else(Problem::internal)?;
+        let caller = caller.filter(|_| found.access != Access::Open);
+        if let Access::Roles(roles) = &found.access {
+            extract::check_role(caller, roles)?;
+        }
+        found.needs.check(caller, state)?;
+        let is_pending = |it: &&Principal| status(it, state) == Status::Pending;
+        let counted = caller.filter(|it| found.needs.good_standing && is_pending(it));
+        if let Some(org) = counted.and_then(|caller| caller.org) {
+            Box::pin(state.app().count_pending_write(org)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Whether a browser navigates to something outside the API.
+pub(crate) fn is_navigation(request: &Request) -> bool {
+    let accepted = request.headers().get(header::ACCEPT).and_then(|it| it.to_str().ok());
+    !request.uri().path().starts_with("/v1") && accepted.is_some_and(|it| it.contains("text/html"))
+}
+
+/// Whether the form that is posted to this path has a file.
+pub fn takes_file(path: &str) -> bool {
+    path.ends_with("/upload")
+}

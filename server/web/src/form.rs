@@ -1,0 +1,192 @@
+//! A posted form, and how its texts become the contract's bodies.
+//!
+//! A field is named by the JSON pointer of its value, so the contract's errors find it. The names
+//! that begin with `_` are the frame's.
+
+use std::sync::Arc;
+
+use axum::extract::{FromRequestParts, Request};
+use holdfast_app::principal::Principal;
+use holdfast_contract::json::parse;
+use holdfast_engine::Idempotency;
+use holdfast_engine::codec::{Encode, encode};
+use holdfast_engine::money::{Currency, iso4217};
+use holdfast_http::pages::{IdempotencyKey, read_body, takes_file};
+use http::request::Parts;
+use parking_lot::Mutex;
+use serde::de::DeserializeOwned;
+
+use crate::limits::FORM_FIELDS_MAX;
+use crate::prelude::*;
+use crate::upload;
+pub use crate::upload::Upload;
+
+/// Cheap to clone.
+#[derive(Clone)]
+pub struct Form(Arc<Posted>);
+
+struct Posted {
+    visit: Visit,
+    fields: Vec<(String, String)>,
+    file: Mutex<Option<Upload>>,
+}
+
+impl<S: Sync> FromRequestParts<S> for Form {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        parts.extensions.get().cloned().ok_or_else(Problem::internal)
+    }
+}
+
+/// The token of one form: its idempotency key, and the proof that it was made for this browser. No
+/// two are alike, so the size of a compressed page tells nothing about the next.
+pub(crate) fn token(visit: &Visit, nonce: u128) -> String {
+    let proof = visit.state.sealer().digest(&encode(&("form", &visit.secret, nonce)));
+    format!("{nonce:032x}{proof:032x}")
+}
+
+impl Form {
+    pub(crate) async fn read(visit: &Visit, request: Request) -> Result<Self, Problem> {
+        let (mut fields, file) = if takes_file(visit.path()) {
+            upload::read(visit, request).await?
+        } else {
+            let body = read_body(request).await?;
+            (form_urlencoded::parse(&body).into_owned().take(FORM_FIELDS_MAX + 1).collect(), None)
+        };
+        if fields.len() > FORM_FIELDS_MAX {
+            return Err(visit.own_problem(visit.t("This form is too large.")));
+        }
+        for (_, value) in fields.iter_mut().filter(|(_, value)| value.contains('\r')) {
+            *value = value.replace("\r\n", "\n");
+        }
+        Ok(Self(Arc::new(Posted { visit: visit.clone(), fields, file: Mutex::new(file) })))
+    }
+
+    pub(crate) fn nonce(&self) -> u128 {
+        self.raw("_token").get(..32).and_then(|it| u128::from_str_radix(it, 16).ok()).unwrap_or(0)
+    }
+
+    /// Hashes are compared in constant time.
+    pub(crate) fn is_genuine(&self) -> bool {
+        let ours = token(&self.0.visit, self.nonce());
+        blake3::hash(ours.as_bytes()) == blake3::hash(self.raw("_token").as_bytes())
+    }
+
+    /// The path and query of the page that it was on. Not checked: `Visit::see` does that.
+    pub fn page(&self) -> &str {
+        self.raw("_page")
+    }
+
+    /// The path that it was posted to.
+    pub fn action(&self) -> &str {
+        self.0.visit.path()
+    }
+
+    /// All fields, in the order of the page.
+    pub fn fields(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.fields.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+    }
+
+    /// The values of all fields with this name, such as ticked boxes.
+    pub fn all(&self, name: &str) -> Vec<&str> {
+        self.fields().filter(|(key, _)| *key == name).map(|(_, value)| value).collect()
+    }
+
+    /// As it was typed; empty if it is missing. For passwords.
+    pub fn raw(&self, name: &str) -> &str {
+        self.fields().find(|(key, _)| *key == name).map_or("", |(_, value)| value)
+    }
+
+    /// Without spaces around it; empty if it is missing.
+    pub fn text(&self, name: &str) -> &str {
+        self.raw(name).trim()
+    }
+
+    /// `None` if it is empty.
+    pub fn optional(&self, name: &str) -> Option<&str> {
+        Some(self.text(name)).filter(|text| !text.is_empty())
+    }
+
+    /// Whether a box is ticked, or this button was pressed.
+    pub fn flag(&self, name: &str) -> bool {
+        self.optional(name).is_some()
+    }
+
+    /// A whole number; `None` if it is empty.
+    pub fn number(&self, name: &str) -> Result<Option<i64>, Problem> {
+        let visit = &self.0.visit;
+        let number = self.optional(name).map(str::parse).transpose();
+        number.map_err(|_| visit.own_fault(name, visit.t("Enter a whole number.")))
+    }
+
+    /// A number with at most `places` decimals, times 10 to that power; `None` if it is empty. So a
+    /// percentage with 2 places gives basis points.
+    pub fn decimal(&self, name: &str, places: u8) -> Result<Option<i64>, Problem> {
+        let visit = &self.0.visit;
+        let fault = || {
+            let detail = visit.t("Enter a number without commas, with at most {0} decimals.");
+            visit.own_fault(name, detail.with(places))
+        };
+        self.optional(name).map(|text| scaled(text, places).ok_or_else(fault)).transpose()
+    }
+
+    /// An amount that is typed in major units, in minor units; `None` if it is empty.
+    pub fn amount(&self, name: &str, currency: Currency) -> Result<Option<i64>, Problem> {
+        self.decimal(name, iso4217::exponent(currency).unwrap_or(0))
+    }
+
+    /// Reads a body of the contract as strictly as the API does. Members that are `null` are left out.
+    pub fn body<T: DeserializeOwned>(&self, mut body: Value) -> Result<T, Problem> {
+        drop_nulls(&mut body);
+        parse(body.to_string().as_bytes())
+    }
+
+    /// The same form with the same `meaning` takes effect once; with another, it is a new request.
+    pub fn key(&self, caller: &Principal, meaning: &impl Encode) -> Result<Idempotency, Problem> {
+        let (visit, sealer) = (&self.0.visit, self.0.visit.state.sealer());
+        let key = sealer.digest(&encode(&(self.nonce(), meaning)));
+        Ok(IdempotencyKey::of_form(key, visit.uri.clone())?.bind(sealer, caller, meaning))
+    }
+
+    /// The file of a form whose action ends with `/upload`, once.
+    pub fn file(&self) -> Result<Upload, Problem> {
+        let visit = &self.0.visit;
+        self.0.file.lock().take().ok_or_else(|| visit.own_fault("file", visit.t("Choose a file.")))
+    }
+}
+
+fn scaled(text: &str, places: u8) -> Option<i64> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let places = usize::from(places);
+    let is_number = text.bytes().any(|it| it.is_ascii_digit())
+        && fraction.len() <= places
+        && fraction.bytes().all(|it| it.is_ascii_digit());
+    is_number.then(|| format!("{whole}{fraction:0<places$}").parse().ok())?
+}
+
+fn drop_nulls(value: &mut Value) {
+    match value {
+        Value::Object(members) => {
+            members.retain(|_, member| !member.is_null());
+            members.values_mut().for_each(drop_nulls);
+        }
+        Value::Array(items) => items.iter_mut().for_each(drop_nulls),
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_decimal_is_exact_or_refused() {
+        for (text, minor) in [("1500", 150_000), ("1500.5", 150_050), (".07", 7), ("-0.10", -10)] {
+            assert_eq!(scaled(text, 2), Some(minor), "{text}");
+        }
+        for text in ["1,500", "1.005", "1e3", ".", "-", "1.-5", "99999999999999999999"] {
+            assert_eq!(scaled(text, 2), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! What happens around every page: who is visiting, whether a form is theirs, and where an error is
+//! shown.
+//!
+//! **Invariant:** an action runs only with a token that was made for this browser, and in a cluster
+//! only on a state that a leader has confirmed.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::middleware::Next;
+use holdfast_app::waits;
+use holdfast_contract::problem::Unrendered;
+use holdfast_http::limits::FRESH_WAIT;
+use holdfast_http::pages::Rules;
+use holdfast_http::state::AppState;
+use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
+use parking_lot::Mutex;
+use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
+use tower::ServiceExt;
+
+use crate::Settings;
+use crate::cookies::{Cookie, Jar};
+use crate::limits::{COOKIE_S_KEPT, WRITE_S_REMEMBERED};
+use crate::prelude::*;
+use crate::visit::{User, local_path};
+
+/// Scripts, styles and fonts come from this server alone. Photos may come from a CDN.
+const POLICY: &str = "default-src 'self'; img-src 'self' data: https:; object-src 'none'; \
+    base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+
+/// What all pages share.
+pub struct Frame {
+    pub state: AppState,
+    pub rules: Rules,
+    pub settings: Settings,
+    pub jar: Jar,
+    /// The pages without this frame.
+    pages: axum::Router,
+    /// The forms that are being handled, by their key.
+    posting: Mutex<HashMap<u128, Weak<Turn<()>>>>,
+}
+
+pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Next) -> Response {
+    let is_action = request.method() == Method::POST;
+    let caught_up = Box::pin(frame.catch_up(request.headers(), is_action)).await;
+    let user = caught_up.and_then(|()| frame.user(request.headers()));
+    let known = user.as_ref().ok().cloned().flatten();
+    let visit = Visit::new(&frame, request.uri(), request.headers(), known);
+    let mut response = match user {
+        Err(problem) => visit.refusal(problem),
+        Ok(_) if is_action => Box::pin(frame.act(&visit, request, next)).await,
+        Ok(_) => {
+            let mut request = request;
+            request.extensions_mut().insert(visit.clone());
+            let mut response = next.run(request).await;
+            match response.extensions_mut().remove() {
+                Some(Unrendered(problem)) => visit.refusal(problem),
+                None => response,
+            }
+        }
+    };
+    frame.finish(&visit, &mut response);
+    response
+}
+
+impl Frame {
+    pub fn new(state: AppState, rules: Rules, settings: Settings, pages: Router) -> Self {
+        let has_tls = state.settings().transport.tls.is_some();
+        let is_secure = settings.url.as_ref().map_or(has_tls, |url| url.starts_with("https:"));
+        let (pages, posting) = (pages.with_state(state.clone()), Mutex::default());
+        Self { state, rules, settings, jar: Jar { is_secure }, pages, posting }
+    }
+
+    /// The page for a problem outside the pages, such as an unknown path or overload.
+    pub fn refusal(self: &Arc<Self>, uri: &Uri, headers: &HeaderMap, problem: Problem) -> Response {
+        let visit = Visit::new(self, uri, headers, self.user(headers).ok().flatten());
+        let mut response = visit.refusal(problem);
+        self.finish(&visit, &mut response);
+        response
+    }
+
+    /// Waits for what this node may lack: the browser's last write, a new session, or the end of one.
+    async fn catch_up(&self, headers: &HeaderMap, is_action: bool) -> Result<(), Problem> {
+        let (node, identity) = (self.state.node(), self.state.identity());
+        if !node.in_cluster() {
+            return Ok(());
+        }
+        if let Some(index) = self.jar.get(headers, Cookie::Written).and_then(|it| it.parse().ok())
+            && !waits::in_turn(node.freshness().wait_applied(index, FRESH_WAIT)).await
+        {
+            return Err(Problem::behind());
+        }
+        let is_in_doubt = match self.user(headers)? {
+            Some(user) => identity.is_behind_for(&user.principal),
+            None => self.jar.get(headers, Cookie::Session).is_some(),
+        };
+        if is_action || is_in_doubt {
+            self.state.app().confirmed().await?;
+        }
+        Ok(())
+    }
+
+    fn user(&self, headers: &HeaderMap) -> Result<Option<User>, Problem> {
+        let token = self.jar.get(headers, Cookie::Session);
+        let Some(token) = token.filter(|_| self.state.outside_issuer().is_none()) else {
+            return Ok(None);
+        };
+        let resumed = self.state.identity().resume(token)?;
+        Ok(resumed.map(|(principal, account)| User { principal: Arc::new(principal), account }))
+    }
+
+    async fn act(&self, visit: &Visit, request: Request, next: Next) -> Response {
+        let (head, body) = request.into_parts();
+        let form = match Form::read(visit, Request::from_parts(head.clone(), body)).await {
+            Ok(form) => form,
+            Err(problem) => return visit.refusal(problem),
+        };
+        let site = head.headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
+        let is_foreign = site.is_some_and(|site| site != b"same-origin" && site != b"none");
+        if is_foreign || !form.is_genuine() {
+            // Nothing that was sent is shown: it may be another site's.
+            let detail =
+                visit.t("This form has expired. Open the page again, and allow its cookies.");
+            return visit.refusal_leading_to(visit.own_problem(detail), form.page());
+        }
+        // The second of two clicks waits for the first, and then gets its stored answer.
+        let _turn = waits::outside(self.turn(form.nonce())).await;
+        let mut request = Request::from_parts(head, Body::empty());
+        request.extensions_mut().insert(visit.clone());
+        request.extensions_mut().insert(form.clone());
+        let mut response = next.run(request).await;
+        if let Some(Unrendered(problem)) = response.extensions_mut().remove() {
+            response = Box::pin(self.show_again(visit, form, problem)).await;
+        }
+        if self.state.node().in_cluster() {
+            let index = self.state.reader().applied_index().to_string();
+            self.jar.set(response.headers_mut(), Cookie::Written, &index, WRITE_S_REMEMBERED);
+        }
+        response
+    }
+
+    async fn turn(&self, key: u128) -> OwnedMutexGuard<()> {
+        let turn = {
+            let mut posting = self.posting.lock();
+            posting.retain(|_, turn| turn.strong_count() > 0);
+            let turn = posting.get(&key).and_then(Weak::upgrade).unwrap_or_default();
+            posting.insert(key, Arc::downgrade(&turn));
+            turn
+        };
+        turn.lock_owned().await
+    }
+
+    /// The page that the form was on, with what was typed and what is wrong with it.
+    async fn show_again(&self, visit: &Visit, form: Form, problem: Problem) -> Response {
+        let page = form.page().to_owned();
+        let uri = local_path(&page).and_then(|page| page.parse::<Uri>().ok());
+        let Some(uri) = uri.filter(|_| problem.code != "auth.missing") else {
+            return visit.refusal_leading_to(problem, &page);
+        };
+        let mut request = Request::new(Body::empty());
+        request.extensions_mut().insert(visit.failed(uri.clone(), Some(form), problem.clone()));
+        *request.uri_mut() = uri;
+        let Ok(response) = self.pages.clone().oneshot(request).await;
+        let is_shown = response.status() == problem.status
+            && response.extensions().get::<Unrendered>().is_none()
+            && response.headers().contains_key(header::CONTENT_LANGUAGE);
+        if is_shown { response } else { visit.refusal_leading_to(problem, &page) }
+    }
+
+    fn finish(&self, visit: &Visit, response: &mut Response) {
+        let is_page = response.status() != StatusCode::SEE_OTHER;
+        let headers = response.headers_mut();
+        // Browsers may keep a page for their history, so that its forms keep their keys.
+        for (name, value) in [
+            (header::CONTENT_SECURITY_POLICY, POLICY),
+            (header::X_FRAME_OPTIONS, "DENY"),
+            (header::REFERRER_POLICY, "same-origin"),
+            (header::CACHE_CONTROL, "private, no-cache"),
+        ] {
+            headers.entry(name).or_insert(HeaderValue::from_static(value));
+        }
+        for (cookie, value) in &visit.cookies {
+            self.jar.set(headers, *cookie, value, COOKIE_S_KEPT);
+        }
+        if is_page && visit.notice.is_some() {
+            self.jar.remove(headers, Cookie::Notice);
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! What stands around the content: navigation, the summary of errors, and the page of an error.
+
+use std::fmt::Display;
+
+use askama::filters::Safe;
+use holdfast_app::principal::{Credential, Role};
+
+use crate::assets;
+use crate::prelude::*;
+use crate::visit::{Failure, OWN};
+
+/// An entry of a navigation.
+pub struct Link {
+    pub href: String,
+    pub label: &'static str,
+    pub is_current: bool,
+}
+
+#[derive(Template)]
+#[template(path = "error.html")]
+pub(crate) struct ErrorPage<'a> {
+    pub v: &'a Visit,
+    pub problem: &'a Problem,
+    pub back: Option<&'a str>,
+}
+
+/// What is wrong, at the top of a page that is shown again.
+#[derive(Template)]
+#[template(path = "summary.html")]
+pub(crate) struct Summary<'a> {
+    title: &'a str,
+    detail: &'a str,
+    /// The id of a field, if there is one, and the text.
+    items: Vec<(Option<String>, String)>,
+}
+
+impl<'a> Summary<'a> {
+    pub fn of(v: &Visit, Failure { problem, shown, .. }: &'a Failure) -> Self {
+        let shown = shown.lock();
+        let errors = problem.errors.iter().enumerate().map(|(number, error)| {
+            match shown.iter().find(|it| it.0 == number) {
+                Some((_, id, label)) => (Some(id.clone()), format!("{label}: {}", error.detail)),
+                None => (
+                    None,
+                    format!("{}: {}", error.pointer.trim_start_matches(['/', '?']), error.detail),
+                ),
+            }
+        });
+        let blockers = problem.blockers.iter().map(|it| match &it.night {
+            Some(night) => (None, format!("{}: {}", v.day(night), it.detail)),
+            None => (None, it.detail.clone()),
+        });
+        let (title, detail) = if problem.errors.is_empty() {
+            (v.t("That did not work"), problem.detail.as_str())
+        } else {
+            (v.t("Please check what you entered"), "")
+        };
+        Self { title, detail, items: errors.chain(blockers).collect() }
+    }
+}
+
+impl ErrorPage<'_> {
+    fn title(&self) -> &str {
+        if self.problem.code == OWN { self.v.t("That did not work") } else { &self.problem.title }
+    }
+}
+
+impl Visit {
+    /// The address of a file in `assets/`.
+    pub fn asset(&self, name: &str) -> &'static str {
+        assets::address(name)
+    }
+
+    /// The element that loads a script after the page, in the order of the page.
+    pub fn script(&self, name: &str) -> Safe<String> {
+        let kind = if name.starts_with("vendor/") { "defer" } else { "type=\"module\"" };
+        Safe(format!("<script {kind} src=\"{}\"></script>", self.asset(name)))
+    }
+
+    pub fn style(&self, name: &str) -> Safe<String> {
+        Safe(format!("<link rel=\"stylesheet\" href=\"{}\">", self.asset(name)))
+    }
+
+    pub fn role(&self) -> Option<Role> {
+        self.user.as_ref().map(|user| user.principal.role)
+    }
+
+    /// Whether the user is an owner of their organisation.
+    pub fn is_owner(&self) -> bool {
+        let credential = self.user.as_ref().map(|user| &user.principal.credential);
+        matches!(credential, Some(Credential::Session { is_owner: true, .. }))
+    }
+
+    pub(crate) fn main_links(&self) -> Vec<Link> {
+        let own = [("/bookings", self.t("My bookings")), ("/profile", self.t("Profile"))];
+        let work = match self.role() {
+            None => return self.links("", [("/partner", self.t("For hotels"))]),
+            Some(Role::Guest) => ("/partner", self.t("For hotels")),
+            Some(Role::Partner) => ("/partner", self.t("Hotel portal")),
+            Some(Role::Admin) => ("/admin", self.t("Console")),
+        };
+        self.links("", own.into_iter().chain([work]))
+    }
+
+    pub fn guest_links(&self) -> Vec<Link> {
+        self.links(
+            "",
+            [
+                ("/bookings", self.t("Bookings")),
+                ("/waitlist", self.t("Waitlist")),
+                ("/saved-searches", self.t("Saved searches")),
+                ("/profile", self.t("Profile")),
+            ],
+        )
+    }
+
+    pub fn partner_links(&self) -> Vec<Link> {
+        if self.role() != Some(Role::Partner) {
+            return Vec::new();
+        }
+        let all = [
+            ("", self.t("Hotels")),
+            ("/promotions", self.t("Promotions")),
+            ("/users", self.t("Users")),
+        ];
+        let owners = [("/keys", self.t("API keys")), ("/webhooks", self.t("Webhooks"))];
+        self.links(
+            "/partner",
+            all.into_iter().chain(owners.into_iter().filter(|_| self.is_owner())),
+        )
+    }
+
+    pub fn hotel_links(&self, hotel: impl Display) -> Vec<Link> {
+        self.links(
+            &format!("/partner/hotels/{hotel}"),
+            [
+                ("", self.t("Overview")),
+                ("/desk", self.t("Today")),
+                ("/calendar", self.t("Calendar")),
+                ("/bookings", self.t("Bookings")),
+                ("/reports", self.t("Reports")),
+                ("/rooms", self.t("Rooms and rates")),
+                ("/photos", self.t("Photos")),
+                ("/blocks", self.t("Blocks")),
+                ("/waitlist", self.t("Waitlist")),
+                ("/import", self.t("Import")),
+            ],
+        )
+    }
+
+    pub fn admin_links(&self) -> Vec<Link> {
+        self.links(
+            "/admin",
+            [
+                ("", self.t("Overview")),
+                ("/hotels", self.t("Hotels")),
+                ("/partners", self.t("Partners")),
+                ("/users", self.t("Users")),
+                ("/promotions", self.t("Promotions")),
+                ("/taxes", self.t("Taxes")),
+                ("/fx", self.t("Exchange rates")),
+                ("/audit", self.t("Audit trail")),
+                ("/health", self.t("Health")),
+            ],
+        )
+    }
+
+    /// The current one is the longest that this page's path begins with.
+    fn links(
+        &self,
+        base: &str,
+        all: impl IntoIterator<Item = (&'static str, &'static str)>,
+    ) -> Vec<Link> {
+        let link = |(path, label)| Link { href: [base, path].concat(), label, is_current: false };
+        let mut links: Vec<Link> = all.into_iter().map(link).collect();
+        let above = links.iter_mut().filter(|link| self.path().starts_with(&link.href));
+        if let Some(link) = above.max_by_key(|link| link.href.len()) {
+            link.is_current = true;
+        }
+        links
+    }
+}

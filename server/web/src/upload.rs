@@ -1,0 +1,67 @@
+//! A form with a file: its other fields are read first, and the file is passed on as it arrives.
+//!
+//! **Invariant:** at most [`FORM_BYTES_BEFORE_FILE_MAX`] are read before the form's token is checked.
+
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use axum::extract::Request;
+use futures_util::{StreamExt, TryStreamExt};
+use holdfast_app::waits;
+use holdfast_contract::import::Fault;
+use holdfast_http::limits::REQUEST_TIMEOUT;
+use holdfast_http::pages::Incoming;
+use holdfast_imports::Content;
+use http::header;
+use multer::Multipart;
+use tokio::time::timeout;
+
+use crate::limits::FORM_BYTES_BEFORE_FILE_MAX;
+use crate::prelude::*;
+
+/// A file that is still arriving. Read it within `waits::outside`, and with a limit.
+pub struct Upload {
+    /// As the browser has it; never use it as a path.
+    pub name: String,
+    pub content: Content<'static>,
+}
+
+type Read = (Vec<(String, String)>, Option<Upload>);
+
+/// Fields after the file are not read.
+pub async fn read(visit: &Visit, request: Request) -> Result<Read, Problem> {
+    let unreadable =
+        || visit.own_problem(visit.t("The form did not arrive completely. Try again."));
+    let kind = request.headers().get(header::CONTENT_TYPE).and_then(|it| it.to_str().ok());
+    let boundary = multer::parse_boundary(kind.unwrap_or_default()).map_err(|_| unreadable())?;
+    let content = Incoming::of(request)?.content();
+    let read = waits::outside(timeout(REQUEST_TIMEOUT, up_to_file(content, boundary))).await;
+    read.ok().and_then(Result::ok).ok_or_else(unreadable)
+}
+
+async fn up_to_file(body: Content<'static>, boundary: String) -> multer::Result<Read> {
+    // Relaxed, here and below: one task reads the form.
+    let has_begun = Arc::new(AtomicBool::new(false));
+    let (is_in_file, mut bytes) = (Arc::clone(&has_begun), 0);
+    let pieces = body.pieces.map(move |piece| {
+        let piece = piece.map_err(|problem| io::Error::other(problem.code.clone()))?;
+        bytes += piece.len();
+        let fits = bytes <= FORM_BYTES_BEFORE_FILE_MAX || is_in_file.load(Ordering::Relaxed);
+        if fits { Ok(piece) } else { Err(io::Error::from(io::ErrorKind::InvalidData)) }
+    });
+    let (mut form, mut fields) = (Multipart::new(pieces, boundary), Vec::new());
+    while let Some(field) = form.next_field().await? {
+        match field.file_name().map(str::to_owned) {
+            None => fields.push((field.name().unwrap_or_default().to_owned(), field.text().await?)),
+            Some(name) if name.is_empty() => {}
+            Some(name) => {
+                has_begun.store(true, Ordering::Relaxed);
+                let pieces = field.map_err(|_| Problem::from(Fault::Form)).boxed();
+                let content = Content { pieces, announced: body.announced };
+                return Ok((fields, Some(Upload { name, content })));
+            }
+        }
+    }
+    Ok((fields, None))
+}

@@ -22,6 +22,8 @@ pub mod overload;
 #[cfg(feature = "node")]
 pub mod peers;
 #[cfg(feature = "node")]
+pub mod photos;
+#[cfg(feature = "node")]
 pub mod reads;
 #[cfg(feature = "node")]
 pub mod replay;

@@ -71,6 +71,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
+  photos    photos of 12 megapixels a minute on one core, and the memory of the worker
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
@@ -111,6 +112,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "reads",
         "mirror",
         "outbox",
+        "photos",
         "peers",
     ]
 } else {
@@ -145,7 +147,7 @@ fn main() -> ExitCode {
 
 fn run() -> anyhow::Result<ExitCode> {
     #[cfg(feature = "node")]
-    if child::run_role()? {
+    if child::run_role()? || figures::photos::run_worker()? {
         return Ok(ExitCode::SUCCESS);
     }
     let asked = match parse(std::env::args().skip(1)) {
@@ -264,6 +266,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "reads" => figures::reads::run(scale, scratch)?,
         "mirror" => figures::mirror::run(scale, scratch)?,
         "outbox" => figures::http::outbox::run(scale, scratch)?,
+        "photos" => figures::photos::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }
     Ok(())

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 29] = [
+pub const MAY_USE: [(&str, &[&str]); 30] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -34,6 +34,7 @@ pub const MAY_USE: [(&str, &[&str]); 29] = [
     ("server/payments", &["engine", "replication", "app"]),
     ("server/privacy", &["engine", "app", "identity", "outbox"]),
     ("server/documents", &["engine", "app", "contract"]),
+    ("server/media", &["engine", "replication", "app", "contract", "objects"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
         "server/http",
@@ -50,6 +51,7 @@ pub const MAY_USE: [(&str, &[&str]); 29] = [
             "payments",
             "privacy",
             "documents",
+            "media",
             "contract",
             "ari",
             "objects",
@@ -105,6 +107,7 @@ pub const MAY_USE: [(&str, &[&str]); 29] = [
             "payments",
             "web",
             "testkit",
+            "media",
         ],
     ),
     ("benches", &["engine", "snapshot", "replication", "server", "mirror", "postgres"]),

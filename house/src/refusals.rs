@@ -16,7 +16,7 @@ pub struct Row {
 }
 
 /// The parts of the page: the name of a table's constant, its heading, and a description.
-const PARTS: [(&str, &str, &str); 10] = [
+const PARTS: [(&str, &str, &str); 11] = [
     (
         "REQUESTS",
         "Requests",
@@ -27,6 +27,7 @@ const PARTS: [(&str, &str, &str); 10] = [
     ("ACCOUNTS", "Accounts and organisations", "Signing in, teams, API keys, moderation."),
     ("IMPORTS", "Imports", "Files, their jobs, and presigned uploads."),
     ("RECEIPTS", "Receipts", "Receipts and tax invoices of bookings."),
+    ("PHOTOS", "Photos", "Photos of hotels and room types, and their files."),
     ("WEBHOOKS", "Webhooks", "Endpoints of partners, and what is sent to them."),
     (
         "FIELDS",

@@ -95,6 +95,7 @@ pub struct Config {
     pub backup: Option<Backup>,
     /// `s3://bucket/prefix` for uploaded files; `None`: the nodes' disks. In a file: `[media]`.
     pub media_store: Option<String>,
+    pub media_url: Option<String>,
     /// `None`: there is no mirror. In a file: `[mirror]`.
     pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: no mail is sent. In a file: `[mail]`.
@@ -149,6 +150,7 @@ impl Default for Config {
             cluster: None,
             backup: None,
             media_store: None,
+            media_url: None,
             mirror: None,
             mail: None,
             payments: holdfast_payments::Settings::default(),
@@ -351,6 +353,7 @@ impl Config {
             oidc: self.oidc.clone(),
             connections_max,
             media: None,
+            media_url: self.media_url.clone(),
             mirror: self.mirror.clone(),
             mail: self.mail.clone(),
             payments: self.payments.clone(),
@@ -386,6 +389,7 @@ impl Config {
         self.mail = file.mail.check()?;
         self.payments = file.payments.check()?;
         self.pages = file.pages.check()?;
+        self.media_url = file.media.public_url()?;
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check()?;
         self.traces = file.telemetry.check()?;

@@ -17,6 +17,7 @@ pub mod telemetry;
 pub use holdfast_app::{App, clock, payment, random, seal};
 pub use holdfast_http as http;
 pub use holdfast_http::{auth, state};
+pub use holdfast_media as media;
 pub use holdfast_tools::{client, demo, replay};
 
 /// The backup driver, its places, and restores.

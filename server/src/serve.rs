@@ -191,6 +191,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let mut listeners = vec![
         tokio::spawn(state.audit().clone().run(stopping.clone())),
         bulk.spawn(state.imports().clone().run(stopping.clone())),
+        bulk.spawn(state.media().clone().run(stopping.clone())),
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
         bulk.spawn(state.mailer().clone().run(stopping.clone())),
         bulk.spawn(state.privacy().clone().keep_up(stopping.clone())),

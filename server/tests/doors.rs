@@ -38,6 +38,8 @@ mod operators;
 mod order;
 #[path = "doors/payments.rs"]
 mod payments;
+#[path = "doors/photos.rs"]
+mod photos;
 #[path = "doors/pricing.rs"]
 mod pricing;
 #[path = "doors/privacy.rs"]

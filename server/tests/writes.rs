@@ -20,6 +20,8 @@ mod keys;
 mod lag;
 #[path = "writes/payments.rs"]
 mod payments;
+#[path = "writes/photos.rs"]
+mod photos;
 #[path = "writes/receipts.rs"]
 mod receipts;
 #[path = "writes/webhooks.rs"]

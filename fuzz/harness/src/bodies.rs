@@ -25,6 +25,7 @@ use holdfast_contract::organisation::{
     AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
 };
 use holdfast_contract::payment::{AmountBody, PaymentSettings};
+use holdfast_contract::photo::{PhotoBody, PhotoPatch};
 use holdfast_contract::problem::{Problem, codes};
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
@@ -99,6 +100,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ObjectBody" => _ = parse::<ObjectBody>(body)?,
         b"PartnerBody" => _ = parse::<PartnerBody>(body)?.check()?,
         b"PasswordBody" => _ = password(&parse::<PasswordBody>(body)?.new)?,
+        b"PhotoBody" => _ = parse::<PhotoBody>(body)?.check()?,
+        b"PhotoPatch" => _ = parse::<PhotoPatch>(body)?.check()?,
         b"ProfileBody" => _ = parse::<ProfileBody>(body)?.check()?,
         b"PromoBody" => _ = parse::<PromoBody>(body)?.check()?,
         b"RatePlanBody" => rate_plan(parse(body)?)?,

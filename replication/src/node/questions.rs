@@ -26,6 +26,8 @@ pub enum Topic {
     Audit = 2,
     /// Chunks of imported files and of their reports.
     Files = 3,
+    /// The files of photos.
+    Photos = 4,
 }
 
 /// Why a node gave no answer.

@@ -61,6 +61,11 @@ pub enum Table {
     Sellers = 45,
     Letterheads = 46,
     ArrivalsMailed = 47,
+    Albums = 48,
+    PhotoHotels = 49,
+    PhotosAwaited = 50,
+    PhotoFiles = 51,
+    PhotoMarks = 52,
 }
 
 /// A record of one table.

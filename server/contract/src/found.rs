@@ -13,13 +13,15 @@ use holdfast_engine::catalogue::{Hotel, Text as EngineText};
 use holdfast_engine::ids::{HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::party::Share;
+use holdfast_engine::registry::Version;
 use serde::{Serialize, Serializer};
 use utoipa::ToSchema;
 
-pub use self::cards::{Card, Cards};
+pub use self::cards::{Card, Cards, Covers};
 use super::fx::FxUsed;
 use super::language::Language;
 use super::money::Money;
+use super::photo::Photo;
 use super::quote::{average_night, free_until};
 use super::rate_plan::MealPlan;
 use super::search::SearchParams;
@@ -49,6 +51,8 @@ pub struct FoundHotel<'a> {
     #[serde(serialize_with = "in_words")]
     #[schema(value_type = Vec<Amenity>)]
     pub amenities: u64,
+    /// Its cover in the smaller sizes, if it has a photo.
+    pub photos: Vec<Photo>,
 }
 
 /// The hotel's cheapest available offer.
@@ -119,9 +123,9 @@ impl<'a> SearchPage<'a> {
         found: &'a SearchResult,
         wording: Wording<'_>,
     ) -> Self {
-        let items = found.items.iter();
+        let (items, edition) = (found.items.iter(), wording.cards.edition());
         Self {
-            items: items.map(|one| FoundItem::of(one, asked, found, wording)).collect(),
+            items: items.map(|one| FoundItem::of(one, asked, found, (wording, edition))).collect(),
             total: found.total,
             next_cursor: found
                 .next_after
@@ -131,7 +135,7 @@ impl<'a> SearchPage<'a> {
 }
 
 impl<'a> FoundHotel<'a> {
-    fn of(hotel: &'a Hotel, language: Language) -> Self {
+    fn of(hotel: &'a Hotel, language: Language, cover: Option<Photo>) -> Self {
         let draft = &hotel.draft;
         Self {
             id: Shown(hotel.id),
@@ -143,6 +147,7 @@ impl<'a> FoundHotel<'a> {
             lon: f64::from(draft.lon_e6) / 1e6,
             property_type: words::property_type_word(draft.property_type),
             amenities: draft.amenities,
+            photos: cover.into_iter().collect(),
         }
     }
 }
@@ -152,14 +157,14 @@ impl<'a> FoundItem<'a> {
         one: &'a AppOffer,
         asked: &'a SearchRequest,
         page: &SearchResult,
-        Wording { language, cards }: Wording<'_>,
+        (Wording { language, cards }, edition): (Wording<'_>, Option<Version>),
     ) -> Self {
         let AppOffer { found, hotel, room_type, rate_plan } = one;
         let (draft, nights) = (&hotel.draft, asked.stay.nights());
         let until = free_until(&rate_plan.draft.policy, hotel, asked.stay.check_in, page.now_ms);
         let (approx, fx) = converted((found.total, draft.currency), asked, page);
         Self {
-            hotel: cards.of(hotel, language),
+            hotel: cards.of(hotel, language, edition),
             offer: FoundOffer {
                 room_type_id: Shown(room_type.id),
                 room_type_name: language.of(&room_type.draft.name),

@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 use super::hotel::{HotelBody, Status};
 use super::language::Language;
 use super::moderation::ListingChange;
+use super::photo::Photo;
 use super::rate_plan::RatePlanBody;
 use super::room_type::RoomTypeBody;
 use super::text::Text;
@@ -33,6 +34,7 @@ pub struct RoomTypePage {
     #[serde(flatten)]
     pub body: RoomTypeBody,
     pub rate_plans: Vec<RatePlanPage>,
+    pub photos: Vec<Photo>,
 }
 
 /// A hotel.
@@ -47,6 +49,8 @@ pub struct HotelPage {
     #[serde(flatten)]
     pub body: HotelBody,
     pub room_types: Vec<RoomTypePage>,
+    /// Without those of its room types.
+    pub photos: Vec<Photo>,
     /// Present for the hotel's partner and admins.
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     #[schema(inline)]
@@ -87,6 +91,7 @@ impl RoomTypePage {
             display_name: language.of(&room_type.draft.name).to_owned(),
             body: RoomTypeBody::of(&room_type.draft),
             rate_plans,
+            photos: Vec::new(),
         }
     }
 }
@@ -104,6 +109,7 @@ impl HotelPage {
             }),
             body: HotelBody::of(&hotel.draft),
             room_types,
+            photos: Vec::new(),
             own: own.then(|| HotelOwn {
                 partner_id: hotel.partner.to_string(),
                 version: hotel.version,

@@ -105,7 +105,11 @@ pub struct UploadTarget {
 
 impl UploadTarget {
     pub fn put(url: String, file: UploadBody) -> Self {
-        let headers = [("Content-Type".to_owned(), file.content_type.media_type().to_owned())];
+        Self::of_type(url, file.content_type.media_type())
+    }
+
+    pub fn of_type(url: String, media_type: &str) -> Self {
+        let headers = [("Content-Type".to_owned(), media_type.to_owned())];
         Self { method: "PUT", url, headers: headers.into() }
     }
 }

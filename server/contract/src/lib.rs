@@ -42,6 +42,7 @@ pub mod overview;
 pub mod page;
 pub mod payment;
 mod phone;
+pub mod photo;
 pub mod position;
 mod pricing;
 pub mod problem;

@@ -43,6 +43,27 @@ pub const RADIUS_KM_MAX: f64 = 500.0;
 /// The parameters of a saved search as JSON, in bytes.
 pub const SAVED_QUERY_BYTES_MAX: usize = 2_048;
 
+/// Photos of one hotel, those of its room types and open uploads included.
+pub const PHOTOS_PER_HOTEL_MAX: usize = 200;
+
+/// The file of a photo as it is uploaded, in bytes.
+pub const PHOTO_BYTES_MAX: u64 = 20 * 1024 * 1024;
+
+/// Longest description of a photo, in grapheme clusters.
+pub const PHOTO_ALT_GRAPHEMES_MAX: usize = 150;
+
+/// The same in bytes, so that all photos of a hotel fit in one record.
+pub const PHOTO_ALT_BYTES_MAX: usize = 1_000;
+
+/// How long the upload of a photo stays open, by default and at most, in seconds.
+pub const PHOTO_UPLOAD_S_MAX: u32 = 3_600;
+
+/// The longer side of each size of a photo, in pixels.
+pub const PHOTO_SIDES: [u32; 4] = [320, 640, 1024, 1600];
+
+/// Sizes of the cover that a search result lists: the smallest.
+pub const COVER_SIZES_MAX: usize = 2;
+
 /// Reference rates; more than there are currencies.
 pub const FX_RATES_MAX: usize = 200;
 

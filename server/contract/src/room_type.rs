@@ -188,6 +188,7 @@ pub struct RoomTypeView {
     pub body: RoomTypeBody,
     /// Ids of its rate plans.
     pub rate_plans: Vec<String>,
+    pub photos: Vec<crate::photo::Photo>,
 }
 
 impl RoomTypeView {
@@ -198,6 +199,7 @@ impl RoomTypeView {
             version: room_type.version,
             body: RoomTypeBody::of(&room_type.draft),
             rate_plans,
+            photos: Vec::new(),
         }
     }
 }

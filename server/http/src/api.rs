@@ -43,6 +43,7 @@ pub fn with_pages(state: AppState, site: impl FnOnce(Rules) -> Option<Site>) -> 
     let clock = state.clone();
     let router = router
         .merge(docs::router(described, move || clock.now_ms()))
+        .merge(doors::photos::files::router())
         .merge(pages.unwrap_or_default())
         .fallback(envelope::no_such_route)
         .method_not_allowed_fallback(envelope::no_such_method)

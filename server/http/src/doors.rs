@@ -25,6 +25,7 @@ pub mod offers;
 pub mod overview;
 pub mod partners;
 pub mod payments;
+pub mod photos;
 pub mod privacy;
 pub mod promos;
 pub mod rate_plans;
@@ -113,6 +114,8 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(room_types::read, room_types::change, room_types::remove))
         .routes(routes!(rate_plans::create, rate_plans::list))
         .routes(routes!(rate_plans::read, rate_plans::change, rate_plans::remove))
+        .routes(routes!(photos::create, photos::list))
+        .routes(routes!(photos::read, photos::change, photos::delete))
         .routes(routes!(inventory::read))
         .merge(imports::router())
         .routes(routes!(bookings::of_hotel::list))

@@ -76,6 +76,9 @@ impl IdKind for holdfast_engine::ids::BookingId {
 impl IdKind for holdfast_contract::receipt::ReceiptId {
     const NAME: &'static str = "receipt";
 }
+impl IdKind for holdfast_contract::photo::PhotoId {
+    const NAME: &'static str = "photo";
+}
 impl IdKind for holdfast_engine::ids::BlockId {
     const NAME: &'static str = "block";
 }

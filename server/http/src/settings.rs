@@ -19,6 +19,8 @@ pub struct Settings {
     pub oidc: Option<holdfast_oidc::Settings>,
     /// The object store for uploaded files; `None`: the data directories of the nodes.
     pub media: Option<holdfast_objects::Place>,
+    /// Where guests fetch photos; `None`: from the nodes.
+    pub media_url: Option<String>,
     /// `None`: there is no mirror.
     pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: only mails about accounts are written, as files.

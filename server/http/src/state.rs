@@ -15,6 +15,7 @@ use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_identity::Identity;
 use holdfast_imports::Imports;
+use holdfast_media::Media;
 use holdfast_mirror::Mirror;
 use holdfast_objects::Place;
 use holdfast_outbox::mail::Queue;
@@ -59,6 +60,7 @@ struct Inner {
     inbox: Inbox,
     privacy: Privacy,
     imports: Arc<Imports>,
+    media: Arc<Media>,
     mirror: Option<Arc<Mirror>>,
     audit: Audit,
     cards: Cards,
@@ -105,6 +107,7 @@ impl AppState {
         let webhooks =
             Webhooks::new(app.clone(), identity.clone(), settings.webhooks_allow_private);
         let mailer = Arc::new(Mailer::new(app.clone(), identity.clone(), mail, &settings.data_dir));
+        let media = open_media(&app, &settings, (cluster_id, secrets), &lanes);
         Self(Arc::new(Inner {
             mirror: settings.mirror.clone().map(mirror),
             imports: Imports::new(app.clone(), dir, store, &secrets.deployment_key).into(),
@@ -121,7 +124,8 @@ impl AppState {
             identity,
             app,
             audit: audit.working_on(lanes.bulk().handle().clone()),
-            cards: Cards::default(),
+            cards: Cards::new(media.clone()),
+            media,
             operator_token: secrets.operator_token.clone(),
             streams: Arc::default(),
             outside_issuer: settings.oidc.clone().map(OutsideIssuer::new).map(Arc::new),
@@ -184,6 +188,11 @@ impl AppState {
 
     pub fn imports(&self) -> &Arc<Imports> {
         &self.0.imports
+    }
+
+    /// Photos.
+    pub fn media(&self) -> &Arc<Media> {
+        &self.0.media
     }
 
     /// Takes the webhooks of payment providers.
@@ -290,6 +299,23 @@ impl AppState {
     pub fn settings(&self) -> &Settings {
         &self.0.settings
     }
+}
+
+fn open_media(
+    app: &App,
+    settings: &Settings,
+    (cluster_id, secrets): (&str, &Secrets),
+    lanes: &Lanes,
+) -> Arc<Media> {
+    let options = holdfast_media::Options {
+        dir: settings.data_dir.join("photos"),
+        store: settings.media.clone(),
+        public_url: settings.media_url.clone(),
+        cluster_id,
+        secret: &secrets.deployment_key,
+        runtime: lanes.bulk().handle().clone(),
+    };
+    Arc::new(Media::new(app.clone(), options))
 }
 
 /// Whether the node should get traffic.

@@ -1,4 +1,4 @@
-//! An object store or a directory, and the few operations that backups and imports need.
+//! An object store or a directory, and the few operations that backups, imports and photos need.
 //!
 //! It owns URLs, names below a prefix, and the choice of store. Credentials come only from the
 //! environment (`AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`, `AWS_REGION`, `AWS_ENDPOINT`, …) and
@@ -22,7 +22,9 @@ use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
 use object_store::signer::Signer;
-use object_store::{ObjectStore, ObjectStoreExt, PutMode, PutPayload, WriteMultipart};
+use object_store::{
+    Attribute, Attributes, ObjectStore, ObjectStoreExt, PutMode, PutPayload, WriteMultipart,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use crate::limits::{BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX};
@@ -144,6 +146,20 @@ impl Place {
             }
             Err(error) => Err(error),
         }
+    }
+
+    /// Writes an object with the `Content-Type` and `Cache-Control` that the store is to serve it
+    /// with. A directory cannot.
+    pub async fn put_served(
+        &self,
+        name: &str,
+        bytes: Bytes,
+        (media_type, caching): (&'static str, &'static str),
+    ) -> Result<(), StoreError> {
+        self.count(&bytes);
+        let headers = [(Attribute::ContentType, media_type), (Attribute::CacheControl, caching)];
+        let options = Attributes::from_iter(headers).into();
+        self.store.put_opts(&self.path(name), bytes.into(), options).await.map(drop)
     }
 
     /// Uploads a file in parts; returns its length and hash. The object appears complete or not at

@@ -4,6 +4,7 @@
 //! start on the same directory keeps the loaded data.
 
 mod greeting;
+mod illustrations;
 
 use std::sync::Arc;
 
@@ -93,6 +94,7 @@ async fn fill(args: &Args, server: &Server) -> anyhow::Result<Arc<Demo>> {
     let settings = settings.keep(&server.config().data_dir)?;
     let demo = Arc::new(Demo::new(settings));
     load::load(Arc::clone(&demo), &doors(server)?, false).await?;
+    illustrations::add(state, &demo).await?;
     state.readiness().set_loaded();
     Ok(demo)
 }

@@ -26,6 +26,7 @@ KINDS = {
     "holds": "hold",
     "bookings": "bkg",
     "receipts": "rct",
+    "photos": "pho",
     "blocks": "blk",
     "waitlist": "wl",
     "partners": "ptn",
@@ -122,6 +123,7 @@ BEFORE_ANY = {
     "/v1/holds/{id}": HELD,
     "/v1/bookings": BOOKED,
     "/v1/receipts": [*BOOKED, ("post", "/v1/bookings/{id}/receipts", {})],
+    "/v1/photos": [*DRAFT, ("post", "/v1/hotels/{id}/photos", {})],
     "/v1/blocks": BLOCKED,
     "/v1/waitlist": [*FULL, ("post", "/v1/waitlist", {})],
     "/v1/promo-codes": PROMOTED,
@@ -266,7 +268,7 @@ class World:
             raise RuntimeError(f"{method} {path} as {role}: {reply.status_code} {reply.text}")
         if reply.headers.get("Content-Type") == "application/json":
             made = reply.json()
-            if "upload" in made:
+            if "upload" in made and "object" in made:
                 self.made |= {"upl": made["object"], "hfu": made["upload"]["url"].rsplit("/", 1)[-1]}
             if "access_token" in made:
                 self.made |= {"access": made["access_token"], "hfr": made["refresh_token"]}

@@ -17,6 +17,7 @@ fn body_of(page: &Value) -> Value {
         "display_name",
         "province_name",
         "room_types",
+        "photos",
         "partner_id",
         "version",
         "created_at",
@@ -67,7 +68,7 @@ async fn an_etag_changes_with_the_language_and_with_embedded_resources() {
     let room_type = format!("/v1/room-types/{}", hotel.kinds[0].room_type);
     let mut body = partner.get(&room_type).await.expect(200).body;
     body["size_m2"] = 41.into();
-    for name in ["id", "hotel_id", "version", "rate_plans"] {
+    for name in ["id", "hotel_id", "version", "rate_plans", "photos"] {
         body.as_object_mut().unwrap().remove(name);
     }
     let changed = Request::put(&room_type).json(&body).if_match("\"1\"");

@@ -83,6 +83,8 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&guest, "post", "/v1/me/saved-searches", ""),
         (&partner, "post", "/v1/promo-codes", ""),
         (&partner, "put", "/v1/promo-codes/{code}", "SONGKRAN"),
+        (&partner, "post", "/v1/hotels/{id}/photos", "htl"),
+        (&partner, "patch", "/v1/photos/{id}", "pho"),
         (&partner, "post", "/v1/webhooks", ""),
         (&partner, "patch", "/v1/webhooks/{id}", "whk"),
     ] {

@@ -36,6 +36,7 @@ async fn reading(world: &World<'_>, operation: &str, described: &Value) -> Case 
         "holds" => world.hold(&guest, world.nights()).await,
         "bookings" => world.booking(&guest, world.nights()).await,
         "receipts" => world.receipt(&guest).await,
+        "photos" => world.photo(&hotel).await,
         "imports" => {
             let path = format!("/v1/hotels/{hotel}/inventory/import");
             world.posts(&owner, &path, &json!([])).await.field("id").unwrap()

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::accounts::{of_organisations, of_oversight, of_users};
 use crate::house::Who;
 use crate::payments::of_payments;
+use crate::photos::of_photos;
 use crate::receipts::of_receipts;
 use crate::webhooks::of_webhooks;
 use crate::world::{
@@ -136,6 +137,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         _ if path.contains("/receipts") || path.ends_with("/seller") => {
             of_receipts(world, operation, &guest).await
         }
+        _ if path.contains("/photos") => of_photos(world, operation).await,
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,

@@ -144,6 +144,11 @@ impl Demo {
         self.sites.is_empty()
     }
 
+    /// The English name of each hotel, and its kind of place, such as `beach`.
+    pub fn places(&self) -> impl Iterator<Item = (&str, &'static str)> {
+        self.sites.iter().map(|site| (&*site.name.en, self.spots[site.spot].setting.word()))
+    }
+
     /// The `at`-th hotel, from 0.
     #[must_use]
     pub fn hotel(&self, at: usize) -> Option<Hotel<'_>> {

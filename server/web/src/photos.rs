@@ -1,5 +1,7 @@
 //! Photos as pages show them.
 
+use holdfast_contract::language::Language;
+use holdfast_contract::photo::Photo as Ready;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::RoomTypeId;
 
@@ -18,17 +20,46 @@ pub struct Photo {
     pub alt: String,
 }
 
+impl Photo {
+    /// `src` is a JPEG, which link previews need; `srcset` has the smaller WebP. A photo without a
+    /// description gets `name`.
+    pub fn of(photo: &Ready, language: Language, name: &str) -> Option<Self> {
+        let middle = photo.sizes.get(photo.sizes.len() / 2)?;
+        let sizes = photo.sizes.iter().map(|size| format!("{} {}w", size.webp_url, size.width));
+        Some(Self {
+            src: middle.url.clone(),
+            srcset: sizes.collect::<Vec<_>>().join(", "),
+            width: middle.width,
+            height: middle.height,
+            alt: Some(photo.alt_in(language))
+                .filter(|it| !it.is_empty())
+                .unwrap_or(name)
+                .to_owned(),
+        })
+    }
+}
+
 impl Visit {
-    /// The cover first.
-    pub fn photos(&self, _hotel: &Hotel) -> Vec<Photo> {
-        Vec::new()
+    /// The cover first. Those of its room types are not among them, unless one is the cover.
+    pub fn photos(&self, hotel: &Hotel) -> Vec<Photo> {
+        let own = self.state.media().gallery(hotel.id).of_hotel();
+        if own.is_empty() {
+            self.cover(hotel).into_iter().collect()
+        } else {
+            self.shown(hotel, &own)
+        }
     }
 
     pub fn cover(&self, hotel: &Hotel) -> Option<Photo> {
-        self.photos(hotel).into_iter().next()
+        self.shown(hotel, self.state.media().cover(hotel).as_slice()).pop()
     }
 
-    pub fn room_photos(&self, _hotel: &Hotel, _room_type: RoomTypeId) -> Vec<Photo> {
-        Vec::new()
+    pub fn room_photos(&self, hotel: &Hotel, room_type: RoomTypeId) -> Vec<Photo> {
+        self.shown(hotel, &self.state.media().gallery(hotel.id).of_room_type(room_type))
+    }
+
+    fn shown(&self, hotel: &Hotel, photos: &[Ready]) -> Vec<Photo> {
+        let name = self.language.of(&hotel.draft.name);
+        photos.iter().filter_map(|photo| Photo::of(photo, self.language, name)).collect()
     }
 }

@@ -11,6 +11,7 @@ mod issuer;
 mod lines;
 mod parts;
 mod payments;
+mod photos;
 mod receipts;
 mod refusals;
 mod requests;
@@ -41,6 +42,7 @@ const TABLE: &[&[(&str, &str)]] = &[
     lines::ROWS,
     parts::ROWS,
     payments::ROWS,
+    photos::ROWS,
     receipts::ROWS,
     refusals::ROWS,
     requests::ROWS,

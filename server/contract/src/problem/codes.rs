@@ -9,6 +9,7 @@ mod engine;
 mod fields;
 mod imports;
 mod lines;
+mod photos;
 mod receipts;
 mod requests;
 mod searches;
@@ -53,12 +54,13 @@ macro_rules! codes {
 use codes;
 
 /// Codes of problems.
-pub const PROBLEMS: [&[Known]; 8] = [
+pub const PROBLEMS: [&[Known]; 9] = [
     requests::REQUESTS,
     engine::ENGINE,
     things::THINGS,
     accounts::ACCOUNTS,
     imports::IMPORTS,
+    photos::PHOTOS,
     receipts::RECEIPTS,
     searches::SEARCHES,
     webhooks::WEBHOOKS,

@@ -1,5 +1,5 @@
-//! The ids of webhooks, of their messages, and of receipts. The engine knows none of them; they have
-//! the form of its ids.
+//! The ids of webhooks, of their messages, of receipts and of photos. The engine knows none of
+//! them; they have the form of its ids.
 
 use std::fmt;
 use std::str::FromStr;
@@ -30,6 +30,8 @@ macro_rules! id {
     };
 }
 
+id!(/// A photo.
+    PhotoId, "pho");
 id!(/// A receipt.
     ReceiptId, "rct");
 id!(/// A webhook.

@@ -96,7 +96,7 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["receipts", ..] | ["hotels", "receipts"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
-        ["hotels", "seller"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
+        ["hotels", "seller" | "photos"] | ["photos"] => (&Scope::ALL, &[Scope::CatalogueWrite]),
         ["hotels" | "room-types" | "rate-plans" | "promo-codes" | "search" | "destinations"]
         | ["hotels", "room-types" | "submit" | "offers" | "calendar" | "explain"]
         | ["room-types", "rate-plans"] => (&Scope::ALL, &[Scope::CatalogueWrite]),

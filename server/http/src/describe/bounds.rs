@@ -45,6 +45,7 @@ const LISTS: &[(&str, usize)] = &[
     ("ExportView.saved_searches", holdfast_identity::limits::SAVED_SEARCHES_PER_USER_MAX),
     ("ExportView.sessions", holdfast_identity::limits::SESSIONS_PER_USER_MAX),
     ("ExportView.waitlist", EXPORT_ITEMS_MAX),
+    ("FoundHotel.photos", 1),
     ("FxBody.rates", holdfast_contract::limits::FX_RATES_MAX),
     ("FxView.rates", holdfast_contract::limits::FX_RATES_MAX),
     ("ImportView.changes", IMPORT_LISTED_MAX),
@@ -65,8 +66,10 @@ const LISTS: &[(&str, usize)] = &[
     ("nights", MAX_STAY_MAX as usize),
     ("occupancy", OCCUPANCIES_MAX),
     ("party", HOLD_LINES_MAX),
+    ("photos", holdfast_contract::limits::PHOTOS_PER_HOTEL_MAX),
     ("rate_plans", RATE_PLANS_PER_ROOM_TYPE_MAX),
     ("room_types", ROOM_TYPES_PER_HOTEL_MAX),
+    ("sizes", holdfast_contract::limits::PHOTO_SIDES.len()),
     ("tiers", HOLD_LINES_MAX * POLICY_TIERS_MAX),
     ("types", holdfast_contract::limits::WEBHOOK_TYPES_MAX),
 ];

@@ -102,6 +102,11 @@ fn of(method: &str, path: &str) -> Option<Value> {
             "name": "Songkran in Phuket", "notify": true,
             "search": {"destination": "prv_83", "check_in": "2027-04-13", "check_out": "2027-04-15"},
         }),
+        ("post", "/v1/hotels/{id}/photos") => json!({
+            "content_type": "image/jpeg", "bytes": 2_481_337,
+            "alt": {"th": "สระว่ายน้ำริมทะเล", "en": "The pool by the sea"},
+        }),
+        ("patch", "/v1/photos/{id}") => json!({"room_type_id": ROOM_TYPE, "position": 0}),
         ("post", "/v1/imports/uploads") => {
             json!({"content_type": "text/csv", "bytes": rows().as_str()?.len()})
         }

@@ -52,6 +52,7 @@ fn describe_path(operation: Operation<'_>) {
         "holds" => ("hold", "hold"),
         "bookings" => ("booking", "bkg"),
         "receipts" => ("receipt", "rct"),
+        "photos" => ("photo", "pho"),
         "blocks" => ("block", "blk"),
         "waitlist" => ("waitlist entry", "wl"),
         "partners" => ("organisation", "ptn"),

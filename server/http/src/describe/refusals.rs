@@ -5,6 +5,7 @@
 
 mod accounts;
 mod imports;
+mod photos;
 mod receipts;
 mod searches;
 mod webhooks;
@@ -362,6 +363,7 @@ pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec
     }
     groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
     groups.extend(imports::codes(path));
+    groups.extend(photos::codes(method, path));
     groups.extend(receipts::codes(method, path));
     groups.extend(searches::codes(method, path));
     groups.push(webhooks::codes(method, path));
@@ -383,6 +385,7 @@ fn missing(path: &str) -> Option<&'static [&'static str]> {
         "holds" => &["hold.not_found"],
         "bookings" => &["booking.not_found"],
         "receipts" => &["receipt.not_found"],
+        "photos" => &["photo.not_found"],
         "blocks" => &["block.not_found"],
         "waitlist" => &["waitlist.not_found"],
         "partners" => &["partner.not_found"],

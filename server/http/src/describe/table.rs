@@ -2,7 +2,8 @@
 
 use holdfast_contract::limits::{
     EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, IMPORT_BYTES_MAX, PAGE_MAX, PHONE_CHARS_MAX,
-    PROBLEM_TEXT_CHARS_MAX, WEBHOOK_URL_BYTES_MAX, WORD_BYTES_MAX,
+    PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX, PROBLEM_TEXT_CHARS_MAX, WEBHOOK_URL_BYTES_MAX,
+    WORD_BYTES_MAX,
 };
 use holdfast_engine::limits::{
     ADJUSTMENT_BP_MAX, ADULT_AGE, ADVANCE_DAYS_MAX, CHANNEL_BYTES_MAX, FEE_BP_MAX, HOLD_TTL_S_MIN,
@@ -273,6 +274,12 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("url", "The `https` URL to which events are posted, on the public internet.", Text(1, WEBHOOK_URL_BYTES_MAX)),
     ("types", "The types of events to send; `booking.*` means all that begin with `booking.`.", Pattern(r"^[a-z_]+\.([a-z_]+|\*)$")),
     ("parameter.delivery", "The `id` of a message in the delivery log.", Id("dlv")),
+    ("photos", "Its photos, in the partner's order.", Plain),
+    ("alt", "What the photo shows, for those who cannot see it; up to 150 characters in each language.", Plain),
+    ("PhotoBody.bytes", "The exact size of its file.", Range(1, PHOTO_BYTES_MAX as i64)),
+    ("PhotoBody.ttl_s", "How long the upload stays open, in seconds. Default: an hour.", Range(1, PHOTO_UPLOAD_S_MAX as i64)),
+    ("PhotoSize.url", "The JPEG.", Plain),
+    ("PhotoView.refusal", "Why its file was refused.", Plain),
     // Names with another meaning in one type.
     ("ExportView.user", "Your account; `null` if your token has none.", Plain),
     ("BalanceView.scheduled", "Charged to the card on `scheduled_on`.", Plain),

@@ -6,7 +6,7 @@
 
 mod form;
 pub(crate) mod incoming;
-mod uploads;
+pub(super) mod uploads;
 
 use axum::body::Body;
 use axum::extract::{Request, State};

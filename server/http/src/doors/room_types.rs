@@ -20,10 +20,13 @@ use crate::state::AppState;
 /// A room type with the ids of its rate plans.
 pub fn view(state: &AppState, room_type: &RoomType) -> RoomTypeView {
     let reader = state.reader();
-    let hotel = reader.hotel(room_type.hotel).map(|hotel| hotel.id.to_string());
+    let hotel = reader.hotel(room_type.hotel).map(|hotel| hotel.id);
+    let gallery = hotel.map(|hotel| state.media().gallery(hotel)).unwrap_or_default();
+    let hotel = hotel.map(|id| id.to_string());
     let plans = room_type.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
     let plans = plans.filter(|plan| !plan.removed).map(|plan| plan.id.to_string()).collect();
-    RoomTypeView::of(room_type, hotel.unwrap_or_default(), plans)
+    let view = RoomTypeView::of(room_type, hotel.unwrap_or_default(), plans);
+    RoomTypeView { photos: gallery.of_room_type(room_type.id), ..view }
 }
 
 fn resource(state: &AppState, room_type: &RoomType) -> Resource<RoomTypeView> {

@@ -15,6 +15,7 @@ use holdfast_contract::language::Language;
 use holdfast_contract::moderation::ReturnBody;
 use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
 use holdfast_contract::payment::AmountBody;
+use holdfast_contract::photo::PhotoBody;
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
 use holdfast_contract::receipt::{ReceiptBody, VoidBody};
@@ -45,6 +46,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
     ("post /v1/hotels/{id}/blocks", 0x73c5_e902_c21e_f44f),
     ("post /v1/hotels/{id}/inventory/import", 0xbf29_f7e5_b5b0_64f1),
+    ("post /v1/hotels/{id}/photos", 0),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
     ("post /v1/imports/uploads", 0x96de_a9e8_fbd1_2aa8),
     ("post /v1/me/saved-searches", 0x9140_2e22_68e8_9b5f),
@@ -109,6 +111,7 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
             let reading = Reading::new("gzip", Some(Currency::THB), Some(DateOrder::Dmy)).unwrap();
             Some(holdfast_imports::meaning(&upload, &reading, true))
         }
+        "post /v1/hotels/{id}/photos" => bytes(&read::<PhotoBody>(example).check().unwrap()),
         "post /v1/imports/uploads" => bytes(&read::<UploadBody>(example).meaning()),
         "post /v1/webhooks" => bytes(&read::<WebhookBody>(example).check().unwrap().meaning()),
         _ => {

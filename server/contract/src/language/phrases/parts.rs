@@ -35,6 +35,7 @@ super::phrases! {
     "api key" => "คีย์";
     "import" => "งานนำเข้า";
     "upload" => "รายการอัปโหลด";
+    "photo" => "รูปภาพ";
     "promo code" => "รหัสโปรโมชัน";
     "province" => "จังหวัด";
     "rate plan" => "แผนราคา";

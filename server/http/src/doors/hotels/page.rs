@@ -22,6 +22,7 @@ pub fn of(
 ) -> Result<Reply, Problem> {
     let (hotel, own) = state.app().visible_hotel(principal, id)?;
     let mut page = HotelPage::of(&hotel, room_types(state, &hotel, language), own, language);
+    state.media().gallery(hotel.id).show_on(&mut page);
     if let Some(own) = &mut page.own {
         own.change = state.app().change_of(&hotel).map(ListingChange::of);
     }

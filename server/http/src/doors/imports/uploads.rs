@@ -17,7 +17,7 @@ use crate::state::AppState;
 
 /// The start of a node's own upload URLs, by the scheme and host that the client has used. It goes
 /// only to that client, so its headers can be believed.
-pub struct OwnUrl(String);
+pub struct OwnUrl(pub String);
 
 impl FromRequestParts<AppState> for OwnUrl {
     type Rejection = Problem;
@@ -61,7 +61,8 @@ pub async fn presign(
 /// Send the file of an upload
 ///
 /// This is `upload.url` in a deployment without an object store. The body must have exactly the
-/// announced size. Sending again replaces the file.
+/// announced size. Sending again replaces the file of an import. A photo takes one file, and is
+/// `ready` or `refused` when this returns.
 #[utoipa::path(put, path = "/v1/uploads/{token}", tag = "ari",
     params(("token" = String, Path, description = "The secret part of `upload.url`.",
         pattern = "^hfu_[0-9a-f]{96}$")),
@@ -75,6 +76,11 @@ pub async fn put(
     let (imports, body) = (state.imports().clone(), Incoming::of(request)?);
     if body.is_compressed() {
         return Err(Fault::Encoding.into());
+    }
+    if let Some(photo) = state.media().photo_of(&token) {
+        let media = state.media().clone();
+        let done = detached(state, async move { media.put(photo, body.content().pieces).await });
+        return Ok(Reply::no_content(&done.await?));
     }
     let done = detached(state, async move { imports.put(&token, body.content()).await });
     Ok(Reply::no_content(&done.await?))

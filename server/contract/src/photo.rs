@@ -1,0 +1,273 @@
+//! Photos of hotels and room types: as guests see them, as partners manage them, and why a file
+//! is refused.
+
+use bincode::{Decode, Encode};
+use holdfast_engine::catalogue::Text as EngineText;
+use holdfast_engine::ids::RoomTypeId;
+use serde::{Deserialize, Deserializer, Serialize};
+use utoipa::ToSchema;
+
+use crate::check::Check;
+use crate::import::UploadTarget;
+use crate::language::Language;
+use crate::limits::{
+    PHOTO_ALT_BYTES_MAX, PHOTO_ALT_GRAPHEMES_MAX, PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX,
+    PHOTOS_PER_HOTEL_MAX,
+};
+use crate::problem::Problem;
+use crate::text::{Text, check_line};
+pub use crate::webhook::ids::PhotoId;
+
+/// A photo that is ready.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct Photo {
+    pub id: String,
+    pub alt: Text,
+    /// Smallest first; at least one.
+    pub sizes: Vec<Size>,
+}
+
+impl Photo {
+    /// The description in this language, or else in the other.
+    pub fn alt_in(&self, language: Language) -> &str {
+        let Text { th, en } = &self.alt;
+        let (wanted, other) = if language == Language::Th { (th, en) } else { (en, th) };
+        if wanted.is_empty() { other } else { wanted }
+    }
+}
+
+/// One size of a photo. Its files never change, and need no token.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+#[schema(as = PhotoSize)]
+pub struct Size {
+    /// In pixels.
+    pub width: u32,
+    /// In pixels.
+    pub height: u32,
+    /// The JPEG: a path on this server, or a URL of the deployment's CDN.
+    pub url: String,
+    /// The same as WebP, which is smaller.
+    pub webp_url: String,
+}
+
+/// The format of a photo's file.
+#[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
+#[schema(as = PhotoFileType)]
+pub enum FileType {
+    #[serde(rename = "image/jpeg")]
+    Jpeg,
+    #[serde(rename = "image/png")]
+    Png,
+    #[serde(rename = "image/webp")]
+    Webp,
+}
+
+impl FileType {
+    pub const fn media_type(self) -> &'static str {
+        match self {
+            Self::Jpeg => "image/jpeg",
+            Self::Png => "image/png",
+            Self::Webp => "image/webp",
+        }
+    }
+}
+
+/// A photo that will be uploaded.
+#[derive(Debug, Clone, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PhotoBody {
+    /// The format of its file.
+    pub content_type: FileType,
+    pub bytes: u64,
+    #[serde(default)]
+    pub alt: Text,
+    /// The room type that it shows; without one, it shows the hotel.
+    pub room_type_id: Option<String>,
+    pub ttl_s: Option<u32>,
+}
+
+/// What a partner says about a photo.
+#[derive(Debug, Clone, Encode)]
+pub struct Draft {
+    pub alt: EngineText,
+    pub room_type: Option<RoomTypeId>,
+}
+
+/// A checked [`PhotoBody`]; also what makes two such requests the same.
+#[derive(Debug, Clone, Encode)]
+pub struct Announced {
+    pub draft: Draft,
+    pub media_type: &'static str,
+    pub bytes: u64,
+    pub ttl_s: u32,
+}
+
+impl Draft {
+    /// Faults are at `/alt/th`, `/alt/en` and `/room_type_id`.
+    pub fn check(alt: &Text, room_type_id: Option<&str>) -> Result<Self, Problem> {
+        Check::one(|check| Self::of(alt, room_type_id, check))
+    }
+
+    fn of(alt: &Text, room_type_id: Option<&str>, check: &mut Check) -> Self {
+        let alt = check_alt(alt, check);
+        Self { alt, room_type: room_type_id.and_then(|id| check_room_type(id, check)) }
+    }
+}
+
+impl PhotoBody {
+    pub fn check(&self) -> Result<Announced, Problem> {
+        let ttl_s = self.ttl_s.unwrap_or(PHOTO_UPLOAD_S_MAX);
+        Check::one(|check| Announced {
+            media_type: self.content_type.media_type(),
+            bytes: check.range("/bytes", self.bytes, 1..=PHOTO_BYTES_MAX),
+            draft: Draft::of(&self.alt, self.room_type_id.as_deref(), check),
+            ttl_s: check.range("/ttl_s", ttl_s, 1..=PHOTO_UPLOAD_S_MAX),
+        })
+    }
+}
+
+/// A change of a photo; what is left out stays.
+#[derive(Debug, Clone, Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PhotoPatch {
+    pub alt: Option<Text>,
+    /// Moves it to the end of this room type's photos; with `null`, of the hotel's.
+    #[serde(default, deserialize_with = "present")]
+    #[schema(value_type = Option<String>)]
+    pub room_type_id: Option<Option<String>>,
+    /// Its new place among the photos of the hotel, or of its room type, from 0. Past the end is
+    /// the last.
+    pub position: Option<u16>,
+}
+
+/// Tells `null` from a field that is left out.
+fn present<'de, D: Deserializer<'de>>(field: D) -> Result<Option<Option<String>>, D::Error> {
+    Option::deserialize(field).map(Some)
+}
+
+/// A checked [`PhotoPatch`].
+#[derive(Debug)]
+pub struct Amendment {
+    pub alt: Option<EngineText>,
+    pub room_type: Option<Option<RoomTypeId>>,
+    pub position: Option<u16>,
+}
+
+impl PhotoPatch {
+    pub fn check(&self) -> Result<Amendment, Problem> {
+        Check::one(|check| Amendment {
+            alt: self.alt.as_ref().map(|alt| check_alt(alt, check)),
+            room_type: (self.room_type_id.as_ref())
+                .map(|id| id.as_deref().and_then(|id| check_room_type(id, check))),
+            position: self.position,
+        })
+    }
+}
+
+fn check_alt(alt: &Text, check: &mut Check) -> EngineText {
+    let mut one = |pointer, text| {
+        let faults = check.faults();
+        let line = check_line(pointer, text, 0..=PHOTO_ALT_GRAPHEMES_MAX, check);
+        if line.len() > PHOTO_ALT_BYTES_MAX && check.faults() == faults {
+            let detail = format!("must fit in {PHOTO_ALT_BYTES_MAX} bytes; shorten it");
+            check.fault(pointer, "text.too_long", detail);
+        }
+        line
+    };
+    EngineText { th: one("/alt/th", &alt.th), en: one("/alt/en", &alt.en) }
+}
+
+const OTHER_ROOM_TYPE: &str = "must be one of this hotel's room types";
+
+fn check_room_type(id: &str, check: &mut Check) -> Option<RoomTypeId> {
+    let unknown = |_: &_| check.fault("/room_type_id", "room_type.not_found", OTHER_ROOM_TYPE);
+    id.parse().inspect_err(unknown).ok()
+}
+
+/// 422: the room type is not the hotel's.
+pub fn other_room_type() -> Problem {
+    Problem::field("/room_type_id", "room_type.not_found", OTHER_ROOM_TYPE)
+}
+
+/// 409: the hotel has no room for another photo.
+pub fn too_many() -> Problem {
+    let detail = format!("A hotel can have {PHOTOS_PER_HOTEL_MAX} photos; delete one first.");
+    Problem::conflict("photo.limit", detail)
+}
+
+/// 416: a `Range` names no byte of the file.
+pub fn bad_range() -> Problem {
+    let detail = "The range lies beyond the end of the file.";
+    Problem::new(http::StatusCode::RANGE_NOT_SATISFIABLE, "photo.range", detail)
+}
+
+/// A photo that waits for its file.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct PhotoUpload {
+    pub id: String,
+    /// The request that sends the file.
+    pub upload: UploadTarget,
+    /// Until when the file is taken.
+    pub expires_at: String,
+}
+
+/// How far a photo has come. It is `pending` until its file has arrived and is processed, and
+/// `expired` if none came in time. Guests see it only when it is `ready`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = PhotoStatus)]
+pub enum Status {
+    Pending,
+    Ready,
+    Refused,
+    Expired,
+}
+
+/// Why a file was refused. `size`: it has not the announced bytes. `format`: it is not JPEG, PNG or
+/// opaque lossy WebP. `too_large`: it has too many pixels. `damaged`: it cannot be decoded.
+/// `polyglot`: it is also an archive, a document or a script.
+// Stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema, Encode, Decode)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = PhotoRefusal)]
+pub enum Refusal {
+    Size,
+    Format,
+    TooLarge,
+    Damaged,
+    Polyglot,
+}
+
+/// For a form: a fault of its field `file`.
+impl From<Refusal> for Problem {
+    fn from(refusal: Refusal) -> Self {
+        let most = PHOTO_BYTES_MAX / (1024 * 1024);
+        let detail = match refusal {
+            Refusal::Size => format!("must be a file of at most {most} MiB"),
+            Refusal::Format => "must be a photo in JPEG, PNG or lossy WebP".to_owned(),
+            Refusal::TooLarge => "has too many pixels; save it as a smaller JPEG".to_owned(),
+            Refusal::Damaged => "is damaged or incomplete; save the photo again".to_owned(),
+            Refusal::Polyglot => "contains more than a photo; save the photo again".to_owned(),
+        };
+        Self::field("file", "field.invalid", detail).of_request()
+    }
+}
+
+/// A photo as its partner sees it.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct PhotoView {
+    #[schema(example = "pho_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    pub hotel_id: String,
+    /// The room type that it shows; `null` if it shows the hotel.
+    pub room_type_id: Option<String>,
+    pub version: u32,
+    /// Its place among the photos of the hotel, or of its room type, from 0.
+    pub position: usize,
+    pub status: Status,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<Refusal>,
+    pub alt: Text,
+    /// Smallest first; none unless it is `ready`.
+    pub sizes: Vec<Size>,
+}

@@ -1,0 +1,46 @@
+//! The bounds of photos, their decoding and their files.
+
+use std::time::Duration;
+
+/// Pixels of an uploaded photo.
+pub const PIXELS_MAX: u64 = 51_000_000;
+/// Pixels of its longer side.
+pub const SIDE_MAX: u32 = 16_384;
+/// Memory for decoding it, as estimated from its header, in bytes.
+pub const DECODE_BYTES_MAX: u64 = 96 * 1024 * 1024;
+/// Memory for the text, the colour profile and the buffers of a PNG, in bytes.
+pub const PNG_EXTRA_BYTES_MAX: u64 = 16 * 1024 * 1024;
+/// Scans of a progressive JPEG; each is a pass over all pixels.
+pub const JPEG_SCANS_MAX: usize = 64;
+
+/// Photos that arrive at one node or wait for its worker. They wait on disk.
+pub const ARRIVING_MAX: usize = 32;
+/// Of those, from one partner.
+pub const ARRIVING_PER_PARTNER_MAX: usize = 8;
+/// How long it may take to receive a photo.
+pub const PHOTO_RECEIVE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+/// How long one request to the object store may take, retries included.
+pub const PHOTO_STORE_WAIT_MAX: Duration = Duration::from_secs(20);
+/// How often the leader looks for photos in the object store, while an upload is open.
+pub const UPLOADS_LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// Photos with files in the deployment, deleted ones included.
+pub const PHOTOS_MAX: usize = 2_000_000;
+/// How long a refused or expired photo is listed, in milliseconds; less if the hotel needs the room.
+pub const FAILED_MS_KEPT: u64 = 24 * 60 * 60 * 1_000;
+/// How long the files of a deleted photo are kept, in milliseconds.
+pub const DELETED_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
+/// Deleted photos of one hotel whose files are kept; beyond that, the oldest go earlier.
+pub const DELETED_PER_HOTEL_MAX: usize = 200;
+
+/// How often a node deletes files that no record names, and fetches those that it lacks.
+pub const PHOTO_SWEEP_EVERY: Duration = Duration::from_secs(60 * 60);
+/// The pause after such a sweep, or a look for uploads, has failed.
+pub const PHOTO_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// Age at which a file without a record is deleted, in milliseconds; a younger one may get one.
+pub const STRAY_MS_KEPT: u64 = 60 * 60 * 1_000;
+
+/// Different illustrations of one motif in one setting.
+pub const DRAWING_VARIANTS: u8 = 64;
+/// Hotels that get their illustrations in one transaction.
+pub const ILLUSTRATED_AT_ONCE: usize = 100;

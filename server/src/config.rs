@@ -8,6 +8,7 @@ pub mod environment;
 mod layers;
 mod media;
 pub mod reference;
+mod sections;
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -33,6 +34,7 @@ pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
 pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
+use sections::{FileArchive, FileLog, FileQuota, FileSize, FileSnapshots, FileWebhooks};
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -205,43 +207,6 @@ struct File {
     pages: holdfast_web::settings::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileArchive {
-    after_days: Option<u16>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileSnapshots {
-    log_kept: Option<u64>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileSize {
-    max_mib: Option<u64>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileQuota {
-    cell_share: Option<bool>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileWebhooks {
-    allow_private: Option<bool>,
-}
-
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileLog {
-    format: Option<LogFormat>,
-    filter: Option<String>,
 }
 
 /// Command-line flags; they override the file and the environment.

@@ -8,6 +8,7 @@
 //! **Invariant:** every reply has `Engine-Index` and `traceparent`, `Engine-Age` is never less than
 //! the age of the state that was read, and the text of a panic is never sent.
 
+mod freshness;
 mod record;
 
 use std::convert::Infallible;
@@ -23,12 +24,14 @@ use futures_util::future::BoxFuture;
 use holdfast_app::clock;
 use holdfast_app::waits;
 use holdfast_contract::language::Language;
-use holdfast_contract::position::{digits, parse_position, position_text};
+use holdfast_contract::position::position_text;
 use holdfast_contract::problem::{Problem, Unrendered};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
 use tokio::time::timeout;
 use tower::{Layer, Service};
 
+use self::freshness::fresh_enough;
+pub use self::freshness::millis_up;
 use super::arrival::Arrival;
 use super::caching::Asked;
 use super::confirmed::{self, Door};
@@ -44,7 +47,7 @@ use super::trace::{TRACEPARENT, Trace};
 use super::{browser, caching, head, language, origin};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
-use crate::limits::{FILE_REQUEST_TIMEOUT, FRESH_WAIT, LINEARIZABLE_WAIT, REQUEST_TIMEOUT};
+use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
 use crate::state::AppState;
 
 pub const ENGINE_INDEX: HeaderName = HeaderName::from_static("engine-index");
@@ -301,76 +304,6 @@ fn within_rate(class: Class, request: &mut Request, state: &AppState) -> (Told, 
         arrival.principal = known;
     }
     verdict
-}
-
-/// Waits until this node's state is as fresh as the request requires; returns the minimum position
-/// that the reply reflects.
-async fn fresh_enough(headers: &HeaderMap, state: &AppState) -> Result<u64, Problem> {
-    let index = wait_for_position(headers, state).await?;
-    let index = match headers.get(ENGINE_READ).map(HeaderValue::as_bytes) {
-        None => index,
-        Some(b"linearizable") => index.max(read_index(state).await?),
-        Some(_) => {
-            return Err(Problem::bad_request(
-                "engine.read",
-                "Engine-Read supports only `linearizable`.",
-            ));
-        }
-    };
-    let Some(most) = headers.get(MAX_ENGINE_AGE) else { return Ok(index) };
-    let most = most.to_str().ok().and_then(digits).filter(|most| i64::try_from(*most).is_ok());
-    let most = most.ok_or_else(|| {
-        Problem::bad_request("engine.age", "Max-Engine-Age must be a whole number of milliseconds.")
-    })?;
-    if state.node().freshness().age().is_some_and(|age| millis_up(age) <= most) {
-        return Ok(index);
-    }
-    // This node cannot tell whether its state is fresh enough, so ask the leader.
-    match timeout(FRESH_WAIT, state.node().freshness().read_index()).await {
-        Ok(Ok(point)) => Ok(index.max(point.index)),
-        Ok(Err(_)) | Err(_) => Err(Problem::unavailable(
-            "engine.behind",
-            "This node's state may be older than you allow; use another node, or try again.",
-            1,
-        )),
-    }
-}
-
-/// Rounds up, so that the value remains an upper bound.
-pub fn millis_up(age: Duration) -> u64 {
-    u64::try_from(age.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX)
-}
-
-async fn read_index(state: &AppState) -> Result<u64, Problem> {
-    let error = match timeout(LINEARIZABLE_WAIT, state.node().freshness().read_index()).await {
-        Ok(Ok(point)) => return Ok(point.index),
-        Ok(Err(error)) => error.to_string(),
-        Err(elapsed) => elapsed.to_string(),
-    };
-    tracing::warn!(
-        error,
-        "no leader confirmed a linearizable read in time: it was answered 503. Guests may be \
-         unable to book at this node. Check that a majority of the voters is up and connected"
-    );
-    Err(Problem::unavailable("engine.no_leader", "No node can confirm a read right now.", 1))
-}
-
-/// Waits until this node has the position that the client has seen; returns the minimum position
-/// that the reply reflects.
-async fn wait_for_position(headers: &HeaderMap, state: &AppState) -> Result<u64, Problem> {
-    let Some(value) = headers.get(MIN_ENGINE_INDEX) else {
-        return Ok(state.reader().applied_index());
-    };
-    let wanted = value.to_str().ok().and_then(parse_position).ok_or_else(|| {
-        Problem::bad_request(
-            "engine.position",
-            "Min-Engine-Index must be the Engine-Index of an earlier reply.",
-        )
-    })?;
-    if state.node().freshness().wait_applied(wanted, FRESH_WAIT).await {
-        return Ok(state.reader().applied_index());
-    }
-    Err(Problem::behind())
 }
 
 /// The output of `answered`; `None` if it takes longer than `limit`.

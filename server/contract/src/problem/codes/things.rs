@@ -141,7 +141,7 @@ super::codes! {
     ["reference.limit", 409] "Too many client references"
         "The number of your stored references has reached its limit."
         "Leave out `client_reference`, or wait until older references expire.";
-    ["room_type.not_found", 404] "Room type not found"
+    ["room_type.not_found", 404, 422] "Room type not found"
         "No room type has this id, or it was removed or belongs to another partner."
         "Check the id and the token.";
     ["state.conflict", 409] "Id already in use"

@@ -46,7 +46,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
     ("post /v1/hotels/{id}/blocks", 0x73c5_e902_c21e_f44f),
     ("post /v1/hotels/{id}/inventory/import", 0xbf29_f7e5_b5b0_64f1),
-    ("post /v1/hotels/{id}/photos", 0),
+    ("post /v1/hotels/{id}/photos", 0xa7fc_6c49_c8c1_4d0c),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
     ("post /v1/imports/uploads", 0x96de_a9e8_fbd1_2aa8),
     ("post /v1/me/saved-searches", 0x9140_2e22_68e8_9b5f),

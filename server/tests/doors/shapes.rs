@@ -95,6 +95,7 @@ async fn doors(house: &House) -> (Value, Vec<Door>) {
                     "receipts" => format!("rct_{digits}"),
                     "blocks" => format!("blk_{digits}"),
                     "waitlist" => format!("wait_{digits}"),
+                    "photos" => format!("pho_{digits}"),
                     "webhooks" => format!("whk_{digits}"),
                     _ => "10".to_owned(),
                 },

@@ -1,8 +1,9 @@
-//! `holdfast demo`: a node with realistic data, and commands to try on it.
+//! `holdfast demo`: a node with realistic data, accounts to sign in with, and commands to try.
 //!
 //! The data is loaded through the partner API; `/readyz` succeeds once it is complete. A second
 //! start on the same directory keeps the loaded data.
 
+mod accounts;
 mod greeting;
 
 use std::sync::Arc;
@@ -12,18 +13,25 @@ use holdfast_http::auth::Role;
 use holdfast_http::settings::Shares;
 use holdfast_http::state::AppState;
 use holdfast_tools::client::{Client, Limits};
-use holdfast_tools::demo::load::Doors;
+use holdfast_tools::demo::load::{Cast, Doors};
+use holdfast_tools::demo::showcase::Showcase;
 use holdfast_tools::demo::{
     Demo, HOTELS_DEFAULT, HOTELS_MAX, HOTELS_MIN, NIGHTS_DEFAULT, Settings, load,
 };
 use jiff::civil::Date;
 
+use self::accounts::Accounts;
 use crate::config::{Config, Flags, LOG_FILTER_DEFAULT};
 use crate::serve::{Server, StopSignal};
 use crate::telemetry;
 
 /// Partners that own the demo's hotels.
 const PARTNERS: usize = 4;
+/// The subjects, and so the names, of the organisations of the showcase.
+const OWNER: &str = "Andaman Pearl Hospitality";
+const APPLICANT: &str = "Sino House Company";
+/// Guests who make the showcase's bookings side by side.
+const VISITORS: usize = 16;
 /// Lifetime of the printed admin token in hours; short, because an admin may do anything.
 const ADMIN_TOKEN_HOURS: u64 = 1;
 const TOKEN_HOURS: u64 = 12;
@@ -66,7 +74,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
     let Some(server) = super::start(config, &mut stop).await? else { return Ok(()) };
     tokio::select! {
         filled = fill(&args, &server) => match filled {
-            Ok(demo) => greeting::print(&server, &demo).await?,
+            Ok((demo, accounts)) => greeting::print(&server, &demo, &accounts).await?,
             Err(error) => {
                 server.shutdown().await;
                 return Err(error);
@@ -81,7 +89,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
 }
 
 /// Loads what is missing.
-async fn fill(args: &Args, server: &Server) -> anyhow::Result<Arc<Demo>> {
+async fn fill(args: &Args, server: &Server) -> anyhow::Result<(Arc<Demo>, Accounts)> {
     let state = server.state();
     let horizon = state.reader().settings().map_or(NIGHTS_DEFAULT, |made| made.horizon_nights);
     let settings = Settings {
@@ -90,11 +98,28 @@ async fn fill(args: &Args, server: &Server) -> anyhow::Result<Arc<Demo>> {
         today: today(state)?,
         nights: NIGHTS_DEFAULT.min(horizon.saturating_sub(HORIZON_SPARE)),
     };
-    let settings = settings.keep(&server.config().data_dir)?;
-    let demo = Arc::new(Demo::new(settings));
-    load::load(Arc::clone(&demo), &doors(server)?, false).await?;
+    let demo = Arc::new(Demo::new(settings.keep(&server.config().data_dir)?));
+    let doors = doors(server)?;
+    load::load(Arc::clone(&demo), &doors, false).await?;
+    let showcase = Showcase::new(today(state)?, settings.nights);
+    load::load_showcase(&showcase, &cast(state, doors.admin)?).await?;
+    // Last, so that nothing slow lies between making a password and printing it.
+    let accounts = accounts::provide(server).await?;
     state.readiness().set_loaded();
-    Ok(demo)
+    Ok((demo, accounts))
+}
+
+fn cast(state: &AppState, admin: Client) -> anyhow::Result<Cast> {
+    let acting = |role, subject: &str| -> anyhow::Result<Client> {
+        Ok(admin.with_token(&state.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
+    };
+    let guests = (1..=VISITORS).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
+    Ok(Cast {
+        owner: acting(Role::Partner, OWNER)?,
+        applicant: acting(Role::Partner, APPLICANT)?,
+        guests: guests.collect::<anyhow::Result<_>>()?,
+        admin,
+    })
 }
 
 fn doors(server: &Server) -> anyhow::Result<Doors> {

@@ -15,6 +15,7 @@ mod names;
 mod prices;
 mod progress;
 mod rooms;
+pub mod showcase;
 mod spots;
 mod texts;
 
@@ -148,11 +149,15 @@ impl Demo {
     #[must_use]
     pub fn hotel(&self, at: usize) -> Option<Hotel<'_>> {
         let site = self.sites.get(at)?;
+        self.hotel_on(site, None, Dice::part(self.settings.seed, 1 + at as u64))
+    }
+
+    /// A hotel with these `rooms`, or with drawn ones.
+    fn hotel_on(&self, site: &Site, rooms: Option<Vec<Room>>, mut dice: Dice) -> Option<Hotel<'_>> {
         let spot = self.spots.get(site.spot)?;
-        let mut dice = Dice::part(self.settings.seed, 1 + at as u64);
         let house =
             House { property_type: site.property_type, stars: site.stars, setting: spot.setting };
-        let rooms = self.catalogue.rooms(house, &mut dice);
+        let rooms = rooms.unwrap_or_else(|| self.catalogue.rooms(house, &mut dice));
         let amenities = amenities::of_house(house, &mut dice);
         let count = rooms.iter().map(|room| u32::from(room.allotment)).sum();
         let facts = Facts { name: &site.name, spot, house, amenities: &amenities, rooms: count };

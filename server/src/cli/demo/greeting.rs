@@ -1,4 +1,4 @@
-//! What the demo prints: addresses, tokens, and commands that work when pasted.
+//! What the demo prints: addresses, accounts, tokens, and commands that work when pasted.
 //!
 //! The commands use real offers, which the demo finds with a search of its own.
 
@@ -6,10 +6,12 @@ use holdfast_http::auth::keys::MintError;
 use holdfast_http::auth::{Keys, Role};
 use holdfast_tools::client::{Client, Limits, Request};
 use holdfast_tools::demo::Demo;
+use holdfast_tools::demo::showcase::{APPLICANT, RESORT};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use serde::Deserialize;
 
+use super::accounts::{Account, Accounts};
 use super::{ADMIN_TOKEN_HOURS, TOKEN_HOURS, partner, today};
 use crate::serve::Server;
 
@@ -39,11 +41,13 @@ struct Offer {
     rate_plan_id: String,
 }
 
-pub async fn print(server: &Server, demo: &Demo) -> anyhow::Result<()> {
+pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow::Result<()> {
     let [guest, owner, admin] = tokens(server.state().keys())?;
     let url = format!("http://{}", server.http());
-    println!("\nHoldfast demo: {} hotels", demo.len());
-    println!("  doors      {url}   (description: {url}/docs)");
+    println!("\nOpen {url} in your browser.\n");
+    print_accounts(accounts, &url);
+    println!("\nHoldfast demo: {} hotels", demo.len() + 1);
+    println!("  API        {url}/docs");
     println!("  operators  http://{}", server.ops());
     let data_dir = server.config().data_dir.display();
     println!("  data       {data_dir}");
@@ -59,8 +63,22 @@ pub async fn print(server: &Server, demo: &Demo) -> anyhow::Result<()> {
         Some(lines) => println!("{lines}"),
         None => println!("No rooms are available two weeks from now; search for other dates."),
     }
+    // The commands are long, and may have pushed the first lines off the screen.
+    println!("The pages are at {url}; the accounts are listed above.");
     println!("Press Ctrl-C to stop; the data is kept.");
     Ok(())
+}
+
+fn print_accounts(accounts: &Accounts, url: &str) {
+    let accounts = match accounts {
+        Accounts::Here(accounts) => accounts,
+        Accounts::Withheld(why) => return println!("The demo makes no accounts, because {why}."),
+    };
+    println!("Sign in at {url}/login. Passwords are shown only once:\n");
+    for Account { role, email, password } in accounts {
+        println!("  {role:9}{email:22}{}", password.as_deref().unwrap_or("(as before)"));
+    }
+    println!("\nThe partner runs {RESORT} in Phuket. {APPLICANT} waits for the admin.");
 }
 
 /// The printed tokens: guest, partner, admin.

@@ -7,6 +7,8 @@
 //! [`SEQS_PER_HOTEL`], and a hotel's lines are sent only once it is on sale; so a source's last
 //! `seq` counts the lane's finished hotels.
 
+mod showcase;
+
 use std::sync::Arc;
 
 use bytes::{BufMut, Bytes, BytesMut};
@@ -14,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::task::JoinSet;
 
+pub use self::showcase::{Cast, load_showcase};
 use super::body::AriLine;
 use super::progress::Progress;
 use super::{Demo, Hotel, RoomIds};
@@ -93,25 +96,29 @@ pub async fn is_complete(demo: &Demo, doors: &Doors) -> Result<bool, Error> {
 
 /// The lanes, each at the position that its source reports.
 async fn lanes(demo: &Demo, doors: &Doors) -> Result<Vec<Lane>, Error> {
-    #[derive(Deserialize)]
-    struct Source {
-        last_seq: u64,
-    }
     let mut lanes = Vec::with_capacity(LANES);
     for (number, partner) in (0..LANES).zip(doors.partners.iter().cycle()) {
         let source = format!("demo-{number}");
-        let what = || format!("reading the position of source {source}");
-        let reply = partner.get(format!("/v1/ari/sources/{source}")).await;
-        let last_seq = match reply.map_err(door(what))? {
-            reply if reply.status == 404 => 0,
-            reply => reply.ok::<Source>().map_err(door(what))?.last_seq,
-        };
+        let last_seq = position(partner, &source).await?;
         let hotels = (number..demo.len()).step_by(LANES).len();
         let done = usize::try_from(last_seq / SEQS_PER_HOTEL).unwrap_or(hotels).min(hotels);
         let (partner, admin) = (partner.clone(), doors.admin.clone());
         lanes.push(Lane { number, partner, admin, source, last_seq, done });
     }
     if lanes.is_empty() { Err(Error::NoPartner) } else { Ok(lanes) }
+}
+
+/// The last line that the server has accepted from a source.
+async fn position(partner: &Client, source: &str) -> Result<u64, Error> {
+    #[derive(Deserialize)]
+    struct Source {
+        last_seq: u64,
+    }
+    let what = || format!("reading the position of source {source}");
+    match partner.get(format!("/v1/ari/sources/{source}")).await.map_err(door(what))? {
+        reply if reply.status == 404 => Ok(0),
+        reply => Ok(reply.ok::<Source>().map_err(door(what))?.last_seq),
+    }
 }
 
 #[derive(Debug)]
@@ -133,7 +140,8 @@ impl Lane {
             let at = self.number + self.done * LANES;
             let Some(hotel) = demo.hotel(at) else { return Ok(loaded) };
             let keys = Keys { seed: demo.settings().seed, at };
-            let ids = self.put_on_sale(&hotel, &keys).await?;
+            let (id, ids) = self.submit(&hotel, &keys).await?;
+            self.approve(&hotel, &id, &keys).await?;
             loaded.lines += self.write_nights(&hotel, &ids, &keys).await?;
             loaded.added += 1;
             self.done += 1;
@@ -141,8 +149,8 @@ impl Lane {
         }
     }
 
-    /// Creates the hotel with its room types and rate plans, submits and approves it.
-    async fn put_on_sale(&self, hotel: &Hotel<'_>, keys: &Keys) -> Result<Vec<RoomIds>, Error> {
+    /// Creates the hotel with its room types and rate plans, and submits it; returns their ids.
+    async fn submit(&self, hotel: &Hotel<'_>, keys: &Keys) -> Result<(String, Vec<RoomIds>), Error> {
         let name = &hotel.body.name.en;
         let adding = |path: String, key: &str| Adding { hotel: name, path, key: keys.of(key) };
         let id = self.create(adding("/v1/hotels".to_owned(), "hotel"), &hotel.body).await?;
@@ -161,9 +169,13 @@ impl Lane {
         }
         let submit = adding(format!("/v1/hotels/{id}/submit"), "submit");
         submit.call(&self.partner, &Empty {}).await?;
-        let approve = adding(format!("/v1/admin/hotels/{id}/approve"), "approve");
-        approve.call(&self.admin, &Empty {}).await?;
-        Ok(ids)
+        Ok((id, ids))
+    }
+
+    async fn approve(&self, hotel: &Hotel<'_>, id: &str, keys: &Keys) -> Result<(), Error> {
+        let (path, key) = (format!("/v1/admin/hotels/{id}/approve"), keys.of("approve"));
+        let approve = Adding { hotel: &hotel.body.name.en, path, key };
+        approve.call(&self.admin, &Empty {}).await.map(drop)
     }
 
     async fn create<T: Serialize>(&self, adding: Adding<'_>, body: &T) -> Result<String, Error> {

@@ -92,6 +92,11 @@ impl Pricing {
         }
     }
 
+    /// Lets guests arrive on any day, for any number of nights.
+    pub fn lift_restrictions(&mut self) {
+        (self.new_year_stay, self.songkran_stay, self.no_arrival_on_new_year_eve) = (1, 1, false);
+    }
+
     /// Every night of a plan of a room.
     pub fn nights<'a>(
         &'a self,

@@ -101,6 +101,21 @@ impl Catalogue {
         let view = view(house.setting);
         kinds.iter().map(|kind| room(kind, view, allotment(kind, scale, dice), &plans)).collect()
     }
+
+    /// Room types of a seaside resort, by their names in the table and with their allotments. Each
+    /// has a non-refundable plan and two that can be cancelled for free until three days before.
+    pub fn of_resort(&self, chosen: &[(&str, u16)]) -> Vec<Room> {
+        let tier = |until_days, until_time, penalty| Tier { until_days, until_time, penalty };
+        let flexible =
+            vec![tier(3, "18:00", Penalty::PercentBp(0)), tier(0, "23:59", Penalty::Nights(1))];
+        let terms = Terms { tax_inclusive: false, flexible, breakfast: 35_000, saver_bp: 9_000 };
+        let plans = [terms.room_only(), terms.with_breakfast(), terms.saver()];
+        let made = |&(name, allotment): &(&str, u16)| {
+            let kind = self.kinds.iter().find(|it| it.family == "resort" && it.en == name)?;
+            Some(room(kind, view(Setting::Beach), allotment, &plans))
+        };
+        chosen.iter().filter_map(made).collect()
+    }
 }
 
 fn family(property_type: &str) -> &'static str {

@@ -113,7 +113,8 @@ fn cast(state: &AppState, admin: Client) -> anyhow::Result<Cast> {
     let acting = |role, subject: &str| -> anyhow::Result<Client> {
         Ok(admin.with_token(&state.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
     };
-    let guests = (1..=VISITORS).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
+    let guests =
+        (1..=VISITORS).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
     Ok(Cast {
         owner: acting(Role::Partner, OWNER)?,
         applicant: acting(Role::Partner, APPLICANT)?,

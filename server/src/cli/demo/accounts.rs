@@ -5,6 +5,7 @@
 
 use holdfast_app::principal::org_of;
 use holdfast_app::random;
+use holdfast_contract::problem::Problem;
 use holdfast_http::state::AppState;
 use holdfast_identity::users::{Language, Profile, Rank, Standing, User};
 use holdfast_identity::{Error, Network, Password};
@@ -49,7 +50,9 @@ pub async fn provide(server: &Server) -> anyhow::Result<Accounts> {
         let email = format!("{role}@demo.example");
         let profile =
             Profile { email: email.clone(), name: Some(name.into()), language: Language::English };
-        let password = create(state, &profile, standing, state.identity().network(address)).await?;
+        let password = create(state, &profile, standing, state.identity().network(address))
+            .await
+            .map_err(failed)?;
         accounts.push(Account { role, email, password });
     }
     Ok(Accounts::Here(accounts))
@@ -77,6 +80,10 @@ async fn create(
     });
     verified.await?;
     Ok(Some(password))
+}
+
+fn failed(error: Error) -> anyhow::Error {
+    anyhow::anyhow!("cannot make the demo's accounts: {}", Problem::from(error).detail)
 }
 
 /// Four groups of four characters: 80 bits.

@@ -150,7 +150,11 @@ impl Lane {
     }
 
     /// Creates the hotel with its room types and rate plans, and submits it; returns their ids.
-    async fn submit(&self, hotel: &Hotel<'_>, keys: &Keys) -> Result<(String, Vec<RoomIds>), Error> {
+    async fn submit(
+        &self,
+        hotel: &Hotel<'_>,
+        keys: &Keys,
+    ) -> Result<(String, Vec<RoomIds>), Error> {
         let name = &hotel.body.name.en;
         let adding = |path: String, key: &str| Adding { hotel: name, path, key: keys.of(key) };
         let id = self.create(adding("/v1/hotels".to_owned(), "hotel"), &hotel.body).await?;

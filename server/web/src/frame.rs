@@ -47,6 +47,8 @@ pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Nex
     let caught_up = Box::pin(frame.catch_up(request.headers(), is_action)).await;
     let user = caught_up.and_then(|()| frame.user(request.headers()));
     let known = user.as_ref().ok().cloned().flatten();
+    let has_ended =
+        matches!(user, Ok(None)) && frame.jar.get(request.headers(), Cookie::Session).is_some();
     let visit = Visit::new(&frame, request.uri(), request.headers(), known);
     let mut response = match user {
         Err(problem) => visit.refusal(problem),
@@ -61,6 +63,10 @@ pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Nex
             }
         }
     };
+    // Otherwise every later page would ask the leader about it. An action may have begun a new one.
+    if has_ended && !is_action {
+        frame.jar.remove(response.headers_mut(), Cookie::Session);
+    }
     frame.finish(&visit, &mut response);
     response
 }
@@ -87,10 +93,12 @@ impl Frame {
         if !node.in_cluster() {
             return Ok(());
         }
-        if let Some(index) = self.jar.get(headers, Cookie::Written).and_then(|it| it.parse().ok())
-            && !waits::in_turn(node.freshness().wait_applied(index, FRESH_WAIT)).await
-        {
-            return Err(Problem::behind());
+        if let Some(index) = self.jar.get(headers, Cookie::Written).and_then(|it| it.parse().ok()) {
+            // Anybody can name a position that never comes, so the wait must not occupy a place.
+            let freshness = node.freshness();
+            if !waits::outside(waits::in_turn(freshness.wait_applied(index, FRESH_WAIT))).await {
+                return Err(Problem::behind());
+            }
         }
         let is_in_doubt = match self.user(headers)? {
             Some(user) => identity.is_behind_for(&user.principal),

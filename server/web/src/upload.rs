@@ -1,13 +1,14 @@
 //! A form with a file: its other fields are read first, and the file is passed on as it arrives.
 //!
-//! **Invariant:** at most [`FORM_BYTES_BEFORE_FILE_MAX`] are read before the form's token is checked.
+//! **Invariant:** reading stops at [`FORM_BYTES_BEFORE_FILE_MAX`] until the form's token is checked.
 
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::Poll;
 
 use axum::extract::Request;
-use futures_util::{StreamExt, TryStreamExt};
+use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_app::waits;
 use holdfast_contract::import::Fault;
 use holdfast_http::limits::REQUEST_TIMEOUT;
@@ -40,15 +41,20 @@ pub async fn read(visit: &Visit, request: Request) -> Result<Read, Problem> {
     read.ok().and_then(Result::ok).ok_or_else(unreadable)
 }
 
-async fn up_to_file(body: Content<'static>, boundary: String) -> multer::Result<Read> {
+async fn up_to_file(mut body: Content<'static>, boundary: String) -> multer::Result<Read> {
     // Relaxed, here and below: one task reads the form.
     let has_begun = Arc::new(AtomicBool::new(false));
     let (is_in_file, mut bytes) = (Arc::clone(&has_begun), 0);
-    let pieces = body.pieces.map(move |piece| {
-        let piece = piece.map_err(|problem| io::Error::other(problem.code.clone()))?;
-        bytes += piece.len();
-        let fits = bytes <= FORM_BYTES_BEFORE_FILE_MAX || is_in_file.load(Ordering::Relaxed);
-        if fits { Ok(piece) } else { Err(io::Error::from(io::ErrorKind::InvalidData)) }
+    let pieces = stream::poll_fn(move |context| {
+        // The parser reads ahead, so the file may have begun in what it has. If not, it times out.
+        if bytes >= FORM_BYTES_BEFORE_FILE_MAX && !is_in_file.load(Ordering::Relaxed) {
+            return Poll::Pending;
+        }
+        let piece = body.pieces.poll_next_unpin(context);
+        piece.map_err(|problem| io::Error::other(problem.code.clone())).map_ok(|piece| {
+            bytes += piece.len();
+            piece
+        })
     });
     let (mut form, mut fields) = (Multipart::new(pieces, boundary), Vec::new());
     while let Some(field) = form.next_field().await? {

@@ -209,7 +209,9 @@ impl Visit {
         let changed = Some((name.to_owned(), value.to_string())).filter(|it| !it.1.is_empty());
         let pairs = self.params().filter(|(key, _)| key != name).chain(changed);
         let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
-        [self.path(), if query.is_empty() { "" } else { "?" }, &query].concat()
+        // As a link, the path of an unknown page such as `//example.com` would name another site.
+        [local_path(self.path()).unwrap_or("/"), if query.is_empty() { "" } else { "?" }, &query]
+            .concat()
     }
 
     /// The reply with a page. It has the status of the problem, if one is shown.

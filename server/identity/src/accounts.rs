@@ -33,6 +33,29 @@ impl Identity {
         Ok(done)
     }
 
+    /// Makes a verified account for an address, or takes over the one that it has as a reset does;
+    /// for operators.
+    pub async fn provide(
+        &self,
+        (profile, standing): (&Profile, Standing),
+        password: &Password,
+        from: Network,
+    ) -> Result<Done<()>, Error> {
+        standing.partner().map(|partner| self.app.organisation(partner)).transpose()?;
+        let password = self.hash(password, from).await?;
+        let provided = self.app.transact(|transaction| {
+            let mut user = match User::at(transaction, self.address(&profile.email))? {
+                Some(user) => user,
+                None => self.new_user(transaction, profile, password)?,
+            };
+            transaction.by_caller(&Principal::operator())?;
+            teams::move_user(transaction, &mut user, standing)?;
+            self.reset(transaction, user, password, from);
+            Ok(())
+        });
+        provided.await
+    }
+
     /// Takes the address for a new guest, whom the caller stores.
     pub(crate) fn new_user(
         &self,

@@ -10,6 +10,7 @@ use holdfast_engine::ids::UserId;
 use crate::limits::{INVITATION_MS, RESET_MS};
 use crate::lockout::Failures;
 use crate::mail::{Kind, Mail};
+use crate::passwords::Hash;
 use crate::secret::{Purpose, Secret};
 use crate::tally::{Counted, Tally};
 use crate::users::{Account, User};
@@ -48,16 +49,27 @@ impl Identity {
         let secret = Purpose::Reset.read(token).ok_or(Error::MailToken)?;
         let password = self.hash(password, from).await?;
         let reset = self.app.transact(|transaction| {
-            let mut user = self.addressee(transaction, &secret, |user| user.reset_salt)?;
-            (user.password, user.is_verified, user.networks) = (password, true, vec![from]);
-            self.end_resets(transaction, &mut user);
-            user.end_sessions(transaction, None);
-            user.put(transaction);
-            transaction.remove::<Failures>(user.address);
-            transaction.note(user.note("password_reset"));
+            let user = self.addressee(transaction, &secret, |user| user.reset_salt)?;
+            self.reset(transaction, user, password, from);
             Ok(())
         });
         reset.await
+    }
+
+    /// Stores the user as a reset leaves them.
+    pub(crate) fn reset(
+        &self,
+        transaction: &mut Transaction<'_>,
+        mut user: User,
+        password: Hash,
+        from: Network,
+    ) {
+        (user.password, user.is_verified, user.networks) = (password, true, vec![from]);
+        self.end_resets(transaction, &mut user);
+        user.end_sessions(transaction, None);
+        user.put(transaction);
+        transaction.remove::<Failures>(user.address);
+        transaction.note(user.note("password_reset"));
     }
 
     /// Marks an address as verified. The token works once.

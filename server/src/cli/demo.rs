@@ -51,6 +51,9 @@ pub struct Args {
     /// The same seed creates the same data
     #[arg(long, default_value_t = 1)]
     seed: u64,
+    /// Give the three accounts new passwords, and sign them out
+    #[arg(long)]
+    new_passwords: bool,
 }
 
 pub async fn run(args: Args) -> anyhow::Result<()> {
@@ -104,7 +107,7 @@ async fn fill(args: &Args, server: &Server) -> anyhow::Result<(Arc<Demo>, Accoun
     let showcase = Showcase::new(today(state)?, settings.nights);
     load::load_showcase(&showcase, &cast(state, doors.admin)?).await?;
     // Last, so that nothing slow lies between making a password and printing it.
-    let accounts = accounts::provide(server).await?;
+    let accounts = accounts::provide(server, args.new_passwords).await?;
     state.readiness().set_loaded();
     Ok((demo, accounts))
 }

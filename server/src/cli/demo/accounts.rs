@@ -6,9 +6,8 @@
 use holdfast_app::principal::org_of;
 use holdfast_app::random;
 use holdfast_contract::problem::Problem;
-use holdfast_http::state::AppState;
-use holdfast_identity::users::{Language, Profile, Rank, Standing, User};
-use holdfast_identity::{Error, Network, Password};
+use holdfast_identity::users::{Filter, Language, Profile, Rank, Standing};
+use holdfast_identity::{Error, Password};
 
 use super::OWNER;
 use crate::serve::Server;
@@ -30,8 +29,8 @@ pub struct Account {
     pub password: Option<String>,
 }
 
-/// Creates the accounts that are missing.
-pub async fn provide(server: &Server) -> anyhow::Result<Accounts> {
+/// Creates the accounts that are missing; with `renews`, the others get new passwords.
+pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> {
     let (state, address) = (server.state(), server.http().ip());
     if !address.is_loopback() {
         return Ok(Accounts::Withheld("other machines can reach this address"));
@@ -44,42 +43,25 @@ pub async fn provide(server: &Server) -> anyhow::Result<Accounts> {
         ("Malee Srisuk", Standing::Member(org_of(OWNER), Rank::Owner)),
         ("Pim Rattanakul", Standing::Admin),
     ];
-    let mut accounts = Vec::new();
+    let (identity, mut accounts) = (state.identity(), Vec::new());
     for (name, standing) in people {
         let role = standing.role().name();
         let email = format!("{role}@demo.example");
         let profile =
             Profile { email: email.clone(), name: Some(name.into()), language: Language::English };
-        let password = create(state, &profile, standing, state.identity().network(address))
-            .await
-            .map_err(failed)?;
+        let filter = Filter { email: Some(email.clone()), ..Filter::default() };
+        let password = (renews
+            || identity.accounts(&filter, None, 1).map_err(failed)?.0.is_empty())
+        .then(password);
+        if let Some(password) = password.as_deref().map(Password::new) {
+            identity
+                .provide((&profile, standing), &password, identity.network(address))
+                .await
+                .map_err(failed)?;
+        }
         accounts.push(Account { role, email, password });
     }
     Ok(Accounts::Here(accounts))
-}
-
-/// Returns the password, unless the address has an account already.
-async fn create(
-    state: &AppState,
-    profile: &Profile,
-    standing: Standing,
-    from: Network,
-) -> Result<Option<String>, Error> {
-    let password = password();
-    let id = match state.identity().register(profile, &Password::new(&password), from).await {
-        Err(Error::EmailTaken) => return Ok(None),
-        registered => registered?.made.account.user.id,
-    };
-    state.identity().set_role(id, standing).await?;
-    let verified = state.app().transact(|transaction| {
-        if let Some(mut user) = transaction.get::<User>(id.0)? {
-            user.is_verified = true;
-            transaction.put(id.0, &user);
-        }
-        Ok::<_, Error>(())
-    });
-    verified.await?;
-    Ok(Some(password))
 }
 
 fn failed(error: Error) -> anyhow::Error {

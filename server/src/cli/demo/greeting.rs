@@ -74,7 +74,7 @@ fn print_accounts(accounts: &Accounts, url: &str) {
         Accounts::Here(accounts) => accounts,
         Accounts::Withheld(why) => return println!("The demo makes no accounts, because {why}."),
     };
-    println!("Sign in at {url}/login. Passwords are shown only once:\n");
+    println!("Sign in at {url}/login. Passwords are shown once; --new-passwords makes others.\n");
     for Account { role, email, password } in accounts {
         println!("  {role:9}{email:22}{}", password.as_deref().unwrap_or("(as before)"));
     }

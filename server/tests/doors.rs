@@ -14,6 +14,8 @@ mod auth;
 mod catalogue;
 #[path = "doors/collector.rs"]
 mod collector;
+#[path = "doors/demo.rs"]
+mod demo;
 #[path = "doors/erasure.rs"]
 mod erasure;
 #[path = "doors/events.rs"]
@@ -36,6 +38,8 @@ mod onboarding;
 mod operators;
 #[path = "doors/order.rs"]
 mod order;
+#[path = "doors/pages.rs"]
+mod pages;
 #[path = "doors/payments.rs"]
 mod payments;
 #[path = "doors/pricing.rs"]

@@ -67,6 +67,9 @@ pub const BOOKING_BYTES: Aim = Aim("further bytes of a booking with its key", At
 pub const BESIDE_OUTBOX: Aim = Aim("hold p99 with mail and webhooks ÷ without", AtMost(1.5));
 pub const MAIL_LAG: Aim = Aim("mail's lag at 1,000 bookings/s, p99, s", AtMost(1.0));
 pub const WEBHOOK_LAG: Aim = Aim("webhook's lag at 1,000 bookings/s, p99, s", AtMost(1.0));
+pub const SEARCH_PAGE_P50: Aim = Aim("search page at 200/s, p50, ms", AtMost(3.0));
+pub const SEARCH_PAGE_P99: Aim = Aim("search page at 200/s, p99, ms", AtMost(15.0));
+pub const CALENDAR_PAGE: Aim = Aim("calendar page + nights, 20 room types, ms", AtMost(150.0));
 
 static MEASURED: Mutex<Vec<(Aim, f64)>> = Mutex::new(Vec::new());
 

@@ -6,7 +6,7 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{ChildStdout, Command, ExitCode, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -82,12 +82,37 @@ impl Child {
         Self::spawn("node", &words.iter().map(String::as_str).collect::<Vec<_>>())
     }
 
+    /// `holdfast demo`, once it is loaded, and what it has printed.
+    pub fn demo(data_dir: &Path, hotels: usize) -> anyhow::Result<(Self, String)> {
+        let (data_dir, hotels) = (data_dir.display().to_string(), hotels.to_string());
+        let ports = ["--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"];
+        let arguments = [&["demo", "--data-dir", &data_dir, "--hotels", &hotels], &ports[..]];
+        let (process, output) = Self::start("cli", &arguments.concat())?;
+        let mut child = Self { process, address: SocketAddr::from(([127, 0, 0, 1], 0)) };
+        let lines = output.lines().map_while(Result::ok);
+        let said = Vec::from_iter(lines.take_while(|line| !line.contains("Ctrl-C"))).join("\n");
+        let address = said.split_whitespace().find_map(|word| word.strip_prefix("http://"));
+        child.address = address.context("the demo did not start")?.parse()?;
+        Ok((child, said))
+    }
+
     /// The process's id.
     pub fn id(&self) -> u32 {
         self.process.id()
     }
 
     fn spawn(role: &str, arguments: &[&str]) -> anyhow::Result<Self> {
+        let (process, mut output) = Self::start(role, arguments)?;
+        let mut line = String::new();
+        output.read_line(&mut line)?;
+        let address = line.trim().parse().with_context(|| format!("the {role} did not start"))?;
+        Ok(Self { process, address })
+    }
+
+    fn start(
+        role: &str,
+        arguments: &[&str],
+    ) -> anyhow::Result<(std::process::Child, BufReader<ChildStdout>)> {
         let mut process = Command::new(std::env::current_exe()?)
             .env(ROLE, role)
             .args(arguments)
@@ -95,11 +120,8 @@ impl Child {
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()?;
-        let mut line = String::new();
         let stdout = process.stdout.take().context("the child's output is piped")?;
-        BufReader::new(stdout).read_line(&mut line)?;
-        let address = line.trim().parse().with_context(|| format!("the {role} did not start"))?;
-        Ok(Self { process, address })
+        Ok((process, BufReader::new(stdout)))
     }
 }
 
@@ -123,6 +145,10 @@ impl Drop for Child {
 /// Runs the role for which this process was started; `false` if a person started it.
 pub fn run_role() -> anyhow::Result<bool> {
     let Ok(role) = std::env::var(ROLE) else { return Ok(false) };
+    if role == "cli" {
+        ensure!(holdfast_server::cli::main() == ExitCode::SUCCESS, "the command failed");
+        return Ok(true);
+    }
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     match (role.as_str(), arguments.as_slice()) {

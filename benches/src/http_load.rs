@@ -1,7 +1,7 @@
 //! The load generator: one thread, persistent connections, requests built as they are sent.
 //!
-//! Writes a request in one call, and reads a reply by its `Content-Length`, without pipelining. It
-//! shares the machine with the server, so it does as little as possible.
+//! Writes a request in one call, and reads a reply by its `Content-Length` or up to its last chunk,
+//! without pipelining. It shares the machine with the server, so it does as little as possible.
 
 use std::net::SocketAddr;
 use std::sync::LazyLock;
@@ -165,6 +165,9 @@ impl Pacer {
     }
 }
 
+/// The end of a reply in chunks, such as a compressed one.
+const LAST_CHUNK: &[u8] = b"\r\n0\r\n\r\n";
+
 /// One persistent connection.
 pub struct Wire {
     stream: TcpStream,
@@ -186,7 +189,10 @@ impl Wire {
                 break found;
             }
         };
-        while self.buffer.len() < whole {
+        let is_whole = |reply: &[u8]| {
+            whole.map_or_else(|| reply.ends_with(LAST_CHUNK), |it| reply.len() >= it)
+        };
+        while !is_whole(&self.buffer) {
             ensure!(self.stream.read_buf(&mut self.buffer).await? > 0, "the reply was cut off");
         }
         self.body = body;
@@ -209,16 +215,26 @@ impl Wire {
     }
 }
 
-/// Status, start of the body, and total length of a reply whose head is complete.
-fn head(bytes: &[u8]) -> anyhow::Result<Option<(u16, usize, usize)>> {
+/// Status, start of the body, and total length of a reply whose head is complete; no length if it
+/// comes in chunks.
+fn head(bytes: &[u8]) -> anyhow::Result<Option<(u16, usize, Option<usize>)>> {
     static END: LazyLock<Finder> = LazyLock::new(|| Finder::new("\r\n\r\n"));
     // hyper writes names in lower case.
     static LENGTH: LazyLock<Finder> = LazyLock::new(|| Finder::new("\ncontent-length: "));
     let Some(end) = END.find(bytes) else { return Ok(None) };
     let text = std::str::from_utf8(&bytes[..end])?;
     let status = text.get(9..12).context("no status")?.parse()?;
-    let at = LENGTH.find(text.as_bytes()).context("a reply without Content-Length")?;
-    let length = text[at + LENGTH.needle().len()..].lines().next().unwrap_or_default();
     let body = end + END.needle().len();
-    Ok(Some((status, body, body + length.parse::<usize>()?)))
+    let Some(at) = LENGTH.find(text.as_bytes()) else {
+        ensure!(
+            text.contains(
+                "
+transfer-encoding: chunked"
+            ),
+            "a reply without Content-Length"
+        );
+        return Ok(Some((status, body, None)));
+    };
+    let length = text[at + LENGTH.needle().len()..].lines().next().unwrap_or_default();
+    Ok(Some((status, body, Some(body + length.parse::<usize>()?))))
 }

@@ -71,6 +71,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
+  pages     the search page beside a static asset, and the calendar page, on the demo's data
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
@@ -111,6 +112,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "reads",
         "mirror",
         "outbox",
+        "pages",
         "peers",
     ]
 } else {
@@ -264,6 +266,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "reads" => figures::reads::run(scale, scratch)?,
         "mirror" => figures::mirror::run(scale, scratch)?,
         "outbox" => figures::http::outbox::run(scale, scratch)?,
+        "pages" => figures::http::pages::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }
     Ok(())

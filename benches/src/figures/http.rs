@@ -9,6 +9,7 @@ pub mod listeners;
 pub mod mirrored;
 pub mod mixed;
 pub mod outbox;
+pub mod pages;
 pub mod saga;
 pub mod searches;
 pub mod sign_ins;

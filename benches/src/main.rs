@@ -72,6 +72,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
   photos    photos of 12 megapixels a minute on one core, and the memory of the worker
+  pages     the search page beside a static asset, and the calendar page, on the demo's data
   peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
@@ -113,6 +114,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "mirror",
         "outbox",
         "photos",
+        "pages",
         "peers",
     ]
 } else {
@@ -267,6 +269,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "mirror" => figures::mirror::run(scale, scratch)?,
         "outbox" => figures::http::outbox::run(scale, scratch)?,
         "photos" => figures::photos::run(scale, scratch)?,
+        "pages" => figures::http::pages::run(scale, scratch)?,
         _ => figures::peers::run(scale, scratch)?,
     }
     Ok(())

@@ -10,3 +10,25 @@ pub const NOTICE_S_KEPT: u64 = 60;
 pub const WRITE_S_REMEMBERED: u64 = 60;
 /// How long a browser keeps its language, and the secret of its forms, in seconds.
 pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
+/// Adults in a search on the pages.
+pub const SEARCH_ADULTS_MAX: u16 = 20;
+/// Children in a search on the pages.
+pub const SEARCH_CHILDREN_MAX: u16 = 10;
+/// Rooms in a search on the pages.
+pub const SEARCH_ROOMS_MAX: u16 = 10;
+/// Places that are suggested for a typed name.
+pub const SUGGESTIONS_MAX: usize = 8;
+/// Hotels on one page of results.
+pub const RESULTS_PER_PAGE: usize = 20;
+/// Other dates that are proposed when a search finds nothing.
+pub const OTHER_DATES_MAX: usize = 3;
+/// Hotels on the map.
+pub const MAP_HOTELS_MAX: usize = 200;
+/// Names of places on the map.
+pub const MAP_NAMES_MAX: usize = 14;
+/// Room types on one page of a hotel.
+pub const ROOM_TYPES_PER_PAGE: usize = 12;
+/// The longest stay whose offers list the price of each night.
+pub const OFFER_NIGHTS_LISTED_MAX: usize = 14;
+/// Hotels in one part of the sitemap.
+pub const SITEMAP_HOTELS_MAX: u32 = 2_000;

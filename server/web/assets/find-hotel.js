@@ -50,10 +50,10 @@ function picker(calendar) {
       form.querySelector('#prompt').textContent = prompt.textContent;
       for (const old of form.querySelectorAll('input')) old.remove();
       form.prepend(...fresh.querySelectorAll('input'));
-      for (const name of ['#earlier', '#later', '.months']) form.querySelector(name).replaceWith(fresh.querySelector(name));
+      for (const name of ['#earlier', '#later', '.again', '.months']) form.querySelector(name).replaceWith(fresh.querySelector(name));
       const pressed = document.getElementById(submitter.id);
       const stop = rove(pressed);
-      (pressed?.disabled ? stop : pressed)?.focus();
+      (pressed?.disabled === false ? pressed : stop)?.focus();
     } catch {
       location.assign(`${path}?${query}#calendar`);
     }

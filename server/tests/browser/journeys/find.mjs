@@ -10,7 +10,7 @@ const HERE = 'near=7.88,98.39&radius_km=0';
 export default async function (given) {
   const { api, day, open, t } = given;
   const owner = await api.newPartner();
-  const hotel = await api.newHotel(owner, { name: 'Coral </script> Cove', allotment: 3, nights: 100 });
+  const hotel = await api.newHotel(owner, { name: 'Coral Cove', allotment: 3, nights: 100 });
   await api.ari(owner, [{ room_type: hotel.rooms[0].id, rate_plan: hotel.rooms[0].plans[0].id, from: day(43), to: day(43), closed: true }]);
   const scene = {
     ...given,
@@ -27,7 +27,7 @@ export default async function (given) {
 }
 
 // Four adults and two children, who do not say how many rooms they need.
-async function family({ page, hotel, field, button, query, check, api, assert, day, lang, t }) {
+async function family({ page, demo, field, button, query, check, api, assert, day, lang, t }) {
   await page.goto('/');
   await field(page, 'Destination').fill(lang === 'th' ? 'ภูเก' : 'puket');
   await page.getByRole('listbox').getByRole('option').first().waitFor();
@@ -47,18 +47,20 @@ async function family({ page, hotel, field, button, query, check, api, assert, d
   assert.deepEqual(query(page), { destination: 'prv_83', check_in: day(30), check_out: day(32), adults: '4', children_ages: '5,8' });
   await check(page, 'search');
 
-  await page.getByRole('link', { name: hotel.name.en }).click();
-  await page.getByText(t('{0} for your party', t('{0} rooms', 2))).waitFor();
-  await page.getByText(t('Price and terms in detail')).click();
-  assert.match(await page.locator('dd.total').innerText(), /6,000\.00/);
+  await page.getByRole('link', { name: demo.hotel.name[lang] }).click();
+  const offer = page.locator('.room', { hasText: t('{0} for your party', t('{0} rooms', 2)) }).locator('.offer').first();
+  await offer.getByText(t('Price and terms in detail')).click();
+  const parts = (await offer.locator('.facts').first().locator('dd').allInnerTexts()).map((text) => Number(text.replace(/\D/g, '')));
+  const total = parts.pop();
+  assert.equal(parts.reduce((sum, part) => sum + part), total);
   await check(page, 'hotel');
 
   // The form asks for a hold that the API grants, at the price that is shown.
-  const body = await bodyOf(button(page, 'Reserve'), '/holds');
+  const body = await bodyOf(button(offer, 'Reserve'), '/holds');
   const guests = body.lines.flatMap((line) => Array(line.quantity).fill([...Array(line.adults).fill('adult'), ...line.children_ages]));
   assert.deepEqual([guests.length, guests.flat().sort()], [2, [5, 8, 'adult', 'adult', 'adult', 'adult']]);
   const hold = await api.post('guest', '/v1/holds', body);
-  assert.equal(hold.quote.total.amount, 600_000);
+  assert.equal(hold.quote.total.amount, total);
   await api.delete('guest', `/v1/holds/${hold.id}`);
 }
 
@@ -67,9 +69,10 @@ async function live({ page, hotel, owner, stay, button, check, api, assert, t })
   await page.goto(`/hotels/${hotel.id}?${stay(20, 22)}`);
   await page.getByText(t('{0} left', 3)).waitFor();
   await page.locator('#live[data-following]').waitFor({ state: 'attached' });
-  await api.book('guest', hotel);
+  // The page names the earliest expiry at the hotel, so this hold is the shortest.
+  const first = await api.hold(owner, hotel, { ttl_s: 400 });
   await page.getByText(t('{0} left', 2)).waitFor();
-  const [first] = [await api.hold(owner, hotel), await api.hold(owner, hotel)];
+  await Promise.all([api.hold(owner, hotel), api.hold(owner, hotel)]);
   const [hour, minute] = first.expires_at.slice(11, 16).split(':');
   await page.getByText(t('Held, may come back {0}', t('{0}:{1}', Number(hour), minute))).waitFor();
   assert.equal(await button(page, 'Reserve').count(), 0);
@@ -95,7 +98,10 @@ async function calendar({ page, hotel, stay, field, button, query, check, assert
   await page.locator(`#d${day(43)}:enabled`).waitFor();
   assert(await cell(44).isDisabled());
   await check(page, 'calendar');
-  await cell(43).click();
+  await button(page, 'Choose another arrival').click();
+  await page.locator(`#d${day(44)}:enabled`).waitFor();
+  await cell(41).click();
+  await page.locator(`#d${day(43)}[name=depart]`).click();
   await page.waitForURL((url) => url.searchParams.get('check_out') === day(43));
   assert.equal(query(page).check_in, day(41));
 
@@ -131,14 +137,16 @@ async function results({ page, hotel, stay, field, button, link, query, check, a
   await page.locator('.hit', { hasText: hotel.name.en }).getByText(/≈ (US)?\$150\.00/).waitFor();
 
   // The map is sent only when it is asked for, and a pin leads to its hotel.
-  await page.goto(`/search?${everywhere}`);
+  await page.goto(`/search?destination=prv_83&${stay(60, 63)}`);
   assert.equal(await page.locator('.map').count(), 0);
   await link(page, 'Map').click();
-  await page.locator('.pin.many:visible').first().waitFor();
+  const several = page.locator('.pin.many:visible').first();
+  const counted = Number(await several.locator('text').textContent());
   await check(page, 'map');
-  await page.goto(`/search?${HERE}&${stay(60, 63)}&view=map`);
-  await link(page, 'Zoom in').click();
+  await several.click();
   await arrive('bbox');
+  await page.locator('.hit').nth(counted - 1).waitFor();
+  await page.goto(`/search?${HERE}&${stay(60, 63)}&view=map`);
   await page.locator('.map').getByRole('link', { name: hotel.name.en }).click();
   await page.getByRole('heading', { level: 1, name: hotel.name.en }).waitFor();
 }
@@ -188,7 +196,8 @@ async function withoutScripts({ open, hotel, field, button, query, check, api, a
 }
 
 // What is public, and that a hotel that is not on sale is not.
-async function crawlers({ page, open, hotel, demo, node, api, assert, lang, t }) {
+async function crawlers({ page, open, owner, demo, node, api, assert, lang, t }) {
+  const hotel = await api.newHotel(owner, { name: 'Cove </script><b>', nights: 1 });
   const address = `${node.url}/hotels/${hotel.id}`;
   await page.goto(`${address}?adults=3&lang=${lang}`);
   assert.equal(await page.locator('link[rel=canonical]').getAttribute('href'), `${address}?lang=${lang}`);

@@ -56,7 +56,8 @@ struct Day {
 /// The calendar alone, for the script.
 pub async fn part(v: Visit, Id(id): Id<HotelId>) -> Answer {
     v.may_anyone("get /v1/hotels/{id}/calendar").await?;
-    let (hotel, trip, _) = hotel::open(&v, id)?;
+    let (hotel, mut trip) = hotel::open(&v, id)?;
+    trip.read(&v)?;
     v.render(&Calendar::of(&v, &hotel, &trip)?)
 }
 

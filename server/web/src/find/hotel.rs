@@ -37,7 +37,8 @@ struct Page<'a> {
 /// A script that sends `HX-Request` gets only the rooms.
 pub async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
     v.may_anyone("get /v1/hotels/{id}/offers").await?;
-    let (hotel, trip, read) = open(&v, id)?;
+    let (hotel, mut trip) = open(&v, id)?;
+    let read = trip.read(&v);
     if let (Some(check_in), Some(check_out)) = (v.param("arrive"), v.param("depart")) {
         let asked = asked(&v, &trip).with("check_in", check_in).with("check_out", check_out);
         return v.see(asked.at(v.path()));
@@ -56,14 +57,13 @@ pub async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
     shown.render(&Page { v: &shown, hotel: &hotel, trip: &trip, meta, photos, calendar, rooms })
 }
 
-/// The hotel, the trip as far as it can be read, and its first fault.
-pub fn open(v: &Visit, id: HotelId) -> Result<(Arc<Hotel>, Trip, Result<(), Problem>), Problem> {
+/// The hotel, and the usual trip to it.
+pub fn open(v: &Visit, id: HotelId) -> Result<(Arc<Hotel>, Trip), Problem> {
     let caller = v.user.as_ref().map(|user| &*user.principal);
     let (hotel, _) = v.state.app().visible_hotel(caller, id)?;
     let mut trip = Trip::usual(hotel.zone.night_at(v.state.now_ms()));
     trip.stay.check_out = trip.stay.check_out.min(trip.stay.check_in.plus(hotel.draft.max_stay));
-    let read = trip.read(v);
-    Ok((hotel, trip, read))
+    Ok((hotel, trip))
 }
 
 /// The parameters of the page.

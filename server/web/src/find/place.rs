@@ -71,7 +71,7 @@ impl Place {
         let detail = if found.is_empty() {
             v.t("We know no place of this name. Try a city or a province.")
         } else {
-            v.t("Several places match. Choose one below.")
+            v.t("Several places match. Choose one from the list.")
         };
         self.choices = found;
         Err(v.own_fault("q", detail))

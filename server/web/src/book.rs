@@ -1,7 +1,44 @@
 //! A guest's own: holds, payment, bookings, waitlists, saved searches and the profile.
+//!
+//! **Invariant:** a form that binds a guest names the amount that its page has shown, and is refused
+//! if that has changed.
+
+mod bookings;
+mod cancel;
+mod change;
+mod codes;
+mod hold;
+mod pay;
+mod profile;
+mod receipts;
+mod reserve;
+mod searches;
+mod summary;
+mod waitlist;
+mod wish;
 
 use crate::prelude::*;
 
 pub fn router() -> Router {
     Router::new()
+        .route("/holds", post(reserve::reserve))
+        .route("/holds/new", get(reserve::page))
+        .route("/holds/{id}", get(hold::page))
+        .route("/holds/{id}/extend", post(hold::extend))
+        .route("/holds/{id}/release", post(hold::release))
+        .route("/bookings", get(bookings::list).post(pay::book))
+        .route("/bookings/{id}", get(bookings::page))
+        .route("/bookings/{id}/abandon", post(pay::abandon))
+        .route("/bookings/{id}/change", get(change::page).post(change::stay))
+        .route("/bookings/{id}/guest", post(change::guest))
+        .route("/bookings/{id}/cancel", get(cancel::page).post(cancel::cancel))
+        .route("/bookings/{id}/receipts", post(receipts::issue))
+        .route("/receipts/{id}", get(receipts::html))
+        .route("/receipts/{id}/pdf", get(receipts::pdf))
+        .route("/waitlist", get(waitlist::list).post(waitlist::join))
+        .route("/waitlist/{id}/leave", post(waitlist::leave))
+        .route("/saved-searches", get(searches::list).post(searches::save))
+        .route("/saved-searches/{id}/delete", post(searches::delete))
+        .merge(profile::router())
+        .merge(codes::router())
 }

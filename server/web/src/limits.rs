@@ -10,3 +10,7 @@ pub const NOTICE_S_KEPT: u64 = 60;
 pub const WRITE_S_REMEMBERED: u64 = 60;
 /// How long a browser keeps its language, and the secret of its forms, in seconds.
 pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
+/// Bookings on one page of a guest's list.
+pub const OWN_BOOKINGS_PER_PAGE: usize = 20;
+/// A guest's waitlist entries that are listed: the open ones first, then the newest.
+pub const OWN_WAITLIST_SHOWN_MAX: usize = 50;

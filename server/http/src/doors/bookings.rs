@@ -44,12 +44,23 @@ fn unpaid(state: &AppState, hotel: &Hotel, transfer: &Transfer, is_awaited: bool
     view(state, hotel, &transfer.booking).unpaid(transfer, is_awaited, &names)
 }
 
-/// The current state of a booking, or of one that waits or has waited for a transfer.
+/// The reply with the [`current`] state of a booking.
 pub async fn as_it_is(
     state: &AppState,
     caller: &Principal,
     id: BookingId,
 ) -> Result<Reply, Problem> {
+    let (view, _) = current(state, caller, id).await?;
+    Ok(Reply::ok(&view).etag(view.version))
+}
+
+/// The current state of a booking, or of one that waits or has waited for a transfer, with its
+/// record.
+pub async fn current(
+    state: &AppState,
+    caller: &Principal,
+    id: BookingId,
+) -> Result<(BookingView, Arc<Booking>), Problem> {
     let (by, app) = (state.on_behalf_of(caller), state.app());
     // First: it may be booked between the two reads.
     let transfer = by.visible_transfer(id).map(|it| (app.awaits(&it.0), it));
@@ -66,7 +77,7 @@ pub async fn as_it_is(
     {
         view.payment.add_unbooked(open.unbooked);
     }
-    Ok(Reply::ok(&view).etag(view.version))
+    Ok((view, booking))
 }
 
 /// The reply to a command whose outcome is a booking.

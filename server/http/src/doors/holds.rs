@@ -81,7 +81,8 @@ pub async fn read(
     Ok(Reply::ok(&view(&state, &hotel, &hold, hold.status_at(state.now_ms()))?))
 }
 
-fn view(state: &AppState, hotel: &Hotel, hold: &Hold, status: Status) -> Result<HoldView, Problem> {
+/// A hold in this status.
+pub fn view(state: &AppState, hotel: &Hotel, hold: &Hold, status: Status) -> Result<HoldView, Problem> {
     let mut view = HoldView::of(hold, status, &Names::of(state.reader(), hotel, &hold.terms));
     view.balance_due_on = state.app().balance_due_on(hotel, &hold.terms)?.map(Shown);
     if state.app().awaits_transfer(status) {

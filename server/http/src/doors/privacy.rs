@@ -3,7 +3,7 @@
 //! Both search whole tables, so they run on the threads for bulk work.
 
 use axum::extract::State;
-use holdfast_app::{instant, origin, waits};
+use holdfast_app::{Done, instant, origin, waits};
 use holdfast_contract::account::{SessionView, UserView};
 use holdfast_contract::booking::BookingView;
 use holdfast_contract::hold::{HoldView, Names};
@@ -76,10 +76,19 @@ pub async fn export(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
 ) -> Result<Reply, Problem> {
+    exported(&state, Principal::clone(&caller), |view| Ok(Reply::ok(view))).await
+}
+
+/// Collects the caller's data, and has `write` turn it into a document.
+pub async fn exported<T: Send + 'static>(
+    state: &AppState,
+    caller: Principal,
+    write: fn(&ExportView) -> Result<T, Problem>,
+) -> Result<T, Problem> {
     let own = state.clone();
     let exported = async move {
         let export = own.privacy().export(&caller).await?;
-        Ok(Reply::ok(&view(&own, &caller, &export)?))
+        write(&view(&own, &caller, &export)?)
     };
     waits::outside(state.lanes().bulk().run(exported)).await
 }
@@ -96,10 +105,15 @@ pub async fn erase(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
 ) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&erased(&state, Principal::clone(&caller)).await?))
+}
+
+/// Erases the caller.
+pub async fn erased(state: &AppState, caller: Principal) -> Result<Done<()>, Problem> {
     let privacy = state.privacy().clone();
     let erased = async move {
         let done = privacy.erase(&caller, Named::User(caller.user), false).await?;
-        Ok(Reply::no_content(&done.with(())))
+        Ok(done.with(()))
     };
     waits::outside(state.lanes().bulk().run(origin::inherit(erased))).await
 }

@@ -93,7 +93,8 @@ fn lines(state: &AppState, entry: &Entry) -> Vec<WaitlistLine> {
     entry.wish.lines.iter().map(line).collect()
 }
 
-pub(super) fn view(state: &AppState, entry: &Entry) -> Result<WaitlistView, Problem> {
+/// An entry with its public ids.
+pub fn view(state: &AppState, entry: &Entry) -> Result<WaitlistView, Problem> {
     let hotel = state.reader().hotel(entry.wish.hotel).ok_or_else(Problem::internal)?;
     let (status, hold, booking) = match entry.status {
         Status::Waiting => ("waiting", None, None),

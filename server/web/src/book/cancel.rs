@@ -1,0 +1,55 @@
+//! Cancelling a booking, with its fee shown first.
+
+use holdfast_app::bookings::cancel::settlement;
+use holdfast_engine::booking::Settlement;
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
+use holdfast_http::doors::bookings::view;
+
+use super::change::version;
+use super::summary::{Facts, Summary, plainly};
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "book/cancel.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    id: BookingId,
+    version: u32,
+    summary: Summary<'a>,
+    fee: Amount,
+    money: Facts,
+}
+
+pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
+    let caller = v.may_as_guest("get /v1/bookings/{id}").await?;
+    let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let settled = settlement(v.state.app(), &found).map_err(|error| plainly(&v, error.into()))?;
+    let Some(Settlement { fee, refund, owed, .. }) = settled else {
+        return v.see(format!("/bookings/{id}"));
+    };
+    let booking = view(&v.state, &found.hotel, &found.booking);
+    let amount = |amount: Amount| v.amount(amount, found.booking.terms.currency);
+    let money = Facts::default().row(v.t("Cancellation fee"), amount(fee));
+    let money = match owed {
+        Amount::ZERO => money.total(v.t("You get back"), amount(refund)),
+        _ => money.total(v.t("To pay now"), amount(owed)),
+    };
+    let summary = Summary::of_booking(&v, &booking)?;
+    v.render(&Page { v: &v, id, version: booking.version, summary, fee, money })
+}
+
+pub async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = v.may_as_guest("delete /v1/bookings/{id}").await?;
+    let by = v.state.on_behalf_of(&caller);
+    let found = by.visible_booking(id).await?;
+    let plain = |error: holdfast_app::Error| plainly(&v, error.into());
+    if let Some(settled) = settlement(v.state.app(), &found).map_err(plain)? {
+        // A deadline may have passed while the page was open.
+        if form.number("fee")? != Some(settled.fee.0) {
+            return Err(v.own_problem(v.t("The fee has changed. Check it, and confirm again.")));
+        }
+        by.cancel_booking(&found, Some(version(&form)?)).await.map_err(plain)?;
+    }
+    v.done(format!("/bookings/{id}"), v.t("Your booking is cancelled."))
+}

@@ -1,0 +1,120 @@
+//! Paying for a hold: the ways that a page can offer, and the request to book.
+//!
+//! No page takes a card's number. A real provider needs its own script for that, which the pages'
+//! content security policy does not allow.
+
+use holdfast_app::bookings::purchase::{Bought, Purchase};
+use holdfast_app::payment::promptpay::{self, Payee};
+use holdfast_contract::booking::BookingBody;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::Terms;
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::{Amount, Currency};
+
+use super::hold::refused;
+use super::wish::Wish;
+use crate::prelude::*;
+
+const MOCK: &str = "mock";
+
+/// How one stay can be paid.
+pub struct Ways {
+    /// The methods that work here, with their labels.
+    pub offered: Vec<(&'static str, &'static str)>,
+    /// Why each of the deployment's other methods does not.
+    pub notes: Vec<String>,
+}
+
+impl Ways {
+    pub fn of(v: &Visit, hotel: &Hotel, terms: &Terms) -> Result<Self, Problem> {
+        let (mut offered, mut notes) = (Vec::new(), Vec::new());
+        let is_transferable = terms.total == Amount::ZERO
+            || (terms.currency == Currency::THB && payee(v, hotel)?.is_some());
+        let needs_card = terms.total != Amount::ZERO && terms.deposit_due() == Amount::ZERO;
+        for method in v.state.app().payments().methods() {
+            match method {
+                MOCK => offered.push((method, v.t("Test card"))),
+                promptpay::METHOD if needs_card => notes.push(
+                    v.t("PromptPay is not offered: nothing is due now, so a card guarantees the stay.")
+                        .to_owned(),
+                ),
+                promptpay::METHOD if is_transferable => {
+                    offered.push((method, v.t("PromptPay (scan a QR code)")));
+                }
+                promptpay::METHOD => {
+                    notes.push(v.t("This hotel does not take PromptPay.").to_owned());
+                }
+                _ => notes.push(
+                    v.t("These pages cannot take a real card. Cards by {0} work only in an app that uses the API.")
+                        .with(method),
+                ),
+            }
+        }
+        Ok(Self { offered, notes })
+    }
+
+    pub fn has_mock(&self) -> bool {
+        self.offered.iter().any(|(method, _)| *method == MOCK)
+    }
+
+    /// The mock provider's tokens, with what they do.
+    pub fn outcomes(v: &Visit) -> [(&'static str, &'static str); 7] {
+        [
+            ("tok_ok", v.t("The payment succeeds")),
+            ("tok_declined", v.t("The card is declined")),
+            ("tok_slow", v.t("The bank answers slowly")),
+            ("tok_lost", v.t("The bank's first answer is lost")),
+            ("tok_timeout", v.t("The bank never answers")),
+            ("tok_partial", v.t("Only half is paid")),
+            ("tok_dispute", v.t("The payment is disputed later")),
+        ]
+    }
+}
+
+/// Who gets a hotel's PromptPay transfers.
+pub fn payee(v: &Visit, hotel: &Hotel) -> Result<Option<Payee>, Problem> {
+    let app = v.state.app();
+    Ok(app.payment_settings(hotel)?.promptpay.or_else(|| app.payments().promptpay()?.payee.clone()))
+}
+
+/// The fields of the guest, as a body has them.
+pub fn guest(form: &Form) -> Value {
+    json!({
+        "name": form.text("/guest/name"),
+        "email": form.text("/guest/email"),
+        "phone": form.optional("/guest/phone"),
+    })
+}
+
+pub async fn book(v: Visit, form: Form) -> Answer {
+    let caller = v.may_as_guest("post /v1/bookings").await?;
+    let method = form.text("/payment/method");
+    let token = form.optional("/payment/token").filter(|_| method != promptpay::METHOD);
+    let body: BookingBody = form.body(json!({
+        "hold_id": form.text("/hold_id"),
+        "guest": guest(&form),
+        "requests": form.optional("/requests"),
+        "payment": {"method": method, "token": token},
+        "expected_total": Wish::posted(&form).total(&v)?,
+    }))?;
+    let mut draft = body.check()?;
+    draft.personal.reads_thai = v.is_thai();
+    let hold = draft.hold.ok_or_else(|| Problem::not_found("hold"))?;
+    let idempotency = form.key(&caller, &draft.meaning())?;
+    let purchase = Purchase { by: v.state.on_behalf_of(&caller), draft: &draft, idempotency };
+    let id = match Box::pin(purchase.run()).await.map(|done| done.made) {
+        Ok(Bought::Booked(booking)) => booking.id,
+        Ok(Bought::Awaited(transfer)) => transfer.booking.id,
+        Err(error) => return refused(&v, hold, error),
+    };
+    v.see(format!("/bookings/{id}?new=1"))
+}
+
+/// Stops waiting for a transfer. If the money came first, the hold's page leads to the booking.
+pub async fn abandon(v: Visit, Id(id): Id<BookingId>) -> Answer {
+    let caller = v.may_as_guest("delete /v1/bookings/{id}").await?;
+    let by = v.state.on_behalf_of(&caller);
+    let (transfer, _) = by.visible_transfer(id)?;
+    by.abandon_transfer(&transfer).await?;
+    v.see(format!("/holds/{}", transfer.booking.terms.id))
+}

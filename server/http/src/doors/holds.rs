@@ -82,7 +82,12 @@ pub async fn read(
 }
 
 /// A hold in this status.
-pub fn view(state: &AppState, hotel: &Hotel, hold: &Hold, status: Status) -> Result<HoldView, Problem> {
+pub fn view(
+    state: &AppState,
+    hotel: &Hotel,
+    hold: &Hold,
+    status: Status,
+) -> Result<HoldView, Problem> {
     let mut view = HoldView::of(hold, status, &Names::of(state.reader(), hotel, &hold.terms));
     view.balance_due_on = state.app().balance_due_on(hotel, &hold.terms)?.map(Shown);
     if state.app().awaits_transfer(status) {

@@ -63,7 +63,10 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let preview = after.map(|after| Preview::of(&v, booking, &after, wish)).transpose()?;
     let products = v.state.reader().products_of(&found.hotel);
     let plans = products.iter().map(|(room, plan)| {
-        (plan.id.to_string(), format!("{} · {}", v.name(&room.draft.name), v.name(&plan.draft.name)))
+        (
+            plan.id.to_string(),
+            format!("{} · {}", v.name(&room.draft.name), v.name(&plan.draft.name)),
+        )
     });
     let summary = Summary::of_booking(&v, booking)?;
     v.render(&Page { v: &v, booking, summary, plans: plans.collect(), preview })

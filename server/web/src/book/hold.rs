@@ -111,10 +111,14 @@ impl Page<'_> {
         let mut rest = quote.amounts.total.clone();
         rest.amount = rest.amount.saturating_sub(quote.deposit.amount);
         let later = match self.hold.balance_due_on {
-            Some(on) => v.t("Charged to the card on {0}, or else due at the hotel").with(v.date(on.0)),
+            Some(on) => {
+                v.t("Charged to the card on {0}, or else due at the hotel").with(v.date(on.0))
+            }
             None => v.t("To pay at the hotel").to_owned(),
         };
-        Facts::default().total(v.t("To pay now"), v.money(&quote.deposit)).unless_zero(v, later, &rest)
+        Facts::default()
+            .total(v.t("To pay now"), v.money(&quote.deposit))
+            .unless_zero(v, later, &rest)
     }
 }
 

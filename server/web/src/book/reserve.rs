@@ -87,7 +87,8 @@ fn offer(
     let (reader, unknown) = (v.state.reader(), || Problem::not_found("rate_plan"));
     let plan = line.rate_plan.and_then(|id| reader.rate_plan_by_id(id)).ok_or_else(unknown)?;
     let party = Party::alike(line.quantity, line.adults, &line.children);
-    let asked = OffersRequest { hotel, stay: draft.stay, party: &party, code: draft.promo.as_ref() };
+    let asked =
+        OffersRequest { hotel, stay: draft.stay, party: &party, code: draft.promo.as_ref() };
     let offers = v.state.app().offers(asked).map_err(|error| plainly(v, error.into()))?;
     let place = (plan.room_type.0, plan.ix.0);
     let page = offers.page(1, |(room_type, other)| (room_type.ix.0, other.ix.0) < place);
@@ -100,7 +101,9 @@ impl Page<'_> {
         match self.state {
             OfferState::Available if self.prices.is_some() => self.v.t("The price has changed"),
             OfferState::Available => self.v.t("Your room is available"),
-            OfferState::HeldOut | OfferState::SoldOut => self.v.t("Sorry, this room has been taken"),
+            OfferState::HeldOut | OfferState::SoldOut => {
+                self.v.t("Sorry, this room has been taken")
+            }
             OfferState::Closed => self.v.t("Sorry, this room is not on sale for this stay"),
         }
     }

@@ -60,7 +60,12 @@ impl HtmlSafe for Facts {}
 impl HtmlSafe for Countdown<'_> {}
 
 impl<'a> Summary<'a> {
-    pub fn of(v: &'a Visit, hotel: Arc<Hotel>, stay: Stay, sold: (&[LineView], &QuoteView)) -> Self {
+    pub fn of(
+        v: &'a Visit,
+        hotel: Arc<Hotel>,
+        stay: Stay,
+        sold: (&[LineView], &QuoteView),
+    ) -> Self {
         let rooms = sold.0.iter().zip(&sold.1.lines).map(|(line, priced)| {
             let guests = (line.quantity, line.adults, line.children_ages.as_slice());
             let room = Room::of(v, line.rate_plan_id.map(|id| id.0), guests);
@@ -255,7 +260,9 @@ pub fn plainly(v: &Visit, problem: Problem) -> Problem {
         "stay.restricted" => v.t("The hotel does not allow this stay."),
         "promo.not_valid" | "promo.exhausted" => v.t("The promotion code cannot be used here."),
         "price.changed" => v.t("The price has changed. Check the new one, and confirm again."),
-        "booking.state" => v.t("This is no longer possible for this booking. Please ask the hotel."),
+        "booking.state" => {
+            v.t("This is no longer possible for this booking. Please ask the hotel.")
+        }
         "stay.too_short" => {
             return v.own_fault("/check_out", v.t("Check-out must be after check-in."));
         }

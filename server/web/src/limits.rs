@@ -14,3 +14,5 @@ pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
 pub const OWN_BOOKINGS_PER_PAGE: usize = 20;
 /// A guest's waitlist entries that are listed: the open ones first, then the newest.
 pub const OWN_WAITLIST_SHOWN_MAX: usize = 50;
+/// Rooms of a stay up to which a link to its hotel's page names the guests.
+pub const LINKED_ROOMS_MAX: usize = 8;

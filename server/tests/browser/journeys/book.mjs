@@ -55,6 +55,7 @@ async function bookChangeCancel(tools, nok, page) {
   await post(page, '/holds', wish(tools, demo.hotel, { room, plan: room.plans[1], ages: '5,8', total: 100_000 }));
   await sees(page, 'The price has changed');
   await check(page, 'price-changed');
+  assert.match(await page.locator('.stay h2 a').getAttribute('href'), /&rooms=1&adults=2&children_ages=5,8$/);
   const total = Number(await page.locator('[name="/expected_total/amount"]').inputValue());
   assert.deepEqual((await api.get(nok, '/v1/me/export')).holds, []);
   await press(page, 'Reserve at the new price');
@@ -309,13 +310,16 @@ async function account(tools, nok, page, booking) {
   }
   await sees(plain, 'Your password is changed. Other devices are signed out.');
   const again = { email: lek.email, password: 'tom yum with prawns' };
-  await plain.goto(`/holds/new?${new URLSearchParams(wish(tools, demo.hotel))}`);
+  await plain.goto(`/holds/new?${new URLSearchParams(wish(tools, demo.hotel, { plan: demo.hotel.rooms[0].plans[2] }))}`);
   await press(plain, 'Reserve');
   await pay(plain).click();
   await follow(plain, 'Cancel booking');
+  await sees(plain, 'Cancelling now costs a fee.');
+  const fee = await plain.locator('#cancel dd').first().innerText();
   await press(plain, 'Yes, cancel it');
   await sees(plain, 'Your booking is cancelled.');
-  const [{ id }] = await bookings(again);
+  const [{ id, total, cancellation }] = await bookings(again);
+  assert.deepEqual([Number(fee.replace(/\D/g, '')), cancellation.fee.amount], [total.amount, total.amount]);
   await plain.goto('/profile/erase');
   for (const email of [nok.email, lek.email]) {
     await field(plain, 'To confirm, type your e-mail address').fill(email);

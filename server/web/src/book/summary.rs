@@ -2,6 +2,7 @@
 //!
 //! It words what the contract's views say, and calculates no price or fee.
 
+use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
@@ -10,6 +11,7 @@ use holdfast_contract::booking::BookingView;
 use holdfast_contract::hold::LineView;
 use holdfast_contract::money::Money;
 use holdfast_contract::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
+use holdfast_contract::stay::RoomsView;
 use holdfast_engine::catalogue::{Hotel, MealPlan, RatePlan};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::RatePlanId;
@@ -18,6 +20,7 @@ use holdfast_engine::stay::Stay;
 use jiff::Timestamp;
 
 use super::wish::ages;
+use crate::limits::LINKED_ROOMS_MAX;
 use crate::prelude::*;
 
 /// The card beside a page.
@@ -35,6 +38,7 @@ pub struct Room {
     pub name: String,
     pub plan: String,
     pub party: String,
+    pub guests: RoomsView,
     pub quote: Option<StayQuote>,
 }
 
@@ -85,10 +89,20 @@ impl<'a> Summary<'a> {
         self.v.name(&self.hotel.draft.name)
     }
 
-    /// The hotel's page for these dates.
+    /// The hotel's page for these dates, and for these guests unless they are a large group.
     pub fn hotel_address(&self) -> String {
         let Stay { check_in, check_out } = self.stay;
-        format!("/hotels/{}?check_in={check_in}&check_out={check_out}", self.hotel.id)
+        let dates = format!("/hotels/{}?check_in={check_in}&check_out={check_out}", self.hotel.id);
+        let each = self.rooms.iter().flat_map(|it| repeat_n(&it.guests, it.guests.quantity.into()));
+        let each: Vec<_> = each.take(LINKED_ROOMS_MAX + 1).collect();
+        if each.len() > LINKED_ROOMS_MAX {
+            return dates;
+        }
+        let adults: usize = each.iter().map(|it| usize::from(it.adults)).sum();
+        let children = each.iter().flat_map(|it| &it.children_ages).map(u8::to_string);
+        let children = children.collect::<Vec<_>>().join(",");
+        let name = if children.is_empty() { "" } else { "&children_ages=" };
+        format!("{dates}&rooms={}&adults={adults}{name}{children}", each.len())
     }
 
     /// `Tue 13 Apr – Thu 15 Apr 2027 · 2 nights`.
@@ -107,11 +121,11 @@ impl<'a> Summary<'a> {
     }
 
     fn check_in_time(&self) -> String {
-        self.clock(self.v.t("from {0} on"), self.hotel.draft.check_in_minute)
+        self.clock(self.v.t("{0} or later"), self.hotel.draft.check_in_minute)
     }
 
     fn check_out_time(&self) -> String {
-        self.clock(self.v.t("by {0} at the latest"), self.hotel.draft.check_out_minute)
+        self.clock(self.v.t("{0} or earlier"), self.hotel.draft.check_out_minute)
     }
 
     /// The nights and amounts of all rooms; `None` unless each has a price.
@@ -197,6 +211,7 @@ impl Room {
             name: format!("{quantity} × {name}"),
             plan: plan.map(|plan| plan_words(v, &plan)).unwrap_or_default(),
             party: if quantity > 1 { v.t("{0} in each room").with(party) } else { party },
+            guests: RoomsView { quantity, adults, children_ages: children.to_vec() },
             quote: None,
         }
     }

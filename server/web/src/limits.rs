@@ -32,3 +32,9 @@ pub const ROOM_TYPES_PER_PAGE: usize = 12;
 pub const OFFER_NIGHTS_LISTED_MAX: usize = 14;
 /// Hotels in one part of the sitemap.
 pub const SITEMAP_HOTELS_MAX: u32 = 2_000;
+/// Bookings on one page of a guest's list.
+pub const OWN_BOOKINGS_PER_PAGE: usize = 20;
+/// A guest's waitlist entries that are listed: the open ones first, then the newest.
+pub const OWN_WAITLIST_SHOWN_MAX: usize = 50;
+/// Rooms of a stay up to which a link to its hotel's page names the guests.
+pub const LINKED_ROOMS_MAX: usize = 8;

@@ -156,7 +156,7 @@ impl Form {
     }
 }
 
-fn scaled(text: &str, places: u8) -> Option<i64> {
+pub(crate) fn scaled(text: &str, places: u8) -> Option<i64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let places = usize::from(places);
     let is_number = text.bytes().any(|it| it.is_ascii_digit())

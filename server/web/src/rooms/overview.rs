@@ -1,0 +1,162 @@
+//! A hotel's overview: the checklist up to its submission, and what an admin has said.
+
+use holdfast_app::catalogue::moderation::{Change, Listing, Verdict};
+use holdfast_app::partners::Status;
+use holdfast_documents::Receipts;
+use holdfast_engine::catalogue::{Hotel, HotelStatus, Offering};
+use holdfast_engine::ids::HotelId;
+
+use super::address;
+use super::hotel::is_placed;
+use super::labels::Labels;
+use crate::limits::PRICE_NIGHTS_SOUGHT;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "rooms/overview.html")]
+struct Overview<'a> {
+    v: &'a Visit,
+    say: Labels<'a>,
+    hotel: &'a Hotel,
+    organisation: Status,
+    change: Option<Change>,
+    steps: Vec<Step>,
+}
+
+struct Step {
+    title: &'static str,
+    about: &'static str,
+    /// After the hotel's address.
+    path: &'static str,
+    is_done: bool,
+    /// The hotel cannot be submitted without it.
+    is_required: bool,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/hotels/{id}", get(page))
+        .route("/partner/hotels/{id}/submit", post(submit))
+}
+
+async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
+    let caller = v.may("get /v1/hotels/{id}/room-types").await?;
+    let (app, hotel) = (v.state.app(), v.state.on_behalf_of(&caller).own_hotel(id)?);
+    let has_seller = Receipts { app, caller: &caller }.seller(id)?.seller.is_some();
+    v.render(&Overview {
+        v: &v,
+        say: Labels(&v),
+        hotel: &hotel,
+        organisation: app.partner_status(hotel.partner),
+        change: app.change_of(&hotel),
+        steps: steps(&v, &hotel, has_seller),
+    })
+}
+
+async fn submit(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/hotels/{id}/submit").await?;
+    let done = v.state.on_behalf_of(&caller).submit_hotel(id, form.key(&caller, &())?).await?;
+    v.done(address(&done.made, ""), v.t("Your hotel is submitted."))
+}
+
+fn steps(v: &Visit, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
+    let step = |path, title, about, is_done| Step {
+        title,
+        about,
+        path,
+        is_done,
+        is_required: path == "/rooms",
+    };
+    let (draft, description) = (&hotel.draft, &hotel.draft.description);
+    vec![
+        step(
+            "/listing",
+            v.t("Name, description and place"),
+            v.t("Describe the hotel, and give its exact place on the map."),
+            is_placed(draft) && !(description.th.is_empty() && description.en.is_empty()),
+        ),
+        step(
+            "/facilities",
+            v.t("Type, stars and amenities"),
+            v.t("Guests filter their search by these."),
+            draft.amenities != 0,
+        ),
+        step(
+            "/terms",
+            v.t("Times, taxes and children"),
+            v.t("The usual terms apply until you change them."),
+            true,
+        ),
+        step(
+            "/rooms",
+            v.t("Room types and rate plans"),
+            v.t("At least one room type with a rate plan."),
+            !hotel.offerings.is_empty(),
+        ),
+        step(
+            "/calendar",
+            v.t("Prices and rooms to sell"),
+            v.t("A night can be booked once it has a price and rooms."),
+            has_night_to_sell(v, hotel),
+        ),
+        step(
+            "/photos",
+            v.t("Photos"),
+            v.t("The first photo is shown in search results."),
+            v.cover(hotel).is_some(),
+        ),
+        step(
+            "/payments",
+            v.t("Payments and receipts"),
+            v.t("Where PromptPay transfers go, and the business that your receipts name."),
+            has_seller,
+        ),
+    ]
+}
+
+fn has_night_to_sell(v: &Visit, hotel: &Hotel) -> bool {
+    let (reader, from) = (v.state.reader(), hotel.zone.night_at(v.state.now_ms()));
+    let to = from.plus(PRICE_NIGHTS_SOUGHT);
+    let sells = |offering: &Offering| {
+        let cells = reader.cells(offering.room_type, from, to);
+        let mut nights = cells.iter().zip(reader.rates(offering.rate_plan, from, to));
+        nights.any(|((_, cell), (_, rate))| cell.limit() > 0 && rate.price().is_some())
+    };
+    hotel.offerings.iter().any(sells)
+}
+
+impl Overview<'_> {
+    fn done(&self) -> usize {
+        self.steps.iter().filter(|step| step.is_done).count()
+    }
+
+    fn is_ready(&self) -> bool {
+        self.steps.iter().all(|step| step.is_done || !step.is_required)
+    }
+
+    fn reason(&self) -> Option<&str> {
+        match self.change.as_ref()?.verdict.as_ref()? {
+            Verdict::Returned { reason } => Some(reason),
+            Verdict::Approved => None,
+        }
+    }
+
+    /// What the change would replace: a label, what guests see, and what was proposed.
+    fn differences(&self, change: &Change) -> Vec<(&'static str, String, String)> {
+        let v = self.v;
+        let rows = |it: &Listing| {
+            let (lat, lon) = (f64::from(it.lat_e6) / 1e6, f64::from(it.lon_e6) / 1e6);
+            [
+                (v.t("Name in Thai"), it.name.th.clone()),
+                (v.t("Name in English"), it.name.en.clone()),
+                (v.t("Description in Thai"), it.description.th.clone()),
+                (v.t("Description in English"), it.description.en.clone()),
+                (v.t("Place"), format!("{} ({lat}, {lon})", self.say.province(&it.province))),
+            ]
+        };
+        let both = rows(&change.current).into_iter().zip(rows(&change.proposed));
+        both.filter(|(old, new)| old != new)
+            .map(|((label, old), (_, new))| (label, old, new))
+            .collect()
+    }
+}

@@ -84,10 +84,15 @@ impl<'v> Editor<'v> {
         self.field(name, label, &options).kind("select")
     }
 
-    /// Whether a folded part is shown open: one of these fields has a value or may have an error.
+    /// Whether a folded part is shown open: a field with one of these prefixes has a value.
     pub fn uses(&self, prefixes: &str) -> bool {
-        let is_named = |name: &str| prefixes.split(' ').any(|prefix| name.starts_with(prefix));
-        self.form.refused().is_some() || self.saved.0.iter().any(|(name, _)| is_named(name))
+        let is_used = |(name, value): (&str, &str)| {
+            !value.is_empty() && prefixes.split(' ').any(|prefix| name.starts_with(prefix))
+        };
+        match self.form.refused() {
+            Some(form) => form.fields().any(is_used),
+            None => self.saved.0.iter().any(|(name, value)| is_used((name, value))),
+        }
     }
 
     fn field(

@@ -63,10 +63,10 @@ impl<'a> Example<'a> {
         Self { v, currency: subject.hotel.draft.currency, quoted }
     }
 
-    fn stay(&self, quoted: &Quoted) -> String {
+    fn stay(&self, quoted: &Quoted) -> [String; 2] {
         let (v, check_in) = (self.v, quoted.check_in);
         let dates = v.stay(check_in, check_in.plus(NIGHTS));
-        format!("{dates} · {} · {}", v.nights(NIGHTS), v.adults(quoted.adults))
+        [dates, format!("{} · {}", v.nights(NIGHTS), v.adults(quoted.adults))]
     }
 
     fn rest(&self, quote: &StayQuote) -> Amount {

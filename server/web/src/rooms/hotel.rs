@@ -98,6 +98,11 @@ async fn save(v: Visit, Id(id): Id<HotelId>, form: Form, part: Part) -> Answer {
     };
     let body: HotelBody = typed.finish(HotelBody::of(&hotel.draft), changes)?;
     let draft = body.check().map_err(|problem| reworded(&v, problem))?;
+    let is_waiting = v.state.app().change_of(&hotel).is_some_and(|it| it.verdict.is_none());
+    if part == Part::Listing && is_waiting && draft == hotel.draft {
+        let detail = v.t("A change that awaits approval can be replaced, but not withdrawn.");
+        return Err(v.own_problem(detail));
+    }
     if draft != hotel.draft {
         let changed =
             caller.change_hotel(id, Some(seen(&form)?), || Ok::<_, Problem>(draft.clone()));

@@ -89,7 +89,11 @@ impl Labels<'_> {
     }
 
     pub fn beds(self) -> Options {
-        options([("", "–")].into_iter().chain(BEDS.map(|word| (word, self.word(word)))))
+        options(
+            [("", self.0.t("Not used"))]
+                .into_iter()
+                .chain(BEDS.map(|word| (word, self.word(word)))),
+        )
     }
 
     pub fn currencies(self, hotel: &Hotel) -> Options {
@@ -110,7 +114,7 @@ impl Labels<'_> {
     pub fn child_charges(self, hotel: &Hotel) -> Options {
         let v = self.0;
         options([
-            ("", "–"),
+            ("", self.0.t("Not used")),
             ("free", v.t("Stays free")),
             ("fixed", &self.fixed(hotel)),
             ("percent", v.t("% of an extra adult")),
@@ -144,7 +148,7 @@ impl Labels<'_> {
     }
 
     pub fn penalties(self, hotel: &Hotel) -> Options {
-        self.charges(hotel, "–")
+        self.charges(hotel, self.0.t("Not used"))
     }
 
     pub fn deposits(self, hotel: &Hotel) -> Options {
@@ -163,7 +167,7 @@ impl Labels<'_> {
 
     pub fn occupancy_prices(self, hotel: &Hotel) -> Options {
         let fixed = options([("fixed", self.fixed(hotel))]);
-        [options([("", "–")]), self.adjustments(hotel), fixed].concat()
+        [options([("", self.0.t("Not used"))]), self.adjustments(hotel), fixed].concat()
     }
 
     /// Guests, size and beds in one line.

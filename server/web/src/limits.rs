@@ -38,3 +38,9 @@ pub const OWN_BOOKINGS_PER_PAGE: usize = 20;
 pub const OWN_WAITLIST_SHOWN_MAX: usize = 50;
 /// Rooms of a stay up to which a link to its hotel's page names the guests.
 pub const LINKED_ROOMS_MAX: usize = 8;
+/// Room types on one page of a partner's list.
+pub const ROOM_TYPES_SHOWN_MAX: usize = 20;
+/// Kinds of beds that can be added to a room type before it is saved.
+pub const BEDS_ADDED_MAX: usize = 4;
+/// Nights from today in which the checklist and the example quote look for a price.
+pub const PRICE_NIGHTS_SOUGHT: u16 = 366;

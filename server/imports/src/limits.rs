@@ -19,6 +19,8 @@ pub const RECEIVE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 pub const UPLOADS_PER_PARTNER_MAX: usize = 32;
 /// The same for all partners together.
 pub const UPLOADS_MAX: usize = 1_024;
+/// Files of one partner that pages keep between a dry run and the import; the oldest gives way.
+pub const KEPT_PER_PARTNER_MAX: usize = 2;
 /// How long a presigned upload can be sent and imported, in milliseconds.
 pub const UPLOAD_MS_KEPT: u64 = 60 * 60 * 1_000;
 

@@ -38,8 +38,15 @@ pub struct Upload {
     pub file_type: Json<FileType>,
     pub bytes: u64,
     pub expires_ms: LogTimeMs,
-    /// What was sent to a node's own URL.
+    /// What was sent to a node's own URL, or to a page.
     pub file: Option<File>,
+}
+
+impl Upload {
+    /// Whether a page stored it. Only such an upload has the id of its file.
+    pub fn is_kept(&self) -> bool {
+        self.file.is_some_and(|file| file.id == self.id.0)
+    }
 }
 
 impl Row for Queue {

@@ -2,15 +2,18 @@
 //!
 //! **Invariant:** another partner's job looks like none.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use futures_util::stream::{self, BoxStream, StreamExt};
+use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use holdfast_app::instant;
 use holdfast_app::principal::Principal;
-use holdfast_contract::import::{Fault, ImportView, ProgressView, ReportView};
+use holdfast_contract::import::{CellChange, Fault, ImportView, ProgressView, ReportView};
 use holdfast_contract::problem::Problem;
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::ImportId;
+use tokio::task::yield_now;
 
 use crate::job::{Job, Page};
 use crate::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
@@ -74,6 +77,33 @@ impl Imports {
         });
         let bytes = report::HEADER.len() as u64 + file.bytes;
         Ok((bytes, stream::iter(start).map(Ok).chain(rest).boxed()))
+    }
+
+    /// The newest jobs of a hotel that the caller manages. It reads all jobs.
+    pub fn newest(&self, hotel: &Hotel, most: usize) -> Vec<(ImportId, Job)> {
+        let is_own = |job: &Job| job.hotel == hotel.id && job.partner == hotel.partner;
+        let own = self.app.rows(None).filter(|(_, job)| is_own(job));
+        let mut own: Vec<_> = own.map(|(id, job)| (ImportId(id), job)).collect();
+        own.sort_by_key(|(_, job)| job.created_ms);
+        own.into_iter().rev().take(most).collect()
+    }
+
+    /// Some of the changes in the report of a dry run, by their position.
+    pub async fn changes(
+        self: Arc<Self>,
+        caller: &Principal,
+        id: ImportId,
+        wanted: Range<usize>,
+    ) -> Result<Vec<CellChange>, Problem> {
+        let (_, mut pieces) = self.report(caller, id).await?;
+        let mut changes = report::Changes::new(wanted);
+        while !changes.is_complete()
+            && let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)?
+        {
+            changes.read(&piece);
+            yield_now().await;
+        }
+        Ok(changes.found)
     }
 
     async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Problem> {

@@ -1,6 +1,9 @@
 //! Writes the report of a job as CSV: its rejected lines, then what a dry run would change.
+//! Reads the changes back, for pages.
 //!
 //! **Invariant:** a spreadsheet reads no field of it as a formula.
+
+use std::ops::Range;
 
 use holdfast_ari::csv::inert;
 use holdfast_contract::check::minute_text;
@@ -77,6 +80,55 @@ impl<'a> Reporter<'a> {
         }
         Ok(())
     }
+}
+
+/// Picks changes from a report that arrives in pieces.
+pub struct Changes {
+    wanted: Range<usize>,
+    passed: usize,
+    row: Vec<u8>,
+    is_quoted: bool,
+    pub found: Vec<CellChange>,
+}
+
+impl Changes {
+    pub fn new(wanted: Range<usize>) -> Self {
+        Self { wanted, passed: 0, row: Vec::new(), is_quoted: false, found: Vec::new() }
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.passed >= self.wanted.end
+    }
+
+    pub fn read(&mut self, piece: &[u8]) {
+        for &byte in piece {
+            self.row.push(byte);
+            self.is_quoted ^= byte == b'"';
+            if byte != b'\n' || self.is_quoted {
+                continue;
+            }
+            if self.row.starts_with(b"change,") {
+                if self.wanted.contains(&self.passed) {
+                    self.found.extend(read_change(&self.row));
+                }
+                self.passed += 1;
+            }
+            self.row.clear();
+        }
+    }
+}
+
+fn read_change(row: &[u8]) -> Option<CellChange> {
+    let mut reader = csv::ReaderBuilder::new().has_headers(false).from_reader(row);
+    let record = reader.records().next()?.ok()?;
+    let [room_type, plan, night, field, before, after] =
+        [6, 7, 8, 9, 10, 11].map(|at| record.get(at).unwrap_or_default().to_owned());
+    let value = |text: String| match text.as_str() {
+        "" => Value::Null,
+        text => serde_json::from_str(text).unwrap_or_else(|_| text.into()),
+    };
+    let rate_plan = Some(plan).filter(|id| !id.is_empty());
+    Some(CellChange { room_type, rate_plan, night, field, before: value(before), after: value(after) })
 }
 
 fn csv_row(fields: [&str; 12]) -> Vec<u8> {

@@ -1,4 +1,5 @@
-//! Presigned uploads: to the object store, or without one to any node.
+//! Presigned uploads: to the object store, or without one to any node. Also the files that pages
+//! keep between a dry run and the import.
 //!
 //! **Invariant:** an object is found only through its record, which names its partner and its
 //! size. No client ever chooses a name in the store.
@@ -8,13 +9,13 @@ use std::time::Duration;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_app::principal::Principal;
 use holdfast_app::{Done, instant};
-use holdfast_contract::import::{Fault, UploadBody, UploadTarget, UploadView};
+use holdfast_contract::import::{Fault, FileType, UploadBody, UploadTarget, UploadView};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::Idempotency;
 use holdfast_engine::ids::{PartnerId, UploadId};
 
 use crate::files::{self, Files, in_time};
-use crate::limits::{UPLOAD_MS_KEPT, UPLOADS_MAX, UPLOADS_PER_PARTNER_MAX};
+use crate::limits::{KEPT_PER_PARTNER_MAX, UPLOAD_MS_KEPT, UPLOADS_MAX, UPLOADS_PER_PARTNER_MAX};
 use crate::queue::{Queue, Quota, Upload, share_of};
 use crate::stored::Json;
 use crate::{Content, Imports};
@@ -84,21 +85,63 @@ impl Imports {
         Ok(done.with(()))
     }
 
+    /// Stores a file of unknown size as an upload. It displaces the partner's oldest such file, so
+    /// that abandoned dry runs do not use up the quota. Poll it to its end.
+    pub async fn keep(
+        &self,
+        partner: PartnerId,
+        file_type: FileType,
+        content: Content<'_>,
+    ) -> Result<UploadId, Problem> {
+        self.catch_up().await?;
+        let share = share_of(&self.app, partner);
+        let received = self.receive(share, content, None).await?;
+        let upload = Upload {
+            id: UploadId(received.file.id),
+            partner,
+            share,
+            file_type: Json(file_type),
+            bytes: received.file.bytes,
+            expires_ms: self.app.now_ms() + UPLOAD_MS_KEPT,
+            file: Some(received.file),
+        };
+        let recorded = self.app.transact(|transaction| {
+            Queue::change(transaction, &self.app, |queue| {
+                let own = queue.uploads.iter().filter(|it| it.partner == partner && it.is_kept());
+                let oldest = own.rev().nth(KEPT_PER_PARTNER_MAX - 1).map(|it| it.id);
+                let displaced = oldest.map(|id| queue.take_upload(id)).transpose()?;
+                UPLOADS.check(queue.uploads.iter().map(|it| (it.share, 0)), (share, 0))?;
+                queue.check_room(share, upload.bytes)?;
+                queue.uploads.push(upload.clone());
+                Ok(displaced)
+            })
+        });
+        if let Some(displaced) = self.keep_if_recorded(received, recorded.await).await?.made {
+            self.discard_upload(&displaced).await;
+        }
+        Ok(upload.id)
+    }
+
+    /// Whether the partner can still import this upload.
+    pub fn has_upload(&self, partner: PartnerId, id: UploadId) -> Result<bool, Problem> {
+        Ok(Queue::of(&self.app)?.take_upload(id).is_ok_and(|upload| upload.partner == partner))
+    }
+
     /// What was uploaded.
     pub(crate) async fn uploaded(&self, upload: &Upload) -> Result<Content<'_>, Problem> {
         let worded = |error| match error {
             files::Error::Lost => Problem::from(Fault::UploadMissing),
             error => error.into(),
         };
-        let pieces = match &self.files {
-            Files::Store(place) => {
+        let pieces = match (upload.file, &self.files) {
+            (Some(file), files) => {
+                stream::iter(file.chunks()).then(|chunk| files.read(chunk)).boxed()
+            }
+            (None, Files::Store(place)) => {
                 let pieces = in_time(place.stream(&name(upload.id))).await.map_err(worded)?;
                 pieces.err_into().boxed()
             }
-            Files::Disks(disks) => {
-                let chunks = upload.file.ok_or(Fault::UploadMissing)?.chunks();
-                stream::iter(chunks).then(|chunk| disks.read(chunk)).boxed()
-            }
+            (None, Files::Disks(_)) => return Err(Fault::UploadMissing.into()),
         };
         Ok(Content { pieces: pieces.map_err(worded).boxed(), announced: None })
     }

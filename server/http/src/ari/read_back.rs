@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_app::error::{Error, Thing};
@@ -53,13 +54,34 @@ pub async fn export(
     let last_seq = principal.org.and_then(|org| state.reader().source_seq(org, &source));
     let format = params.format.unwrap_or_else(|| accepted(&headers));
     let export = Export::new(format, params.daily, last_seq.unwrap_or(0));
-    let (replies, body) = replies::channel(&Bounds::default(), open_stream(&state, principal.org)?);
-    state.lanes().bulk().handle().spawn(write(state.clone(), selection, export, replies));
+    let body = stream(&state, &principal, selection, export)?;
     let media = match format {
         ExportFormat::Ndjson => NDJSON,
         _ => "text/csv;charset=utf-8",
     };
     Ok((streamed(media), body).into_response())
+}
+
+/// The selected values as a spreadsheet, for pages.
+pub fn spreadsheet(
+    state: &AppState,
+    principal: &Principal,
+    asked: Selected<'_>,
+    is_daily: bool,
+) -> Result<Body, Problem> {
+    let export = Export::new(ExportFormat::Spreadsheet, is_daily, 0);
+    stream(state, principal, select(state, principal, asked)?, export)
+}
+
+fn stream(
+    state: &AppState,
+    principal: &Principal,
+    selection: Selection,
+    export: Export,
+) -> Result<Body, Problem> {
+    let (replies, body) = replies::channel(&Bounds::default(), open_stream(state, principal.org)?);
+    state.lanes().bulk().handle().spawn(write(state.clone(), selection, export, replies));
+    Ok(body)
 }
 
 fn accepted(headers: &HeaderMap) -> ExportFormat {

@@ -12,6 +12,7 @@ use holdfast_app::partners::Status;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, Method, Uri, header};
 
+pub use crate::ari::spreadsheet;
 pub use crate::arrival::ClientNetwork;
 use crate::auth::permission::status;
 use crate::auth::{Access, Principal, extract};

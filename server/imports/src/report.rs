@@ -128,7 +128,14 @@ fn read_change(row: &[u8]) -> Option<CellChange> {
         text => serde_json::from_str(text).unwrap_or_else(|_| text.into()),
     };
     let rate_plan = Some(plan).filter(|id| !id.is_empty());
-    Some(CellChange { room_type, rate_plan, night, field, before: value(before), after: value(after) })
+    Some(CellChange {
+        room_type,
+        rate_plan,
+        night,
+        field,
+        before: value(before),
+        after: value(after),
+    })
 }
 
 fn csv_row(fields: [&str; 12]) -> Vec<u8> {

@@ -1,0 +1,131 @@
+//! The calendar's page: a month's table, which a script replaces with a grid of all nights, and the
+//! form that changes a range.
+
+use holdfast_app::principal::Role;
+use holdfast_app::waits;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::HotelId;
+use holdfast_engine::limits::STAY_LIMIT_MAX;
+
+use super::asked::{DAYS, is_scripted};
+use super::face::Face;
+use super::rows::{Field, Nights, Row, Stored};
+use super::sheet::{Sheet, month_of, months};
+use super::terms::label;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "grid/calendar.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    sheet: &'a Sheet,
+    months: &'a [Nights],
+    month: Nights,
+    /// The checksums of the month's rows.
+    seen: String,
+    table: Vec<(&'a Row, Vec<Face>)>,
+}
+
+pub async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
+    let caller = v.may("get /v1/hotels/{id}/inventory").await?;
+    let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
+    let state = v.state.clone();
+    let render = async move {
+        let sheet = &Sheet::of(&v, hotel);
+        let (months, asked) = (&months(sheet.nights), v.param("month"));
+        let month = months.iter().find(|month| Some(month_of(month.from)) == asked);
+        let month = month.or(months.first()).copied().unwrap_or(sheet.nights);
+        // Before the table, so that a change in between shows as a conflict.
+        let seen = seen(&v, sheet, month);
+        // The script takes only the errors from a page that is shown again.
+        let is_read = !v.refused_form().is_some_and(is_scripted);
+        let table = if is_read { table(&v, sheet, month) } else { Vec::new() };
+        v.render(&Page { v: &v, hotel: &sheet.hotel, sheet, months, month, seen, table })
+    };
+    waits::outside(state.lanes().bulk().run(render)).await
+}
+
+fn seen(v: &Visit, sheet: &Sheet, month: Nights) -> String {
+    let mark = |row: &Row| format!(" {}:{}", row.key(), row.mark(v.state.reader(), month));
+    let marks: String = sheet.rows.iter().map(mark).collect();
+    format!("{} {} {}{marks}", month.from.0, month.to.0, month.days.0)
+}
+
+fn table<'a>(v: &Visit, sheet: &'a Sheet, month: Nights) -> Vec<(&'a Row, Vec<Face>)> {
+    let (mut table, mut shut) = (Vec::new(), Vec::new());
+    for row in &sheet.rows {
+        let stored = row.read(v.state.reader(), month);
+        if let Row::Room(_) = row {
+            let is_shut = |it: &Stored| matches!(it, Stored::Room(cell, _) if cell.closed());
+            shut = stored.iter().filter(|it| is_shut(&it.1)).map(|it| it.0).collect();
+        }
+        let defaults = if let Row::Plan(_, plan) = row {
+            plan.draft.rules.limits()
+        } else {
+            Default::default()
+        };
+        let face = |(night, stored)| match stored {
+            Stored::Hotel { closed } => Face::of_hotel(v, closed),
+            Stored::Room(cell, given) => Face::of_room(v, cell, given),
+            Stored::Plan(word) => {
+                let word = word.over(defaults);
+                Face::of_plan(v, word, sheet.hotel.draft.currency, shut.contains(&night))
+            }
+        };
+        table.push((row, stored.into_iter().map(face).collect()));
+    }
+    table
+}
+
+impl Page<'_> {
+    fn may_write(&self) -> bool {
+        self.v.role() == Some(Role::Partner)
+    }
+
+    fn label(&self, name: &'static str) -> &'static str {
+        label(self.v, name)
+    }
+
+    fn month_options(&self) -> Vec<(String, String)> {
+        self.months.iter().map(|month| (month_of(month.from), self.v.month(month.from))).collect()
+    }
+
+    fn row_options(&self) -> Vec<(String, String)> {
+        self.sheet.rows.iter().map(|row| (row.key(), row.full_name(self.v))).collect()
+    }
+
+    fn day_options(&self) -> Vec<(&'static str, &'static str)> {
+        DAYS.into_iter().zip(1_i8..).map(|(day, number)| (day, self.v.weekday(number))).collect()
+    }
+
+    /// The pointer and the label of each stay limit.
+    fn limits(&self) -> [(&'static str, &'static str); 4] {
+        Field::LIMITS.map(|field| (field.pointer(), label(self.v, field.name())))
+    }
+
+    fn limit_options(&self) -> Vec<(String, String)> {
+        let v = self.v;
+        let words =
+            [("", v.t("No change")), ("-1", v.t("As in the rate plan")), ("0", v.t("No limit"))];
+        let words = words.map(|(value, label)| (value.to_owned(), label.to_owned()));
+        let nights = (1..=STAY_LIMIT_MAX).map(|nights| (nights.to_string(), v.nights(nights)));
+        words.into_iter().chain(nights).collect()
+    }
+
+    fn flag_options(&self) -> [(&'static str, &'static str); 3] {
+        let v = self.v;
+        [("", v.t("No change")), ("0", v.t("Allowed")), ("1", v.t("Not allowed"))]
+    }
+
+    fn has_restrictions(&self) -> bool {
+        let mut restrictions = Field::ALL.into_iter().filter(|field| field.is_restriction());
+        self.v.refused_form().is_some_and(|form| restrictions.any(|it| form.flag(it.pointer())))
+    }
+
+    fn has_warning(&self) -> bool {
+        let errors = self.v.problem().map_or(&[][..], |problem| &problem.errors);
+        errors.iter().any(|error| error.pointer == "anyway")
+            || self.v.refused_form().is_some_and(|form| form.flag("anyway"))
+    }
+}

@@ -1,0 +1,152 @@
+//! The page of one import: its progress, its rejected rows, and what a dry run would change.
+
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::Path;
+use holdfast_app::principal::Principal;
+use holdfast_app::waits;
+use holdfast_contract::import::{CellChange, ImportView, LineError};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::ImportId;
+use holdfast_engine::money::Amount;
+
+use super::import::{detached, download};
+use super::terms::label;
+use crate::limits::IMPORT_CHANGES_SHOWN_MAX;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "grid/job.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    job: &'a ImportView,
+    /// The file of a dry run, while it can be imported.
+    file: Option<String>,
+    changes: Vec<CellChange>,
+    /// From 1.
+    page: usize,
+}
+
+/// A job of a hotel that the caller manages.
+async fn own(
+    v: &Visit,
+    caller: &Principal,
+    (hotel, job): &(String, String),
+) -> Result<(Arc<Hotel>, ImportId, ImportView), Problem> {
+    let hotel = hotel.parse().map_err(|_| Problem::not_found("hotel"))?;
+    let hotel = v.state.on_behalf_of(caller).own_hotel(hotel)?;
+    let id = job.parse().map_err(|_| Problem::not_found("import"))?;
+    let view = v.state.imports().view(caller, id).await?;
+    if view.hotel_id != hotel.id.to_string() {
+        return Err(Problem::not_found("import"));
+    }
+    Ok((hotel, id, view.in_language(v.language)))
+}
+
+pub async fn page(v: Visit, Path(ids): Path<(String, String)>) -> Answer {
+    let caller = v.may("get /v1/imports/{id}").await?;
+    let (hotel, id, mut job) = own(&v, &caller, &ids).await?;
+    let file = match v.param("file").and_then(|file| file.parse().ok()) {
+        Some(id) if v.state.imports().has_upload(hotel.partner, id)? => Some(id.to_string()),
+        _ => None,
+    };
+    let total = usize::try_from(job.changes_total.unwrap_or(0)).unwrap_or(0);
+    let pages = 1..=total.div_ceil(IMPORT_CHANGES_SHOWN_MAX);
+    let page = v.param("page").and_then(|it| it.parse().ok()).filter(|it| pages.contains(it));
+    let (page, mut changes) = (page.unwrap_or(1), job.changes.take().unwrap_or_default());
+    let wanted = (page - 1) * IMPORT_CHANGES_SHOWN_MAX..total.min(page * IMPORT_CHANGES_SHOWN_MAX);
+    if wanted != (0..changes.len()) && job.ended_at.is_some() {
+        let imports = Arc::clone(v.state.imports());
+        let read = async move { imports.changes(&caller, id, wanted).await };
+        changes = waits::outside(v.state.lanes().bulk().run(Box::pin(read))).await?;
+    }
+    v.render(&Page { v: &v, hotel: &hotel, job: &job, file, changes, page })
+}
+
+pub async fn report(v: Visit, Path(ids): Path<(String, String)>) -> Answer {
+    let caller = v.may("get /v1/imports/{id}/report").await?;
+    let (_, id, _) = own(&v, &caller, &ids).await?;
+    let imports = Arc::clone(v.state.imports());
+    let (_, pieces) = detached(&v, async move { imports.report(&caller, id).await }).await?;
+    Ok(download(&format!("report-{id}"), Body::from_stream(pieces)))
+}
+
+impl Page<'_> {
+    fn title(&self) -> &'static str {
+        if self.job.dry_run { self.v.t("Check of a file") } else { self.v.t("Import of a file") }
+    }
+
+    fn total(&self) -> u64 {
+        self.job.changes_total.unwrap_or(0)
+    }
+
+    /// The positions of the first and the last change on this page, from 1.
+    fn shown(&self) -> (usize, usize) {
+        let before = (self.page - 1) * IMPORT_CHANGES_SHOWN_MAX;
+        (before + 1, before + self.changes.len())
+    }
+
+    fn has_next(&self) -> bool {
+        self.changes.len() == IMPORT_CHANGES_SHOWN_MAX && (self.shown().1 as u64) < self.total()
+    }
+
+    /// As a spreadsheet names it, with the name in its first row.
+    fn column(&self, error: &LineError) -> String {
+        let (mut number, mut letters) = (error.column.unwrap_or(0), String::new());
+        while number > 0 {
+            letters.insert(0, char::from(b'A' + ((number - 1) % 26) as u8));
+            number = (number - 1) / 26;
+        }
+        match (letters.as_str(), error.pointer.trim_start_matches('/')) {
+            ("", name) | (name, "") => name.to_owned(),
+            (letters, name) => format!("{letters} ({name})"),
+        }
+    }
+
+    fn place(&self, change: &CellChange) -> String {
+        let (v, reader) = (self.v, self.v.state.reader());
+        let room = change.room_type.parse().ok().and_then(|id| reader.room_type_by_id(id));
+        let plan =
+            change.rate_plan.as_ref().and_then(|id| reader.rate_plan_by_id(id.parse().ok()?));
+        let names =
+            [room.as_ref().map(|it| &it.draft.name), plan.as_ref().map(|it| &it.draft.name)];
+        names.into_iter().flatten().map(|name| v.name(name)).collect::<Vec<_>>().join(" – ")
+    }
+
+    fn what<'c>(&self, change: &'c CellChange) -> &'c str {
+        label(self.v, &change.field)
+    }
+
+    /// The value before and after, in words.
+    fn values(&self, change: &CellChange) -> (String, String) {
+        (self.value(&change.field, &change.before), self.value(&change.field, &change.after))
+    }
+
+    fn value(&self, field: &str, value: &Value) -> String {
+        let (v, currency) = (self.v, self.hotel.draft.currency);
+        let price = |minor: &Value| v.amount(Amount(minor.as_i64().unwrap_or(0)), currency);
+        match value {
+            Value::Null if field == "price_minor" => v.t("No price").to_owned(),
+            Value::Null if field == "occupancy_prices" => "–".to_owned(),
+            Value::Null => v.t("As in the rate plan").to_owned(),
+            Value::String(_) => v.t("No limit").to_owned(),
+            Value::Bool(true) => v.t("Yes").to_owned(),
+            Value::Bool(false) => v.t("No").to_owned(),
+            Value::Number(_) if field == "price_minor" => price(value),
+            Value::Number(nights) if field.contains("_stay_") => v.nights(nights),
+            Value::Number(number) => number.to_string(),
+            Value::Array(prices) if prices.is_empty() => "–".to_owned(),
+            Value::Array(prices) => {
+                let one =
+                    |it: &Value| format!("{}: {}", v.adults(&it["adults"]), price(&it["price"]));
+                prices.iter().map(one).collect::<Vec<_>>().join(", ")
+            }
+            Value::Object(_) => {
+                let time = value["time"].as_str().unwrap_or_default();
+                v.t("Days before: {0}, at {1}").with(&value["days"]).with(time)
+            }
+        }
+    }
+}

@@ -131,7 +131,7 @@ export class View {
     const place = `${this.sheet.weekday(night) > 4 ? 'weekend' : ''} ${date.getUTCDate() === 1 ? 'first' : ''}`;
     const said = row && face(this.sheet, row, night);
     const cell = row
-      ? make('gridcell', { id: `c${at}-${night}`, class: `${place} ${said.look}`, 'aria-label': said.facts }, said.main, said.note)
+      ? make('gridcell', { id: `c${at}-${night}`, class: `${place} ${said.look}`, 'aria-description': said.facts }, said.main, said.note)
       : make('columnheader', { class: place }, DAY.format(date), WEEKDAY.format(date));
     cell.style.left = `calc(var(--names) + ${night * WIDTH}px)`;
     return cell;

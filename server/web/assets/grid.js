@@ -151,6 +151,7 @@ async function save(event) {
   const saved = await send(form, range);
   if (saved) {
     for (const [, field] of valueFields()) field.value = '';
+    form.querySelector('[name="/closed"][value=""]').checked = true;
     if (saved.undo) undos.push(saved.undo);
     withdrawWarning();
     offerUndo();

@@ -53,6 +53,7 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   }, { times: 1 });
   await press(page, 'Save the change');
   assert.deepEqual(await closed(saturday - 1, saturday + 2), [false, true, true, false]);
+  assert(await field(page, t('No change')).isChecked());
   await check(page, 'calendar');
   await press(page, 'Undo');
   assert.deepEqual(await closed(saturday, saturday + 1), [false, false]);

@@ -49,6 +49,9 @@ pub async fn save(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     } else {
         v.t("Nothing changed: these nights had those values already.").to_owned()
     };
+    if is_changed && form.text("/closed") == "1" {
+        notice = format!("{notice} {}", v.t("Bookings that you already have are not cancelled."));
+    }
     let finish = move |action: &Action| {
         let undo = inverse.filter(|it| is_changed && !it.0.is_empty()).map(|it| action.signed(&it));
         Ok((undo, edit.0.iter().any(|step| stays_closed(&action.v, step))))

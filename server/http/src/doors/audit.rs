@@ -22,7 +22,7 @@ use http::{HeaderMap, header};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::auth::{Admin, Manager};
+use crate::auth::{Admin, Manager, Principal};
 use crate::describe::name_of;
 use crate::envelope::streamed;
 use crate::query::{Id, Query};
@@ -92,17 +92,33 @@ pub async fn of_booking(
     Id(id): Id<BookingId>,
     Query(params): Query<HistoryParams>,
 ) -> Result<Reply, Problem> {
-    let visible = state.on_behalf_of(&principal).visible_booking(id).await?;
+    let (search, viewer) = booking_search(&state, &principal, id, params).await?;
+    page(&state, search, viewer).await
+}
+
+/// The search for a booking's history, if the caller manages its hotel.
+pub async fn booking_search(
+    state: &AppState,
+    principal: &Principal,
+    id: BookingId,
+    params: HistoryParams,
+) -> Result<(Search, Viewer), Problem> {
+    let visible = state.on_behalf_of(principal).visible_booking(id).await?;
     // A former partner of the hotel still sees the bookings that it made itself.
     if !principal.acting().acts_for(visible.hotel.partner) {
         return Err(Problem::not_found("booking"));
     }
-    let viewer = viewer(&state, principal.org).await?;
+    let viewer = viewer(state, principal.org).await?;
     let mut search = AuditParams::from(params).check(viewer.doors)?;
     search.filter.subjects.push(id.0);
     search.filter.hotel = Some(visible.hotel.id.0);
     search.filter.since_ms = Some(visible.booking.created_ms.0);
-    page(&state, search, viewer).await
+    Ok((search, viewer))
+}
+
+/// One page of changes as they are stored, for a caller whose permission was checked.
+pub async fn changes(state: &AppState, search: Search) -> Result<Found, Problem> {
+    waits::outside(state.audit().search(search, |found| found)).await.map_err(problem)
 }
 
 /// Read a rate plan's history
@@ -172,10 +188,7 @@ fn lines(viewer: &Viewer, found: &Found) -> Vec<u8> {
     lines
 }
 
-pub(crate) async fn viewer(
-    state: &AppState,
-    partner: Option<PartnerId>,
-) -> Result<Viewer, Problem> {
+pub async fn viewer(state: &AppState, partner: Option<PartnerId>) -> Result<Viewer, Problem> {
     // The first call builds the API description, which takes too long for a door's thread.
     let doors = state.shared_runtime().spawn_blocking(|| LazyLock::force(&DOORS)).await;
     let doors = doors.map_err(|_| Problem::internal())?;

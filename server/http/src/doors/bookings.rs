@@ -50,6 +50,16 @@ pub async fn as_it_is(
     caller: &Principal,
     id: BookingId,
 ) -> Result<Reply, Problem> {
+    let (view, _) = current(state, caller, id).await?;
+    Ok(Reply::ok(&view).etag(view.version))
+}
+
+/// The same as a view, with the booking that it shows.
+pub async fn current(
+    state: &AppState,
+    caller: &Principal,
+    id: BookingId,
+) -> Result<(BookingView, Arc<Booking>), Problem> {
     let (by, app) = (state.on_behalf_of(caller), state.app());
     // First: it may be booked between the two reads.
     let transfer = by.visible_transfer(id).map(|it| (app.awaits(&it.0), it));
@@ -66,7 +76,7 @@ pub async fn as_it_is(
     {
         view.payment.add_unbooked(open.unbooked);
     }
-    Ok(Reply::ok(&view).etag(view.version))
+    Ok((view, booking))
 }
 
 /// The reply to a command whose outcome is a booking.

@@ -152,13 +152,15 @@ pub async fn refunds(
 }
 
 fn page(state: &AppState, most: usize, rows: impl Iterator<Item = (u128, Open)>) -> Reply {
-    let views = rows.filter_map(|(id, open)| {
-        let hotel = state.reader().hotel(open.hotel)?;
-        let transfer = open.awaited.and_then(|_| state.app().transfer(open.booking).ok()?);
-        let is_awaited = transfer.is_some_and(|transfer| state.app().awaits(&transfer));
-        Some((id.to_be_bytes(), OpenPayment::of(&open, &hotel, is_awaited)))
-    });
+    let views = rows.filter_map(|(id, open)| Some((id.to_be_bytes(), open_view(state, &open)?)));
     Reply::ok(&cut(most, views))
+}
+
+pub fn open_view(state: &AppState, open: &Open) -> Option<OpenPayment> {
+    let hotel = state.reader().hotel(open.hotel)?;
+    let transfer = open.awaited.and_then(|_| state.app().transfer(open.booking).ok()?);
+    let is_awaited = transfer.is_some_and(|transfer| state.app().awaits(&transfer));
+    Some(OpenPayment::of(open, &hotel, is_awaited))
 }
 
 /// Read a hotel's payment settings

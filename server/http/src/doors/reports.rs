@@ -101,6 +101,15 @@ async fn answer<T: Serialize>(
     report: Report,
     make: impl FnOnce(&Report) -> T + Send + 'static,
 ) -> Result<Reply, Problem> {
+    read(state, report, |report| Reply::ok(&make(report))).await
+}
+
+/// Runs `make` on the low-priority threads. 422 if bookings of these nights are archived.
+pub async fn read<T: Send + 'static>(
+    state: &AppState,
+    report: Report,
+    make: impl FnOnce(&Report) -> T + Send + 'static,
+) -> Result<T, Problem> {
     let work = async move {
         let made = make(&report);
         // Afterwards, because bookings may be archived meanwhile.
@@ -111,7 +120,7 @@ async fn answer<T: Serialize>(
             );
             return Err(Problem::field("?from", "field.range", detail));
         }
-        Ok(Reply::ok(&made))
+        Ok(made)
     };
     waits::outside(state.lanes().bulk().run(work)).await
 }

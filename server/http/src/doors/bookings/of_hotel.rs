@@ -1,10 +1,14 @@
 //! The bookings of a hotel, for its staff: arrivals, departures, current guests, recent changes.
 
+use std::sync::Arc;
+
 use axum::extract::State;
 use holdfast_contract::booking::BookingView;
-use holdfast_contract::desk::{DeskParams, cursor_of};
+use holdfast_contract::desk::{DeskParams, DeskQuery, cursor_of};
 use holdfast_contract::page::Page;
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_engine::booking::Booking;
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
 use super::view;
@@ -30,7 +34,17 @@ pub async fn list(
     Query(params): Query<DeskParams>,
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
-    let query = params.check()?;
+    let found = find(&state, &hotel, &params.check()?, |_| true);
+    Ok(Reply::ok(&found.map(|booking| view(&state, &hotel, &booking))))
+}
+
+/// One page of the bookings that match the query and are wanted.
+pub fn find(
+    state: &AppState,
+    hotel: &Hotel,
+    query: &DeskQuery,
+    is_wanted: impl Fn(&Booking) -> bool,
+) -> Page<Arc<Booking>> {
     let reader = state.reader();
     let mut items = Vec::new();
     let (mut looked_at, mut last, mut next_cursor) = (0usize, None, None);
@@ -44,14 +58,14 @@ pub async fn list(
         let booking = reader
             .booking(place.1)
             .filter(|booking| booking.terms.check_in == place.0 && query.means(booking));
-        if let Some(booking) = booking {
+        if let Some(booking) = booking.filter(|booking| is_wanted(booking)) {
             if items.len() == query.limit {
                 next_cursor = last.map(cursor_of);
                 break;
             }
-            items.push(view(&state, &hotel, &booking));
+            items.push(booking);
         }
         last = Some(place);
     }
-    Ok(Reply::ok(&Page { items, next_cursor }))
+    Page { items, next_cursor }
 }

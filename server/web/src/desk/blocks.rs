@@ -1,0 +1,220 @@
+//! Rooms that are set aside for groups: the list, and one block with its pickup.
+//!
+//! A form has a number for each room type; those without one are not in the block.
+
+use axum::extract::Path;
+use holdfast_app::catalogue::blocks::BlockFields;
+use holdfast_app::catalogue::check_version;
+use holdfast_contract::block::BlockBody;
+use holdfast_contract::page::{Page as Listed, of_ids};
+use holdfast_engine::Night;
+use holdfast_engine::block::{Block, Status};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::{BlockId, HotelId};
+use holdfast_engine::limits::{BLOCK_LINES_MAX, LINE_QUANTITY_MAX};
+
+use super::stays::room_name;
+use super::table::{Cell, Row, Table};
+use super::{in_hotel, no_page, version};
+use crate::field::{Field, Fields};
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "desk/blocks.html")]
+struct List<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    blocks: Listed<Block>,
+}
+
+#[derive(Template)]
+#[template(path = "desk/block.html")]
+struct One<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    block: &'a Block,
+}
+
+/// The fields of a new block, or of one that is changed.
+#[derive(Template)]
+#[template(path = "desk/block_fields.html")]
+struct Editor<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    f: &'a Fields<'a>,
+    block: Option<&'a Block>,
+}
+
+impl askama::filters::HtmlSafe for Editor<'_> {}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/hotels/{id}/blocks", get(list).post(add))
+        .route("/partner/hotels/{id}/blocks/{block}", get(one))
+        .route("/partner/blocks/{id}/change", post(change))
+        .route("/partner/blocks/{id}/release", post(release))
+}
+
+async fn list(v: Visit, Id(id): Id<HotelId>) -> Answer {
+    let caller = v.may("get /v1/hotels/{id}/blocks").await?;
+    let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
+    let reader = v.state.reader();
+    // Newest first.
+    let ids = reader.blocks_of(hotel.ix).into_iter().map(|id| (u128::MAX - id.0, id));
+    let Listed { items, next_cursor } = of_ids(&v.query(&["cursor"])?, ids)?;
+    let items = items.into_iter().filter_map(|id| reader.block(id)).collect();
+    v.render(&List { v: &v, hotel: &hotel, blocks: Listed { items, next_cursor } })
+}
+
+async fn one(v: Visit, ids: Path<(String, String)>) -> Answer {
+    let caller = v.may("get /v1/blocks/{id}").await?;
+    let (hotel, id) = in_hotel(&v, &caller, ids)?;
+    let (block, _) = v.state.on_behalf_of(&caller).own_block(id)?;
+    if block.hotel != hotel.ix {
+        return Err(no_page());
+    }
+    v.render(&One { v: &v, hotel: &hotel, block: &block })
+}
+
+async fn add(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/hotels/{id}/blocks").await?;
+    let by = v.state.on_behalf_of(&caller);
+    let hotel = by.own_hotel(id)?;
+    let fields = fields(&v, &hotel, &form)?;
+    let block = by.add_block(&hotel, &fields, form.key(&caller, &fields.meaning())?).await?.made;
+    v.done(format!("{}/{}", form.action(), block.id), v.t("The block is saved."))
+}
+
+async fn change(v: Visit, Id(id): Id<BlockId>, form: Form) -> Answer {
+    let caller = v.may("patch /v1/blocks/{id}").await?;
+    let by = v.state.on_behalf_of(&caller);
+    let (block, hotel) = by.own_block(id)?;
+    check_version(Some(version(&form)?), block.version)?;
+    by.change_block(&block, &hotel, &fields(&v, &hotel, &form)?).await?;
+    v.done(form.page(), v.t("The block is saved."))
+}
+
+async fn release(v: Visit, Id(id): Id<BlockId>, form: Form) -> Answer {
+    let caller = v.may("delete /v1/blocks/{id}").await?;
+    v.state.on_behalf_of(&caller).release_block(id, None).await?;
+    v.done(form.page(), v.t("The block is released."))
+}
+
+fn fields(v: &Visit, hotel: &Hotel, form: &Form) -> Result<BlockFields, Problem> {
+    let mut lines = Vec::new();
+    for kind in hotel.room_types.iter().filter_map(|ix| v.state.reader().room_type(*ix)) {
+        let name = format!("/rooms/{}", kind.id);
+        let Some(rooms) = form.number(&name)?.filter(|rooms| *rooms != 0) else { continue };
+        if !(1..=i64::from(LINE_QUANTITY_MAX)).contains(&rooms) {
+            return Err(v.own_fault(&name, v.t("Enter up to {0} rooms.").with(LINE_QUANTITY_MAX)));
+        }
+        lines.push(json!({"room_type_id": kind.id.to_string(), "rooms": rooms}));
+    }
+    if !(1..=BLOCK_LINES_MAX).contains(&lines.len()) {
+        let detail = v.t("Enter a number of rooms for 1 to {0} room types.");
+        return Err(v.own_problem(detail.with(BLOCK_LINES_MAX)));
+    }
+    let body: BlockBody = form.body(json!({
+        "name": form.text("/name"),
+        "from": form.text("/from"),
+        "to": form.text("/to"),
+        "lines": lines,
+        "status": form.text("/status"),
+        "release_at": form.optional("/release_at"),
+    }))?;
+    let fields = body.check()?;
+    if fields.stay.check_out <= fields.stay.check_in {
+        return Err(v.own_fault("/to", v.t("Choose a day after the arrival.")));
+    }
+    if fields.release_on.is_some_and(|day| day <= hotel.zone.night_at(v.state.now_ms())) {
+        return Err(v.own_fault("/release_at", v.t("Choose a day after today.")));
+    }
+    Ok(fields)
+}
+
+/// The label of the block's status, and the class of its badge.
+fn badge(v: &Visit, block: &Block) -> (String, &'static str) {
+    let (code, tone) = match block.status {
+        Status::Tentative => ("tentative", "warn"),
+        Status::Definite => ("definite", "good"),
+        Status::Released => ("released", "over"),
+    };
+    (v.status("block", code), tone)
+}
+
+fn rooms(v: &Visit, block: &Block) -> String {
+    let lines = block.draft.lines.iter();
+    let lines = lines.map(|line| format!("{} × {}", line.rooms, room_name(v, line.room_type)));
+    lines.collect::<Vec<_>>().join(", ")
+}
+
+impl List<'_> {
+    fn editor<'b>(&'b self, f: &'b Fields<'b>) -> Editor<'b> {
+        Editor { v: self.v, hotel: self.hotel, f, block: None }
+    }
+
+    fn has_room_types(&self) -> bool {
+        let reader = self.v.state.reader();
+        self.hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix)).any(|it| !it.removed)
+    }
+}
+
+impl One<'_> {
+    fn editor<'b>(&'b self, f: &'b Fields<'b>) -> Editor<'b> {
+        Editor { v: self.v, hotel: self.hotel, f, block: Some(self.block) }
+    }
+
+    fn pickup(&self) -> Table {
+        let (v, block, draft) = (self.v, self.block, &self.block.draft);
+        let nights = draft.stay.check_in.until(draft.stay.check_out);
+        let rows = nights.flat_map(|night| {
+            draft.lines.iter().map(move |line| {
+                let counts =
+                    [block.picked_up(line.room_type, night), block.left(line.room_type, night)];
+                let label = format!("{} · {}", v.day(night), room_name(v, line.room_type));
+                Row::new(label, counts.map(|count| Cell::count(count.into())).into())
+            })
+        });
+        Table {
+            id: "pickup",
+            caption: v.t("Night by night"),
+            corner: v.t("Night of"),
+            columns: vec![("taken", v.t("Taken by the group")), ("left", v.t("Still set aside"))],
+            rows: rows.collect(),
+        }
+    }
+}
+
+impl Editor<'_> {
+    fn name(&self) -> &str {
+        self.block.map_or("", |block| &block.draft.name)
+    }
+
+    fn dates(&self) -> [Field; 3] {
+        let (v, draft) = (self.v, self.block.map(|block| &block.draft));
+        let date =
+            |name, label, day: Option<Night>| self.f.input(name, label).kind("date").values(day);
+        [
+            date("/from", v.t("Arrival"), draft.map(|it| it.stay.check_in)).required(),
+            date("/to", v.t("Departure"), draft.map(|it| it.stay.check_out)).required(),
+            date("/release_at", v.t("Release on (optional)"), draft.and_then(|it| it.release_on))
+                .hint(v.t("On this day, rooms that are not taken go back on sale.")),
+        ]
+    }
+
+    fn rooms(&self) -> Vec<Field> {
+        let lines = || self.block.iter().flat_map(|block| &block.draft.lines);
+        let kinds =
+            self.hotel.room_types.iter().filter_map(|ix| self.v.state.reader().room_type(*ix));
+        let fields = kinds.filter(|kind| !kind.removed).map(|kind| {
+            let rooms = lines().find(|line| line.room_type == kind.ix).map(|line| line.rooms);
+            let field = self.f.input(format!("/rooms/{}", kind.id), self.v.name(&kind.draft.name));
+            field.kind("number").attr("min", 0).attr("max", LINE_QUANTITY_MAX).values(rooms)
+        });
+        fields.collect()
+    }
+
+    fn status(&self) -> &'static str {
+        if self.block.is_none_or(|block| block.draft.definite) { "definite" } else { "tentative" }
+    }
+}

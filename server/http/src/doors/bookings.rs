@@ -44,7 +44,7 @@ fn unpaid(state: &AppState, hotel: &Hotel, transfer: &Transfer, is_awaited: bool
     view(state, hotel, &transfer.booking).unpaid(transfer, is_awaited, &names)
 }
 
-/// The current state of a booking, or of one that waits or has waited for a transfer.
+/// The reply with the [`current`] state of a booking.
 pub async fn as_it_is(
     state: &AppState,
     caller: &Principal,
@@ -54,7 +54,8 @@ pub async fn as_it_is(
     Ok(Reply::ok(&view).etag(view.version))
 }
 
-/// The same as a view, with the booking that it shows.
+/// The current state of a booking, or of one that waits or has waited for a transfer, with its
+/// record.
 pub async fn current(
     state: &AppState,
     caller: &Principal,

@@ -141,15 +141,18 @@ impl Page<'_> {
         format!("{kind} ({result})")
     }
 
-    fn unpaid(&self) -> Option<Amount> {
-        Some(self.booking.owed(true)).filter(|owed| self.is_open && *owed > Amount::ZERO)
+    fn unpaid(&self) -> Option<Money> {
+        let owed = Money::new(self.booking.owed(true), self.booking.terms.currency);
+        (self.is_open && owed.amount > 0).then_some(owed)
     }
 
     /// While a provider is being asked, nothing can be recorded.
     fn receivable(&self) -> Option<String> {
         let is_busy =
             matches!(self.view.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending);
-        self.unpaid().filter(|_| !is_busy).map(|it| self.v.major(it.0, self.booking.terms.currency))
+        self.unpaid()
+            .filter(|_| !is_busy)
+            .map(|it| self.v.major(it.amount, self.booking.terms.currency))
     }
 
     fn refundable(&self) -> Option<String> {

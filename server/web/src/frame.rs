@@ -10,6 +10,7 @@ use std::sync::{Arc, Weak};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
+use holdfast_app::origin::{self, Origin};
 use holdfast_app::waits;
 use holdfast_contract::problem::Unrendered;
 use holdfast_http::limits::FRESH_WAIT;
@@ -130,7 +131,12 @@ impl Frame {
         let mut request = Request::from_parts(head, Body::empty());
         request.extensions_mut().insert(visit.clone());
         request.extensions_mut().insert(form.clone());
-        let mut response = next.run(request).await;
+        // The listener knows only tokens, and the audit trail has to name who acted.
+        let actor = visit.user.as_ref().map_or(0, |user| user.principal.user.0);
+        let mut response = match origin::current() {
+            Some(known) => origin::scope(Origin { actor, ..known }, next.run(request)).await,
+            None => next.run(request).await,
+        };
         if let Some(Unrendered(problem)) = response.extensions_mut().remove() {
             response = Box::pin(self.show_again(visit, form, problem)).await;
         }

@@ -149,7 +149,7 @@ async function blocks(scene) {
   assert.equal(await blocked(), 6);
   await page.getByLabel('Room 2').fill('6');
   await press('Save the block');
-  await page.getByRole('alert').waitFor();
+  await page.getByRole('alert').getByText('(Room 2)').first().waitFor();
   await check(page, 'block-refused');
   await page.getByLabel('Room 2').fill('1');
   await press('Save the block');

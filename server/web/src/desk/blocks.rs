@@ -81,7 +81,8 @@ async fn add(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let by = v.state.on_behalf_of(&caller);
     let hotel = by.own_hotel(id)?;
     let fields = fields(&v, &hotel, &form)?;
-    let block = by.add_block(&hotel, &fields, form.key(&caller, &fields.meaning())?).await?.made;
+    let added = by.add_block(&hotel, &fields, form.key(&caller, &fields.meaning())?).await;
+    let block = added.map_err(|error| worded(&v, error.into()))?.made;
     v.done(format!("{}/{}", form.action(), block.id), v.t("The block is saved."))
 }
 
@@ -90,7 +91,8 @@ async fn change(v: Visit, Id(id): Id<BlockId>, form: Form) -> Answer {
     let by = v.state.on_behalf_of(&caller);
     let (block, hotel) = by.own_block(id)?;
     check_version(Some(version(&form)?), block.version)?;
-    by.change_block(&block, &hotel, &fields(&v, &hotel, &form)?).await?;
+    let changed = by.change_block(&block, &hotel, &fields(&v, &hotel, &form)?).await;
+    changed.map_err(|error| worded(&v, error.into()))?;
     v.done(form.page(), v.t("The block is saved."))
 }
 
@@ -130,6 +132,22 @@ fn fields(v: &Visit, hotel: &Hotel, form: &Form) -> Result<BlockFields, Problem>
         return Err(v.own_fault("/release_at", v.t("Choose a day after today.")));
     }
     Ok(fields)
+}
+
+/// Names the room type of each night that is short.
+fn worded(v: &Visit, problem: Problem) -> Problem {
+    if problem.code != "inventory.insufficient" {
+        return problem;
+    }
+    let mut blockers = problem.in_language(v.language).blockers.clone();
+    for blocker in &mut blockers {
+        let id = blocker.layer.strip_prefix("room_type:").and_then(|id| id.parse().ok());
+        if let Some(kind) = id.and_then(|id| v.state.reader().room_type_by_id(id)) {
+            blocker.detail = format!("{} ({})", blocker.detail, v.name(&kind.draft.name));
+        }
+    }
+    let detail = v.t("Too few rooms are free on these nights. Nothing was saved.");
+    v.own_problem(detail).with_blockers(blockers)
 }
 
 /// The label of the block's status, and the class of its badge.

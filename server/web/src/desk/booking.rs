@@ -146,6 +146,15 @@ impl Page<'_> {
         (self.is_open && owed.amount > 0).then_some(owed)
     }
 
+    /// A deposit alone is not shown as paid.
+    fn standing(&self) -> String {
+        let (v, status) = (self.v, self.view.payment.status);
+        if status == PaymentStatus::Captured && self.unpaid().is_some() {
+            return v.t("Partly paid").to_owned();
+        }
+        v.status("payment", status)
+    }
+
     /// While a provider is being asked, nothing can be recorded.
     fn receivable(&self) -> Option<String> {
         let is_busy =

@@ -60,3 +60,13 @@ pub const IMPORTS_LISTED_MAX: usize = 10;
 pub const IMPORT_CHANGES_SHOWN_MAX: usize = 100;
 /// How long an action waits for the end of an import before it shows its progress, in milliseconds.
 pub const IMPORT_WAIT_MS_MAX: u64 = 1_000;
+/// Nights on one page of reports.
+pub const REPORT_PAGE_NIGHTS_MAX: u16 = 366;
+/// Rows in each list of a hotel's day.
+pub const DESK_ROWS_MAX: usize = 200;
+/// Characters that are read of a search for bookings.
+pub const BOOKING_SEARCH_CHARS_MAX: usize = 254;
+/// Changes that the page of a booking shows.
+pub const BOOKING_HISTORY_ROWS_MAX: usize = 200;
+/// Characters of a guest's name in the message about the last action.
+pub const NOTICE_NAME_CHARS_MAX: usize = 80;

@@ -36,6 +36,16 @@ impl Webhooks {
         Self { app, identity, dialer: Dialer::new(allow_private) }
     }
 
+    /// How many webhooks of all organisations are enabled, and how many of those have failed last.
+    /// Reads them all.
+    pub fn enabled_and_failing(&self) -> (u64, u64) {
+        let all = self.app.rows::<endpoint::Endpoint>(None).map(|(_, endpoint)| endpoint);
+        all.filter(|it| it.disabled.is_none()).fold((0, 0), |(enabled, failing), endpoint| {
+            let progress = progress::Progress::stored(&self.app, &endpoint);
+            (enabled + 1, failing + u64::from(progress.is_ok_and(|it| it.breaker.is_some())))
+        })
+    }
+
     /// Sends while this node leads, over at most so many connections.
     pub async fn run(self: Arc<Self>, connections: usize, mut stopping: watch::Receiver<bool>) {
         tokio::select! {

@@ -10,3 +10,21 @@ pub const NOTICE_S_KEPT: u64 = 60;
 pub const WRITE_S_REMEMBERED: u64 = 60;
 /// How long a browser keeps its language, and the secret of its forms, in seconds.
 pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
+/// Hotels, changes or partners in a short list of the console, of each kind.
+pub const CONSOLE_SHORT_LIST_MAX: usize = 10;
+/// Values that the console shows of one change in the audit trail.
+pub const AUDIT_VALUES_SHOWN_MAX: usize = 60;
+/// Empty rows for new currencies in the form of exchange rates.
+pub const FX_NEW_ROWS: usize = 3;
+/// How often the health page asks again, in seconds.
+pub const HEALTH_POLL_S: u64 = 5;
+/// How long the health page waits for the mirror's database, in seconds.
+pub const HEALTH_MIRROR_WAIT_S: u64 = 3;
+/// Log entries by which a node may lag before the health page warns.
+pub const HEALTH_NODE_LAG_MAX: u64 = 10_000;
+/// Log entries by which a reader of the change feed may lag before the health page warns.
+pub const HEALTH_READER_LAG_MAX: u64 = 100_000;
+/// The age of the backup at which the health page warns, in seconds.
+pub const HEALTH_BACKUP_AGE_S_MAX: u64 = 300;
+/// The lag of the mirror at which the health page warns, in seconds.
+pub const HEALTH_MIRROR_LAG_S_MAX: u64 = 60;

@@ -78,6 +78,13 @@ pub async fn whole_trail(
     }
 }
 
+/// One page of the whole trail, for a caller whose permission was checked.
+pub async fn searched(state: &AppState, params: &AuditParams) -> Result<AuditPage, Problem> {
+    let viewer = viewer(state, None).await?;
+    let found = state.audit().search(params.check(viewer.doors)?, move |it| viewer.page(&it));
+    waits::outside(found).await.map_err(problem)
+}
+
 /// Read a booking's history
 ///
 /// Its changes of the last 400 days, without the guest's data. A partner sees who acted if that was

@@ -26,12 +26,16 @@ use crate::state::AppState;
     security(("bearer" = ["admin"])),
     responses((status = 200, body = Overview), (status = "default", body = Document)))]
 pub async fn read(State(state): State<AppState>, _: Admin) -> Result<Reply, Problem> {
+    Ok(Reply::ok(&gathered(&state).await?))
+}
+
+/// The overview, for a caller whose permission was checked.
+pub async fn gathered(state: &AppState) -> Result<Overview, Problem> {
     // A set with one task, so that the work ends with the request.
     let mut work = JoinSet::new();
     work.spawn_on(overview(state.clone()), state.shared_runtime());
     let ended = waits::outside(work.join_next()).await;
-    let overview = ended.and_then(Result::ok).ok_or_else(Problem::internal)??;
-    Ok(Reply::ok(&overview))
+    ended.and_then(Result::ok).ok_or_else(Problem::internal)?
 }
 
 async fn overview(state: AppState) -> Result<Overview, Problem> {

@@ -21,7 +21,7 @@ use crate::query::{Id, Query};
 use crate::reply::Reply;
 use crate::state::AppState;
 
-fn view(state: &AppState, promo: &Promo) -> PromoView {
+pub fn view(state: &AppState, promo: &Promo) -> PromoView {
     let reader = state.reader();
     let hotels = promo.draft.hotels.iter().filter_map(|ix| reader.hotel(*ix));
     PromoView::of(promo, hotels.map(|hotel| hotel.id.to_string()).collect())
@@ -33,7 +33,7 @@ fn resource(state: &AppState, promo: &Promo) -> Resource<PromoView> {
 }
 
 /// The partner whose promotions are meant: the caller itself, or the one that an admin names.
-fn whose(principal: &Principal, named: Option<&str>, pointer: &str) -> Result<PartnerId, Problem> {
+pub fn whose(principal: &Principal, named: Option<&str>, pointer: &str) -> Result<PartnerId, Problem> {
     let named = named.map(str::parse::<PartnerId>);
     let partner = match (principal.acting(), named) {
         (_, Some(named)) => named.map_err(|_| Problem::not_found("partner"))?,
@@ -51,7 +51,7 @@ fn whose(principal: &Principal, named: Option<&str>, pointer: &str) -> Result<Pa
 }
 
 /// The promotion with the code in the path.
-fn own_promo(
+pub fn own_promo(
     state: &AppState,
     principal: &Principal,
     code: &PromoCode,
@@ -97,7 +97,16 @@ pub async fn list(
     Manager(principal): Manager,
     Query(params): Query<PromosParams>,
 ) -> Result<Reply, Problem> {
-    let partner = whose(&principal, params.partner_id.as_deref(), "?partner_id")?;
+    Ok(Reply::ok(&listed(&state, &principal, &params)?))
+}
+
+/// A page of promotions, for a caller whose permission was checked.
+pub fn listed(
+    state: &AppState,
+    principal: &Principal,
+    params: &PromosParams,
+) -> Result<Page<PromoView>, Problem> {
+    let partner = whose(principal, params.partner_id.as_deref(), "?partner_id")?;
     let most = page::limit(params.limit)?;
     let after = match &params.cursor {
         None => None,
@@ -112,8 +121,8 @@ pub async fn list(
     found.truncate(most);
     let last = found.last().filter(|_| more);
     let next_cursor = last.map(|last| page::encode_cursor(last.code.as_str().as_bytes()));
-    let items = found.iter().map(|promo| view(&state, promo)).collect();
-    Ok(Reply::ok(&Page::<PromoView> { items, next_cursor }))
+    let items = found.iter().map(|promo| view(state, promo)).collect();
+    Ok(Page { items, next_cursor })
 }
 
 /// Read a promotion code

@@ -17,7 +17,8 @@ use crate::query::Query;
 use crate::reply::Reply;
 use crate::state::AppState;
 
-fn scope_of(text: &str) -> Result<Scope, Problem> {
+/// `country`, or a province by its code or name.
+pub fn scope_of(text: &str) -> Result<Scope, Problem> {
     if text == "country" {
         return Ok(Scope::Country);
     }
@@ -28,7 +29,7 @@ fn scope_of(text: &str) -> Result<Scope, Problem> {
 }
 
 /// Today in Thailand.
-fn today(state: &AppState) -> holdfast_engine::Night {
+pub fn today(state: &AppState) -> holdfast_engine::Night {
     holdfast_engine::zone::Zone::find(holdfast_engine::zone::DEFAULT)
         .map_or(holdfast_engine::Night(0), |zone| zone.night_at(state.now_ms()))
 }

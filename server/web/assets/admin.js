@@ -1,0 +1,20 @@
+// The health page: htmx asks again and again; this pauses it, and says when an update has failed.
+
+const [live, pause, stale] = ['live', 'pause', 'stale'].map((id) => document.getElementById(id));
+let isPaused = false;
+
+pause.addEventListener('click', () => {
+  isPaused = !isPaused;
+  pause.textContent = isPaused ? pause.dataset.resume : pause.dataset.pause;
+});
+
+// An answer that is on its way when the pause begins is dropped too.
+for (const name of ['htmx:beforeRequest', 'htmx:beforeSwap']) {
+  live.addEventListener(name, (event) => {
+    if (isPaused || document.hidden) event.preventDefault();
+  });
+}
+
+live.addEventListener('htmx:afterRequest', ({ detail }) => {
+  stale.hidden = detail.xhr.status === 200;
+});

@@ -1,0 +1,97 @@
+//! The reference rates: as they are, and replaced by the ECB's file or by hand.
+
+use futures_util::TryStreamExt;
+use holdfast_app::principal::Principal;
+use holdfast_app::waits;
+use holdfast_contract::fx::{FxBody, FxRate, FxView, check_published, ecb};
+use holdfast_engine::Night;
+use holdfast_engine::money::fx::Rates;
+use holdfast_http::doors::taxes::today;
+use holdfast_http::limits::BODY_BYTES_MAX;
+
+use super::version;
+use crate::limits::FX_NEW_ROWS;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "admin/fx.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    fx: FxView,
+    today: Night,
+}
+
+pub fn router() -> Router {
+    Router::new().route("/admin/fx", get(page).post(save)).route("/admin/fx/upload", post(upload))
+}
+
+async fn page(v: Visit) -> Answer {
+    v.may("get /v1/admin/fx").await?;
+    v.render(&Page { v: &v, fx: FxView::of(&v.state.app().fx_rates()?), today: today(&v.state) })
+}
+
+async fn save(v: Visit, form: Form) -> Answer {
+    let caller = v.may("put /v1/admin/fx").await?;
+    let (fields, rates): (Vec<_>, Vec<_>) = rows(&form).into_iter().unzip();
+    let body = FxBody {
+        date: form.text("/date").to_owned(),
+        source: form.text("/source").to_owned(),
+        base: form.text("/base").to_uppercase(),
+        rates,
+    };
+    let rates = body.check().map_err(|problem| at_fields(problem, &fields))?;
+    check_published(&rates, v.state.now_ms().night())?;
+    replace(&v, &caller, &form, &rates).await
+}
+
+/// The rows that are filled in, each with the names of its fields for the currency and the rate.
+fn rows(form: &Form) -> Vec<([String; 2], FxRate)> {
+    let kept = form.fields().filter_map(|(name, rate)| {
+        let currency = name.strip_prefix("/kept/").filter(|_| !rate.trim().is_empty())?.to_owned();
+        Some(([name, name].map(str::to_owned), FxRate { currency, rate: rate.trim().to_owned() }))
+    });
+    let added = (0..FX_NEW_ROWS).filter_map(|row| {
+        let names = ["currency", "rate"].map(|it| format!("/new/{row}/{it}"));
+        let [currency, rate] = names.each_ref().map(|name| form.text(name).to_uppercase());
+        (!currency.is_empty() || !rate.is_empty()).then_some((names, FxRate { currency, rate }))
+    });
+    kept.chain(added).collect()
+}
+
+/// Empty rows are not in the body, so its errors have other numbers than the form's rows.
+fn at_fields(mut problem: Problem, fields: &[[String; 2]]) -> Problem {
+    for error in &mut problem.errors {
+        let field = error.pointer.strip_prefix("/rates/").and_then(|rest| {
+            let (row, part) = rest.split_once('/')?;
+            let [currency, rate] = fields.get(row.parse::<usize>().ok()?)?;
+            Some(if part == "rate" { rate } else { currency })
+        });
+        if let Some(field) = field {
+            error.pointer.clone_from(field);
+        }
+    }
+    problem
+}
+
+async fn upload(v: Visit, form: Form) -> Answer {
+    let caller = v.may("put /v1/admin/fx").await?;
+    let (mut pieces, mut file) = (form.file()?.content.pieces, Vec::new());
+    while let Some(piece) = waits::outside(pieces.try_next()).await? {
+        if file.len() + piece.len() > BODY_BYTES_MAX {
+            let detail = v.t("This file is too large. Choose eurofxref.csv, which has one day.");
+            return Err(v.own_fault("file", detail));
+        }
+        file.extend_from_slice(&piece);
+    }
+    let rates = ecb::read(&file).map_err(|problem| {
+        v.own_fault("file", problem.in_language(v.language).detail.replace('`', ""))
+    })?;
+    check_published(&rates, v.state.now_ms().night())
+        .map_err(|_| v.own_fault("file", v.t("The date in this file is in the future.")))?;
+    replace(&v, &caller, &form, &rates).await
+}
+
+async fn replace(v: &Visit, caller: &Principal, form: &Form, rates: &Rates) -> Answer {
+    v.state.on_behalf_of(caller).set_fx_rates(rates, Some(version(form)?)).await?;
+    v.done(form.page(), v.t("Searches now use the rates of {0}.").with(v.date(rates.date)))
+}

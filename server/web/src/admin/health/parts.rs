@@ -1,0 +1,162 @@
+//! Each part of the deployment as a card: how it is, its numbers, and what to do if it is not well.
+
+use std::time::Duration;
+
+use holdfast_app::registry::Table;
+use holdfast_app::waits;
+use holdfast_contract::feed::Feed;
+use holdfast_contract::overview::NodeHealth;
+use tokio::time::timeout;
+
+use crate::admin::labels::{count, duration, moment};
+use crate::limits::{
+    HEALTH_BACKUP_AGE_S_MAX, HEALTH_MIRROR_LAG_S_MAX, HEALTH_MIRROR_WAIT_S, HEALTH_NODE_LAG_MAX,
+    HEALTH_READER_LAG_MAX,
+};
+use crate::prelude::*;
+
+pub struct Part {
+    pub title: &'static str,
+    pub tone: Tone,
+    pub facts: Vec<(String, String)>,
+    /// What the tone means, and what to do.
+    pub advice: &'static str,
+    /// The error as the node logs it, in English.
+    pub error: Option<String>,
+}
+
+#[derive(Clone, Copy)]
+pub enum Tone {
+    Good,
+    Warn,
+    Bad,
+    /// Not set up.
+    Off,
+}
+
+impl Part {
+    fn new(title: &'static str, (tone, advice): (Tone, &'static str)) -> Self {
+        Self { title, tone, facts: Vec::new(), advice, error: None }
+    }
+
+    fn fact(mut self, name: &str, value: String) -> Self {
+        self.facts.push((name.to_owned(), value));
+        self
+    }
+
+    /// The class of its badge, and the text.
+    pub fn badge(&self, v: &Visit) -> (&'static str, &'static str) {
+        match self.tone {
+            Tone::Good => ("good", v.t("Working")),
+            Tone::Warn => ("warn", v.t("Needs attention")),
+            Tone::Bad => ("bad", v.t("Failing")),
+            Tone::Off => ("off", v.t("Not set up")),
+        }
+    }
+}
+
+const WELL: (Tone, &str) = (Tone::Good, "");
+
+pub fn cluster(v: &Visit, nodes: &[NodeHealth]) -> Part {
+    let status = v.state.node().status();
+    let answering = nodes.iter().filter(|node| node.reachable).count();
+    let state = if status.stuck.is_some() || !nodes.iter().any(|node| node.leads) {
+        (Tone::Bad, v.t("Bookings may fail. Call an operator now."))
+    } else if answering < nodes.len() {
+        (Tone::Warn, v.t("A node does not answer. Ask an operator to bring it back."))
+    } else if nodes.iter().any(|node| node.lag_entries > Some(HEALTH_NODE_LAG_MAX)) {
+        (Tone::Warn, v.t("A node is far behind. Tell an operator if it does not catch up."))
+    } else {
+        WELL
+    };
+    Part { error: status.stuck.map(|why| why.to_string()), ..Part::new(v.t("Cluster"), state) }
+        .fact(v.t("Nodes that answer"), v.t("{0} of {1}").with(answering).with(nodes.len()))
+        .fact(v.t("Writes waiting here"), count(status.queued))
+        .fact(v.t("Free disk space here"), megabytes(status.disk_free))
+}
+
+pub fn backup(v: &Visit, age_s: Option<u64>) -> Part {
+    let error = v.state.backup().report().failing;
+    let state = if v.state.settings().backup_to.is_none() && age_s.is_none() {
+        (Tone::Off, v.t("No backup is written. An operator can set one up."))
+    } else if error.is_none() && age_s.is_some_and(|age| age < HEALTH_BACKUP_AGE_S_MAX) {
+        WELL
+    } else {
+        let tone = if error.is_some() { Tone::Bad } else { Tone::Warn };
+        (tone, v.t("The backup lacks recent bookings. Ask an operator to check it."))
+    };
+    let part = Part { error, ..Part::new(v.t("Backup"), state) };
+    age_s.into_iter().fold(part, |part, age| part.fact(v.t("Age of the backup"), duration(v, age)))
+}
+
+pub async fn mirror(v: &Visit) -> Part {
+    let title = v.t("Reporting mirror");
+    let Some(mirror) = v.state.mirror() else {
+        return Part::new(title, (Tone::Off, v.t("No copy is kept in PostgreSQL.")));
+    };
+    let old = v.t("Reports from PostgreSQL may be out of date. Guests are not affected.");
+    let wait = Duration::from_secs(HEALTH_MIRROR_WAIT_S);
+    let status = match waits::outside(timeout(wait, Box::pin(mirror.status()))).await {
+        Ok(Ok(status)) => status,
+        failed => {
+            let error = failed.ok().and_then(Result::err).map(|error| error.to_string());
+            return Part { error, ..Part::new(title, (Tone::Bad, old)) };
+        }
+    };
+    let lag_s = Duration::try_from_secs_f64(status.lag_seconds).unwrap_or_default().as_secs();
+    let state = match status.state.as_str() {
+        "following" if lag_s <= HEALTH_MIRROR_LAG_S_MAX => WELL,
+        "failing" => (Tone::Bad, old),
+        _ => (Tone::Warn, old),
+    };
+    Part { error: status.error, ..Part::new(title, state) }
+        .fact(v.t("Changes to copy"), count(status.lag_changes))
+        .fact(v.t("Behind by"), duration(v, lag_s))
+}
+
+pub fn feed(v: &Visit) -> Part {
+    let feed = Feed::from(&v.state.node().change_feed().status());
+    let state = if feed.readers.iter().any(|it| it.behind_entries > HEALTH_READER_LAG_MAX) {
+        (Tone::Warn, v.t("A reader is far behind. Tell an operator if it does not catch up."))
+    } else {
+        WELL
+    };
+    let mut part = Part::new(v.t("Change feed"), state)
+        .fact(v.t("Changes kept"), count(feed.changes))
+        .fact(v.t("Size on disk"), megabytes(feed.bytes));
+    if let Some(at) = &feed.oldest_at {
+        part = part.fact(v.t("Oldest change"), moment(v, at));
+    }
+    feed.readers.iter().fold(part, |part, reader| {
+        part.fact(&v.t("Lag of the reader {0}").with(&reader.name), count(reader.behind_entries))
+    })
+}
+
+pub fn mail(v: &Visit) -> Part {
+    let rows = |table: Table| v.state.reader().registry().count(table as u8);
+    let state = if rows(Table::DeadLetters) > 0 {
+        (Tone::Warn, v.t("Some mails were given up. They are listed below."))
+    } else if v.state.settings().mail.is_none() {
+        (Tone::Off, v.t("No mail server is set up, so guests get no mails."))
+    } else {
+        WELL
+    };
+    Part::new(v.t("Outgoing mail"), state)
+        .fact(v.t("Waiting to be sent"), count(rows(Table::Letters)))
+        .fact(v.t("Given up"), count(rows(Table::DeadLetters)))
+}
+
+pub fn webhooks(v: &Visit, enabled: u64, failing: u64) -> Part {
+    let state = if failing > 0 {
+        (Tone::Warn, v.t("Some partners' systems do not take their events. Holdfast keeps trying."))
+    } else {
+        WELL
+    };
+    Part::new(v.t("Webhooks"), state)
+        .fact(v.t("Enabled"), count(enabled))
+        .fact(v.t("Failing"), count(failing))
+}
+
+fn megabytes(bytes: u64) -> String {
+    format!("{} MB", count(bytes.div_ceil(1_000_000)))
+}

@@ -1,0 +1,163 @@
+//! One hotel as an admin reviews it, and the decisions about it and about its changes.
+//!
+//! **Invariant:** an approval names the version or the change that the page showed.
+
+use holdfast_app::catalogue::moderation::{Change, Listing, Verdict};
+use holdfast_app::partners::{Organisation, Status as PartnerStatus};
+use holdfast_contract::hotel::{HotelBody, Status};
+use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
+use holdfast_engine::catalogue::{Hotel, HotelStatus};
+use holdfast_engine::ids::{ChangeId, HotelId};
+
+use super::{labels, partners};
+use crate::limits::CONSOLE_SHORT_LIST_MAX;
+use crate::photos::Photo;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "admin/hotel.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    hotel: &'a Hotel,
+    body: HotelBody,
+    status: Status,
+    organisation: Organisation,
+    owners: Vec<String>,
+    change: Option<Change>,
+    photos: Vec<Photo>,
+}
+
+/// One part of a listing, now and as proposed.
+struct Compared {
+    label: &'static str,
+    lang: &'static str,
+    current: String,
+    proposed: String,
+}
+
+struct Room {
+    name: String,
+    guests: u8,
+    plans: String,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/admin/hotels/{id}", get(page))
+        .route("/admin/hotels/{id}/approve", post(approve))
+        .route("/admin/hotels/{id}/suspend", post(suspend))
+        .route("/admin/changes/{id}/approve", post(approve_change))
+        .route("/admin/changes/{id}/return", post(return_change))
+}
+
+async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
+    let caller = v.may("get /v1/admin/hotels").await?;
+    let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
+    v.render(&Page {
+        v: &v,
+        hotel: &hotel,
+        body: HotelBody::of(&hotel.draft),
+        status: hotel.status.into(),
+        organisation: v.state.app().organisation(hotel.partner)?,
+        owners: partners::owners(&v, hotel.partner)?,
+        change: v.state.app().change_of(&hotel),
+        photos: v.photos(&hotel),
+    })
+}
+
+impl Page<'_> {
+    fn waiting_change(&self) -> Option<&Change> {
+        self.change.as_ref().filter(|change| change.verdict.is_none())
+    }
+
+    fn returned_because(&self) -> Option<&str> {
+        match self.change.as_ref()?.verdict.as_ref()? {
+            Verdict::Returned { reason } => Some(reason),
+            Verdict::Approved => None,
+        }
+    }
+
+    fn compared(&self, change: &Change) -> Vec<Compared> {
+        let v = self.v;
+        let row = |label, lang, part: &dyn Fn(&Listing) -> String| Compared {
+            label,
+            lang,
+            current: part(&change.current),
+            proposed: part(&change.proposed),
+        };
+        let rows = [
+            row(v.t("Name in Thai"), "th", &|it| it.name.th.clone()),
+            row(v.t("Name in English"), "en", &|it| it.name.en.clone()),
+            row(v.t("Description in Thai"), "th", &|it| it.description.th.clone()),
+            row(v.t("Description in English"), "en", &|it| it.description.en.clone()),
+            row(v.t("Province"), v.lang(), &|it| labels::province(v, it.province).to_owned()),
+            row(v.t("Coordinates"), v.lang(), &|it| point(it.lat_e6, it.lon_e6)),
+        ];
+        rows.into_iter().filter(|row| row.current != row.proposed).collect()
+    }
+
+    fn province(&self) -> &'static str {
+        labels::province(self.v, self.hotel.draft.province)
+    }
+
+    fn point(&self) -> String {
+        point(self.hotel.draft.lat_e6, self.hotel.draft.lon_e6)
+    }
+
+    fn rooms(&self) -> Vec<Room> {
+        let (v, reader) = (self.v, self.v.state.reader());
+        let rooms = self.hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
+        let rooms = rooms.filter(|room| !room.removed).map(|room| {
+            let plans = room.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
+            let plans = plans.filter(|plan| !plan.removed).take(CONSOLE_SHORT_LIST_MAX);
+            let plans: Vec<_> = plans.map(|plan| v.name(&plan.draft.name).to_owned()).collect();
+            let name = v.name(&room.draft.name).to_owned();
+            Room { name, guests: room.draft.max_occupancy, plans: plans.join(", ") }
+        });
+        rooms.collect()
+    }
+}
+
+fn point(lat_e6: i32, lon_e6: i32) -> String {
+    format!("{}, {}", f64::from(lat_e6) / 1e6, f64::from(lon_e6) / 1e6)
+}
+
+async fn approve(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/admin/hotels/{id}/approve").await?;
+    let ApprovalBody { version } = form.body(json!({"version": form.number("/version")?}))?;
+    let key = Some(form.key(&caller, &version)?);
+    v.state.on_behalf_of(&caller).set_hotel_status((id, version), HotelStatus::Live, key).await?;
+    v.done(form.page(), v.t("The hotel is approved and on sale."))
+}
+
+async fn suspend(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/admin/hotels/{id}/suspend").await?;
+    let key = Some(form.key(&caller, &())?);
+    v.state.on_behalf_of(&caller).set_hotel_status((id, None), HotelStatus::Suspended, key).await?;
+    v.done(form.page(), v.t("The hotel is suspended. Guests cannot find it."))
+}
+
+async fn approve_change(v: Visit, Id(id): Id<ChangeId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/admin/changes/{id}/approve").await?;
+    let key = form.key(&caller, &Verdict::Approved)?;
+    let done = v.state.on_behalf_of(&caller).moderate(id, Verdict::Approved, key).await;
+    done.map_err(|error| overtaken(&v, error.into()))?;
+    v.done(form.page(), v.t("The change is approved."))
+}
+
+async fn return_change(v: Visit, Id(id): Id<ChangeId>, form: Form) -> Answer {
+    let caller = v.may("post /v1/admin/changes/{id}/return").await?;
+    let verdict = ReturnBody { reason: form.text("/reason").to_owned() }.check()?;
+    let key = form.key(&caller, &verdict)?;
+    let done = v.state.on_behalf_of(&caller).moderate(id, verdict, key).await;
+    done.map_err(|error| overtaken(&v, error.into()))?;
+    v.done(form.page(), v.t("The change is returned to the partner, with your reason."))
+}
+
+/// A change that no longer waits is not found.
+fn overtaken(v: &Visit, problem: Problem) -> Problem {
+    if problem.status != http::StatusCode::NOT_FOUND {
+        return problem;
+    }
+    v.own_problem(v.t("This change was replaced or decided after you opened the page. Look again."))
+}

@@ -1,0 +1,188 @@
+//! The form of a promotion: percentages and amounts as people write them, and hotels by name.
+
+use std::collections::BTreeSet;
+
+use axum::extract::Path;
+use holdfast_app::catalogue::promos::{NewPromo, PromoFields, named};
+use holdfast_contract::limits::AMOUNT_MAX;
+use holdfast_contract::promo::PromoBody;
+use holdfast_engine::Night;
+use holdfast_engine::ids::HotelIx;
+use holdfast_engine::limits::{PRICE_MAX, PROMO_HOTELS_MAX};
+use holdfast_engine::money::{Currency, iso4217};
+use holdfast_engine::promo::{Promo, PromoCode};
+use holdfast_engine::quote::Discount;
+use serde::Deserialize;
+
+use super::Whose;
+use crate::admin::{labels, version};
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "admin/promotion.html")]
+struct Page<'a> {
+    v: &'a Visit,
+    base: &'a str,
+    promo: Option<&'a Promo>,
+    values: Values,
+    /// Ids and names.
+    hotels: Vec<(String, String)>,
+    currencies: Vec<(String, String)>,
+}
+
+/// What the fields begin with.
+#[derive(Default)]
+struct Values {
+    kind: &'static str,
+    discount: String,
+    currency: String,
+    book_from: String,
+    book_until: String,
+    stay_from: String,
+    stay_until: String,
+    min_nights: String,
+    hotels: Vec<String>,
+    uses_max: String,
+    money_max: String,
+}
+
+#[derive(Deserialize)]
+pub struct InPath {
+    code: String,
+}
+
+pub async fn blank(v: Visit) -> Answer {
+    let whose = Whose::of(&v, "get /v1/promo-codes").await?;
+    whose.render(&v, v.t("New promotion"), &Page::of(&v, &whose, None))
+}
+
+pub async fn page(v: Visit, Path(path): Path<InPath>) -> Answer {
+    let whose = Whose::of(&v, "get /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&v, &whose)?;
+    let title = v.t("Promotion {0}").with(&promo.code);
+    whose.render(&v, &title, &Page::of(&v, &whose, Some(&promo)))
+}
+
+impl InPath {
+    fn promo(&self, v: &Visit, whose: &Whose) -> Result<Promo, Problem> {
+        let code = PromoCode::new(&self.code).map_err(|_| Problem::not_found("promo_code"))?;
+        Ok(named(v.state.app(), whose.partner, &code)?)
+    }
+}
+
+impl<'a> Page<'a> {
+    /// Offers the partner's first hotels, and always those that the promotion has.
+    fn of(v: &'a Visit, whose: &'a Whose, promo: Option<&'a Promo>) -> Self {
+        let reader = v.state.reader();
+        let own = reader.hotels_of(whose.partner);
+        let chosen = promo.iter().flat_map(|promo| &promo.draft.hotels);
+        let offered: BTreeSet<&HotelIx> = own.iter().take(PROMO_HOTELS_MAX).chain(chosen).collect();
+        let offered: Vec<_> = offered.into_iter().filter_map(|ix| reader.hotel(*ix)).collect();
+        let usual = offered.first().map_or(Currency::THB, |hotel| hotel.draft.currency);
+        let values = promo.map_or_else(|| Values::blank(usual), |promo| Values::of(v, promo));
+        let currencies = offered.iter().map(|hotel| hotel.draft.currency.code());
+        let currencies: BTreeSet<&str> = currencies.chain([values.currency.as_str()]).collect();
+        let currencies = currencies.into_iter().map(|it| (it.to_owned(), it.to_owned())).collect();
+        let hotels = offered.iter().map(|it| (it.id.to_string(), v.name(&it.draft.name).to_owned()));
+        let mut hotels: Vec<_> = hotels.collect();
+        hotels.sort_by(|one, other| one.1.cmp(&other.1));
+        Self { v, base: &whose.base, promo, values, hotels, currencies }
+    }
+
+    fn action(&self) -> &str {
+        if self.promo.is_some() { self.v.path() } else { self.base }
+    }
+}
+
+impl Values {
+    fn blank(currency: Currency) -> Self {
+        Self { kind: "percent_bp", currency: currency.code().to_owned(), ..Self::default() }
+    }
+
+    fn of(v: &Visit, Promo { draft, .. }: &Promo) -> Self {
+        let date = |date: Option<Night>| date.map(|it| it.to_string()).unwrap_or_default();
+        let hotels = draft.hotels.iter().filter_map(|ix| v.state.reader().hotel(*ix));
+        let (kind, discount) = match draft.discount {
+            Discount::PercentBp(bp) => ("percent_bp", labels::percent(bp)),
+            Discount::Fixed(amount) => ("fixed", v.major(amount.0, draft.currency)),
+        };
+        Self {
+            kind,
+            discount,
+            currency: draft.currency.code().to_owned(),
+            book_from: date(draft.booking.first),
+            book_until: date(draft.booking.last),
+            stay_from: date(draft.stay.first),
+            stay_until: date(draft.stay.last),
+            min_nights: draft.min_nights.to_string(),
+            hotels: hotels.map(|hotel| hotel.id.to_string()).collect(),
+            uses_max: draft.uses_max.map(|it| it.to_string()).unwrap_or_default(),
+            money_max: draft.money_max.map(|it| v.major(it.0, draft.currency)).unwrap_or_default(),
+        }
+    }
+}
+
+/// The bounds of numbers are checked here too, because the contract words them in minor units.
+fn fields(v: &Visit, form: &Form) -> Result<PromoFields, Problem> {
+    let currency = iso4217::find(form.text("/currency")).unwrap_or(Currency::THB);
+    let outside = |name, least: &str, most: &str| {
+        v.own_fault(name, v.t("Enter a number from {0} to {1}.").with(least).with(most))
+    };
+    let discount = if form.text("kind") == "fixed" {
+        let amount = form.amount("/discount", currency)?.filter(|it| (1..=PRICE_MAX).contains(it));
+        let fault = || outside("/discount", &v.major(1, currency), &v.major(PRICE_MAX, currency));
+        json!({"fixed": amount.ok_or_else(fault)?})
+    } else {
+        let bp = form.decimal("/discount", 2)?.filter(|it| (1..=10_000).contains(it));
+        json!({"percent_bp": bp.ok_or_else(|| outside("/discount", "0.01", "100"))?})
+    };
+    let money_max = form.amount("/money_max", currency)?;
+    if money_max.is_some_and(|it| !(0..=AMOUNT_MAX).contains(&it)) {
+        return Err(outside("/money_max", "0", &v.major(AMOUNT_MAX, currency)));
+    }
+    let body: PromoBody = form.body(json!({
+        "code": form.optional("/code"),
+        "discount": discount,
+        "currency": form.optional("/currency"),
+        "book_from": form.optional("/book_from"),
+        "book_until": form.optional("/book_until"),
+        "stay_from": form.optional("/stay_from"),
+        "stay_until": form.optional("/stay_until"),
+        "min_nights": form.number("/min_nights")?,
+        "hotel_ids": form.all("/hotel_ids"),
+        "uses_max": form.number("/uses_max")?,
+        "money_max": money_max.map(|it| json!({"amount": it, "currency": currency.code()})),
+    }))?;
+    body.check()
+}
+
+pub async fn create(v: Visit, form: Form) -> Answer {
+    let Whose { caller, partner, base, .. } = Whose::of(&v, "post /v1/promo-codes").await?;
+    let fields = fields(&v, &form)?;
+    let code = fields.code.clone().ok_or_else(|| v.own_fault("/code", v.t("Enter a code.")))?;
+    let key = form.key(&caller, &(partner, fields.meaning()))?;
+    let new = NewPromo { partner, code, fields: &fields };
+    let added = v.state.on_behalf_of(&caller).add_promo(new, key).await.map_err(|error| {
+        let problem = Problem::from(error);
+        if problem.code != "promo.code_taken" {
+            return problem;
+        }
+        v.own_fault("/code", v.t("Another promotion has this code."))
+    })?;
+    v.done(base, v.t("The promotion {0} is created.").with(&added.made.code))
+}
+
+pub async fn change(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
+    let whose = Whose::of(&v, "put /v1/promo-codes/{code}").await?;
+    let (promo, fields) = (path.promo(&v, &whose)?, fields(&v, &form)?);
+    let caller = v.state.on_behalf_of(&whose.caller);
+    caller.change_promo(&promo, Some(version(&form)?), &fields).await?;
+    v.done(&whose.base, v.t("The promotion {0} is saved.").with(&promo.code))
+}
+
+pub async fn remove(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
+    let whose = Whose::of(&v, "delete /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&v, &whose)?;
+    v.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(version(&form)?)).await?;
+    v.done(&whose.base, v.t("The promotion {0} is removed.").with(&promo.code))
+}

@@ -1,0 +1,86 @@
+//! What waits for an admin's decision: new hotels, changes of listings, and new partners.
+
+use holdfast_app::partners::Status;
+use holdfast_app::registry::Table;
+use holdfast_engine::catalogue::{Hotel, HotelStatus};
+use holdfast_engine::ids::HotelIx;
+
+use super::labels::{partner_name, province};
+use crate::limits::CONSOLE_SHORT_LIST_MAX;
+use crate::prelude::*;
+
+/// What waits, of one kind.
+pub struct Queue {
+    pub kind: &'static str,
+    pub total: usize,
+    /// The address of the whole list.
+    pub all: &'static str,
+    /// The oldest.
+    pub items: Vec<Item>,
+}
+
+pub struct Item {
+    pub name: String,
+    pub note: String,
+    pub href: String,
+}
+
+/// The queues that are not empty.
+pub async fn queues(v: &Visit, with_partners: bool) -> Result<Vec<Queue>, Problem> {
+    let visit = v.clone();
+    let read = async move {
+        let all = [hotels(&visit), changes(&visit)].into_iter();
+        let all = all.chain(with_partners.then(|| partners(&visit)));
+        Ok(all.filter(|queue| queue.total > 0).collect())
+    };
+    v.state.lanes().bulk().run(read).await
+}
+
+fn hotels(v: &Visit) -> Queue {
+    let reader = v.state.reader();
+    let all = (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at)));
+    let pending: Vec<_> = all.filter(|hotel| hotel.status == HotelStatus::Pending).collect();
+    Queue {
+        kind: v.t("New hotel"),
+        total: pending.len(),
+        all: "/admin/hotels?status=pending",
+        items: pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|it| item(v, it)).collect(),
+    }
+}
+
+fn changes(v: &Visit) -> Queue {
+    let reader = v.state.reader();
+    let oldest = v.state.app().changes_waiting(None).take(CONSOLE_SHORT_LIST_MAX);
+    Queue {
+        kind: v.t("Changed listing"),
+        total: reader.registry().count(Table::ChangesWaiting as u8),
+        all: "/admin/hotels?status=changed",
+        items: oldest.filter_map(|it| reader.hotel_by_id(it.hotel)).map(|it| item(v, &it)).collect(),
+    }
+}
+
+fn partners(v: &Visit) -> Queue {
+    let reader = v.state.reader();
+    let ids = reader.partners().filter(|id| v.state.app().partner_status(*id) == Status::Pending);
+    let mut pending: Vec<_> = ids.filter_map(|id| reader.partner(id)).collect();
+    pending.sort_by_key(|partner| partner.created_ms);
+    let items = pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|partner| Item {
+        name: partner.name.clone(),
+        note: v.t("Applied on {0}").with(v.date(super::labels::local(partner.created_ms))),
+        href: format!("/admin/partners/{}", partner.id),
+    });
+    Queue {
+        kind: v.t("New partner"),
+        total: pending.len(),
+        all: "/admin/partners?status=pending",
+        items: items.collect(),
+    }
+}
+
+fn item(v: &Visit, hotel: &Hotel) -> Item {
+    Item {
+        name: v.name(&hotel.draft.name).to_owned(),
+        note: format!("{} · {}", province(v, hotel.draft.province), partner_name(v, hotel.partner)),
+        href: format!("/admin/hotels/{}", hotel.id),
+    }
+}

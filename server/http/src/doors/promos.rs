@@ -33,7 +33,11 @@ fn resource(state: &AppState, promo: &Promo) -> Resource<PromoView> {
 }
 
 /// The partner whose promotions are meant: the caller itself, or the one that an admin names.
-pub fn whose(principal: &Principal, named: Option<&str>, pointer: &str) -> Result<PartnerId, Problem> {
+pub fn whose(
+    principal: &Principal,
+    named: Option<&str>,
+    pointer: &str,
+) -> Result<PartnerId, Problem> {
     let named = named.map(str::parse::<PartnerId>);
     let partner = match (principal.acting(), named) {
         (_, Some(named)) => named.map_err(|_| Problem::not_found("partner"))?,

@@ -11,7 +11,9 @@ use holdfast_contract::check::Check;
 use holdfast_contract::page::Paging;
 use holdfast_contract::stay::check_night;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{ApiKeyId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId};
+use holdfast_engine::ids::{
+    ApiKeyId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId,
+};
 use holdfast_engine::zone::{self, Zone};
 use holdfast_http::doors::audit::searched;
 use holdfast_identity::users::Filter;
@@ -104,8 +106,7 @@ async fn meanings(v: &Visit, typed: &str) -> Result<Vec<(String, String)>, Probl
 /// The filter that takes this text, if it is an id.
 fn filter_of(text: &str) -> Option<&'static str> {
     let is_trace = text.len() == 32 && text.bytes().all(|it| it.is_ascii_hexdigit());
-    let is_actor = text.parse::<UserId>().is_ok()
-        || text.parse::<ApiKeyId>().is_ok();
+    let is_actor = text.parse::<UserId>().is_ok() || text.parse::<ApiKeyId>().is_ok();
     let fits = [
         text.parse::<HotelId>().is_ok(),
         text.parse::<PartnerId>().is_ok(),
@@ -148,7 +149,10 @@ impl Page<'_> {
     }
 
     fn kinds(&self) -> Vec<(&'static str, String)> {
-        Kind::ALL.iter().map(|kind| (kind.name(), words::title(self.v, kind.name(), None))).collect()
+        Kind::ALL
+            .iter()
+            .map(|kind| (kind.name(), words::title(self.v, kind.name(), None)))
+            .collect()
     }
 
     fn entries(&self, found: &AuditPage) -> Vec<Entry> {

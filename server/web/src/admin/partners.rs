@@ -65,7 +65,11 @@ async fn all(v: Visit) -> Answer {
 }
 
 /// Those whose name contains the page's parameter `q`, by id.
-pub async fn found(v: &Visit, status: Option<String>, paging: Paging) -> Result<List<Row>, Problem> {
+pub async fn found(
+    v: &Visit,
+    status: Option<String>,
+    paging: Paging,
+) -> Result<List<Row>, Problem> {
     let (app, is_named) = (v.state.app().clone(), labels::containing(v.param("q").as_deref()));
     let read = async move {
         let all = app.reader().partners().filter_map(|id| app.organisation(id).ok());

@@ -51,7 +51,7 @@ impl Page<'_> {
         let all = all.filter(|it| !only_with_entries || has_entries(it));
         let mut all: Vec<_> = all.map(|it| (it.iso(), labels::province(self.v, it.code))).collect();
         // Thai is sorted by the first consonant, not by a vowel that is written before it.
-        all.sort_by_key(|(_, name)| name.trim_start_matches('เ'..='ไ'));
+        all.sort_by_key(|(_, name)| name.trim_start_matches(['เ', 'แ', 'โ', 'ใ', 'ไ']));
         all
     }
 
@@ -94,7 +94,8 @@ async fn save(v: Visit, form: Form) -> Answer {
         return Err(v.own_fault("/service_bp", v.t("Enter at least one of the three rates.")));
     }
     let (scope, (from, rates)) = (scope_of(form.text("province"))?, body.check()?);
-    let taxes = SetTaxes { principal: caller.acting(), version: Some(version(&form)?), scope, from, rates };
+    let taxes =
+        SetTaxes { principal: caller.acting(), version: Some(version(&form)?), scope, from, rates };
     set_taxes(v.state.app(), taxes).await?;
     v.done(form.page(), v.t("The new rates apply to check-ins from {0}.").with(v.date(from)))
 }

@@ -55,7 +55,10 @@ fn changes(v: &Visit) -> Queue {
         kind: v.t("Changed listing"),
         total: reader.registry().count(Table::ChangesWaiting as u8),
         all: "/admin/hotels?status=changed",
-        items: oldest.filter_map(|it| reader.hotel_by_id(it.hotel)).map(|it| item(v, &it)).collect(),
+        items: oldest
+            .filter_map(|it| reader.hotel_by_id(it.hotel))
+            .map(|it| item(v, &it))
+            .collect(),
     }
 }
 

@@ -74,7 +74,8 @@ fn differences(before: &Value, after: &Value) -> Vec<(String, String, String)> {
 fn flat(value: &Value) -> Vec<(String, String)> {
     let below = |name: &str, inner: &Value| {
         let leaves = flat(inner).into_iter();
-        let path = |rest: String| if rest.is_empty() { name.into() } else { format!("{name}.{rest}") };
+        let path =
+            |rest: String| if rest.is_empty() { name.into() } else { format!("{name}.{rest}") };
         leaves.map(|(rest, text)| (path(rest), text)).collect::<Vec<_>>()
     };
     match value {

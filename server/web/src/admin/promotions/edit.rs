@@ -83,7 +83,8 @@ impl<'a> Page<'a> {
         let currencies = offered.iter().map(|hotel| hotel.draft.currency.code());
         let currencies: BTreeSet<&str> = currencies.chain([values.currency.as_str()]).collect();
         let currencies = currencies.into_iter().map(|it| (it.to_owned(), it.to_owned())).collect();
-        let hotels = offered.iter().map(|it| (it.id.to_string(), v.name(&it.draft.name).to_owned()));
+        let hotels =
+            offered.iter().map(|it| (it.id.to_string(), v.name(&it.draft.name).to_owned()));
         let mut hotels: Vec<_> = hotels.collect();
         hotels.sort_by(|one, other| one.1.cmp(&other.1));
         Self { v, base: &whose.base, promo, values, hotels, currencies }

@@ -15,6 +15,15 @@ for (const name of ['htmx:beforeRequest', 'htmx:beforeSwap']) {
   });
 }
 
+// A table that was scrolled sideways stays where it is.
+let scrolled = [];
+live.addEventListener('htmx:beforeSwap', () => {
+  scrolled = [...live.querySelectorAll('.scroll')].map((it) => [it.id, it.scrollLeft]);
+});
+live.addEventListener('htmx:afterSwap', () => {
+  for (const [id, left] of scrolled) document.getElementById(id)?.scrollTo({ left });
+});
+
 live.addEventListener('htmx:afterRequest', ({ detail }) => {
   stale.hidden = detail.xhr.status === 200;
 });

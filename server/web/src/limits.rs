@@ -28,3 +28,5 @@ pub const HEALTH_READER_LAG_MAX: u64 = 100_000;
 pub const HEALTH_BACKUP_AGE_S_MAX: u64 = 300;
 /// The lag of the mirror at which the health page warns, in seconds.
 pub const HEALTH_MIRROR_LAG_S_MAX: u64 = 60;
+/// How long a mail may wait before the health page warns, in seconds.
+pub const HEALTH_MAIL_WAIT_S_MAX: u64 = 900;

@@ -44,6 +44,12 @@ enum Fate {
 type Queued = (u128, Letter);
 
 impl Mailer {
+    /// The age of the first mail in the queue, in milliseconds.
+    pub fn longest_wait_ms(&self) -> Option<u64> {
+        let (_, first) = self.app.rows::<Letter>(None).next()?;
+        Some(self.app.now_ms().since(first.queued_ms))
+    }
+
     pub(super) async fn keep_sending(&self, settings: &Settings) {
         let mut breaker: Option<Breaker> = None;
         loop {

@@ -89,11 +89,11 @@ async function changes({ page, main, field, press, unfold, sees, faultAt, check,
   await main.getByRole('link', { name: 'Coral House' }).click();
   await unfold('Return it to the partner instead');
   assert.deepEqual(await main.locator('.compared dd').allInnerTexts(), ['Coral House', 'BEST HOTEL!!!']);
-  await field('What should the partner correct?').fill(' ');
+  await check(page, 'change');
+  await field('What the partner should correct').fill(' ');
   await press('Return the change');
   await faultAt('/reason');
-  await check(page, 'change');
-  await field('What should the partner correct?').fill('No advertising');
+  await field('What the partner should correct').fill('No advertising');
   await press('Return the change');
   await sees('The change is returned to the partner, with your reason.');
   assert.equal((await api.get(owner, path)).change.reason, 'No advertising');
@@ -187,7 +187,7 @@ async function promotions({ page, main, field, press, follow, sees, faultAt, che
   await follow(t('New promotion'));
   await field('Promotion code').fill('rain');
   await field('Percentage or amount').fill('120');
-  await field('Most uses').fill('5');
+  await field('Maximum uses').fill('5');
   await main.getByLabel('Coral').check();
   await press('Create the promotion');
   await faultAt('/discount');
@@ -205,6 +205,7 @@ async function promotions({ page, main, field, press, follow, sees, faultAt, che
   // The partner has the same pages, here without scripts.
   const own = await open(owner, { js: false });
   await own.goto('/partner/promotions');
+  assert.equal(await own.locator('.tabs [aria-current]').getAttribute('href'), '/partner/promotions');
   await own.getByRole('link', { name: 'RAIN' }).click();
   await own.getByLabel(t('An amount for each room and stay')).check();
   await own.getByLabel(t('Percentage or amount')).fill('300.50');
@@ -277,18 +278,18 @@ async function health({ page, main, press, sees, check, api, owner, hotel, node,
   await api.put(owner, `/v1/hotels/${hotel.id}/payment-settings`, { promptpay: '+66812345678' });
   const guest = { name: 'Nok Example', email: 'gone@example.com' };
   const booking = await api.book('guest', hotel, { guest, payment: { method: 'promptpay' } });
-  await api.post(owner, `/v1/bookings/${booking.id}/payment/received`, { amount: { amount: 12_345, currency: 'THB' } });
-  await api.book('guest', hotel, { guest });
-  const dead = async () => (await api.get('admin', '/v1/admin/dead-letters')).items.length;
-  await until('a mail is given up', dead);
+  await api.post(owner, `/v1/bookings/${booking.id}/payment/confirm`);
+  await api.delete(owner, `/v1/bookings/${booking.id}`);
+  const dead = async () => (await api.get('admin', '/v1/admin/dead-letters')).items;
+  await until('the mail about the cancellation is given up', async () => (await dead()).some((it) => it.recipient));
   await poll();
   await main.getByRole('rowheader', { name: guest.email }).first().waitFor();
-  await main.getByRole('row', { name: booking.reference }).getByText('123.45').waitFor();
+  await main.getByRole('row', { name: booking.reference }).getByText('3,000.00').waitFor();
   await check(page, 'health');
   unknown.clear();
   await press('Send them again');
   await main.getByRole('status').waitFor();
-  assert.equal(await dead(), 0);
+  assert.deepEqual(await dead(), []);
 
   // Paused, it asks for nothing. Afterwards, it says that the node is gone.
   await press('Pause updates');

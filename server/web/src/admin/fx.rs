@@ -30,6 +30,13 @@ async fn page(v: Visit) -> Answer {
     v.render(&Page { v: &v, fx: FxView::of(&v.state.app().fx_rates()?), today: today(&v.state) })
 }
 
+impl Page<'_> {
+    /// That of the rates in the form, so that old ones do not pass for today's.
+    fn date(&self) -> String {
+        self.fx.date.clone().unwrap_or_else(|| self.today.to_string())
+    }
+}
+
 async fn save(v: Visit, form: Form) -> Answer {
     let caller = v.may("put /v1/admin/fx").await?;
     let (fields, rates): (Vec<_>, Vec<_>) = rows(&form).into_iter().unzip();

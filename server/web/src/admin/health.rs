@@ -1,6 +1,6 @@
 //! The health of the deployment on one page, which asks for its content again while it is open.
 //!
-//! It warns at the thresholds of the alerts in `deploy/`. **Invariant:** it needs no leader.
+//! Where `deploy/` has an alert, it warns at the same threshold. **Invariant:** it needs no leader.
 
 mod parts;
 

@@ -15,7 +15,7 @@ use crate::photos::Photo;
 use crate::prelude::*;
 
 #[derive(Template)]
-#[template(path = "admin/hotel.html")]
+#[template(path = "admin/review.html")]
 struct Page<'a> {
     v: &'a Visit,
     hotel: &'a Hotel,
@@ -112,7 +112,7 @@ impl Page<'_> {
             let plans = plans.filter(|plan| !plan.removed).take(CONSOLE_SHORT_LIST_MAX);
             let plans: Vec<_> = plans.map(|plan| v.name(&plan.draft.name).to_owned()).collect();
             let name = v.name(&room.draft.name).to_owned();
-            Room { name, guests: room.draft.max_occupancy, plans: plans.join(", ") }
+            Room { name, guests: room.draft.max_occupancy, plans: plans.join(" · ") }
         });
         rooms.collect()
     }

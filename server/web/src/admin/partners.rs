@@ -21,7 +21,7 @@ struct All<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "admin/partner.html")]
+#[template(path = "admin/organisation.html")]
 struct One<'a> {
     v: &'a Visit,
     row: Row,

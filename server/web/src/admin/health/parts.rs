@@ -6,12 +6,13 @@ use holdfast_app::registry::Table;
 use holdfast_app::waits;
 use holdfast_contract::feed::Feed;
 use holdfast_contract::overview::NodeHealth;
+use holdfast_engine::civil::LogTimeMs;
 use tokio::time::timeout;
 
-use crate::admin::labels::{count, duration, moment};
+use crate::admin::labels::{count, duration};
 use crate::limits::{
-    HEALTH_BACKUP_AGE_S_MAX, HEALTH_MIRROR_LAG_S_MAX, HEALTH_MIRROR_WAIT_S, HEALTH_NODE_LAG_MAX,
-    HEALTH_READER_LAG_MAX,
+    HEALTH_BACKUP_AGE_S_MAX, HEALTH_MAIL_WAIT_S_MAX, HEALTH_MIRROR_LAG_S_MAX, HEALTH_MIRROR_WAIT_S,
+    HEALTH_NODE_LAG_MAX, HEALTH_READER_LAG_MAX,
 };
 use crate::prelude::*;
 
@@ -115,7 +116,8 @@ pub async fn mirror(v: &Visit) -> Part {
 }
 
 pub fn feed(v: &Visit) -> Part {
-    let feed = Feed::from(&v.state.node().change_feed().status());
+    let status = v.state.node().change_feed().status();
+    let feed = Feed::from(&status);
     let state = if feed.readers.iter().any(|it| it.behind_entries > HEALTH_READER_LAG_MAX) {
         (Tone::Warn, v.t("A reader is far behind. Tell an operator if it does not catch up."))
     } else {
@@ -124,17 +126,21 @@ pub fn feed(v: &Visit) -> Part {
     let mut part = Part::new(v.t("Change feed"), state)
         .fact(v.t("Changes kept"), count(feed.changes))
         .fact(v.t("Size on disk"), megabytes(feed.bytes));
-    if let Some(at) = &feed.oldest_at {
-        part = part.fact(v.t("Oldest change"), moment(v, at));
+    if let Some(at) = status.oldest_ms {
+        let age_s = v.state.now_ms().since(LogTimeMs(at)) / 1_000;
+        part = part.fact(v.t("Age of the oldest"), duration(v, age_s));
     }
     feed.readers.iter().fold(part, |part, reader| {
-        part.fact(&v.t("Lag of the reader {0}").with(&reader.name), count(reader.behind_entries))
+        part.fact(&v.t("Entries unread by {0}").with(&reader.name), count(reader.behind_entries))
     })
 }
 
 pub fn mail(v: &Visit) -> Part {
     let rows = |table: Table| v.state.reader().registry().count(table as u8);
-    let state = if rows(Table::DeadLetters) > 0 {
+    let wait_s = v.state.mailer().longest_wait_ms().map(|ms| ms / 1_000);
+    let state = if wait_s > Some(HEALTH_MAIL_WAIT_S_MAX) {
+        (Tone::Warn, v.t("Mails are late. Ask an operator to check the mail server."))
+    } else if rows(Table::DeadLetters) > 0 {
         (Tone::Warn, v.t("Some mails were given up. They are listed below."))
     } else if v.state.settings().mail.is_none() {
         (Tone::Off, v.t("No mail server is set up, so guests get no mails."))
@@ -143,6 +149,7 @@ pub fn mail(v: &Visit) -> Part {
     };
     Part::new(v.t("Outgoing mail"), state)
         .fact(v.t("Waiting to be sent"), count(rows(Table::Letters)))
+        .fact(v.t("Longest wait"), duration(v, wait_s.unwrap_or(0)))
         .fact(v.t("Given up"), count(rows(Table::DeadLetters)))
 }
 

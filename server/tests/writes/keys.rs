@@ -50,6 +50,12 @@ impl Told {
     /// refused.
     async fn is_kept(&self, house: &House, node: u64) {
         let Self { case, key, first } = self;
+        // A payment by hand is repeated with the booking as it is then, which it does not change.
+        let current = match case.path.split_once("/payment/") {
+            Some((booking, _)) => Some(house.send(node, &case.who, &Request::get(booking)).await),
+            None => None,
+        };
+        let first = current.as_ref().unwrap_or(first);
         let again = house.send(node, &case.who, &case.request().key(key)).await;
         assert_eq!(again.status, first.status, "{}: {}", case.operation, text(&again));
         assert!(is_replayed(&again), "{}: {}", case.operation, text(&again));

@@ -9,6 +9,7 @@ mod labels;
 mod money;
 mod organisation;
 mod overview;
+mod photos;
 mod plan_form;
 mod rate_plans;
 mod room_types;
@@ -29,6 +30,7 @@ pub fn router() -> Router {
         .merge(money::router())
         .merge(room_types::router())
         .merge(rate_plans::router())
+        .merge(photos::router())
 }
 
 /// The ids in a path: of a hotel, and of something in it.

@@ -108,7 +108,7 @@ impl Page<'_> {
             tile("RevPAR", self.revpar(*total), v.t("Revenue per available room")),
             tile(v.t("Lead time"), lead, v.t("Average days from booking to check-in")),
             tile(
-                v.t("Cancellations"),
+                v.t("Cancellation rate"),
                 Cell::percent(arrivals.cancelled, arrivals.bookings),
                 &cancelled,
             ),

@@ -100,6 +100,12 @@ fn steps(v: &Visit, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
             has_night_to_sell(v, hotel),
         ),
         step(
+            "/photos",
+            v.t("Photos"),
+            v.t("The first photo is shown in search results."),
+            v.cover(hotel).is_some(),
+        ),
+        step(
             "/payments",
             v.t("Payments and receipts"),
             v.t("Where PromptPay transfers go, and the business that your receipts name."),

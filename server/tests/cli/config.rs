@@ -60,13 +60,17 @@ impl Setup {
     }
 }
 
-/// The reference's value, with the mode that allows all keys.
+/// The reference's value, with the mode and the providers that allow all keys.
 fn value(key: &Key) -> toml::Value {
-    if key.name == "identity.mode" { "oidc".into() } else { key.value.clone() }
+    match key.name.as_str() {
+        "identity.mode" => "oidc".into(),
+        "payments.providers" => vec!["mock", "stripe", "promptpay"].into(),
+        _ => key.value.clone(),
+    }
 }
 
 fn file_of(wanted: impl Fn(&Key) -> bool) -> String {
-    let keys = KEYS.iter().filter(|key| wanted(key) || key.name == "identity.mode");
+    let keys = KEYS.iter().filter(|key| wanted(key) || value(key) != key.value);
     keys.map(|key| format!("{} = {}\n", key.name, value(key))).collect()
 }
 

@@ -97,9 +97,8 @@ async fn a_history_has_what_touched_the_cell_or_the_stay_and_outlives_the_log() 
     assert_eq!(cell["history"]["changes"][3]["command"], format!("release {released}"));
     assert_eq!(column(&cell["items"], "trace_id"), [refusal["trace_id"].clone()]);
     assert_eq!(types(&site.admin(0, &format!("{of_cell} --limit 2"))), booked[..2]);
-    let paid = [&["payment.changed"], &booked[..]].concat();
     for (id, status, changes) in
-        [(&booking, "confirmed", &paid[..]), (&released, "released", &earlier[..2])]
+        [(&booking, "confirmed", &booked[..]), (&released, "released", &earlier[..2])]
     {
         let found = site.admin(0, &format!("inspect {id}"));
         assert_eq!(found["history"]["now"]["status"], status);

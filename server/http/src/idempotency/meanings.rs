@@ -49,7 +49,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/hotels/{id}/photos", 0xa7fc_6c49_c8c1_4d0c),
     ("post /v1/hotels/{id}/room-types", 0xcca0_86ec_932e_9b25),
     ("post /v1/imports/uploads", 0x96de_a9e8_fbd1_2aa8),
-    ("post /v1/me/saved-searches", 0x9140_2e22_68e8_9b5f),
+    ("post /v1/me/saved-searches", 0x9818_d562_1495_0557),
     ("post /v1/partner", 0xf1c4_9bf2_1bf4_e034),
     ("post /v1/partner/api-keys", 0x8e8a_55e0_3bd2_cd33),
     ("post /v1/partner/invitations", 0x0e61_6f82_8ce4_33c5),

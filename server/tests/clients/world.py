@@ -101,7 +101,7 @@ BEFORE = {
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
     "post /v1/bookings/{id}/payment/confirm": AWAITED,
-    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(115)})],
+    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(45)})],
     "post /v1/bookings/{id}/payment/refunded": [*TRANSFERRED, ("delete", "/v1/bookings/{id}", {})],
     "post /v1/bookings/{id}/receipts": BOOKED,
     "post /v1/bookings": HELD,

@@ -78,7 +78,11 @@ HELD = [*LIVE, ("post", "/v1/holds", {})]
 BOOKED = [*HELD, ("post", "/v1/bookings", {})]
 EXPECTED = [*LIVE, ("post", "/v1/holds", TODAY), ("post", "/v1/bookings", {})]
 STAYING = [*EXPECTED, ("post", "/v1/bookings/{id}/check-in", {})]
-AWAITED = [*HELD, ("post", "/v1/bookings", {"payment": {"method": "promptpay"}})]
+AWAITED = [
+    *LIVE,
+    ("post", "/v1/holds", {"check_in": day(40), "check_out": day(42)}),
+    ("post", "/v1/bookings", {"payment": {"method": "promptpay"}}),
+]
 TRANSFERRED = [*AWAITED, ("post", "/v1/bookings/{id}/payment/confirm", {})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
 PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
@@ -101,7 +105,7 @@ BEFORE = {
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
     "post /v1/bookings/{id}/payment/confirm": AWAITED,
-    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(45)})],
+    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(43)})],
     "post /v1/bookings/{id}/payment/refunded": [*TRANSFERRED, ("delete", "/v1/bookings/{id}", {})],
     "post /v1/bookings/{id}/receipts": BOOKED,
     "post /v1/bookings": HELD,

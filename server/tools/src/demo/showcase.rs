@@ -1,7 +1,7 @@
 //! What the demo's accounts work with: a resort in Phuket with two months of bookings, and a hotel
 //! that waits for approval.
 //!
-//! Neither depends on the demo's seed or size. **Invariant**: the bookings leave [`ROOMS_LEFT`] rooms
+//! Neither depends on the demo's seed or size. **Invariant**: the bookings leave `ROOMS_LEFT` rooms
 //! of every type on every night.
 
 use jiff::ToSpan;

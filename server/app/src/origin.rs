@@ -4,28 +4,36 @@
 //! command, so use cases need not know about it. **Invariant**: an origin contains no address and
 //! no name.
 
+use std::cell::Cell;
 use std::net::IpAddr;
 
 use holdfast_engine::Command;
 pub use holdfast_engine::command::Origin;
 
 tokio::task_local! {
-    static ORIGIN: Option<Origin>;
+    static ORIGIN: Cell<Option<Origin>>;
 }
 
 /// Runs a request. The commands that it submits get this origin.
 pub fn scope<F: Future>(origin: Origin, request: F) -> impl Future<Output = F::Output> {
-    ORIGIN.scope(Some(origin), request)
+    ORIGIN.scope(Cell::new(Some(origin)), request)
 }
 
 /// Gives the current request's origin to work that continues in a task of its own.
 pub fn inherit<F: Future>(work: F) -> impl Future<Output = F::Output> {
-    ORIGIN.scope(current(), work)
+    ORIGIN.scope(Cell::new(current()), work)
 }
 
 /// `None` outside a request.
 pub fn current() -> Option<Origin> {
-    ORIGIN.try_with(|origin| *origin).ok().flatten()
+    ORIGIN.try_with(Cell::get).ok().flatten()
+}
+
+/// Names the door and the actor of the current request, if its listener could not know them.
+pub fn name(door: DoorCode, actor: u128) {
+    if let Some(origin) = current() {
+        ORIGIN.with(|known| known.set(Some(Origin { door: door.0, actor, ..origin })));
+    }
 }
 
 /// Gives the current origin to a command that has none.

@@ -8,17 +8,17 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::Request;
 use axum::response::Response;
-use holdfast_app::partners::Status;
+use holdfast_app::origin;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, Method, Uri, header};
 
 pub use crate::ari::spreadsheet;
 pub use crate::arrival::ClientNetwork;
-use crate::auth::permission::status;
 use crate::auth::{Access, Principal, extract};
 pub use crate::body::read as read_body;
 pub use crate::doors::imports::incoming::Incoming;
 pub use crate::idempotency::IdempotencyKey;
+use crate::lanes::Class;
 use crate::operations::Operations;
 pub use crate::query::{Id, IdKind, Query, parse_query};
 use crate::state::AppState;
@@ -42,7 +42,7 @@ pub struct Rules(pub(crate) Arc<Operations>);
 
 impl Rules {
     /// 401 or 403 unless the caller may use `operation`, such as `post /v1/holds`; 500 if there is
-    /// no such operation.
+    /// no such operation. What the request writes from here on has this door in the audit trail.
     pub async fn admit(
         &self,
         operation: &str,
@@ -57,14 +57,15 @@ impl Rules {
         if let Access::Roles(roles) = &found.access {
             extract::check_role(caller, roles)?;
         }
-        found.needs.check(caller, state)?;
-        let is_pending = |it: &&Principal| status(it, state) == Status::Pending;
-        let counted = caller.filter(|it| found.needs.good_standing && is_pending(it));
-        if let Some(org) = counted.and_then(|caller| caller.org) {
-            Box::pin(state.app().count_pending_write(org)).await?;
-        }
-        Ok(())
+        origin::name(found.door, caller.map_or(0, |caller| caller.user.0));
+        extract::check_needs(caller, &found.needs, state).await
     }
+}
+
+/// 429 if a page's user is over their rate limit. The envelope knows only their address.
+pub fn within_rate(request: &Request, user: &Principal, state: &AppState) -> Result<(), Problem> {
+    let class = Class::of(request.method(), request.uri().path());
+    state.rates().admit(class, None, || user.into()).1.map_or(Ok(()), Err)
 }
 
 /// Whether a browser navigates to something outside the API.

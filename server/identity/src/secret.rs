@@ -1,4 +1,4 @@
-//! Refresh tokens, API keys and the tokens in mails.
+//! Refresh tokens, the cookies of sessions, API keys and the tokens in mails.
 //!
 //! Each is a prefix and 80 hexadecimal digits: the id of a record, a number, and a 128-bit keyed
 //! BLAKE3 digest of these and of a random salt in the record. **Invariant:** making one takes both
@@ -11,6 +11,7 @@ use holdfast_engine::codec;
 #[derive(Debug, Clone, Copy)]
 pub enum Purpose {
     Refresh,
+    Cookie,
     Reset,
     Verification,
     Invitation,
@@ -29,6 +30,7 @@ impl Purpose {
     pub const fn prefix(self) -> &'static str {
         match self {
             Self::Refresh => "hfr_",
+            Self::Cookie => "hfc_",
             Self::Reset => "hfp_",
             Self::Verification => "hfv_",
             Self::Invitation => "hfi_",

@@ -38,6 +38,8 @@ pub struct Session {
 pub struct SignedIn {
     pub access_token: String,
     pub refresh_token: String,
+    /// For a browser, instead of the two tokens: [`Identity::resume`] takes it, and nothing else does.
+    pub cookie: String,
     /// With the role of the tokens.
     pub account: Account,
 }
@@ -115,10 +117,10 @@ impl Identity {
         Ok(done.with(made))
     }
 
-    /// Who has this refresh token, with the role that they have now, by this node's state. It is not
+    /// Who has this cookie, with the role that they have now, by this node's state. It is not
     /// used up, so a browser can send it with many requests at once. `None` if it does not work.
-    pub fn resume(&self, token: &str) -> Result<Option<(Principal, Account)>, Error> {
-        let Some(secret) = Purpose::Refresh.read(token) else { return Ok(None) };
+    pub fn resume(&self, cookie: &str) -> Result<Option<(Principal, Account)>, Error> {
+        let Some(secret) = Purpose::Cookie.read(cookie) else { return Ok(None) };
         let session = self.app.row::<Session>(secret.id)?.filter(|it| {
             secret.is_genuine(self.app.sealer(), it.salt) && secret.number == it.generation
         });
@@ -220,6 +222,7 @@ impl Identity {
         Ok(SignedIn {
             access_token: self.keys().access_token(&user, session.id),
             refresh_token: Purpose::Refresh.make(self.app.sealer(), name, session.salt),
+            cookie: Purpose::Cookie.make(self.app.sealer(), name, session.salt),
             account: self.opened(user)?,
         })
     }

@@ -4,7 +4,7 @@ use http::{HeaderMap, HeaderValue, header};
 
 #[derive(Debug, Clone, Copy)]
 pub enum Cookie {
-    /// The refresh token of a session.
+    /// The secret of a session. The API takes it for nothing.
     Session,
     /// Random; the forms of a browser that is not signed in are bound to it.
     Browser,

@@ -10,11 +10,10 @@ use std::sync::{Arc, Weak};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
-use holdfast_app::origin::{self, Origin};
 use holdfast_app::waits;
 use holdfast_contract::problem::Unrendered;
 use holdfast_http::limits::FRESH_WAIT;
-use holdfast_http::pages::Rules;
+use holdfast_http::pages::{Rules, within_rate};
 use holdfast_http::state::AppState;
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use parking_lot::Mutex;
@@ -45,16 +44,18 @@ pub struct Frame {
 
 pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Next) -> Response {
     let is_action = request.method() == Method::POST;
-    let caught_up = Box::pin(frame.catch_up(request.headers(), is_action)).await;
-    let user = caught_up.and_then(|()| frame.user(request.headers()));
+    let user = Box::pin(frame.current_user(request.headers(), is_action)).await;
     let known = user.as_ref().ok().cloned().flatten();
     let has_ended =
         matches!(user, Ok(None)) && frame.jar.get(request.headers(), Cookie::Session).is_some();
     let visit = Visit::new(&frame, request.uri(), request.headers(), known);
-    let mut response = match user {
+    let admitted = user.and_then(|user| {
+        user.map_or(Ok(()), |user| within_rate(&request, &user.principal, &frame.state))
+    });
+    let mut response = match admitted {
         Err(problem) => visit.refusal(problem),
-        Ok(_) if is_action => Box::pin(frame.act(&visit, request, next)).await,
-        Ok(_) => {
+        Ok(()) if is_action => Box::pin(frame.act(&visit, request, next)).await,
+        Ok(()) => {
             let mut request = request;
             request.extensions_mut().insert(visit.clone());
             let mut response = next.run(request).await;
@@ -88,11 +89,15 @@ impl Frame {
         response
     }
 
-    /// Waits for what this node may lack: the browser's last write, a new session, or the end of one.
-    async fn catch_up(&self, headers: &HeaderMap, is_action: bool) -> Result<(), Problem> {
+    /// The user, after what this node may lack: the browser's last write, a new session, or its end.
+    async fn current_user(
+        &self,
+        headers: &HeaderMap,
+        is_action: bool,
+    ) -> Result<Option<User>, Problem> {
         let (node, identity) = (self.state.node(), self.state.identity());
         if !node.in_cluster() {
-            return Ok(());
+            return self.user(headers);
         }
         if let Some(index) = self.jar.get(headers, Cookie::Written).and_then(|it| it.parse().ok()) {
             // Anybody can name a position that never comes, so the wait must not occupy a place.
@@ -101,14 +106,15 @@ impl Frame {
                 return Err(Problem::behind());
             }
         }
-        let is_in_doubt = match self.user(headers)? {
-            Some(user) => identity.is_behind_for(&user.principal),
-            None => self.jar.get(headers, Cookie::Session).is_some(),
-        };
-        if is_action || is_in_doubt {
-            self.state.app().confirmed().await?;
+        if !is_action {
+            match self.user(headers)? {
+                Some(user) if !identity.is_behind_for(&user.principal) => return Ok(Some(user)),
+                None if self.jar.get(headers, Cookie::Session).is_none() => return Ok(None),
+                _ => {}
+            }
         }
-        Ok(())
+        self.state.app().confirmed().await?;
+        self.user(headers)
     }
 
     fn user(&self, headers: &HeaderMap) -> Result<Option<User>, Problem> {
@@ -139,12 +145,7 @@ impl Frame {
         let mut request = Request::from_parts(head, Body::empty());
         request.extensions_mut().insert(visit.clone());
         request.extensions_mut().insert(form.clone());
-        // The listener knows only tokens, and the audit trail has to name who acted.
-        let actor = visit.user.as_ref().map_or(0, |user| user.principal.user.0);
-        let mut response = match origin::current() {
-            Some(known) => origin::scope(Origin { actor, ..known }, next.run(request)).await,
-            None => next.run(request).await,
-        };
+        let mut response = next.run(request).await;
         if let Some(Unrendered(problem)) = response.extensions_mut().remove() {
             response = Box::pin(self.show_again(visit, form, problem)).await;
         }

@@ -253,7 +253,7 @@ impl Visit {
     /// Makes a reply begin a session in this browser.
     pub fn signed_in(&self, session: &SignedIn, mut reply: Response) -> Response {
         let kept_s = SESSION_IDLE_MS_MAX / 1_000;
-        self.frame.jar.set(reply.headers_mut(), Cookie::Session, &session.refresh_token, kept_s);
+        self.frame.jar.set(reply.headers_mut(), Cookie::Session, &session.cookie, kept_s);
         reply
     }
 

@@ -100,7 +100,16 @@ pub async fn admit(
         Access::Roles(roles) => Some(in_role(headers, extensions, state, roles)?),
         Access::Open | Access::Either => optional(headers, extensions, state)?,
     };
-    needs.check(caller.as_deref(), state)?;
+    check_needs(caller.as_deref(), needs, state).await
+}
+
+/// 403 unless the caller has what an operation needs. Counts the write of a pending organisation.
+pub async fn check_needs(
+    caller: Option<&Principal>,
+    needs: &Needs,
+    state: &AppState,
+) -> Result<(), Problem> {
+    needs.check(caller, state)?;
     let pending = caller.filter(|it| needs.good_standing && status(it, state) == Status::Pending);
     if let Some(org) = pending.and_then(|caller| caller.org) {
         Box::pin(state.app().count_pending_write(org)).await?;

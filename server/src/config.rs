@@ -311,6 +311,11 @@ impl Config {
 
     /// The settings of the HTTP listeners, without the object store, which must be opened.
     pub fn doors(&self, connections_max: usize) -> Settings {
+        let mut mail = self.mail.clone();
+        // With an external issuer, nobody can sign in on the pages.
+        if let Some(mail) = mail.as_mut().filter(|_| self.oidc.is_none()) {
+            mail.site = self.pages.as_ref().and_then(|pages| pages.url.clone());
+        }
         Settings {
             data_dir: self.data_dir.clone(),
             transport: self.transport.clone(),
@@ -320,7 +325,7 @@ impl Config {
             media: None,
             media_url: self.media_url.clone(),
             mirror: self.mirror.clone(),
-            mail: self.mail.clone(),
+            mail,
             payments: self.payments.clone(),
             webhooks_allow_private: self.webhooks_allow_private,
             backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),

@@ -1,5 +1,6 @@
 //! The language of a reply: `?lang=`, otherwise `Accept-Language`, otherwise English.
 
+mod dates;
 mod pattern;
 mod phrases;
 pub mod states;
@@ -11,6 +12,7 @@ use http::{HeaderMap, HeaderValue, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+pub use self::dates::buddhist_year;
 pub use self::phrases::thai;
 
 /// A supported language.

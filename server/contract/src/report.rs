@@ -114,7 +114,7 @@ pub struct SalesView {
 impl SalesView {
     fn of(sales: Sales, currency: Currency) -> Self {
         let Sales { sold, complimentary, revenue } = sales;
-        let adr = per(revenue, sold - complimentary, currency);
+        let adr = adr(sales).map(|it| Money::new(it, currency));
         Self { sold, complimentary, room_revenue: Money::new(revenue, currency), adr }
     }
 }
@@ -152,7 +152,7 @@ impl FiguresView {
             available,
             occupancy: share(sales.sold, rooms),
             occupancy_sellable: share(sales.sold, rooms.saturating_sub(out_of_order + blocked)),
-            revpar: per(sales.revenue, rooms, currency),
+            revpar: revpar(figures).map(|it| Money::new(it, currency)),
             sales: SalesView::of(sales, currency),
         }
     }
@@ -360,7 +360,16 @@ fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }
 
-fn per(revenue: Amount, rooms: u64, currency: Currency) -> Option<Money> {
-    let rooms = i64::try_from(rooms).ok().filter(|rooms| *rooms > 0)?;
-    ratio(revenue, 1, rooms).map(|amount| Money::new(amount, currency))
+/// The average daily rate: revenue by room nights that are paid for; `None` without any.
+pub fn adr(sales: Sales) -> Option<Amount> {
+    per(sales.revenue, sales.sold - sales.complimentary)
+}
+
+/// Revenue per available room: by all room nights; `None` without any.
+pub fn revpar(figures: Figures) -> Option<Amount> {
+    per(figures.sales.revenue, figures.rooms)
+}
+
+fn per(revenue: Amount, rooms: u64) -> Option<Amount> {
+    ratio(revenue, 1, i64::try_from(rooms).ok().filter(|rooms| *rooms > 0)?)
 }

@@ -3,14 +3,13 @@
 //! Thai dates have the year of the Buddhist era. **Invariant:** every amount is the view's, or a sum
 //! of two of them.
 
-use holdfast_contract::language::Language;
+use holdfast_contract::language::{Language, buddhist_year};
 use holdfast_contract::money::Money;
 use holdfast_contract::receipt::{ItemView, Purpose, Reason, ReceiptView, VoidView};
 use holdfast_contract::text::Text;
 use holdfast_engine::money::{Amount, iso4217};
 use jiff::civil::Date;
 
-const BUDDHIST_ERA_YEARS: i16 = 543;
 const HEAD_OFFICE: &str = "00000";
 
 /// A label, and its value.
@@ -106,7 +105,7 @@ impl Words {
         match self.0 {
             Language::En => date.strftime("%-d %B %Y").to_string(),
             Language::Th => {
-                format!("{}/{}", date.strftime("%d/%m"), date.year() + BUDDHIST_ERA_YEARS)
+                format!("{}/{}", date.strftime("%d/%m"), buddhist_year(date))
             }
         }
     }

@@ -47,6 +47,7 @@ use self::outbox::Outbox;
 use self::passwords::Hasher;
 pub use self::passwords::Password;
 pub use self::sealed::Sealed;
+pub use self::secret::Purpose;
 
 /// The embedded identity on one node. Each module adds its use cases.
 pub struct Identity {

@@ -38,13 +38,20 @@ impl Purpose {
         }
     }
 
-    pub fn make(self, sealer: &Sealer, (id, number): (u128, u64), salt: u128) -> String {
+    /// What a secret claims to be for, by its prefix.
+    pub fn of(text: &str) -> Option<Self> {
+        use Purpose::{ApiKey, Cookie, Invitation, Refresh, Reset, Verification};
+        let all = [Refresh, Cookie, Reset, Verification, Invitation, ApiKey];
+        all.into_iter().find(|purpose| text.starts_with(purpose.prefix()))
+    }
+
+    pub(crate) fn make(self, sealer: &Sealer, (id, number): (u128, u64), salt: u128) -> String {
         let prefix = self.prefix();
         let proof = sealer.digest(&codec::encode(&(prefix, id, number, salt)));
         format!("{prefix}{id:032x}{number:016x}{proof:032x}")
     }
 
-    pub fn read(self, text: &str) -> Option<Secret<'_>> {
+    pub(crate) fn read(self, text: &str) -> Option<Secret<'_>> {
         let digits = text.strip_prefix(self.prefix()).filter(|digits| digits.len() == 80)?;
         let id = u128::from_str_radix(digits.get(..32)?, 16).ok()?;
         let number = u64::from_str_radix(digits.get(32..48)?, 16).ok()?;

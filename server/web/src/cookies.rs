@@ -13,6 +13,8 @@ pub enum Cookie {
     Notice,
     /// The log position of this browser's last write.
     Written,
+    /// The id of the hold that this browser has seen last.
+    Held,
 }
 
 /// The cookies of one site.
@@ -30,6 +32,7 @@ impl Cookie {
             Self::Language => "lang",
             Self::Notice => "notice",
             Self::Written => "written",
+            Self::Held => "held",
         }
     }
 }

@@ -9,6 +9,7 @@ mod book;
 mod catalogue;
 mod cookies;
 mod desk;
+mod features;
 pub mod field;
 mod find;
 pub mod form;

@@ -8,6 +8,8 @@ pub const FORM_BYTES_BEFORE_FILE_MAX: usize = 256 * 1024;
 pub const NOTICE_S_KEPT: u64 = 60;
 /// How long a browser's pages wait for its last write on other nodes, in seconds.
 pub const WRITE_S_REMEMBERED: u64 = 60;
+/// How long a browser remembers its last hold, in seconds.
+pub const HOLD_S_REMEMBERED: u64 = 86_400;
 /// How long a browser keeps its language, and the secret of its forms, in seconds.
 pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
 /// Adults in a search on the pages.

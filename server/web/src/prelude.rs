@@ -9,7 +9,7 @@ pub use serde_json::{Value, json};
 
 pub use crate::form::Form;
 pub use crate::visit::Visit;
-pub use crate::words::With;
+pub use crate::words::{With, in_thailand, percent};
 
 pub type Router = axum::Router<holdfast_http::state::AppState>;
 

@@ -14,7 +14,6 @@ mod plan_form;
 mod rate_plans;
 mod room_types;
 mod typed;
-mod words;
 
 use axum::extract::{FromRequestParts, Path};
 use holdfast_engine::catalogue::Hotel;

@@ -13,6 +13,7 @@ use holdfast_app::principal::{Credential, Principal, Role};
 use holdfast_app::random;
 use holdfast_contract::language::Language;
 use holdfast_engine::codec::encode;
+use holdfast_engine::ids::HoldId;
 use holdfast_http::pages::{Rendered, parse_query};
 use holdfast_http::state::AppState;
 use holdfast_identity::limits::SESSION_IDLE_MS_MAX;
@@ -49,6 +50,8 @@ pub struct Visiting {
     /// Whether htmx asks, for a part of the page.
     pub is_htmx: bool,
     pub(crate) uri: Uri,
+    /// The hold that this browser has seen last. It may be over, or another user's.
+    pub(crate) last_hold: Option<HoldId>,
     pub(crate) frame: Arc<Frame>,
     /// What the tokens of forms are bound to.
     pub(crate) secret: String,
@@ -140,6 +143,7 @@ impl Visit {
             origin,
             is_htmx: headers.contains_key("hx-request"),
             uri: uri.clone(),
+            last_hold: cookie(Cookie::Held).and_then(|id| id.parse().ok()),
             frame: Arc::clone(frame),
             secret,
             cookies,

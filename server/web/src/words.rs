@@ -5,27 +5,21 @@
 use std::borrow::Borrow;
 use std::fmt::Display;
 
-use holdfast_contract::language::Language;
+use holdfast_app::gazetteer::Gazetteer;
+use holdfast_app::instant;
 use holdfast_contract::language::states::label;
+use holdfast_contract::language::{Language, buddhist_year};
 use holdfast_contract::money::Money;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, iso4217};
+use holdfast_engine::zone::{self, Zone};
+use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use serde::Serialize;
 
 use crate::catalogue;
 use crate::prelude::*;
 use crate::visit::OWN;
-
-const BUDDHIST_ERA_YEARS: i16 = 543;
-const MONTHS: [&str; 2] = [
-    "January February March April May June July August September October November December",
-    "มกราคม กุมภาพันธ์ มีนาคม เมษายน พฤษภาคม มิถุนายน กรกฎาคม สิงหาคม กันยายน ตุลาคม พฤศจิกายน ธันวาคม",
-];
-const SHORT_MONTHS: [&str; 2] = [
-    "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec",
-    "ม.ค. ก.พ. มี.ค. เม.ย. พ.ค. มิ.ย. ก.ค. ส.ค. ก.ย. ต.ค. พ.ย. ธ.ค.",
-];
-const WEEKDAYS: [&str; 2] = ["Mon Tue Wed Thu Fri Sat Sun", "จ. อ. พ. พฤ. ศ. ส. อา."];
 
 /// Fills the gaps `{0}`, `{1}`, … of a text, one with each call.
 pub trait With {
@@ -80,6 +74,12 @@ impl Visit {
     /// In the other language if the partner gave only that.
     pub fn name<'t>(&self, text: &'t impl Bilingual) -> &'t str {
         text.in_language(self.language)
+    }
+
+    /// The name of a province; empty for a code that is none.
+    pub fn province(&self, code: impl Borrow<u8>) -> &'static str {
+        let province = Gazetteer::get().province(*code.borrow());
+        province.map_or("", |it| self.language.one_of(it.name_th, it.name_en))
     }
 
     /// The value of an enum as the API writes it, such as `checked_in`.
@@ -137,7 +137,7 @@ impl Visit {
     /// `Tue 13 Apr`.
     pub fn day(&self, date: impl Display) -> String {
         dated(date, |date| {
-            let month = self.nth(SHORT_MONTHS, date.month());
+            let month = self.language.short_month(date);
             format!(
                 "{} {} {month}",
                 self.weekday(date.weekday().to_monday_one_offset()),
@@ -148,12 +148,12 @@ impl Visit {
 
     /// `April 2027`.
     pub fn month(&self, date: impl Display) -> String {
-        dated(date, |date| format!("{} {}", self.nth(MONTHS, date.month()), self.year(date)))
+        dated(date, |date| format!("{} {}", self.language.month(date), self.year(date)))
     }
 
     /// `Mon` for 1, up to `Sun` for 7.
     pub fn weekday(&self, number: impl Borrow<i8>) -> &'static str {
-        self.nth(WEEKDAYS, *number.borrow())
+        self.language.weekday(*number.borrow())
     }
 
     /// `Tue 13 Apr – Thu 15 Apr 2027`.
@@ -168,6 +168,13 @@ impl Visit {
         format!("{}, {}{zone}", self.date(&text), self.clock(&text))
     }
 
+    /// The same on Thailand's clock, for what belongs to no hotel.
+    pub fn moment(&self, instant: impl Display) -> String {
+        let text = instant.to_string();
+        let at = text.parse::<Timestamp>().ok().and_then(|it| it.as_millisecond().try_into().ok());
+        at.map_or(text, |at| self.instant(in_thailand(LogTimeMs(at))))
+    }
+
     /// `14:00`, from RFC 3339.
     pub fn clock(&self, instant: impl Display) -> String {
         let text = instant.to_string();
@@ -178,13 +185,8 @@ impl Visit {
     fn year(&self, date: Date) -> String {
         match self.language {
             Language::En => date.year().to_string(),
-            Language::Th => format!("{} ({})", date.year() + BUDDHIST_ERA_YEARS, date.year()),
+            Language::Th => format!("{} ({})", buddhist_year(date), date.year()),
         }
-    }
-
-    fn nth(&self, [english, thai]: [&'static str; 2], number: i8) -> &'static str {
-        let at = usize::from(number.unsigned_abs()).saturating_sub(1);
-        self.language.one_of(thai, english).split(' ').nth(at).unwrap_or_default()
     }
 
     /// The problem for people: in their language, and without the API's terms where we can.
@@ -213,6 +215,18 @@ impl Visit {
         }
         problem
     }
+}
+
+/// RFC 3339, on Thailand's clock.
+pub fn in_thailand(at: LogTimeMs) -> String {
+    Zone::find(zone::DEFAULT).map_or_else(|| instant::utc(at), |zone| instant::local(at, &zone))
+}
+
+/// `12.5` for 1,250 basis points, which are not negative.
+pub fn percent(basis_points: impl Into<i64>) -> String {
+    let basis_points = basis_points.into();
+    let text = format!("{}.{:02}", basis_points / 100, basis_points % 100);
+    text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
 fn dated(date: impl Display, write: impl FnOnce(Date) -> String) -> String {

@@ -7,7 +7,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_identity::Written;
+use holdfast_identity::{Purpose, Written};
 use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Mailbox, MultiPart};
@@ -30,6 +30,12 @@ pub struct Page {
     pub calendar: Option<String>,
 }
 
+/// Where on the pages the reader goes on.
+pub struct Link {
+    label: &'static str,
+    address: String,
+}
+
 pub struct Section {
     pub title: &'static str,
     pub rows: Vec<(String, String)>,
@@ -39,12 +45,14 @@ pub struct Section {
 #[template(path = "mail.txt")]
 struct Text<'a> {
     page: &'a Page,
+    link: Option<&'a Link>,
 }
 
 #[derive(Template)]
 #[template(path = "mail.html")]
 struct Html<'a> {
     page: &'a Page,
+    link: Option<&'a Link>,
 }
 
 impl Mailer {
@@ -69,8 +77,40 @@ impl Mailer {
 }
 
 impl Page {
+    /// The link for a mail with this content, to the pages at `site`.
+    pub fn link(&self, site: &str, content: &Content) -> Option<Link> {
+        let booking = |id| (("See the booking", "ดูการจอง"), format!("/bookings/{id}"));
+        let ((english, thai), path) = match *content {
+            Content::Booking { owner: Some(_), .. } => {
+                (("Open the portal", "เปิดพอร์ทัลโรงแรม"), "/partner".to_owned())
+            }
+            Content::Booking { id, .. } | Content::Arrival(id) | Content::Payment { id, .. } => {
+                booking(id)
+            }
+            Content::Offer { hold, .. } => (("Book now", "จองเลย"), format!("/holds/{hold}")),
+            Content::PriceFall { .. } => {
+                (("Your saved searches", "การค้นหาที่บันทึกไว้"), "/saved-searches".to_owned())
+            }
+            Content::Account(_) => {
+                let (label, path) = match Purpose::of(&self.code)? {
+                    Purpose::Verification => (("Verify the address", "ยืนยันอีเมล"), "/verify"),
+                    Purpose::Reset => (("Set a new password", "ตั้งรหัสผ่านใหม่"), "/password/reset"),
+                    Purpose::Invitation => (("Accept", "ตอบรับคำเชิญ"), "/invitations/accept"),
+                    Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey => return None,
+                };
+                (label, format!("{path}?token={}", self.code))
+            }
+        };
+        Some(Link { label: self.words.say(english, thai), address: format!("{site}{path}") })
+    }
+
     /// Every attempt has the same `Message-ID`, by which mail programs drop a repetition.
-    pub fn message(&self, from: &Mailbox, id: u128, at: LogTimeMs) -> Result<Message, Fault> {
+    pub fn message(
+        &self,
+        from: &Mailbox,
+        (id, at): (u128, LogTimeMs),
+        link: Option<&Link>,
+    ) -> Result<Message, Fault> {
         let to: Address = self.to.parse().or(Err(Fault::Address))?;
         let envelope = Envelope::new(Some(from.email.clone()), vec![to.clone()]);
         let header = |name, value: &str| {
@@ -85,8 +125,8 @@ impl Page {
             .message_id(Some(format!("<{id:032x}@{}>", from.email.domain())))
             .raw_header(header("Content-Language", self.words.tag()))
             .raw_header(header("Auto-Submitted", "auto-generated"));
-        let text = Text { page: self }.render().or(Err(Fault::Unreadable))?;
-        let html = Html { page: self }.render().or(Err(Fault::Unreadable))?;
+        let text = Text { page: self, link }.render().or(Err(Fault::Unreadable))?;
+        let html = Html { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let mut body = MultiPart::alternative_plain_html(text, html);
         if let Some(calendar) = self.calendar.clone() {
             let kind = ContentType::parse("text/calendar; charset=utf-8; method=PUBLISH");

@@ -122,7 +122,9 @@ impl Mailer {
         for &queued in lane {
             let (id, letter) = queued;
             let message = self.page(*id, &letter.content).and_then(|page| {
-                page.map(|page| page.message(&settings.from, *id, letter.queued_ms)).transpose()
+                let Some(page) = page else { return Ok(None) };
+                let link = settings.site.as_ref().and_then(|site| page.link(site, &letter.content));
+                page.message(&settings.from, (*id, letter.queued_ms), link.as_ref()).map(Some)
             });
             let fate = match message {
                 Ok(Some(message)) => self.send(settings, (*id, &message), session).await,

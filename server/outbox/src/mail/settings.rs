@@ -18,6 +18,8 @@ pub struct Settings {
     pub(super) server: Option<Server>,
     /// Relative to the data directory.
     pub(super) dir: PathBuf,
+    /// The scheme and host of the pages, to which mails link; `None` for no links.
+    pub site: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,6 +69,7 @@ impl File {
             from: from.ok_or(Error::From)?,
             server: self.smtp.map(|url| server(&url, self.password)).transpose()?,
             dir: self.dir.unwrap_or_else(|| "outbox".into()),
+            site: None,
         }))
     }
 }

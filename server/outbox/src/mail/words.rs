@@ -3,27 +3,11 @@
 //! Thai dates have the year of the Buddhist era, and say so.
 
 use holdfast_app::instant::Local;
-use holdfast_contract::language::Language;
+use holdfast_contract::language::{Language, buddhist_year};
 use holdfast_contract::money::Money;
 use holdfast_engine::catalogue::Text;
 use holdfast_identity::users;
 use jiff::civil::{Date, DateTime};
-
-const THAI_MONTHS: [&str; 12] = [
-    "มกราคม",
-    "กุมภาพันธ์",
-    "มีนาคม",
-    "เมษายน",
-    "พฤษภาคม",
-    "มิถุนายน",
-    "กรกฎาคม",
-    "สิงหาคม",
-    "กันยายน",
-    "ตุลาคม",
-    "พฤศจิกายน",
-    "ธันวาคม",
-];
-const BUDDHIST_ERA_YEARS: i16 = 543;
 
 #[derive(Debug, Clone, Copy)]
 pub struct Words(pub Language);
@@ -61,8 +45,7 @@ impl Words {
         match self.0 {
             Language::En => date.strftime("%a %-d %B %Y").to_string(),
             Language::Th => {
-                let month = THAI_MONTHS[usize::from(date.month().unsigned_abs()) - 1];
-                format!("{} {month} พ.ศ. {}", date.day(), date.year() + BUDDHIST_ERA_YEARS)
+                format!("{} {} พ.ศ. {}", date.day(), self.0.month(date), buddhist_year(date))
             }
         }
     }

@@ -20,7 +20,7 @@ use holdfast_identity::users::Filter;
 use holdfast_replication::feed::Kind;
 
 use self::entry::Entry;
-use super::{hotels, labels, partners};
+use super::{hotels, partners};
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
 use crate::prelude::*;
 use crate::visit::encoded;

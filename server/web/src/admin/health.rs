@@ -97,7 +97,7 @@ impl Live<'_> {
 
     /// With seconds, so that every update shows.
     fn now(&self) -> String {
-        let now = labels::local(self.v.state.now_ms());
+        let now = in_thailand(self.v.state.now_ms());
         now.parse::<jiff::civil::DateTime>().map_or(now, |it| it.strftime("%T").to_string())
     }
 

@@ -90,14 +90,10 @@ impl Page<'_> {
             row(v.t("Name in English"), "en", &|it| it.name.en.clone()),
             row(v.t("Description in Thai"), "th", &|it| it.description.th.clone()),
             row(v.t("Description in English"), "en", &|it| it.description.en.clone()),
-            row(v.t("Province"), v.lang(), &|it| labels::province(v, it.province).to_owned()),
+            row(v.t("Province"), v.lang(), &|it| v.province(it.province).to_owned()),
             row(v.t("Coordinates"), v.lang(), &|it| point(it.lat_e6, it.lon_e6)),
         ];
         rows.into_iter().filter(|row| row.current != row.proposed).collect()
-    }
-
-    fn province(&self) -> &'static str {
-        labels::province(self.v, self.hotel.draft.province)
     }
 
     fn point(&self) -> String {

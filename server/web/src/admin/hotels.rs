@@ -55,7 +55,7 @@ pub async fn page(v: Visit) -> Answer {
     let list = found(&v, filter, v.query(&["cursor"])?).await?.map(|hotel| Row {
         status: hotel.status.into(),
         is_changed: is_changed(v.state.app(), &hotel),
-        province: labels::province(&v, hotel.draft.province),
+        province: v.province(hotel.draft.province),
         partner: labels::partner_name(&v, hotel.partner),
         hotel,
     });

@@ -1,13 +1,9 @@
-//! How the console writes names, numbers and times. Its clock is Thailand's.
+//! How the console writes names, numbers and durations.
 
 use std::fmt::Display;
 
-use holdfast_app::gazetteer::{Gazetteer, fold};
-use holdfast_app::instant;
-use holdfast_engine::civil::LogTimeMs;
+use holdfast_app::gazetteer::fold;
 use holdfast_engine::ids::PartnerId;
-use holdfast_engine::zone::{self, Zone};
-use jiff::Timestamp;
 use serde::Serialize;
 
 use crate::prelude::*;
@@ -20,10 +16,6 @@ pub fn tone(v: &Visit, status: impl Serialize) -> &'static str {
         "suspended" => "bad",
         _ => "",
     }
-}
-
-pub fn province(v: &Visit, code: u8) -> &'static str {
-    Gazetteer::get().province(code).map_or("", |it| v.language.one_of(it.name_th, it.name_en))
 }
 
 pub fn partner_name(v: &Visit, id: PartnerId) -> String {
@@ -50,12 +42,6 @@ pub fn count(number: impl Display) -> String {
     text
 }
 
-/// `7.5` for 750 basis points.
-pub fn percent(bp: u16) -> String {
-    let text = format!("{}.{:02}", bp / 100, bp % 100);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
 /// In the largest unit of which it has at least two.
 pub fn duration(v: &Visit, seconds: u64) -> String {
     match seconds {
@@ -64,15 +50,4 @@ pub fn duration(v: &Visit, seconds: u64) -> String {
         7_200..172_800 => v.t("{0} h").with(seconds / 3_600),
         _ => v.t("{0} days").with(seconds / 86_400),
     }
-}
-
-/// RFC 3339, in Thailand.
-pub fn local(at: LogTimeMs) -> String {
-    Zone::find(zone::DEFAULT).map_or_else(|| instant::utc(at), |zone| instant::local(at, &zone))
-}
-
-/// A date and time in Thailand, from RFC 3339 with any offset.
-pub fn moment(v: &Visit, text: &str) -> String {
-    let at = text.parse::<Timestamp>().ok().and_then(|it| it.as_millisecond().try_into().ok());
-    at.map_or_else(|| text.to_owned(), |at| v.instant(local(LogTimeMs(at))))
 }

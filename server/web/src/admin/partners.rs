@@ -51,7 +51,7 @@ impl Row {
         Self {
             id: partner.id,
             hotels: v.state.reader().hotels_of(partner.id).len(),
-            since: v.date(labels::local(partner.created_ms)),
+            since: v.date(in_thailand(partner.created_ms)),
             name: partner.name,
             status,
         }

@@ -127,7 +127,7 @@ async fn codes(v: Visit) -> Answer {
 impl Codes<'_> {
     fn discount(&self, promo: &PromoView) -> String {
         match promo.discount {
-            Discount::PercentBp(bp) => format!("{}%", labels::percent(bp)),
+            Discount::PercentBp(bp) => format!("{}%", percent(bp)),
             Discount::Fixed(amount) => {
                 self.v.money(&Money { amount, currency: promo.currency.as_str().into() })
             }

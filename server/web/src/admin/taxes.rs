@@ -9,7 +9,7 @@ use holdfast_engine::limits::{FEE_BP_MAX, SERVICE_BP_MAX, VAT_BP_MAX};
 use holdfast_engine::quote::tax::{Scope, Table};
 use holdfast_http::doors::taxes::{scope_of, today};
 
-use super::{labels, version};
+use super::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -38,7 +38,7 @@ impl Page<'_> {
     fn place(&self) -> &'static str {
         match self.scope {
             Scope::Country => self.v.t("The whole country"),
-            Scope::Province(code) => labels::province(self.v, code),
+            Scope::Province(code) => self.v.province(code),
         }
     }
 
@@ -49,14 +49,14 @@ impl Page<'_> {
         };
         let all = Gazetteer::get().provinces().iter();
         let all = all.filter(|it| !only_with_entries || has_entries(it));
-        let mut all: Vec<_> = all.map(|it| (it.iso(), labels::province(self.v, it.code))).collect();
+        let mut all: Vec<_> = all.map(|it| (it.iso(), self.v.province(it.code))).collect();
         // Thai is sorted by the first consonant, not by a vowel that is written before it.
         all.sort_by_key(|(_, name)| name.trim_start_matches(['เ', 'แ', 'โ', 'ใ', 'ไ']));
         all
     }
 
     fn share(&self, bp: impl Into<Option<u16>>) -> String {
-        bp.into().map_or_else(|| "–".to_owned(), |bp| format!("{}%", labels::percent(bp)))
+        bp.into().map_or_else(|| "–".to_owned(), |bp| format!("{}%", percent(bp)))
     }
 
     fn lines(&self) -> [(String, &'static str); 3] {
@@ -78,7 +78,7 @@ async fn save(v: Visit, form: Form) -> Answer {
     let caller = v.may("put /v1/admin/taxes/{province}").await?;
     let share = |name, most: u16| match form.decimal(name, 2)? {
         Some(bp) if !(0..=i64::from(most)).contains(&bp) => {
-            let detail = v.t("Enter a number from {0} to {1}.").with(0).with(labels::percent(most));
+            let detail = v.t("Enter a number from {0} to {1}.").with(0).with(percent(most));
             Err(v.own_fault(name, detail))
         }
         bp => Ok(bp),

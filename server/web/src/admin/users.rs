@@ -46,6 +46,6 @@ fn found(v: &Visit) -> Result<List<Row>, Problem> {
             Standing::Admin => v.t("Admin"),
         };
         let partner = standing.partner().map(|id| (id, labels::partner_name(v, id)));
-        Row { role, partner, since: v.date(labels::local(account.user.created_ms)), account }
+        Row { role, partner, since: v.date(in_thailand(account.user.created_ms)), account }
     }))
 }

@@ -5,7 +5,7 @@ use holdfast_app::registry::Table;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelIx;
 
-use super::labels::{partner_name, province};
+use super::labels::partner_name;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
 use crate::prelude::*;
 
@@ -69,7 +69,7 @@ fn partners(v: &Visit) -> Queue {
     pending.sort_by_key(|partner| partner.created_ms);
     let items = pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|partner| Item {
         name: partner.name.clone(),
-        note: v.t("Applied on {0}").with(v.date(super::labels::local(partner.created_ms))),
+        note: v.t("Applied on {0}").with(v.date(in_thailand(partner.created_ms))),
         href: format!("/admin/partners/{}", partner.id),
     });
     Queue {
@@ -83,7 +83,7 @@ fn partners(v: &Visit) -> Queue {
 fn item(v: &Visit, hotel: &Hotel) -> Item {
     Item {
         name: v.name(&hotel.draft.name).to_owned(),
-        note: format!("{} · {}", province(v, hotel.draft.province), partner_name(v, hotel.partner)),
+        note: format!("{} · {}", v.province(hotel.draft.province), partner_name(v, hotel.partner)),
         href: format!("/admin/hotels/{}", hotel.id),
     }
 }

@@ -1,7 +1,8 @@
 //! A hold's page, where the guest gives their details and pays, and its extension and release.
 
-use holdfast_app::Error;
+use holdfast_app::{Error, instant};
 use holdfast_contract::hold::{HoldStatus, HoldView};
+use holdfast_engine::command::Principal;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
@@ -10,6 +11,8 @@ use holdfast_http::doors::holds::view;
 use super::pay::Ways;
 use super::summary::{Countdown, Facts, Summary};
 use super::wish::Wish;
+use crate::cookies::Cookie;
+use crate::limits::HOLD_S_REMEMBERED;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -50,7 +53,7 @@ pub async fn page(v: Visit, Id(id): Id<HoldId>) -> Answer {
         }
         Status::Active => {
             let profile = v.user.as_ref().map(|user| &user.account.profile);
-            v.render(&Page {
+            let mut reply = v.render(&Page {
                 v: &v,
                 hold: &hold,
                 summary,
@@ -58,7 +61,9 @@ pub async fn page(v: Visit, Id(id): Id<HoldId>) -> Answer {
                 ways,
                 name: profile.and_then(|it| it.name.as_deref()).unwrap_or_default(),
                 email: profile.map_or("", |it| &it.email),
-            })
+            })?;
+            v.frame.jar.set(reply.headers_mut(), Cookie::Held, &id.to_string(), HOLD_S_REMEMBERED);
+            Ok(reply)
         }
         _ => {
             let is_open = v.problem().is_some_and(|it| it.status.is_server_error());
@@ -97,6 +102,29 @@ pub fn refused(v: &Visit, id: HoldId, error: Error) -> Answer {
             "The card was declined, and nothing was charged. Try another card or another way to pay.",
         ))),
         _ => Err(problem),
+    }
+}
+
+impl Visit {
+    /// A reminder of rooms that wait for this guest, and their address; not on their own pages.
+    pub(crate) fn unfinished(&self) -> Option<(String, String)> {
+        let (id, user) = self.last_hold.zip(self.user.as_ref())?;
+        let hold = self.state.reader().hold(id)?;
+        let is_here = match hold.status_at(self.state.now_ms()) {
+            Status::Active => false,
+            Status::Confirming(payment) => {
+                self.path().ends_with(&BookingId(payment.intent).to_string())
+            }
+            _ => return None,
+        };
+        let is_own = hold.terms.principal == Principal::Guest(user.principal.user.0);
+        if is_here || !is_own || self.path().starts_with("/holds") {
+            return None;
+        }
+        let hotel = self.state.reader().hotel(hold.terms.hotel)?;
+        let until = self.clock(instant::local(hold.expires_ms, &hotel.zone));
+        let text = self.t("Until {0}, rooms are held for you at {1}.");
+        Some((text.with(until).with(self.name(&hotel.draft.name)), format!("/holds/{id}")))
     }
 }
 

@@ -6,7 +6,6 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
-use holdfast_app::gazetteer::Gazetteer;
 use holdfast_contract::booking::BookingView;
 use holdfast_contract::hold::LineView;
 use holdfast_contract::money::Money;
@@ -109,11 +108,6 @@ impl<'a> Summary<'a> {
     pub fn dates(&self) -> String {
         let (v, stay) = (self.v, self.stay);
         format!("{} · {}", v.stay(stay.check_in, stay.check_out), v.nights(stay.nights()))
-    }
-
-    fn province(&self) -> &str {
-        let province = Gazetteer::get().province(self.hotel.draft.province);
-        province.map_or("", |it| self.v.language.one_of(it.name_th, it.name_en))
     }
 
     fn clock(&self, text: &str, minute: u16) -> String {

@@ -2,10 +2,11 @@
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/reports.md.
 
+use holdfast_contract::report::{adr, revpar};
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
-use holdfast_engine::money::{Amount, ratio};
+use holdfast_engine::money::Amount;
 use holdfast_engine::report::{Figures, Report, Sales};
 use holdfast_http::doors::inventory::date;
 use holdfast_http::doors::reports;
@@ -219,20 +220,19 @@ impl Page<'_> {
     }
 
     fn revenue(&self, sales: Sales) -> Cell {
-        self.per(sales.revenue, 1)
+        self.money(Some(sales.revenue))
     }
 
     fn adr(&self, sales: Sales) -> Cell {
-        self.per(sales.revenue, sales.sold - sales.complimentary)
+        self.money(adr(sales))
     }
 
     fn revpar(&self, figures: Figures) -> Cell {
-        self.per(figures.sales.revenue, figures.rooms)
+        self.money(revpar(figures))
     }
 
-    fn per(&self, revenue: Amount, rooms: u64) -> Cell {
-        let rooms = i64::try_from(rooms).ok().filter(|rooms| *rooms > 0);
-        Cell::money(self.v, rooms.and_then(|it| ratio(revenue, 1, it)), self.hotel.draft.currency)
+    fn money(&self, amount: Option<Amount>) -> Cell {
+        Cell::money(self.v, amount, self.hotel.draft.currency)
     }
 }
 

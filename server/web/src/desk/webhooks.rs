@@ -178,8 +178,8 @@ impl One<'_> {
             Some(_) => return None,
             None => v
                 .t("Nothing has been delivered since {0}. The next attempt is on {1}.")
-                .with(v.instant(webhook.failing_since.as_ref()?))
-                .with(v.instant(webhook.next_attempt_at.as_ref()?)),
+                .with(v.moment(webhook.failing_since.as_ref()?))
+                .with(v.moment(webhook.next_attempt_at.as_ref()?)),
         })
     }
 

@@ -94,18 +94,18 @@ impl<'a> FilterForm<'a> {
         let asked = self.list("amenities");
         let others = words::AMENITIES.into_iter();
         let others = others.filter(|it| asked.contains(it) && !AMENITIES.contains(it));
-        AMENITIES.into_iter().chain(others).map(|it| (it, labels::amenity(self.v, it))).collect()
+        AMENITIES.into_iter().chain(others).map(|it| (it, self.v.feature(it))).collect()
     }
 
     fn property_types(&self) -> Options {
         let words = PROPERTY_TYPES.into_iter().filter(|word| *word != "test");
-        let words = words.map(|word| (word, labels::property_type(self.v, word)));
+        let words = words.map(|word| (word, self.v.feature(word)));
         [("", self.v.t("Any kind"))].into_iter().chain(words).collect()
     }
 
     fn meal_plans(&self) -> Options {
         let words = ["breakfast", "half_board", "full_board", "all_inclusive", "room_only"];
-        let words = words.map(|word| (word, labels::meals(self.v, word)));
+        let words = words.map(|word| (word, self.v.meals(word)));
         [("", self.v.t("With or without meals"))].into_iter().chain(words).collect()
     }
 

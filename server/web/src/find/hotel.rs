@@ -82,7 +82,7 @@ fn meta(v: &Visit, hotel: &Hotel, photos: &[Photo]) -> Meta {
     let mut meta = Meta::of(v, (&path, Asked::default()), title, description);
     let images: Vec<String> = photos.iter().map(|photo| absolute(v, &photo.src)).collect();
     let province = Gazetteer::get().province(draft.province);
-    let feature = |word| json!({"@type": "LocationFeatureSpecification", "name": labels::amenity(v, word), "value": true});
+    let feature = |word| json!({"@type": "LocationFeatureSpecification", "name": v.feature(word), "value": true});
     let mut thing = json!({
         "@context": "https://schema.org",
         "@type": "Hotel",
@@ -123,11 +123,11 @@ impl Page<'_> {
     }
 
     fn kind(&self) -> &'static str {
-        labels::property_type(self.v, words::property_type_word(self.hotel.draft.property_type))
+        self.v.feature(words::property_type_word(self.hotel.draft.property_type))
     }
 
     fn amenities(&self) -> Vec<&'static str> {
-        words::amenities(self.hotel.draft.amenities).map(|it| labels::amenity(self.v, it)).collect()
+        words::amenities(self.hotel.draft.amenities).map(|it| self.v.feature(it)).collect()
     }
 
     fn times(&self) -> String {

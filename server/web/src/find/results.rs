@@ -145,7 +145,7 @@ impl Card {
         trip: &Asked,
     ) -> Self {
         let (hotel, offer) = (&one.hotel.draft, &item.offer);
-        let kind = labels::property_type(v, words::property_type_word(hotel.property_type));
+        let kind = v.feature(words::property_type_word(hotel.property_type));
         let mut about = format!("{kind} · {}", labels::locality(v, &one.hotel));
         if let Some(km) = item.distance_km {
             about += " · ";
@@ -160,9 +160,9 @@ impl Card {
             photo: v.cover(&one.hotel),
             stars: hotel.stars,
             about,
-            highlights: highlights.map(|it| labels::amenity(v, it)).collect::<Vec<_>>().join(" · "),
+            highlights: highlights.map(|it| v.feature(it)).collect::<Vec<_>>().join(" · "),
             room: labels::times(found.rooms, offer.room_type_name),
-            meals: has_meals.then(|| labels::meals(v, &v.code(offer.meal_plan))),
+            meals: has_meals.then(|| v.meals(&v.code(offer.meal_plan))),
             free_until: offer.free_cancellation_until.as_ref().map(|until| v.day(until.0)),
             left: labels::left(v, offer.available),
             total: v.money(&offer.total),

@@ -154,13 +154,13 @@ impl Room {
         let guests = v.plural(draft.max_occupancy, v.t("For {0} guest"), v.t("Up to {0} guests"));
         let size = (draft.size_m2 > 0).then(|| v.t("{0} m²").with(draft.size_m2));
         let beds = beds_of(&draft.beds).into_iter();
-        let beds = beds.map(|bed| labels::times(bed.count.into(), labels::bed(v, &bed.kind)));
+        let beds = beds.map(|bed| labels::times(bed.count.into(), v.feature(&bed.kind)));
         [guests].into_iter().chain(size).chain(beds).collect::<Vec<_>>().join(" · ")
     }
 
     fn amenities(&self, v: &Visit) -> String {
         let all = words::amenities(self.room_type.draft.amenities);
-        all.map(|word| labels::amenity(v, word)).collect::<Vec<_>>().join(" · ")
+        all.map(|word| v.feature(word)).collect::<Vec<_>>().join(" · ")
     }
 
     /// The rooms that are free on every night, as far as an offer tells.

@@ -13,7 +13,7 @@ use holdfast_engine::quote::Taxes;
 
 use super::address;
 use super::editor::{Editor, Saved, seen};
-use super::labels::{Labels, percent};
+use super::labels::Labels;
 use super::typed::{Typed, joined};
 use crate::prelude::*;
 
@@ -143,7 +143,7 @@ fn saved(v: &Visit, draft: &HotelDraft) -> Saved {
         let charge = match band.charge {
             ChildCharge::Free => ("free", String::new()),
             ChildCharge::Fixed(amount) => ("fixed", v.major(amount.0, draft.currency)),
-            ChildCharge::PercentBp(share) => ("percent", percent(share.into())),
+            ChildCharge::PercentBp(share) => ("percent", percent(share)),
         };
         saved.charge(&at, charge);
     }
@@ -222,7 +222,7 @@ impl Details<'_> {
             v.state.reader().taxes().now(hotel.draft.province, today);
         let text =
             v.t("Today: service charge {0}%, VAT {1}%. A provincial fee of {2}% always applies.");
-        let [service, vat, fee] = [service_bp, vat_bp, fee_bp].map(|share| percent(share.into()));
+        let [service, vat, fee] = [service_bp, vat_bp, fee_bp].map(|share| percent(share));
         text.with(service).with(vat).with(fee)
     }
 

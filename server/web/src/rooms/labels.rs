@@ -25,25 +25,14 @@ const CURRENCIES: [&str; 10] =
 #[derive(Clone, Copy)]
 pub struct Labels<'v>(pub &'v Visit);
 
-/// `12.5` for 1,250 basis points, which are not negative.
-pub fn percent(basis_points: i64) -> String {
-    let text = format!("{}.{:02}", basis_points / 100, basis_points % 100);
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
 fn options<V: ToString, L: ToString>(pairs: impl IntoIterator<Item = (V, L)>) -> Options {
     pairs.into_iter().map(|(value, label)| (value.to_string(), label.to_string())).collect()
 }
 
 impl Labels<'_> {
-    pub fn province(self, code: &u8) -> &'static str {
-        let province = Gazetteer::get().province(*code);
-        province.map_or("", |it| self.0.language.one_of(it.name_th, it.name_en))
-    }
-
     pub fn provinces(self) -> Options {
         let all = Gazetteer::get().provinces().iter();
-        let mut all = options(all.map(|it| (it.iso(), self.province(&it.code))));
+        let mut all = options(all.map(|it| (it.iso(), self.0.province(it.code))));
         // Thai words are sorted by their first consonant, though some vowels are written before it.
         all.sort_by_cached_key(|(_, name)| name.trim_start_matches(['เ', 'แ']).to_owned());
         all.insert(0, (String::new(), self.0.t("Choose a province").to_owned()));
@@ -65,7 +54,7 @@ impl Labels<'_> {
     }
 
     pub fn property_types(self) -> Options {
-        options(PROPERTY_TYPES.map(|word| (word, self.word(word))))
+        options(PROPERTY_TYPES.map(|word| (word, self.0.feature(word))))
     }
 
     pub fn stars(self) -> Options {
@@ -78,7 +67,7 @@ impl Labels<'_> {
     }
 
     pub fn amenities(self) -> Options {
-        options(AMENITIES.map(|word| (word, self.word(word))))
+        options(AMENITIES.map(|word| (word, self.0.feature(word))))
     }
 
     /// Those of rooms, and any other that this one has.
@@ -92,7 +81,7 @@ impl Labels<'_> {
         options(
             [("", self.0.t("Not used"))]
                 .into_iter()
-                .chain(BEDS.map(|word| (word, self.word(word)))),
+                .chain(BEDS.map(|word| (word, self.0.feature(word)))),
         )
     }
 
@@ -127,19 +116,16 @@ impl Labels<'_> {
 
     pub fn meals(self) -> Options {
         use MealPlan::{AllInclusive, Breakfast, FullBoard, HalfBoard, RoomOnly};
-        let code = |meals| self.0.code(holdfast_contract::rate_plan::MealPlan::from(meals));
         let all = [RoomOnly, Breakfast, HalfBoard, FullBoard, AllInclusive];
-        options(all.map(|meals| (code(meals), self.meal(&meals))))
+        options(all.map(|meals| (self.meal_word(meals), self.meal(&meals))))
     }
 
     pub fn meal(self, meals: &MealPlan) -> &'static str {
-        match meals {
-            MealPlan::RoomOnly => self.0.t("Room only"),
-            MealPlan::Breakfast => self.0.t("Breakfast included"),
-            MealPlan::HalfBoard => self.0.t("Half board"),
-            MealPlan::FullBoard => self.0.t("Full board"),
-            MealPlan::AllInclusive => self.0.t("All inclusive"),
-        }
+        self.0.meals(&self.meal_word(*meals))
+    }
+
+    fn meal_word(self, meals: MealPlan) -> String {
+        self.0.code(holdfast_contract::rate_plan::MealPlan::from(meals))
     }
 
     pub fn inclusions(self) -> Options {
@@ -176,7 +162,7 @@ impl Labels<'_> {
         let mut parts = vec![v.t("Guests: up to {0}").with(draft.max_occupancy)];
         parts.extend((draft.size_m2 > 0).then(|| v.t("{0} m²").with(draft.size_m2)));
         let beds = beds_of(&draft.beds).into_iter();
-        parts.extend(beds.map(|bed| format!("{} × {}", bed.count, self.word(&bed.kind))));
+        parts.extend(beds.map(|bed| format!("{} × {}", bed.count, self.0.feature(&bed.kind))));
         parts.join(" · ")
     }
 
@@ -202,7 +188,7 @@ impl Labels<'_> {
         let part = match draft.deposit {
             Deposit::Whole => return v.t("Paid in full at booking").to_owned(),
             Deposit::PercentBp(0) => return v.t("Nothing is paid at booking").to_owned(),
-            Deposit::PercentBp(share) => format!("{}%", percent(share.into())),
+            Deposit::PercentBp(share) => format!("{}%", percent(share)),
             Deposit::Nights(nights) => v.nights(nights),
             Deposit::Fixed(amount) => v.amount(amount, hotel.draft.currency),
         };

@@ -151,7 +151,7 @@ impl Overview<'_> {
                 (v.t("Name in English"), it.name.en.clone()),
                 (v.t("Description in Thai"), it.description.th.clone()),
                 (v.t("Description in English"), it.description.en.clone()),
-                (v.t("Place"), format!("{} ({lat}, {lon})", self.say.province(&it.province))),
+                (v.t("Place"), format!("{} ({lat}, {lon})", v.province(it.province))),
             ]
         };
         let both = rows(&change.current).into_iter().zip(rows(&change.proposed));

@@ -15,7 +15,6 @@ use holdfast_engine::limits::{
 use holdfast_engine::money::Currency;
 
 use super::editor::Saved;
-use super::labels::percent;
 use super::typed::{COUNT, Typed, joined};
 use crate::prelude::*;
 
@@ -100,7 +99,7 @@ fn save_policy(saved: &mut Saved, policy: &Policy, major: &impl Fn(i64) -> Strin
 fn penalty(penalty: Penalty, major: &impl Fn(i64) -> String) -> (&'static str, String) {
     match penalty {
         Penalty::PercentBp(0) => ("free", String::new()),
-        Penalty::PercentBp(share) => ("percent", percent(share.into())),
+        Penalty::PercentBp(share) => ("percent", percent(share)),
         Penalty::Nights(nights) => ("nights", nights.to_string()),
         Penalty::Fixed(amount) => ("fixed", major(amount.0)),
     }
@@ -109,7 +108,7 @@ fn penalty(penalty: Penalty, major: &impl Fn(i64) -> String) -> (&'static str, S
 fn adjustment(by: Adjustment, major: &impl Fn(i64) -> String) -> (&'static str, String) {
     match by {
         Adjustment::PercentBp(share @ ..0) => ("percent_less", percent(-i64::from(share))),
-        Adjustment::PercentBp(share) => ("percent_more", percent(share.into())),
+        Adjustment::PercentBp(share) => ("percent_more", percent(share)),
         Adjustment::Absolute(amount) if amount.0 < 0 => ("amount_less", major(-amount.0)),
         Adjustment::Absolute(amount) => ("amount_more", major(amount.0)),
     }

@@ -12,7 +12,6 @@ use holdfast_engine::money::{Amount, Currency, WHOLE_BP};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::labels::percent;
 use crate::prelude::*;
 
 /// The values of a count that the contract has as one byte.

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use holdfast_contract::audit::AuditRecord;
 
 use super::{narrowed, words};
-use crate::admin::labels;
 use crate::limits::AUDIT_VALUES_SHOWN_MAX;
 use crate::prelude::*;
 
@@ -35,7 +34,7 @@ impl Entry {
         let values_left_out = values.len().saturating_sub(AUDIT_VALUES_SHOWN_MAX);
         values.truncate(AUDIT_VALUES_SHOWN_MAX);
         Self {
-            when: labels::moment(v, &record.at),
+            when: v.moment(&record.at),
             title: words::title(v, &record.kind, record.subject["action"].as_str()),
             role: words::role(v, &record.role),
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),

@@ -15,7 +15,7 @@ use holdfast_engine::quote::Discount;
 use serde::Deserialize;
 
 use super::Whose;
-use crate::admin::{labels, version};
+use crate::admin::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -104,7 +104,7 @@ impl Values {
         let date = |date: Option<Night>| date.map(|it| it.to_string()).unwrap_or_default();
         let hotels = draft.hotels.iter().filter_map(|ix| v.state.reader().hotel(*ix));
         let (kind, discount) = match draft.discount {
-            Discount::PercentBp(bp) => ("percent_bp", labels::percent(bp)),
+            Discount::PercentBp(bp) => ("percent_bp", percent(bp)),
             Discount::Fixed(amount) => ("fixed", v.major(amount.0, draft.currency)),
         };
         Self {

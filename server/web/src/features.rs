@@ -1,17 +1,17 @@
-//! The labels of amenities, property types and beds.
+//! The labels of amenities, property types, beds and meal plans: the same for guests and partners.
 
-use super::labels::Labels;
+use crate::prelude::*;
 
 /// The contract's word, and its label in English and Thai.
 const WORDS: &[(&str, &str, &str)] = &[
     ("wifi", "Wi-Fi", "Wi-Fi"),
     ("parking", "Parking", "ที่จอดรถ"),
     ("pool", "Swimming pool", "สระว่ายน้ำ"),
-    ("gym", "Gym", "ฟิตเนส"),
+    ("gym", "Fitness centre", "ฟิตเนส"),
     ("spa", "Spa", "สปา"),
     ("restaurant", "Restaurant", "ห้องอาหาร"),
     ("bar", "Bar", "บาร์"),
-    ("breakfast", "Breakfast", "อาหารเช้า"),
+    ("breakfast", "Breakfast available", "มีบริการอาหารเช้า"),
     ("air_conditioning", "Air conditioning", "เครื่องปรับอากาศ"),
     ("kitchen", "Kitchen", "ห้องครัว"),
     ("kitchenette", "Kitchenette", "ครัวเล็ก"),
@@ -93,10 +93,35 @@ const WORDS: &[(&str, &str, &str)] = &[
     ("water_bed", "Water bed", "เตียงน้ำ"),
 ];
 
-impl Labels<'_> {
-    /// A word without a label stands for itself.
-    pub fn word(self, word: &str) -> &str {
+impl Visit {
+    /// Of an amenity, a property type or a bed. A word without a label stands for itself.
+    pub fn feature<'w>(&self, word: &'w str) -> &'w str {
         let found = WORDS.iter().find(|row| row.0 == word);
-        found.map_or(word, |(_, english, thai)| self.0.language.one_of(thai, english))
+        found.map_or(word, |(_, english, thai)| self.language.one_of(thai, english))
+    }
+
+    /// Of a meal plan, by the contract's word.
+    pub fn meals(&self, word: &str) -> &'static str {
+        match word {
+            "breakfast" => self.t("Breakfast included"),
+            "half_board" => self.t("Half board"),
+            "full_board" => self.t("Full board"),
+            "all_inclusive" => self.t("All inclusive"),
+            _ => self.t("Room only"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_contract::words::{AMENITIES, BEDS, PROPERTY_TYPES};
+
+    use super::WORDS;
+
+    #[test]
+    fn every_word_of_the_contract_has_one_label() {
+        for word in AMENITIES.iter().chain(&BEDS).chain(&PROPERTY_TYPES) {
+            assert_eq!(WORDS.iter().filter(|row| row.0 == *word).count(), 1, "{word}");
+        }
     }
 }

@@ -16,7 +16,7 @@ const FIRST_PAGE_KB_MAX = 60;
 const GRID = { roomTypes: 20, nights: 365 };
 const SCROLL_STEPS = 60;
 
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
+const median = (values) => [...values].sort((a, b) => a - b)[values.length >> 1];
 
 /** Returns whether every threshold is met. `runs` is how often Lighthouse loads each page. */
 export async function measure({ binary, hotels, runs, shots }) {
@@ -39,12 +39,13 @@ export async function measure({ binary, hotels, runs, shots }) {
   const browser = await launch();
   const pages = new Pages(browser, node, { lang: 'en', size: 'desktop' });
   for (const lang of ['th', 'en']) await part('first page', () => firstPage(pages, lang, row));
+  const stay = `check_in=${day(20)}&check_out=${day(22)}&adults=2`;
+  await part('results', () => results(pages, `/search?destination=prv_83&${stay}`, row));
   await part('calendar', () => longTasks(pages, api, row));
   await browser.close();
 
   const profile = await launchDebuggable(path.join(node.dir, 'chromium'));
   const audit = await lighthouseOf(profile.port, { runs, shots, row });
-  const stay = `check_in=${day(20)}&check_out=${day(22)}&adults=2`;
   await part('search', () => audit('search', `${node.url}/search?destination=prv_83&${stay}`));
   await part('hotel', () => audit('hotel', `${node.url}/hotels/${demo.hotel.id}?${stay}`));
   await part('booking', async () => {
@@ -65,8 +66,8 @@ async function cookiesOf(node, who) {
   return cookies;
 }
 
-/** What a first visit to `/` transfers, with headers. */
-async function firstPage(pages, lang, row) {
+/** What a first visit transfers apart from fonts, with headers: the largest first. */
+async function transferred(pages, lang, address) {
   const page = await pages.open(null, { lang });
   const session = await page.context().newCDPSession(page);
   const loaded = new Map();
@@ -77,14 +78,27 @@ async function firstPage(pages, lang, row) {
     if (loaded.has(requestId)) loaded.get(requestId).kB = encodedDataLength / 1000;
   });
   await session.send('Network.enable');
-  const response = await page.goto('/', { waitUntil: 'networkidle' });
-  if (!response.ok()) throw new Error(`/ answers ${response.status()}`);
-  const all = [...loaded.values()].filter((it) => it.type !== 'Font').sort((a, b) => b.kB - a.kB);
-  const photo = all.find((it) => /^image\/(webp|jpeg)/.test(it.mime));
+  const response = await page.goto(address, { waitUntil: 'networkidle' });
+  if (!response.ok()) throw new Error(`${address} answers ${response.status()}`);
+  return [...loaded.values()].filter((it) => it.type !== 'Font').sort((a, b) => b.kB - a.kB);
+}
+
+const isPhoto = (it) => /^image\/(webp|jpeg)/.test(it.mime);
+const kilobytes = (all) => all.reduce((sum, it) => sum + it.kB, 0);
+
+async function results(pages, address, row) {
+  const all = await transferred(pages, 'th', address);
+  const photos = all.filter(isPhoto);
+  const remark = `and ${photos.length} photos of ${kilobytes(photos).toFixed(1)} kB in all`;
+  row('results without fonts and photos, kB', kilobytes(all) - kilobytes(photos), '≤', FIRST_PAGE_KB_MAX, remark);
+}
+
+async function firstPage(pages, lang, row) {
+  const all = await transferred(pages, lang, '/');
+  const photo = all.find(isPhoto);
   const counted = all.filter((it) => it !== photo);
   const largest = counted.slice(0, 4).map((it) => `${it.name} ${it.kB.toFixed(1)}`).join(', ');
-  const total = counted.reduce((sum, it) => sum + it.kB, 0);
-  row(`first page (${lang}) without fonts and one photo, kB`, total, '≤', FIRST_PAGE_KB_MAX, largest);
+  row(`first page (${lang}) without fonts and one photo, kB`, kilobytes(counted), '≤', FIRST_PAGE_KB_MAX, largest);
 }
 
 /** Scrolls a year's grid with the wheel, to its far corner and back. */
@@ -122,7 +136,7 @@ async function lighthouseOf(port, { runs, shots, row }) {
   const entry = path.join(process.env.HOLDFAST_LIGHTHOUSE_TOOLS, 'node_modules/lighthouse/core/index.js');
   const { default: lighthouse, desktopConfig } = await import(pathToFileURL(entry));
 
-  async function results(name, url, flags, config) {
+  async function reports(name, url, flags, config) {
     const all = [];
     while (all.length < runs) {
       const { lhr, report } = await lighthouse(url, { port, output: 'html', logLevel: 'silent', ...flags }, config);
@@ -139,7 +153,7 @@ async function lighthouseOf(port, { runs, shots, row }) {
   }
 
   return async (name, url, skipAudits = []) => {
-    const mobile = await results(`${name}-mobile`, url, { skipAudits });
+    const mobile = await reports(`${name}-mobile`, url, { skipAudits });
     for (const category of CATEGORIES) {
       const { auditRefs } = mobile[0].categories[category];
       const weak = auditRefs.filter(({ id, weight }) => weight > 0 && (mobile[0].audits[id].score ?? 1) < 0.9);
@@ -147,7 +161,7 @@ async function lighthouseOf(port, { runs, shots, row }) {
       const score = median(mobile.map((it) => it.categories[category].score * 100));
       row(`${name}: ${category}, mobile`, score, '≥', SCORE_MIN, [...skipped, ...weak.map((it) => `weak: ${it.id}`)].join(', '));
     }
-    const desktop = await results(`${name}-desktop`, url, { onlyCategories: ['performance'] }, desktopConfig);
+    const desktop = await reports(`${name}-desktop`, url, { onlyCategories: ['performance'] }, desktopConfig);
     for (const [profile, all] of Object.entries({ mobile, desktop })) {
       const times = all.map((it) => Math.round(it.audits['largest-contentful-paint'].numericValue));
       row(`${name}: LCP, ${profile}, ms`, median(times), '≤', LCP_MS_MAX[profile], `median of ${times.join(', ')}`);

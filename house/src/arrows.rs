@@ -70,6 +70,7 @@ pub const MAY_USE: [(&str, &[&str]); 30] = [
             "audit",
             "identity",
             "imports",
+            "media",
             "mirror",
             "outbox",
             "payments",

@@ -151,7 +151,7 @@ impl FiguresView {
             blocked,
             available,
             occupancy: share(sales.sold, rooms),
-            occupancy_sellable: share(sales.sold, rooms.saturating_sub(out_of_order + blocked)),
+            occupancy_sellable: share(sales.sold, sellable(figures)),
             revpar: revpar(figures).map(|it| Money::new(it, currency)),
             sales: SalesView::of(sales, currency),
         }
@@ -358,6 +358,11 @@ impl SummaryReport {
 
 fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
+}
+
+/// Room nights that are neither out of order nor blocked.
+pub const fn sellable(figures: Figures) -> u64 {
+    figures.rooms.saturating_sub(figures.out_of_order + figures.blocked)
 }
 
 /// The average daily rate: revenue by room nights that are paid for; `None` without any.

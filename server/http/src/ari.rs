@@ -44,7 +44,7 @@ use crate::envelope::streamed;
 use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use crate::state::AppState;
 
-pub use self::read_back::spreadsheet;
+pub use self::read_back::{digest_of_hotel, spreadsheet};
 pub use self::streams::Streams;
 
 /// The only door whose body is a stream.

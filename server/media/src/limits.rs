@@ -19,6 +19,8 @@ pub const ARRIVING_MAX: usize = 32;
 pub const ARRIVING_PER_PARTNER_MAX: usize = 8;
 /// How long it may take to receive a photo.
 pub const PHOTO_RECEIVE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
+/// How long after it was made a node's own URL takes a file, or the same file again, in milliseconds.
+pub const UPLOAD_REPEAT_MS_MAX: u64 = 2 * 60 * 60 * 1_000;
 /// How long one request to the object store may take, retries included.
 pub const PHOTO_STORE_WAIT_MAX: Duration = Duration::from_secs(20);
 /// How often the leader looks for photos in the object store, while an upload is open.

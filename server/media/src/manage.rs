@@ -24,7 +24,7 @@ impl Media {
         (caller, hotel): (&Principal, HotelId),
         draft: &Draft,
         file: impl Stream<Item = Result<Bytes, Problem>> + Send,
-        key: Option<Idempotency>,
+        key_for_digest: impl FnOnce(u128) -> Result<Option<Idempotency>, Problem> + Send,
     ) -> Result<Done<PhotoId>, Problem> {
         self.catch_up().await?;
         let hotel = self.app.on_behalf_of(caller).own_hotel(hotel)?;
@@ -36,6 +36,7 @@ impl Media {
             Ok::<_, Problem>(self.process(received).await??)
         }));
         let (made, id) = (made.await?, self.app.mint(hotel.id.group()));
+        let key = key_for_digest(made.sent.0)?;
         let added = self.app.on_behalf_of(caller).transact(key, |transaction| {
             let mut album = Album::read(transaction, hotel.id)?;
             let entry = Entry::new(id, draft, made.record(transaction));

@@ -65,7 +65,7 @@ pub struct Received {
 pub struct Made {
     set: Set,
     frame: (u32, u32),
-    sent: Digest,
+    pub sent: Digest,
     stored: Stored,
 }
 

@@ -23,7 +23,9 @@ use tokio::time::sleep;
 use crate::Media;
 use crate::album::{Album, Entry, Open, Owner, State};
 use crate::files::{self, Digest, in_time};
-use crate::limits::{PHOTO_RETRY_AFTER, PHOTO_SWEEP_EVERY, UPLOADS_LOOK_EVERY};
+use crate::limits::{
+    PHOTO_RETRY_AFTER, PHOTO_SWEEP_EVERY, UPLOAD_REPEAT_MS_MAX, UPLOADS_LOOK_EVERY,
+};
 use crate::receive::Made;
 
 /// The folder of uploads within this cluster's part of the store.
@@ -73,7 +75,7 @@ impl Media {
     }
 
     /// Takes what is sent to a node's own URL. When it returns, the photo is ready or refused. The
-    /// same file may be sent again.
+    /// same file may be sent again, for [`UPLOAD_REPEAT_MS_MAX`].
     pub async fn put(
         &self,
         id: PhotoId,
@@ -82,6 +84,11 @@ impl Media {
         self.catch_up().await?;
         let (hotel, state) = self.state_of(id).ok_or(Fault::UploadUnknown)?;
         let hotel = self.app.reader().hotel_by_id(hotel).ok_or(Fault::UploadUnknown)?;
+        // A URL that was used long ago must not occupy a partner's seats.
+        let made_ms = (id.0 >> 80) as u64;
+        if self.app.now_ms().0.saturating_sub(made_ms) > UPLOAD_REPEAT_MS_MAX {
+            return Err(Fault::UploadUnknown.into());
+        }
         let _seat = self.seats.take(hotel.partner)?;
         if let Some(bytes) = self.awaited(state) {
             let received = self.receive(file, bytes).await?.filter(|it| it.bytes == bytes);

@@ -35,7 +35,8 @@ impl Demo {
     }
 
     async fn sign_in(&self, role: &str, password: &str) -> Option<Client> {
-        let anyone = described::client(self.said[0].split(' ').nth(1).unwrap(), Limits::default());
+        let url = self.said.iter().find_map(|line| line.strip_prefix("Open ")?.split(' ').next());
+        let anyone = described::client(url.unwrap(), Limits::default());
         let body = json!({"email": format!("{role}@demo.example"), "password": password});
         let reply = anyone.send(&Request::post("/v1/auth/token").json(&body)).await.unwrap();
         Some(anyone.with_token(&reply.field("access_token")?).unwrap())

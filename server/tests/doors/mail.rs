@@ -90,3 +90,26 @@ async fn nothing_is_sent_to_a_server_without_starttls_or_a_trusted_certificate()
     nodes.client(1, "guest").send(&register("a@example.com")).await.unwrap();
     assert_eq!(untrusted.mail("a@example.com", 1).await["secured"], true);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn mails_lead_to_the_pages_at_their_configured_address() {
+    let (dir, mut smtp) = (Dir::new(), Smtp::start(&[]));
+    let section = format!(
+        "[pages]\nurl = 'https://hotels.example.com'\n\
+         [mail]\nfrom = 'desk@example.com'\nsmtp = 'smtp://127.0.0.1:{}'\n",
+        smtp.port
+    );
+    let node = Watched::start(&dir, &section);
+    let partner = node.client("partner");
+    let booking = Hotel::open(&partner, &node.client("admin"), &[9], 5).await;
+    let booking = booking.book(&partner, "one", 0).await;
+    partner.send(&register("a@example.com")).await.unwrap();
+    for (to, path) in [
+        ("a@example.com", "/verify?token=hfv_".to_owned()),
+        ("guest@test.invalid", format!("/bookings/{booking}")),
+    ] {
+        let (mail, link) = (smtp.mail(to, 1).await, format!("https://hotels.example.com{path}"));
+        assert!(mail["text"].as_str().unwrap().contains(&link), "{mail}");
+        assert!(mail["html"].as_str().unwrap().contains(&format!("href=\"{link}")), "{mail}");
+    }
+}

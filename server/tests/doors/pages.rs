@@ -62,6 +62,23 @@ async fn a_form_counts_only_with_a_token_of_its_own_browser_and_site() {
 }
 
 #[tokio::test]
+async fn a_user_has_their_own_rate_limit_on_the_pages_too() {
+    let dir = Dir::new();
+    let mut config = config(&dir);
+    config.limits.per_principal = 1;
+    let house = House { server: serve::start(config, None).await.unwrap(), dir };
+    let (mut user, mut nobody) = (Browser::of(&house), Browser::of(&house));
+    user.enter("/register", NOK[0].1).await;
+    let mut statuses = Vec::new();
+    for _ in 0..200 {
+        statuses.push(user.get("/login").await.status);
+    }
+    assert!(statuses[0] == 200 && statuses.contains(&429), "{statuses:?}");
+    assert_eq!(nobody.get("/login").await.status, 200);
+    house.server.shutdown().await;
+}
+
+#[tokio::test]
 async fn cookies_are_hidden_from_scripts_and_with_https_bound_to_it() {
     for (section, is_secure) in [("", false), ("url = 'https://hotels.example.com'", true)] {
         let house = house_with(section).await;

@@ -211,7 +211,7 @@ async fn a_form_adds_a_photo_in_one_step_or_learns_why_not() {
     let draft = Draft::check(&Text::default(), None).unwrap();
     let add = async |file: Vec<u8>| {
         let pieces = stream::iter([Ok(Bytes::from(file))]);
-        state.media().add((&caller, hotel.parse().unwrap()), &draft, pieces, None).await
+        state.media().add((&caller, hotel.parse().unwrap()), &draft, pieces, |_| Ok(None)).await
     };
     for file in [b"words".to_vec(), vec![0; 20 * 1024 * 1024 + 1]] {
         assert_eq!(add(file).await.unwrap_err().errors[0].pointer, "file");

@@ -57,5 +57,22 @@ document.addEventListener('submit', async (event) => {
   now.focus();
 }, true);
 
-count(document.querySelector('.countdown'), performance.getEntriesByType('navigation')[0]?.type === 'back_forward');
+// A preview is for the values that it was made from.
+document.getElementById('wish')?.addEventListener('input', ({ currentTarget }) => {
+  const confirm = document.querySelector('#preview button');
+  if (!confirm) return;
+  confirm.disabled = true;
+  confirm.nextElementSibling.textContent = confirm.dataset.stale;
+  currentTarget.querySelector('button').classList.add('primary');
+});
+
+// Back from the confirmation, the history still has the form that was paid with.
+const isFromHistory = performance.getEntriesByType('navigation')[0]?.type === 'back_forward';
+addEventListener('pageshow', async ({ persisted }) => {
+  if (!(persisted || isFromHistory) || !document.getElementById('booking')) return;
+  const address = document.querySelector('#booking [name=_page]').value;
+  if ((await part('booking', address, { cache: 'no-store' })) === null) location.replace(address);
+});
+
+count(document.querySelector('.countdown'), isFromHistory);
 watch(document.querySelector('[data-watch]'), WATCH_MS / 4);

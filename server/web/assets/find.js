@@ -11,8 +11,15 @@ for (const form of document.querySelectorAll('form.trip')) {
   if (where) suggest(where, form.elements.q, form.elements.destination);
 }
 
-// Once a filter is changed, the button that applies it stays in sight.
-document.querySelector('.filters')?.addEventListener('input', ({ currentTarget }) => currentTarget.classList.add('edited'));
+// A popular destination is searched for the dates and guests in the form.
+document.querySelector('.popular')?.addEventListener('click', ({ target }) => {
+  const link = target.closest('a');
+  if (!link) return;
+  const query = new URLSearchParams(new FormData(document.querySelector('form.trip')));
+  query.delete('q');
+  query.set('destination', new URL(link.href).searchParams.get('destination'));
+  link.search = query;
+});
 
 function followChildren(form) {
   const count = form.querySelector('[name=children]');
@@ -73,6 +80,8 @@ function suggest(where, input, id) {
   const choose = (option) => {
     input.value = option.dataset.name;
     id.value = option.dataset.id;
+    // The area of the map belongs to the place before.
+    for (const name of ['bbox', 'near', 'radius_km']) input.form.elements[name]?.remove();
     close();
   };
   const load = async () => {

@@ -74,7 +74,7 @@ function valueFields() {
 
 function typedValues() {
   const typed = valueFields().filter(([, field]) => field.value.trim());
-  const number = (name, text) => Math.round(text * (name === 'price' ? 10 ** view.sheet.decimals : 1));
+  const number = (name, text) => Math.round(text.replaceAll(',', '') * (name === 'price' ? 10 ** view.sheet.decimals : 1));
   return typed.map(([name, field]) => [name, number(name, field.value)]).filter(([, value]) => Number.isFinite(value));
 }
 
@@ -100,7 +100,7 @@ function showErrors(html) {
   field.closest('.field').append(error);
   field.setAttribute('aria-describedby', error.id);
   if (field.matches('input, select')) field.setAttribute('aria-invalid', 'true');
-  if (warning.contains(field)) warning.hidden = false;
+  if (warning.contains(field)) [warning.hidden, field.checked, form.elements.warned.value] = [false, false, error.textContent];
   field.closest('details')?.setAttribute('open', '');
   field.focus();
 }
@@ -152,7 +152,9 @@ async function save(event) {
   if (saved) {
     for (const [, field] of valueFields()) field.value = '';
     form.querySelector('[name="/closed"][value=""]').checked = true;
+    // After a change that cannot be undone, the button must not undo the one before it.
     if (saved.undo) undos.push(saved.undo);
+    else if (saved.changed) undos.length = 0;
     withdrawWarning();
     offerUndo();
     if (cameFromGrid) grid.focus();

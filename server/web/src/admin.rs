@@ -31,8 +31,3 @@ pub fn router() -> Router {
         .merge(fx::router())
         .merge(health::router())
 }
-
-/// The version that a form's page showed.
-fn version(form: &Form) -> Result<u32, Problem> {
-    form.text("version").parse().map_err(|_| Problem::version_mismatch())
-}

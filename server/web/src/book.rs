@@ -30,7 +30,7 @@ pub fn router() -> Router {
         .route("/bookings/{id}", get(bookings::page))
         .route("/bookings/{id}/abandon", post(pay::abandon))
         .route("/bookings/{id}/change", get(change::page).post(change::stay))
-        .route("/bookings/{id}/guest", post(change::guest))
+        .route("/bookings/{id}/guest", get(change::guest_page).post(change::guest))
         .route("/bookings/{id}/cancel", get(cancel::page).post(cancel::cancel))
         .route("/bookings/{id}/receipts", post(receipts::issue))
         .route("/receipts/{id}", get(receipts::html))

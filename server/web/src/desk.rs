@@ -54,8 +54,3 @@ fn in_hotel<T: FromStr>(
 fn no_page() -> Problem {
     Problem::not_found("route")
 }
-
-/// The version that the form's page has shown.
-fn version(form: &Form) -> Result<u32, Problem> {
-    form.text("version").parse().map_err(|_| Problem::version_mismatch())
-}

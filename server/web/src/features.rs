@@ -1,5 +1,7 @@
 //! The labels of amenities, property types, beds and meal plans: the same for guests and partners.
 
+use holdfast_contract::rate_plan::MealPlan;
+
 use crate::prelude::*;
 
 /// The contract's word, and its label in English and Thai.
@@ -65,7 +67,7 @@ const WORDS: &[(&str, &str, &str)] = &[
     ("diving", "Diving", "ดำน้ำ"),
     ("water_sports", "Water sports", "กีฬาทางน้ำ"),
     ("hotel", "Hotel", "โรงแรม"),
-    ("resort", "Resort", "รีสอร์ต"),
+    ("resort", "Resort", "รีสอร์ท"),
     ("hostel", "Hostel", "โฮสเทล"),
     ("guesthouse", "Guesthouse", "เกสต์เฮาส์"),
     ("apartment", "Apartment", "อพาร์ตเมนต์"),
@@ -100,14 +102,20 @@ impl Visit {
         found.map_or(word, |(_, english, thai)| self.language.one_of(thai, english))
     }
 
-    /// Of a meal plan, by the contract's word.
-    pub fn meals(&self, word: &str) -> &'static str {
-        match word {
-            "breakfast" => self.t("Breakfast included"),
-            "half_board" => self.t("Half board"),
-            "full_board" => self.t("Full board"),
-            "all_inclusive" => self.t("All inclusive"),
-            _ => self.t("Room only"),
+    /// Each with the contract's word.
+    pub fn meal_plans(&self) -> [(String, &'static str); 5] {
+        use MealPlan::{AllInclusive, Breakfast, FullBoard, HalfBoard, RoomOnly};
+        let all = [RoomOnly, Breakfast, HalfBoard, FullBoard, AllInclusive];
+        all.map(|plan| (self.code(plan), self.meals(plan)))
+    }
+
+    pub fn meals(&self, plan: impl Into<MealPlan>) -> &'static str {
+        match plan.into() {
+            MealPlan::RoomOnly => self.t("Room only"),
+            MealPlan::Breakfast => self.t("Breakfast included"),
+            MealPlan::HalfBoard => self.t("Half board"),
+            MealPlan::FullBoard => self.t("Full board"),
+            MealPlan::AllInclusive => self.t("All inclusive"),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Forms as they are shown: their hidden fields, and labelled controls with hints and errors.
 //!
-//! **Invariant:** a form that was refused is shown again with what was typed, except passwords.
+//! **Invariant:** a form that was refused is shown again with what was typed, except passwords, and
+//! with the version that those values were typed over. So sending it again overwrites nothing unseen.
 
 use std::fmt::Display;
 
@@ -18,6 +19,8 @@ pub struct Fields<'v> {
     pub action: String,
     name: String,
     is_query: bool,
+    /// Whether it shows what was typed even after a conflict.
+    lists_conflicts: bool,
 }
 
 /// A control with its label. Its methods return it changed.
@@ -44,7 +47,8 @@ impl HtmlSafe for Field {}
 impl Visit {
     /// A form that is posted to `action`, a path.
     pub fn form(&self, action: impl Display) -> Fields<'_> {
-        Fields { v: self, action: action.to_string(), name: String::new(), is_query: false }
+        let (action, name) = (action.to_string(), String::new());
+        Fields { v: self, action, name, is_query: false, lists_conflicts: false }
     }
 
     /// A form that is sent as a query. Its fields show this page's parameters.
@@ -58,6 +62,13 @@ impl Fields<'_> {
     #[must_use]
     pub fn named(self, name: impl Display) -> Self {
         Self { name: name.to_string(), ..self }
+    }
+
+    /// For a form that lists how the saved values differ after a conflict, and so may keep the typed
+    /// ones. Any other then shows the saved values.
+    #[must_use]
+    pub fn listing_conflicts(self) -> Self {
+        Self { lists_conflicts: true, ..self }
     }
 
     /// The attributes of its `form` element.
@@ -78,6 +89,19 @@ impl Fields<'_> {
             .filter(|it| Some(it.action()) == action && it.raw("_form") == self.name)
     }
 
+    /// What was posted, if it was refused because its record has changed.
+    pub fn conflict(&self) -> Option<&Form> {
+        self.refused()
+            .filter(|_| self.v.problem().is_some_and(|it| it.code == "precondition.failed"))
+    }
+
+    /// The hidden field that [`Form::version`] reads, given the version that is saved now.
+    pub fn version(&self, saved: impl Display) -> Safe<String> {
+        let seen = self.refused().filter(|_| self.conflict().is_none()).map(Form::version);
+        let version = seen.and_then(Result::ok).map_or(saved.to_string(), |it| it.to_string());
+        Safe(format!("<input type=\"hidden\" name=\"version\" value=\"{version}\">"))
+    }
+
     /// After an error whose outcome is unknown, the form keeps its key.
     fn token(&self) -> String {
         let is_open =
@@ -92,10 +116,11 @@ impl Fields<'_> {
         let hash = blake3::hash(format!("{} {} {name}", self.action, self.name).as_bytes());
         let id = format!("f{:.8}", hash.to_hex());
         let typed: Option<Vec<String>> = if self.is_query {
-            let values = self.v.params().filter(|(key, _)| *key == name).map(|(_, value)| value);
+            let values = self.v.pairs.iter().filter(|it| it.0 == name).map(|it| it.1.clone());
             Some(values.collect::<Vec<_>>()).filter(|values| !values.is_empty())
         } else {
-            self.refused().map(|form| form.all(&name).into_iter().map(str::to_owned).collect())
+            let kept = self.refused().filter(|_| self.lists_conflicts || self.conflict().is_none());
+            kept.map(|form| form.all(&name).into_iter().map(str::to_owned).collect())
         };
         Field {
             kind: "text",

@@ -21,6 +21,7 @@ mod search;
 mod sitemap;
 mod trip;
 
+pub use self::labels::locality;
 use crate::prelude::*;
 
 pub fn router() -> Router {

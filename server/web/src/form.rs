@@ -113,6 +113,11 @@ impl Form {
         self.optional(name).is_some()
     }
 
+    /// The version of the record that its page has shown.
+    pub fn version(&self) -> Result<u32, Problem> {
+        self.text("version").parse().map_err(|_| Problem::version_mismatch())
+    }
+
     /// A whole number; `None` if it is empty.
     pub fn number(&self, name: &str) -> Result<Option<i64>, Problem> {
         let visit = &self.0.visit;
@@ -128,7 +133,8 @@ impl Form {
             let detail = visit.t("Enter a number without commas, with at most {0} decimals.");
             visit.own_fault(name, detail.with(places))
         };
-        self.optional(name).map(|text| scaled(text, places).ok_or_else(fault)).transpose()
+        let read = |text| scaled(&ungrouped(text, places), places).ok_or_else(fault);
+        self.optional(name).map(read).transpose()
     }
 
     /// An amount that is typed in major units, in minor units; `None` if it is empty.
@@ -153,6 +159,19 @@ impl Form {
     pub fn file(&self) -> Result<Upload, Problem> {
         let visit = &self.0.visit;
         self.0.file.lock().take().ok_or_else(|| visit.own_fault("file", visit.t("Choose a file.")))
+    }
+}
+
+/// `1500.50` for `1,500.50`, as pages write it. Commas stay wherever one could be a decimal mark.
+fn ungrouped(text: &str, places: u8) -> String {
+    let mut groups = text.split('.').next().unwrap_or_default().split(',');
+    let begins =
+        groups.next().is_some_and(|it| (1..=3).contains(&it.len()) && !it.starts_with('0'));
+    if places < 3 && begins && groups.all(|it| it.len() == 3) {
+        let (whole, fraction) = text.split_at(text.find('.').unwrap_or(text.len()));
+        whole.replace(',', "") + fraction
+    } else {
+        text.to_owned()
     }
 }
 
@@ -187,6 +206,16 @@ mod tests {
         }
         for text in ["1,500", "1.005", "1e3", ".", "-", "1.-5", "99999999999999999999"] {
             assert_eq!(scaled(text, 2), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn commas_are_dropped_only_where_they_group_thousands() {
+        assert_eq!(ungrouped("1,234,500.50", 2), "1234500.50");
+        for (text, places) in
+            [("1,50", 2), ("1,500", 3), ("0,500", 2), ("1500,000", 2), ("1.5,0", 2)]
+        {
+            assert_eq!(ungrouped(text, places), text);
         }
     }
 }

@@ -24,11 +24,8 @@ use crate::Settings;
 use crate::cookies::{Cookie, Jar};
 use crate::limits::{COOKIE_S_KEPT, WRITE_S_REMEMBERED};
 use crate::prelude::*;
+use crate::settings::is_host;
 use crate::visit::{User, local_path};
-
-/// Scripts, styles and fonts come from this server alone. Photos may come from a CDN.
-const POLICY: &str = "default-src 'self'; img-src 'self' data: https:; object-src 'none'; \
-    base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
 /// What all pages share.
 pub struct Frame {
@@ -36,6 +33,8 @@ pub struct Frame {
     pub rules: Rules,
     pub settings: Settings,
     pub jar: Jar,
+    /// The content security policy.
+    policy: HeaderValue,
     /// The pages without this frame.
     pages: axum::Router,
     /// The forms that are being handled, by their key.
@@ -78,7 +77,8 @@ impl Frame {
         let has_tls = state.settings().transport.tls.is_some();
         let is_secure = settings.url.as_ref().map_or(has_tls, |url| url.starts_with("https:"));
         let (pages, posting) = (pages.with_state(state.clone()), Mutex::default());
-        Self { state, rules, settings, jar: Jar { is_secure }, pages, posting }
+        let policy = policy(state.settings().media_url.as_deref());
+        Self { state, rules, settings, jar: Jar { is_secure }, policy, pages, posting }
     }
 
     /// The page for a problem outside the pages, such as an unknown path or overload.
@@ -156,7 +156,8 @@ impl Frame {
         response
     }
 
-    async fn turn(&self, key: u128) -> OwnedMutexGuard<()> {
+    /// Waits until no other request of this node has the same key.
+    pub async fn turn(&self, key: u128) -> OwnedMutexGuard<()> {
         let turn = {
             let mut posting = self.posting.lock();
             posting.retain(|_, turn| turn.strong_count() > 0);
@@ -187,9 +188,9 @@ impl Frame {
     fn finish(&self, visit: &Visit, response: &mut Response) {
         let is_page = response.status() != StatusCode::SEE_OTHER;
         let headers = response.headers_mut();
+        headers.entry(header::CONTENT_SECURITY_POLICY).or_insert_with(|| self.policy.clone());
         // Browsers may keep a page for their history, so that its forms keep their keys.
         for (name, value) in [
-            (header::CONTENT_SECURITY_POLICY, POLICY),
             (header::X_FRAME_OPTIONS, "DENY"),
             (header::REFERRER_POLICY, "same-origin"),
             (header::CACHE_CONTROL, "private, no-cache"),
@@ -201,6 +202,33 @@ impl Frame {
         }
         if is_page && visit.notice.is_some() {
             self.jar.remove(headers, Cookie::Notice);
+        }
+    }
+}
+
+/// Scripts, styles and fonts come from this server alone. Photos may come from the CDN at `media_url`.
+fn policy(media_url: Option<&str>) -> HeaderValue {
+    let cdn = media_url.and_then(|url| {
+        let url: Uri = url.parse().ok()?;
+        Some(format!(" {}://{}", url.scheme()?, url.authority().filter(|it| is_host(it.as_str()))?))
+    });
+    let policy = format!(
+        "default-src 'self'; img-src 'self' data:{}; object-src 'none'; base-uri 'none'; \
+         form-action 'self'; frame-ancestors 'none'",
+        cdn.unwrap_or_default()
+    );
+    HeaderValue::try_from(policy).unwrap_or(HeaderValue::from_static("default-src 'none'"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn photos_may_come_from_the_configured_origin_and_no_other() {
+        for (url, allowed) in [(None, ""), (Some("http://cdn.lan:81/a/b"), " http://cdn.lan:81")] {
+            let wanted = format!("img-src 'self' data:{allowed};");
+            assert!(policy(url).to_str().unwrap().contains(&wanted), "{url:?}");
         }
     }
 }

@@ -11,6 +11,7 @@ mod nights;
 mod rows;
 mod sheet;
 mod terms;
+mod warnings;
 
 use crate::prelude::*;
 

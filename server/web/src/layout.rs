@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use askama::filters::Safe;
 use holdfast_app::principal::{Credential, Role};
+use holdfast_engine::catalogue::Hotel;
 
 use crate::assets;
 use crate::prelude::*;
@@ -81,6 +82,17 @@ impl Visit {
         Safe(format!("<link rel=\"stylesheet\" href=\"{}\">", self.asset(name)))
     }
 
+    /// Otherwise only mails about accounts are written, as files for the operator.
+    pub fn sends_mail(&self) -> bool {
+        self.state.settings().mail.is_some()
+    }
+
+    /// The address of a hotel's place on a street map.
+    pub fn street_map(&self, hotel: &Hotel) -> String {
+        let [lat, lon] = [hotel.draft.lat_e6, hotel.draft.lon_e6].map(|e6| f64::from(e6) / 1e6);
+        format!("https://www.openstreetmap.org/?mlat={lat}&mlon={lon}#map=16/{lat}/{lon}")
+    }
+
     pub fn role(&self) -> Option<Role> {
         self.user.as_ref().map(|user| user.principal.role)
     }
@@ -141,7 +153,7 @@ impl Visit {
                 ("/reports", self.t("Reports")),
                 ("/rooms", self.t("Rooms and rates")),
                 ("/photos", self.t("Photos")),
-                ("/blocks", self.t("Blocks")),
+                ("/blocks", self.t("Group blocks")),
                 ("/waitlist", self.t("Waitlist")),
                 ("/import", self.t("Import")),
             ],

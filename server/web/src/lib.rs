@@ -17,6 +17,7 @@ mod frame;
 mod grid;
 pub mod layout;
 pub mod limits;
+mod listing;
 pub mod photos;
 pub mod prelude;
 mod rooms;

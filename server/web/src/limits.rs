@@ -2,6 +2,8 @@
 
 /// Fields in one form.
 pub const FORM_FIELDS_MAX: usize = 2_000;
+/// Parameters of a page's query that are read.
+pub const QUERY_PARAMS_MAX: usize = 200;
 /// Bytes of a form with a file that are read before the file begins.
 pub const FORM_BYTES_BEFORE_FILE_MAX: usize = 256 * 1024;
 /// How long a message about the last action waits for the next page, in seconds.
@@ -52,6 +54,8 @@ pub const CALENDAR_ROWS_MAX: usize = 200;
 pub const CALENDAR_CELLS_CHANGED_MAX: usize = 250_000;
 /// Nights that a warning of the calendar names.
 pub const CALENDAR_NIGHTS_NAMED_MAX: usize = 3;
+/// The factor by which a change of the calendar raises or lowers a price without asking again.
+pub const CALENDAR_PRICE_FACTOR_MAX: i64 = 3;
 /// Bytes of the inverse of a change of the calendar; a larger change cannot be undone.
 pub const UNDO_BYTES_MAX: usize = 64 * 1024;
 /// The same without JavaScript, where the inverse travels in the page's address.
@@ -61,7 +65,7 @@ pub const IMPORTS_LISTED_MAX: usize = 10;
 /// Changes on one page of a dry run.
 pub const IMPORT_CHANGES_SHOWN_MAX: usize = 100;
 /// How long an action waits for the end of an import before it shows its progress, in milliseconds.
-pub const IMPORT_WAIT_MS_MAX: u64 = 1_000;
+pub const IMPORT_WAIT_MS_MAX: u64 = 3_000;
 /// Nights on one page of reports.
 pub const REPORT_PAGE_NIGHTS_MAX: u16 = 366;
 /// Rows in each list of a hotel's day.

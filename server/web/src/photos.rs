@@ -3,7 +3,6 @@
 use holdfast_contract::language::Language;
 use holdfast_contract::photo::Photo as Ready;
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::ids::RoomTypeId;
 
 use crate::prelude::*;
 
@@ -54,11 +53,7 @@ impl Visit {
         self.shown(hotel, self.state.media().cover(hotel).as_slice()).pop()
     }
 
-    pub fn room_photos(&self, hotel: &Hotel, room_type: RoomTypeId) -> Vec<Photo> {
-        self.shown(hotel, &self.state.media().gallery(hotel.id).of_room_type(room_type))
-    }
-
-    fn shown(&self, hotel: &Hotel, photos: &[Ready]) -> Vec<Photo> {
+    pub fn shown(&self, hotel: &Hotel, photos: &[Ready]) -> Vec<Photo> {
         let name = self.language.of(&hotel.draft.name);
         photos.iter().filter_map(|photo| Photo::of(photo, self.language, name)).collect()
     }

@@ -5,7 +5,6 @@ use holdfast_contract::account::{RegisterBody, check_email};
 use holdfast_contract::check::Check;
 use holdfast_http::pages::ClientNetwork;
 use holdfast_identity::Password;
-use holdfast_identity::limits::PASSWORD_CHARS_MIN;
 use holdfast_identity::sessions::SignedIn;
 
 use crate::prelude::*;
@@ -43,10 +42,6 @@ impl Page<'_> {
             format!("{path}?next={}", encoded(self.next))
         }
     }
-
-    fn password_hint(&self) -> String {
-        self.v.t("At least {0} characters.").with(PASSWORD_CHARS_MIN)
-    }
 }
 
 async fn sign_in(v: Visit, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
@@ -74,6 +69,7 @@ async fn sign_out(v: Visit) -> Answer {
     if let Some(user) = &v.user
         && let Some(session) = user.principal.session()
     {
+        v.may("post /v1/auth/logout").await?;
         v.state.identity().end_session(&user.principal, session).await?;
     }
     Ok(v.signed_out(v.done("/", v.t("You have signed out."))?))

@@ -10,7 +10,7 @@ use axum::extract::FromRequestParts;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use holdfast_app::principal::{Credential, Principal, Role};
-use holdfast_app::random;
+use holdfast_app::{random, waits};
 use holdfast_contract::language::Language;
 use holdfast_engine::codec::encode;
 use holdfast_engine::ids::HoldId;
@@ -27,7 +27,7 @@ use serde::de::DeserializeOwned;
 use crate::cookies::Cookie;
 use crate::frame::Frame;
 use crate::layout::{ErrorPage, Summary};
-use crate::limits::NOTICE_S_KEPT;
+use crate::limits::{NOTICE_S_KEPT, QUERY_PARAMS_MAX};
 use crate::prelude::*;
 use crate::settings::is_host;
 
@@ -50,6 +50,8 @@ pub struct Visiting {
     /// Whether htmx asks, for a part of the page.
     pub is_htmx: bool,
     pub(crate) uri: Uri,
+    /// The decoded query, without `lang` and without empty values.
+    pub(crate) pairs: Vec<(String, String)>,
     /// The hold that this browser has seen last. It may be over, or another user's.
     pub(crate) last_hold: Option<HoldId>,
     pub(crate) frame: Arc<Frame>,
@@ -143,6 +145,7 @@ impl Visit {
             origin,
             is_htmx: headers.contains_key("hx-request"),
             uri: uri.clone(),
+            pairs: pairs_of(uri),
             last_hold: cookie(Cookie::Held).and_then(|id| id.parse().ok()),
             frame: Arc::clone(frame),
             secret,
@@ -182,18 +185,25 @@ impl Visit {
         Ok(caller)
     }
 
+    /// Does long work on the threads of low priority. Meanwhile the request takes no place.
+    pub async fn in_bulk<T: Send + 'static>(
+        &self,
+        work: impl Future<Output = Result<T, Problem>> + Send + 'static,
+    ) -> Result<T, Problem> {
+        waits::outside(self.state.lanes().bulk().run(work)).await
+    }
+
     pub fn path(&self) -> &str {
         self.uri.path()
     }
 
     /// The decoded query, without `lang` and without empty values.
     pub fn params(&self) -> impl Iterator<Item = (String, String)> {
-        let pairs = form_urlencoded::parse(self.uri.query().unwrap_or_default().as_bytes());
-        pairs.into_owned().filter(|(name, value)| name != "lang" && !value.is_empty())
+        self.pairs.iter().cloned()
     }
 
     pub fn param(&self, name: &str) -> Option<String> {
-        self.params().find_map(|(key, value)| (key == name).then_some(value))
+        self.pairs.iter().find_map(|(key, value)| (key == name).then(|| value.clone()))
     }
 
     /// The parameters with these names, read as the API reads them.
@@ -296,7 +306,8 @@ impl Visit {
 
     pub(crate) fn failed(&self, uri: Uri, form: Option<Form>, problem: Problem) -> Self {
         let failure = Failure { form, problem: self.worded(problem), shown: Mutex::default() };
-        Self(Arc::new(Visiting { uri, failure: Some(Arc::new(failure)), ..Visiting::clone(self) }))
+        let (pairs, failure) = (pairs_of(&uri), Some(Arc::new(failure)));
+        Self(Arc::new(Visiting { uri, pairs, failure, ..Visiting::clone(self) }))
     }
 
     /// The page of a problem that no other page can show.
@@ -325,6 +336,12 @@ impl Visit {
 
 /// The code of a problem that a page has worded itself.
 pub(crate) const OWN: &str = "page";
+
+fn pairs_of(uri: &Uri) -> Vec<(String, String)> {
+    let pairs = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
+    let pairs = pairs.filter(|(name, value)| name != "lang" && !value.is_empty());
+    pairs.take(QUERY_PARAMS_MAX).map(|(name, value)| (name.into(), value.into())).collect()
+}
 
 fn signed_notice(state: &AppState, text: &str) -> String {
     let proof = state.sealer().digest(&encode(&("notice", text)));

@@ -5,7 +5,7 @@
 use std::borrow::Borrow;
 use std::fmt::Display;
 
-use holdfast_app::gazetteer::Gazetteer;
+use holdfast_app::gazetteer::{Gazetteer, Province};
 use holdfast_app::instant;
 use holdfast_contract::language::states::label;
 use holdfast_contract::language::{Language, buddhist_year};
@@ -13,6 +13,7 @@ use holdfast_contract::money::Money;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::zone::{self, Zone};
+use holdfast_identity::limits::PASSWORD_CHARS_MIN;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use serde::Serialize;
@@ -82,6 +83,15 @@ impl Visit {
         province.map_or("", |it| self.language.one_of(it.name_th, it.name_en))
     }
 
+    /// All provinces with their names, in the order of a dictionary.
+    pub fn provinces(&self) -> Vec<(&'static Province, &'static str)> {
+        let all = Gazetteer::get().provinces().iter();
+        let mut all: Vec<_> = all.map(|it| (it, self.province(it.code))).collect();
+        // Thai is sorted by the first consonant, not by a vowel that is written before it.
+        all.sort_by_key(|(_, name)| name.trim_start_matches(['เ', 'แ', 'โ', 'ใ', 'ไ']));
+        all
+    }
+
     /// The value of an enum as the API writes it, such as `checked_in`.
     pub fn code(&self, value: impl Serialize) -> String {
         json!(value).as_str().unwrap_or_default().to_owned()
@@ -112,6 +122,10 @@ impl Visit {
 
     pub fn children(&self, number: impl Display) -> String {
         self.plural(number, self.t("{0} child"), self.t("{0} children"))
+    }
+
+    pub fn password_hint(&self) -> String {
+        self.t("At least {0} characters.").with(PASSWORD_CHARS_MIN)
     }
 
     /// `฿1,234.50`, by CLDR.
@@ -182,6 +196,11 @@ impl Visit {
         text.parse().map_or(text.clone(), clock)
     }
 
+    /// The same from the minutes after midnight.
+    pub fn time_of_day(&self, minute: u16) -> String {
+        self.t("{0}:{1}").with(minute / 60).with(format_args!("{:02}", minute % 60))
+    }
+
     fn year(&self, date: Date) -> String {
         match self.language {
             Language::En => date.year().to_string(),
@@ -200,7 +219,7 @@ impl Visit {
             "auth.forbidden" => self.t("Your account may not do this."),
             "auth.missing" | "auth.revoked" => self.t("Your session has ended. Sign in again."),
             "precondition.failed" => self.t(
-                "Somebody changed this after you opened the page. Nothing was saved. Check it, and send it again.",
+                "Somebody changed this after you opened the page. Nothing was saved. See what it is now, and make your change again.",
             ),
             "request.timeout" | "payment.unknown" | "idempotency.in_progress" => {
                 self.t("We do not know yet whether this worked. Send it again: it will count only once.")

@@ -112,6 +112,20 @@ impl OnBehalfOf<'_> {
         Ok(draft)
     }
 
+    /// Drops the change of this version of a hotel, whether it waits or was returned.
+    pub async fn withdraw_change(self, id: HotelId, version: u32) -> Result<(), Error> {
+        let applied = self.transact(None, |transaction| {
+            let hotel = self.own_hotel(id)?;
+            super::check_version(Some(version), hotel.version)?;
+            if let Some(change) = transaction.get::<Change>(id.0)? {
+                discard(transaction, id)?;
+                transaction.note(note(change.id, &hotel, "withdrawn"));
+            }
+            Ok::<_, Error>(())
+        });
+        applied.await.map(drop)
+    }
+
     /// Approves or returns a change that waits; for admins.
     pub async fn moderate(
         self,

@@ -102,6 +102,6 @@ fn unknown(name: &str) -> Refusal {
     }
     let name: String =
         name.chars().filter(|it| !it.is_control()).take(COLUMN_NAME_CHARS_MAX).collect();
-    let detail = format!("There is no column `{name}`; the first row must name fields of a line.");
+    let detail = format!("The column `{name}` is unknown; name the columns as an export does.");
     Refusal::new(code, &format!("/{}", holdfast_contract::json::escape(&name)), detail)
 }

@@ -12,7 +12,7 @@ use holdfast_app::waits;
 use holdfast_ari::limits::TURN_BYTES;
 use holdfast_ari::{Digest, Export, Selection};
 use holdfast_contract::ari::{
-    DigestParams, DigestView, ExportFormat, ExportParams, Line, Selected,
+    DigestParams, DigestParts, DigestView, ExportFormat, ExportParams, Line, Selected,
 };
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::catalogue::Hotel;
@@ -126,10 +126,32 @@ pub async fn digest(
 ) -> Result<Reply, Problem> {
     let selection = select(&state, &principal, params.selected())?;
     let nights = (selection.from, selection.to);
-    let mut digest = Digest::new(nights, params.by.unwrap_or_default(), params.fields.as_deref())?;
+    let digest = Digest::new(nights, params.by.unwrap_or_default(), params.fields.as_deref())?;
     let place = open_stream(&state, principal.org)?;
+    Ok(Reply::ok(&add_up(&state, selection, digest, place).await?))
+}
+
+/// The digest of all that is stored for one hotel, for pages. It is short, so it is no stream.
+pub async fn digest_of_hotel(
+    state: &AppState,
+    principal: &Principal,
+    hotel: &str,
+) -> Result<String, Problem> {
+    let asked = Selected { hotel: Some(hotel), room_type: None, from: None, to: None };
+    let selection = select(state, principal, asked)?;
+    let digest = Digest::new((selection.from, selection.to), DigestParts::default(), None)?;
+    Ok(add_up(state, selection, digest, ()).await?.digest)
+}
+
+/// `place` is kept until the work has ended, even if its request has.
+async fn add_up(
+    state: &AppState,
+    selection: Selection,
+    mut digest: Digest,
+    place: impl Send + 'static,
+) -> Result<DigestView, Problem> {
     let streams = Arc::clone(state.streams());
-    let add_up = async move {
+    let work = async move {
         let _place = place;
         for calendar in selection.calendars() {
             let turn = streams.turn().await;
@@ -137,9 +159,9 @@ pub async fn digest(
             drop(turn);
             yield_now().await;
         }
-        Ok(Reply::ok(&digest.view()))
+        Ok(digest.view())
     };
-    waits::outside(state.lanes().bulk().run(add_up)).await
+    waits::outside(state.lanes().bulk().run(work)).await
 }
 
 /// The selected calendars, on the nights that can still be written at all of their hotels.

@@ -44,8 +44,6 @@ struct Offer {
 pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow::Result<()> {
     let [guest, owner, admin] = tokens(server.state().keys())?;
     let url = format!("http://{}", server.http());
-    println!("\nOpen {url} in your browser.\n");
-    print_accounts(accounts, &url);
     println!("\nHoldfast demo: {} hotels", demo.len() + 1);
     println!("  API        {url}/docs");
     println!("  operators  http://{}", server.ops());
@@ -63,9 +61,10 @@ pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow:
         Some(lines) => println!("{lines}"),
         None => println!("No rooms are available two weeks from now; search for other dates."),
     }
-    // The commands are long, and may have pushed the first lines off the screen.
-    println!("The pages are at {url}; the accounts are listed above.");
-    println!("Press Ctrl-C to stop; the data is kept.");
+    // Last, because the commands fill a screen.
+    println!("Open {url} in your browser.\n");
+    print_accounts(accounts, &url);
+    println!("\nPress Ctrl-C to stop; the data is kept.");
     Ok(())
 }
 

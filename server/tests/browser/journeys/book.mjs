@@ -93,9 +93,8 @@ async function bookChangeCancel(tools, nok, page) {
   assert.deepEqual(places, [page.url(), page.url()]);
   const id = idOf(page);
   await check(page, 'confirmation');
-  // The history has the form, or the browser asks for the hold again and is led to its booking.
+  // The form in the history leads to the booking by itself.
   await page.goBack();
-  if (await pay(page).count()) await pay(page).click();
   await page.locator('#reference').waitFor();
   const [booked, ...more] = await bookings(nok);
   assert.deepEqual([booked.id, booked.total.amount, booked.lines[0].children_ages, more], [id, total, [5, 8], []]);
@@ -116,7 +115,8 @@ async function bookChangeCancel(tools, nok, page) {
   await sees(page, 'Your booking is changed.');
   const moved = await stored();
   assert.deepEqual([moved.check_in, moved.check_out, moved.total.amount], [day(31), day(33), shown]);
-  await follow(page, 'Change booking');
+  await follow(page, 'Change details or requests');
+  await check(page, 'guest');
   await field(page, 'Requests to the hotel (optional)').fill('A cot, please');
   await press(page, 'Save the details');
   await page.getByText('A cot, please').and(page.locator('p')).waitFor();
@@ -200,7 +200,7 @@ async function lastRoom(tools, nok, page) {
   // Two browsers race: one holds the room, the other is told so and joins the waitlist.
   const racers = [{ page, user: nok }, { page: other, user: mali }];
   await Promise.all(racers.map(async (racer) => {
-    await press(racer.page, 'Reserve');
+    await press(racer.page, 'Reserve and continue');
     await racer.page.locator('#booking, [action="/waitlist"]').waitFor();
     racer.won = await pay(racer.page).count();
   }));
@@ -311,7 +311,7 @@ async function account(tools, nok, page, booking) {
   await sees(plain, 'Your password is changed. Other devices are signed out.');
   const again = { email: lek.email, password: 'tom yum with prawns' };
   await plain.goto(`/holds/new?${new URLSearchParams(wish(tools, demo.hotel, { plan: demo.hotel.rooms[0].plans[2] }))}`);
-  await press(plain, 'Reserve');
+  await press(plain, 'Reserve and continue');
   await pay(plain).click();
   await follow(plain, 'Cancel booking');
   await sees(plain, 'Cancelling now costs a fee.');

@@ -49,7 +49,7 @@ async function reports({ page, base, book, api, owner, hotel, day, t, field, pre
   const rounded = (value) => Number(value.toFixed(1));
   assert.deepEqual(figures, [rounded(summary.occupancy * 100), ...amounts, rounded(summary.arrivals.lead_time_days), 0]);
   const sum = (table, column) => page.locator(`#${table} td:nth-of-type(${column})`).evaluateAll((cells) => cells.reduce((sum, it) => sum + Number(it.dataset.value), 0));
-  assert.deepEqual([await sum('nights', 2), await sum('pace', 1), await sum('pace', 2), await sum('lead', 1)], [38, 38, 0, 5]);
+  assert.deepEqual([await sum('nights', 3), await sum('pace', 1), await sum('pace', 2), await sum('lead', 1)], [38, 38, 0, 5]);
   const isPainted = (canvas) => canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some(Boolean);
   for (const at of [0, 1, 2, 3]) assert(await page.locator('[data-chart] canvas').nth(at).evaluate(isPainted));
 
@@ -257,7 +257,7 @@ async function webhooks(scene) {
   assert.equal(got[0].headers['webhook-id'], got[1].headers['webhook-id']);
   assert.deepEqual([isSigned(got[0], first), isSigned(got[0], second), isSigned(got[1], second)], [true, false, true]);
 
-  await field('Blocks').check();
+  await field('Group blocks').check();
   await press('Save the webhook');
   await told('The webhook is saved.');
   assert.deepEqual(await page.locator('#log .badge.good, #log .badge.bad').evaluateAll((all) => all.map((it) => it.classList[1])), ['good', 'bad']);

@@ -87,7 +87,7 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   assert.deepEqual(await stored(1, 3, 'price'), [310_000, 250_000, 250_000]);
 
   // Faults show at their fields. Fewer rooms than are sold need consent.
-  await price.fill('2,500');
+  await price.fill('2,50');
   await press(page, 'Save the change');
   assert.equal(await fault(page, '/price'), t('Enter a number without commas, with at most {0} decimals.', 2));
   await price.fill('');

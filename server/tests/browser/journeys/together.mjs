@@ -67,7 +67,7 @@ async function newcomer({ open, api, demo, day, lang, field, press, follow, sees
   await field(page, 'E-mail address').fill('malee@example.com');
   await field(page, 'Password').fill('a long password');
   await press(page, 'Create an account');
-  await press(page, 'Reserve');
+  await press(page, 'Reserve and continue');
   await page.locator('#booking button.primary').click();
   await sees(page, 'Thank you! Your booking is confirmed');
   const path = `/v1${new URL(page.url()).pathname}`;

@@ -63,6 +63,11 @@ async fn the_cookie_is_no_key_to_the_api_and_a_token_none_to_the_pages() {
     // The API has no tokens in forms, so other sites could use it if it took cookies.
     problem(&browser.get("/v1/me").await, 401, "auth.missing");
 
+    let refresh = json!({"refresh_token": browser.cookies[SESSION]});
+    let refused = house.anyone().send(&Request::post("/v1/auth/refresh").json(&refresh)).await;
+    assert_eq!(refused.unwrap().status, 401);
+    assert!(browser.is_signed_in().await);
+
     let mut forger = browser.clone();
     let session = forger.cookies.get_mut(SESSION).unwrap();
     let last = if session.pop() == Some('0') { '1' } else { '0' };

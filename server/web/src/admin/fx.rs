@@ -9,7 +9,6 @@ use holdfast_engine::money::fx::Rates;
 use holdfast_http::doors::taxes::today;
 use holdfast_http::limits::BODY_BYTES_MAX;
 
-use super::version;
 use crate::limits::FX_NEW_ROWS;
 use crate::prelude::*;
 
@@ -99,6 +98,6 @@ async fn upload(v: Visit, form: Form) -> Answer {
 }
 
 async fn replace(v: &Visit, caller: &Principal, form: &Form, rates: &Rates) -> Answer {
-    v.state.on_behalf_of(caller).set_fx_rates(rates, Some(version(form)?)).await?;
+    v.state.on_behalf_of(caller).set_fx_rates(rates, Some(form.version()?)).await?;
     v.done(form.page(), v.t("Searches now use the rates of {0}.").with(v.date(rates.date)))
 }

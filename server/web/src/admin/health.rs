@@ -52,7 +52,7 @@ async fn page(v: Visit) -> Answer {
     v.may("get /v1/admin/overview").await?;
     let (overview, mirror) = Box::pin(join(gathered(&v.state), parts::mirror(&v))).await;
     let (overview, visit) = (overview?, v.clone());
-    let outbox = v.state.lanes().bulk().run(async move { Outbox::read(&visit) }).await?;
+    let outbox = v.in_bulk(async move { Outbox::read(&visit) }).await?;
     let parts = vec![
         parts::cluster(&v, &overview.nodes),
         parts::backup(&v, overview.backup_age_s),
@@ -93,6 +93,12 @@ impl Live<'_> {
         let parts = self.parts.iter().filter(|it| matches!(it.tone, Tone::Warn | Tone::Bad));
         let refunds = (!self.outbox.refunds.items.is_empty()).then(|| self.v.t("Refunds to make"));
         parts.map(|part| part.title).chain(refunds).collect::<Vec<_>>().join(", ")
+    }
+
+    /// The titles of what is not set up.
+    fn absent(&self) -> String {
+        let parts = self.parts.iter().filter(|it| matches!(it.tone, Tone::Off));
+        parts.map(|part| part.title).collect::<Vec<_>>().join(", ")
     }
 
     /// With seconds, so that every update shows.

@@ -2,7 +2,7 @@
 //!
 //! **Invariant:** an approval names the version or the change that the page showed.
 
-use holdfast_app::catalogue::moderation::{Change, Listing, Verdict};
+use holdfast_app::catalogue::moderation::{Change, Verdict};
 use holdfast_app::partners::{Organisation, Status as PartnerStatus};
 use holdfast_contract::hotel::{HotelBody, Status};
 use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
@@ -11,6 +11,7 @@ use holdfast_engine::ids::{ChangeId, HotelId};
 
 use super::{labels, partners};
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
+use crate::listing::point;
 use crate::photos::Photo;
 use crate::prelude::*;
 
@@ -25,14 +26,6 @@ struct Page<'a> {
     owners: Vec<String>,
     change: Option<Change>,
     photos: Vec<Photo>,
-}
-
-/// One part of a listing, now and as proposed.
-struct Compared {
-    label: &'static str,
-    lang: &'static str,
-    current: String,
-    proposed: String,
 }
 
 struct Room {
@@ -77,25 +70,6 @@ impl Page<'_> {
         }
     }
 
-    fn compared(&self, change: &Change) -> Vec<Compared> {
-        let v = self.v;
-        let row = |label, lang, part: &dyn Fn(&Listing) -> String| Compared {
-            label,
-            lang,
-            current: part(&change.current),
-            proposed: part(&change.proposed),
-        };
-        let rows = [
-            row(v.t("Name in Thai"), "th", &|it| it.name.th.clone()),
-            row(v.t("Name in English"), "en", &|it| it.name.en.clone()),
-            row(v.t("Description in Thai"), "th", &|it| it.description.th.clone()),
-            row(v.t("Description in English"), "en", &|it| it.description.en.clone()),
-            row(v.t("Province"), v.lang(), &|it| v.province(it.province).to_owned()),
-            row(v.t("Coordinates"), v.lang(), &|it| point(it.lat_e6, it.lon_e6)),
-        ];
-        rows.into_iter().filter(|row| row.current != row.proposed).collect()
-    }
-
     fn point(&self) -> String {
         point(self.hotel.draft.lat_e6, self.hotel.draft.lon_e6)
     }
@@ -114,15 +88,15 @@ impl Page<'_> {
     }
 }
 
-fn point(lat_e6: i32, lon_e6: i32) -> String {
-    format!("{}, {}", f64::from(lat_e6) / 1e6, f64::from(lon_e6) / 1e6)
-}
-
 async fn approve(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = v.may("post /v1/admin/hotels/{id}/approve").await?;
     let ApprovalBody { version } = form.body(json!({"version": form.number("/version")?}))?;
     let key = Some(form.key(&caller, &version)?);
-    v.state.on_behalf_of(&caller).set_hotel_status((id, version), HotelStatus::Live, key).await?;
+    let by = v.state.on_behalf_of(&caller);
+    // Another admin may have been first.
+    if by.own_hotel(id)?.status != HotelStatus::Live {
+        by.set_hotel_status((id, version), HotelStatus::Live, key).await?;
+    }
     v.done(form.page(), v.t("The hotel is approved and on sale."))
 }
 

@@ -82,7 +82,7 @@ pub async fn found(v: &Visit, filter: Filter, paging: Paging) -> Result<List<Arc
             .filter(|(_, hotel)| is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th));
         page::of_positions(&paging, walk)
     };
-    v.state.lanes().bulk().run(read).await
+    v.in_bulk(read).await
 }
 
 fn is_changed(app: &App, hotel: &Hotel) -> bool {

@@ -77,7 +77,7 @@ pub async fn found(
         let all = all.filter(|it| is_named(&it.partner.name));
         page::of_ids(&paging, all.map(|it| (it.partner.id.0, it)))
     };
-    Ok(v.state.lanes().bulk().run(read).await?.map(|it| Row::of(v, it)))
+    Ok(v.in_bulk(read).await?.map(|it| Row::of(v, it)))
 }
 
 async fn one(v: Visit, Id(id): Id<PartnerId>) -> Answer {

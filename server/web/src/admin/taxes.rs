@@ -1,7 +1,7 @@
 //! The taxes of the country and of each province: today's rates, their history, and a new entry.
 
 use holdfast_app::catalogue::set_taxes;
-use holdfast_app::gazetteer::{Gazetteer, Province};
+use holdfast_app::gazetteer::Province;
 use holdfast_contract::tax::{TaxLine, TaxesBody, TaxesView};
 use holdfast_engine::Night;
 use holdfast_engine::command::SetTaxes;
@@ -9,7 +9,6 @@ use holdfast_engine::limits::{FEE_BP_MAX, SERVICE_BP_MAX, VAT_BP_MAX};
 use holdfast_engine::quote::tax::{Scope, Table};
 use holdfast_http::doors::taxes::{scope_of, today};
 
-use super::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -47,12 +46,9 @@ impl Page<'_> {
         let has_entries = |it: &Province| {
             self.table.entries().iter().any(|entry| entry.scope == Scope::Province(it.code))
         };
-        let all = Gazetteer::get().provinces().iter();
-        let all = all.filter(|it| !only_with_entries || has_entries(it));
-        let mut all: Vec<_> = all.map(|it| (it.iso(), self.v.province(it.code))).collect();
-        // Thai is sorted by the first consonant, not by a vowel that is written before it.
-        all.sort_by_key(|(_, name)| name.trim_start_matches(['เ', 'แ', 'โ', 'ใ', 'ไ']));
-        all
+        let all = self.v.provinces().into_iter();
+        let all = all.filter(|(it, _)| !only_with_entries || has_entries(it));
+        all.map(|(it, name)| (it.iso(), name)).collect()
     }
 
     fn share(&self, bp: impl Into<Option<u16>>) -> String {
@@ -95,7 +91,7 @@ async fn save(v: Visit, form: Form) -> Answer {
     }
     let (scope, (from, rates)) = (scope_of(form.text("province"))?, body.check()?);
     let taxes =
-        SetTaxes { principal: caller.acting(), version: Some(version(&form)?), scope, from, rates };
+        SetTaxes { principal: caller.acting(), version: Some(form.version()?), scope, from, rates };
     set_taxes(v.state.app(), taxes).await?;
     v.done(form.page(), v.t("The new rates apply to check-ins from {0}.").with(v.date(from)))
 }

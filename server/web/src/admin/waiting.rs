@@ -33,7 +33,7 @@ pub async fn queues(v: &Visit, with_partners: bool) -> Result<Vec<Queue>, Proble
         let all = all.chain(with_partners.then(|| partners(&visit)));
         Ok(all.filter(|queue| queue.total > 0).collect())
     };
-    v.state.lanes().bulk().run(read).await
+    v.in_bulk(read).await
 }
 
 fn hotels(v: &Visit) -> Queue {

@@ -5,6 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use holdfast_app::bookings::cancel::settlement;
 use holdfast_app::payment::promptpay::Payee;
 use holdfast_contract::booking::{BookingStatus, BookingView};
+use holdfast_contract::money::Money;
 use holdfast_contract::payment::{PaymentStatus, PaymentStep};
 use holdfast_contract::receipt::ReceiptView;
 use holdfast_documents::Receipts;
@@ -117,7 +118,10 @@ impl Page<'_> {
         let (v, booking) = (self.v, self.booking);
         let mut facts = Facts::default();
         if let Some(ended) = booking.cancellation.as_ref().or(booking.no_show.as_ref()) {
+            let amount = ended.fee.amount.saturating_sub(booking.total.amount).max(0);
+            let earlier = Money { amount, ..ended.fee.clone() };
             facts = facts.row(v.t("Cancellation fee"), v.money(&ended.fee));
+            facts = facts.unless_zero(v, v.t("Of that, from an earlier change"), &earlier);
         }
         facts = facts.row(v.t("Paid so far"), v.money(&booking.payment.captured));
         facts = facts.unless_zero(v, v.t("Refunded to you"), &booking.payment.refunded);
@@ -129,7 +133,7 @@ impl Page<'_> {
             facts = facts.row(v.t("Charged to the card on {0}").with(v.date(on)), v.money(amount));
         }
         facts
-            .unless_zero(v, v.t("Fee for removed nights"), &balance.retained)
+            .unless_zero(v, v.t("Not refunded, by the cancellation policy"), &balance.retained)
             .unless_zero(v, v.t("To pay now"), &balance.due)
             .unless_zero(v, v.t("To pay at the hotel"), &balance.at_hotel)
     }

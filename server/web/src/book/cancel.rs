@@ -6,7 +6,6 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_http::doors::bookings::view;
 
-use super::change::version;
 use super::summary::{Facts, Summary, plainly};
 use crate::prelude::*;
 
@@ -31,6 +30,9 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let booking = view(&v.state, &found.hotel, &found.booking);
     let amount = |amount: Amount| v.amount(amount, found.booking.terms.currency);
     let money = Facts::default().row(v.t("Cancellation fee"), amount(fee));
+    let kept = booking.balance.iter().map(|balance| &balance.retained);
+    let money = kept
+        .fold(money, |it, kept| it.unless_zero(&v, v.t("Of that, from an earlier change"), kept));
     let money = match owed {
         Amount::ZERO => money.total(v.t("You get back"), amount(refund)),
         _ => money.total(v.t("To pay now"), amount(owed)),
@@ -49,7 +51,7 @@ pub async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
         if form.number("fee")? != Some(settled.fee.0) {
             return Err(v.own_problem(v.t("The fee has changed. Check it, and confirm again.")));
         }
-        by.cancel_booking(&found, Some(version(&form)?)).await.map_err(plain)?;
+        by.cancel_booking(&found, Some(form.version()?)).await.map_err(plain)?;
     }
     v.done(format!("/bookings/{id}"), v.t("Your booking is cancelled."))
 }

@@ -9,7 +9,9 @@ use holdfast_contract::booking::BookingView;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::hold::LineView;
 use holdfast_contract::money::Money;
+use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
 use holdfast_http::doors::bookings::view;
 
 use super::summary::{Facts, Summary, plainly, policy};
@@ -27,6 +29,14 @@ struct Page<'a> {
     preview: Option<Preview<'a>>,
 }
 
+#[derive(Template)]
+#[template(path = "book/details.html")]
+struct GuestPage<'a> {
+    v: &'a Visit,
+    booking: &'a BookingView,
+    summary: Summary<'a>,
+}
+
 /// The booking as it would be.
 struct Preview<'a> {
     summary: Summary<'a>,
@@ -34,6 +44,8 @@ struct Preview<'a> {
     policy: Vec<String>,
     /// With the new total.
     wish: Wish,
+    /// What cancelling costs now. The hotel keeps at least that, whatever is changed.
+    floor: Amount,
 }
 
 /// The fields of one line, with their present values.
@@ -60,7 +72,7 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
         Err(_) if v.problem().is_some() => (v, None),
         Err(problem) => (v.with_problem(plainly(&v, problem)), None),
     };
-    let preview = after.map(|after| Preview::of(&v, booking, &after, wish)).transpose()?;
+    let preview = after.map(|after| Preview::of(&v, &found, &after, wish)).transpose()?;
     let products = v.state.reader().products_of(&found.hotel);
     let plans = products.iter().map(|(room, plan)| {
         (
@@ -88,51 +100,62 @@ fn dry_run(
     caller: &Principal,
     found: &Visible,
     wish: &Wish,
-) -> Result<BookingView, Problem> {
+) -> Result<Booking, Problem> {
     let by = v.state.on_behalf_of(caller);
-    let after = Change { by, found, version: None, draft: &draft(v, wish)? }.preview()?;
-    Ok(view(&v.state, &found.hotel, &after))
+    Ok(Change { by, found, version: None, draft: &draft(v, wish)? }.preview()?)
 }
 
 pub async fn stay(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may_as_guest("patch /v1/bookings/{id}").await?;
-    let draft = draft(&v, &Wish::posted(&form))?;
-    submit(&v, &caller, (id, &form), &draft).await
+    let (found, wish) =
+        (v.state.on_behalf_of(&caller).visible_booking(id).await?, Wish::posted(&form));
+    // A deadline may have passed while the page was open. With another version, this is a repetition
+    // or a conflict, which the change itself tells apart.
+    if found.booking.version == form.version()?
+        && let Ok(after) = dry_run(&v, &caller, &found, &wish)
+        && form.number("floor")? != Some(after.fee_floor.0)
+    {
+        return Err(v.own_problem(v.t("The fee has changed. Check it, and confirm again.")));
+    }
+    submit(&v, &caller, (&found, &form), &draft(&v, &wish)?).await?;
+    v.done(format!("/bookings/{id}"), v.t("Your booking is changed."))
+}
+
+pub async fn guest_page(v: Visit, Id(id): Id<BookingId>) -> Answer {
+    let caller = v.may_as_guest("get /v1/bookings/{id}").await?;
+    let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let booking = &view(&v.state, &found.hotel, &found.booking);
+    if found.archived || booking.balance.is_none() || booking.guest.is_none() {
+        return v.see(format!("/bookings/{id}"));
+    }
+    v.render(&GuestPage { v: &v, booking, summary: Summary::of_booking(&v, booking)? })
 }
 
 pub async fn guest(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may_as_guest("patch /v1/bookings/{id}").await?;
     let body = json!({"guest": super::pay::guest(&form), "requests": form.text("/requests")});
     let draft = form.body::<ChangeBody>(body)?.check()?;
-    submit(&v, &caller, (id, &form), &draft).await
+    let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
+    submit(&v, &caller, (&found, &form), &draft).await?;
+    v.done(format!("/bookings/{id}"), v.t("The guest's details are saved."))
 }
 
 async fn submit(
     v: &Visit,
     caller: &Principal,
-    (id, form): (BookingId, &Form),
+    (found, form): (&Visible, &Form),
     draft: &ChangeDraft,
-) -> Answer {
-    let by = v.state.on_behalf_of(caller);
-    let found = by.visible_booking(id).await?;
-    let key = form.key(caller, &draft.meaning())?;
-    let change = Change { by, found: &found, version: Some(version(form)?), draft };
+) -> Result<(), Problem> {
+    let (by, key) = (v.state.on_behalf_of(caller), form.key(caller, &draft.meaning())?);
+    let change = Change { by, found, version: Some(form.version()?), draft };
     Box::pin(change.submit(Some(key))).await.map_err(|error| plainly(v, error.into()))?;
-    v.done(format!("/bookings/{id}"), v.t("Your booking is changed."))
-}
-
-/// The version that the form's page has shown.
-pub fn version(form: &Form) -> Result<u32, Problem> {
-    form.text("version").parse().map_err(|_| Problem::version_mismatch())
+    Ok(())
 }
 
 impl<'a> Preview<'a> {
-    fn of(
-        v: &'a Visit,
-        before: &BookingView,
-        after: &BookingView,
-        wish: Wish,
-    ) -> Result<Self, Problem> {
+    fn of(v: &'a Visit, found: &Visible, changed: &Booking, wish: Wish) -> Result<Self, Problem> {
+        let [before, after] =
+            &[&*found.booking, changed].map(|it| view(&v.state, &found.hotel, it));
         let more = after.total.amount.saturating_sub(before.total.amount);
         let difference = Money { amount: more.saturating_abs(), ..after.total.clone() };
         let difference = match more {
@@ -143,20 +166,24 @@ impl<'a> Preview<'a> {
         let mut money = Facts::default()
             .row(v.t("Total until now"), v.money(&before.total))
             .row(v.t("New total"), v.money(&after.total))
-            .total(v.t("Price difference"), difference);
+            .row(v.t("Price difference"), difference);
         if let Some(balance) = &after.balance {
             if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
                 let name = v.t("Charged to the card on {0}").with(v.date(on));
                 money = money.row(name, v.money(amount));
             }
             money = money
-                .unless_zero(v, v.t("Fee for removed nights"), &balance.retained)
-                .unless_zero(v, v.t("To pay now"), &balance.due)
-                .unless_zero(v, v.t("You get back"), &balance.refund)
+                .unless_zero(v, v.t("Not refunded, by the cancellation policy"), &balance.retained)
                 .unless_zero(v, v.t("To pay at the hotel"), &balance.at_hotel);
+            money = match (balance.due.amount, balance.refund.amount) {
+                (0, 0) => money.total(v.t("To pay or get back now"), v.t("Nothing")),
+                (0, _) => money.total(v.t("You get back"), v.money(&balance.refund)),
+                _ => money.total(v.t("To pay now"), v.money(&balance.due)),
+            };
         }
         let (summary, policy) = (Summary::of_booking(v, after)?, policy(v, &after.policy));
-        Ok(Self { summary, money, policy, wish: wish.for_total(Some(&after.total)) })
+        let wish = wish.for_total(Some(&after.total));
+        Ok(Self { summary, money, policy, wish, floor: changed.fee_floor })
     }
 }
 

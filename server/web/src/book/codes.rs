@@ -8,7 +8,6 @@ use holdfast_http::pages::ClientNetwork;
 use holdfast_identity::Error;
 use holdfast_identity::teams::Acceptance;
 
-use super::profile::password_hint;
 use crate::field::{Field, Fields};
 use crate::prelude::*;
 
@@ -116,7 +115,7 @@ impl Page<'_> {
         let which = self.v.t(
             "That of your account, or a new one. Leave it empty if you are signed in with the invited address.",
         );
-        format!("{which} {}", password_hint(self.v))
+        format!("{which} {}", self.v.password_hint())
     }
 
     fn code(&self, form: &Fields<'_>) -> Field {

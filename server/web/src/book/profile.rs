@@ -5,11 +5,9 @@ use holdfast_contract::check::Check;
 use holdfast_engine::ids::SessionId;
 use holdfast_http::doors::privacy::{erased, exported};
 use holdfast_http::pages::ClientNetwork;
-use holdfast_identity::limits::PASSWORD_CHARS_MIN;
 use holdfast_identity::{Error, Password};
 use http::header;
 
-use super::change::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -48,7 +46,7 @@ async fn change(v: Visit, form: Form) -> Answer {
     let caller = v.may("patch /v1/me").await?;
     let body: ProfileBody =
         form.body(json!({"name": form.text("/name"), "language": form.optional("/language")}))?;
-    v.state.identity().change_profile(&caller, Some(version(&form)?), body.check()?).await?;
+    v.state.identity().change_profile(&caller, Some(form.version()?), body.check()?).await?;
     v.done("/profile", v.t("Your details are saved."))
 }
 
@@ -95,9 +93,4 @@ async fn erase(v: Visit, form: Form) -> Answer {
     }
     erased(&v.state, (*caller).clone()).await?;
     Ok(v.signed_out(v.done("/", v.t("Your account is erased."))?))
-}
-
-/// The hint at a field for a new password.
-pub fn password_hint(v: &Visit) -> String {
-    v.t("At least {0} characters.").with(PASSWORD_CHARS_MIN)
 }

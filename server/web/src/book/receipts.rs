@@ -28,7 +28,7 @@ pub async fn issue(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
 
 pub async fn html(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
     let (sheet, _) = sheet(&v, id).await?;
-    let html = v.state.lanes().bulk().run(async move { sheet.html() }).await?;
+    let html = v.in_bulk(async move { sheet.html() }).await?;
     let headers = [
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),
         (header::CONTENT_LANGUAGE, v.lang()),
@@ -39,7 +39,7 @@ pub async fn html(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
 
 pub async fn pdf(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
     let (sheet, number) = sheet(&v, id).await?;
-    let file = v.state.lanes().bulk().run(async move { sheet.pdf() }).await?;
+    let file = v.in_bulk(async move { sheet.pdf() }).await?;
     let name = format!("attachment; filename=receipt-{number:06}.pdf");
     let headers =
         [(header::CONTENT_TYPE, "application/pdf"), (header::CONTENT_DISPOSITION, name.as_str())];

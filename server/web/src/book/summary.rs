@@ -11,7 +11,7 @@ use holdfast_contract::hold::LineView;
 use holdfast_contract::money::Money;
 use holdfast_contract::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
 use holdfast_contract::stay::RoomsView;
-use holdfast_engine::catalogue::{Hotel, MealPlan, RatePlan};
+use holdfast_engine::catalogue::{Hotel, RatePlan};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::RatePlanId;
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
@@ -110,16 +110,12 @@ impl<'a> Summary<'a> {
         format!("{} · {}", v.stay(stay.check_in, stay.check_out), v.nights(stay.nights()))
     }
 
-    fn clock(&self, text: &str, minute: u16) -> String {
-        text.with(self.v.t("{0}:{1}").with(minute / 60).with(format_args!("{:02}", minute % 60)))
-    }
-
     fn check_in_time(&self) -> String {
-        self.clock(self.v.t("{0} or later"), self.hotel.draft.check_in_minute)
+        self.v.t("{0} or later").with(self.v.time_of_day(self.hotel.draft.check_in_minute))
     }
 
     fn check_out_time(&self) -> String {
-        self.clock(self.v.t("{0} or earlier"), self.hotel.draft.check_out_minute)
+        self.v.t("{0} or earlier").with(self.v.time_of_day(self.hotel.draft.check_out_minute))
     }
 
     /// The nights and amounts of all rooms; `None` unless each has a price.
@@ -212,13 +208,7 @@ impl Room {
 }
 
 fn plan_words(v: &Visit, plan: &RatePlan) -> String {
-    let meals = match plan.draft.meal_plan {
-        MealPlan::RoomOnly => v.t("No meals included"),
-        MealPlan::Breakfast => v.t("Breakfast included"),
-        MealPlan::HalfBoard => v.t("Half board"),
-        MealPlan::FullBoard => v.t("Full board"),
-        MealPlan::AllInclusive => v.t("All inclusive"),
-    };
+    let meals = v.meals(plan.draft.meal_plan);
     let name = v.name(&plan.draft.name);
     if name.contains(meals) { name.to_owned() } else { format!("{name} · {meals}") }
 }

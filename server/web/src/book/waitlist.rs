@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use holdfast_app::holds::HoldDraft;
-use holdfast_app::{instant, waits};
+use holdfast_app::instant;
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
 use holdfast_engine::waitlist::{Entry, Status};
@@ -35,7 +35,7 @@ pub async fn list(v: Visit) -> Answer {
     // The engine has no index of entries by guest, so this reads all of them.
     let state = v.state.clone();
     let search = async move { Ok(state.reader().waitlist_entries_by(caller.acting())) };
-    let mut entries = waits::outside(v.state.lanes().bulk().run(search)).await?;
+    let mut entries = v.in_bulk(search).await?;
     entries.sort_by_key(|entry| Reverse((entry.is_open(), entry.created_ms)));
     let items = entries.iter().take(OWN_WAITLIST_SHOWN_MAX).map(|entry| Item::of(&v, entry));
     v.render(&Page { v: &v, items: items.collect::<Result<_, _>>()? })

@@ -15,7 +15,6 @@ use holdfast_engine::money::Amount;
 use holdfast_http::doors::bookings;
 
 use super::stays::{address, guest_name};
-use super::version;
 use crate::limits::NOTICE_NAME_CHARS_MAX;
 use crate::prelude::*;
 
@@ -44,7 +43,7 @@ async fn check_out(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
 
 async fn no_show(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may("post /v1/bookings/{id}/no-show").await?;
-    let (version, key) = (Some(version(&form)?), form.key(&caller, &())?);
+    let (version, key) = (Some(form.version()?), form.key(&caller, &())?);
     let done = v.state.on_behalf_of(&caller).no_show(id, version, key).await?;
     let hotel = v.state.app().hotel_of(&done.made.terms)?;
     v.done(address(&hotel, id), v.t("The no-show is recorded."))
@@ -61,7 +60,7 @@ async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
                 v.t("The fee has changed. Nothing was cancelled. Check the new fee."),
             ));
         }
-        by.cancel_booking(&found, Some(version(&form)?)).await?;
+        by.cancel_booking(&found, Some(form.version()?)).await?;
     }
     v.done(address(&found.hotel, id), v.t("The booking is cancelled."))
 }

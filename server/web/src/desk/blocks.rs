@@ -15,7 +15,7 @@ use holdfast_engine::limits::{BLOCK_LINES_MAX, LINE_QUANTITY_MAX};
 
 use super::stays::room_name;
 use super::table::{Cell, Row, Table};
-use super::{in_hotel, no_page, version};
+use super::{in_hotel, no_page};
 use crate::field::{Field, Fields};
 use crate::prelude::*;
 
@@ -90,7 +90,7 @@ async fn change(v: Visit, Id(id): Id<BlockId>, form: Form) -> Answer {
     let caller = v.may("patch /v1/blocks/{id}").await?;
     let by = v.state.on_behalf_of(&caller);
     let (block, hotel) = by.own_block(id)?;
-    check_version(Some(version(&form)?), block.version)?;
+    check_version(Some(form.version()?), block.version)?;
     let changed = by.change_block(&block, &hotel, &fields(&v, &hotel, &form)?).await;
     changed.map_err(|error| worded(&v, error.into()))?;
     v.done(form.page(), v.t("The block is saved."))

@@ -2,7 +2,7 @@
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/reports.md.
 
-use holdfast_contract::report::{adr, revpar};
+use holdfast_contract::report::{adr, revpar, sellable};
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
@@ -198,6 +198,7 @@ impl Page<'_> {
         let v = self.v;
         vec![
             ("occupancy", v.t("Occupancy")),
+            ("sellable", v.t("Of rooms on sale")),
             ("sold", v.t("Sold")),
             ("rooms", v.t("All rooms")),
             ("adr", "ADR"),
@@ -211,6 +212,7 @@ impl Page<'_> {
         let (sold, rooms) = (Cell::count(it.sales.sold), Cell::count(it.rooms));
         vec![
             occupancy(it),
+            Cell::percent(it.sales.sold, sellable(it)),
             sold,
             rooms,
             self.adr(it.sales),

@@ -8,7 +8,6 @@ use holdfast_contract::webhook::{
 };
 
 use super::secret::Secret;
-use super::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -75,7 +74,7 @@ async fn change(v: Visit, Id(id): Id<WebhookId>, form: Form) -> Answer {
     let before = v.state.webhooks().read(&caller, id)?.url;
     let url = Some(form.text("/url").to_owned()).filter(|url| *url != before);
     let amendment = WebhookPatch { url, types: Some(types(&v, &form)?), status: None }.check()?;
-    v.state.webhooks().amend(&caller, (id, Some(version(&form)?)), &amendment).await?;
+    v.state.webhooks().amend(&caller, (id, Some(form.version()?)), &amendment).await?;
     v.done(address(id), v.t("The webhook is saved."))
 }
 
@@ -125,7 +124,7 @@ fn families(v: &Visit) -> [(&'static str, &'static str); 10] {
         ("booking.*", v.t("Bookings")),
         ("hold.*", v.t("Rooms on hold")),
         ("waitlist.*", v.t("Waitlist")),
-        ("block.*", v.t("Blocks")),
+        ("block.*", v.t("Group blocks")),
         ("inventory.*", v.t("Availability and prices")),
         ("hotel.*", v.t("Hotels")),
         ("room_type.*", v.t("Room types")),

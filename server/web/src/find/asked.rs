@@ -18,10 +18,10 @@ pub fn is_typed(v: &Visit) -> bool {
 impl Asked {
     /// The page's parameters with these names.
     pub fn of(v: &Visit, names: &[&'static str]) -> Self {
-        let known = |(name, value): (String, String)| {
-            names.iter().find(|known| **known == name).map(|name| (*name, value))
+        let known = |(name, value): &(String, String)| {
+            names.iter().find(|known| *known == name).map(|name| (*name, value.clone()))
         };
-        v.params().filter_map(known).fold(Self::default(), |all, (name, it)| all.with(name, it))
+        v.pairs.iter().filter_map(known).fold(Self::default(), |all, (name, it)| all.with(name, it))
     }
 
     /// Empty if it is missing.

@@ -103,10 +103,9 @@ impl<'a> FilterForm<'a> {
         [("", self.v.t("Any kind"))].into_iter().chain(words).collect()
     }
 
-    fn meal_plans(&self) -> Options {
-        let words = ["breakfast", "half_board", "full_board", "all_inclusive", "room_only"];
-        let words = words.map(|word| (word, self.v.meals(word)));
-        [("", self.v.t("With or without meals"))].into_iter().chain(words).collect()
+    fn meal_plans(&self) -> Vec<(String, &'static str)> {
+        let any = (String::new(), self.v.t("With or without meals"));
+        [any].into_iter().chain(self.v.meal_plans()).collect()
     }
 
     /// Those that have a reference rate; only the baht until an admin sets some.

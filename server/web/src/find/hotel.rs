@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use holdfast_app::gazetteer::Gazetteer;
+use holdfast_contract::check::minute_text;
 use holdfast_contract::words;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelId;
@@ -81,7 +81,6 @@ fn meta(v: &Visit, hotel: &Hotel, photos: &[Photo]) -> Meta {
     let path = format!("/hotels/{}", hotel.id);
     let mut meta = Meta::of(v, (&path, Asked::default()), title, description);
     let images: Vec<String> = photos.iter().map(|photo| absolute(v, &photo.src)).collect();
-    let province = Gazetteer::get().province(draft.province);
     let feature = |word| json!({"@type": "LocationFeatureSpecification", "name": v.feature(word), "value": true});
     let mut thing = json!({
         "@context": "https://schema.org",
@@ -92,7 +91,7 @@ fn meta(v: &Visit, hotel: &Hotel, photos: &[Photo]) -> Meta {
         "image": images,
         "address": {
             "@type": "PostalAddress",
-            "addressRegion": province.map(|it| v.language.one_of(it.name_th, it.name_en)),
+            "addressRegion": v.province(draft.province),
             "addressCountry": "TH",
         },
         "geo": {
@@ -100,8 +99,8 @@ fn meta(v: &Visit, hotel: &Hotel, photos: &[Photo]) -> Meta {
             "latitude": f64::from(draft.lat_e6) / 1e6,
             "longitude": f64::from(draft.lon_e6) / 1e6,
         },
-        "checkinTime": format!("{}:00", time_of_day(draft.check_in_minute)),
-        "checkoutTime": format!("{}:00", time_of_day(draft.check_out_minute)),
+        "checkinTime": format!("{}:00", minute_text(draft.check_in_minute)),
+        "checkoutTime": format!("{}:00", minute_text(draft.check_out_minute)),
         "currenciesAccepted": draft.currency.code(),
         "amenityFeature": words::amenities(draft.amenities).map(feature).collect::<Vec<_>>(),
     });
@@ -111,10 +110,6 @@ fn meta(v: &Visit, hotel: &Hotel, photos: &[Photo]) -> Meta {
     meta.describe(&thing);
     meta.image = images.into_iter().next();
     meta
-}
-
-fn time_of_day(minute: u16) -> String {
-    format!("{:02}:{:02}", minute / 60, minute % 60)
 }
 
 impl Page<'_> {
@@ -133,7 +128,7 @@ impl Page<'_> {
     fn times(&self) -> String {
         let (v, draft) = (self.v, &self.hotel.draft);
         let text = v.t("Arrive from {0}, and leave by {1}.");
-        text.with(time_of_day(draft.check_in_minute)).with(time_of_day(draft.check_out_minute))
+        text.with(v.time_of_day(draft.check_in_minute)).with(v.time_of_day(draft.check_out_minute))
     }
 
     /// The search around this hotel.

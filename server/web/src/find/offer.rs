@@ -86,7 +86,7 @@ impl Offer {
         Self {
             id: view.rate_plan_id.clone(),
             name: v.name(&view.rate_plan_name).to_owned(),
-            meals: v.meals(&v.code(view.meal_plan)),
+            meals: v.meals(view.meal_plan),
             available: view.available,
             state,
             reason,

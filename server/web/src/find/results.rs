@@ -47,6 +47,8 @@ struct Results {
     advice: Option<Advice>,
     /// Says which reference rate was used.
     rate_note: Option<String>,
+    /// Whether a price could not be converted to the currency of the search.
+    lacks_rate: bool,
 }
 
 /// A hotel with its cheapest offer.
@@ -129,6 +131,7 @@ impl Results {
             map: if wants_map { Map::of(v, search, found.rooms)? } else { None },
             advice: (page.total == 0).then(|| Advice::of(v, search)),
             rate_note: rate.map(|rate| labels::rate_note(v, &rate.source, &rate.date)),
+            lacks_rate: page.items.iter().any(|item| item.offer.no_rate),
         })
     }
 
@@ -162,8 +165,11 @@ impl Card {
             about,
             highlights: highlights.map(|it| v.feature(it)).collect::<Vec<_>>().join(" · "),
             room: labels::times(found.rooms, offer.room_type_name),
-            meals: has_meals.then(|| v.meals(&v.code(offer.meal_plan))),
-            free_until: offer.free_cancellation_until.as_ref().map(|until| v.day(until.0)),
+            meals: has_meals.then(|| v.meals(offer.meal_plan)),
+            free_until: offer
+                .free_cancellation_until
+                .as_ref()
+                .map(|until| format!("{}, {}", v.day(until.0), v.clock(until.0))),
             left: labels::left(v, offer.available),
             total: v.money(&offer.total),
             approx: offer.fx.as_ref().and(offer.approx.as_ref()).map(|it| v.money(it)),

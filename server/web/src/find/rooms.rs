@@ -14,6 +14,7 @@ use holdfast_contract::words;
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RoomType};
 use holdfast_engine::money::fx::Rates;
 use holdfast_engine::offers::OffersRequest;
+use holdfast_media::Gallery;
 
 use super::advice::Proposal;
 use super::offer::{Offer, Terms};
@@ -35,6 +36,10 @@ pub struct Rooms<'a> {
     nearest: Vec<Proposal>,
     next: Option<String>,
     rate_note: Option<String>,
+    /// Why the promotion code does not apply to some offer.
+    against_code: Option<String>,
+    /// Whether these are all of its room types.
+    is_whole: bool,
 }
 
 impl askama::filters::HtmlSafe for Rooms<'_> {}
@@ -64,9 +69,15 @@ impl<'a> Rooms<'a> {
         let next = hotel::asked(v, trip).with("page", page.saturating_add(1)).at(v.path());
         let next = all.next().map(|_| next + "#rooms");
         let (rooms, nearest) = (Vec::new(), Vec::new());
-        let mut shown = Self { v, hotel, trip, rooms, nearest, next, rate_note: None };
+        let (is_whole, rate_note, against_code) = (page == 1 && next.is_none(), None, None);
+        let mut shown =
+            Self { v, hotel, trip, rooms, nearest, next, rate_note, against_code, is_whole };
+        let gallery = v.state.media().gallery(hotel.id);
         for (quantity, room_types) in by_quantity {
-            shown.add(quantity, room_types, &rates)?;
+            shown.add(quantity, room_types, (&rates, &gallery))?;
+        }
+        if let Some(why) = shown.against_code.as_ref().filter(|_| shown.has_none()) {
+            return Err(v.own_fault("promo_code", why));
         }
         shown.rooms.retain(|room| !room.offers.is_empty());
         shown.rooms.sort_by_key(|room| room.offers.first().map(Offer::rank));
@@ -81,7 +92,7 @@ impl<'a> Rooms<'a> {
         &mut self,
         quantity: u16,
         room_types: Vec<Arc<RoomType>>,
-        rates: &Rates,
+        (rates, gallery): (&Rates, &Gallery),
     ) -> Result<(), Problem> {
         let Self { v, hotel, trip, .. } = *self;
         let (party, code) = (trip.party(quantity), asked_code(v.param("promo_code").as_deref())?);
@@ -94,10 +105,10 @@ impl<'a> Rooms<'a> {
         let count = hotel.offerings.iter().filter(|it| range.contains(&it.room_type.0)).count();
         let page = offers.page(count, |(room_type, _)| room_type.ix.0 < first.ix.0);
         let view = OffersView::of(&offers, &page, None, v.state.reader(), v.language);
-        let mut blockers = view.items.iter().flat_map(|offer| &offer.blockers);
-        if let Some(blocker) = blockers.find(|blocker| blocker.layer == "promo") {
-            return Err(v.own_fault("promo_code", &blocker.detail));
-        }
+        let blockers = view.items.iter().flat_map(|offer| &offer.blockers);
+        let mut against_code =
+            blockers.filter(|it| it.layer == "promo").map(|it| it.detail.clone());
+        self.against_code = self.against_code.take().or_else(|| against_code.next());
         let terms = Terms { v, hotel, trip, party: &party, rates };
         for room_type in room_types {
             let both = page.items.iter().zip(&view.items);
@@ -105,7 +116,7 @@ impl<'a> Rooms<'a> {
             let mut offers: Vec<Offer> =
                 own.map(|((product, _), view)| Offer::of(terms, &product.1, view)).collect();
             offers.sort_by_key(Offer::rank);
-            let photos = v.room_photos(hotel, room_type.id);
+            let photos = v.shown(hotel, &gallery.of_room_type(room_type.id));
             self.rooms.push(Room { room_type, quantity, photos, offers });
         }
         if self.nearest.is_empty() {
@@ -155,6 +166,13 @@ impl Room {
         let size = (draft.size_m2 > 0).then(|| v.t("{0} m²").with(draft.size_m2));
         let beds = beds_of(&draft.beds).into_iter();
         let beds = beds.map(|bed| labels::times(bed.count.into(), v.feature(&bed.kind)));
+        // A limit below the total may be why a party needs more rooms.
+        let adults = (draft.max_adults < draft.max_occupancy).then(|| v.adults(draft.max_adults));
+        let children = (draft.max_children < draft.max_occupancy.saturating_sub(1))
+            .then(|| v.children(draft.max_children));
+        let limits: Vec<_> = adults.into_iter().chain(children).collect();
+        let limits = (!limits.is_empty()).then(|| v.t("at most {0}").with(limits.join(", ")));
+        let guests = limits.map_or_else(|| guests.clone(), |limits| format!("{guests} ({limits})"));
         [guests].into_iter().chain(size).chain(beds).collect::<Vec<_>>().join(" · ")
     }
 

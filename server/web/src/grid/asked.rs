@@ -77,7 +77,7 @@ pub fn at_field(refusal: Refusal) -> Problem {
 }
 
 /// Each value goes to those of the chosen rows that have it. Restrictions also go to the rate plans
-/// beneath them.
+/// beneath them, and a number of rooms to the room type above them.
 pub fn edit(
     v: &Visit,
     form: &Form,
@@ -96,6 +96,7 @@ pub fn edit(
         let takes = |(field, _): &&(Field, i64)| match field {
             _ if !row.fields().contains(field) => false,
             Field::Price => is_chosen && !row.is_derived(),
+            Field::Allotment => chosen.iter().any(|below| row.covers(below)),
             _ if field.is_restriction() => chosen.iter().any(|above| above.covers(row)),
             _ => is_chosen,
         };
@@ -105,9 +106,12 @@ pub fn edit(
     let is_unused = |(field, _): &&(Field, i64)| steps.iter().all(|it| it.value(*field).is_none());
     if let Some((field, _)) = values.iter().find(is_unused) {
         let detail = match field {
-            Field::Allotment => v.t("This number belongs to a room type. Choose one above."),
+            Field::Allotment => v.t("Choose a room type above, or one of its rate plans."),
             Field::Price if chosen.iter().any(|row| row.is_derived()) => {
                 v.t("This price follows another rate plan. Change the price of that one.")
+            }
+            _ if values.iter().any(|it| it.0 == Field::Allotment) => {
+                v.t("Choose a rate plan above. Its room type then gets the number of rooms.")
             }
             _ => v.t("This value belongs to a rate plan. Choose one above."),
         };

@@ -123,9 +123,11 @@ impl Page<'_> {
         self.v.refused_form().is_some_and(|form| restrictions.any(|it| form.flag(it.pointer())))
     }
 
-    fn has_warning(&self) -> bool {
+    /// The warning that is shown, or else the one that a refused form has consented to.
+    fn warning(&self) -> &str {
         let errors = self.v.problem().map_or(&[][..], |problem| &problem.errors);
-        errors.iter().any(|error| error.pointer == "anyway")
-            || self.v.refused_form().is_some_and(|form| form.flag("anyway"))
+        let shown = errors.iter().find(|error| error.pointer == "anyway").map(|it| &*it.detail);
+        let consented = self.v.refused_form().filter(|form| form.flag("anyway"));
+        shown.or(consented.map(|form| form.text("warned"))).unwrap_or_default()
     }
 }

@@ -1,7 +1,8 @@
 //! The calendar's actions: change a range, and undo a change.
 //!
 //! The engine applies lines one by one and compares nothing, so all of them are first checked for
-//! conflicts and tried on a copy. A write between that check and the log is not noticed.
+//! conflicts and tried on a copy. A node does that for one change of a hotel at a time. A write
+//! through the API or another node between that check and the log is not noticed.
 //! **Invariant:** an undo writes only what this server has signed, and only over what it undoes.
 
 use std::sync::Arc;
@@ -18,14 +19,15 @@ use holdfast_engine::codec::encode;
 use holdfast_engine::command::Allot;
 use holdfast_engine::dry_run::DryRun;
 use holdfast_engine::ids::HotelId;
-use holdfast_engine::inventory::Given;
 use http::StatusCode;
+use tokio::sync::OwnedMutexGuard;
 
 use super::asked::{self, Seen, at_field, is_scripted};
 use super::edit::{Edit, Step};
 use super::rows::{Field, Nights, Row, Stored, UNSET};
 use super::sheet::month_of;
-use crate::limits::{CALENDAR_NIGHTS_NAMED_MAX, UNDO_BYTES_IN_ADDRESS_MAX, UNDO_BYTES_MAX};
+use super::warnings;
+use crate::limits::{UNDO_BYTES_IN_ADDRESS_MAX, UNDO_BYTES_MAX};
 use crate::prelude::*;
 
 /// A posted form, and the hotel that its sender may write.
@@ -38,14 +40,19 @@ struct Action {
 }
 
 pub async fn save(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let action = Action::begin(v, id, form).await?;
+    let (action, _turn) = Action::begin(v, id, form).await?;
     let (nights, edit, inverse) = action.apart(Action::prepare_change).await?;
     let Action { v, form, .. } = &action;
     let range =
         if nights.from == nights.to { v.date(nights.from) } else { v.stay(nights.from, nights.to) };
     let is_changed = action.write(&edit, on_conflict(form)).await?;
     let mut notice = if is_changed {
-        v.t("Saved for {0}.").with(range)
+        let text = match form.text("/closed") {
+            "1" => v.t("Closed for sale: {0}."),
+            "0" => v.t("Opened for sale: {0}."),
+            _ => v.t("Saved for {0}."),
+        };
+        text.with(range)
     } else {
         v.t("Nothing changed: these nights had those values already.").to_owned()
     };
@@ -62,11 +69,11 @@ pub async fn save(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
             v.t("Some nights stay closed, because their room type or the whole hotel is closed.");
         notice = format!("{notice} {why}");
     }
-    action.done(nights, &notice, undo)
+    action.done(nights, &notice, (is_changed, undo))
 }
 
 pub async fn undo(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let action = Action::begin(v, id, form).await?;
+    let (action, _turn) = Action::begin(v, id, form).await?;
     let edit = action.apart(Action::prepare_undo).await?;
     action.write(&edit, OnConflict::Reject).await?;
     let Some(Step { nights, .. }) = edit.0.first() else { return Err(Problem::internal()) };
@@ -77,14 +84,19 @@ pub async fn undo(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     } else {
         action.v.t("The change is undone.")
     };
-    action.done(*nights, notice, None)
+    action.done(*nights, notice, (true, None))
 }
 
 impl Action {
-    async fn begin(v: Visit, id: HotelId, form: Form) -> Result<Self, Problem> {
+    async fn begin(
+        v: Visit,
+        id: HotelId,
+        form: Form,
+    ) -> Result<(Self, OwnedMutexGuard<()>), Problem> {
         let caller = v.may("post /v1/ari").await?;
         let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
-        Ok(Self { v, form, caller, hotel })
+        let turn = waits::outside(v.frame.turn(id.0)).await;
+        Ok((Self { v, form, caller, hotel }, turn))
     }
 
     /// Runs long work away from the door's thread.
@@ -93,7 +105,7 @@ impl Action {
         work: impl FnOnce(&Self) -> Result<T, Problem> + Send + 'static,
     ) -> Result<T, Problem> {
         let action = self.clone();
-        waits::outside(self.v.state.lanes().bulk().run(async move { work(&action) })).await
+        self.v.in_bulk(async move { work(&action) }).await
     }
 
     /// The edit that the form asks for, and its inverse if that is small enough.
@@ -103,7 +115,11 @@ impl Action {
         let reader = v.state.reader();
         let edit = asked::edit(v, form, &Row::all(reader, hotel), (nights, &values))?;
         let seen = Seen::of(form).ok_or_else(Problem::version_mismatch)?;
-        if let Some(step) = edit.0.iter().find(|step| seen.is_stale(v, step)) {
+        let inverse = edit.inverse(reader);
+        // What changes nothing overwrites nothing: this may be a second click.
+        if !inverse.0.is_empty()
+            && let Some(step) = edit.0.iter().find(|step| seen.is_stale(v, step))
+        {
             let detail = v.t(
                 "Somebody else changed “{0}” after you opened the calendar, so nothing was saved. The calendar now shows their values. Save again to replace them.",
             );
@@ -122,12 +138,14 @@ impl Action {
             })
         })?;
         let most = if is_scripted(form) { UNDO_BYTES_MAX } else { UNDO_BYTES_IN_ADDRESS_MAX };
-        let inverse = Some(edit.inverse(reader)).filter(|inverse| inverse.text().len() <= most);
+        let inverse = Some(inverse).filter(|inverse| inverse.text().len() <= most);
         let too_large = inverse.is_none().then(|| v.t("This change is too large to be undone."));
-        let warnings: Vec<_> =
-            shortage(v, &edit).into_iter().chain(too_large.map(Into::into)).collect();
-        if !warnings.is_empty() && !form.flag("anyway") {
-            return Err(v.own_fault("anyway", warnings.join(" ")));
+        let warnings = warnings::of(v, hotel, &edit).chain(too_large.map(Into::into));
+        let warning = warnings.collect::<Vec<_>>().join(" ").replace('`', "");
+        // Consent is given to the words that were shown, and to no others.
+        let has_consent = form.flag("anyway") && form.text("warned") == warning;
+        if !warning.is_empty() && !has_consent {
+            return Err(v.own_fault("anyway", warning));
         }
         Ok((nights, edit, inverse))
     }
@@ -145,7 +163,8 @@ impl Action {
         });
         let (mark, edit) =
             read.ok_or_else(|| v.own_problem(v.t("This change can no longer be undone.")))?;
-        if mark != edit.mark(v.state.reader()).to_string() {
+        let is_done = || edit.inverse(v.state.reader()).0.is_empty();
+        if mark != edit.mark(v.state.reader()).to_string() && !is_done() {
             let detail = v.t("These nights were changed again since, so nothing was undone.");
             return Err(v.own_problem(detail));
         }
@@ -195,9 +214,15 @@ impl Action {
         format!("{:032x}-{body}", self.v.state.sealer().digest(&signed))
     }
 
-    fn done(&self, nights: Nights, notice: &str, undo: Option<String>) -> Answer {
+    fn done(
+        &self,
+        nights: Nights,
+        notice: &str,
+        (is_changed, undo): (bool, Option<String>),
+    ) -> Answer {
         if is_scripted(&self.form) {
-            return Ok(Json(json!({"notice": notice, "undo": undo})).into_response());
+            return Ok(Json(json!({"notice": notice, "changed": is_changed, "undo": undo}))
+                .into_response());
         }
         let (id, month) = (self.hotel.id, month_of(nights.from));
         let page = self.form.number("page").ok().flatten().unwrap_or(1);
@@ -221,31 +246,6 @@ fn first_refusal(outcomes: &[LineOutcome]) -> Option<LineRefusal> {
 fn refused(refusal: LineRefusal) -> Problem {
     let Refusal { code, detail, .. } = refusal.into();
     Problem::new(StatusCode::UNPROCESSABLE_ENTITY, &code, detail)
-}
-
-/// Names the nights on which the edit leaves fewer rooms than are promised.
-fn shortage(v: &Visit, edit: &Edit) -> Option<String> {
-    let mut short = Vec::new();
-    for step in &edit.0 {
-        let rooms = step.value(Field::Allotment).and_then(|rooms| u32::try_from(rooms).ok());
-        let Some(rooms) = rooms else { continue };
-        for (night, stored) in step.row.read(v.state.reader(), step.nights) {
-            if let Stored::Room(cell, given) = stored
-                && (Given { rooms, ..given }).in_order() + cell.overbook()
-                    < cell.promised().min(cell.limit())
-            {
-                short.push((&step.row, night, cell.promised()));
-            }
-        }
-    }
-    let named = short.iter().take(CALENDAR_NIGHTS_NAMED_MAX).map(|(row, night, promised)| {
-        format!("{}, {}: {}", row.name(v), v.day(night), v.rooms(promised))
-    });
-    let more = if short.len() > CALENDAR_NIGHTS_NAMED_MAX { "; …" } else { "" };
-    let detail = v.t(
-        "More rooms than that are already sold, held or blocked ({0}). If you save, those guests keep their rooms and you are overbooked.",
-    );
-    (!short.is_empty()).then(|| detail.with(named.collect::<Vec<_>>().join("; ") + more))
 }
 
 /// Whether the step opens nights that a row above it keeps closed.

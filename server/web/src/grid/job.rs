@@ -5,7 +5,6 @@ use std::sync::Arc;
 use axum::body::Body;
 use axum::extract::Path;
 use holdfast_app::principal::Principal;
-use holdfast_app::waits;
 use holdfast_contract::import::{CellChange, ImportView, LineError};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::ImportId;
@@ -60,7 +59,7 @@ pub async fn page(v: Visit, Path(ids): Path<(String, String)>) -> Answer {
     if wanted != (0..changes.len()) && job.ended_at.is_some() {
         let imports = Arc::clone(v.state.imports());
         let read = async move { imports.changes(&caller, id, wanted).await };
-        changes = waits::outside(v.state.lanes().bulk().run(Box::pin(read))).await?;
+        changes = v.in_bulk(Box::pin(read)).await?;
     }
     v.render(&Page { v: &v, hotel: &hotel, job: &job, file, changes, page })
 }
@@ -117,6 +116,29 @@ impl Page<'_> {
 
     fn what<'c>(&self, change: &'c CellChange) -> &'c str {
         label(self.v, &change.field)
+    }
+
+    /// The rooms that are promised on that night, if the change leaves fewer.
+    fn shortage(&self, change: &CellChange) -> Option<u32> {
+        if !["allotment", "overbook"].contains(&change.field.as_str()) {
+            return None;
+        }
+        let (reader, night) = (self.v.state.reader(), change.night.parse().ok()?);
+        let room = reader.room_type_by_id(change.room_type.parse().ok()?)?;
+        let (_, cell) = reader.cells(room.ix, night, night).pop()?;
+        // A report's allotment is the cell's: without the rooms that are out of order.
+        let after = |field: &str, now: u32| {
+            let mut same = self.changes.iter().filter(|it| it.night == change.night);
+            let changed = same.find(|it| it.room_type == change.room_type && it.field == field);
+            changed.and_then(|it| it.after.as_u64()).unwrap_or(now.into())
+        };
+        let limit = after("allotment", cell.allotment()) + after("overbook", cell.overbook());
+        (limit < cell.promised().min(cell.limit()).into()).then(|| cell.promised())
+    }
+
+    /// By the changes on this page.
+    fn overbooks(&self) -> bool {
+        self.changes.iter().any(|change| self.shortage(change).is_some())
     }
 
     /// The value before and after, in words.

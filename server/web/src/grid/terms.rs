@@ -52,7 +52,7 @@ impl Row {
     pub fn note(&self, v: &Visit, currency: &str) -> String {
         match self {
             Self::Hotel(_) => String::new(),
-            Self::Room(_) => v.t("Rooms left").to_owned(),
+            Self::Room(_) => v.t("Rooms left, and sold/all").to_owned(),
             Self::Plan(..) if self.is_derived() => v.t("Derived price, {0}").with(currency),
             Self::Plan(..) => v.t("Price, {0}").with(currency),
         }

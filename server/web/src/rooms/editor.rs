@@ -13,8 +13,6 @@ use super::labels::Options;
 use crate::field::{Field, Fields};
 use crate::prelude::*;
 
-const VERSION: &str = "version";
-
 /// A record as the values of its form's fields.
 #[derive(Default)]
 pub struct Saved(Vec<(String, String)>);
@@ -65,7 +63,13 @@ impl HtmlSafe for Editor<'_> {}
 
 impl<'v> Editor<'v> {
     pub fn new(v: &'v Visit, action: impl Display, saved: Saved, version: Option<u32>) -> Self {
-        Self { v, form: v.form(action), saved, version, differences: RefCell::default() }
+        Self {
+            v,
+            form: v.form(action).listing_conflicts(),
+            saved,
+            version,
+            differences: RefCell::default(),
+        }
     }
 
     pub fn input(&self, name: impl Display, label: impl Display) -> Field {
@@ -103,7 +107,7 @@ impl<'v> Editor<'v> {
     ) -> Field {
         let name = name.to_string();
         let saved = self.saved.all(&name);
-        if let Some(form) = self.conflict() {
+        if let Some(form) = self.form.conflict() {
             let typed = form.all(&name).into_iter().filter(|value| !value.is_empty());
             if !typed.eq(saved.iter().copied()) {
                 self.differences.borrow_mut().push((label.to_string(), words(&saved, options)));
@@ -112,24 +116,9 @@ impl<'v> Editor<'v> {
         self.form.input(name, label).values(saved).options(options)
     }
 
-    fn conflict(&self) -> Option<&Form> {
-        let is_conflict = self.v.problem().is_some_and(|it| it.code == "precondition.failed");
-        self.form.refused().filter(|_| is_conflict)
-    }
-
     fn differences(&self) -> Vec<(String, String)> {
         self.differences.take()
     }
-
-    fn seen(&self) -> Option<u32> {
-        let refused = self.form.refused().filter(|_| self.conflict().is_none());
-        refused.map_or(self.version, |form| seen(form).ok())
-    }
-}
-
-/// The version that a posted form showed.
-pub fn seen(form: &Form) -> Result<u32, Problem> {
-    form.text(VERSION).parse().map_err(|_| Problem::version_mismatch())
 }
 
 fn words(values: &[&str], options: &[(String, String)]) -> String {

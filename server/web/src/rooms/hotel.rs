@@ -2,8 +2,9 @@
 //!
 //! The listing has a form of its own, because for an approved hotel it alone waits for an admin.
 
-use holdfast_app::catalogue::moderation::Listing;
+use holdfast_app::catalogue::moderation::{Change, Listing};
 use holdfast_app::gazetteer::Gazetteer;
+use holdfast_app::principal::Role;
 use holdfast_contract::hotel::{HotelBody, OUTSIDE_PROVINCE, meaning_of};
 use holdfast_engine::catalogue::{ChildCharge, Hotel, HotelDraft, HotelStatus};
 use holdfast_engine::ids::HotelId;
@@ -12,7 +13,7 @@ use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::quote::Taxes;
 
 use super::address;
-use super::editor::{Editor, Saved, seen};
+use super::editor::{Editor, Saved};
 use super::labels::Labels;
 use super::typed::{Typed, joined};
 use crate::prelude::*;
@@ -46,6 +47,7 @@ pub fn router() -> Router {
     let parts =
         [("listing", Part::Listing), ("facilities", Part::Facilities), ("terms", Part::Terms)];
     let router = Router::new().route("/partner/hotels/new", get(new).post(add));
+    let router = router.route("/partner/hotels/{id}/withdraw", post(withdraw));
     parts.into_iter().fold(router, |router, (name, part)| {
         let edit = get(move |v, id| page(v, id, part));
         let edit = edit.post(move |v, id, form| save(v, id, form, part));
@@ -98,24 +100,36 @@ async fn save(v: Visit, Id(id): Id<HotelId>, form: Form, part: Part) -> Answer {
     };
     let body: HotelBody = typed.finish(HotelBody::of(&hotel.draft), changes)?;
     let draft = body.check().map_err(|problem| reworded(&v, problem))?;
-    let is_waiting = v.state.app().change_of(&hotel).is_some_and(|it| it.verdict.is_none());
-    if part == Part::Listing && is_waiting && draft == hotel.draft {
-        let detail = v.t("A change that awaits approval can be replaced, but not withdrawn.");
-        return Err(v.own_problem(detail));
+    let change = own_change(&v, &hotel).filter(|_| part == Part::Listing);
+    if change.is_some() && draft == hotel.draft {
+        return withdraw(v.clone(), Id(id), form.clone()).await;
     }
-    if draft != hotel.draft {
+    let is_repeated =
+        change.is_some_and(|it| it.verdict.is_none()) && draft == proposed(&v, &hotel);
+    if draft != hotel.draft && !is_repeated {
         let changed =
-            caller.change_hotel(id, Some(seen(&form)?), || Ok::<_, Problem>(draft.clone()));
+            caller.change_hotel(id, Some(form.version()?), || Ok::<_, Problem>(draft.clone()));
         hotel = changed.await.map_err(|problem| reworded(&v, problem))?.made;
     }
     let waits = v.t("Your change is sent to the marketplace for approval.");
     v.done(address(&hotel, ""), if draft == hotel.draft { v.t("Saved.") } else { waits })
 }
 
+async fn withdraw(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = v.may("put /v1/hotels/{id}").await?;
+    v.state.on_behalf_of(&caller).withdraw_change(id, form.version()?).await?;
+    v.done(format_args!("/partner/hotels/{id}"), v.t("Your change is withdrawn."))
+}
+
+/// `None` for an admin, whose edits are published at once and so must not begin from a proposal.
+fn own_change(v: &Visit, hotel: &Hotel) -> Option<Change> {
+    v.state.app().change_of(hotel).filter(|_| v.role() == Some(Role::Partner))
+}
+
 /// The hotel with its change that waits or was returned, so that the partner goes on from there.
 fn proposed(v: &Visit, hotel: &Hotel) -> HotelDraft {
     let draft = hotel.draft.clone();
-    let Some(change) = v.state.app().change_of(hotel) else { return draft };
+    let Some(change) = own_change(v, hotel) else { return draft };
     let Listing { name, description, province, lat_e6, lon_e6 } = change.proposed;
     HotelDraft { name, description, province, lat_e6, lon_e6, ..draft }
 }
@@ -222,7 +236,7 @@ impl Details<'_> {
             v.state.reader().taxes().now(hotel.draft.province, today);
         let text =
             v.t("Today: service charge {0}%, VAT {1}%. A provincial fee of {2}% always applies.");
-        let [service, vat, fee] = [service_bp, vat_bp, fee_bp].map(|share| percent(share));
+        let [service, vat, fee] = [service_bp, vat_bp, fee_bp].map(percent);
         text.with(service).with(vat).with(fee)
     }
 

@@ -1,11 +1,10 @@
 //! The words for a catalogue's codes: as options of fields, and in summaries.
 
-use holdfast_app::gazetteer::Gazetteer;
 use holdfast_contract::check::minute_text;
 use holdfast_contract::room_type::beds_of;
 use holdfast_contract::words::{AMENITIES, BEDS, PROPERTY_TYPES, amenities};
 use holdfast_engine::catalogue::{
-    Deposit, Hotel, HotelStatus, MealPlan, Policy, RatePlanDraft, RoomTypeDraft, Tier,
+    Deposit, Hotel, HotelStatus, Policy, RatePlanDraft, RoomTypeDraft, Tier,
 };
 
 use crate::prelude::*;
@@ -31,10 +30,7 @@ fn options<V: ToString, L: ToString>(pairs: impl IntoIterator<Item = (V, L)>) ->
 
 impl Labels<'_> {
     pub fn provinces(self) -> Options {
-        let all = Gazetteer::get().provinces().iter();
-        let mut all = options(all.map(|it| (it.iso(), self.0.province(it.code))));
-        // Thai words are sorted by their first consonant, though some vowels are written before it.
-        all.sort_by_cached_key(|(_, name)| name.trim_start_matches(['เ', 'แ']).to_owned());
+        let mut all = options(self.0.provinces().into_iter().map(|(it, name)| (it.iso(), name)));
         all.insert(0, (String::new(), self.0.t("Choose a province").to_owned()));
         all
     }
@@ -115,17 +111,7 @@ impl Labels<'_> {
     }
 
     pub fn meals(self) -> Options {
-        use MealPlan::{AllInclusive, Breakfast, FullBoard, HalfBoard, RoomOnly};
-        let all = [RoomOnly, Breakfast, HalfBoard, FullBoard, AllInclusive];
-        options(all.map(|meals| (self.meal_word(meals), self.meal(&meals))))
-    }
-
-    pub fn meal(self, meals: &MealPlan) -> &'static str {
-        self.0.meals(&self.meal_word(*meals))
-    }
-
-    fn meal_word(self, meals: MealPlan) -> String {
-        self.0.code(holdfast_contract::rate_plan::MealPlan::from(meals))
+        options(self.0.meal_plans())
     }
 
     pub fn inclusions(self) -> Options {

@@ -10,7 +10,7 @@ use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Currency;
 
 use super::address;
-use super::editor::{Editor, Saved, seen};
+use super::editor::{Editor, Saved};
 use super::typed::Typed;
 use crate::prelude::*;
 
@@ -71,7 +71,7 @@ async fn set_settings(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
         "balance_days": typed.optional("/balance_days", 0..=BALANCE_DAYS_MAX.into()),
     });
     let settings = typed.finish::<PaymentSettings>((), body)?.check()?;
-    v.state.on_behalf_of(&caller).set_payment_settings(id, Some(seen(&form)?), settings).await?;
+    v.state.on_behalf_of(&caller).set_payment_settings(id, Some(form.version()?), settings).await?;
     v.done(form.page(), v.t("The payment settings are saved."))
 }
 
@@ -85,7 +85,7 @@ async fn set_seller(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
         "branch": form.text("/branch"),
     }))?;
     let receipts = Receipts { app: v.state.app(), caller: &caller };
-    receipts.set_seller((id, Some(seen(&form)?)), &body.check()?).await?;
+    receipts.set_seller((id, Some(form.version()?)), &body.check()?).await?;
     v.done(form.page(), v.t("Your next receipts name this business."))
 }
 

@@ -1,7 +1,8 @@
 //! A hotel's overview: the checklist up to its submission, and what an admin has said.
 
-use holdfast_app::catalogue::moderation::{Change, Listing, Verdict};
+use holdfast_app::catalogue::moderation::{Change, Verdict};
 use holdfast_app::partners::Status;
+use holdfast_app::principal::Role;
 use holdfast_documents::Receipts;
 use holdfast_engine::catalogue::{Hotel, HotelStatus, Offering};
 use holdfast_engine::ids::HotelId;
@@ -114,7 +115,7 @@ fn steps(v: &Visit, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
     ]
 }
 
-fn has_night_to_sell(v: &Visit, hotel: &Hotel) -> bool {
+pub fn has_night_to_sell(v: &Visit, hotel: &Hotel) -> bool {
     let (reader, from) = (v.state.reader(), hotel.zone.night_at(v.state.now_ms()));
     let to = from.plus(PRICE_NIGHTS_SOUGHT);
     let sells = |offering: &Offering| {
@@ -139,24 +140,5 @@ impl Overview<'_> {
             Verdict::Returned { reason } => Some(reason),
             Verdict::Approved => None,
         }
-    }
-
-    /// What the change would replace: a label, what guests see, and what was proposed.
-    fn differences(&self, change: &Change) -> Vec<(&'static str, String, String)> {
-        let v = self.v;
-        let rows = |it: &Listing| {
-            let (lat, lon) = (f64::from(it.lat_e6) / 1e6, f64::from(it.lon_e6) / 1e6);
-            [
-                (v.t("Name in Thai"), it.name.th.clone()),
-                (v.t("Name in English"), it.name.en.clone()),
-                (v.t("Description in Thai"), it.description.th.clone()),
-                (v.t("Description in English"), it.description.en.clone()),
-                (v.t("Place"), format!("{} ({lat}, {lon})", v.province(it.province))),
-            ]
-        };
-        let both = rows(&change.current).into_iter().zip(rows(&change.proposed));
-        both.filter(|(old, new)| old != new)
-            .map(|((label, old), (_, new))| (label, old, new))
-            .collect()
     }
 }

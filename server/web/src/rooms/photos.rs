@@ -7,7 +7,7 @@ use holdfast_contract::text::Text;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
-use super::editor::{Editor, Saved, seen};
+use super::editor::{Editor, Saved};
 use super::labels::Options;
 use super::{Within, address};
 use crate::prelude::*;
@@ -65,8 +65,9 @@ async fn upload(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = v.may("post /v1/hotels/{id}/photos").await?;
     let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
     let (draft, file) = (read(&form)?, form.file()?);
-    let key = form.key(&caller, &(&draft, &file.name))?;
-    let added = v.state.media().add((&caller, id), &draft, file.content.pieces, Some(key));
+    // Phones give every photo the same name.
+    let key = |digest| form.key(&caller, &(&draft, digest)).map(Some);
+    let added = v.state.media().add((&caller, id), &draft, file.content.pieces, key);
     Box::pin(added).await.map_err(|mut problem| {
         // The frame's name for the field.
         for error in problem.errors.iter_mut().filter(|error| error.pointer == "/file") {
@@ -86,14 +87,19 @@ async fn page(v: Visit, within: Within) -> Answer {
     saved.set("/alt/en", &photo.alt.en);
     saved.each("/room_type_id", &photo.room_type_id);
     let e = Editor::new(&v, v.path(), saved, Some(photo.version));
-    v.render(&Edit { v: &v, hotel: &hotel, subjects: subjects(&v, &hotel), photo: &photo, e })
+    let mut subjects = subjects(&v, &hotel);
+    let removed = photo.room_type_id.clone().filter(|id| subjects.iter().all(|it| it.0 != *id));
+    subjects.extend(removed.map(|id| (id, v.t("A room type that was removed").to_owned())));
+    v.render(&Edit { v: &v, hotel: &hotel, subjects, photo: &photo, e })
 }
 
 async fn save(v: Visit, within: Within, form: Form) -> Answer {
     let caller = v.may("patch /v1/photos/{id}").await?;
-    let ((id, _), Draft { alt, room_type }) = (own(&v, &caller, &within)?, read(&form)?);
-    let amendment = Amendment { alt: Some(alt), room_type: Some(room_type), position: None };
-    v.state.media().change(&caller, (id, Some(seen(&form)?)), &amendment).await?;
+    let ((id, photo), Draft { alt, room_type }) = (own(&v, &caller, &within)?, read(&form)?);
+    let is_moved = room_type.map(|id| id.to_string()) != photo.room_type_id;
+    let room_type = is_moved.then_some(room_type);
+    let amendment = Amendment { alt: Some(alt), room_type, position: None };
+    v.state.media().change(&caller, (id, Some(form.version()?)), &amendment).await?;
     v.done(all_photos(&within), v.t("Saved."))
 }
 

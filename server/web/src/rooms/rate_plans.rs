@@ -12,7 +12,7 @@ use holdfast_engine::catalogue::{Hotel, RatePlan, RatePlanDraft, RoomType};
 use holdfast_engine::ids::RatePlanId;
 use holdfast_engine::limits::{OCCUPANCIES_MAX, POLICY_TIERS_MAX};
 
-use super::editor::{Editor, seen};
+use super::editor::Editor;
 use super::example::{Asked, Example};
 use super::labels::{Labels, Options};
 use super::typed::{Typed, joined};
@@ -81,7 +81,9 @@ async fn save(v: Visit, within: Within, form: Form) -> Answer {
         return v.done(next, v.t("The rate plan is added."));
     };
     if draft != plan.draft {
-        caller.change_rate_plan(plan.id, Some(seen(&form)?), |_| Ok::<_, Problem>(draft)).await?;
+        caller
+            .change_rate_plan(plan.id, Some(form.version()?), |_| Ok::<_, Problem>(draft))
+            .await?;
     }
     v.done(next, v.t("Saved."))
 }

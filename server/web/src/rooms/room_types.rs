@@ -10,7 +10,7 @@ use holdfast_contract::words::amenities;
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan, RoomType, RoomTypeDraft};
 use holdfast_engine::ids::HotelId;
 
-use super::editor::{Editor, Saved, seen};
+use super::editor::{Editor, Saved};
 use super::labels::Labels;
 use super::typed::{COUNT, Typed};
 use super::{Within, address};
@@ -93,7 +93,7 @@ async fn save(v: Visit, within: Within, form: Form) -> Answer {
     let (found, hotel) = own(&v, &caller, &within)?;
     let draft = read(&v, &form, &hotel, Some(&found.draft))?;
     if draft != found.draft {
-        let (caller, version) = (v.state.on_behalf_of(&caller), Some(seen(&form)?));
+        let (caller, version) = (v.state.on_behalf_of(&caller), Some(form.version()?));
         caller.change_room_type(found.id, version, || Ok::<_, Problem>(draft)).await?;
     }
     v.done(address(&hotel, "/rooms"), v.t("Saved."))

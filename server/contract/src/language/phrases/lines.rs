@@ -90,8 +90,8 @@ super::phrases! {
         => "ราคาหน่วยหลักต้องมีสกุลเงิน โปรดกรอกคอลัมน์ `currency` หรือเพิ่ม `?currency=`";
     "Rows must end with a line feed; save the file as CSV UTF-8."
         => "แต่ละแถวต้องจบด้วยอักขระขึ้นบรรทัดใหม่ โปรดบันทึกไฟล์เป็น CSV UTF-8";
-    "There is no column `{name}`; the first row must name fields of a line."
-        => "ไม่รู้จักคอลัมน์ `{name}` แถวแรกต้องเป็นชื่อฟิลด์ของข้อมูล";
+    "The column `{name}` is unknown; name the columns as an export does."
+        => "ไม่รู้จักคอลัมน์ `{name}` โปรดใช้ชื่อคอลัมน์ตามไฟล์ที่ดาวน์โหลด";
     "The number is too large." => "ตัวเลขมีค่ามากเกินไป";
     "The number may have at most {most} decimal places."
         => "ตัวเลขมีทศนิยมได้ไม่เกิน {most} ตำแหน่ง";

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_contract::audit::AuditRecord;
+use holdfast_engine::money::Amount;
 
 use super::{narrowed, words};
 use crate::limits::AUDIT_VALUES_SHOWN_MAX;
@@ -33,9 +34,23 @@ impl Entry {
         let mut values = differences(&record.before, &record.after);
         let values_left_out = values.len().saturating_sub(AUDIT_VALUES_SHOWN_MAX);
         values.truncate(AUDIT_VALUES_SHOWN_MAX);
+        let hotel =
+            record.hotel_id.as_ref().and_then(|id| v.state.reader().hotel_by_id(id.parse().ok()?));
+        let prices = values.iter_mut().filter(|(field, ..)| field.ends_with(".price"));
+        for side in prices.flat_map(|(_, before, after)| [before, after]) {
+            if let (Some(hotel), Ok(minor)) = (&hotel, side.parse()) {
+                *side = v.amount(Amount(minor), hotel.draft.currency);
+            }
+        }
+        let mut title = words::title(v, &record.kind, record.subject["action"].as_str());
+        if let ("hotel.status_changed", Some(status)) =
+            (&*record.kind, record.after["status"].as_str())
+        {
+            title = format!("{title} ({})", v.status("hotel", status));
+        }
         Self {
             when: v.moment(&record.at),
-            title: words::title(v, &record.kind, record.subject["action"].as_str()),
+            title,
             role: words::role(v, &record.role),
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),
             by: link("principal", &record.actor),

@@ -77,6 +77,7 @@ fn verb<'c>(v: &Visit, code: &'c str) -> &'c str {
         "approved" => v.t("approved"),
         "returned" => v.t("returned"),
         "proposed" => v.t("proposed"),
+        "withdrawn" => v.t("withdrawn"),
         "suspended" => v.t("suspended"),
         "registered" => v.t("registered"),
         "started" => v.t("started"),

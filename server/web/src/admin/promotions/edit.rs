@@ -15,7 +15,6 @@ use holdfast_engine::quote::Discount;
 use serde::Deserialize;
 
 use super::Whose;
-use crate::admin::version;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -77,7 +76,9 @@ impl<'a> Page<'a> {
         let own = reader.hotels_of(whose.partner);
         let chosen = promo.iter().flat_map(|promo| &promo.draft.hotels);
         let offered: BTreeSet<&HotelIx> = own.iter().take(PROMO_HOTELS_MAX).chain(chosen).collect();
-        let offered: Vec<_> = offered.into_iter().filter_map(|ix| reader.hotel(*ix)).collect();
+        let offered = offered.into_iter().filter_map(|ix| reader.hotel(*ix));
+        // One that it has may have gone to another partner.
+        let offered: Vec<_> = offered.filter(|hotel| hotel.partner == whose.partner).collect();
         let usual = offered.first().map_or(Currency::THB, |hotel| hotel.draft.currency);
         let values = promo.map_or_else(|| Values::blank(usual), |promo| Values::of(v, promo));
         let currencies = offered.iter().map(|hotel| hotel.draft.currency.code());
@@ -176,14 +177,23 @@ pub async fn create(v: Visit, form: Form) -> Answer {
 pub async fn change(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
     let whose = Whose::of(&v, "put /v1/promo-codes/{code}").await?;
     let (promo, fields) = (path.promo(&v, &whose)?, fields(&v, &form)?);
+    let is_own =
+        |ix: &HotelIx| v.state.reader().hotel(*ix).is_some_and(|it| it.partner == whose.partner);
+    // Without a tick it would be for all hotels, which this form has not shown.
+    let has_lost_all = !promo.draft.hotels.is_empty() && !promo.draft.hotels.iter().any(is_own);
+    if has_lost_all && form.all("/hotel_ids").is_empty() {
+        return Err(
+            v.own_fault("/hotel_ids", v.t("Its hotels have another partner now. Choose others."))
+        );
+    }
     let caller = v.state.on_behalf_of(&whose.caller);
-    caller.change_promo(&promo, Some(version(&form)?), &fields).await?;
+    caller.change_promo(&promo, Some(form.version()?), &fields).await?;
     v.done(&whose.base, v.t("The promotion {0} is saved.").with(&promo.code))
 }
 
 pub async fn remove(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
     let whose = Whose::of(&v, "delete /v1/promo-codes/{code}").await?;
     let promo = path.promo(&v, &whose)?;
-    v.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(version(&form)?)).await?;
+    v.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(form.version()?)).await?;
     v.done(&whose.base, v.t("The promotion {0} is removed.").with(&promo.code))
 }

@@ -7,6 +7,8 @@ const REM = parseFloat(getComputedStyle(document.documentElement).fontSize);
 const [WIDTH, HEIGHT] = [4.5 * REM, 3 * REM];
 /** The position of the row of dates, and of the column of names. */
 const HEAD = -1;
+/** About so many cells are made in one frame while the grid scrolls; the rest follow in the next. */
+const CELLS_PER_FRAME = 32;
 const locale = document.documentElement.lang === 'th' ? 'th' : 'en-GB';
 const format = (parts) => new Intl.DateTimeFormat(locale, { timeZone: 'UTC', ...parts });
 const [WEEKDAY, DAY] = [format({ weekday: 'short' }), format({ day: 'numeric', month: 'short' })];
@@ -51,10 +53,7 @@ export class View {
     grid.setAttribute('aria-multiselectable', 'true');
     grid.replaceChildren(this.body);
     this.show(sheet);
-    grid.addEventListener('scroll', () => {
-      this.draw();
-      on.scroll(this.firstInSight());
-    });
+    grid.addEventListener('scroll', () => this.drawSoon());
     new ResizeObserver(() => this.draw()).observe(grid);
     grid.addEventListener('keydown', (event) => this.key(event));
     grid.addEventListener('pointerdown', (event) => this.press(event));
@@ -86,7 +85,17 @@ export class View {
     return this.body.firstChild.firstChild.offsetWidth;
   }
 
-  draw() {
+  /** Once a frame. It reads before it writes, so that the browser lays the page out once. */
+  drawSoon() {
+    this.frame ??= requestAnimationFrame(() => {
+      this.frame = null;
+      const night = this.firstInSight();
+      this.draw(CELLS_PER_FRAME);
+      this.on.scroll(night);
+    });
+  }
+
+  draw(cellsMax = Infinity) {
     const { scrollLeft, scrollTop, clientWidth, clientHeight } = this.grid;
     const first = this.within({ row: Math.floor(scrollTop / HEIGHT) - 1, night: Math.floor(scrollLeft / WIDTH) - 2 });
     const last = this.within({
@@ -95,8 +104,13 @@ export class View {
     });
     const nights = positions(first.night, last.night, this.active.night);
     reconcile(this.body, positions(first.row, last.row, this.active.row), (row) => this.line(row));
+    let made = 0;
     for (const line of this.body.children) {
-      reconcile(line, nights, (night) => this.cell(line.position, night));
+      if (made >= cellsMax) {
+        this.drawSoon();
+        break;
+      }
+      reconcile(line, nights, (night) => (made++, this.cell(line.position, night)));
       if (line.position !== HEAD) this.highlight(line);
     }
     this.grid.setAttribute('aria-activedescendant', `c${this.active.row}-${this.active.night}`);

@@ -193,7 +193,10 @@ function start() {
     select,
     edit,
     describe: (text) => (detail.textContent = text),
-    scroll: (night) => (month.value = view.sheet.text(night).slice(0, 7)),
+    scroll: (night) => {
+      const shown = view.sheet.text(night).slice(0, 7);
+      if (month.value !== shown) month.value = shown;
+    },
   });
   if (form.hidden) grid.ariaReadOnly = 'true';
   showMonth();

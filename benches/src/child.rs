@@ -91,7 +91,7 @@ impl Child {
         let mut child = Self { process, address: SocketAddr::from(([127, 0, 0, 1], 0)) };
         let lines = output.lines().map_while(Result::ok);
         let said = Vec::from_iter(lines.take_while(|line| !line.contains("Ctrl-C"))).join("\n");
-        let address = said.split_whitespace().find_map(|word| word.strip_prefix("http://"));
+        let address = said.split_once("Open http://").and_then(|(_, rest)| rest.split(' ').next());
         child.address = address.context("the demo did not start")?.parse()?;
         Ok((child, said))
     }

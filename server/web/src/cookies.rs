@@ -4,7 +4,7 @@ use http::{HeaderMap, HeaderValue, header};
 
 #[derive(Debug, Clone, Copy)]
 pub enum Cookie {
-    /// The secret of a session. The API takes it for nothing.
+    /// The secret of a session. The API does not accept it.
     Session,
     /// Random; the forms of a browser that is not signed in are bound to it.
     Browser,

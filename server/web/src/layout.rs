@@ -82,7 +82,7 @@ impl Visit {
         Safe(format!("<link rel=\"stylesheet\" href=\"{}\">", self.asset(name)))
     }
 
-    /// Otherwise only mails about accounts are written, as files for the operator.
+    /// Whether `[mail]` is set up. If not, only mails about accounts are written, as files.
     pub fn sends_mail(&self) -> bool {
         self.state.settings().mail.is_some()
     }

@@ -1,10 +1,7 @@
 //! Bookings that have left memory are on disk, readable by id, and the same after every restart.
 
-#[path = "archive/house.rs"]
-mod house;
-#[path = "archive/killed.rs"]
+pub mod house;
 mod killed;
-#[path = "archive/segments.rs"]
 mod segments;
 
 use std::path::Path;

@@ -2,10 +2,6 @@
 //! lost, and every snapshot that remains leads to the same state. The child process is this test
 //! binary. `HOLDFAST_SNAPSHOT_SEED` repeats the random choices of a run.
 
-#[allow(dead_code)] // Few of its parts are needed here.
-#[path = "archive/house.rs"]
-mod house;
-
 use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -18,7 +14,7 @@ use holdfast_engine::ids::PartnerId;
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Node, Options};
 
-use house::{book, find, open_hotel, options, pass};
+use crate::archive::house::{book, find, open_hotel, options, pass};
 
 /// The child's directory. If it is set, the test acts as the child.
 const CHILD: &str = "HOLDFAST_SNAPSHOT_CHILD";
@@ -71,7 +67,7 @@ fn kill_after(dir: &Path, acknowledgements: u64) -> u128 {
         .args([
             "--exact",
             "--nocapture",
-            "killed_at_any_moment_every_snapshot_leads_to_the_same_state",
+            "snapshots::killed_at_any_moment_every_snapshot_leads_to_the_same_state",
         ])
         .env(CHILD, dir)
         .stdout(Stdio::piped())

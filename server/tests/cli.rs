@@ -1,12 +1,8 @@
 //! The command line as users see it: output, streams and exit codes.
 
-#[path = "cli/config.rs"]
 mod config;
-#[path = "cli/examples.rs"]
 mod examples;
-#[path = "cli/operating.rs"]
 mod operating;
-#[path = "cli/verify.rs"]
 mod verify;
 
 use holdfast_testkit::{described, hotel};

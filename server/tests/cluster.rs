@@ -3,15 +3,10 @@
 //! `HOLDFAST_LEADER_KILLS` sets how often the leader is killed (default 1). The test prints the
 //! longest pauses between acknowledged writes.
 
-#[path = "cluster/ages.rs"]
 mod ages;
-#[path = "cluster/frozen.rs"]
 mod frozen;
-#[path = "cluster/stops.rs"]
 mod stops;
-#[path = "cluster/tour.rs"]
 mod tour;
-#[path = "cluster/writes.rs"]
 mod writes;
 
 use holdfast_testkit::{beat, hotel, nodes, server};

@@ -5,11 +5,8 @@
 //! `HOLDFAST_CRASH_ROUNDS` sets the number of rounds (default 20). `HOLDFAST_CRASH_SEED` repeats
 //! the random choices of a run.
 
-#[path = "crash/damage.rs"]
 mod damage;
-#[path = "crash/load.rs"]
 mod load;
-#[path = "crash/writer.rs"]
 mod writer;
 
 use holdfast_testkit::{hotel, server};

@@ -2,17 +2,11 @@
 //!
 //! `./dev test` puts nginx, HAProxy and Prometheus on the `PATH`.
 
-#[path = "deploy/guests.rs"]
 mod guests;
-#[path = "deploy/install.rs"]
 mod install;
-#[path = "deploy/monitoring.rs"]
 mod monitoring;
-#[path = "deploy/probe.rs"]
 mod probe;
-#[path = "deploy/proxies.rs"]
 mod proxies;
-#[path = "deploy/stops.rs"]
 mod stops;
 
 use std::fs;

@@ -12,8 +12,8 @@ use holdfast_server::client::{Client, Limits};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::hotel::Hotel;
-use crate::server::{Ended, Server, binary};
+use crate::formats::hotel::Hotel;
+use crate::formats::server::{Ended, Server, binary};
 
 /// The fixture grows older and older, so log time must be allowed to jump ahead.
 const FLAGS: [&str; 1] = ["--accept-clock"];

@@ -6,14 +6,9 @@
 //! how many run on three nodes with failures (default 8). `HOLDFAST_HISTORY_SEED` repeats the
 //! random choices of a run.
 
-#[path = "linearizable/doors.rs"]
 mod doors;
-#[path = "linearizable/failures.rs"]
 mod failures;
 #[allow(dead_code, reason = "other tests use the rest of it")]
-#[path = "faults/relay.rs"]
-mod relay;
-
 use holdfast_testkit::{described, hotel, nodes};
 use std::io::Write as _;
 use std::net::SocketAddr;

@@ -1,12 +1,6 @@
 //! The change feed's format: its bytes never change, random traffic produces every kind of change,
 //! and the same entry gives the same changes at any time.
 
-#[path = "../../engine/tests"]
-mod engine {
-    #[allow(dead_code)] // Not all of it is used here.
-    pub mod world;
-}
-
 use std::collections::BTreeSet;
 
 use holdfast_engine::catalogue::{
@@ -30,7 +24,7 @@ use holdfast_snapshot::feed::record::{
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 
-use crate::engine::world;
+use crate::world;
 use crate::world::traffic::{Dice, Step, Traffic};
 
 const GOLDEN: &str = include_str!("fixtures/changes.hex");

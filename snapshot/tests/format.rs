@@ -1,11 +1,5 @@
 //! A snapshot file reads back as written, and everything else is refused.
 
-#[path = "../../engine/tests"]
-mod engine {
-    #[allow(dead_code)] // Not all of it is used here.
-    pub mod world;
-}
-
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -20,8 +14,7 @@ use holdfast_snapshot::{
     Shelf, Writer, load, read_archived, verify,
 };
 
-use crate::engine::world;
-use crate::world::{World, stay};
+use crate::world::{self, World, stay};
 
 /// A state with a hold, a booking and other records, and the head of its snapshot.
 fn state() -> (StateWriter, Meta) {

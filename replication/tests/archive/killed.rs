@@ -35,7 +35,11 @@ async fn child(dir: &Path) {
 /// Starts the child, and kills it after this many of its lines; `None` lets it finish.
 fn run_child(dir: &Path, lines: Option<usize>) {
     let mut child = Command::new(std::env::current_exe().unwrap())
-        .args(["--exact", "--nocapture", "killed::killed_at_any_moment_nothing_archived_is_lost"])
+        .args([
+            "--exact",
+            "--nocapture",
+            "archive::killed::killed_at_any_moment_nothing_archived_is_lost",
+        ])
         .env(CHILD, dir)
         .stdout(Stdio::piped())
         .stderr(Stdio::null())

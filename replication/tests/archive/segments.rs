@@ -13,7 +13,7 @@ use holdfast_replication::{
 };
 use holdfast_snapshot::{ArchiveSegment, read_meta};
 
-use crate::house::{book, bytes, find, open_hotel, options, pass};
+use super::house::{book, bytes, find, open_hotel, options, pass};
 
 const BOOKINGS: u128 = 40;
 

@@ -14,9 +14,9 @@ use holdfast_server::clock;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use crate::hotel::Hotel;
-use crate::nodes::{Nodes, until};
-use crate::server::binary;
+use crate::backup::hotel::Hotel;
+use crate::backup::nodes::{Nodes, until};
+use crate::backup::server::binary;
 
 /// How much time before the loss may be missing, with the backup's default settings.
 const LOST_MAX: Duration = Duration::from_secs(60);

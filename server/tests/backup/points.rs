@@ -8,7 +8,7 @@ use holdfast_server::backup::restore::restore;
 use holdfast_server::backup::survey::Survey;
 use holdfast_server::backup::verify::verify;
 
-use crate::making::{Making, damage};
+use crate::backup::making::{Making, damage};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_entry_and_time_since_the_first_snapshot_can_be_restored_exactly() {

@@ -8,7 +8,7 @@ use holdfast_server::backup::plan::At;
 use holdfast_server::backup::retention::sweep;
 use holdfast_server::backup::survey::Survey;
 
-use crate::making::{Making, damage};
+use crate::backup::making::{Making, damage};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_writers_make_one_chain_without_a_hole() {

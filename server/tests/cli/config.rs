@@ -9,7 +9,7 @@ use holdfast_server::config::{Config, Flags};
 use holdfast_server::limits::CONFIG_FILE_BYTES_MAX;
 use serde_json::{Value, json};
 
-use crate::{HOLDFAST, Node, holdfast, text};
+use crate::cli::{HOLDFAST, Node, holdfast, text};
 
 /// A directory with `node.toml` and the keys and certificates that the reference names.
 struct Setup(tempfile::TempDir);

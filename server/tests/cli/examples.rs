@@ -13,9 +13,9 @@ use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::postgres::Postgres;
 use serde_json::{Value, json};
 
-use crate::hotel::Hotel;
-use crate::operating::{hold, post};
-use crate::{HOLDFAST, Node, holdfast, text};
+use crate::cli::hotel::Hotel;
+use crate::cli::operating::{hold, post};
+use crate::cli::{HOLDFAST, Node, holdfast, text};
 
 const DEMAND: &str = "hotel,is_canceled,lead_time,arrival_date_year,arrival_date_month,\
     arrival_date_day_of_month,stays_in_weekend_nights,stays_in_week_nights,adults,children,babies,\

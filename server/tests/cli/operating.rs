@@ -9,8 +9,8 @@ use holdfast_server::random;
 use holdfast_testkit::server::Server;
 use serde_json::{Value, json};
 
-use crate::hotel::Hotel;
-use crate::{HOLDFAST, Node, text};
+use crate::cli::hotel::Hotel;
+use crate::cli::{HOLDFAST, Node, text};
 
 pub async fn post(client: &Client, path: &str, body: Value) -> Value {
     client.post(path, random::bits().to_string(), &body).await.unwrap().json().unwrap()

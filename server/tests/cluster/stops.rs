@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::nodes::Nodes;
 use super::three;
 use super::writes::Writes;
-use crate::server::{Ended, Server};
+use crate::cluster::server::{Ended, Server};
 
 const STOP_MAX: Duration = Duration::from_secs(60);
 

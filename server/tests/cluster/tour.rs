@@ -9,8 +9,8 @@ use holdfast_testkit::{described, outbox};
 use http::HeaderName;
 use serde_json::{Value, json};
 
-use crate::hotel::Hotel;
-use crate::nodes::{Nodes, until};
+use crate::cluster::hotel::Hotel;
+use crate::cluster::nodes::{Nodes, until};
 
 const PASSWORD: &str = "mango and sticky rice";
 const GUEST: &str = "somchai.tour@example.com";
@@ -99,7 +99,7 @@ impl Tour {
         let found = self.ok(None, get(&format!("/v1/search?bbox=97,5,106,21&{stay}"))).await;
         assert_eq!(found["items"][0]["hotel"]["id"], hotel.id);
         let token = phone["access_token"].as_str();
-        let hold = self.ok(token, crate::hold(hotel, "tour")).await;
+        let hold = self.ok(token, crate::cluster::hold(hotel, "tour")).await;
         let body = json!({
             "hold_id": hold["id"], "guest": {"name": NAME, "email": GUEST},
             "payment": {"method": "mock", "token": "tok_ok"},

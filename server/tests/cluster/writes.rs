@@ -9,7 +9,7 @@ use holdfast_server::client::{Client, Request};
 use serde_json::json;
 use tokio::task::JoinSet;
 
-use crate::beat::Beat;
+use crate::cluster::beat::Beat;
 
 /// How long a client without an answer waits before it retries.
 const AGAIN_AFTER: Duration = Duration::from_millis(10);

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use holdfast_testkit::server::binary;
 
-use crate::{adapted, holdfast, shipped};
+use crate::deploy::{adapted, holdfast, shipped};
 
 #[test]
 fn systemd_accepts_the_unit_and_rates_its_exposure_below_2_of_10() {

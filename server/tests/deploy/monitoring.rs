@@ -12,7 +12,7 @@ use http::HeaderName;
 use regex::Regex;
 use serde_json::Value;
 
-use crate::{Running, adapted, cluster, plain, probe, shipped};
+use crate::deploy::{Running, adapted, cluster, plain, probe, shipped};
 
 fn read(name: &str) -> String {
     fs::read_to_string(shipped(name)).unwrap()

@@ -9,7 +9,7 @@ use holdfast_testkit::server::{Server, binary};
 use holdfast_tools::client::{Limits, Request};
 use serde_json::{Value, json};
 
-use crate::{Running, holdfast, plain};
+use crate::deploy::{Running, holdfast, plain};
 
 fn probe(server: &Server, flags: &[&str]) -> (i32, String, String) {
     let (url, token) = (server.url(), server.token("partner", "probe"));

@@ -14,8 +14,8 @@ use holdfast_tools::client::{Client, Request};
 use http::HeaderName;
 use serde_json::Value;
 
-use crate::guests::{Guests, price};
-use crate::{Running, adapted, cluster, plain};
+use crate::deploy::guests::{Guests, price};
+use crate::deploy::{Running, adapted, cluster, plain};
 
 const NDJSON: &str = "application/x-ndjson";
 

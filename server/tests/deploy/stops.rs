@@ -8,8 +8,8 @@ use holdfast_server::http::limits::DRAIN_MS_MAX;
 use holdfast_server::http::listen::Listener;
 use holdfast_testkit::nodes::{free_ports, until};
 
-use crate::guests::Guests;
-use crate::{cluster, holdfast};
+use crate::deploy::guests::Guests;
+use crate::deploy::{cluster, holdfast};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_that_meets_a_leader_on_its_way_out_waits_for_the_next() {

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 
-use crate::house::{Hotel, House, problem};
+use crate::doors::house::{Hotel, House, problem};
 
 pub const NDJSON: &str = "application/x-ndjson";
 

@@ -10,7 +10,7 @@ use holdfast_testkit::server::binary;
 use http::{HeaderName, Method, header};
 use serde_json::{Value, json};
 
-use crate::house::{House, create, key, problem, shown};
+use crate::doors::house::{House, create, key, problem, shown};
 
 const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
 const NDJSON: &str = "application/x-ndjson";

@@ -11,8 +11,8 @@ use holdfast_testkit::server::Server;
 use http::HeaderName;
 use serde_json::{Value, json};
 
-use crate::audit::{admin_command, write};
-use crate::house::{Dir, hotel_body, key, problem};
+use crate::doors::audit::{admin_command, write};
+use crate::doors::house::{Dir, hotel_body, key, problem};
 
 /// A hotel, and then more than a block of the feed, so that no snapshot contains its changes.
 async fn old_hotel(partner: &Client, admin: &Client) -> Hotel {

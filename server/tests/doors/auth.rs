@@ -3,7 +3,7 @@
 use holdfast_server::client::Request;
 use serde_json::Value;
 
-use crate::house::House;
+use crate::doors::house::House;
 
 #[tokio::test]
 async fn the_published_key_is_the_one_that_signs() {

@@ -3,7 +3,9 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{House, create, hotel_body, key, problem, rate_plan_body, room_type_body};
+use crate::doors::house::{
+    House, create, hotel_body, key, problem, rate_plan_body, room_type_body,
+};
 
 #[tokio::test]
 async fn a_hotel_goes_from_draft_to_live_and_off_again() {

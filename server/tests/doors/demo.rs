@@ -7,8 +7,8 @@ use holdfast_server::client::{Client, Limits, Request};
 use holdfast_testkit::server::binary;
 use serde_json::{Value, json};
 
-use crate::described;
-use crate::house::Dir;
+use crate::doors::described;
+use crate::doors::house::Dir;
 
 const ROLES: [&str; 3] = ["guest", "partner", "admin"];
 

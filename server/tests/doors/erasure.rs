@@ -11,9 +11,9 @@ use holdfast_testkit::postgres::Postgres;
 use holdfast_testkit::server::{Server, binary};
 use serde_json::{Value, json};
 
-use crate::described;
-use crate::house::{Dir, House, key};
-use crate::watched::{admin, hold};
+use crate::doors::described;
+use crate::doors::house::{Dir, House, key};
+use crate::doors::watched::{admin, hold};
 
 const NAME: &str = "Kanokwan Zetterlund";
 const EMAIL: &str = "zetterlund@example.com";

@@ -1,12 +1,8 @@
 //! A partner's events and a hotel's availability stream, from the real binary.
 
-#[path = "events/failures.rs"]
 mod failures;
-#[path = "events/listener.rs"]
 mod listener;
-#[path = "events/partners.rs"]
 mod partners;
-#[path = "events/streams.rs"]
 mod streams;
 
 use holdfast_server::client::{Client, Request};
@@ -14,8 +10,8 @@ use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::house::{key, shown};
-use crate::watched::{Watched, scrape};
+use crate::doors::house::{key, shown};
+use crate::doors::watched::{Watched, scrape};
 
 const FIRST: &str = "000000000000000000000000";
 const BEYOND_THE_LOG: &str = "000000ffffffffff00000000";

@@ -11,7 +11,7 @@ use holdfast_server::serve::{self, Server};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::described;
+use crate::doors::described;
 
 pub struct House {
     pub server: Server,

@@ -7,7 +7,7 @@ use holdfast_testkit::hotel::Hotel;
 use http::header::ACCEPT_LANGUAGE;
 use serde_json::{Value, json};
 
-use crate::house::{House, hotel_body, key, problem};
+use crate::doors::house::{House, hotel_body, key, problem};
 
 /// The language that a reply names. Exactly then it must vary by the requested one.
 pub fn language_of(reply: &Reply) -> Option<&str> {

@@ -6,9 +6,9 @@ use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::smtp::Smtp;
 use serde_json::json;
 
-use crate::house::Dir;
-use crate::watched::{Watched, scrape};
-use crate::webhooks::is_in_a_file;
+use crate::doors::house::Dir;
+use crate::doors::watched::{Watched, scrape};
+use crate::doors::webhooks::is_in_a_file;
 
 /// A server that requires STARTTLS and this way to sign in, and the file of its certificate.
 fn secured(dir: &Dir, mechanism: &str) -> (Smtp, String) {

@@ -10,8 +10,8 @@ use holdfast_server::client::Request;
 use holdfast_server::http::recorder::{Kind, METRICS};
 use http::Method;
 
-use crate::house::Dir;
-use crate::watched::{Watched, admin, hold, scrape};
+use crate::doors::house::Dir;
+use crate::doors::watched::{Watched, admin, hold, scrape};
 
 /// What `promtool check metrics` complains about.
 fn lint(metrics: &str) -> String {

@@ -5,7 +5,7 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{House, hotel_body, key, problem, rate_plan_body, room_type_body};
+use crate::doors::house::{House, hotel_body, key, problem, rate_plan_body, room_type_body};
 
 #[tokio::test]
 async fn names_with_invisible_characters_are_refused_at_every_door() {

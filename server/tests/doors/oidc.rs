@@ -1,8 +1,6 @@
 //! A node with an external issuer: rotation, storms and outages, on an issuer of the test's own.
 
-#[path = "oidc/issuer.rs"]
 mod issuer;
-#[path = "oidc/others.rs"]
 mod others;
 
 use std::time::Duration;
@@ -19,7 +17,7 @@ use serde_json::json;
 use tokio::time::{interval, timeout};
 
 use self::issuer::{Answer, DISCOVERY, Issuer, KEYS, Key};
-use crate::house::{Dir, House, config, problem};
+use crate::doors::house::{Dir, House, config, problem};
 
 const SOON: Duration = Duration::from_millis(20);
 const NEVER: Duration = Duration::from_secs(3_600);

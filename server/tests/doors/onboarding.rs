@@ -4,7 +4,7 @@ use holdfast_server::client::{Client, Request};
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{
+use crate::doors::house::{
     House, create, hotel_body, key, problem, rate_plan_body, room_type_body, shown,
 };
 

@@ -5,8 +5,8 @@ use holdfast_server::data_dir;
 use holdfast_server::serve;
 use serde_json::{Value, json};
 
-use crate::described;
-use crate::house::{Dir, House, config, problem};
+use crate::doors::described;
+use crate::doors::house::{Dir, House, config, problem};
 
 fn ops(house: &House) -> Client {
     described::client(&format!("http://{}", house.server.ops()), Limits::default())

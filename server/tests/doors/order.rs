@@ -6,7 +6,7 @@ use holdfast_server::client::{Client, Reply, Request};
 use http::{HeaderName, Method};
 use serde_json::{Value, json};
 
-use crate::house::{House, problem};
+use crate::doors::house::{House, problem};
 
 const ROLES: [&str; 3] = ["guest", "partner", "admin"];
 

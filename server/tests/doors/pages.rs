@@ -1,8 +1,6 @@
 //! What keeps the pages safe, seen over HTTP. `server/tests/browser` uses them as people do.
 
-#[path = "pages/browser.rs"]
 mod browser;
-#[path = "pages/sessions.rs"]
 mod sessions;
 
 use std::io::Read;
@@ -14,7 +12,7 @@ use http::{HeaderName, header};
 use regex::Regex;
 
 use self::browser::{Browser, PASSWORD, between, cookies_of, form};
-use crate::house::{Dir, House, config, problem, shown};
+use crate::doors::house::{Dir, House, config, problem, shown};
 
 const NOK: [(&str, &str); 2] = [("/email", "nok@example.com"), ("/password", PASSWORD)];
 

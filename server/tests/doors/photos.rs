@@ -1,8 +1,6 @@
 //! Photos on one node: from an upload to the pages that show it, and the files that are served.
 
-#[path = "photos/files.rs"]
 mod files;
-#[path = "photos/stores.rs"]
 mod stores;
 
 use bytes::Bytes;
@@ -18,8 +16,8 @@ use http::{Method, header};
 use serde_json::{Value, json};
 
 use self::files::{jpeg, pixels};
-use crate::described;
-use crate::house::{House, key, problem, shown};
+use crate::doors::described;
+use crate::doors::house::{House, key, problem, shown};
 
 /// Announces a file of this size, with more fields.
 async fn announce(partner: &Client, hotel: &str, bytes: usize, more: Value) -> Reply {

@@ -4,7 +4,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{House, create, hotel_body, problem, rate_plan_body};
+use crate::doors::house::{House, create, hotel_body, problem, rate_plan_body};
 
 #[tokio::test]
 async fn rate_plans_return_their_price_source_and_their_prices_by_adults() {

@@ -8,10 +8,10 @@ use holdfast_testkit::nodes::until;
 use http::{HeaderName, Method};
 use serde_json::json;
 
-use crate::collector::Collector;
-use crate::described;
-use crate::house::{Dir, key, shown};
-use crate::watched::{Watched, hold, inspect, scrape};
+use crate::doors::collector::Collector;
+use crate::doors::described;
+use crate::doors::house::{Dir, key, shown};
+use crate::doors::watched::{Watched, hold, inspect, scrape};
 
 /// Parts of one guest's data that occur nowhere else, in lower case.
 const GUEST: [&str; 5] = ["kanokwan", "zetterlund", "กนกวรรณ", "66812345699", "wheelchair"];

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::house::{House, hotel_body, key, problem};
+use crate::doors::house::{House, hotel_body, key, problem};
 
 /// Checks what every problem document has.
 fn well_formed(reply: &Reply, status: u16, code: &str) -> Value {

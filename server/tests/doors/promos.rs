@@ -3,7 +3,7 @@
 use holdfast_server::client::{Client, Request};
 use serde_json::{Value, json};
 
-use crate::house::{House, create, hotel_body, key, problem, shown};
+use crate::doors::house::{House, create, hotel_body, key, problem, shown};
 
 const PATH: &str = "/v1/promo-codes";
 

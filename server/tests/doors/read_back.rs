@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 use holdfast_server::client::{Client, Request};
 use serde_json::{Value, json};
 
-use crate::ari::{NDJSON, line, night, results, send, text};
-use crate::house::{Hotel, House, create, problem, rate_plan_body, shown};
+use crate::doors::ari::{NDJSON, line, night, results, send, text};
+use crate::doors::house::{Hotel, House, create, problem, rate_plan_body, shown};
 
 async fn get(client: &Client, path: &str) -> String {
     let reply = client.send(&Request::get(path)).await.unwrap();

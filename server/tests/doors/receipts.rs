@@ -8,7 +8,7 @@ use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
 use serde_json::{Value, json};
 
-use crate::webhooks::is_in_a_file;
+use crate::doors::webhooks::is_in_a_file;
 
 const BOOKINGS: usize = 12;
 const BUYER: [&str; 3] = ["Zetterlund Trading", "7 Kanokwan Road", "0105500000003"];

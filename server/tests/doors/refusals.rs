@@ -5,8 +5,8 @@ use holdfast_server::client::Request;
 use holdfast_testkit::nodes::{Nodes, until};
 use serde_json::{Value, json};
 
-use crate::house::{Dir, problem};
-use crate::watched::{Watched, admin, hold, inspect};
+use crate::doors::house::{Dir, problem};
+use crate::doors::watched::{Watched, admin, hold, inspect};
 
 /// One field of each item of a list.
 fn column(list: &Value, name: &str) -> Value {

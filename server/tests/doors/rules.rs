@@ -3,7 +3,7 @@
 use holdfast_server::client::{Client, Request};
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House, create, key, problem, rate_plan_body};
+use crate::doors::house::{Hotel, House, create, key, problem, rate_plan_body};
 
 const NDJSON: &str = "application/x-ndjson";
 

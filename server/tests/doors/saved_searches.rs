@@ -6,7 +6,7 @@ use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::smtp::Smtp;
 use serde_json::{Value, json};
 
-use crate::webhooks::is_in_a_file;
+use crate::doors::webhooks::is_in_a_file;
 
 const SAVED: &str = "/v1/me/saved-searches";
 const NAME: &str = "Honeymoon with Malee";

@@ -5,7 +5,7 @@ use holdfast_server::client::{Client, Request};
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{House, key, shown};
+use crate::doors::house::{House, key, shown};
 
 /// Words that only a programmer of this server would use.
 const OF_THE_IMPLEMENTATION: [&str; 24] = [
@@ -350,7 +350,11 @@ async fn every_call_answers_in_the_requested_language() {
             let request = door.request(query).header(http::header::ACCEPT_LANGUAGE, accepted);
             let reply = door.client.send(&request).await.unwrap();
             assert_eq!(reply.field("title").as_deref(), Some(title), "{what}{query}");
-            assert_eq!(crate::languages::language_of(&reply), Some(language), "{what}{query}");
+            assert_eq!(
+                crate::doors::languages::language_of(&reply),
+                Some(language),
+                "{what}{query}"
+            );
         }
     }
     house.server.shutdown().await;

@@ -1,10 +1,7 @@
 //! `holdfast ari push`, `pull` and `diff`: the real binary as a partner's client of a real node.
 
-#[path = "tools/files.rs"]
 mod files;
-#[path = "tools/relay.rs"]
 mod relay;
-#[path = "tools/resuming.rs"]
 mod resuming;
 
 use std::io::{Seek, Write};
@@ -14,7 +11,7 @@ use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::server::binary;
 use serde_json::{Value, json};
 
-use crate::watched::Watched;
+use crate::doors::watched::Watched;
 
 /// The environment of the commands.
 struct Tool {

@@ -12,9 +12,9 @@ use http::HeaderName;
 use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
 use serde_json::json;
 
-use crate::collector::{Collector, hex};
-use crate::house::Dir;
-use crate::watched::{Watched, hold, scrape};
+use crate::doors::collector::{Collector, hex};
+use crate::doors::house::Dir;
+use crate::doors::watched::{Watched, hold, scrape};
 
 const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 const CALLER: &str = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";

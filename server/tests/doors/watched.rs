@@ -9,8 +9,8 @@ use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::server::{LOAD, Server, binary};
 use serde_json::{Value, json};
 
-use crate::described;
-use crate::house::{Dir, key, shown};
+use crate::doors::described;
+use crate::doors::house::{Dir, key, shown};
 
 pub struct Watched {
     pub server: Server,

@@ -10,8 +10,8 @@ use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::receiver::{Message, Receiver};
 use serde_json::{Value, json};
 
-use crate::house::{Dir, key};
-use crate::watched::{Watched, hold, scrape};
+use crate::doors::house::{Dir, key};
+use crate::doors::watched::{Watched, hold, scrape};
 
 const PRIVATE: &str = "[webhooks]\nallow_private = true\n";
 

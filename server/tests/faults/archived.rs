@@ -3,12 +3,12 @@
 use holdfast_server::client::{Client, Limits};
 use serde_json::Value;
 
-use crate::described;
-use crate::hotel::Hotel;
-use crate::nodes::{Nodes, until};
-use crate::orders::Orders;
-use crate::snapshots::{PURGE_AT_ONCE, purge_up_to, restarts_itself};
-use crate::trial::{alone, say};
+use crate::faults::described;
+use crate::faults::hotel::Hotel;
+use crate::faults::nodes::{Nodes, until};
+use crate::faults::orders::Orders;
+use crate::faults::snapshots::{PURGE_AT_ONCE, purge_up_to, restarts_itself};
+use crate::faults::trial::{alone, say};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// Longer than the stays and the days for which a booking stays in memory after them.

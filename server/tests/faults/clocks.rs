@@ -3,9 +3,9 @@
 use holdfast_server::clock;
 use jiff::Timestamp;
 
-use crate::nodes::{Nodes, until};
-use crate::orders::Orders;
-use crate::trial::{Trial, alone, rounds};
+use crate::faults::nodes::{Nodes, until};
+use crate::faults::orders::Orders;
+use crate::faults::trial::{Trial, alone, rounds};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 const STEPS: [(&str, i64); 2] = [("ten years ahead", 3_652 * DAY_MS), ("a day behind", -DAY_MS)];

@@ -12,9 +12,9 @@ use holdfast_testkit::server::{Server, binary};
 use http::HeaderName;
 use serde_json::json;
 
-use crate::nodes::{Nodes, until};
-use crate::orders::Orders;
-use crate::trial::{Trial, alone, rounds, say};
+use crate::faults::nodes::{Nodes, until};
+use crate::faults::orders::Orders;
+use crate::faults::trial::{Trial, alone, rounds, say};
 
 /// Delay of each sync on a very slow disk, in microseconds.
 const SLOW_US: i64 = 150_000;

@@ -15,7 +15,7 @@ use rand::{Rng, SeedableRng};
 use serde_json::json;
 use tokio::task::JoinSet;
 
-use crate::ledger::{Ledger, State, Stay, Story};
+use crate::faults::ledger::{Ledger, State, Stay, Story};
 
 /// How long a guest without an answer waits before it asks the next node.
 const AGAIN_AFTER: Duration = Duration::from_millis(20);

@@ -13,9 +13,9 @@ use holdfast_server::client::{Client, Reply, Request};
 use holdfast_server::clock;
 use serde_json::Value;
 
-use crate::beat::Beat;
-use crate::hotel::Hotel;
-use crate::nodes::Nodes;
+use crate::faults::beat::Beat;
+use crate::faults::hotel::Hotel;
+use crate::faults::nodes::Nodes;
 
 /// How many of the newest stories are checked on each node at the end; about as many more are
 /// picked from all ages.

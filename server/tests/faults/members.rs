@@ -3,9 +3,9 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use crate::nodes::Nodes;
-use crate::relay::Relays;
-use crate::trial::{Trial, alone, rounds, say};
+use crate::faults::nodes::Nodes;
+use crate::faults::relay::Relays;
+use crate::faults::trial::{Trial, alone, rounds, say};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_are_replaced_under_new_ids_while_guests_book() {

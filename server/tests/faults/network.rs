@@ -1,9 +1,9 @@
 //! Network partitions: complete, in one direction only, and between two nodes only.
 
-use crate::nodes::Nodes;
-use crate::relay::{Cuts, Relays};
-use crate::spaces::Spaces;
-use crate::trial::{Trial, alone, rounds};
+use crate::faults::nodes::Nodes;
+use crate::faults::relay::{Cuts, Relays};
+use crate::faults::spaces::Spaces;
+use crate::faults::trial::{Trial, alone, rounds};
 
 /// The directions to cut between the leader and the others.
 struct Cut {

@@ -10,8 +10,8 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::nodes::Nodes;
-use crate::trial::say;
+use crate::faults::nodes::Nodes;
+use crate::faults::trial::say;
 
 pub struct Orders {
     dir: TempDir,

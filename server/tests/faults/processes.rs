@@ -6,9 +6,9 @@ use holdfast_server::client::{Client, Reply, Request};
 use holdfast_server::clock;
 use serde_json::json;
 
-use crate::hotel::Hotel;
-use crate::nodes::Nodes;
-use crate::trial::{Trial, alone, rounds};
+use crate::faults::hotel::Hotel;
+use crate::faults::nodes::Nodes;
+use crate::faults::trial::{Trial, alone, rounds};
 
 /// A command that waits for a frozen leader is answered before its own timeout of 10 s.
 const HANDED_ON_MAX: Duration = Duration::from_secs(6);

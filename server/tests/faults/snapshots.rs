@@ -11,11 +11,11 @@ use holdfast_server::client::Request;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use crate::nodes::{Nodes, until};
-use crate::orders::Orders;
-use crate::relay::Relays;
-use crate::server::Server;
-use crate::trial::{ENOUGH_WRITES, Trial, alone, rounds, say};
+use crate::faults::nodes::{Nodes, until};
+use crate::faults::orders::Orders;
+use crate::faults::relay::Relays;
+use crate::faults::server::Server;
+use crate::faults::trial::{ENOUGH_WRITES, Trial, alone, rounds, say};
 
 /// Bytes of a snapshot that are sent at a time.
 const PIECE: u64 = 1024 * 1024;

@@ -6,7 +6,7 @@
 use std::net::{IpAddr, Ipv4Addr};
 use std::process::Command;
 
-use crate::trial::say;
+use crate::faults::trial::say;
 
 pub struct Spaces {
     bridge: String,

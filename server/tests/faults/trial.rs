@@ -10,11 +10,11 @@ use std::time::Duration;
 use holdfast_server::client::{Client, Limits};
 use tokio::sync::{Mutex, MutexGuard};
 
-use crate::described;
-use crate::guests::Guests;
-use crate::hotel::Hotel;
-use crate::ledger::Ledger;
-use crate::nodes::Nodes;
+use crate::faults::described;
+use crate::faults::guests::Guests;
+use crate::faults::hotel::Hotel;
+use crate::faults::ledger::Ledger;
+use crate::faults::nodes::Nodes;
 
 /// Rooms of each room type: one is never full, one often, and one nearly always.
 pub const ROOMS: [u32; 3] = [4_000, 12, 2];

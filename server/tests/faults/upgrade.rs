@@ -11,10 +11,12 @@ use std::time::UNIX_EPOCH;
 use holdfast_server::client::Request;
 use serde_json::json;
 
-use crate::ledger::Stay;
-use crate::nodes::{Nodes, until};
-use crate::snapshots::{PURGE_AT_ONCE, follows, leave_behind, purge_up_to, restarts_itself};
-use crate::trial::{Trial, alone, say};
+use crate::faults::ledger::Stay;
+use crate::faults::nodes::{Nodes, until};
+use crate::faults::snapshots::{
+    PURGE_AT_ONCE, follows, leave_behind, purge_up_to, restarts_itself,
+};
+use crate::faults::trial::{Trial, alone, say};
 
 const NEXT: &str = "HOLDFAST_NEXT_BUILD";
 

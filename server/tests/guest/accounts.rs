@@ -10,8 +10,8 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
 
-use crate::house::{Answer, House};
-use crate::people::PASSWORD;
+use crate::guest::house::{Answer, House};
+use crate::guest::people::PASSWORD;
 
 const ANN: &str = "ann@example.com";
 const NOBODY: &str = "nobody@example.com";

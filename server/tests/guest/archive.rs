@@ -7,7 +7,7 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, House};
+use crate::guest::house::{Answer, Caller, House};
 
 const HOUR_S: u64 = 3_600;
 /// Most ticks until a finished booking must have left memory.

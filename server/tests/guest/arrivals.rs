@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::house::House;
+use crate::guest::house::House;
 
 const DAY_S: u64 = 86_400;
 

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::house::{Caller, House};
+use crate::guest::house::{Caller, House};
 
 async fn walk(caller: &Caller, limit: usize) -> Vec<String> {
     let mut seen = Vec::new();
@@ -63,7 +63,7 @@ async fn personal_data_in_the_state_is_encrypted() {
     let stay = hotel.hold("2027-01-20", "2027-01-21", 1);
     let first = guest.books("k1", &stay).await;
     let second = guest.books("k2", &stay).await;
-    let id = |answer: &crate::house::Answer| answer.id().parse().unwrap();
+    let id = |answer: &crate::guest::house::Answer| answer.id().parse().unwrap();
     let reader = house.state.reader();
     let (one, two) = (reader.booking(id(&first)).unwrap(), reader.booking(id(&second)).unwrap());
     for booking in [&one, &two] {

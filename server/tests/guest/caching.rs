@@ -6,7 +6,7 @@ use http::header::{ACCEPT_ENCODING, ACCEPT_LANGUAGE, IF_NONE_MATCH};
 use http::{HeaderName, Method};
 use serde_json::Value;
 
-use crate::house::House;
+use crate::guest::house::House;
 
 /// The request body that leaves a hotel as its page shows it.
 fn body_of(page: &Value) -> Value {

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::House;
+use crate::guest::house::House;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_year_of_days_comes_in_one_call() {

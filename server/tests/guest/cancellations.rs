@@ -3,7 +3,7 @@
 use holdfast_server::client::Request;
 use serde_json::json;
 
-use crate::house::House;
+use crate::guest::house::House;
 
 const DAY_S: u64 = 86_400;
 

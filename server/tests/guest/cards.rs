@@ -8,7 +8,7 @@ use holdfast_testkit::stripe::Stripe;
 use http::{HeaderName, Method};
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Hotel, House, booking};
+use crate::guest::house::{Answer, Hotel, House, booking};
 
 pub const GUEST: &str = "somchai@example.com";
 

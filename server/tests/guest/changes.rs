@@ -4,7 +4,7 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::House;
+use crate::guest::house::House;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_booking_changes_in_one_step_and_a_dry_run_shows_it() {

@@ -12,7 +12,7 @@ use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Hotel, House};
+use crate::guest::house::{Answer, Hotel, House};
 
 const FX: &str = "/v1/admin/fx";
 const SEARCH: &str = "/v1/search?destination=prv_83&check_in=2027-02-01&check_out=2027-02-02";

@@ -4,7 +4,7 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
 
-use crate::house::{House, booking};
+use crate::guest::house::{House, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deposit_is_shown_paid_and_settled() {

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::house::House;
+use crate::guest::house::House;
 
 /// Every `$ref` beneath `value`.
 fn references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {

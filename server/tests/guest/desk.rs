@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::{Caller, Hotel, House};
+use crate::guest::house::{Caller, Hotel, House};
 
 const DAY_S: u64 = 86_400;
 

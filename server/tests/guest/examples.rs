@@ -8,7 +8,7 @@ use holdfast_server::client::Request;
 use holdfast_server::http::api;
 use serde_json::{Map, Value, json};
 
-use crate::house::{Answer, Caller, House};
+use crate::guest::house::{Answer, Caller, House};
 
 /// The description, and the newest id of each kind from the replies so far, by prefix.
 struct Walk {

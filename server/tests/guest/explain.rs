@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House};
+use crate::guest::house::{Hotel, House};
 
 async fn write(house: &House, hotel: &Hotel, lines: &[(u32, &str, &str, Value)]) {
     let kind = &hotel.kinds[0];

@@ -4,7 +4,7 @@
 use holdfast_server::client::Request;
 use serde_json::json;
 
-use crate::house::{House, booking};
+use crate::guest::house::{House, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_block_is_set_aside_picked_up_changed_and_given_back() {

@@ -7,7 +7,7 @@ use http::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use crate::house::{House, booking};
+use crate::guest::house::{House, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_fifty_concurrent_holds_ten_get_the_ten_rooms_and_the_rest_every_short_night() {

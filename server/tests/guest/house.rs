@@ -31,7 +31,7 @@ use tempfile::TempDir;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::described;
+use crate::guest::described;
 
 /// 2027-01-10, ten in the morning in Bangkok.
 pub const NOW_MS: u64 = 1_799_550_000_000;

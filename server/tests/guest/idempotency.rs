@@ -4,7 +4,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, House, booking};
+use crate::guest::house::{Answer, Caller, House, booking};
 
 /// Sends a request twice; the second answer must be the first one, marked as replayed.
 async fn same_twice(caller: &Caller, path: &str, key: &str, body: &Value) -> Answer {

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::house::{House, booking};
+use crate::guest::house::{House, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stay_is_found_held_extended_booked_read_and_cancelled() {

@@ -5,7 +5,7 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, Hotel, House, booking};
+use crate::guest::house::{Answer, Caller, Hotel, House, booking};
 
 /// Changes the hotel's first rate plan to prices without taxes, and removes its cancellation
 /// policy.

@@ -15,7 +15,7 @@ use holdfast_testkit::smtp::Smtp;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Hotel, House, booking};
+use crate::guest::house::{Answer, Hotel, House, booking};
 
 const DEAD: &str = "/v1/admin/dead-letters";
 

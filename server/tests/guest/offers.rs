@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House};
+use crate::guest::house::{Hotel, House};
 
 async fn offers(house: &House, hotel: &Hotel, query: &str) -> Vec<Value> {
     let path = format!("/v1/hotels/{}/offers?{query}", hotel.id);
@@ -43,7 +43,7 @@ async fn each_offer_has_a_price_or_every_blocker() {
     assert_eq!(codes(&found[0]), [("inventory.insufficient", "2027-01-20")]);
     assert!(found[0].get("quote").is_none());
     assert_eq!(found[1]["state"], "available");
-    let body = crate::house::booking(&hold, "tok_ok");
+    let body = crate::guest::house::booking(&hold, "tok_ok");
     guest.post("/v1/bookings", "k", &body).await.expect(201);
     let found = offers(&house, &hotel, &format!("{stay}&rooms=2")).await;
     assert_eq!(found[0]["state"], "sold_out");

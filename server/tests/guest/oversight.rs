@@ -3,7 +3,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, Hotel, House};
+use crate::guest::house::{Answer, Caller, Hotel, House};
 
 /// Calls `/v1/admin/{path}` with a new key.
 async fn decide(house: &House, path: &str, body: Value) -> Answer {

@@ -3,7 +3,7 @@
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::house::House;
+use crate::guest::house::House;
 
 async fn overview(house: &House) -> Value {
     house.admin().get("/v1/admin/overview").await.expect(200).body

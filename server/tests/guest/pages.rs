@@ -3,7 +3,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{Caller, House};
+use crate::guest::house::{Caller, House};
 
 /// All items of a list, read in pages of `limit`.
 async fn items(caller: &Caller, path: &str, limit: usize) -> Vec<Value> {

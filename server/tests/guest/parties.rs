@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House};
+use crate::guest::house::{Hotel, House};
 
 /// A hotel with rooms for 1,000.00 a night, or 600.00 for one adult.
 async fn hotel(house: &House) -> Hotel {

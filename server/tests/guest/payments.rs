@@ -13,7 +13,7 @@ use holdfast_server::payment::{
 use serde_json::json;
 use tokio::sync::Notify;
 
-use crate::house::{House, booking};
+use crate::guest::house::{House, booking};
 
 /// A provider for tests; the token decides when it answers.
 #[derive(Clone)]

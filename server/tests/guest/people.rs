@@ -4,7 +4,7 @@ use holdfast_server::client::Request;
 use holdfast_testkit::outbox;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, House};
+use crate::guest::house::{Answer, Caller, House};
 
 pub const PASSWORD: &str = "mango and sticky rice";
 

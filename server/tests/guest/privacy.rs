@@ -5,9 +5,9 @@ use holdfast_app::registry::Table;
 use holdfast_testkit::nodes::{free_ports, until};
 use serde_json::{Value, json};
 
-use crate::archive::wait_until_archived;
-use crate::house::{Caller, Hotel, House, booking};
-use crate::people::{Device, PASSWORD};
+use crate::guest::archive::wait_until_archived;
+use crate::guest::house::{Caller, Hotel, House, booking};
+use crate::guest::people::{Device, PASSWORD};
 
 const ANN: &str = "ann@example.com";
 const BOB: &str = "bob@example.com";

@@ -4,7 +4,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, House, booking};
+use crate::guest::house::{Answer, Caller, House, booking};
 
 const PLACE: &str = "/v1/promo-codes/SAVE";
 

@@ -3,7 +3,7 @@
 use holdfast_engine::command::genesis::Quota;
 use serde_json::{Value, json};
 
-use crate::house::House;
+use crate::guest::house::House;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refusal_names_the_cap_and_its_limit() {

@@ -7,7 +7,7 @@ use holdfast_server::client::Request;
 use http::{Method, header};
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, Hotel, House};
+use crate::guest::house::{Answer, Caller, Hotel, House};
 
 const PARTS: [&str; 4] = ["net", "service_charge", "vat", "provincial_fee"];
 

@@ -7,7 +7,7 @@ use holdfast_testkit::smtp::Smtp;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House, booking};
+use crate::guest::house::{Hotel, House, booking};
 
 const HOUR_S: u64 = 3_600;
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::House;
+use crate::guest::house::House;
 
 fn pick(from: &Value, pointers: &str) -> Value {
     pointers.split(' ').map(|pointer| from.pointer(pointer).expect(pointer).clone()).collect()

@@ -8,8 +8,8 @@ use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;
 use serde_json::{Value, json};
 
-use crate::house::{Caller, Hotel, House};
-use crate::people::{Device, PASSWORD};
+use crate::guest::house::{Caller, Hotel, House};
+use crate::guest::people::{Device, PASSWORD};
 
 const SAVED: &str = "/v1/me/saved-searches";
 

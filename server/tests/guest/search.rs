@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::house::{Caller, Hotel, House};
+use crate::guest::house::{Caller, Hotel, House};
 
 const STAY: &str = "check_in=2027-01-20&check_out=2027-01-22";
 

@@ -9,8 +9,8 @@ use holdfast_identity::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, House};
-use crate::people::{Device, PASSWORD};
+use crate::guest::house::{Answer, Caller, House};
+use crate::guest::people::{Device, PASSWORD};
 
 const KEYS: &str = "/v1/partner/api-keys";
 

@@ -6,7 +6,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
-use crate::house::{Hotel, House, NOW_MS};
+use crate::guest::house::{Hotel, House, NOW_MS};
 
 const ZONES: [&str; 6] = [
     "Pacific/Kiritimati",

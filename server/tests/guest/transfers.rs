@@ -11,8 +11,8 @@ use http::HeaderName;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use crate::cards::{Till, amount, steps};
-use crate::house::Answer;
+use crate::guest::cards::{Till, amount, steps};
+use crate::guest::house::Answer;
 
 const SECRET: [u8; 24] = [7; 24];
 

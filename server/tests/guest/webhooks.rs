@@ -18,7 +18,7 @@ use http::Method;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use crate::house::{Answer, Caller, Hotel, House};
+use crate::guest::house::{Answer, Caller, Hotel, House};
 
 const WEBHOOKS: &str = "/v1/webhooks";
 

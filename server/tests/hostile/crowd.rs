@@ -5,10 +5,10 @@ use std::net::TcpStream;
 
 use serde_json::json;
 
-use crate::frames::{HEADERS, connection, next, no_window, request};
-use crate::node::{Node, PATIENCE, wait_until};
-use crate::rows::OPEN;
-use crate::wire::{self, Answer, Got};
+use crate::hostile::frames::{HEADERS, connection, next, no_window, request};
+use crate::hostile::node::{Node, PATIENCE, wait_until};
+use crate::hostile::rows::OPEN;
+use crate::hostile::wire::{self, Answer, Got};
 
 const DESCRIPTORS: usize = 1_024;
 /// More than the node has descriptors for.

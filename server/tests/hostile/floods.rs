@@ -9,11 +9,11 @@ use std::time::Duration;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-use crate::frames::{connection, fields, no_window, request};
-use crate::node::{Node, PATIENCE};
-use crate::probe::{self, Answered, Probes};
-use crate::slow::{DRIP, SHORT, get};
-use crate::wire;
+use crate::hostile::frames::{connection, fields, no_window, request};
+use crate::hostile::node::{Node, PATIENCE};
+use crate::hostile::probe::{self, Answered, Probes};
+use crate::hostile::slow::{DRIP, SHORT, get};
+use crate::hostile::wire;
 
 /// An attack that runs until the probe beside it has been answered often enough.
 type Flood = fn(&Node, &Answered);

@@ -10,8 +10,8 @@ use holdfast_server::clock;
 use serde::Deserialize;
 use tempfile::TempDir;
 
-use crate::server::{Server, binary};
-use crate::wire::{self, Got};
+use crate::hostile::server::{Server, binary};
+use crate::hostile::wire::{self, Got};
 
 /// How long to wait for something that must happen, on a busy machine.
 pub const PATIENCE: Duration = Duration::from_secs(60);

@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use holdfast_server::clock;
 
-use crate::node::{PATIENCE, wait_until};
-use crate::rows::OPEN;
-use crate::wire::{self, Got};
+use crate::hostile::node::{PATIENCE, wait_until};
+use crate::hostile::rows::OPEN;
+use crate::hostile::wire::{self, Got};
 
 /// Longest 99th percentile of the answer times. It is generous, because the node is a debug build,
 /// and refuses reads for a second or two when other tests keep the machine busy. A node that an

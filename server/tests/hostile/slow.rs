@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use holdfast_server::clock;
 
-use crate::floods::{unread_in_http1, unread_in_http2};
-use crate::frames::{
+use crate::hostile::floods::{unread_in_http1, unread_in_http2};
+use crate::hostile::frames::{
     ACK, DATA, END_HEADERS, END_STREAM, GOAWAY, HEADERS, PING, PREFACE, RST_STREAM, SETTINGS,
     WINDOW_UPDATE, block, connection, fields, frame, next, no_window, request,
 };
-use crate::node::{Node, PATIENCE, wait_until};
-use crate::rows::OPEN;
-use crate::wire::{self, Answer, Got};
+use crate::hostile::node::{Node, PATIENCE, wait_until};
+use crate::hostile::rows::OPEN;
+use crate::hostile::wire::{self, Answer, Got};
 
 /// Half a second for a head or a body, one second without a request, and one second for an answer
 /// that is not read.
@@ -214,7 +214,7 @@ fn a_connection_without_requests_is_closed_even_if_it_answers_pings() {
             Ok((SETTINGS, 0, _)) => socket.write_all(&frame(SETTINGS, ACK, 0, &[])).unwrap(),
             Ok((PING, 0, payload)) => drop(socket.write_all(&frame(PING, ACK, 0, &payload))),
             Ok((HEADERS, ..)) => served = true,
-            Ok((GOAWAY, ..)) | Err(crate::frames::Told::Closed) => break,
+            Ok((GOAWAY, ..)) | Err(crate::hostile::frames::Told::Closed) => break,
             Ok(_) | Err(_) => {}
         }
     }

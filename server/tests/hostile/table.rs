@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::frames::{self, Told};
-use crate::node::{Node, PATIENCE, wait_until};
-use crate::probe::{self, Probes};
-use crate::rows;
-use crate::wire::{self, Got};
+use crate::hostile::frames::{self, Told};
+use crate::hostile::node::{Node, PATIENCE, wait_until};
+use crate::hostile::probe::{self, Probes};
+use crate::hostile::rows;
+use crate::hostile::wire::{self, Got};
 
 /// How often all rows run, after a first time in which the node creates what it creates on first
 /// use.

@@ -10,8 +10,8 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
-use crate::node::{Node, PATIENCE, wait_until};
-use crate::wire::{self, Answer, Got};
+use crate::hostile::node::{Node, PATIENCE, wait_until};
+use crate::hostile::wire::{self, Answer, Got};
 
 fn ask(node: &Node, request: &str) -> Answer {
     match wire::exchange(node.http, request.as_bytes(), PATIENCE) {

@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
 use std::time::Duration;
 
-use crate::described::{self, Seen};
+use crate::hostile::described::{self, Seen};
 
 /// A reply.
 #[derive(Debug, Clone)]

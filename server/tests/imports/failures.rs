@@ -10,7 +10,7 @@ use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::server::{Server, binary};
 use serde_json::{Value, json};
 
-use crate::partner::{CSV, NIGHTS, Partner, ROOMS, alone, chunks, client, key, refused};
+use crate::imports::partner::{CSV, NIGHTS, Partner, ROOMS, alone, chunks, client, key, refused};
 
 const ROUNDS: usize = 400;
 /// A round has a line for each night, one that the log rejects, and one that cannot be read.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::partner::{CSV, NIGHTS, ROOMS, alone, chunks, client, key, refused};
+use crate::imports::partner::{CSV, NIGHTS, ROOMS, alone, chunks, client, key, refused};
 
 const FORM: &str = "multipart/form-data; boundary=cut";
 

@@ -9,7 +9,7 @@ use holdfast_testkit::outside::Running;
 use holdfast_testkit::server::{Server, binary};
 use serde_json::{Value, json};
 
-use crate::partner::{CSV, Partner, ROOMS, alone, chunks, key, refused};
+use crate::imports::partner::{CSV, Partner, ROOMS, alone, chunks, key, refused};
 
 async fn presign(client: &Client, file: &str) -> Value {
     let body = json!({"content_type": CSV, "bytes": file.len()});

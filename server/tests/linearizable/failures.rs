@@ -16,9 +16,9 @@ use super::doors::{Doors, Honesty, Place};
 use super::history::History;
 use super::hotel::Hotel;
 use super::nodes::Nodes;
-use super::relay::Relays;
 use super::spec::{CELLS, Op, Ret};
 use super::{ask, from_environment, say};
+use crate::faults::relay::Relays;
 
 /// Rooms on each night.
 const GIVEN: u32 = 2;

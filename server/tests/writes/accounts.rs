@@ -5,9 +5,9 @@ use holdfast_server::client::Request;
 use holdfast_testkit::outbox;
 use serde_json::{Value, json};
 
-use crate::cases::{Case, unknown};
-use crate::house::Who;
-use crate::world::{World, admin, hotel_body, partner, unique};
+use crate::writes::cases::{Case, unknown};
+use crate::writes::house::Who;
+use crate::writes::world::{World, admin, hotel_body, partner, unique};
 
 const PASSWORD: &str = "mango and sticky rice";
 

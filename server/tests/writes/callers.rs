@@ -5,9 +5,9 @@ use holdfast_server::client::{Reply, Request};
 use holdfast_server::http::api;
 use serde_json::{Value, json};
 
-use crate::cases::{Case, case, operations};
-use crate::house::{House, Who};
-use crate::world::{World, partner, unique};
+use crate::writes::cases::{Case, case, operations};
+use crate::writes::house::{House, Who};
+use crate::writes::world::{World, partner, unique};
 
 /// Another partner's source looks like an unused one, which is answered with 200.
 const SOURCE: &str = "GET /v1/ari/sources/{source}";

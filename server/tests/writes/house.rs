@@ -27,8 +27,8 @@ use tempfile::TempDir;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::described;
-use crate::gate::Gate;
+use crate::writes::described;
+use crate::writes::gate::Gate;
 
 /// 2027-01-10, ten in the morning in Bangkok.
 pub const NOW_MS: u64 = 1_799_550_000_000;

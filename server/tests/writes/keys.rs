@@ -7,9 +7,9 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::Reply;
 use serde_json::{Value, json};
 
-use crate::cases::{Case, KEYLESS_POSTS, case, operations};
-use crate::house::{House, Who};
-use crate::world::{World, hotel_body, unique};
+use crate::writes::cases::{Case, KEYLESS_POSTS, case, operations};
+use crate::writes::house::{House, Who};
+use crate::writes::world::{World, hotel_body, unique};
 use holdfast_server::client::Request;
 
 /// How long an answer is stored.

@@ -11,9 +11,9 @@ use holdfast_server::client::{Reply, Request};
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::cases::{Case, case, operations};
-use crate::house::{House, Who};
-use crate::world::{World, unique};
+use crate::writes::cases::{Case, case, operations};
+use crate::writes::house::{House, Who};
+use crate::writes::world::{World, unique};
 
 /// How long to wait for answers that use old state. A slow machine finds fewer of them, but reports
 /// no false ones.

@@ -4,9 +4,9 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
 
-use crate::cases::{Case, unknown};
-use crate::house::Who;
-use crate::world::{World, booking_body, partner};
+use crate::writes::cases::{Case, unknown};
+use crate::writes::house::Who;
+use crate::writes::world::{World, booking_body, partner};
 
 pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Case {
     let owner = partner();

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::cases::{Case, unknown};
-use crate::world::{World, partner};
+use crate::writes::cases::{Case, unknown};
+use crate::writes::world::{World, partner};
 
 fn body(bytes: u64) -> Value {
     json!({"content_type": "image/jpeg", "bytes": bytes, "alt": {"en": "The pool"}})

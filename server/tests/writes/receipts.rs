@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use crate::cases::{Case, unknown};
-use crate::house::Who;
-use crate::world::{World, partner};
+use crate::writes::cases::{Case, unknown};
+use crate::writes::house::Who;
+use crate::writes::world::{World, partner};
 
 impl World<'_> {
     pub async fn receipt(&self, guest: &Who) -> String {

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::cases::{Case, unknown};
-use crate::house::Who;
-use crate::world::{World, partner, unique};
+use crate::writes::cases::{Case, unknown};
+use crate::writes::house::Who;
+use crate::writes::world::{World, partner, unique};
 
 fn body(kind: &str) -> Value {
     json!({"url": "https://pms.example/holdfast", "types": [kind]})

@@ -10,7 +10,7 @@ use jiff::civil::Date;
 use jiff::{Timestamp, ToSpan, tz};
 use serde_json::{Value, json};
 
-use crate::house::{House, NOW_MS, Who};
+use crate::writes::house::{House, NOW_MS, Who};
 
 /// Nights that the hotel sells, from today on.
 const NIGHTS: usize = 400;

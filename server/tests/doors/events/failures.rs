@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use super::listener::Listener;
 use super::{after, done, events, write};
-use crate::house::{Dir, problem};
-use crate::watched::{Watched, admin, hold};
+use crate::doors::house::{Dir, problem};
+use crate::doors::watched::{Watched, admin, hold};
 
 fn positions(page: &Value) -> Vec<&str> {
     page["items"].as_array().unwrap().iter().map(|it| it["position"].as_str().unwrap()).collect()

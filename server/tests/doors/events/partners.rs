@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
 use super::{BEYOND_THE_LOG, after, done, events, gauge, types, write};
-use crate::house::{Dir, create, hotel_body, key, problem};
-use crate::watched::{Watched, hold};
+use crate::doors::house::{Dir, create, hotel_body, key, problem};
+use crate::doors::watched::{Watched, hold};
 
 async fn refused(client: &Client, query: &str, status: u16, code: &str) {
     problem(

@@ -11,9 +11,9 @@ use serde_json::json;
 
 use super::listener::{Listener, request};
 use super::{BEYOND_THE_LOG, FIRST, done, gauge, write};
-use crate::described;
-use crate::house::{Dir, create, key, problem, shown};
-use crate::watched::{Watched, hold};
+use crate::doors::described;
+use crate::doors::house::{Dir, create, key, problem, shown};
+use crate::doors::watched::{Watched, hold};
 
 #[tokio::test]
 async fn a_listener_follows_whatever_takes_or_frees_rooms() {

@@ -6,7 +6,7 @@ use holdfast_testkit::outside::Running;
 use serde_json::Value;
 
 use super::{ACCEPTED, ask, open, until};
-use crate::house::{House, key, problem};
+use crate::doors::house::{House, key, problem};
 
 fn client(issuer: &Running, house: &House, name: &str) -> Client {
     house.anyone().with_token(&issuer.said[name]).unwrap()

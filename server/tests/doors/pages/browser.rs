@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use holdfast_server::client::{Client, Limits, Reply, Request};
 use http::header;
 
-use crate::described;
-use crate::house::{House, shown};
+use crate::doors::described;
+use crate::doors::house::{House, shown};
 
 pub const PASSWORD: &str = "mango and sticky rice";
 

@@ -6,8 +6,8 @@ use http::header;
 use serde_json::{Value, json};
 
 use super::browser::{Browser, PASSWORD, form};
-use crate::described;
-use crate::house::{House, key, problem, shown};
+use crate::doors::described;
+use crate::doors::house::{House, key, problem, shown};
 
 const EMAIL: &str = "nok@example.com";
 const SESSION: &str = "holdfast_session";

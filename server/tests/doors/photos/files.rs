@@ -9,7 +9,7 @@ use image::{DynamicImage, ImageFormat, Rgb, RgbImage, Rgba, RgbaImage};
 use serde_json::{Value, json};
 
 use super::{upload, url_of};
-use crate::house::House;
+use crate::doors::house::House;
 
 const SECRET: &[u8] = b"taken at 7.8804 N 98.3923 E";
 

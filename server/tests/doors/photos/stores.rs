@@ -11,8 +11,8 @@ use serde_json::json;
 
 use super::files::{jpeg, pixels};
 use super::{announce, path_of, put, read, settled, upload, url_of};
-use crate::described;
-use crate::house::{create, hotel_body};
+use crate::doors::described;
+use crate::doors::house::{create, hotel_body};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_photo_outlives_its_node_and_every_node_gets_an_intact_copy() {

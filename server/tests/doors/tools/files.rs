@@ -8,8 +8,8 @@ use flate2::write::GzEncoder;
 use serde_json::json;
 
 use super::{Tool, fails_with, line, printed};
-use crate::house::Dir;
-use crate::watched::Watched;
+use crate::doors::house::Dir;
+use crate::doors::watched::Watched;
 
 #[tokio::test]
 async fn rejected_rows_of_a_spreadsheet_are_listed_and_the_others_applied() {

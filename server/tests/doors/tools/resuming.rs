@@ -11,8 +11,8 @@ use serde_json::{Value, json};
 
 use super::relay::{Cut, Relay};
 use super::{Tool, fails_with, line, printed};
-use crate::house::Dir;
-use crate::watched::Watched;
+use crate::doors::house::Dir;
+use crate::doors::watched::Watched;
 
 async fn digest(node: &Watched) -> String {
     node.client("partner").get("/v1/ari/digest").await.unwrap().field("digest").unwrap()

@@ -1,7 +1,7 @@
 //! Bodies that are not a JSON object, and the header fields that go with them.
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, post, raw};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, post, raw};
 
 const HOTELS: (&str, &str) = ("partner", "/v1/hotels");
 

@@ -1,7 +1,7 @@
 //! Invalid dates, dates of other calendars, and impossible stays.
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, asked, post};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, asked, post};
 
 const DATE: Expect = Problem(422, "date.invalid");
 /// The reply to a valid date: the hotel does not exist.

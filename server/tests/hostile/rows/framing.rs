@@ -1,7 +1,7 @@
 //! The length of bodies: impossible lengths and chunks, and incomplete bodies.
 
-use crate::table::Expect::{self, Bare, Problem};
-use crate::table::{Row, raw};
+use crate::hostile::table::Expect::{self, Bare, Problem};
+use crate::hostile::table::{Row, raw};
 
 /// A `POST` of JSON with these framing lines and this body.
 fn framed(name: &str, lines: &str, body: &str, expect: Expect) -> Row {

@@ -1,8 +1,8 @@
 //! Request heads: too many lines, too long, malformed, and header fields with invalid values.
 
 use super::OPEN;
-use crate::table::Expect::{self, Bare, Fine, Problem};
-use crate::table::{Row, head, raw, shown};
+use crate::hostile::table::Expect::{self, Bare, Fine, Problem};
+use crate::hostile::table::{Row, head, raw, shown};
 
 /// A head with `Host` and this line.
 fn with(line: &str, expect: Expect) -> Row {

@@ -1,20 +1,20 @@
 //! `Host` lines: missing, doubled, malformed, or not for this listener.
 
 use super::OPEN;
-use crate::table::Expect::{Bare, Fine, Problem};
-use crate::table::{Row, head, raw, shown};
+use crate::hostile::table::Expect::{Bare, Fine, Problem};
+use crate::hostile::table::{Row, head, raw, shown};
 
-const HOST: crate::table::Expect = Problem(400, "request.host");
-const MISDIRECTED: crate::table::Expect = Problem(421, "request.misdirected");
+const HOST: crate::hostile::table::Expect = Problem(400, "request.host");
+const MISDIRECTED: crate::hostile::table::Expect = Problem(421, "request.misdirected");
 
 /// A request with this `Host` line.
-fn host(value: &str, expect: crate::table::Expect) -> Row {
+fn host(value: &str, expect: crate::hostile::table::Expect) -> Row {
     let line = format!("Host: {value}");
     head(format!("host `{}`", shown(value)), &[&format!("GET {OPEN} HTTP/1.1"), &line], expect)
 }
 
 /// The same on the operations listener.
-fn ops(path: &str, value: &str, expect: crate::table::Expect) -> Row {
+fn ops(path: &str, value: &str, expect: crate::hostile::table::Expect) -> Row {
     let line = format!("GET {path} HTTP/1.1");
     head(format!("{path} as `{value}`"), &[&line, &format!("Host: {value}")], expect).ops()
 }

@@ -3,13 +3,13 @@
 //! client that sends no settings.
 
 use super::OPEN;
-use crate::frames::{
+use crate::hostile::frames::{
     ACK, CONTINUATION, DATA, END_HEADERS, END_STREAM, FLOW_CONTROL_ERROR, FRAME_SIZE_ERROR,
     HEADERS, PING, PREFACE, PRIORITY, PROTOCOL_ERROR, PUSH_PROMISE, RST_STREAM, SETTINGS,
     WINDOW_UPDATE, block, connection, fields, frame, request,
 };
-use crate::table::Expect::{self, Bare, Closed, Fine, GoAway, Problem, Reset};
-use crate::table::{Row, raw};
+use crate::hostile::table::Expect::{self, Bare, Closed, Fine, GoAway, Problem, Reset};
+use crate::hostile::table::{Row, raw};
 
 /// These frames after the preface and settings.
 fn frames(name: &str, frames: &[Vec<u8>], expect: Expect) -> Row {

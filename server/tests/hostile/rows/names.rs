@@ -1,8 +1,8 @@
 //! Names that are invisible, hide characters, turn text around, pile up marks, or are not text. All
 //! are refused, so none is stored.
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, post, shown};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, post, shown};
 
 /// A hotel with this JSON as its English name.
 fn named(what: &str, name: &str, expect: Expect) -> Row {

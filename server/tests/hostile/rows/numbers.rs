@@ -1,7 +1,7 @@
 //! Numbers at and beyond the limits of a field, of machine integers and of JSON.
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, asked, post, shown};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, asked, post, shown};
 
 const RANGE: Expect = Problem(422, "field.range");
 const INVALID: Expect = Problem(422, "field.invalid");

@@ -1,15 +1,15 @@
 //! Request targets and methods.
 
 use super::OPEN;
-use crate::table::Expect::{Bare, Problem};
-use crate::table::{Row, get, head, shown};
+use crate::hostile::table::Expect::{Bare, Problem};
+use crate::hostile::table::{Row, get, head, shown};
 
-const PATH: crate::table::Expect = Problem(400, "request.path");
-const NOWHERE: crate::table::Expect = Problem(404, "route.not_found");
-const HOST: crate::table::Expect = Problem(400, "request.host");
-const METHOD: crate::table::Expect = Problem(405, "route.method_not_allowed");
+const PATH: crate::hostile::table::Expect = Problem(400, "request.path");
+const NOWHERE: crate::hostile::table::Expect = Problem(404, "route.not_found");
+const HOST: crate::hostile::table::Expect = Problem(400, "request.host");
+const METHOD: crate::hostile::table::Expect = Problem(405, "route.method_not_allowed");
 
-fn method(method: &str, target: &str, expect: crate::table::Expect) -> Row {
+fn method(method: &str, target: &str, expect: crate::hostile::table::Expect) -> Row {
     let line = format!("{method} {target} HTTP/1.1");
     head(format!("method `{}` of {target}", shown(method)), &[&line, "Host: a.example"], expect)
 }

@@ -1,8 +1,8 @@
 //! Bulk streams: media types, encodings, sources and callers that are refused. Errors in lines are
 //! reported line by line with status 200; the tests of the bulk stream cover them.
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, raw};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, raw};
 
 /// A stream of one blank line, with these header lines.
 fn stream(name: &str, query: &str, lines: &[&str], expect: Expect) -> Row {

@@ -4,8 +4,8 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
-use crate::table::Expect::{self, Problem};
-use crate::table::{Row, raw};
+use crate::hostile::table::Expect::{self, Problem};
+use crate::hostile::table::{Row, raw};
 
 /// A request with these header lines to a door that needs a token.
 fn asked(name: &str, lines: &str, expect: Expect) -> Row {

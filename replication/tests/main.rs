@@ -1,0 +1,4 @@
+//! The tests of a node on a real disk, in one binary.
+
+mod archive;
+mod snapshots;

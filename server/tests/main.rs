@@ -1,0 +1,28 @@
+//! The server's tests, in one binary so that they are compiled and linked once.
+//!
+//! Run them with nextest, which gives each test a process: some of them read the metrics of theirs.
+
+mod backup;
+mod cli;
+mod cluster;
+mod crash;
+mod demo;
+mod deploy;
+mod doors;
+mod faults;
+mod formats;
+mod guest;
+mod hostile;
+mod imports;
+mod linearizable;
+mod mirror;
+mod replay;
+mod writes;
+
+#[path = "../../engine/tests"]
+mod engine {
+    #[allow(dead_code, reason = "the engine's own tests use the rest of it")]
+    pub mod world;
+}
+
+use crate::engine::world;

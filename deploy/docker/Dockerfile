@@ -14,8 +14,10 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
+# What `holdfast --version` names; the context has no history.
+ARG HOLDFAST_COMMIT
 RUN --mount=type=cache,target=/source/target \
-    PATH="/source/house/cxx:$PATH" cargo build --release --locked -p holdfast-server --bin holdfast \
+    PATH="/source/xtask/cxx:$PATH" cargo build --release --locked -p holdfast-server --bin holdfast \
     && cp target/release/holdfast /holdfast
 
 FROM scratch AS prebuilt

@@ -33,9 +33,12 @@ use crate::{memory, serve, telemetry};
 /// How many progress lines to log during a replay when there is no terminal for a progress bar.
 const LOG_STEPS: u64 = 10;
 
+const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("COMMIT"), ")");
+
 /// Hotel inventory and booking engine.
 #[derive(Debug, Parser)]
-#[command(name = "holdfast", version, propagate_version = true, arg_required_else_help = true)]
+#[command(name = "holdfast", version = VERSION, propagate_version = true)]
+#[command(arg_required_else_help = true)]
 struct Cli {
     #[command(subcommand)]
     command: Subcommands,

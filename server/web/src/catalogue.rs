@@ -1,7 +1,7 @@
 //! The Thai of every text on the pages, from the files in `thai/`.
 //!
 //! A row is the English, a tab, and the Thai. **Invariant:** every text has one row and every row its
-//! text; `house/src/pages.rs` checks that.
+//! text; `xtask/src/tidy/pages.rs` checks that.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;

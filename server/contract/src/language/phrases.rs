@@ -26,7 +26,7 @@ use std::sync::LazyLock;
 use super::pattern::{Pattern, is_value};
 use crate::limits::PHRASE_DEPTH_MAX;
 
-/// Rows of the table. `house/src/phrases.rs` compares the same text with the sources.
+/// Rows of the table. `xtask/src/tidy/phrases.rs` compares the same text with the sources.
 macro_rules! phrases {
     ($($english:literal => $thai:literal;)*) => {
         pub const ROWS: &[(&str, &str)] = &[$(($english, $thai)),*];

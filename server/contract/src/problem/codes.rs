@@ -35,7 +35,7 @@ pub struct Known {
     pub cure: &'static str,
 }
 
-/// Rows of a table. `cargo run -q -p holdfast-house` reads the same text for `docs/errors.md`.
+/// Rows of a table. `./dev fix` reads the same text for `docs/errors.md`.
 macro_rules! codes {
     ($(#[$about:meta])* $name:ident:
      $([$code:literal $(, $status:literal)*] $title:literal $cause:literal $cure:literal;)*) => {

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-use crate::{refusals, shape};
+use super::{error_codes, style};
 
 const TABLE: &str = "server/contract/src/language/phrases/";
 const CODES: &str = "server/contract/src/problem/codes/";
@@ -62,7 +62,7 @@ pub fn untranslated(files: &[(PathBuf, String)]) -> Vec<String> {
             continue;
         }
         let mut found = Vec::new();
-        literals(shape::before_tests(source).parse().unwrap_or_default(), Use::Sent, &mut found);
+        literals(style::before_tests(source).parse().unwrap_or_default(), Use::Sent, &mut found);
         let placed = |text| (place.clone(), text);
         if place.starts_with(TABLE) {
             let sides = found.into_iter().filter(|(_, used)| *used == Use::Sent);
@@ -71,7 +71,7 @@ pub fn untranslated(files: &[(PathBuf, String)]) -> Vec<String> {
         }
         written.extend(found.iter().map(|(text, _)| words(text)));
         if place.starts_with(CODES) {
-            texts.extend(refusals::titles(source).into_iter().map(placed));
+            texts.extend(error_codes::titles(source).into_iter().map(placed));
         } else {
             found.retain(|(text, used)| is_for_clients(&place, text, *used));
             texts.extend(found.into_iter().map(|(text, _)| placed(text)));

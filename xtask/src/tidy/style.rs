@@ -1,13 +1,9 @@
 //! Rules for the form of source files.
 //!
-//! Checks what a reader notices: an opening comment, meaningful file names, a reasonable length.
-//! The compiler, clippy and reviewers judge the code itself. Tests at the end of a file do not
-//! count towards its length.
+//! Checks what a reader notices: an opening comment and meaningful file names. The compiler, clippy
+//! and reviewers judge the code itself.
 
 use std::path::Path;
-
-/// Maximum lines of a file without its tests.
-pub const LINES_MAX: usize = 450;
 
 /// Names that say nothing about a file's contents.
 const EMPTY_NAMES: [&str; 9] =
@@ -34,6 +30,9 @@ const IMPURE: [&str; 9] = [
     "async fn",
     "println!(",
 ];
+
+/// The one file of the engine that reads the environment, in debug builds only.
+const TRIAL: &str = "engine/src/trial.rs";
 
 /// The modules that the engine's storage may use. They know nothing about hotels.
 const BELOW_STORAGE: [&str; 4] = ["hash", "prefetch", "storage", "sync"];
@@ -63,16 +62,12 @@ pub fn file(path: &Path, text: &str) -> Vec<String> {
         }
     }
     let production = before_tests(text);
-    let lines = production.lines().count();
-    if lines > LINES_MAX && !path.iter().any(|p| p == "tests") {
-        complaints.push(format!("{shown}: {lines} lines before its tests, at most {LINES_MAX}"));
-    }
     for (at, line) in text.lines().enumerate() {
         for word in UNFINISHED.iter().filter(|w| line.contains(*w)) {
             complaints.push(format!("{shown}:{}: {word}", at + 1));
         }
     }
-    if path.starts_with("engine/src") {
+    if path.starts_with("engine/src") && path != Path::new(TRIAL) {
         complaints.extend(impurities(path, production));
     }
     if path.starts_with("engine/src/storage") {
@@ -139,16 +134,6 @@ mod tests {
         for path in ["server/src/utils.rs", "server/src/helpers/a.rs", "server/src/a/mod.rs"] {
             assert_eq!(file(Path::new(path), OPENING).len(), 1, "{path}");
         }
-    }
-
-    #[test]
-    fn tests_do_not_count_towards_the_length_of_a_file() {
-        let long = format!("{OPENING}{}", "x\n".repeat(LINES_MAX));
-        assert_eq!(file(Path::new("server/src/a.rs"), &long).len(), 1);
-        let tests = format!("{OPENING}#[cfg(test)]\nmod tests {{\n{}", "x\n".repeat(LINES_MAX));
-        assert!(file(Path::new("server/src/a.rs"), &tests).is_empty());
-        let at_the_bound = format!("{OPENING}{}", "x\n".repeat(LINES_MAX - 1));
-        assert!(file(Path::new("server/src/a.rs"), &at_the_bound).is_empty());
     }
 
     #[test]

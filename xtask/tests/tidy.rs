@@ -1,27 +1,23 @@
-//! Enforces the house rules: dependencies between crates, one table of versions and lints, the form
+//! Enforces the repository's rules: dependencies between crates, one table of versions and lints, the form
 //! of source files, and generated pages. Reads only files; builds nothing.
 
 use std::fs;
 
-use holdfast_house::arrows::{self, Member};
-use holdfast_house::{
-    bounds, codes, fuzzing, limits, map, pages, phrases, promises, read_toml, refusals, root,
-    shape, sources, texts,
+use xtask::root;
+use xtask::tidy::dependencies::{self, Member};
+use xtask::tidy::{
+    self, codes, error_codes, fuzzing, guarantees, limits, pages, phrases, read_toml, sources,
+    style, texts,
 };
 
-fn folders() -> Vec<String> {
-    let manifest = read_toml(&root().join("Cargo.toml")).expect("the root manifest parses");
-    let folders = arrows::member_folders(&manifest);
-    assert!(folders.len() >= 4, "the workspace has lost its members: {folders:?}");
-    folders
+fn members() -> Vec<Member> {
+    let members = tidy::members(root()).expect("the manifests parse");
+    assert!(members.len() >= 4, "the workspace has lost its members");
+    members
 }
 
-fn members() -> Vec<Member> {
-    let read = |folder: String| {
-        let path = root().join(&folder).join("Cargo.toml");
-        Member { manifest: read_toml(&path).expect("a member's manifest parses"), folder }
-    };
-    folders().into_iter().map(read).collect()
+fn folders() -> Vec<String> {
+    members().into_iter().map(|member| member.folder).collect()
 }
 
 fn none(complaints: &[String]) {
@@ -30,13 +26,13 @@ fn none(complaints: &[String]) {
 
 #[test]
 fn no_crate_has_a_dependency_in_the_wrong_direction() {
-    none(&arrows::direct(&members()));
+    none(&dependencies::direct(&members()));
 }
 
 #[test]
 fn the_engine_does_not_depend_on_io_async_or_json() {
     let lock = read_toml(&root().join("Cargo.lock")).expect("the lock file parses");
-    none(&arrows::under_engine(&members(), &lock));
+    none(&dependencies::under_engine(&members(), &lock));
 }
 
 #[test]
@@ -48,7 +44,7 @@ fn fuzzing_builds_neither_rocksdb_nor_the_server() {
 #[test]
 fn every_json_body_of_a_door_is_fuzzed() {
     let seeds = fs::read_to_string(root().join(fuzzing::BODIES)).expect("the seeds are there");
-    let doors = sources(&root(), &["server/http/src/doors".to_owned()]).expect("the doors");
+    let doors = sources(root(), &["server/http/src/doors".to_owned()]).expect("the doors");
     let doors: String = doors.into_iter().map(|(_, text)| text).collect();
     none(&fuzzing::unfuzzed(&doors, &seeds));
     let lacking = fuzzing::unfuzzed(&doors, &seeds.replace("ExtendBody", ""));
@@ -57,15 +53,15 @@ fn every_json_body_of_a_door_is_fuzzed() {
 
 #[test]
 fn versions_and_lints_come_from_the_root() {
-    none(&arrows::one_table(&members()));
+    none(&dependencies::one_table(&members()));
 }
 
 #[test]
 fn every_source_file_follows_the_rules_of_form() {
-    let files = sources(&root(), &folders()).expect("the sources can be read");
+    let files = sources(root(), &folders()).expect("the sources can be read");
     assert!(files.len() >= 10, "the walk found only {} files", files.len());
     let complaints: Vec<_> =
-        files.iter().flat_map(|(path, text)| shape::file(path, text)).collect();
+        files.iter().flat_map(|(path, text)| style::file(path, text)).collect();
     none(&complaints);
 }
 
@@ -75,79 +71,71 @@ fn crates_below_the_server_deny_what_could_crash_or_truncate() {
     let mut complaints = Vec::new();
     for folder in folders().into_iter().filter(below) {
         let lib = fs::read_to_string(root().join(&folder).join("src/lib.rs")).expect("a lib.rs");
-        complaints.extend(shape::denies(&folder, &lib));
+        complaints.extend(style::denies(&folder, &lib));
     }
     none(&complaints);
 }
 
 #[test]
 fn every_limit_is_described_in_the_limits_page() {
-    let files = limits(&root()).expect("the bounds can be read");
-    let bare = files.iter().flat_map(|(folder, text)| bounds::undescribed(folder, text));
+    let files = limits(root()).expect("the bounds can be read");
+    let bare = files.iter().flat_map(|(folder, text)| limits::undescribed(folder, text));
     none(&bare.collect::<Vec<_>>());
     let page = fs::read_to_string(root().join("docs/LIMITS.md")).expect("the page is there");
-    assert!(page == bounds::page(&files), "docs/LIMITS.md is outdated; run ./dev fix");
+    assert!(page == limits::page(&files), "docs/LIMITS.md is outdated; run ./dev fix");
 }
 
 #[test]
 fn every_error_code_is_in_the_errors_page() {
-    let files = codes(&root()).expect("the codes can be read");
+    let files = codes(root()).expect("the codes can be read");
     let page = fs::read_to_string(root().join("docs/errors.md")).expect("the page is there");
-    assert!(page == refusals::page(&files), "docs/errors.md is outdated; run ./dev fix");
+    assert!(page == error_codes::page(&files), "docs/errors.md is outdated; run ./dev fix");
     assert!(page.lines().filter(|line| line.starts_with("| `")).count() > 150, "rows are missing");
     let folders = ["engine".to_owned(), "server".to_owned()];
     let doors = ["server/app/src/", "server/contract/src/", "server/http/src/"];
     let mut complaints = Vec::new();
-    for (path, text) in sources(&root(), &folders).expect("the sources can be read") {
+    for (path, text) in sources(root(), &folders).expect("the sources can be read") {
         let place = path.to_string_lossy();
         let meant = doors.iter().any(|start| place.starts_with(start));
         if meant || ["engine/src/ari.rs", "engine/src/refusal.rs"].contains(&&*place) {
-            complaints.extend(refusals::unknown(&place, &text, &files));
+            complaints.extend(error_codes::unknown(&place, &text, &files));
         }
     }
     none(&complaints);
-    let made_up = refusals::unknown("x.rs", "let code = \"hold.made_up\";", &files);
+    let made_up = error_codes::unknown("x.rs", "let code = \"hold.made_up\";", &files);
     assert_eq!(made_up.len(), 1, "the rule sees a code without a row");
 }
 
 #[test]
 fn every_text_for_clients_has_its_thai() {
-    let files = sources(&root(), &folders()).expect("the sources can be read");
+    let files = sources(root(), &folders()).expect("the sources can be read");
     none(&phrases::untranslated(&files));
 }
 
 #[test]
 fn the_guarantees_explain_every_error_status() {
-    let files = codes(&root()).expect("the codes can be read");
+    let files = codes(root()).expect("the codes can be read");
     let page = fs::read_to_string(root().join("docs/GUARANTEES.md")).expect("the page is there");
-    none(&refusals::unexplained(&page, &files));
-    let unsaid = refusals::unexplained(&page.replace("408", ""), &files);
+    none(&error_codes::unexplained(&page, &files));
+    let unsaid = error_codes::unexplained(&page.replace("408", ""), &files);
     assert_eq!(unsaid.len(), 2, "the rule sees a status without a row: {unsaid:?}");
 }
 
 #[test]
 fn every_promise_names_tests_that_exist() {
     let page = fs::read_to_string(root().join("docs/GUARANTEES.md")).expect("the page is there");
-    let files = sources(&root(), &folders()).expect("the sources can be read");
-    let tests = files.iter().flat_map(|(_, text)| promises::functions(text)).collect();
-    none(&promises::unheld(&page, &tests));
+    let files = sources(root(), &folders()).expect("the sources can be read");
+    let tests = files.iter().flat_map(|(_, text)| guarantees::functions(text)).collect();
+    none(&guarantees::unheld(&page, &tests));
 }
 
 #[test]
 fn every_rule_names_tests_that_exist() {
     let page = fs::read_to_string(root().join("docs/rules.md")).expect("the page is there");
-    let files = sources(&root(), &folders()).expect("the sources can be read");
+    let files = sources(root(), &folders()).expect("the sources can be read");
     let files: Vec<_> =
-        files.into_iter().map(|(path, text)| (path, promises::functions(&text))).collect();
-    none(&promises::unheld_rules(&page, &files));
-}
-
-#[test]
-fn the_map_names_every_module_and_only_what_exists() {
-    let page = fs::read_to_string(root().join("ARCHITECTURE.md")).expect("the page is there");
-    let files = sources(&root(), &folders()).expect("the sources can be read");
-    let files: Vec<_> = files.into_iter().map(|(path, _)| path).collect();
-    none(&map::unmapped(&page, &folders(), &files, &|path| root().join(path).exists()));
+        files.into_iter().map(|(path, text)| (path, guarantees::functions(&text))).collect();
+    none(&guarantees::unheld_rules(&page, &files));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use crate::arrows::Member;
+use super::dependencies::Member;
 
 /// The seeds of JSON bodies; each line begins with the name of a type.
 pub const BODIES: &str = "fuzz/seeds/bodies.txt";

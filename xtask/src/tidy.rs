@@ -1,29 +1,39 @@
-//! The house rules as code, so that tests can enforce them.
+//! The rules of this repository, which `tests/tidy.rs` enforces, and the generated pages.
 //!
-//! Owns the rules about dependencies between crates, and about the form of source files and
-//! documents. It knows nothing about the product and is linked into nothing. A rule is a pure
-//! function from its input to a list of complaints, so tests can show that each rule can fail.
+//! A rule is a pure function from its input to a list of complaints, so that tests can show that
+//! each rule can fail.
 
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-pub mod arrows;
-pub mod bounds;
+use self::dependencies::Member;
+
 pub mod configuration;
+pub mod dependencies;
+pub mod error_codes;
 pub mod fuzzing;
-pub mod map;
+pub mod guarantees;
+pub mod limits;
 pub mod pages;
 pub mod phrases;
-pub mod promises;
-pub mod refusals;
-pub mod shape;
+pub mod style;
 
-/// The root of the workspace, relative to this crate.
-#[must_use]
-pub fn root() -> PathBuf {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.parent().unwrap_or(here).to_path_buf()
+/// Writes the generated pages. A test only compares them.
+pub fn write_pages(root: &Path) -> io::Result<()> {
+    let reference = fs::read_to_string(root.join(configuration::REFERENCE))?;
+    fs::write(root.join("docs/configuration.md"), configuration::page(&reference))?;
+    fs::write(root.join("docs/LIMITS.md"), limits::page(&limits(root)?))?;
+    fs::write(root.join("docs/errors.md"), error_codes::page(&codes(root)?))
+}
+
+/// The crates of the workspace.
+pub fn members(root: &Path) -> io::Result<Vec<Member>> {
+    let read = |folder: String| {
+        Ok(Member { manifest: read_toml(&root.join(&folder).join("Cargo.toml"))?, folder })
+    };
+    let folders = dependencies::member_folders(&read_toml(&root.join("Cargo.toml"))?);
+    folders.into_iter().map(read).collect()
 }
 
 /// Reads and parses one TOML file.
@@ -35,7 +45,7 @@ pub fn read_toml(path: &Path) -> io::Result<toml::Table> {
 /// The `limits.rs` of each crate that has one, in the order of dependencies.
 pub fn limits(root: &Path) -> io::Result<Vec<(String, String)>> {
     let mut found = Vec::new();
-    for (folder, _) in arrows::MAY_USE {
+    for (folder, _) in dependencies::MAY_USE {
         let path = root.join(folder).join("src/limits.rs");
         if path.exists() {
             found.push((folder.to_owned(), fs::read_to_string(path)?));

@@ -113,7 +113,7 @@ pub const MAY_USE: [(&str, &[&str]); 30] = [
     ),
     ("benches", &["engine", "snapshot", "replication", "server", "mirror", "postgres"]),
     ("fuzz/harness", &["engine", "snapshot", "replication", "contract", "ari"]),
-    ("house", &[]),
+    ("xtask", &[]),
 ];
 
 /// Outside crates that only one folder may use.

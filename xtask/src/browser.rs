@@ -1,0 +1,62 @@
+//! The pages in Chromium. `server/tests/browser/README.md` explains the harness.
+
+use std::path::Path;
+
+use anyhow::Result;
+use xshell::{Cmd, Shell, cmd};
+
+use crate::cargo;
+use crate::install::{self, Package};
+use crate::stages::{independent_stage, stage};
+
+pub const PACKAGES: [Package; 4] = [
+    install::NODE,
+    ("chromium", "test -x \"${CHROMIUM:-/usr/bin/chromium}\""),
+    // For Thai that the pages' own font does not set, such as in the browser's controls.
+    ("fontconfig", "command -v fc-list"),
+    ("fonts-noto-core", "fc-list :lang=th | grep -q ."),
+];
+
+fn harness<'sh>(sh: &'sh Shell, binary: &Path) -> Result<Cmd<'sh>> {
+    install::packages(sh, &PACKAGES)?;
+    Ok(sh.cmd(crate::root().join("server/tests/browser/run.sh")).arg(binary))
+}
+
+pub fn journeys(sh: &Shell, binary: &Path, options: &[String]) -> Result<()> {
+    Ok(harness(sh, binary)?.args(options).run()?)
+}
+
+pub fn all(sh: &Shell, arguments: &[String]) -> Result<()> {
+    let harness = harness(sh, &cargo::given_binary_or(sh, arguments, cargo::release_binary)?)?;
+    independent_stage("journeys in every language and size", || {
+        Ok(harness.clone().arg("--matrix").run()?)
+    });
+    let reports = cargo::target_dir(sh).join("lighthouse");
+    stage("Lighthouse, bytes and long tasks", || {
+        Ok(harness.args(["--measure", "--shots"]).arg(reports).run()?)
+    })
+}
+
+/// Every page in English on a desktop, and the guests' pages in Thai on a phone too.
+pub fn shots(sh: &Shell, arguments: &[String]) -> Result<()> {
+    let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
+    let made = cargo::target_dir(sh).join("shots");
+    sh.remove_path(&made)?;
+    let harness = harness(sh, &binary)?.args(["--small", "--shots"]).arg(&made);
+    stage("shots: English", || Ok(harness.clone().args(["--lang", "en"]).run()?))?;
+    let of_guests = ["--lang", "th", "--only", "find", "--only", "book"];
+    stage("shots: Thai", || Ok(harness.args(of_guests).run()?))?;
+    let is_shot = |file: &Path| {
+        let name = file.file_name().unwrap_or_default().to_string_lossy();
+        // Not even the key of a demo that is gone belongs in the documents.
+        !name.starts_with("desk-secret-")
+            && (name.ends_with("-en-desktop.webp") || name.ends_with("-th-phone.webp"))
+    };
+    for old in sh.read_dir("docs/img")?.iter().filter(|file| is_shot(file)) {
+        sh.remove_path(old)?;
+    }
+    for new in sh.read_dir(made)?.iter().filter(|file| is_shot(file)) {
+        sh.copy_file(new, "docs/img")?;
+    }
+    Ok(())
+}

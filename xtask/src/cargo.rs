@@ -1,0 +1,49 @@
+//! Builds programs, and finds them.
+//!
+//! Debug builds name the whole workspace and choose by target. A package that is built alone has
+//! other features, so all that it depends on would be compiled again.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+use xshell::{Shell, cmd};
+
+pub fn target_dir(sh: &Shell) -> PathBuf {
+    crate::root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+}
+
+/// The binary that users run.
+pub fn release_binary(sh: &Shell) -> Result<PathBuf> {
+    executable(sh, "holdfast", &["build", "--release", "--package", "holdfast-server"])
+}
+
+/// The binary that tests run. It is built with one of them, to have their features.
+pub fn debug_binary(sh: &Shell) -> Result<PathBuf> {
+    executable(sh, "holdfast", &["build", "--workspace", "--bin", "holdfast", "--test", "tidy"])
+}
+
+pub fn test_binary(sh: &Shell, name: &str, options: &[&str]) -> Result<PathBuf> {
+    executable(sh, name, &[&["build", "--workspace", "--test", name], options].concat())
+}
+
+/// The binary that the command line names, or else the one that `build` makes.
+pub fn given_binary_or(
+    sh: &Shell,
+    arguments: &[String],
+    build: fn(&Shell) -> Result<PathBuf>,
+) -> Result<PathBuf> {
+    let Some(given) = arguments.first() else { return build(sh) };
+    let path = crate::root().join(given);
+    ensure!(path.is_file(), "{given} is not a program; name a build of holdfast, or nothing");
+    Ok(path)
+}
+
+fn executable(sh: &Shell, name: &str, command: &[&str]) -> Result<PathBuf> {
+    let messages =
+        cmd!(sh, "cargo {command...} --locked --message-format=json-render-diagnostics").read()?;
+    let mut messages = messages.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    let built = messages.find(|it| it["target"]["name"] == name && it["executable"].is_string());
+    let path = built.and_then(|message| Some(message["executable"].as_str()?.into()));
+    path.with_context(|| format!("cargo built no program {name}"))
+}

@@ -1,0 +1,84 @@
+//! The commands of `./dev`, and the rules of this repository as checks (`tidy`).
+//!
+//! It knows the product only from outside, and is linked into nothing.
+
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Result, bail};
+use xshell::{Shell, cmd};
+
+mod browser;
+mod cargo;
+mod check;
+mod deploy;
+mod fuzz;
+mod install;
+mod package;
+mod quick;
+mod release;
+mod schedules;
+mod scripts;
+mod simulation;
+mod soak;
+pub mod stages;
+mod test;
+pub mod tidy;
+
+const USAGE: &str = include_str!("usage.txt");
+
+/// The root of the workspace.
+#[must_use]
+pub fn root() -> &'static Path {
+    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
+    here.parent().unwrap_or(here)
+}
+
+/// Runs the command that the first argument names.
+pub fn run(arguments: &[String]) -> Result<()> {
+    let name = arguments.first().map_or("help", String::as_str);
+    let command: fn(&Shell, &[String]) -> Result<()> = match name {
+        "help" | "-h" | "--help" => {
+            print!("{USAGE}");
+            return Ok(());
+        }
+        "demo" => demo,
+        "test" => test::all,
+        "quick" => quick::run,
+        "check" => |sh, _| check::all(sh),
+        "fix" => |sh, _| check::fix(sh),
+        "package" => package::run,
+        "schedules" => |sh, _| schedules::Checkers::build(sh)?.check(sh),
+        "simulations" => |sh, _| simulation::Simulator::build(sh)?.check(sh),
+        "simulate" => simulation::simulate,
+        "upgrade" => |sh, _| test::upgrade(sh),
+        "clients" => |sh, _| test::clients(sh, &cargo::debug_binary(sh)?, &[]),
+        "journeys" => |sh, options| browser::journeys(sh, &cargo::debug_binary(sh)?, options),
+        "soak" => soak::run,
+        "fuzz" => fuzz::run,
+        "browser" => browser::all,
+        "shots" => browser::shots,
+        "release" => |sh, _| release::build(sh),
+        "bench" => release::bench,
+        "image" => deploy::image,
+        "load" => deploy::load,
+        _ => bail!("no such command: {name}\n\n{USAGE}"),
+    };
+    let sh = Shell::new()?;
+    sh.change_dir(root());
+    install::prepare(&sh)?;
+    command(&sh, &arguments[1..])
+}
+
+fn demo(sh: &Shell, arguments: &[String]) -> Result<()> {
+    stages::say("building the release binary; the first build takes about 10 minutes on two cores");
+    let binary = cargo::release_binary(sh)?;
+    Err(Command::from(cmd!(sh, "{binary} demo {arguments...}")).exec().into())
+}
+
+/// Splits a leading number off the arguments.
+fn leading_number(arguments: &[String], default: u64) -> (u64, &[String]) {
+    let split = arguments.split_first().and_then(|(first, rest)| Some((first.parse().ok()?, rest)));
+    split.unwrap_or((default, arguments))
+}

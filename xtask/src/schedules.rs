@@ -1,0 +1,83 @@
+//! The engine under loom (every schedule) and shuttle (many), which must also find injected bugs.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Result, ensure};
+use xshell::{Cmd, Shell, cmd};
+
+use crate::cargo;
+use crate::stages::{say, stage};
+
+/// Each injected bug, and words of the invariant that it violates. A failure without these words is
+/// another failure.
+const BUGS: [(&str, &str); 3] = [
+    ("drop_undo", "when nothing is under way"),
+    ("refuse_on_escrow", "on the word of requests that may still fail"),
+    ("return_ticket_twice", "when nothing is under way"),
+];
+
+/// The engine's source, built with the atomics of each checker and with those of the machine.
+pub struct Checkers {
+    loom: PathBuf,
+    shuttle: PathBuf,
+    threads: PathBuf,
+}
+
+impl Checkers {
+    pub fn build(sh: &Shell) -> Result<Self> {
+        Ok(Self {
+            loom: build(sh, "loom")?,
+            shuttle: build(sh, "shuttle")?,
+            threads: cargo::test_binary(sh, "schedules", &[])?,
+        })
+    }
+
+    pub fn check(&self, sh: &Shell) -> Result<()> {
+        stage("schedules: loom and shuttle", || {
+            passes(schedules(sh, &self.loom))?;
+            passes(schedules(sh, &self.shuttle))
+        })?;
+        stage("schedules: injected bugs", || {
+            let checkers =
+                [("loom", &self.loom), ("shuttle", &self.shuttle), ("threads", &self.threads)];
+            for (bug, invariant) in BUGS {
+                for (checker, binary) in checkers {
+                    let (passed, output) = run(schedules(sh, binary).env("HOLDFAST_BUG", bug))?;
+                    let is_found = !passed && output.contains(invariant);
+                    ensure!(is_found, "{output}\n{checker} does not find {bug} by `{invariant}`");
+                    say(&format!("{checker} finds the bug {bug}"));
+                }
+            }
+            Ok(())
+        })
+    }
+}
+
+/// Runs 10,000 schedules from a seed on.
+pub fn soak(sh: &Shell, seed: u64) -> Result<()> {
+    say(&format!("HOLDFAST_SCHEDULES_SEED={seed}"));
+    let command = schedules(sh, &build(sh, "shuttle")?).env("HOLDFAST_SCHEDULES", "10000");
+    passes(command.env("HOLDFAST_SCHEDULES_SEED", seed.to_string()))
+}
+
+fn build(sh: &Shell, checker: &str) -> Result<PathBuf> {
+    cargo::test_binary(sh, "schedules", &["--features", &format!("holdfast-schedules/{checker}")])
+}
+
+fn schedules<'sh>(sh: &'sh Shell, binary: &Path) -> Cmd<'sh> {
+    cmd!(sh, "nice -n 19 {binary} checked::schedules --nocapture").env("RUST_BACKTRACE", "0")
+}
+
+fn passes(command: Cmd<'_>) -> Result<()> {
+    let (passed, output) = run(command)?;
+    ensure!(passed && output.contains(" schedules"), "{output}\nthe engine violates an invariant");
+    output.lines().filter(|line| line.starts_with("test result")).for_each(say);
+    Ok(())
+}
+
+/// Whether a test binary passed, and all that it printed.
+pub fn run(command: Cmd<'_>) -> Result<(bool, String)> {
+    let output = command.ignore_status().output()?;
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    Ok((output.status.success(), text))
+}

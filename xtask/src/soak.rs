@@ -1,0 +1,116 @@
+//! `./dev soak`: what is too long for `./dev test`, for as long as one likes.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use xshell::{Shell, cmd};
+
+use crate::simulation::Simulator;
+use crate::stages::{independent_stage, new_seed, now, say};
+use crate::test::{self, nextest};
+use crate::{cargo, install, schedules};
+
+/// The last release, from which a cluster must upgrade node by node.
+const LAST_RELEASE: &str = "e0886f9d";
+
+/// Runs for about so many minutes.
+type Part = fn(&Shell, u64) -> Result<()>;
+
+const PARTS: [(&str, Part); 8] = [
+    ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
+    ("properties", properties),
+    ("schedules", |sh, minutes| repeat(minutes, || schedules::soak(sh, new_seed()))),
+    ("faults", faults),
+    ("upgrade", upgrade),
+    ("doors", doors),
+    ("hostile", hostile),
+    ("proxies", proxies),
+];
+
+pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
+    let (minutes, names) = crate::leading_number(arguments, 30);
+    let find = |name: &String| {
+        let part = PARTS.into_iter().find(|(known, _)| known == name);
+        part.with_context(|| format!("soak has no part {name}; `./dev help` lists them"))
+    };
+    let named = names.iter().map(find).collect::<Result<Vec<_>>>()?;
+    test::install_tools(sh)?;
+    for (name, part) in if named.is_empty() { PARTS.to_vec() } else { named } {
+        independent_stage(&format!("soak: {name}"), || part(sh, minutes));
+    }
+    Ok(())
+}
+
+/// Runs `work` once, and again until the time is over.
+fn repeat(minutes: u64, work: impl Fn() -> Result<()>) -> Result<()> {
+    let end = now() + Duration::from_secs(minutes * 60);
+    work()?;
+    while now() < end {
+        work()?;
+    }
+    Ok(())
+}
+
+fn properties(sh: &Shell, minutes: u64) -> Result<()> {
+    repeat(minutes, || {
+        let seed = new_seed().to_string();
+        say(&format!("PROPTEST_RNG_SEED={seed}"));
+        let tests = nextest(sh, "run", "binary(=engine) | binary(=fuzz)");
+        Ok(tests.env("PROPTEST_RNG_SEED", seed).run()?)
+    })
+}
+
+fn faults(sh: &Shell, minutes: u64) -> Result<()> {
+    let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)");
+    repeat(minutes, || Ok(tests.run()?))
+}
+
+fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {
+    let tests = nextest(sh, "run", "test(/^faults::upgrade::/)")
+        .args(["--run-ignored=only", "--no-capture"])
+        .env("HOLDFAST_RELEASED_BUILD", released_binary(sh)?);
+    repeat(minutes, || Ok(tests.run()?))
+}
+
+/// The binary of the last release: the one that is named, or one that is built from the history.
+fn released_binary(sh: &Shell) -> Result<PathBuf> {
+    if let Some(named) = sh.var_os("HOLDFAST_RELEASED_BUILD") {
+        return Ok(crate::root().join(named));
+    }
+    let binary = install::cache().join(format!("holdfast-{LAST_RELEASE}"));
+    if !binary.exists() {
+        let work = sh.create_temp_dir()?;
+        let root = crate::root();
+        let _inside = sh.push_dir(work.path());
+        cmd!(sh, "git clone --quiet --no-checkout {root} .").run()?;
+        cmd!(sh, "git checkout --quiet {LAST_RELEASE}").run()?;
+        cmd!(sh, "cargo build --locked --package holdfast-server --target-dir target").run()?;
+        cmd!(sh, "install -D target/debug/holdfast {binary}").run()?;
+    }
+    Ok(binary)
+}
+
+fn doors(sh: &Shell, minutes: u64) -> Result<()> {
+    // Twenty examples of each operation for each role take about a minute.
+    let options = ["schemathesis".to_owned(), (20 * minutes.max(1)).to_string()];
+    test::clients(sh, &cargo::debug_binary(sh)?, &options)
+}
+
+/// The tests of a debug build allow a busy machine seconds. Here the bound is the promised one.
+fn hostile(sh: &Shell, minutes: u64) -> Result<()> {
+    let tests = nextest(sh, "run", "test(/^hostile::(table|floods)::/)")
+        .arg("--no-capture")
+        .env("HOLDFAST_HOSTILE_BUILD", cargo::release_binary(sh)?)
+        .env("HOLDFAST_PROBE_P99_MS", "100");
+    repeat(minutes, || Ok(tests.run()?))
+}
+
+fn proxies(sh: &Shell, minutes: u64) -> Result<()> {
+    let named = Vec::from_iter(sh.var("HOLDFAST_TEST_BUILD"));
+    let tests = nextest(sh, "run", "test(/^deploy::proxies::behind/)")
+        .arg("--no-capture")
+        .env("HOLDFAST_TEST_BUILD", cargo::given_binary_or(sh, &named, cargo::release_binary)?)
+        .env("HOLDFAST_TEST_SOAK", "1");
+    repeat(minutes, || Ok(tests.run()?))
+}

@@ -1,0 +1,116 @@
+//! `./dev test`, and how every command runs tests.
+
+use std::path::Path;
+use std::thread;
+
+use anyhow::Result;
+use serde_json::Value;
+use xshell::{Cmd, Shell, cmd};
+
+use crate::install::{self, CURL, JQ, NODE, POSTGRES, PYTHON};
+use crate::schedules::Checkers;
+use crate::simulation::Simulator;
+use crate::stages::{independent_stage, skip, stage};
+use crate::{browser, cargo, check};
+
+/// The published booking data, which is not part of the repository.
+const DEMAND: &str = "../shared/data/bookings/resort_bookings.csv.gz";
+
+/// The tests that run a second time, with the trial version of every format.
+const OF_FORMATS: &str = "test(encoding) | (binary(=engine) & test(/^rules::/))";
+
+pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
+    // Everything is built once, so what a later build could reuse would only cost time.
+    set_default(sh, "CARGO_INCREMENTAL", "0");
+    stage("installing tools", || {
+        install::packages(sh, &browser::PACKAGES)?;
+        install_tools(sh)
+    })?;
+    check::all(sh)?;
+    let binary = stage("building the tests", || {
+        cmd!(sh, "cargo test --workspace --locked --quiet --no-run").run()?;
+        cargo::debug_binary(sh)
+    })?;
+    let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
+    let simulator = stage("building the simulation", || Simulator::build(sh))?;
+    // Tests wait for disks and clocks much of their time, and the model checkers never do.
+    let beside = sh.clone();
+    thread::scope(|scope| {
+        let checks = scope.spawn(move || checkers.check(&beside).and(simulator.check(&beside)));
+        independent_stage("tests", || every_test(sh, options));
+        independent_stage("tests of the next formats", || next_formats(sh));
+        independent_stage("clients", || clients(sh, &binary, &[]));
+        independent_stage("journeys in a browser", || browser::journeys(sh, &binary, &[]));
+        checks.join().expect("a check does not panic")
+    })
+}
+
+/// Installs nextest, and the programs that tests start.
+pub fn install_tools(sh: &Shell) -> Result<()> {
+    let systemd = ("systemd", "command -v systemd-analyze");
+    let kill = ("procps", "command -v pgrep");
+    install::packages(sh, &[POSTGRES, PYTHON, NODE, CURL, JQ, systemd, kill])?;
+    install::cargo_tool(sh, &install::NEXTEST)?;
+    install::unpacked(sh, "prometheus", &["prometheus", "promtool"])?;
+    install::unpacked(sh, "nginx", &["nginx"])?;
+    install::unpacked(sh, "haproxy", &["haproxy"])?;
+    for folder in ["issuers", "reports", "receivers"] {
+        let script = crate::root().join("server/tests").join(folder).join("run.sh");
+        cmd!(sh, "{script}").quiet().run()?;
+    }
+    Ok(())
+}
+
+/// A subcommand of nextest for the tests that `filter` selects.
+pub fn nextest<'sh>(sh: &'sh Shell, subcommand: &str, filter: &str) -> Cmd<'sh> {
+    // The same cases each time, so that a failure can be repeated. `soak properties` tries others.
+    set_default(sh, "PROPTEST_RNG_SEED", "1");
+    cmd!(sh, "cargo-nextest nextest {subcommand} --workspace --locked --cargo-quiet -E {filter}")
+}
+
+/// The names of the tests that a `nextest list` selects.
+pub fn names(list: Cmd<'_>) -> Result<Vec<String>> {
+    let list: Value = serde_json::from_str(&list.arg("--message-format=json").read()?)?;
+    let suites = list["rust-suites"].as_object().into_iter().flat_map(|suites| suites.values());
+    let tests = suites.filter_map(|suite| suite["testcases"].as_object()).flatten();
+    let selected = tests.filter(|(_, test)| test["filter-match"]["status"] == "matches");
+    Ok(selected.map(|(name, _)| name.clone()).collect())
+}
+
+/// A test is ignored if it needs something from outside. It runs if that is here, and is listed as
+/// skipped otherwise.
+fn every_test(sh: &Shell, options: &[String]) -> Result<()> {
+    if sh.path_exists(DEMAND) {
+        set_default(sh, "HOLDFAST_DEMAND_CSV", crate::root().join(DEMAND));
+    }
+    let has_demand = sh.var_os("HOLDFAST_DEMAND_CSV").is_some();
+    let lacking = if has_demand { "not test(published_demand)" } else { "all()" };
+    let mut filter = "all()".to_owned();
+    for name in names(nextest(sh, "list", lacking).arg("--run-ignored=only"))? {
+        skip(&name, "it needs what its #[ignore] names");
+        filter += &format!(" - test(={name})");
+    }
+    Ok(nextest(sh, "run", &filter).arg("--run-ignored=all").args(options).run()?)
+}
+
+fn next_formats(sh: &Shell) -> Result<()> {
+    Ok(nextest(sh, "run", OF_FORMATS).env("HOLDFAST_TEST_FORMAT", "next").run()?)
+}
+
+pub fn upgrade(sh: &Shell) -> Result<()> {
+    install_tools(sh)?;
+    next_formats(sh)?;
+    Ok(nextest(sh, "run", "test(/^(formats|compatibility|faults::upgrade)::/)").run()?)
+}
+
+pub fn clients(sh: &Shell, binary: &Path, options: &[String]) -> Result<()> {
+    install::packages(sh, &[PYTHON, NODE, CURL, JQ])?;
+    let script = crate::root().join("server/tests/clients/run.sh");
+    Ok(cmd!(sh, "{script} {binary} {options...}").run()?)
+}
+
+fn set_default(sh: &Shell, variable: &str, value: impl AsRef<std::ffi::OsStr>) {
+    if sh.var_os(variable).is_none() {
+        sh.set_var(variable, value);
+    }
+}

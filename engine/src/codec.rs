@@ -36,7 +36,7 @@ pub enum Error {
     #[error(
         "commands in encoding {found} are not readable by this build, which reads up to {}: a later build \
          has written them",
-        crate::encoding::Encoding::NEWEST.version()
+        crate::encoding::Encoding::newest().version()
     )]
     Encoding { found: u8 },
     #[error(

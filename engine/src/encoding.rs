@@ -13,6 +13,7 @@
 use crate::civil::LogTimeMs;
 use crate::codec::{self, Error};
 use crate::command::{Batch, Command};
+use crate::trial;
 
 /// A version of the encoding of commands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,18 +22,24 @@ pub struct Encoding(u8);
 impl Encoding {
     /// The encoding of a log that names none: a command's fields in bincode's legacy layout.
     pub const BASE: Self = Self(2);
-    /// The newest that this build writes and reads.
-    #[cfg(not(holdfast_format = "next"))]
-    pub const NEWEST: Self = Self::BASE;
     /// For the upgrade test, as if by a later build: a command's key follows its verb.
-    #[cfg(holdfast_format = "next")]
-    pub const NEWEST: Self = Self(3);
+    const NEXT: Self = Self(3);
+
+    /// The newest that this build writes and reads.
+    #[must_use]
+    pub fn newest() -> Self {
+        if trial::is_next_format() { Self::NEXT } else { Self::BASE }
+    }
+
+    fn is_next(self) -> bool {
+        trial::is_next_format() && self == Self::NEXT
+    }
 
     /// `None` if this build does not know the encoding.
     #[must_use]
     pub fn of(version: u32) -> Option<Self> {
         let version = u8::try_from(version).ok().map(Self);
-        version.filter(|version| (Self::BASE..=Self::NEWEST).contains(version))
+        version.filter(|version| (Self::BASE..=Self::newest()).contains(version))
     }
 
     #[must_use]
@@ -49,10 +56,10 @@ impl Encoding {
 
     /// A command, without a version byte.
     pub fn put_command(self, command: &Command, bytes: &mut Vec<u8>) {
-        match self.0 {
-            #[cfg(holdfast_format = "next")]
-            3 => codec::encode_into(&next::Ref(command), bytes),
-            _ => codec::encode_into(command, bytes),
+        if self.is_next() {
+            codec::encode_into(&next::Ref(command), bytes);
+        } else {
+            codec::encode_into(command, bytes);
         }
     }
 
@@ -67,20 +74,21 @@ impl Encoding {
 
     /// Reads a batch in any encoding.
     pub fn read(bytes: &[u8]) -> Result<Batch, Error> {
-        match Self::of_bytes(bytes)? {
-            #[cfg(holdfast_format = "next")]
-            (Self(3), body) => codec::decode_body::<next::Batch>(body).map(Batch::from),
-            (_, body) => codec::decode_body(body),
+        let (encoding, body) = Self::of_bytes(bytes)?;
+        if encoding.is_next() {
+            codec::decode_body::<next::Batch>(body).map(Batch::from)
+        } else {
+            codec::decode_body(body)
         }
     }
 
     /// Reads a single command, and returns its encoding, too.
     pub fn read_command(bytes: &[u8]) -> Result<(Self, Command), Error> {
         let (encoding, body) = Self::of_bytes(bytes)?;
-        let command = match encoding {
-            #[cfg(holdfast_format = "next")]
-            Self(3) => codec::decode_body::<next::Command>(body)?.into(),
-            _ => codec::decode_body(body)?,
+        let command = if encoding.is_next() {
+            codec::decode_body::<next::Command>(body)?.into()
+        } else {
+            codec::decode_body(body)?
         };
         Ok((encoding, command))
     }
@@ -92,7 +100,6 @@ impl Encoding {
     }
 }
 
-#[cfg(holdfast_format = "next")]
 mod next {
     use bincode::enc::Encoder;
     use bincode::error::EncodeError;
@@ -151,7 +158,7 @@ mod tests {
 
     #[test]
     fn every_encoding_reads_back_and_begins_alike() {
-        for version in Encoding::BASE.0..=Encoding::NEWEST.0 {
+        for version in Encoding::BASE.0..=Encoding::newest().0 {
             let encoding = Encoding::of(version.into()).unwrap();
             let bytes = encoding.write(&batch());
             assert_eq!(Encoding::read(&bytes).unwrap(), batch());
@@ -167,10 +174,10 @@ mod tests {
 
     #[test]
     fn encodings_differ_so_that_an_upgrade_shows_which_is_written() {
-        let versions = Encoding::BASE.0..=Encoding::NEWEST.0;
+        let versions = Encoding::BASE.0..=Encoding::newest().0;
         let bodies = versions.map(|version| Encoding(version).write(&batch())[17..].to_vec());
         let bodies: std::collections::BTreeSet<_> = bodies.collect();
-        assert_eq!(bodies.len(), usize::from(Encoding::NEWEST.0 - Encoding::BASE.0) + 1);
+        assert_eq!(bodies.len(), usize::from(Encoding::newest().0 - Encoding::BASE.0) + 1);
     }
 
     #[test]
@@ -181,7 +188,7 @@ mod tests {
     #[test]
     fn a_later_encoding_is_refused_in_words() {
         let mut bytes = Encoding::BASE.write(&batch());
-        bytes[0] = Encoding::NEWEST.0 + 1;
+        bytes[0] = Encoding::newest().0 + 1;
         let error = Encoding::read(&bytes).unwrap_err();
         assert!(matches!(error, Error::Encoding { found } if found == bytes[0]), "{error}");
         assert!(error.to_string().contains("a later build"), "{error}");

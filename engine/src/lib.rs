@@ -53,6 +53,7 @@ pub mod state;
 pub mod stay;
 pub mod storage;
 pub mod sync;
+pub mod trial;
 pub mod verify;
 mod version;
 pub mod waitlist;

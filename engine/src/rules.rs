@@ -6,6 +6,7 @@
 //! version never changes.
 
 use crate::limits::HOLD_EXTENSIONS_MAX;
+use crate::trial;
 
 /// A version of the rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,18 +15,20 @@ pub struct Rules(u32);
 impl Rules {
     /// The version of a log that names none.
     pub const BASE: Self = Self(1);
-    /// The newest version that this build can apply.
-    #[cfg(not(holdfast_format = "next"))]
-    pub const NEWEST: Self = Self::BASE;
     /// As a later build would have it, for the test of an upgrade: a hold can be extended once
     /// more.
-    #[cfg(holdfast_format = "next")]
-    pub const NEWEST: Self = Self(2);
+    const NEXT: Self = Self(2);
+
+    /// The newest version that this build can apply.
+    #[must_use]
+    pub fn newest() -> Self {
+        if trial::is_next_format() { Self::NEXT } else { Self::BASE }
+    }
 
     /// `None` for a version that this build does not have.
     #[must_use]
     pub fn of(version: u32) -> Option<Self> {
-        Some(Self(version)).filter(|rules| (Self::BASE..=Self::NEWEST).contains(rules))
+        Some(Self(version)).filter(|rules| (Self::BASE..=Self::newest()).contains(rules))
     }
 
     #[must_use]
@@ -41,11 +44,7 @@ impl Rules {
 
     /// Times a hold may be extended.
     #[must_use]
-    pub const fn hold_extensions_max(self) -> u8 {
-        match self {
-            #[cfg(holdfast_format = "next")]
-            rules if rules.at_least(2) => HOLD_EXTENSIONS_MAX + 1,
-            _ => HOLD_EXTENSIONS_MAX,
-        }
+    pub fn hold_extensions_max(self) -> u8 {
+        HOLD_EXTENSIONS_MAX + u8::from(trial::is_next_format() && self.at_least(Self::NEXT.0))
     }
 }

@@ -83,7 +83,7 @@ pub struct Able {
 impl Default for Able {
     /// Those of this build.
     fn default() -> Self {
-        let encodings = Encoding::BASE.version()..=Encoding::NEWEST.version();
+        let encodings = Encoding::BASE.version()..=Encoding::newest().version();
         Self { encodings, editions: Editions::bundled() }
     }
 }
@@ -106,7 +106,7 @@ impl Able {
         match of {
             Versioned::Encoding => self.encodings.clone().map(u32::from).collect(),
             Versioned::Zones => self.editions.all().map(|edition| edition.0).collect(),
-            Versioned::Rules => (Rules::BASE.version()..=Rules::NEWEST.version()).collect(),
+            Versioned::Rules => (Rules::BASE.version()..=Rules::newest().version()).collect(),
         }
     }
 
@@ -126,7 +126,7 @@ impl Able {
         match of {
             Versioned::Encoding => u32::from(*self.encodings.end()),
             Versioned::Zones => self.editions.newest().0,
-            Versioned::Rules => Rules::NEWEST.version(),
+            Versioned::Rules => Rules::newest().version(),
         }
     }
 }

@@ -509,7 +509,7 @@ fn is_unread(entry: &Batch, bytes: &[u8], at: usize) -> bool {
 fn only_the_room_type_of_a_line_for_a_hotel_is_ignored() {
     for (at, verb) in samples().into_iter().enumerate() {
         let (name, entry) = (name(&verb), entry(at, verb));
-        let bytes = Encoding::NEWEST.write(&entry);
+        let bytes = Encoding::newest().write(&entry);
         for bit in 0..bytes.len() * 8 {
             let mut other = bytes.clone();
             other[bit / 8] ^= 1 << (bit % 8);
@@ -547,14 +547,14 @@ proptest! {
 
     #[test]
     fn entries_round_trip(entry in random_entry()) {
-        prop_assert_eq!(Encoding::read(&Encoding::NEWEST.write(&entry)).unwrap(), entry);
+        prop_assert_eq!(Encoding::read(&Encoding::newest().write(&entry)).unwrap(), entry);
     }
 
     #[test]
     fn a_damaged_entry_is_an_error_or_another_entry_but_never_a_panic(
         entry in random_entry(), at: prop::sample::Index, bit in 0u8..8, cut: prop::sample::Index,
     ) {
-        let mut bytes = Encoding::NEWEST.write(&entry);
+        let mut bytes = Encoding::newest().write(&entry);
         let short = &bytes[..cut.index(bytes.len())];
         prop_assert!(Encoding::read(short).is_err(), "a truncated entry is not read");
         let at = at.index(bytes.len());

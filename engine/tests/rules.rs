@@ -116,8 +116,8 @@ fn the_answers_of_a_version_of_the_rules_never_change() {
 #[test]
 fn every_version_of_the_rules_changes_some_answers() {
     let versions = Able::default().versions(Versioned::Rules);
-    // The test build of an upgrade has one version more.
-    let trial = usize::from(cfg!(holdfast_format = "next"));
+    // The trial format has one version more.
+    let trial = usize::from(holdfast_engine::trial::is_next_format());
     assert_eq!(versions.len(), ANSWERS.len() + trial, "a file of answers for each");
     let logs = logs();
     let lines = |rules| logs.iter().map(move |log| apply(log, rules)).map(|it| line(&it.0, it.1));

@@ -46,7 +46,9 @@ fn asked(name: &str) -> Option<u64> {
 pub(crate) fn bug() -> Option<Bug> {
     static BUG: LazyLock<Option<Bug>> = LazyLock::new(|| {
         let name = std::env::var("HOLDFAST_SIM_BUG").ok()?;
-        Some(Bug::named(&name).expect("a bug that this build can put back"))
+        // The engine reads the variable itself for its own bug.
+        (name != holdfast_engine::trial::APPLY_WITHOUT_VALIDATION)
+            .then(|| Bug::named(&name).expect("a bug that this build can put back"))
     });
     *BUG
 }

@@ -6,12 +6,10 @@ pub use holdfast_engine::codec::{Cut, Fields};
 /// The first bytes of every file. A transfer in text mode would change the line end, and so be
 /// detected.
 pub const MAGIC: [u8; 8] = *b"HFSNAP\r\n";
-/// The newest format that this build reads and writes. Version 2 lists segments of the archive.
-#[cfg(not(holdfast_format = "next"))]
-pub const VERSION: u16 = 2;
+/// The newest released format. Version 2 lists segments of the archive.
+const VERSION: u16 = 2;
 /// As a later build would have it, for the test of an upgrade: the head has one more field.
-#[cfg(holdfast_format = "next")]
-pub const VERSION: u16 = 3;
+pub const VERSION_NEXT: u16 = 3;
 /// The oldest format that this build reads.
 pub const VERSION_OLDEST: u16 = 1;
 /// Bytes before the head's body: magic, version, length of the body.
@@ -24,3 +22,9 @@ pub const END: u8 = 0;
 pub const END_BYTES: usize = 8 + 8 + 8 + 16;
 /// Bytes of a checksum.
 pub const SUM_BYTES: usize = 8;
+
+/// The newest format that this build reads and writes.
+#[must_use]
+pub fn newest_version() -> u16 {
+    if holdfast_engine::trial::is_next_format() { VERSION_NEXT } else { VERSION }
+}

@@ -1,9 +1,11 @@
 //! The head of a snapshot file: whose state it is, and as of which entry.
 
-use crate::ArchiveSegment;
-use crate::format::{Cut, Fields, VERSION, VERSION_OLDEST};
+use holdfast_engine::trial;
 
-#[cfg(holdfast_format = "next")]
+use crate::ArchiveSegment;
+use crate::format::{Cut, Fields, VERSION_NEXT, VERSION_OLDEST, newest_version};
+
+/// What the trial format adds to the head.
 const NEXT_FIELD: u64 = u64::MAX;
 
 /// The head of a file.
@@ -28,8 +30,8 @@ pub struct Meta {
 impl Meta {
     /// The oldest format that can hold this head, so that older builds read what they can.
     pub(crate) fn version(&self) -> u16 {
-        let is_plain = self.segments.is_empty() && !cfg!(holdfast_format = "next");
-        if is_plain { VERSION_OLDEST } else { VERSION }
+        let is_plain = self.segments.is_empty() && !trial::is_next_format();
+        if is_plain { VERSION_OLDEST } else { newest_version() }
     }
 
     pub(crate) fn encode(&self) -> Vec<u8> {
@@ -46,8 +48,9 @@ impl Meta {
         if self.version() > VERSION_OLDEST {
             ArchiveSegment::write_list(&self.segments, &mut bytes);
         }
-        #[cfg(holdfast_format = "next")]
-        bytes.extend_from_slice(&NEXT_FIELD.to_le_bytes());
+        if self.version() == VERSION_NEXT {
+            bytes.extend_from_slice(&NEXT_FIELD.to_le_bytes());
+        }
         bytes
     }
 
@@ -77,8 +80,7 @@ impl Meta {
 /// Bytes that a later format adds after the known fields.
 const fn later_bytes(version: u16) -> usize {
     match version {
-        #[cfg(holdfast_format = "next")]
-        3 => size_of::<u64>(),
+        VERSION_NEXT => size_of::<u64>(),
         _ => 0,
     }
 }

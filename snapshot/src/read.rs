@@ -12,8 +12,8 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64_with_seed};
 
 use crate::files::{Files, Input};
 use crate::format::{
-    BLOCK_HEAD_BYTES, Cut, END, END_BYTES, Fields, MAGIC, PREFIX_BYTES, SUM_BYTES, VERSION,
-    VERSION_OLDEST,
+    BLOCK_HEAD_BYTES, Cut, END, END_BYTES, Fields, MAGIC, PREFIX_BYTES, SUM_BYTES, VERSION_OLDEST,
+    newest_version,
 };
 use crate::limits::{BLOCK_BYTES, BLOCK_BYTES_MAX, HEAD_BYTES_MAX};
 use crate::{Meta, Summary};
@@ -23,7 +23,7 @@ use crate::{Meta, Summary};
 pub enum Damage {
     #[error("it does not begin as a snapshot does")]
     Magic,
-    #[error("format version {0} is not readable by this build, which reads up to {VERSION}")]
+    #[error("format version {0} is not readable by this build, which reads up to {newest}", newest = newest_version())]
     Version(u16),
     #[error("the head does not match its checksum")]
     Head,
@@ -77,7 +77,7 @@ impl<R: Read> Reader<R> {
             return Err(Damage::Magic.into());
         }
         let version = u16::from_le_bytes(fields.array().map_err(cut)?);
-        if !(VERSION_OLDEST..=VERSION).contains(&version) {
+        if !(VERSION_OLDEST..=newest_version()).contains(&version) {
             return Err(Damage::Version(version).into());
         }
         let length = u32::from_le_bytes(fields.array().map_err(cut)?);
@@ -216,7 +216,7 @@ pub fn check_start(bytes: &[u8]) -> Result<(), Damage> {
         return Err(Damage::Magic);
     }
     match fields.array().map(u16::from_le_bytes) {
-        Ok(version) if (VERSION_OLDEST..=VERSION).contains(&version) => Ok(()),
+        Ok(version) if (VERSION_OLDEST..=newest_version()).contains(&version) => Ok(()),
         Ok(version) => Err(Damage::Version(version)),
         Err(_) => Err(Damage::Head),
     }

@@ -22,6 +22,7 @@ use crate::refusal::{Code, Refusal};
 use crate::state::owners::Kept;
 use crate::state::{Shared, Writer};
 use crate::stay::{self, Stay};
+use crate::trial;
 
 /// A guest's request, priced at the door.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -259,7 +260,7 @@ impl Hold {
         }
         stay::check_dates(shared, hotel, self.stay, writer.now_ms)?;
         writer.check_settled(Due::Hotel(self.hotel))?;
-        if cfg!(not(holdfast_bug = "apply_without_validation")) {
+        if !trial::skips_validation() {
             stay::check_lines(shared, hotel, self, writer.now_ms)?;
         }
         let is_counted = taker == Taker::Anybody;

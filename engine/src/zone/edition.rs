@@ -12,6 +12,7 @@ use std::sync::{Arc, LazyLock};
 use jiff::tz::TimeZone;
 
 use crate::codec::Fields;
+use crate::trial;
 
 /// A version of the tz database as a number that sorts by time: `2026f` is 202606.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -73,12 +74,7 @@ impl fmt::Debug for Editions {
 }
 
 /// The files of this build and their editions.
-const FILES: &[(Edition, &[u8])] = &[
-    (Edition::BASE, include_bytes!("../../zones/2026f.zones")),
-    // As a later build would have it, for the test of an upgrade.
-    #[cfg(holdfast_format = "next")]
-    (Edition(209_901), TRIAL),
-];
+const FILES: &[(Edition, &[u8])] = &[(Edition::BASE, include_bytes!("../../zones/2026f.zones"))];
 
 /// A few zones as a later version might have them, for tests. This version was never released.
 pub const TRIAL: &[u8] = include_bytes!("../../zones/trial.zones");
@@ -87,7 +83,9 @@ static BUNDLED: LazyLock<Editions> = LazyLock::new(|| {
     // A file that cannot be read has no zones; a test reads them all.
     let read =
         |(edition, file): &(Edition, &'static [u8])| (*edition, read(file).unwrap_or_default());
-    Editions(Arc::new(FILES.iter().map(read).collect()))
+    // As a later build would have it, for the test of an upgrade.
+    let next = trial::is_next_format().then_some((Edition(209_901), TRIAL));
+    Editions(Arc::new(FILES.iter().chain(&next).map(read).collect()))
 });
 
 impl Editions {

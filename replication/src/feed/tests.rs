@@ -53,7 +53,7 @@ impl House {
     fn apply(&mut self, commands: Vec<holdfast_engine::Command>) {
         let index = self.log.len() as u64 + 1;
         let batch = Batch { at_ms: LogTimeMs(START_MS), commands };
-        let bytes = holdfast_engine::Encoding::NEWEST.write(&batch);
+        let bytes = holdfast_engine::Encoding::newest().write(&batch);
         let (mut outcomes, mut events) = (Vec::new(), Vec::new());
         self.state.apply(index, &batch, &mut outcomes, &mut events);
         assert!(outcomes.iter().all(|outcome| outcome.refusal().is_none()), "{outcomes:?}");

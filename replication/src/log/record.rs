@@ -15,22 +15,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use holdfast_engine::trial;
 use xxhash_rust::xxh3::Xxh3;
 
 use crate::member::{ANY_DISK, Member};
 use crate::payload::Payload;
 use crate::raft_types::{Entry, EntryPayload, Leader, LogId, Membership, Vote};
 
-/// The version that this build writes to its own disk, and the newest that it reads.
-#[cfg(not(holdfast_format = "next"))]
-const VERSION: u8 = 1;
-/// A later format, to test upgrades: the body is preceded by one byte.
-#[cfg(holdfast_format = "next")]
-const VERSION: u8 = NEXT;
 /// The version of entries in frames and backups. It does not depend on the version on a node's own
 /// disk, so nodes of two builds can form one cluster.
 const SHARED_VERSION: u8 = 1;
-#[cfg(holdfast_format = "next")]
+/// A later format, to test upgrades: the body is preceded by one byte.
 const NEXT: u8 = 2;
 const HEAD_BYTES: usize = 1 + 8;
 
@@ -39,12 +34,17 @@ const NORMAL: u8 = 1;
 const MEMBERSHIP_WITHOUT_DISKS: u8 = 2;
 const MEMBERSHIP: u8 = 3;
 
+/// The version that this build writes to its own disk, and the newest that it reads.
+fn own_version() -> u8 {
+    if trial::is_next_format() { NEXT } else { 1 }
+}
+
 /// What is wrong with a stored value.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Damage {
     #[error("its checksum does not match")]
     Checksum,
-    #[error("format version {0} is not readable by this build, which reads up to {VERSION}")]
+    #[error("format version {0} is not readable by this build, which reads up to {newest}", newest = own_version())]
     Version(u8),
     #[error("it is cut short or malformed")]
     Malformed,
@@ -52,7 +52,7 @@ pub enum Damage {
 
 /// Encodes `entry` under `key` for this node's own disk. Replaces the content of `out`.
 pub(crate) fn put_entry(key: &[u8], entry: &Entry, out: &mut Vec<u8>) {
-    put_entry_as(VERSION, key, entry, out);
+    put_entry_as(own_version(), key, entry, out);
 }
 
 /// Like [`put_entry`], but in the version for other nodes and backups.
@@ -124,14 +124,13 @@ pub(crate) fn get_log_id(key: &[u8], value: &[u8]) -> Result<LogId, Damage> {
 
 /// Starts a value in `out`, replacing its content. Append the body, then call [`seal`].
 pub(crate) fn begin(out: &mut Vec<u8>) {
-    begin_as(VERSION, out);
+    begin_as(own_version(), out);
 }
 
 fn begin_as(version: u8, out: &mut Vec<u8>) {
     out.clear();
     out.push(version);
     out.extend_from_slice(&[0; 8]);
-    #[cfg(holdfast_format = "next")]
     if version == NEXT {
         out.push(u8::MAX);
     }
@@ -153,8 +152,7 @@ pub(crate) fn open<'a>(key: &[u8], value: &'a [u8]) -> Result<&'a [u8], Damage> 
     // The version is checked first, because it determines where the checksum is.
     let body_at = match version {
         1 => 0,
-        #[cfg(holdfast_format = "next")]
-        NEXT => 1,
+        NEXT if trial::is_next_format() => 1,
         later => return Err(Damage::Version(later)),
     };
     if sum != checksum(key, body).to_le_bytes() {

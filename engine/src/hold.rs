@@ -50,6 +50,12 @@ pub struct Line {
 }
 
 impl Line {
+    /// The line as a legacy entry makes it: with the ages in the requested order, and without
+    /// deadlines of its own.
+    pub(crate) fn into_legacy(self, children: &[u8]) -> Self {
+        Self { children: children.iter().copied().collect(), deadlines: Few::default(), ..self }
+    }
+
     /// All rooms of the line with service charge and taxes.
     #[must_use]
     pub fn total(&self) -> Amount {

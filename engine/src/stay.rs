@@ -16,6 +16,7 @@ mod split;
 
 pub use blockers::{check_lines, find_cell_blockers, find_rate_blockers};
 pub(crate) use blockers::{list_cell_blockers, list_rate_blockers};
+pub(crate) use change::check_change_in_log;
 pub use change::{StayRequest, check_change};
 pub(crate) use clock::watching;
 pub use clock::{ClockRules, Moment, is_barred_by_clock};

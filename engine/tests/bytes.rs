@@ -450,7 +450,7 @@ pub fn samples() -> Vec<Verb> {
 }
 
 /// The log entry of a sample: one command, with a key in every other entry.
-fn entry(at: usize, verb: Verb) -> Batch {
+pub fn entry(at: usize, verb: Verb) -> Batch {
     let idempotency = at.is_multiple_of(2).then_some(Idempotency { key: 0xAB, fingerprint: 0xCD });
     Batch {
         at_ms: LogTimeMs(1_795_315_200_000),
@@ -462,7 +462,7 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-fn unhex(text: &str) -> Vec<u8> {
+pub fn unhex(text: &str) -> Vec<u8> {
     let digits = text.as_bytes().chunks(2);
     digits.map(|two| u8::from_str_radix(std::str::from_utf8(two).unwrap(), 16).unwrap()).collect()
 }

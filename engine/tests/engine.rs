@@ -14,6 +14,7 @@ mod expiry;
 mod explain;
 mod full;
 mod hostile;
+mod legacy;
 mod mix;
 mod model;
 mod outcomes;

@@ -10,7 +10,7 @@ use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::{Batch, Command, Encoding, codec};
+use holdfast_engine::{Batch, Command, Encoding, StoredBatch, codec};
 
 /// Bytes before the first command of an encoded batch, in any encoding: version, `at_ms`, number of
 /// commands.
@@ -23,7 +23,7 @@ const COMMAND_BYTES: usize = 512;
 pub(crate) struct Payload(Arc<Forms>);
 
 struct Forms {
-    batch: OnceLock<Batch>,
+    batch: OnceLock<StoredBatch>,
     bytes: Bytes,
 }
 
@@ -77,7 +77,8 @@ impl Payload {
             part.put(encoding, &mut bytes);
             commands.push(part.command);
         }
-        let batch = OnceLock::from(Batch { at_ms, commands });
+        let batch =
+            OnceLock::from(StoredBatch { batch: Batch { at_ms, commands }, is_legacy: false });
         Self(Arc::new(Forms { batch, bytes: bytes.into() }))
     }
 
@@ -93,10 +94,15 @@ impl Payload {
 
     /// The commands; the first call decodes them if necessary.
     pub fn batch(&self) -> Result<&Batch, codec::Error> {
+        self.stored().map(|stored| &stored.batch)
+    }
+
+    /// Like [`Self::batch`], with what apply needs to know about the release that wrote the entry.
+    pub fn stored(&self) -> Result<&StoredBatch, codec::Error> {
         if let Some(batch) = self.0.batch.get() {
             return Ok(batch);
         }
-        let decoded = Encoding::read(&self.0.bytes)?;
+        let decoded = StoredBatch::read(&self.0.bytes)?;
         Ok(self.0.batch.get_or_init(|| decoded))
     }
 

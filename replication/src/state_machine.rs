@@ -141,13 +141,14 @@ impl StateMachine {
             }
             EntryPayload::Normal(payload) => {
                 let began = self.observer.as_ref().map(|observer| observer.now());
-                let batch = payload.batch().map_err(|error| {
+                let stored = payload.stored().map_err(|error| {
                     // Its checksum was right, so this build cannot read what another one wrote.
                     let text = format!("entry {index} cannot be decoded: {error}");
                     io::Error::new(io::ErrorKind::InvalidData, text)
                 })?;
+                let batch = &stored.batch;
                 self.events.clear();
-                self.writer.apply(index, batch, &mut self.outcomes, &mut self.events);
+                self.writer.apply_stored(index, stored, &mut self.outcomes, &mut self.events);
                 if let Some(lacking) = self.writer.lacking() {
                     // Stop before anybody learns an outcome, because other builds would get a
                     // different state.

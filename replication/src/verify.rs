@@ -164,15 +164,15 @@ impl Replay {
         match &entry.payload {
             EntryPayload::Blank | EntryPayload::Membership(_) => self.writer.skip(index),
             EntryPayload::Normal(payload) => {
-                let batch = payload.batch().map_err(|error| VerifyError::Undecodable {
+                let stored = payload.stored().map_err(|error| VerifyError::Undecodable {
                     index,
                     error: error.to_string(),
                 })?;
-                self.writer.apply(index, batch, &mut outcomes, &mut events);
+                self.writer.apply_stored(index, stored, &mut outcomes, &mut events);
                 if let Some(lacking) = self.writer.lacking() {
                     return Err(VerifyError::Lacking { index, lacking });
                 }
-                self.commands += batch.commands.len() as u64;
+                self.commands += stored.batch.commands.len() as u64;
             }
         }
         self.verifier.after(&self.writer, &events);

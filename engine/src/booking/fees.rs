@@ -21,6 +21,25 @@ pub fn cancelling(booking: &Booking, at_ms: LogTimeMs, zone: &Zone) -> Amount {
     fee.max(booking.fee_floor)
 }
 
+/// What cancelling `booking` costs in a legacy entry.
+pub(crate) fn legacy_cancelling(booking: &Booking, at_ms: LogTimeMs, zone: &Zone) -> Amount {
+    let check_in = booking.terms.check_in;
+    let fee = sum(booking, |line, priced| line.policy.legacy_fee(priced, at_ms, check_in, zone));
+    fee.max(booking.fee_floor)
+}
+
+/// What a no-show costs in a legacy entry: the fee for cancelling when it is reported, or the first
+/// night for a policy without tiers.
+pub(crate) fn legacy_no_show(booking: &Booking, at_ms: LogTimeMs, zone: &Zone) -> Amount {
+    let fee = sum(booking, |line, priced| {
+        if line.policy.tiers.is_empty() {
+            return priced.nightly.first().copied().unwrap_or_default();
+        }
+        line.policy.legacy_fee(priced, at_ms, booking.terms.check_in, zone)
+    });
+    fee.max(booking.fee_floor)
+}
+
 fn sum(booking: &Booking, fee: impl Fn(&Line, Priced<'_>) -> Amount) -> Amount {
     let terms = &booking.terms;
     let mut sum = Amount::ZERO;

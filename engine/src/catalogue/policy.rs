@@ -90,10 +90,32 @@ impl Policy {
         self.tiers.is_empty() || self.tiers.iter().any(|tier| tier.penalty.is_free())
     }
 
+    /// Whether cancelling is free before the first deadline.
+    pub(crate) fn is_free_at_first(&self) -> bool {
+        self.tiers.first().is_none_or(|tier| tier.penalty.is_free())
+    }
+
     /// The deadlines of its tiers, in the same order.
     #[must_use]
     pub fn deadlines(&self, check_in: Night, zone: &Zone) -> Few<LogTimeMs, 2> {
         self.tiers.iter().map(|tier| tier.deadline(check_in, zone)).collect()
+    }
+
+    /// The fee in a legacy entry. There a tier ends with the first millisecond of its deadline, and
+    /// a deadline in a repeated hour is the earlier one.
+    pub(crate) fn legacy_fee(
+        &self,
+        priced: Priced<'_>,
+        at: LogTimeMs,
+        check_in: Night,
+        zone: &Zone,
+    ) -> Amount {
+        let deadline = |tier: &Tier| {
+            let instant = zone.instant(check_in.minus(tier.until_days), tier.until_minute);
+            instant.saturating_sub(SECOND_MS - 1)
+        };
+        let deadlines: Vec<_> = self.tiers.iter().map(deadline).collect();
+        self.fee(priced, at, &deadlines)
     }
 
     /// The fee for cancelling at `at`, within `0..=total`. `deadlines` are those of the tiers.

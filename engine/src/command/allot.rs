@@ -50,7 +50,7 @@ impl Line {
     }
 
     /// Checks what needs no state.
-    fn check_shape(&self) -> Result<(), LineRefusal> {
+    fn check_shape(&self, is_legacy: bool) -> Result<(), LineRefusal> {
         let change = &self.change;
         let has_plan = self.rate_plan.is_some();
         let of_hotel = Change { closed: change.closed, ..Change::default() };
@@ -66,7 +66,7 @@ impl Line {
         if self.span() == 0 {
             return Err(LineRefusal::EmptyRange);
         }
-        if self.days.is_empty() || self.nights().next().is_none() {
+        if self.days.is_empty() || (!is_legacy && self.nights().next().is_none()) {
             return Err(LineRefusal::NoWeekday);
         }
         if change.available.is_some()
@@ -226,7 +226,7 @@ impl Allot {
         (line, room_type): (&Line, RoomTypeIx),
         last: &'n mut Option<Named>,
     ) -> Result<Option<&'n RatePlan>, LineRefusal> {
-        line.check_shape()?;
+        line.check_shape(writer.is_legacy)?;
         let ids = (room_type, line.rate_plan);
         let same = last.take().filter(|last| last.ids == ids);
         let Named { hotel, today, rate_plan, .. } =
@@ -242,7 +242,7 @@ impl Allot {
         // Expire due holds first: their rooms no longer count as promised.
         writer.settle_due(Due::Hotel(*hotel));
         let known = line.change.available.map(|left| left.as_of);
-        if known.is_some_and(|as_of| as_of > writer.index) {
+        if !writer.is_legacy && known.is_some_and(|as_of| as_of > writer.index) {
             return Err(LineRefusal::FutureVersion);
         }
         if known.is_some_and(|as_of| writer.shared.promised_at(room_type) > as_of) {
@@ -257,7 +257,7 @@ impl Allot {
         line: &Line,
         hotel: HotelIx,
     ) -> Result<bool, LineRefusal> {
-        line.check_shape()?;
+        line.check_shape(writer.is_legacy)?;
         let hotel = writer.shared.hotels.get_full(hotel.0).ok_or(LineRefusal::UnknownHotel)?;
         if hotel.partner != self.partner {
             return Err(LineRefusal::UnknownHotel);

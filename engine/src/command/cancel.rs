@@ -45,7 +45,8 @@ impl Steps for Cancel {
         if !writer.cells_sold(&booking) || !writer.promo_committed(&booking.terms) {
             return Err(Code::Invariant.into());
         }
-        let fee = fees::cancelling(&booking, writer.now_ms, &zone);
+        let cancelling = if writer.is_legacy { fees::legacy_cancelling } else { fees::cancelling };
+        let fee = cancelling(&booking, writer.now_ms, &zone);
         Ok((booking, fee))
     }
 

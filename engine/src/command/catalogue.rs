@@ -173,7 +173,9 @@ impl Steps for ChangeHotel {
         if self.version.is_some_and(|version| version != hotel.version) {
             return Err(Code::VersionMismatch.into());
         }
-        locks::check(writer, &hotel, &self.draft)?;
+        if !writer.is_legacy {
+            locks::check(writer, &hotel, &self.draft)?;
+        }
         Ok((hotel, zone))
     }
 
@@ -316,7 +318,7 @@ impl Steps for AddRatePlan {
             return Err(Cap::RoomTypeRatePlans.into());
         }
         // Removed plans do not count: they are not in `offerings`, and searches skip them.
-        if hotel.offerings.len() >= RATE_PLANS_PER_HOTEL_MAX {
+        if !writer.is_legacy && hotel.offerings.len() >= RATE_PLANS_PER_HOTEL_MAX {
             return Err(Cap::HotelRatePlans.into());
         }
         let at = writer.shared.rate_plans.len();

@@ -19,8 +19,8 @@ use crate::outcome::Outcome;
 use crate::promo::{self, Promo, Taken};
 use crate::quote::{self, RoomQuote};
 use crate::refusal::{Code, Refusal};
+use crate::state::Writer;
 use crate::state::owners::Kept;
-use crate::state::{Shared, Writer};
 use crate::stay::{self, Stay};
 use crate::trial;
 
@@ -219,7 +219,7 @@ impl Hold {
             tax_version: writer.shared.tax_version(),
             links: Links { client_reference, block: self.block, waitlist, promo, sale }.boxed(),
             created_ms: writer.now_ms,
-            basis: writer.basis_of(self.hotel),
+            basis: if writer.is_legacy { None } else { writer.basis_of(self.hotel) },
         };
         self.take_on(writer, Arc::new(terms))
     }
@@ -276,7 +276,7 @@ impl Hold {
         writer.check_place_for_hold()?;
         let asked = self.promo.as_deref();
         let promo = asked.and_then(|asked| shared.promo_named(hotel.partner, &asked.code));
-        let (lines, total) = self.price(shared, hotel, promo.as_ref())?;
+        let (lines, total) = self.price(writer, hotel, promo.as_ref())?;
         let promo = promo.map(|promo| self.check_promo(writer, &promo, &lines)).transpose()?;
         if self.expected_total.is_some_and(|expected| expected != total) {
             return Err(Refusal { total: Some(total), ..Code::PriceChanged.into() }.into());
@@ -301,7 +301,7 @@ impl Hold {
     /// The priced lines and their total.
     fn price(
         &self,
-        shared: &Shared,
+        writer: &Writer,
         hotel: &Hotel,
         promo: Option<&Promo>,
     ) -> Result<(Lines, Amount), Refusal> {
@@ -316,9 +316,13 @@ impl Hold {
             let asked = stay::RoomRequest::of(self.stay, line);
             let quoted = asked.quoted.filter(|_| is_quoted);
             let asked = stay::RoomRequest { discount, quoted, ..asked };
-            let (line, amount) = stay::price_line(shared, hotel, asked, line)?;
+            let (priced, amount) = stay::price_line(&writer.shared, hotel, asked, line)?;
             total = total.checked_add(amount).ok_or(Code::PriceOutOfRange)?;
-            stay::join(&mut lines, line);
+            if writer.is_legacy {
+                lines.push(priced.into_legacy(&line.children));
+            } else {
+                stay::join(&mut lines, priced);
+            }
         }
         Ok((lines, total))
     }

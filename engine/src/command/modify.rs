@@ -14,7 +14,7 @@ use crate::money::Amount;
 use crate::outcome::Outcome;
 use crate::refusal::{Code, Refusal};
 use crate::state::Writer;
-use crate::stay::{StayRequest, check_change};
+use crate::stay::{StayRequest, check_change_in_log};
 
 /// Changes a booking to what is wanted. Its own nights count as free, new nights are taken before
 /// old ones are returned, and nights that it keeps also keep their price.
@@ -44,8 +44,8 @@ pub(crate) struct Modification {
 impl Steps for Modify {
     type Valid = Modification;
 
-    /// Refusals in order: malformed, not found, version mismatch, then those of [`check_change`],
-    /// price changed, an inconsistent state.
+    /// Refusals in order: malformed, not found, version mismatch, then those of
+    /// [`crate::stay::check_change`], price changed, an inconsistent state.
     fn validate(&self, writer: &Writer) -> Result<Modification, Stop> {
         if !self.is_well_formed() {
             return Err(Code::Malformed.into());
@@ -57,8 +57,7 @@ impl Steps for Modify {
         }
         writer.check_settled(Due::Hotel(hotel.ix))?;
         writer.check_promo_settled(&booking)?;
-        let now_ms = writer.now_ms;
-        let terms = check_change(&writer.shared, &hotel, &booking, &self.wanted, now_ms)?;
+        let terms = check_change_in_log(writer, &hotel, &booking, &self.wanted)?;
         if self.expected_total.is_some_and(|expected| expected != terms.total) {
             return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());
         }
@@ -66,7 +65,8 @@ impl Steps for Modify {
             return Err(Code::Invariant.into());
         }
         let zone = writer.zone_of(&booking.terms, &hotel);
-        let fee_floor = fees::cancelling(&booking, now_ms, &zone);
+        let cancelling = if writer.is_legacy { fees::legacy_cancelling } else { fees::cancelling };
+        let fee_floor = cancelling(&booking, writer.now_ms, &zone);
         Ok(Modification { booking, terms, fee_floor })
     }
 

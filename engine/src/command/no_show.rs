@@ -44,7 +44,11 @@ impl Steps for NoShow {
             return Err(Code::Invariant.into());
         }
         let check_in_ms = zone.instant(terms.check_in, terms.check_in_minute(&hotel));
-        let fee = fees::cancelling(&booking, check_in_ms, &zone);
+        let fee = if writer.is_legacy {
+            fees::legacy_no_show(&booking, writer.now_ms, &zone)
+        } else {
+            fees::cancelling(&booking, check_in_ms, &zone)
+        };
         Ok((booking, fee))
     }
 

@@ -86,6 +86,7 @@ impl Writer {
             index,
             events: _,
             ends: _,
+            is_legacy: _,
             // The same wherever the log is applied.
             bounds: _,
             expiry,

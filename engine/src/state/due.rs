@@ -23,6 +23,9 @@ impl Writer {
                     self.expire_due_in(hotel);
                 }
             }
+            Due::Hold(hold) => {
+                self.expire_if_due(hold);
+            }
             Due::EndedHold => {
                 self.forget_holds(ENDED_HOLD_MS_SURE, 1);
             }
@@ -45,6 +48,7 @@ impl Writer {
                 holds.any(|hold| self.shared.holds.look(&hold, is_due) == Some(true))
             }
             Due::Partner(partner) => self.hotels_of(partner).iter().any(in_hotel),
+            Due::Hold(hold) => self.shared.holds.look(&hold, |hold| hold.is_due(now)) == Some(true),
             Due::EndedHold => {
                 self.ended.first().is_some_and(|(at, _)| now >= *at + ENDED_HOLD_MS_SURE)
             }

@@ -164,7 +164,11 @@ impl Writer {
         self.give_lines_back(&terms, terms.stay(), |cell, rooms| {
             cell.with_held(self.less(cell.held(), rooms))
         });
-        self.keep_reference(&terms, None);
+        if self.is_legacy {
+            self.free_reference(&terms);
+        } else {
+            self.keep_reference(&terms, None);
+        }
         self.return_reserved_promo(&terms);
         let lapsed = match hold.status {
             Status::Confirming(payment) => Some(payment.intent),
@@ -241,7 +245,11 @@ impl Writer {
         let rooms = wish.lines.iter().map(|line| u64::from(line.quantity)).sum::<u64>();
         let room_nights = rooms * u64::from(wish.stay.nights());
         let quota = settings.quota;
-        let room_nights_max = quota.room_nights.max(hotel.draft.max_stay.into());
+        let room_nights_max = if self.is_legacy {
+            quota.room_nights
+        } else {
+            quota.room_nights.max(hotel.draft.max_stay.into())
+        };
         let used = self.usage.look(&UserId(guest), usage::Packed::counts);
         let (holds, rooms_used, room_nights_used) = used.unwrap_or_default();
         let cap = if holds >= quota.holds as usize {

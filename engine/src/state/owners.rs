@@ -148,7 +148,7 @@ impl Writer {
     fn check_owner(&self, owner: Owner, kept: Kept) -> Result<(), Refusal> {
         let share = kept.share(&self.bounds.shares);
         let most = if owner.is_guest() { share.guest } else { share.organisation };
-        if (self.owners.kept.get(owner, kept) as usize) < most {
+        if self.is_legacy || (self.owners.kept.get(owner, kept) as usize) < most {
             return Ok(());
         }
         let code = match kept {
@@ -163,7 +163,7 @@ impl Writer {
     pub(crate) fn check_stock(&self, partner: PartnerId, stock: Stock) -> Result<(), Refusal> {
         let counts = self.owners.stock.get(&partner);
         let count = counts.and_then(|counts| counts.get(stock.at())).copied().unwrap_or(0);
-        if (count as usize) < stock.share(&self.bounds.shares) {
+        if self.is_legacy || (count as usize) < stock.share(&self.bounds.shares) {
             return Ok(());
         }
         Err(stock.cap().into())
@@ -172,13 +172,13 @@ impl Writer {
     /// Whether the partner's share has room for `more` overlay entries.
     pub(crate) fn has_overlay_share(&self, partner: PartnerId, more: usize) -> bool {
         let count = self.owners.overlay_nights.get(&partner).copied().unwrap_or(0);
-        more == 0 || count + more <= self.bounds.shares.overlay_nights
+        self.is_legacy || more == 0 || count + more <= self.bounds.shares.overlay_nights
     }
 
     /// Refuses if the partner has too many hotels, or too many that are not approved.
     pub(crate) fn check_hotels(&self, partner: PartnerId) -> Result<(), Refusal> {
         let count = self.shared.partner_hotels.get(&partner).map_or(0, |hotels| hotels.len());
-        if count >= self.bounds.shares.hotels {
+        if !self.is_legacy && count >= self.bounds.shares.hotels {
             return Err(Cap::Hotels.into());
         }
         self.check_stock(partner, Stock::Drafts)

@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use super::Writer;
 use crate::civil::Night;
 use crate::codec::{Decode, Encode};
-use crate::command::Principal;
+use crate::command::{Due, Principal, Stop};
 use crate::hold::Terms;
 use crate::ids::{BookingId, HoldId};
 use crate::limits::REFERENCE_DAYS_KEPT;
@@ -82,6 +82,15 @@ impl Writer {
         self.put_reference(terms.principal, terms.client_reference(), kept);
     }
 
+    /// Frees the reference of a hold that ended in a legacy entry.
+    pub(super) fn free_reference(&mut self, terms: &Terms) {
+        if let Some(name) = terms.client_reference()
+            && self.references.remove(&(terms.principal, name.to_owned())).is_some()
+        {
+            self.names_of.remove(terms.principal);
+        }
+    }
+
     /// Refuses a reference that is taken, unless `hold` itself had it before it ended, and one that
     /// there is no place for.
     pub(crate) fn check_reference(
@@ -89,10 +98,17 @@ impl Writer {
         principal: Principal,
         reference: &str,
         hold: HoldId,
-    ) -> Result<(), Refusal> {
-        let name = (principal, reference.to_owned());
-        match self.references.get(&name) {
-            None if self.names_of.of(principal) >= self.bounds.names_of(principal) => {
+    ) -> Result<(), Stop<Refusal>> {
+        let known = self.references.get(&(principal, reference.to_owned()));
+        if self.is_legacy
+            && let Some(known) = known
+        {
+            self.check_settled(Due::Hold(known.hold))?;
+        }
+        match known {
+            None if !self.is_legacy
+                && self.names_of.of(principal) >= self.bounds.names_of(principal) =>
+            {
                 Err(Code::ReferenceLimit.into())
             }
             None if self.references.len() >= self.bounds.references => {
@@ -104,7 +120,8 @@ impl Writer {
                 hold: Some(known.hold),
                 booking: known.booking,
                 ..Code::ReferenceDuplicate.into()
-            }),
+            }
+            .into()),
         }
     }
 

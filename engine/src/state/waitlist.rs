@@ -189,8 +189,10 @@ impl Writer {
     }
 
     pub(crate) fn join_waitlist(&mut self, id: WaitId, wish: Hold) -> Arc<Entry> {
-        let wished = Reference::live(wish.id);
-        self.put_reference(wish.principal, wish.client_reference.as_deref(), wished);
+        if !self.is_legacy {
+            let wished = Reference::live(wish.id);
+            self.put_reference(wish.principal, wish.client_reference.as_deref(), wished);
+        }
         self.waiting.next_number += 1;
         let number = self.waiting.next_number;
         let (hotel, principal) = (wish.hotel, wish.principal);
@@ -223,7 +225,7 @@ impl Writer {
         }
         let after = known.ended(status, self.now_ms);
         if !after.is_open() {
-            if known.status == Status::Waiting {
+            if known.status == Status::Waiting && !self.is_legacy {
                 let wish = &known.wish;
                 let kept = Reference::kept(wish.id, None, wish.stay.check_out);
                 self.put_reference(wish.principal, wish.client_reference.as_deref(), kept);

@@ -31,6 +31,7 @@ use crate::command::{Batch, Command, Due, Principal, Steps, Stop, Verb};
 use crate::event::{Before, Event, Position};
 use crate::hold::Record;
 use crate::ids::{HoldId, HotelIx, PartnerId, RatePlanIx, RoomTypeIx};
+use crate::legacy::StoredBatch;
 use crate::limits::{ENDED_HOLD_MS_KEPT, FORGET_MAX, LOG_TIME_MS_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::{Code, Refusal};
@@ -45,6 +46,8 @@ pub struct Writer {
     pub(crate) shared: Arc<Shared>,
     pub(crate) now_ms: LogTimeMs,
     pub(crate) index: u64,
+    /// Whether the entry being applied is a legacy entry, which the rules of its release decide.
+    pub(crate) is_legacy: bool,
     pub(crate) events: Vec<Event>,
     /// See [`Self::event_ends`].
     pub(super) ends: Vec<usize>,
@@ -94,6 +97,7 @@ impl Writer {
             shared,
             now_ms: LogTimeMs(0),
             index: 0,
+            is_legacy: false,
             events: Vec::new(),
             ends: Vec::new(),
             bounds,
@@ -159,6 +163,19 @@ impl Writer {
         }
         std::mem::swap(&mut self.events, events);
         self.publish(index);
+    }
+
+    /// Like [`Self::apply`], for an entry that any release may have written.
+    pub fn apply_stored(
+        &mut self,
+        index: u64,
+        stored: &StoredBatch,
+        out: &mut Vec<Outcome>,
+        events: &mut Vec<Event>,
+    ) {
+        self.is_legacy = stored.is_legacy;
+        self.apply(index, &stored.batch, out, events);
+        self.is_legacy = false;
     }
 
     /// For the last entry: the number of events before its first command, then after each command.
@@ -359,6 +376,9 @@ impl Writer {
             for &rate_plan in &room_type.rate_plans {
                 let found = self.shared.rate_plans.get_full(rate_plan.0);
                 let Some(rate_plan) = found.filter(|plan| !plan.removed) else { continue };
+                let policy = &rate_plan.draft.policy;
+                let free_cancellation =
+                    if self.is_legacy { policy.is_free_at_first() } else { policy.is_ever_free() };
                 offerings.push(Offering {
                     room_type: room_type.ix,
                     rate_plan: rate_plan.ix,
@@ -367,7 +387,7 @@ impl Writer {
                     max_occupancy: room_type.draft.max_occupancy,
                     meal_plan: rate_plan.draft.meal_plan,
                     tax_inclusive: rate_plan.draft.tax_inclusive,
-                    free_cancellation: rate_plan.draft.policy.is_ever_free(),
+                    free_cancellation,
                     limits: rate_plan.draft.rules.limits(),
                     watches_clock: rate_plan.draft.rules.watches_clock(),
                     flat: rate_plan.draft.occupancy.is_flat(room_type.draft.max_adults),

@@ -26,7 +26,7 @@ use crate::ids::RoomTypeIx;
 use crate::inventory::Cell;
 use crate::limits::HOLD_LINES_MAX;
 use crate::refusal::{Blocker, Code, Layer, Reason, Refusal};
-use crate::state::Shared;
+use crate::state::{Shared, Writer};
 
 /// The requested change of a booking. A field that is `None` stays as it is.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
@@ -60,9 +60,29 @@ pub fn check_change(
     now_ms: LogTimeMs,
 ) -> Result<Terms, Refusal> {
     let terms = booking.terms.as_ref();
-    let stay = wanted.stay(terms);
-    let portions = portions(&terms.lines, wanted.lines.as_deref());
-    let moment = Moment::new(stay, hotel, now_ms);
+    let moment = Moment::new(wanted.stay(terms), hotel, now_ms);
+    check(&Change { shared, hotel, terms, moment, is_legacy: false }, booking, wanted)
+}
+
+/// Like [`check_change`], at the time and by the rules of the entry that is being applied.
+pub(crate) fn check_change_in_log(
+    writer: &Writer,
+    hotel: &Hotel,
+    booking: &Booking,
+    wanted: &StayRequest,
+) -> Result<Terms, Refusal> {
+    let terms = booking.terms.as_ref();
+    let moment = Moment::new(wanted.stay(terms), hotel, writer.now_ms);
+    let change =
+        Change { shared: &writer.shared, hotel, terms, moment, is_legacy: writer.is_legacy };
+    check(&change, booking, wanted)
+}
+
+fn check(change: &Change<'_>, booking: &Booking, wanted: &StayRequest) -> Result<Terms, Refusal> {
+    let Change { shared, hotel, terms, is_legacy, .. } = *change;
+    let moment = &change.moment;
+    let stay = moment.stay;
+    let portions = portions(&terms.lines, wanted.lines.as_deref(), is_legacy);
     let arrived = match booking.status {
         Status::Confirmed => moment.today() > terms.check_in,
         Status::CheckedIn => true,
@@ -75,19 +95,18 @@ pub fn check_change(
     {
         return Err(Code::BookingState.into());
     }
-    check_new_dates(shared, hotel, terms.stay(), &moment)?;
-    let change = Change { shared, hotel, terms, moment };
+    check_new_dates(shared, hotel, terms.stay(), moment)?;
     change.check_blockers(&portions)?;
     // Amounts in two currencies cannot be added. Normally a hotel keeps its currency while it has
     // bookings.
-    if terms.currency != hotel.draft.currency && change.takes_more(&portions) {
+    if !is_legacy && terms.currency != hotel.draft.currency && change.takes_more(&portions) {
         return Err(Code::BookingState.into());
     }
     let mut going = change.going();
-    let (mut lines, mut total) = price(&change, &portions, going)?;
+    let (mut lines, mut total) = price(change, &portions, going)?;
     if going.discount.is_some() && !change.affords(&lines) {
         going.discount = None;
-        (lines, total) = price(&change, &portions, going)?;
+        (lines, total) = price(change, &portions, going)?;
     }
     if lines.len() > HOLD_LINES_MAX {
         return Err(Code::Malformed.into());
@@ -105,6 +124,8 @@ struct Change<'a> {
     hotel: &'a Hotel,
     terms: &'a Terms,
     moment: Moment<'a>,
+    /// Whether the rules of legacy entries apply.
+    is_legacy: bool,
 }
 
 /// Whether the portions differ from the rooms that the booking has.
@@ -189,7 +210,11 @@ impl Change<'_> {
             | Reason::MaxStayArrival(_)
             | Reason::MinStayThrough(_)
             | Reason::MaxStayThrough(_) => stay != before,
-            Reason::TooManyGuests if matches!(blocker.layer, Layer::RoomType(_)) => false,
+            Reason::TooManyGuests
+                if !self.is_legacy && matches!(blocker.layer, Layer::RoomType(_)) =>
+            {
+                false
+            }
             _ => !self.has(blocker.night),
         }
     }

@@ -19,7 +19,7 @@ type Expected = BTreeMap<(Principal, String), (Target, Option<Night>)>;
 
 pub(super) fn check_all(archive: &Archive, writer: &Writer, findings: &mut Findings) {
     let mut known: BTreeMap<_, _> = writer.references().collect();
-    for ((principal, name), (target, check_out)) in expected(archive, writer) {
+    for ((principal, name), (target, check_out)) in expected(archive, writer, &known) {
         match known.remove(&(principal, name.clone())) {
             Some(found) if found == target => {}
             Some(found) => {
@@ -44,7 +44,11 @@ pub(super) fn check_all(archive: &Archive, writer: &Writer, findings: &mut Findi
 }
 
 /// The references of all bookings (in memory or archived), live holds and waiting entries.
-fn expected(archive: &Archive, writer: &Writer) -> Expected {
+fn expected(
+    archive: &Archive,
+    writer: &Writer,
+    known: &BTreeMap<(Principal, String), Target>,
+) -> Expected {
     let shared = &writer.shared;
     let of_archived = |(name, known): (&(Principal, String), &(HoldId, BookingId, Night))| {
         (name.clone(), ((known.0, Some(known.1)), Some(known.2)))
@@ -73,8 +77,12 @@ fn expected(archive: &Archive, writer: &Writer) -> Expected {
     }
     for (_, entry) in shared.waitlist.iter().filter(|(_, entry)| entry.status == Status::Waiting) {
         if let Some(name) = &entry.wish.client_reference {
-            let target = ((entry.wish.id, None), None);
-            expected.insert((entry.wish.principal, name.clone()), target);
+            let name = (entry.wish.principal, name.clone());
+            let target = (entry.wish.id, None);
+            // A guest who began to wait in a legacy entry did not take the reference.
+            if known.get(&name) == Some(&target) {
+                expected.insert(name, (target, None));
+            }
         }
     }
     expected

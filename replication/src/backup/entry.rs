@@ -1,6 +1,6 @@
 //! A log entry as a segment of a backup stores it.
 
-use holdfast_engine::Batch;
+use holdfast_engine::{Batch, StoredBatch, codec};
 
 use crate::GroupId;
 use crate::log::{Damage, keys, record};
@@ -44,9 +44,13 @@ impl StoredEntry {
     }
 
     /// Its commands, if it has any.
-    pub fn batch(&self) -> Result<Option<&Batch>, holdfast_engine::codec::Error> {
+    pub fn batch(&self) -> Result<Option<&Batch>, codec::Error> {
+        Ok(self.stored()?.map(|stored| &stored.batch))
+    }
+
+    pub(crate) fn stored(&self) -> Result<Option<&StoredBatch>, codec::Error> {
         match &self.0.payload {
-            EntryPayload::Normal(payload) => payload.batch().map(Some),
+            EntryPayload::Normal(payload) => payload.stored().map(Some),
             EntryPayload::Blank | EntryPayload::Membership(_) => Ok(None),
         }
     }

@@ -61,13 +61,13 @@ impl Replay {
         if index != expected {
             return Err(ReplayError::Hole { expected, index });
         }
-        let batch = entry.batch().map_err(|error| {
+        let stored = entry.stored().map_err(|error| {
             let error = error.to_string();
             ReplayError::Undecodable { index, error }
         })?;
         let mut events = Vec::new();
-        match batch {
-            Some(batch) => self.writer.apply(index, batch, &mut Vec::new(), &mut events),
+        match stored {
+            Some(stored) => self.writer.apply_stored(index, stored, &mut Vec::new(), &mut events),
             None => self.writer.skip(index),
         }
         if let Some(lacking) = self.writer.lacking() {

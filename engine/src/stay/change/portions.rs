@@ -19,8 +19,12 @@ pub(super) struct Portion<'a> {
 
 /// The requested rooms, in order. Each line is divided into rooms that the booking already has and
 /// new ones. Rooms are the booking's own if room type, rate plan and guests are the same; the order
-/// of ages does not matter.
-pub(super) fn portions<'a>(lines: &'a [Line], wanted: Option<&'a [HoldLine]>) -> Vec<Portion<'a>> {
+/// of ages does not matter, except in a legacy entry.
+pub(super) fn portions<'a>(
+    lines: &'a [Line],
+    wanted: Option<&'a [HoldLine]>,
+    is_legacy: bool,
+) -> Vec<Portion<'a>> {
     let own = |line: &'a Line, quantity| Portion {
         room_type: line.room_type,
         rate_plan: line.rate_plan,
@@ -36,7 +40,8 @@ pub(super) fn portions<'a>(lines: &'a [Line], wanted: Option<&'a [HoldLine]>) ->
     let mut portions = Vec::with_capacity(wanted.len());
     for wish in wanted {
         let mut missing = wish.quantity;
-        for (line, left) in lines.iter().zip(&mut left).filter(|(line, _)| is_same(line, wish)) {
+        let same = lines.iter().zip(&mut left).filter(|(line, _)| is_same(line, wish, is_legacy));
+        for (line, left) in same {
             let taken = missing.min(*left);
             if taken > 0 {
                 portions.push(own(line, taken));
@@ -58,9 +63,10 @@ pub(super) fn portions<'a>(lines: &'a [Line], wanted: Option<&'a [HoldLine]>) ->
     portions
 }
 
-fn is_same(line: &Line, wish: &HoldLine) -> bool {
+fn is_same(line: &Line, wish: &HoldLine, is_legacy: bool) -> bool {
     line.room_type == wish.room_type
         && line.rate_plan == wish.rate_plan
         && line.adults == wish.adults
-        && (*line.children == *wish.children || by_age(&line.children) == by_age(&wish.children))
+        && (*line.children == *wish.children
+            || (!is_legacy && by_age(&line.children) == by_age(&wish.children)))
 }

@@ -64,7 +64,7 @@ fn price_portion(
         // A hotel keeps its time zone while it has bookings.
         _ => policy.deadlines(stay.check_in, &change.hotel.zone),
     };
-    Ok(Line {
+    let line = Line {
         room_type: portion.room_type,
         rate_plan: portion.rate_plan,
         quantity: portion.quantity,
@@ -74,7 +74,8 @@ fn price_portion(
         policy,
         deposit,
         deadlines,
-    })
+    };
+    Ok(if change.is_legacy { line.into_legacy(portion.children) } else { line })
 }
 
 /// The rooms of a portion, and the rate plan that prices the nights they get.
@@ -114,7 +115,9 @@ impl Rooms<'_> {
         let discounts = discounts.ok_or(Code::PriceOutOfRange)?;
         let mut shares = Shares::default();
         shares.push(ahead.nights(), change.taxes_today());
-        let had = quote.shares(change.taxes_made(before.check_in));
+        // A legacy entry taxes all nights by the new check-in date.
+        let supply = if change.is_legacy { stay.check_in } else { before.check_in };
+        let had = quote.shares(change.taxes_made(supply));
         shares.push_part(&had, from.0.saturating_sub(before.check_in.0), until.0 - from.0);
         shares.push(behind.nights(), change.taxes_today());
         change.quote(nights, quote.nightly.inclusive(), discounts, &shares)

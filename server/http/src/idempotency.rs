@@ -8,12 +8,13 @@ use holdfast_app::seal::Sealer;
 use holdfast_contract::digest::first_128;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::codec::Encode;
-use holdfast_engine::{Idempotency, codec};
+use holdfast_engine::{Idempotency, Reader, codec};
 use http::request::Parts;
 use http::{HeaderName, HeaderValue};
 
 use crate::auth::Principal;
 use crate::limits::IDEMPOTENCY_KEY_CHARS_MAX;
+use crate::state::AppState;
 
 pub const HEADER: HeaderName = HeaderName::from_static("idempotency-key");
 /// Set on a reply that repeats the first answer.
@@ -29,12 +30,14 @@ pub struct IdempotencyKey {
     key: HeaderValue,
     method: http::Method,
     uri: http::Uri,
+    /// Finds the answers that the release `8da6aff` stored. That release had no forms.
+    reader: Option<Reader>,
 }
 
-impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
+impl FromRequestParts<AppState> for IdempotencyKey {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
         let mut values = parts.headers.get_all(HEADER).iter();
         let (value, more) = (values.next(), values.next());
         let value = value.ok_or_else(|| {
@@ -55,7 +58,12 @@ impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
                 ),
             ));
         }
-        Ok(Self { key: value.clone(), method: parts.method.clone(), uri: parts.uri.clone() })
+        Ok(Self {
+            key: value.clone(),
+            method: parts.method.clone(),
+            uri: parts.uri.clone(),
+            reader: Some(state.reader().clone()),
+        })
     }
 }
 
@@ -63,10 +71,10 @@ impl<S: Send + Sync> FromRequestParts<S> for IdempotencyKey {
 #[derive(Debug, Clone)]
 pub struct MaybeIdempotencyKey(pub Option<IdempotencyKey>);
 
-impl<S: Send + Sync> FromRequestParts<S> for MaybeIdempotencyKey {
+impl FromRequestParts<AppState> for MaybeIdempotencyKey {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
         if !parts.headers.contains_key(HEADER) {
             return Ok(Self(None));
         }
@@ -78,7 +86,7 @@ impl IdempotencyKey {
     /// The key of a form that is posted to `uri`.
     pub fn of_form(key: u128, uri: http::Uri) -> Result<Self, Problem> {
         let key = HeaderValue::try_from(format!("{key:032x}")).map_err(|_| Problem::internal())?;
-        Ok(Self { key, method: http::Method::POST, uri })
+        Ok(Self { key, method: http::Method::POST, uri, reader: None })
     }
 
     /// The digests for a command, from this caller and the `meaning` of the request: the validated
@@ -98,11 +106,17 @@ impl IdempotencyKey {
             hasher.update(&(part.len() as u64).to_be_bytes());
             hasher.update(part);
         }
+        let key = first_128(&hasher.finalize());
+        // The release `8da6aff` stored answers under the whole digest. Its fingerprints cannot be
+        // computed any more, so the key alone decides.
+        if let Some(stored) = self.reader.as_ref().and_then(|reader| reader.stored(key)) {
+            return Idempotency { key, fingerprint: stored.fingerprint };
+        }
         // It is stored for a day, possibly after the guest's data was erased, so it is keyed:
         // nobody can guess personal data from it.
         let digest = sealer.digest(&codec::encode(meaning));
         let fingerprint = u128::from(MEANINGS) << (u128::BITS - 8) | digest >> 8;
-        Idempotency::of(principal.acting(), first_128(&hasher.finalize()), fingerprint)
+        Idempotency::of(principal.acting(), key, fingerprint)
     }
 }
 

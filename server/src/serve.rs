@@ -14,6 +14,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use futures_util::FutureExt;
+use holdfast_api::doors::audit::DOORS;
+use holdfast_api::ops;
 use holdfast_app::App;
 use holdfast_app::payment::lapsed::Lapsed;
 use holdfast_audit::{Audit, Options as AuditOptions};
@@ -28,7 +30,7 @@ use holdfast_http::listen::Listener;
 use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
-use holdfast_http::{listen, ops, ops_thread, recorder, tls};
+use holdfast_http::{listen, ops_thread, recorder, tls};
 use holdfast_objects::Place;
 use holdfast_payments::Worker;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
@@ -180,7 +182,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, config.payments.open());
     let settings = Settings { media, ..config.doors(http.connections_max()) };
-    let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
+    let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry, &DOORS);
     recording.start(&state);
     let config = Arc::new(config);
 

@@ -1,9 +1,10 @@
 //! The pages in Chromium. `server/tests/browser/README.md` explains the harness.
 
+use std::ffi::OsStr;
 use std::path::Path;
 
 use anyhow::Result;
-use xshell::{Cmd, Shell, cmd};
+use xshell::Shell;
 
 use crate::cargo;
 use crate::install::{self, Package};
@@ -17,35 +18,33 @@ pub const PACKAGES: [Package; 4] = [
     ("fonts-noto-core", "fc-list :lang=th | grep -q ."),
 ];
 
-fn harness<'sh>(sh: &'sh Shell, binary: &Path) -> Result<Cmd<'sh>> {
+pub fn journeys(sh: &Shell, binary: &Path, options: &[impl AsRef<OsStr>]) -> Result<()> {
     install::packages(sh, &PACKAGES)?;
-    Ok(sh.cmd(crate::root().join("server/tests/browser/run.sh")).arg(binary))
-}
-
-pub fn journeys(sh: &Shell, binary: &Path, options: &[String]) -> Result<()> {
-    Ok(harness(sh, binary)?.args(options).run()?)
+    let harness = crate::root().join("server/tests/browser/run.sh");
+    Ok(sh.cmd(harness).arg(binary).args(options).run()?)
 }
 
 pub fn all(sh: &Shell, arguments: &[String]) -> Result<()> {
-    let harness = harness(sh, &cargo::given_binary_or(sh, arguments, cargo::release_binary)?)?;
+    let binary = cargo::given_binary_or(sh, arguments, cargo::release_binary)?;
     independent_stage("journeys in every language and size", || {
-        Ok(harness.clone().arg("--matrix").run()?)
+        journeys(sh, &binary, &["--matrix"])
     });
-    let reports = cargo::target_dir(sh).join("lighthouse");
+    let reports = cargo::target_dir(sh).join("lighthouse").display().to_string();
     stage("Lighthouse, bytes and long tasks", || {
-        Ok(harness.args(["--measure", "--shots"]).arg(reports).run()?)
+        journeys(sh, &binary, &["--measure", "--shots", &reports])
     })
 }
 
 /// Every page in English on a desktop, and the guests' pages in Thai on a phone too.
 pub fn shots(sh: &Shell, arguments: &[String]) -> Result<()> {
     let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
-    let made = cargo::target_dir(sh).join("shots");
+    let made = cargo::target_dir(sh).join("shots").display().to_string();
     sh.remove_path(&made)?;
-    let harness = harness(sh, &binary)?.args(["--small", "--shots"]).arg(&made);
-    stage("shots: English", || Ok(harness.clone().args(["--lang", "en"]).run()?))?;
-    let of_guests = ["--lang", "th", "--only", "find", "--only", "book"];
-    stage("shots: Thai", || Ok(harness.args(of_guests).run()?))?;
+    let shoot = |options: &[&str]| {
+        journeys(sh, &binary, &[&["--small", "--shots", &made], options].concat())
+    };
+    stage("shots: English", || shoot(&["--lang", "en"]))?;
+    stage("shots: Thai", || shoot(&["--lang", "th", "--only", "find", "--only", "book"]))?;
     let is_shot = |file: &Path| {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         // Not even the key of a demo that is gone belongs in the documents.

@@ -13,7 +13,12 @@ pub fn target_dir(sh: &Shell) -> PathBuf {
     crate::root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
-/// The binary that users run.
+/// The binary of `./dev demo`, in which only the busy paths are optimised.
+pub fn demo_binary(sh: &Shell) -> Result<PathBuf> {
+    executable(sh, "holdfast", &["build", "--profile", "demo", "--package", "holdfast-server"])
+}
+
+/// The binary that is packaged.
 pub fn release_binary(sh: &Shell) -> Result<PathBuf> {
     executable(sh, "holdfast", &["build", "--release", "--package", "holdfast-server"])
 }

@@ -72,8 +72,8 @@ pub fn run(arguments: &[String]) -> Result<()> {
 }
 
 fn demo(sh: &Shell, arguments: &[String]) -> Result<()> {
-    stages::say("building the release binary; the first build takes about 10 minutes on two cores");
-    let binary = cargo::release_binary(sh)?;
+    stages::say("building Holdfast; the first build takes about 10 minutes on two cores");
+    let binary = cargo::demo_binary(sh)?;
     Err(Command::from(cmd!(sh, "{binary} demo {arguments...}")).exec().into())
 }
 

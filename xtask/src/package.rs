@@ -51,7 +51,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
 fn lay_out(sh: &Shell, prefix: &str, binary: &Path, sbom: &str) -> Result<()> {
     let root = crate::root();
     let _inside = sh.push_dir(sh.create_dir(prefix)?);
-    cmd!(sh, "install -D --strip {binary} bin/holdfast").quiet().run()?;
+    cmd!(sh, "install -D {binary} bin/holdfast").quiet().run()?;
     cmd!(sh, "{binary} man share/man/man1").read()?;
     cmd!(sh, "gzip -9 --no-name --recursive share/man").quiet().run()?;
     for (shell, file) in COMPLETIONS {

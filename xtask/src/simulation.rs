@@ -56,7 +56,7 @@ impl Simulator {
         say(&format!("simulating seeds from {first} on"));
         let cores = count.min(thread::available_parallelism()?.get() as u64);
         thread::scope(|scope| {
-            let start = |core| {
+            let start = |core: u64| {
                 let sh = sh.clone();
                 scope.spawn(move || {
                     let seeds = self.seeds(&sh, first + core, (count - core).div_ceil(cores));

@@ -40,7 +40,7 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
         independent_stage("tests", || every_test(sh, options));
         independent_stage("tests of the next formats", || next_formats(sh));
         independent_stage("clients", || clients(sh, &binary, &[]));
-        independent_stage("journeys in a browser", || browser::journeys(sh, &binary, &[]));
+        independent_stage("journeys in a browser", || browser::journeys(sh, &binary, &[""; 0]));
         checks.join().expect("a check does not panic")
     })
 }

@@ -19,8 +19,8 @@ use http::{Method, StatusCode};
 use tower::ServiceExt;
 
 use super::ari;
-use super::doors::imports::takes_file;
 use super::kept::Kept;
+use super::operations::takes_file;
 use crate::state::AppState;
 
 /// A handler, as the envelope calls it.

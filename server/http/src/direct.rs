@@ -1,7 +1,12 @@
 //! The busiest doors, reached without the router (ADR 0029).
 //!
 //! They are the same handlers in the same envelope. The router has them too, for their description
-//! and for other methods. **Invariant:** a client cannot tell which way its request took.
+//! and for other methods. They are in this crate because it is optimised in every build (ADR 0053).
+//! **Invariant:** a client cannot tell which way its request took.
+
+pub mod bookings;
+pub mod holds;
+pub mod search;
 
 use axum::extract::Request;
 use axum::handler::Handler;
@@ -10,7 +15,6 @@ use futures_util::future::BoxFuture;
 use http::Method;
 
 use crate::confirmed::Door;
-use crate::doors::{bookings, holds, search};
 use crate::state::AppState;
 
 /// A door whose path has no parameters.

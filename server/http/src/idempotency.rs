@@ -22,7 +22,7 @@ pub const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 
 /// Version of the encoding of meanings: the same request may be encoded differently after an
 /// upgrade. Raise it once per release with changes; a test checks the bytes.
-const MEANINGS: u8 = 1;
+pub const MEANINGS: u8 = 1;
 
 /// The client's key with its scope. Required: without it the reply is 400.
 #[derive(Debug, Clone)]
@@ -119,6 +119,3 @@ impl IdempotencyKey {
         Idempotency::of(principal.acting(), key, fingerprint)
     }
 }
-
-#[cfg(test)]
-mod meanings;

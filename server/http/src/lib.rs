@@ -1,49 +1,43 @@
-//! The HTTP interface: listeners, the envelope around every door, and the doors by resource.
+//! The HTTP transport: listeners, connections, and the envelope around every door.
 //!
-//! A door parses the request, checks permissions, reads the state or submits one command, and
-//! formats the reply. **Invariant:** everything passes the envelope, so every reply has
+//! The doors themselves are in `holdfast-api`, except for the busiest ones.
+//! **Invariant:** everything passes the envelope, so every reply has
 //! `Engine-Index` and `traceparent`, and every error is a problem document.
 
 mod address;
 mod admission;
-pub mod api;
-mod ari;
-mod arrival;
+pub mod ari;
+pub mod arrival;
 pub mod auth;
 mod background;
-mod body;
-mod browser;
-mod caching;
+pub mod body;
+pub mod browser;
+pub mod caching;
 mod confirmed;
 mod connection;
-mod describe;
-mod direct;
-mod docs;
+pub mod direct;
 pub mod door_threads;
-pub mod doors;
-mod envelope;
-mod etag;
-mod head;
-mod idempotency;
-mod identity;
-pub mod inspection;
+pub mod envelope;
+pub mod etag;
+pub mod head;
+pub mod idempotency;
 mod kept;
 pub mod lanes;
-mod language;
+pub mod language;
 pub mod limits;
 pub mod listen;
-mod observed;
-mod operations;
-pub mod ops;
+pub mod observed;
+pub mod operations;
 pub mod ops_thread;
-mod origin;
+pub mod origin;
 mod pace;
 pub mod pages;
-mod query;
+pub mod query;
 mod rate;
 pub mod recorder;
-mod reply;
+pub mod reply;
+pub mod routes;
 pub mod settings;
 pub mod state;
 pub mod tls;
-mod trace;
+pub mod trace;

@@ -18,8 +18,6 @@ use serde_json::{Value, json};
 use super::lanes::Class;
 use crate::auth::permission::Needs;
 use crate::auth::{Access, Role};
-use crate::describe::name_of;
-use crate::doors::imports::takes_file;
 use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
 use crate::recorder;
 
@@ -130,6 +128,23 @@ pub fn known_method(method: &Method) -> Option<&'static str> {
     })
 }
 
+/// `GET /v1/hotels/{id}/offers` is `get_hotels_by_id_offers`.
+pub fn name_of(method: &str, path: &str) -> String {
+    let parts = path.split('/').filter(|part| !part.is_empty() && *part != "v1");
+    let words = parts.map(|part| match part.strip_prefix('{') {
+        Some(name) => format!("by_{}", name.trim_end_matches('}')),
+        None => part.trim_start_matches('.').to_owned(),
+    });
+    let words: Vec<_> = words.collect();
+    let name = format!("{}_{}", method.to_ascii_lowercase(), words.join("_"));
+    name.replace(|symbol: char| !symbol.is_ascii_alphanumeric(), "_")
+}
+
+/// Whether the body of this door is a file.
+pub fn takes_file(path: &str) -> bool {
+    matches!(path, "/v1/hotels/{id}/inventory/import" | "/v1/uploads/{token}")
+}
+
 fn operations(path: &str, item: &Value) -> Vec<Operation> {
     let described = item.as_object().into_iter().flatten();
     let each = described.filter_map(|(method, operation)| {
@@ -169,6 +184,13 @@ fn access(security: &Value) -> Access {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn operation_names_come_from_method_and_path() {
+        assert_eq!(name_of("get", "/v1/hotels/{id}/offers"), "get_hotels_by_id_offers");
+        assert_eq!(name_of("post", "/v1/bookings/{id}/check-in"), "post_bookings_by_id_check_in");
+        assert_eq!(name_of("get", "/.well-known/jwks.json"), "get_well_known_jwks_json");
+    }
 
     #[test]
     fn an_alternative_admits_its_role_and_without_one_all_roles() {

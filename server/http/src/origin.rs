@@ -6,7 +6,7 @@ use axum::extract::{MatchedPath, Request};
 use holdfast_app::origin::{AddressClass, DoorCode, Origin};
 
 use crate::arrival::Arrival;
-use crate::describe::name_of;
+use crate::operations::name_of;
 use crate::trace::Trace;
 
 /// The origin of a request whose token was checked.

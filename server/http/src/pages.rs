@@ -16,7 +16,6 @@ pub use crate::ari::{digest_of_hotel, spreadsheet};
 pub use crate::arrival::ClientNetwork;
 use crate::auth::{Access, Principal, extract};
 pub use crate::body::read as read_body;
-pub use crate::doors::imports::incoming::Incoming;
 pub use crate::idempotency::IdempotencyKey;
 use crate::lanes::Class;
 use crate::operations::Operations;

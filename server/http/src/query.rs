@@ -7,6 +7,7 @@ mod pairs;
 
 use axum::extract::{FromRequestParts, Path as AxumPath};
 use holdfast_contract::problem::Problem;
+use holdfast_engine::Night;
 use http::request::Parts;
 use serde::de::DeserializeOwned;
 
@@ -27,6 +28,12 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
 /// Reads a query string, without its `?`.
 pub fn parse_query<T: DeserializeOwned>(query: &str) -> Result<T, Problem> {
     T::deserialize(Pairs::of(query)).map_err(refused)
+}
+
+/// Reads a date from a query parameter.
+pub fn date(pointer: &str, text: &str) -> Result<Night, Problem> {
+    text.parse::<Night>()
+        .map_err(|error| Problem::field(pointer, "date.invalid", error.to_string()))
 }
 
 fn refused(fault: Fault) -> Problem {

@@ -3,9 +3,11 @@
 
 mod table;
 
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
+use parking_lot::Mutex;
 
 pub use self::table::{Kind, METRICS};
 use crate::limits::METRICS_UPKEEP_EVERY;
@@ -61,5 +63,19 @@ fn describe() {
             Kind::Gauge => metrics::describe_gauge!(name, help),
             Kind::Histogram(_) => metrics::describe_histogram!(name, help),
         }
+    }
+}
+
+/// The readers or members that the metrics show. A gauge keeps its last value, so that of a removed
+/// one is set to 0.
+#[derive(Debug, Default)]
+pub struct Shown(Mutex<BTreeSet<String>>);
+
+impl Shown {
+    /// Returns those that `names` has no longer.
+    pub fn replace(&self, names: BTreeSet<String>) -> Vec<String> {
+        let mut shown = self.0.lock();
+        let before = std::mem::replace(&mut *shown, names);
+        before.difference(&shown).cloned().collect()
     }
 }

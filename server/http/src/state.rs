@@ -1,7 +1,7 @@
 //! What all doors share: the application, token keys, limits, readiness. Cheap to clone.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::{Arc, LazyLock};
 
 use holdfast_app::events::Events;
 use holdfast_app::principal::Principal;
@@ -10,6 +10,7 @@ use holdfast_app::{App, OnBehalfOf};
 use holdfast_audit::Audit;
 use holdfast_backup::archiver::Source;
 use holdfast_backup::keeper::Told;
+use holdfast_contract::audit::DoorNames;
 use holdfast_contract::found::Cards;
 use holdfast_engine::Reader;
 use holdfast_engine::civil::LogTimeMs;
@@ -32,10 +33,9 @@ use zeroize::Zeroizing;
 use crate::ari::Streams;
 use crate::auth::Keys;
 use crate::auth::outside::OutsideIssuer;
-use crate::doors::audit::DOORS;
 use crate::lanes::Lanes;
-use crate::ops::feed::Shown;
 use crate::rate::Rates;
+use crate::recorder::Shown;
 use crate::settings::Settings;
 
 /// The secrets of a node; wiped from memory when dropped.
@@ -93,6 +93,7 @@ impl AppState {
         cluster_id: &str,
         secrets: &Secrets,
         telemetry: Telemetry,
+        doors: &'static LazyLock<DoorNames>,
     ) -> Self {
         let keys = Keys::new(cluster_id, &secrets.signing_seed);
         let readiness = Readiness::new(app.node().in_cluster(), settings.ready_after_load);
@@ -100,7 +101,7 @@ impl AppState {
         // By cluster, so that one restored from a backup never deletes the files of the original.
         let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
         let dir = settings.data_dir.join("imports");
-        let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, &DOORS);
+        let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, doors);
         let courier = settings.mail.is_some().then(|| Box::new(Queue(app.clone())) as _);
         let identity = Identity::new(app.clone(), keys, &settings.data_dir).mailing_by(courier);
         let (identity, mail) = (Arc::new(identity), settings.mail.clone());

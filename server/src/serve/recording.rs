@@ -4,8 +4,9 @@
 
 use std::sync::Arc;
 
+use holdfast_api::inspection;
+use holdfast_http::recorder;
 use holdfast_http::state::AppState;
-use holdfast_http::{inspection, recorder};
 use holdfast_replication::Observer;
 use holdfast_telemetry::Telemetry;
 use holdfast_telemetry::export::{self, Exporter};

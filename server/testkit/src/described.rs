@@ -11,8 +11,8 @@ use std::io::Read;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
+use holdfast_api as api;
 use holdfast_contract::language::thai;
-use holdfast_http::api;
 use holdfast_tools::client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
@@ -80,7 +80,7 @@ pub fn check(seen: &Seen<'_>) {
     let faults = faults(operation, seen);
     assert!(
         faults.is_empty(),
-        "{place} answered {} against its description (server/http/src/describe says how to mend \
+        "{place} answered {} against its description (server/api/src/describe says how to mend \
          it):\n{}\nasked: {:?}\nbody: {}",
         seen.status,
         faults.join("\n"),

@@ -147,6 +147,7 @@ impl House {
             &cluster,
             secrets,
             telemetry,
+            &holdfast_api::doors::audit::DOORS,
         );
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());

@@ -128,6 +128,7 @@ impl House {
             &cluster,
             secrets,
             telemetry,
+            &holdfast_api::doors::audit::DOORS,
         );
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();

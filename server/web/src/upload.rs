@@ -9,10 +9,10 @@ use std::task::Poll;
 
 use axum::extract::Request;
 use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_api::doors::imports::incoming::Incoming;
 use holdfast_app::waits;
 use holdfast_contract::import::Fault;
 use holdfast_http::limits::REQUEST_TIMEOUT;
-use holdfast_http::pages::Incoming;
 use holdfast_imports::Content;
 use http::header;
 use multer::Multipart;

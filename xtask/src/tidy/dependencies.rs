@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates it may depend on in any way, by the last part of their
 /// folders.
-pub const MAY_USE: [(&str, &[&str]); 30] = [
+pub const MAY_USE: [(&str, &[&str]); 31] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -39,52 +39,64 @@ pub const MAY_USE: [(&str, &[&str]); 30] = [
     (
         "server/http",
         &[
-            "engine",
-            "snapshot",
-            "replication",
             "app",
+            "ari",
             "audit",
+            "backup",
+            "contract",
+            "engine",
             "identity",
             "imports",
+            "media",
             "mirror",
+            "objects",
+            "oidc",
             "outbox",
             "payments",
             "privacy",
-            "documents",
-            "media",
-            "contract",
-            "ari",
-            "objects",
-            "oidc",
+            "replication",
+            "snapshot",
             "telemetry",
+        ],
+    ),
+    (
+        "server/api",
+        &[
+            "app",
+            "audit",
             "backup",
+            "contract",
+            "documents",
+            "engine",
+            "http",
+            "identity",
+            "imports",
+            "media",
+            "mirror",
+            "objects",
+            "payments",
+            "privacy",
+            "replication",
+            "telemetry",
         ],
     ),
     (
         "server/web",
         &[
-            "engine",
-            "snapshot",
-            "replication",
+            "api",
             "app",
-            "audit",
+            "contract",
+            "documents",
+            "engine",
+            "http",
             "identity",
             "imports",
             "media",
-            "mirror",
-            "outbox",
-            "payments",
-            "privacy",
-            "documents",
-            "contract",
-            "ari",
-            "backup",
-            "telemetry",
-            "http",
+            "replication",
         ],
     ),
     ("server/tools", &["engine", "snapshot", "app", "contract", "ari"]),
-    ("server/testkit", &["app", "contract", "http", "tools", "postgres"]),
+    ("server/testkit", &["app", "contract", "api", "tools", "postgres"]),
     ("server/testkit/postgres", &[]),
     (
         "server",
@@ -102,6 +114,7 @@ pub const MAY_USE: [(&str, &[&str]); 30] = [
             "audit",
             "telemetry",
             "http",
+            "api",
             "tools",
             "mirror",
             "outbox",
@@ -140,8 +153,8 @@ pub const NEVER_IN_ENGINE: [&str; 4] = ["rand", "getrandom", "fastrand", "chrono
 /// Outside crates that the tests of another folder may use as well.
 const TESTED_WITH: [(&str, &str); 1] = [("axum", "server/tools")];
 
-/// Outside crates that a second folder may use.
-const ALSO_IN: [(&str, &str); 1] = [("axum", "server/web")];
+/// Outside crates that further folders may use.
+const ALSO_IN: [(&str, &str); 2] = [("axum", "server/api"), ("axum", "server/web")];
 
 const KINDS: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
 

@@ -12,7 +12,8 @@ use super::dependencies::Member;
 pub const BODIES: &str = "fuzz/seeds/bodies.txt";
 
 /// What takes minutes to build with instrumentation.
-const HEAVY: [&str; 4] = ["rocksdb", "librocksdb-sys", "holdfast-http", "holdfast-server"];
+const HEAVY: [&str; 5] =
+    ["rocksdb", "librocksdb-sys", "holdfast-http", "holdfast-api", "holdfast-server"];
 
 /// Complaints about what a build for fuzzing compiles for `manifest`, through any of `members`.
 #[must_use]

@@ -14,22 +14,14 @@ const TABLE: &str = "server/contract/src/language/phrases/";
 const CODES: &str = "server/contract/src/problem/codes/";
 
 /// Here every literal of two words or more counts as a text for clients.
-const WORDED_IN: [&str; 3] = ["server/ari/src/", "server/contract/src/", "server/http/src/"];
+const WORDED_IN: [&str; 4] =
+    ["server/api/src/", "server/ari/src/", "server/contract/src/", "server/http/src/"];
 
 /// Except in these modules of theirs, which write for operators, for the API description or for
 /// protocols.
 const NOT_FOR_CLIENTS: &[&str] = &[
-    "browser",
-    "caching",
-    "describe",
-    "docs",
-    "idempotency/meanings",
-    "language",
-    "ops",
-    "recorder",
-    "settings",
-    "tls",
-    "words",
+    "browser", "caching", "describe", "docs", "language", "meanings", "ops", "recorder",
+    "settings", "tls", "words",
 ];
 
 /// Except in the arguments of these macros and functions.

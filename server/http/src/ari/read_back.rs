@@ -23,9 +23,9 @@ use super::bounds::Bounds;
 use super::replies::{self, Gone, Replies};
 use super::{CSV, NDJSON, open_stream, source_name};
 use crate::auth::{Manager, Principal};
-use crate::doors::inventory::date;
 use crate::envelope::streamed;
 use crate::query::Query;
+use crate::query::date;
 use crate::reply::Reply;
 use crate::state::AppState;
 

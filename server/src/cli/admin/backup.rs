@@ -8,11 +8,11 @@ mod check;
 use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
+use holdfast_api::ops::backup::{Asked as Wanted, BackedUp};
 use holdfast_app::instant;
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_http::ops::backup::{Asked as Wanted, BackedUp};
 use holdfast_objects::Place;
 use holdfast_tools::client::Request;
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use holdfast_http::ops::progress::Written;
+use holdfast_api::ops::progress::Written;
 use holdfast_tools::client::{Client, Limits, Request};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

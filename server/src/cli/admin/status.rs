@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comfy_table::{Cell, Color};
-use holdfast_http::ops::{NodeStatus, VersionInForce};
+use holdfast_api::ops::{NodeStatus, VersionInForce};
 
 use super::node;
 use super::watch::Watch;

@@ -6,6 +6,7 @@
 mod entry;
 mod words;
 
+use holdfast_api::doors::audit::searched;
 use holdfast_contract::audit::{AuditPage, AuditParams};
 use holdfast_contract::check::Check;
 use holdfast_contract::page::Paging;
@@ -15,7 +16,6 @@ use holdfast_engine::ids::{
     ApiKeyId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId,
 };
 use holdfast_engine::zone::{self, Zone};
-use holdfast_http::doors::audit::searched;
 use holdfast_identity::users::Filter;
 use holdfast_replication::feed::Kind;
 

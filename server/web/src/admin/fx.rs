@@ -1,12 +1,12 @@
 //! The reference rates: as they are, and replaced by the ECB's file or by hand.
 
 use futures_util::TryStreamExt;
+use holdfast_api::doors::taxes::today;
 use holdfast_app::principal::Principal;
 use holdfast_app::waits;
 use holdfast_contract::fx::{FxBody, FxRate, FxView, check_published, ecb};
 use holdfast_engine::Night;
 use holdfast_engine::money::fx::Rates;
-use holdfast_http::doors::taxes::today;
 use holdfast_http::limits::BODY_BYTES_MAX;
 
 use crate::limits::FX_NEW_ROWS;

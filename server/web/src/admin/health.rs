@@ -5,13 +5,13 @@
 mod parts;
 
 use futures_util::future::join;
+use holdfast_api::doors::overview::gathered;
 use holdfast_app::payment::by_hand::Open;
 use holdfast_contract::mail::DeadLetterView;
 use holdfast_contract::overview::NodeHealth;
 use holdfast_contract::page::{Page as List, Paging, cut};
 use holdfast_contract::payment::OpenPayment;
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::overview::gathered;
 
 use self::parts::{Part, Tone};
 use super::labels;

@@ -1,8 +1,8 @@
 //! The console's first page: what waits for a decision, and today's numbers.
 
+use holdfast_api::doors::overview::gathered;
 use holdfast_contract::hotel::Status;
 use holdfast_contract::overview::Overview;
-use holdfast_http::doors::overview::gathered;
 
 use super::labels;
 use super::waiting::{self, Queue};

@@ -7,12 +7,12 @@ mod edit;
 use std::fmt::Display;
 use std::sync::Arc;
 
+use holdfast_api::doors::promos;
 use holdfast_app::principal::{Principal, Role};
 use holdfast_contract::money::Money;
 use holdfast_contract::page::Page as List;
 use holdfast_contract::promo::{Discount, PromoView, PromosParams};
 use holdfast_engine::ids::PartnerId;
-use holdfast_http::doors::promos;
 
 use super::{labels, partners};
 use crate::limits::CONSOLE_SHORT_LIST_MAX;

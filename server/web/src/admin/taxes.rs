@@ -1,5 +1,6 @@
 //! The taxes of the country and of each province: today's rates, their history, and a new entry.
 
+use holdfast_api::doors::taxes::{scope_of, today};
 use holdfast_app::catalogue::set_taxes;
 use holdfast_app::gazetteer::Province;
 use holdfast_contract::tax::{TaxLine, TaxesBody, TaxesView};
@@ -7,7 +8,6 @@ use holdfast_engine::Night;
 use holdfast_engine::command::SetTaxes;
 use holdfast_engine::limits::{FEE_BP_MAX, SERVICE_BP_MAX, VAT_BP_MAX};
 use holdfast_engine::quote::tax::{Scope, Table};
-use holdfast_http::doors::taxes::{scope_of, today};
 
 use crate::prelude::*;
 

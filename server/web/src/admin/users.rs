@@ -1,9 +1,9 @@
 //! Finding users. Locks and roles are for operators, so the page only shows them.
 
+use holdfast_api::doors::accounts;
 use holdfast_contract::account::UsersQuery;
 use holdfast_contract::page::Page as List;
 use holdfast_engine::ids::PartnerId;
-use holdfast_http::doors::accounts;
 use holdfast_identity::users::{Account, Rank, Standing};
 
 use super::labels;

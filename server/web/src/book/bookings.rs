@@ -2,6 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use holdfast_api::doors::bookings::{current, view};
 use holdfast_app::bookings::cancel::settlement;
 use holdfast_app::payment::promptpay::Payee;
 use holdfast_contract::booking::{BookingStatus, BookingView};
@@ -10,7 +11,6 @@ use holdfast_contract::payment::{PaymentStatus, PaymentStep};
 use holdfast_contract::receipt::ReceiptView;
 use holdfast_documents::Receipts;
 use holdfast_engine::ids::BookingId;
-use holdfast_http::doors::bookings::{current, view};
 
 use super::pay::payee;
 use super::summary::{Countdown, Facts, Summary, policy, time_of};

@@ -1,10 +1,10 @@
 //! Cancelling a booking, with its fee shown first.
 
+use holdfast_api::doors::bookings::view;
 use holdfast_app::bookings::cancel::settlement;
 use holdfast_engine::booking::Settlement;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::bookings::view;
 
 use super::summary::{Facts, Summary, plainly};
 use crate::prelude::*;

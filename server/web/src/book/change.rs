@@ -2,6 +2,7 @@
 //!
 //! The preview is the page's query, so it changes nothing and can be reloaded.
 
+use holdfast_api::doors::bookings::view;
 use holdfast_app::bookings::Visible;
 use holdfast_app::bookings::change::{Change, ChangeDraft};
 use holdfast_app::principal::Principal;
@@ -12,7 +13,6 @@ use holdfast_contract::money::Money;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::bookings::view;
 
 use super::summary::{Facts, Summary, plainly, policy};
 use super::wish::{Wish, ages};

@@ -1,12 +1,12 @@
 //! A hold's page, where the guest gives their details and pays, and its extension and release.
 
+use holdfast_api::doors::holds::view;
 use holdfast_app::{Error, instant};
 use holdfast_contract::hold::{HoldStatus, HoldView};
 use holdfast_engine::command::Principal;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
-use holdfast_http::doors::holds::view;
 
 use super::pay::Ways;
 use super::summary::{Countdown, Facts, Summary};

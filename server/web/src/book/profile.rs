@@ -1,9 +1,9 @@
 //! A user's own account: details, password, sessions, the export of their data, and its erasure.
 
+use holdfast_api::doors::privacy::{erased, exported};
 use holdfast_contract::account::{ProfileBody, SessionView, UserView, check_password};
 use holdfast_contract::check::Check;
 use holdfast_engine::ids::SessionId;
-use holdfast_http::doors::privacy::{erased, exported};
 use holdfast_http::pages::ClientNetwork;
 use holdfast_identity::{Error, Password};
 use http::header;

@@ -2,12 +2,12 @@
 
 use std::cmp::Reverse;
 
+use holdfast_api::doors::waitlist::{WaitlistView, view};
 use holdfast_app::holds::HoldDraft;
 use holdfast_app::instant;
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
 use holdfast_engine::waitlist::{Entry, Status};
-use holdfast_http::doors::waitlist::{WaitlistView, view};
 
 use super::reserve::sign_in_first;
 use super::summary::{Room, Summary, plainly};

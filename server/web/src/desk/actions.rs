@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** a cancellation is refused if its fee is no longer the one that the page showed.
 
+use holdfast_api::doors::bookings;
 use holdfast_app::Error;
 use holdfast_app::bookings::cancel::settlement;
 use holdfast_app::error::PaymentError;
@@ -12,7 +13,6 @@ use holdfast_contract::payment::AmountBody;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::bookings;
 
 use super::stays::{address, guest_name};
 use crate::limits::NOTICE_NAME_CHARS_MAX;

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use axum::extract::Path;
+use holdfast_api::doors::bookings;
 use holdfast_app::bookings::cancel::settlement;
 use holdfast_app::payment::promptpay;
 use holdfast_contract::booking::{BookingStatus, BookingView, SettlementView};
@@ -14,7 +15,6 @@ use holdfast_engine::booking::{Booking, Settlement, fees};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::bookings;
 
 use super::history::{self, Event};
 use super::stays::{Steps, channel, party, room_name, tone};

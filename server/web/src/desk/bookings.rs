@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use holdfast_api::doors::bookings::of_hotel;
 use holdfast_app::gazetteer::fold;
 use holdfast_app::waits;
 use holdfast_contract::desk::{DeskParams, DeskQuery, OnParam, STATUSES};
@@ -12,7 +13,6 @@ use holdfast_contract::page::Page as Listed;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
-use holdfast_http::doors::bookings::of_hotel;
 
 use super::stays::Stay;
 use crate::limits::BOOKING_SEARCH_CHARS_MAX;

@@ -2,12 +2,12 @@
 //!
 //! **Invariant:** a person is named only while they belong to the reader's organisation.
 
+use holdfast_api::doors::audit;
 use holdfast_app::instant;
 use holdfast_app::principal::Principal;
 use holdfast_contract::audit::{AuditRecord, HistoryParams};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ApiKeyId, BookingId};
-use holdfast_http::doors::audit;
 use holdfast_replication::feed::What;
 
 use crate::limits::BOOKING_HISTORY_ROWS_MAX;

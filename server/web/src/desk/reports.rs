@@ -2,14 +2,14 @@
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/reports.md.
 
+use holdfast_api::doors::reports;
 use holdfast_contract::report::{adr, revpar, sellable};
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
 use holdfast_engine::report::{Figures, Report, Sales};
-use holdfast_http::doors::inventory::date;
-use holdfast_http::doors::reports;
+use holdfast_http::query::date;
 
 use super::figures::{LEAD_DAYS, Month, Sums, month_of};
 use super::stays::{channel, room_name};

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use holdfast_api::doors::payments;
 use holdfast_app::waits;
 use holdfast_contract::payment::OpenPayment;
 use holdfast_engine::Night;
@@ -11,7 +12,6 @@ use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::state::arrivals::Dates;
-use holdfast_http::doors::payments;
 
 use super::stays::{Stay, Steps};
 use crate::limits::DESK_ROWS_MAX;

@@ -1,9 +1,9 @@
 //! The users of an organisation, and invitations to it. Staff see their colleagues; owners change.
 
+use holdfast_api::doors::accounts;
 use holdfast_contract::organisation::{InvitationBody, InvitationView, MemberView, Rank};
 use holdfast_contract::page::Page as Listed;
 use holdfast_engine::ids::{InvitationId, UserId};
-use holdfast_http::doors::accounts;
 use holdfast_identity::users::Filter;
 
 use super::no_page;

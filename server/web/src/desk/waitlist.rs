@@ -5,13 +5,13 @@
 
 use std::sync::Arc;
 
+use holdfast_api::doors::audit;
 use holdfast_app::instant;
 use holdfast_contract::audit::AuditParams;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::HoldLine;
 use holdfast_engine::ids::{HotelId, WaitId};
 use holdfast_engine::waitlist::{Entry, Status};
-use holdfast_http::doors::audit;
 use holdfast_replication::feed::{Kind, What};
 
 use super::stays::{address, party, room_name};

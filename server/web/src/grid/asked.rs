@@ -9,7 +9,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::Weekdays;
 use holdfast_engine::limits::{ROOMS_PER_CELL_MAX, STAY_LIMIT_MAX};
 use holdfast_engine::money::Amount;
-use holdfast_http::doors::inventory::date;
+use holdfast_http::query::date;
 
 use super::edit::{Edit, Step, Values};
 use super::rows::{Field, Nights, Row, UNSET};

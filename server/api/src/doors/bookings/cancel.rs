@@ -1,0 +1,66 @@
+//! Cancels a booking for the fee in its own policy, or returns what that would cost.
+
+use axum::extract::State;
+use holdfast_app::Error;
+use holdfast_app::bookings::cancel::{Cancelled, settlement};
+use holdfast_contract::booking::{BookingView, CancelParams, SettlementView};
+use holdfast_contract::hold::Names;
+use holdfast_contract::problem::{Document, Problem};
+use holdfast_engine::booking::Status;
+use holdfast_engine::ids::BookingId;
+use http::StatusCode;
+
+use super::{reply, view};
+use holdfast_http::auth::AnyPrincipal;
+use holdfast_http::etag::MaybeIfMatch;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+
+/// Cancel a booking
+///
+/// Possible before check-in. The reply contains fee and refund. Repeating the request returns the
+/// first answer. For a booking that waits for a transfer, it ends the wait, and the hold goes on.
+#[utoipa::path(delete, path = "/v1/bookings/{id}", tag = "guests",
+    params(("id" = String, Path), CancelParams, ("If-Match" = Option<String>, Header)),
+    security(("bearer" = [])),
+    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+pub async fn cancel(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<BookingId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+    Query(params): Query<CancelParams>,
+) -> Result<Reply, Problem> {
+    let caller = state.on_behalf_of(&principal);
+    let found = match caller.visible_booking(id).await {
+        Err(Error::NotFound(_)) => {
+            let (transfer, _) = caller.visible_transfer(id)?;
+            if !params.dry_run {
+                caller.abandon_transfer(&transfer).await?;
+            }
+            if state.reader().booking(id).is_none() {
+                return super::as_it_is(&state, &principal, id).await;
+            }
+            // The money has come first, and cancelling now may cost a fee.
+            return Err(Problem::version_mismatch().of_request());
+        }
+        found => found?,
+    };
+    let (booking, hotel) = (&found.booking, &found.hotel);
+    if booking.status == Status::Confirmed {
+        found.check_version(version)?;
+    }
+    let as_it_is = || Ok(Reply::ok(&view(&state, hotel, booking)).etag(booking.version));
+    if params.dry_run {
+        let Some(settled) = settlement(state.app(), &found)? else { return as_it_is() };
+        let names = Names::of(state.reader(), hotel, &booking.terms);
+        let told = SettlementView { dry_run: true, ..SettlementView::of(settled, booking, &names) };
+        let view = BookingView { cancellation: Some(told), ..view(&state, hotel, booking) };
+        return Ok(Reply::ok(&view).etag(booking.version));
+    }
+    match caller.cancel_booking(&found, version).await? {
+        Cancelled::Before => as_it_is(),
+        Cancelled::Now(done) => reply(&state, StatusCode::OK, &done),
+    }
+}

@@ -1,0 +1,114 @@
+//! The inventory of a hotel: the counters of every room type and night.
+
+use axum::extract::State;
+use holdfast_contract::inventory::CellView;
+use holdfast_contract::language::Language;
+use holdfast_contract::page;
+use holdfast_contract::page::Page;
+use holdfast_contract::position::position_text;
+use holdfast_contract::problem::{Document, Problem};
+use holdfast_engine::Night;
+use holdfast_engine::ids::HotelId;
+use serde::Deserialize;
+
+use holdfast_http::auth::Manager;
+use holdfast_http::limits::{INVENTORY_NIGHTS_MAX, INVENTORY_PAGE_DEFAULT};
+use holdfast_http::query::date;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+
+/// The range of nights.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Range {
+    #[param(example = "2027-04-01", format = Date)]
+    from: String,
+    /// Inclusive.
+    #[param(example = "2027-04-30", format = Date)]
+    to: String,
+    /// Page size, 1 to 200. Default: the whole range, up to 20,000 items.
+    limit: Option<usize>,
+    /// `next_cursor` of the previous page.
+    cursor: Option<String>,
+    #[param(inline)]
+    #[expect(dead_code, reason = "accepted and without effect")]
+    lang: Option<Language>,
+}
+
+/// A room type, by its position, and one of its nights.
+type Place = (u32, Night);
+
+impl Range {
+    pub(super) fn nights(&self) -> Result<(Night, Night), Problem> {
+        nights(&self.from, &self.to)
+    }
+
+    pub(super) fn page_size(&self) -> Result<usize, Problem> {
+        self.limit.map_or(Ok(INVENTORY_PAGE_DEFAULT), |limit| page::limit(Some(limit)))
+    }
+
+    /// The last item of the previous page.
+    pub(super) fn after(&self) -> Result<Option<Place>, Problem> {
+        let Some(cursor) = &self.cursor else { return Ok(None) };
+        let [a, b, c, d, night @ ..] = page::decode_cursor::<6>(cursor)?;
+        Ok(Some((u32::from_be_bytes([a, b, c, d]), Night(u16::from_be_bytes(night)))))
+    }
+}
+
+pub(super) fn key((room_type, night): Place) -> [u8; 6] {
+    let ([a, b, c, d], [e, f]) = (room_type.to_be_bytes(), night.0.to_be_bytes());
+    [a, b, c, d, e, f]
+}
+
+/// Reads `?from` and `?to`.
+pub(super) fn nights(from: &str, to: &str) -> Result<(Night, Night), Problem> {
+    let (from, to) = (date("?from", from)?, date("?to", to)?);
+    if to < from {
+        return Err(Problem::field("?to", "date.order", "must not be before `from`"));
+    }
+    if usize::from(to.0 - from.0) >= INVENTORY_NIGHTS_MAX {
+        let detail = format!("at most {INVENTORY_NIGHTS_MAX} nights per request");
+        return Err(Problem::field("?to", "field.range", detail));
+    }
+    Ok((from, to))
+}
+
+/// Read the inventory
+///
+/// Sorted by room type, oldest first, then by night. Past nights and nights beyond the horizon are
+/// left out.
+#[utoipa::path(get, path = "/v1/hotels/{id}/inventory", tag = "partners",
+    params(("id" = String, Path), Range),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = Page<CellView>), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    Query(range): Query<Range>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
+    let (from, to) = range.nights()?;
+    let most = range.page_size()?;
+    let after = range.after()?;
+    let reader = state.reader();
+    let room_types = hotel.room_types.iter().filter(|ix| after.is_none_or(|after| ix.0 >= after.0));
+    let room_types = room_types.filter_map(|ix| reader.room_type(*ix)).filter(|it| !it.removed);
+    let cells = room_types.flat_map(|room_type| {
+        // Read the version before the cells: concurrent changes then make it too old, never too
+        // new.
+        let version = position_text(reader.promised_at(room_type.ix));
+        let (ix, id) = (room_type.ix.0, room_type.id.to_string());
+        let seen = after.filter(|after| after.0 == ix);
+        let from = seen.map_or(from, |(_, night)| from.max(night.plus(1)));
+        let cells = reader.cells(room_type.ix, from, to);
+        let withdrawn = reader.out_of_order(room_type.ix);
+        cells.into_iter().map(move |(night, cell)| {
+            let rooms = (cell, withdrawn.given(night, cell));
+            (key((ix, night)), CellView::of(&id, night, rooms, &version))
+        })
+    });
+    Ok(Reply::ok(&page::cut(most, cells)))
+}

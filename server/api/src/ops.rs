@@ -1,0 +1,267 @@
+//! The operations listener: health, readiness, metrics, and requests with the operator token.
+//!
+//! It listens on loopback by default, and has no operations for guests or partners.
+
+pub mod backup;
+mod calls;
+pub(crate) mod feed;
+pub mod history;
+mod hotels;
+mod identity;
+pub mod log;
+pub mod members;
+mod mirror;
+pub mod progress;
+mod refusals;
+mod snapshot;
+mod verify;
+
+use axum::Router;
+use axum::extract::{FromRequestParts, Request, State};
+use axum::middleware::{Next, from_extractor_with_state, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{delete, get, post};
+use holdfast_contract::audit::AuditParams;
+use holdfast_contract::problem::{Problem, Unrendered};
+use holdfast_replication::VersionStatus;
+use http::request::Parts;
+use http::{Method, StatusCode, header};
+use serde::{Deserialize, Serialize};
+
+use holdfast_http::envelope::{NOSNIFF, millis_up, no_such_method, no_such_route};
+use holdfast_http::head;
+use holdfast_http::limits::METRICS_WAIT;
+use holdfast_http::query::known::{Known, refuse_unknown};
+use holdfast_http::recorder;
+use holdfast_http::state::AppState;
+use holdfast_http::trace::{TRACEPARENT, Trace};
+
+/// The data of `holdfast admin status`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeStatus {
+    /// `starting`, `loading`, `serving` or `stopping`.
+    pub phase: String,
+    pub version: String,
+    pub node: u64,
+    /// `leader`, `follower`, `candidate`, `learner` or `stopped`.
+    pub role: String,
+    pub term: u64,
+    /// Id of the leader, if known.
+    pub leader: Option<u64>,
+    /// The maximum age of this node's state, in milliseconds; unknown until a leader has confirmed
+    /// it.
+    pub age_ms: Option<u64>,
+    /// Why this node should get no traffic, if so.
+    pub stuck: Option<String>,
+    /// First entry of the log; earlier entries were purged and are covered by a snapshot.
+    pub first_index: u64,
+    pub last_index: u64,
+    pub applied_index: u64,
+    /// Commands waiting to be proposed.
+    pub queued: usize,
+    /// Log time, RFC 3339.
+    pub log_time: String,
+    /// Nights that can be sold from today on.
+    pub horizon_nights: u16,
+    pub hotels: u32,
+    /// The versions with which the log is written and applied.
+    pub versions: Vec<VersionInForce>,
+}
+
+/// A version that the log requires: a member without it cannot apply the log.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VersionInForce {
+    /// `encoding` (of commands), `zones` (the tz database) or `rules` (how commands are decided).
+    pub of: String,
+    pub in_force: String,
+    /// The newest version that this node supports. It takes effect once every member supports it.
+    pub newest: String,
+}
+
+/// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
+/// others.
+const CALLS: &[(&str, Method, &[&str])] = &[
+    ("/v1/ops/status", Method::GET, &[]),
+    ("/v1/ops/members", Method::GET, &[]),
+    ("/v1/ops/members", Method::POST, &[]),
+    ("/v1/ops/members/{node}", Method::DELETE, &[]),
+    ("/v1/ops/members/{node}/promote", Method::POST, &[]),
+    ("/v1/ops/leader", Method::POST, &[]),
+    ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
+    ("/v1/ops/snapshot", Method::POST, &[]),
+    ("/v1/ops/digest", Method::GET, &[]),
+    ("/v1/ops/audit", Method::GET, AuditParams::NAMES),
+    ("/v1/ops/refusals", Method::GET, &["id", "code", "since_ms", "until_ms", "limit"]),
+    ("/v1/ops/history", Method::GET, history::PARAMETERS),
+    ("/v1/ops/log", Method::GET, &["from", "to", "limit", "all"]),
+    ("/v1/ops/hotels", Method::GET, &["status", "limit", "cursor"]),
+    ("/v1/ops/hotels/{id}/approve", Method::POST, &[]),
+    ("/v1/ops/hotels/{id}/suspend", Method::POST, &[]),
+    ("/v1/ops/progress", Method::GET, &[]),
+    ("/v1/ops/backup", Method::POST, &[]),
+    ("/v1/ops/mirror", Method::GET, &[]),
+    ("/v1/ops/mirror/resync", Method::POST, &[]),
+    ("/v1/ops/mirror/verify", Method::POST, &[]),
+    ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
+    ("/v1/ops/feed/readers", Method::GET, &[]),
+    ("/v1/ops/feed/readers/{reader}", Method::DELETE, &[]),
+];
+
+/// The method and path of every operator request.
+pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
+    CALLS.iter().chain(identity::CALLS).cloned().map(|(path, method, _)| (method, path))
+}
+
+pub fn router(state: AppState) -> Router {
+    let calls = Router::new()
+        .route("/v1/ops/status", get(status))
+        .route("/v1/ops/members", get(members::list).post(members::add))
+        .route("/v1/ops/members/{node}", delete(members::remove))
+        .route("/v1/ops/members/{node}/promote", post(members::promote))
+        .route("/v1/ops/leader", post(members::transfer))
+        .route("/v1/ops/verify", post(verify::verify))
+        .route("/v1/ops/snapshot", post(snapshot::take))
+        .route("/v1/ops/digest", get(verify::digest))
+        .route("/v1/ops/audit", get(crate::doors::audit::whole_trail))
+        .route("/v1/ops/refusals", get(refusals::inspect))
+        .route("/v1/ops/history", get(history::read))
+        .route("/v1/ops/log", get(log::read))
+        .route("/v1/ops/hotels", get(hotels::list))
+        .route("/v1/ops/hotels/{id}/approve", post(hotels::set_on_sale::<true>))
+        .route("/v1/ops/hotels/{id}/suspend", post(hotels::set_on_sale::<false>))
+        .route("/v1/ops/progress", get(progress::read))
+        .route("/v1/ops/backup", post(backup::write))
+        .route("/v1/ops/mirror", get(mirror::status))
+        .route("/v1/ops/mirror/resync", post(mirror::resync))
+        .route("/v1/ops/mirror/verify", post(mirror::verify))
+        .route("/v1/ops/feed", get(feed::tail))
+        .route("/v1/ops/feed/readers", get(feed::readers))
+        .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))
+        .merge(identity::router())
+        .route_layer(from_fn_with_state(
+            Known::of_calls(&[CALLS, identity::CALLS].concat()),
+            refuse_unknown,
+        ))
+        .route_layer(axum::Extension(progress::LastPlace::default()))
+        .route_layer(from_fn_with_state(calls::Calls::here(), calls::run))
+        // Outermost, so that only operators take a slot or get any other error.
+        .route_layer(from_extractor_with_state::<Operator, _>(state.clone()));
+    Router::new()
+        .route("/healthz", get(async || "ok\n"))
+        .route("/readyz", get(ready))
+        .route("/metrics", get(metrics))
+        .merge(calls)
+        .fallback(no_such_route)
+        .method_not_allowed_fallback(no_such_method)
+        .layer(from_fn_with_state(state.clone(), render))
+        .with_state(state)
+}
+
+/// Checks that a request is meant for this listener, and formats problems; the rest of the public
+/// envelope does not apply here.
+async fn render(State(state): State<AppState>, request: Request, next: Next) -> Response {
+    let trace = Trace::of(request.headers());
+    let names = &state.settings().transport.ops_hosts;
+    let meant =
+        head::check(&request).and_then(|host| head::meant_for_operators(host.as_ref(), names));
+    let mut response = match meant {
+        Ok(()) => {
+            let origin = holdfast_http::origin::of_operator(&request, &trace);
+            holdfast_app::origin::scope(origin, next.run(request)).await
+        }
+        Err(problem) => problem.into_response(),
+    };
+    if let Some(Unrendered(problem)) = response.extensions_mut().remove::<Unrendered>() {
+        response = problem.render(&trace.id());
+    }
+    response.headers_mut().insert(TRACEPARENT, trace.header());
+    response.headers_mut().insert(header::X_CONTENT_TYPE_OPTIONS, NOSNIFF);
+    response
+}
+
+async fn ready(State(state): State<AppState>) -> Response {
+    let (phase, stuck) = (state.readiness().name(), state.node().status().stuck);
+    let is_ready = state.readiness().is_ready() && stuck.is_none();
+    let code = if is_ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    let text = match stuck {
+        None => format!("{phase}\n"),
+        Some(why) => format!("{phase}: {why}\n"),
+    };
+    (code, text).into_response()
+}
+
+async fn metrics(State(state): State<AppState>) -> Response {
+    #[expect(clippy::cast_precision_loss, reason = "a gauge; exact up to 2^53 entries")]
+    metrics::gauge!("holdfast_applied_index").set(state.reader().applied_index() as f64);
+    show_status(&state);
+    snapshot::show(&state);
+    backup::show(&state);
+    feed::show(&state);
+    // Leave out slow data from other nodes: metrics matter most when nodes are slow.
+    let _ = tokio::time::timeout(METRICS_WAIT, members::show(&state)).await;
+    let text = recorder::metrics().render();
+    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response()
+}
+
+#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
+fn show_status(state: &AppState) {
+    let status = state.node().status();
+    metrics::gauge!("holdfast_queued_commands").set(status.queued as f64);
+    metrics::gauge!("holdfast_live_holds").set(status.live_holds as f64);
+    metrics::gauge!("holdfast_clock_skew_seconds").set(status.clock.skew_ms as f64 / 1_000.0);
+    metrics::gauge!("holdfast_clock_alarm").set(f64::from(u8::from(status.clock.alarm)));
+    metrics::gauge!("holdfast_guard_lag_seconds").set(status.guard.now.as_secs_f64());
+    metrics::gauge!("holdfast_guard_lag_longest_seconds").set(status.guard.longest.as_secs_f64());
+    let impossible = metrics::counter!("holdfast_invariant_refusals_total");
+    impossible.absolute(status.invariant_refusals);
+}
+
+/// Someone who can read the data directory.
+struct Operator;
+
+impl FromRequestParts<AppState> for Operator {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
+        let given = parts.headers.get(header::AUTHORIZATION).map(http::HeaderValue::as_bytes);
+        let given = given.and_then(|value| value.strip_prefix(b"Bearer "));
+        // Compares digests, so that the duration reveals nothing about the token.
+        let known = blake3::hash(state.operator_token().as_bytes());
+        match given.map(blake3::hash) {
+            Some(digest) if digest == known => Ok(Self),
+            _ => Err(Problem::unauthorized(
+                "auth.invalid",
+                "This operation requires the operator token from the data directory.",
+            )),
+        }
+    }
+}
+
+async fn status(State(state): State<AppState>) -> axum::Json<NodeStatus> {
+    let node = state.node().status();
+    axum::Json(NodeStatus {
+        phase: state.readiness().name().to_owned(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        node: node.node,
+        role: format!("{:?}", node.role).to_lowercase(),
+        term: node.term,
+        leader: node.leader,
+        age_ms: node.age.map(millis_up),
+        stuck: node.stuck.map(|why| why.to_string()),
+        first_index: node.purged.map_or(0, |purged| purged.saturating_add(1)),
+        last_index: node.last_log.unwrap_or(0),
+        queued: node.queued,
+        applied_index: state.reader().applied_index(),
+        log_time: holdfast_app::instant::utc(state.now_ms()),
+        horizon_nights: state.reader().settings().map_or(0, |made| made.horizon_nights),
+        hotels: state.reader().hotels_count(),
+        versions: node.versions.iter().map(VersionInForce::from).collect(),
+    })
+}
+
+impl From<&VersionStatus> for VersionInForce {
+    fn from(version: &VersionStatus) -> Self {
+        let VersionStatus { of, in_force, newest } = *version;
+        Self { of: of.key().to_owned(), in_force: of.text(in_force), newest: of.text(newest) }
+    }
+}

@@ -1,0 +1,31 @@
+//! Operator requests about hotels: what an admin can do with them, without an admin's token.
+
+use axum::extract::State;
+use holdfast_contract::problem::Problem;
+use holdfast_engine::catalogue::HotelStatus;
+use holdfast_engine::ids::HotelId;
+
+use crate::doors::hotels::{approval, view};
+use holdfast_http::auth::Principal;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+
+pub(super) async fn list(
+    State(state): State<AppState>,
+    Query(filter): Query<approval::Filter>,
+) -> Result<Reply, Problem> {
+    approval::listed(&state, &filter)
+}
+
+pub(super) async fn set_on_sale<const ON_SALE: bool>(
+    State(state): State<AppState>,
+    Id(id): Id<HotelId>,
+) -> Result<Reply, Problem> {
+    // The id may come from a node that is ahead of this one.
+    state.identity().catch_up().await?;
+    let status = if ON_SALE { HotelStatus::Live } else { HotelStatus::Suspended };
+    let operator = Principal::operator();
+    let done = state.on_behalf_of(&operator).set_hotel_status((id, None), status, None).await?;
+    Ok(Reply::ok(&view(&state, &done.made)))
+}

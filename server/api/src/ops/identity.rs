@@ -1,0 +1,215 @@
+//! Operator requests about users, organisations, API keys and signing keys.
+//!
+//! Changes first wait until this node is up to date, so an id from another node is found.
+
+use axum::Router;
+use axum::extract::State;
+use axum::routing::{delete, get, post, put};
+use holdfast_app::instant;
+use holdfast_contract::account::UsersQuery;
+use holdfast_contract::organisation::{PartnersQuery, partner_id};
+use holdfast_contract::page::{Page, Paging};
+use holdfast_contract::problem::Problem;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
+use holdfast_identity::keys::{PublicKey, key_id};
+use holdfast_identity::users::{Rank, Standing};
+use holdfast_privacy::Named;
+use http::Method;
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::doors::{accounts, api_keys, partners};
+use holdfast_http::auth::Principal;
+use holdfast_http::body::Json;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+
+type Answer = Result<Reply, Problem>;
+
+/// The requests and their known parameters.
+pub const CALLS: &[(&str, Method, &[&str])] = &[
+    ("/v1/ops/users", Method::GET, &["email", "role", "partner_id", "limit", "cursor"]),
+    ("/v1/ops/users/{id}", Method::GET, &[]),
+    ("/v1/ops/users/{id}/lock", Method::POST, &[]),
+    ("/v1/ops/users/{id}/unlock", Method::POST, &[]),
+    ("/v1/ops/users/{id}/role", Method::PUT, &[]),
+    ("/v1/ops/erasures", Method::POST, &[]),
+    ("/v1/ops/partners", Method::GET, &["status", "limit", "cursor"]),
+    ("/v1/ops/partners/{id}/approve", Method::POST, &[]),
+    ("/v1/ops/partners/{id}/suspend", Method::POST, &[]),
+    ("/v1/ops/api-keys", Method::GET, &["partner_id", "limit", "cursor"]),
+    ("/v1/ops/api-keys/{id}", Method::DELETE, &[]),
+    ("/v1/ops/signing-keys", Method::GET, &[]),
+    ("/v1/ops/signing-keys", Method::POST, &[]),
+];
+
+pub fn router() -> Router<AppState> {
+    Router::new()
+        .route("/v1/ops/users", get(users))
+        .route("/v1/ops/users/{id}", get(user))
+        .route("/v1/ops/users/{id}/lock", post(set_locked::<true>))
+        .route("/v1/ops/users/{id}/unlock", post(set_locked::<false>))
+        .route("/v1/ops/users/{id}/role", put(set_role))
+        .route("/v1/ops/erasures", post(erase))
+        .route("/v1/ops/partners", get(organisations))
+        .route("/v1/ops/partners/{id}/approve", post(approve))
+        .route("/v1/ops/partners/{id}/suspend", post(suspend))
+        .route("/v1/ops/api-keys", get(keys))
+        .route("/v1/ops/api-keys/{id}", delete(revoke))
+        .route("/v1/ops/signing-keys", get(signing_keys).post(rotate))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct NewRole {
+    role: String,
+    partner_id: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct NewErasure {
+    /// An id or an e-mail address.
+    user: String,
+    force: bool,
+}
+
+#[derive(Deserialize)]
+struct KeysQuery {
+    partner_id: Option<String>,
+    limit: Option<usize>,
+    cursor: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Rotation {
+    revoke: bool,
+}
+
+async fn users(State(state): State<AppState>, Query(query): Query<UsersQuery>) -> Answer {
+    // The command line looks an address up before it changes that user.
+    if query.email.is_some() {
+        state.identity().catch_up().await?;
+    }
+    accounts::listed(&state, query)
+}
+
+async fn user(State(state): State<AppState>, Id(id): Id<UserId>) -> Answer {
+    Ok(accounts::shown(&state.identity().account(id)?))
+}
+
+async fn set_locked<const LOCKED: bool>(
+    State(state): State<AppState>,
+    Id(id): Id<UserId>,
+) -> Answer {
+    state.identity().catch_up().await?;
+    Ok(accounts::shown(&state.identity().set_locked(id, LOCKED).await?.made))
+}
+
+async fn set_role(
+    State(state): State<AppState>,
+    Id(id): Id<UserId>,
+    Json(new): Json<NewRole>,
+) -> Answer {
+    let standing = match (new.role.as_str(), new.partner_id.as_deref()) {
+        ("guest", None) => Standing::Guest,
+        ("admin", None) => Standing::Admin,
+        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Owner),
+        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Staff),
+        _ => {
+            let detail = "must be guest or admin without a partner, or owner or staff with one";
+            return Err(Problem::field("/role", "field.invalid", detail));
+        }
+    };
+    state.identity().catch_up().await?;
+    Ok(accounts::shown(&state.identity().set_role(id, standing).await?.made))
+}
+
+async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> Answer {
+    let named = match new.user.parse() {
+        Ok(id) => Named::User(id),
+        Err(_) if new.user.contains('@') => Named::Address(&new.user),
+        Err(_) => {
+            let detail = "must be a user's id or an e-mail address";
+            return Err(Problem::field("/user", "field.invalid", detail));
+        }
+    };
+    let erased = match state.privacy().erase(&Principal::operator(), named, new.force).await {
+        Ok(done) => done.made,
+        Err(error) => {
+            let mut problem = Problem::from(error);
+            match &*problem.code {
+                "user.unverified" => problem.detail.push_str(" Or name the address, not the id."),
+                "user.has_bookings" | "partner.last_owner" => {
+                    problem.detail.push_str(" Or use --force.");
+                }
+                _ => {}
+            }
+            return Err(problem);
+        }
+    };
+    let id = erased.user.map(|id| id.to_string());
+    Ok(Reply::ok(&json!({"id": id, "status": "erased", "keys_destroyed": erased.keys.len()})))
+}
+
+async fn organisations(
+    State(state): State<AppState>,
+    Query(query): Query<PartnersQuery>,
+) -> Answer {
+    partners::listed(&state, query)
+}
+
+async fn approve(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
+    state.identity().catch_up().await?;
+    let operator = Principal::operator();
+    Ok(partners::decided(&state.on_behalf_of(&operator).approve_partner(id, None).await?))
+}
+
+async fn suspend(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
+    state.identity().catch_up().await?;
+    let operator = Principal::operator();
+    Ok(partners::decided(&state.on_behalf_of(&operator).suspend_partner(id, None).await?))
+}
+
+async fn keys(State(state): State<AppState>, Query(query): Query<KeysQuery>) -> Answer {
+    let partner = query.partner_id.as_deref().map(partner_id).transpose()?;
+    api_keys::listed(
+        &state,
+        partner,
+        &Paging { limit: query.limit, cursor: query.cursor, lang: None },
+    )
+}
+
+async fn revoke(State(state): State<AppState>, Id(id): Id<ApiKeyId>) -> Answer {
+    state.identity().catch_up().await?;
+    state.identity().revoke_api_key(&Principal::operator(), id).await?;
+    Ok(Reply::ok(&json!({"id": id.to_string(), "status": "revoked"})))
+}
+
+async fn signing_keys(State(state): State<AppState>) -> Reply {
+    let at = |seconds: u64| instant::utc(LogTimeMs(seconds * 1_000));
+    let shown = |key: &PublicKey| {
+        json!({
+            "id": key_id(&key.bytes),
+            "status": if key.retired_s.is_some() { "retired" } else { "current" },
+            "retired_at": key.retired_s.map(at),
+            "verifies_until": key.valid_until_s().map(at),
+        })
+    };
+    Reply::ok(&Page { items: state.keys().public().iter().map(shown).collect(), next_cursor: None })
+}
+
+async fn rotate(state: State<AppState>, Json(rotation): Json<Rotation>) -> Answer {
+    match state.identity().rotate(rotation.revoke).await {
+        Err(holdfast_identity::Error::Full { most }) => {
+            let detail =
+                format!("{most} keys still verify tokens; rotate with --revoke to end them.");
+            Err(Problem::conflict("capacity.share_reached", detail))
+        }
+        Err(error) => Err(error.into()),
+        Ok(()) => Ok(signing_keys(state).await),
+    }
+}

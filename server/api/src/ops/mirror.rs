@@ -1,0 +1,34 @@
+//! `/v1/ops/mirror`: the mirror's status, a resynchronisation, and a comparison with the engine.
+//!
+//! Any node answers, whichever one writes the mirror.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use holdfast_contract::problem::Problem;
+use holdfast_mirror::{Error, Mirror, Status, Verified};
+
+use holdfast_http::state::AppState;
+
+pub(super) async fn status(State(state): State<AppState>) -> Result<Json<Status>, Problem> {
+    answer(configured(&state)?.status().await)
+}
+
+pub(super) async fn resync(State(state): State<AppState>) -> Result<Json<Status>, Problem> {
+    answer(configured(&state)?.resync().await)
+}
+
+pub(super) async fn verify(State(state): State<AppState>) -> Result<Json<Verified>, Problem> {
+    let mirror = configured(&state)?;
+    state.lanes().bulk().run(async move { answer(mirror.verify().await) }).await
+}
+
+fn configured(state: &AppState) -> Result<Arc<Mirror>, Problem> {
+    let detail = "This node has no mirror; set mirror.url and restart it.";
+    state.mirror().cloned().ok_or_else(|| Problem::conflict("mirror.not_configured", detail))
+}
+
+fn answer<T>(result: Result<T, Error>) -> Result<Json<T>, Problem> {
+    result.map(Json).map_err(|error| Problem::conflict("mirror.failed", error.to_string()))
+}

@@ -1,0 +1,37 @@
+//! `POST /v1/ops/snapshot`: writes a snapshot of the node's state now.
+//!
+//! Writes continue meanwhile. **Invariant:** one snapshot at a time; the node ensures it.
+
+use axum::Json;
+use axum::extract::State;
+use holdfast_contract::problem::Problem;
+use holdfast_contract::snapshot::Taken;
+use holdfast_replication::SnapshotError;
+
+use holdfast_http::state::AppState;
+
+pub(super) async fn take(State(state): State<AppState>) -> Result<Json<Taken>, Problem> {
+    let taken = state.node().snapshots().take().await.map_err(|error| {
+        if let SnapshotError::Running = error {
+            return Problem::conflict("snapshot.running", "A snapshot is already being written.");
+        }
+        tracing::error!(
+            %error,
+            "the requested snapshot failed. Guests are not affected. Check the disk's free space, \
+             then repeat `holdfast admin snapshot`"
+        );
+        Problem::internal()
+    })?;
+    let seconds = taken.took.as_secs_f64();
+    Ok(Json(Taken { index: taken.index, bytes: taken.bytes, seconds }))
+}
+
+/// Index, size and age of the newest snapshot; no metrics if there is none.
+#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
+pub(super) fn show(state: &AppState) {
+    if let Some(newest) = state.node().snapshots().status() {
+        metrics::gauge!("holdfast_snapshot_index").set(newest.index as f64);
+        metrics::gauge!("holdfast_snapshot_bytes").set(newest.bytes as f64);
+        metrics::gauge!("holdfast_snapshot_age_seconds").set(newest.age.as_secs_f64());
+    }
+}

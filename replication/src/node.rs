@@ -28,6 +28,7 @@ mod tests;
 mod verification;
 pub(crate) mod versions;
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use holdfast_engine::booking::Booking;
@@ -36,6 +37,7 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Command, Reader, Ticket};
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
+use tokio::sync::mpsc;
 
 pub use backup_log::BackupLog;
 pub use feed::{ChangeFeed, ConfirmError};
@@ -84,6 +86,8 @@ struct Tasks {
     proposer: JoinHandle<()>,
     completer: JoinHandle<()>,
     others: Vec<JoinHandle<()>>,
+    /// Closes when no task is left that answers another node.
+    answered: mpsc::Receiver<Infallible>,
 }
 
 impl Node {
@@ -227,7 +231,7 @@ impl Node {
     /// Refuses new commands, finishes those in flight, and closes the log. A second call
     /// does nothing.
     pub async fn shutdown(&self) {
-        let Some(tasks) = self.0.tasks.lock().take() else { return };
+        let Some(mut tasks) = self.0.tasks.lock().take() else { return };
         self.0.replica.queue.close();
         let in_flight = async {
             // Both end once the queue is closed and empty. An error means that one panicked.
@@ -255,6 +259,8 @@ impl Node {
             // It was aborted, or had ended before.
             let _ = task.await;
         }
+        // The listener's end aborts its connections and their calls, but does not wait for them.
+        tasks.answered.recv().await;
         if let Err(error) = self.0.replica.raft.shutdown().await {
             tracing::error!(
                 %error,

@@ -3,6 +3,7 @@
 //! Passes each request to the group that it names; Raft and the proposer decide. A forwarded
 //! command is not forwarded again: if this node does not lead, it answers which node does.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
@@ -33,12 +34,17 @@ use crate::reads::{LeadershipError, ReadIndex};
 use crate::replica::Replica;
 use crate::submit::{Applied, AppliedMany, SubmitError, UnknownCause};
 
+/// Held by everything that may still pass a request of another node to Raft. A stopping node waits
+/// until the last clone is dropped.
+pub(crate) type InUse = mpsc::Sender<Infallible>;
+
 /// One group of this node, with everything that requests of other nodes need.
 pub(crate) struct Group {
     pub replica: Arc<Replica>,
     pub members: Arc<Members>,
     pub receiving: Receiving,
     pub questions: Questions,
+    pub in_use: InUse,
 }
 
 /// Answers requests for all groups of this node. Groups are added once they run.
@@ -149,7 +155,8 @@ impl Group {
     ) -> Result<(), String> {
         // The stream to Raft ends at the first request that cannot be read. The caller then sees
         // that the call ends without an answer to it.
-        let input = stream::once(async { first }).chain(appends(rest, self.replica.group));
+        let rest = appends(rest, self.replica.group, self.in_use.clone());
+        let input = stream::once(async { first }).chain(rest);
         let mut results = std::pin::pin!(self.replica.raft.stream_append(input));
         while let Some(result) = results.next().await {
             let result = result.map_err(text)?;
@@ -196,14 +203,17 @@ pub(crate) async fn take(
     Ok((Forwarded { index, first_ordinal }, outcomes))
 }
 
+/// openraft reads this stream on a task of its own, which outlives the call while requests are
+/// queued. So the stream holds `in_use` too.
 fn appends(
     requests: mpsc::Receiver<Bytes>,
     group: GroupId,
+    in_use: InUse,
 ) -> impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send {
-    stream::unfold(requests, move |mut requests| async move {
+    stream::unfold((requests, in_use), move |(mut requests, in_use)| async move {
         let bytes = requests.recv().await?;
         match Request::read(&bytes, group) {
-            Ok(Request::Append(request)) => Some((request, requests)),
+            Ok(Request::Append(request)) => Some((request, (requests, in_use))),
             Ok(other) => {
                 tracing::error!(
                     ?group,

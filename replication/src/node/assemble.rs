@@ -2,6 +2,7 @@
 //!
 //! The log and the state were recovered before.
 
+use std::convert::Infallible;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -34,7 +35,7 @@ use crate::leadership::Leadership;
 use crate::limits::FORWARDS_MAX;
 use crate::member::{ANY_DISK, Change};
 use crate::network::Alone;
-use crate::network::answer::{Answering, Group};
+use crate::network::answer::{Answering, Group, InUse};
 use crate::network::peers::{Peers, Ways};
 use crate::network::receive::Receiving;
 use crate::options::Cluster;
@@ -113,14 +114,15 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
     let alarm = Alarm::new();
     let mut others = watch(&alarm, &members, &snapshots, leadership_tx);
     let questions = Questions::new(members.clone());
+    let (in_use, answered) = mpsc::channel(1);
     if let Some(listener) = listener {
-        let answering = answering(&alarm, &members, &snapshots, questions.clone());
+        let answering = answering(&alarm, &members, &snapshots, questions.clone(), in_use);
         others.push(alarm.spawn("listener", listen(listener, accept, me, answering)));
     }
     let forwarder = forwarder(members.clone(), recent);
     others.push(alarm.spawn("freshness", forwarder.clone().keep_confirming()));
     let proposes = RaftLog { replica: replica.clone(), archive: archive.clone(), archive_days };
-    let tasks = propose(&alarm, proposes, others);
+    let tasks = propose(&alarm, proposes, others, answered);
 
     let submitter = Submitter { replica: replica.clone(), forwarder: forwarder.clone() };
     let disk = log.reader(group);
@@ -165,7 +167,12 @@ fn watch(
     ]
 }
 
-fn propose(alarm: &Alarm, log: RaftLog, others: Vec<JoinHandle<()>>) -> Tasks {
+fn propose(
+    alarm: &Alarm,
+    log: RaftLog,
+    others: Vec<JoinHandle<()>>,
+    answered: mpsc::Receiver<Infallible>,
+) -> Tasks {
     let (in_flight, entries) = mpsc::unbounded_channel();
     let replica = log.replica.clone();
     let proposer = Proposer {
@@ -180,6 +187,7 @@ fn propose(alarm: &Alarm, log: RaftLog, others: Vec<JoinHandle<()>>) -> Tasks {
         proposer: alarm.spawn("proposer", proposer.run()),
         completer: alarm.spawn("completer", complete(entries, replica.queue.clone())),
         others,
+        answered,
     }
 }
 
@@ -189,6 +197,7 @@ fn answering(
     members: &Arc<Members>,
     snapshots: &SnapshotTaker,
     questions: Questions,
+    in_use: InUse,
 ) -> Arc<Answering> {
     let answering = Arc::new(Answering::default());
     let alarm = alarm.clone();
@@ -199,6 +208,7 @@ fn answering(
         members: members.clone(),
         receiving: Receiving { replica, snapshots, staged },
         questions,
+        in_use,
     }));
     answering
 }

@@ -252,6 +252,7 @@ impl Node {
         // End everything that calls openraft before openraft itself, or its end would look
         // like a failure.
         self.0.replica.read_index.close();
+        self.0.replica.peers.stop();
         for task in &tasks.others {
             task.abort();
         }

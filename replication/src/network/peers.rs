@@ -10,6 +10,7 @@ use std::collections::{HashMap, VecDeque};
 use std::future::Future;
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -45,12 +46,33 @@ pub(crate) struct Peers {
     dial: Arc<dyn Dial>,
     runtime: Handle,
     links: Mutex<HashMap<(u64, Purpose), Link>>,
+    is_stopping: AtomicBool,
 }
 
 impl Peers {
     /// All connections will run on the current runtime.
     pub fn new(me: Identity, dial: Arc<dyn Dial>) -> Arc<Self> {
-        Arc::new(Self { me, dial, runtime: Handle::current(), links: Mutex::default() })
+        Arc::new(Self {
+            me,
+            dial,
+            runtime: Handle::current(),
+            links: Mutex::default(),
+            is_stopping: AtomicBool::new(false),
+        })
+    }
+
+    /// Replaces all further answers to entries and heartbeats by errors. Call it before Raft stops:
+    /// openraft does not wait for a heartbeat in flight, and logs an error if it succeeds later.
+    pub fn stop(&self) {
+        // Relaxed, here and below: an independent flag.
+        self.is_stopping.store(true, Ordering::Relaxed);
+    }
+
+    fn unless_stopping<T>(&self, answer: Rpc<T>) -> Rpc<T> {
+        if self.is_stopping.load(Ordering::Relaxed) {
+            return Err(unreachable(io::Error::other("this node is stopping")));
+        }
+        answer
     }
 
     /// The link to a node. If its address or disk has changed, this is a new link.
@@ -77,7 +99,14 @@ impl Ways {
     fn way(&self, to: u64, node: &Member, stream: Purpose) -> Way {
         let link = |purpose| self.peers.link(to, node, purpose);
         let (stream, pulse) = (link(stream), link(Purpose::Pulse));
-        Way { to, group: self.group, stream, pulse, snapshots: self.snapshots.clone() }
+        Way {
+            to,
+            group: self.group,
+            peers: self.peers.clone(),
+            stream,
+            pulse,
+            snapshots: self.snapshots.clone(),
+        }
     }
 }
 
@@ -101,6 +130,7 @@ impl RaftNetworkFactory<TypeConfig> for Ways {
 pub(crate) struct Way {
     to: u64,
     group: GroupId,
+    peers: Arc<Peers>,
     /// For entries and snapshots.
     stream: Link,
     /// For votes and transfers.
@@ -160,6 +190,8 @@ impl RaftNetworkV2<TypeConfig> for Way {
                 let goes_on = matches!(answer, Ok(Ok(_)));
                 Some((answer, goes_on.then_some(appending)))
             });
+            let peers = self.peers.clone();
+            let answers = answers.map(move |answer| peers.unless_stopping(answer));
             Ok(Box::pin(answers) as BoxStream<'s, _>)
         })
     }

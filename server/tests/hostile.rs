@@ -9,6 +9,7 @@ mod floods;
 mod frames;
 mod node;
 mod probe;
+mod refused;
 mod rows;
 mod slow;
 mod table;

@@ -118,12 +118,11 @@ async fn heads_past_their_bound_are_refused_and_the_server_goes_on() {
     let house = House::open().await;
     let mut socket = TcpStream::connect(house.server.http()).await.unwrap();
     let long = format!("GET / HTTP/1.1\r\nhost: x\r\nx: {}\r\n\r\n", "a".repeat(64 * 1024));
-    // The server may close before all of it is written.
-    let _ = socket.write_all(long.as_bytes()).await;
+    socket.write_all(long.as_bytes()).await.unwrap();
     let mut reply = Vec::new();
-    let _ = socket.read_to_end(&mut reply).await;
+    socket.read_to_end(&mut reply).await.unwrap();
     let reply = String::from_utf8_lossy(&reply);
-    assert!(reply.is_empty() || reply.starts_with("HTTP/1.1 431"), "{reply}");
+    assert!(reply.starts_with("HTTP/1.1 431"), "{reply}");
     let after = house.anyone().send(&Request::get("/openapi.json")).await.unwrap();
     assert_eq!(after.status, 200);
     house.server.shutdown().await;

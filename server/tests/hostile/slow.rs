@@ -36,7 +36,7 @@ fn drip(socket: &mut TcpStream, byte: u8) -> Got {
     Got::Nothing
 }
 
-fn answered(got: Got) -> Answer {
+pub fn answered(got: Got) -> Answer {
     match got {
         Got::Answer(answer) => answer,
         other => panic!("no answer but {other:?}"),

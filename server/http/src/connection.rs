@@ -8,6 +8,7 @@
 mod exchange;
 mod frames;
 mod handover;
+mod linger;
 mod progress;
 mod reply;
 mod routes;
@@ -25,7 +26,7 @@ use axum::body::Body;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use holdfast_app::clock;
-use http::{Method, Request, Version};
+use http::{HeaderValue, Method, Request, Version, header};
 use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -36,6 +37,7 @@ use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, timeout};
 
 use self::handover::Handover;
+use self::linger::linger;
 use self::progress::Overdue;
 use self::reply::Reply;
 use self::socket::Socket;
@@ -47,7 +49,7 @@ use super::pace::Pace;
 use super::tls::Tls;
 use crate::limits::{
     HEAD_BYTES_MAX, HEADERS_MAX, HTTP2_PING_EVERY, HTTP2_SEND_BUFFER_BYTES, HTTP2_STREAMS_MAX,
-    HTTP2_WINDOW_BYTES,
+    HTTP2_WINDOW_BYTES, LINGER_MAX,
 };
 
 pub use self::handover::LongLived;
@@ -124,9 +126,24 @@ impl Server {
             Box::pin(self.builder.serve_connection(TokioIo::new(socket.clone()), service));
         let finish = auto::Connection::graceful_shutdown;
         let closed = self.supervise(requests, finish, (peer, progress), &mut stop).await;
-        let Some(body) = socket.body() else { return closed };
-        let rest = Box::pin(socket.send(Reply::new(body, progress.begin(false), false)));
-        self.supervise(rest, |_| (), (peer, progress), &mut stop).await
+        if let Some(body) = socket.body() {
+            let rest = Box::pin(socket.send(Reply::new(body, progress.begin(false), false)));
+            return self.supervise(rest, |_| (), (peer, progress), &mut stop).await;
+        }
+        // A client that was evicted, is idle or does not read has no reply to wait for.
+        if !matches!(closed, None | Some("head" | "age")) {
+            return closed;
+        }
+        let Some(stream) = socket.into_inner().and_then(Socket::into_unfinished) else {
+            return closed;
+        };
+        let lingering = Box::pin(timeout(self.pace.body.min(LINGER_MAX), linger(stream)));
+        tokio::select! {
+            biased;
+            () = progress.evicted() => Some("evicted"),
+            _ = stop.wait_for(|stop| *stop) => closed,
+            _ = lingering => closed,
+        }
     }
 
     /// Runs a connection under its timeouts. `finish` tells it to take no further request.
@@ -223,6 +240,11 @@ impl Server {
             async move {
                 running.room().await;
                 let mut response = answering.await?;
+                // Otherwise the client might send its next request before it sees the end.
+                if !http2 && running.is_body_abandoned() {
+                    let close = HeaderValue::from_static("close");
+                    response.headers_mut().insert(header::CONNECTION, close);
+                }
                 if let Some(socket) = socket {
                     socket.offer(&mut response);
                 }

@@ -45,6 +45,16 @@ pub const EVICTION_TRIED_EVERY: Duration = Duration::from_millis(10);
 /// Longest interval between checks of a connection; it is closed at most this much late.
 pub const CONNECTION_LOOK_EVERY: Duration = Duration::from_secs(5);
 
+/// How long the rest of a refused request is discarded, so that its client gets to read the
+/// refusal; at most the timeout of a body.
+pub const LINGER_MAX: Duration = Duration::from_secs(10);
+
+/// Silence after which the rest of a refused request is no longer awaited.
+pub const LINGER_SILENCE_MAX: Duration = Duration::from_secs(2);
+
+/// Most bytes of a refused request that are discarded.
+pub const LINGER_BYTES_MAX: u64 = 64 * 1024 * 1024;
+
 /// Timeout of an ordinary request. Streams have [`STREAM_IDLE_TIMEOUT`].
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 

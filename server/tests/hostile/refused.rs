@@ -3,7 +3,9 @@
 use std::io::Write;
 use std::net::TcpStream;
 
-use crate::hostile::node::{Node, PATIENCE};
+use holdfast_server::http::limits::LINGER_BYTES_MAX;
+
+use crate::hostile::node::{Node, PATIENCE, wait_until};
 use crate::hostile::rows::OPEN;
 use crate::hostile::slow::{answered, get};
 use crate::hostile::wire;
@@ -69,4 +71,24 @@ fn a_refused_body_that_came_with_its_head_leaves_the_connection_open() {
     }
     socket.write_all(&get(OPEN)).unwrap();
     assert_eq!(answered(wire::answer(&mut socket)).status, 200);
+}
+
+#[test]
+fn a_refused_client_cannot_keep_its_connection() {
+    let node = Node::start();
+    let refused = || {
+        let mut socket = wire::open(node.http, PATIENCE);
+        socket.write_all(&post("/v1/hotels", "wrong", JSON, 1 << 40)).unwrap();
+        assert_eq!(answered(wire::answer(&mut socket)).status, 401);
+        socket
+    };
+    let mut fast = refused();
+    let pieces = LINGER_BYTES_MAX / LARGE_BYTES as u64 + 4;
+    assert!((0..pieces).any(|_| send_large(&mut fast).is_err()));
+
+    let _silent = refused();
+    let mut slow = refused();
+    wait_until("the slow client is cut off", || slow.write_all(b" ").is_err());
+    let open = "holdfast_http_connections{listener=\"public\"}";
+    wait_until("the silent client is cut off", || node.metric(open) == Some(0.0));
 }

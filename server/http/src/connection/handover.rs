@@ -58,6 +58,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Handover<S> {
         inner.body.take().filter(|_| inner.is_head_sent)
     }
 
+    /// The socket, once hyper has ended.
+    pub fn into_inner(self) -> Option<S> {
+        Arc::into_inner(self.0).map(|inner| inner.into_inner().socket)
+    }
+
     /// Sends a body in chunks, until it ends or the client disconnects.
     pub async fn send(mut self, mut body: Reply) -> io::Result<()> {
         let (mut reading, mut byte) = (self.clone(), [0]);

@@ -103,6 +103,8 @@ pub(crate) struct Progress {
     accepted: Instant,
     state: Mutex<State>,
     ending: AtomicBool,
+    /// Whether a request's body was given up before its end.
+    abandoned: AtomicBool,
     evicted: Notify,
     room: Notify,
 }
@@ -124,6 +126,7 @@ impl Progress {
             accepted,
             state: Mutex::new(state),
             ending: AtomicBool::new(false),
+            abandoned: AtomicBool::new(false),
             evicted,
             room,
         })
@@ -230,6 +233,16 @@ impl Progress {
         self.ending.load(Ordering::Relaxed)
     }
 
+    /// Whether the client has begun a head or a body that was not read to its end.
+    pub fn is_request_unfinished(&self) -> bool {
+        self.is_body_abandoned() || matches!(self.state.lock().phase, Phase::Head(_))
+    }
+
+    fn is_body_abandoned(&self) -> bool {
+        // Relaxed: it is set before the body is dropped, which hyper learns under a lock.
+        self.abandoned.load(Ordering::Relaxed)
+    }
+
     /// A request has arrived.
     pub fn begin(self: &Arc<Self>, http2: bool) -> Running {
         let mut state = self.state.lock();
@@ -327,6 +340,11 @@ impl Running {
         }
     }
 
+    /// Whether a body was given up before its end, so that no HTTP/1 request can follow.
+    pub fn is_body_abandoned(&self) -> bool {
+        self.progress.is_body_abandoned()
+    }
+
     /// Its body is arriving, until the returned value is dropped.
     pub fn sending(&self) -> Sending {
         if let Some(exchange) = self.progress.state.lock().exchange(self.key) {
@@ -357,6 +375,12 @@ pub(crate) struct Sending {
 }
 
 impl Sending {
+    /// The rest of it will not be read.
+    pub fn abandon(&self) {
+        // Relaxed: see `Progress::is_body_abandoned`.
+        self.progress.abandoned.store(true, Ordering::Relaxed);
+    }
+
     /// Sets whether a door is waiting for more of it.
     pub fn is_awaited(&mut self, awaited: bool) {
         if std::mem::replace(&mut self.awaited, awaited) == awaited {

@@ -36,6 +36,11 @@ impl<S> Socket<S> {
         Self { stream, progress, first, got, frames: Frames::new() }
     }
 
+    /// The transport, if its client may still be sending an HTTP/1 request.
+    pub fn into_unfinished(self) -> Option<S> {
+        (self.asks_in_http1() && self.progress.is_request_unfinished()).then_some(self.stream)
+    }
+
     fn note(&mut self, bytes: &[u8]) {
         let free = self.first.iter_mut().skip(self.got);
         self.got += free.zip(bytes).map(|(to, from)| *to = *from).count();

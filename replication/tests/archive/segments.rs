@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -14,6 +13,7 @@ use holdfast_replication::{
 use holdfast_snapshot::{ArchiveSegment, read_meta};
 
 use super::house::{book, bytes, find, open_hotel, options, pass};
+use crate::ports::free_address;
 
 const BOOKINGS: u128 = 40;
 
@@ -96,8 +96,7 @@ async fn segments_and_archive_replace_each_other() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_is_sent_only_the_segments_that_it_lacks() {
     let dirs = [(); 2].map(|()| tempfile::tempdir().unwrap());
-    let ports = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
-    let addresses = ports.map(|port| port.local_addr().unwrap());
+    let addresses = [free_address(), free_address()];
     let (_, time) = options(dirs[0].path(), 0);
     let open = async |at: usize| {
         let (node, voters) = (at as u64 + 1, BTreeMap::from([(1, addresses[0].to_string())]));

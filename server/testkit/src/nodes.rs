@@ -4,13 +4,13 @@
 //! a deadline.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr, TcpListener};
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use holdfast_app::clock;
+pub use holdfast_postgres::ports::free_ports;
 use holdfast_tools::client::{Client, Limits, Request};
 use serde_json::Value;
 
@@ -274,16 +274,4 @@ pub async fn until(what: &str, mut state: impl AsyncFnMut() -> bool) {
 fn admin(words: &[&str], dir: &tempfile::TempDir) -> Output {
     let mut command = Command::new(binary());
     command.arg("admin").args(words).arg("--dir").arg(dir.path()).output().unwrap()
-}
-
-/// Free ports that the system does not assign automatically, so that a node finds its ports free
-/// after a restart.
-pub fn free_ports(count: usize) -> Vec<SocketAddr> {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let first = u16::try_from(std::process::id() % 12_000).unwrap();
-    // Relaxed: each number only has to be unique.
-    let numbers = std::iter::repeat_with(|| NEXT.fetch_add(1, Ordering::Relaxed));
-    let ports = numbers.map(|number| 20_000 + (first + number) % 12_000);
-    let addresses = ports.map(|port| SocketAddr::from(([127, 0, 0, 1], port)));
-    addresses.filter(|address| TcpListener::bind(address).is_ok()).take(count).collect()
 }

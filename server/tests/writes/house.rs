@@ -4,7 +4,7 @@
 //! nodes of a cluster do.
 
 use std::collections::BTreeMap;
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,6 +23,7 @@ use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::state::AppState;
 use holdfast_telemetry::Telemetry;
+use holdfast_testkit::nodes::free_ports;
 use tempfile::TempDir;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -55,10 +56,7 @@ pub struct Running {
 }
 
 fn free_addresses(count: u64) -> BTreeMap<u64, String> {
-    // All ports are bound before the first is released, so that they differ.
-    let bound: Vec<_> =
-        (1..=count).map(|id| (id, TcpListener::bind("127.0.0.1:0").unwrap())).collect();
-    bound.iter().map(|(id, port)| (*id, port.local_addr().unwrap().to_string())).collect()
+    (1..=count).map(|id| (id, free_ports(1)[0].to_string())).collect()
 }
 
 impl House {

@@ -1,7 +1,10 @@
 //! Several nodes in this process, over loopback, on logs of their own.
 
+#[path = "../../../tests/ports.rs"]
+mod ports;
+
 use std::collections::BTreeMap;
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 
 use super::*;
 use crate::leadership::Leadership;
@@ -18,12 +21,6 @@ pub(super) struct Group {
     pub with: fn(Options) -> Options,
 }
 
-/// Addresses that were free a moment ago. All are bound before the first one is released.
-fn free_addresses() -> BTreeMap<u64, String> {
-    let bound = [1, 2, 3, 4].map(|id| (id, TcpListener::bind("127.0.0.1:0").expect("a port")));
-    bound.iter().map(|(id, port)| (*id, port.local_addr().expect("bound").to_string())).collect()
-}
-
 impl Group {
     pub async fn begin() -> Self {
         Self::begin_with(|options| options).await
@@ -31,9 +28,10 @@ impl Group {
 
     pub async fn begin_with(with: fn(Options) -> Options) -> Self {
         let dirs = (1..=4).map(|id| (id, directory())).collect();
-        let (addresses, nodes) = (free_addresses(), BTreeMap::new());
+        let addresses: BTreeMap<u64, String> =
+            (1..=4).map(|id| (id, ports::free_address().to_string())).collect();
         let voters = addresses.range(..=3).map(|(id, at)| (*id, at.clone())).collect();
-        let mut group = Self { dirs, addresses, voters, nodes, with };
+        let mut group = Self { dirs, addresses, voters, nodes: BTreeMap::new(), with };
         for id in 1..=3 {
             group.start(id).await;
         }

@@ -3,8 +3,9 @@
 //! A crate of its own, so that benchmarks need not build the rest of the test kit. **Invariant:**
 //! the server and its files go when it is dropped.
 
+pub mod ports;
+
 use std::fs;
-use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -45,7 +46,8 @@ impl Postgres {
         let bin = installed().expect("PostgreSQL is not installed; `./dev test` installs it");
         let dir = tempfile::tempdir_in(scratch).unwrap();
         let account = (dir.path().metadata().unwrap().uid() == 0).then(unprivileged).flatten();
-        let server = Self { bin, dir, port: free_port(), settings: settings.to_owned(), account };
+        let port = ports::free_ports(1)[0].port();
+        let server = Self { bin, dir, port, settings: settings.to_owned(), account };
         server.own(server.dir());
         let how = ["--no-sync", "-A", "trust", "-U", "postgres", "-E", "UTF8", "--locale=C"];
         server.run("initdb", &how).unwrap();
@@ -140,10 +142,4 @@ fn unprivileged() -> Option<(u32, u32)> {
         let mut fields = passwd.lines().find(|line| line.starts_with(name))?.split(':').skip(2);
         Some((fields.next()?.parse().ok()?, fields.next()?.parse().ok()?))
     })
-}
-
-/// Below the ports that the kernel hands out, so that it stays free while the server is stopped.
-fn free_port() -> u16 {
-    let bind = |port| Some(TcpListener::bind(("127.0.0.1", port)).ok()?.local_addr().ok()?.port());
-    (0..1_000).find_map(|_| bind(1_100 + bind(0)? % 8_000)).expect("no port is free")
 }

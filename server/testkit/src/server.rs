@@ -24,20 +24,9 @@ const STOP_MAX: Duration = Duration::from_secs(60);
 const LOOK: Duration = Duration::from_millis(20);
 
 /// Limits for load tests with few clients: active, but far away.
-pub const LOAD: &str = "[limits]\nper_principal = 1000000\nper_partner = 1000000\n\
-                        per_address = 1000000\nconnections_per_address = 100000\n";
-
-/// A configuration file with these limits, one per test program.
-fn under_load() -> PathBuf {
-    static WRITTEN: OnceLock<PathBuf> = OnceLock::new();
-    let path = || {
-        let name = format!("load-{}.toml", std::process::id());
-        let path = built().join(name);
-        std::fs::write(&path, LOAD).unwrap();
-        path
-    };
-    WRITTEN.get_or_init(path).clone()
-}
+pub const LOAD: &str = include_str!("../load.toml");
+/// The configuration file with these limits.
+const LOAD_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/load.toml");
 
 /// The program under test, which cargo builds together with the tests.
 pub fn binary() -> &'static Path {
@@ -85,7 +74,7 @@ impl Server {
         let mut command = Command::new(binary());
         command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]).args(flags);
         if !flags.contains(&"--config") {
-            command.arg("--config").arg(under_load());
+            command.arg("--config").arg(LOAD_FILE);
         }
         Self::run(command, data_dir)
     }

@@ -1,8 +1,7 @@
 //! `holdfast replay` against the real server, both as processes: with enough rooms, with too few,
 //! and again.
 //!
-//! `HOLDFAST_DEMAND_CSV` names the published booking demand file to replay as well; without it,
-//! that test is skipped and says so.
+//! An ignored test replays the published booking demand file, which `HOLDFAST_DEMAND_CSV` names.
 
 use holdfast_testkit::server;
 use std::fmt::Write as _;
@@ -152,12 +151,9 @@ fn a_wrong_token_ends_with_exit_code_1_and_a_reason() {
 }
 
 #[test]
+#[ignore = "needs the published demand in HOLDFAST_DEMAND_CSV"]
 fn the_published_demand_matches_with_enough_rooms_and_with_too_few() {
-    let Some(file) = std::env::var_os("HOLDFAST_DEMAND_CSV") else {
-        // Write directly to standard error, so that the skipped test is visible.
-        let _ = writeln!(std::io::stderr(), "replay: SKIPPED, HOLDFAST_DEMAND_CSV is not set");
-        return;
-    };
+    let file = std::env::var_os("HOLDFAST_DEMAND_CSV").expect("HOLDFAST_DEMAND_CSV is set");
     let folder = tempfile::tempdir().unwrap();
     let server = Server::try_start(&folder.path().join("data"), &["--horizon", "1000"]).unwrap();
     for report in replay_with_enough_rooms_and_with_half(&run(&server, file.into())) {

@@ -1,10 +1,8 @@
 //! The views equal the reports from memory, and both equal what pandas computes from a demand file.
 //!
-//! `HOLDFAST_DEMAND_CSV` names the published booking demand file to check as well; without it, that
-//! test is skipped and says so.
+//! An ignored test checks the published booking demand file, which `HOLDFAST_DEMAND_CSV` names.
 
 use std::ffi::OsString;
-use std::io::Write as _;
 use std::process;
 use std::time::Duration;
 
@@ -142,11 +140,8 @@ fn both_equal_pandas_for_five_thousand_generated_stays() {
 }
 
 #[test]
+#[ignore = "needs the published demand in HOLDFAST_DEMAND_CSV"]
 fn both_equal_pandas_for_the_published_demand() {
-    let Some(file) = std::env::var_os("HOLDFAST_DEMAND_CSV") else {
-        // Write directly to standard error, so that the skipped test is visible.
-        let _ = writeln!(std::io::stderr(), "reports: SKIPPED, HOLDFAST_DEMAND_CSV is not set");
-        return;
-    };
+    let file = std::env::var_os("HOLDFAST_DEMAND_CSV").expect("HOLDFAST_DEMAND_CSV is set");
     compare_with_pandas(Some(file));
 }

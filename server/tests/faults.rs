@@ -3,7 +3,7 @@
 //!
 //! Each test prints the longest time without an acknowledged write. `HOLDFAST_FAULT_ROUNDS` sets
 //! how often each fault is repeated (default 1). docs/testing-faults.md describes the faults and
-//! what they need; a test that a machine does not allow is skipped and says so.
+//! what they need; a test that not every machine allows is ignored by default.
 
 mod archived;
 mod clocks;

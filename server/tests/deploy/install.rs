@@ -1,7 +1,6 @@
 //! The unit and the image, as far as they can be checked without root. `./dev image` runs the image.
 
 use std::fs;
-use std::io::Write;
 use std::process::Command;
 
 use holdfast_testkit::server::binary;
@@ -9,16 +8,15 @@ use holdfast_testkit::server::binary;
 use crate::deploy::{adapted, holdfast, shipped};
 
 #[test]
+#[ignore = "needs systemd-analyze"]
 fn systemd_accepts_the_unit_and_rates_its_exposure_below_2_of_10() {
     let dir = tempfile::tempdir().unwrap();
     let unit = dir.path().join("holdfast.service");
     let program = ("/usr/local/bin/holdfast".into(), binary().display().to_string());
     fs::write(&unit, adapted("systemd/holdfast.service", &[program])).unwrap();
     for words in ["verify --recursive-errors=no", "security --offline=true --threshold=19"] {
-        let Ok(done) = Command::new("systemd-analyze").args(words.split(' ')).arg(&unit).output()
-        else {
-            return writeln!(std::io::stderr(), "SKIPPED: this machine has no systemd").unwrap();
-        };
+        let done = Command::new("systemd-analyze").args(words.split(' ')).arg(&unit).output();
+        let done = done.expect("systemd-analyze runs");
         let complains = String::from_utf8_lossy(&done.stderr).contains("holdfast.service");
         assert!(done.status.success() && !complains, "{done:?}");
     }

@@ -21,10 +21,11 @@ fn log_is_right(nodes: &Nodes, node: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
 async fn a_jump_of_the_wall_clock_does_not_move_log_time_or_end_holds() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);
-    let Some(orders) = Orders::load(&mut nodes, 3) else { return };
+    let orders = Orders::load(&mut nodes, 3);
     let mut trial = Trial::begin(nodes, 3).await;
     trial.open().await;
     for _ in 0..rounds() {

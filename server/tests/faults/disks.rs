@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::faults::nodes::{Nodes, until};
 use crate::faults::orders::Orders;
-use crate::faults::trial::{Trial, alone, rounds, say};
+use crate::faults::trial::{Trial, alone, rounds};
 
 /// Delay of each sync on a very slow disk, in microseconds.
 const SLOW_US: i64 = 150_000;
@@ -22,10 +22,11 @@ const SLOW_US: i64 = 150_000;
 const HANGS_US: i64 = 4_000_000;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
 async fn slow_and_failing_disks_lose_nothing() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);
-    let Some(orders) = Orders::load(&mut nodes, 3) else { return };
+    let orders = Orders::load(&mut nodes, 3);
     let mut trial = Trial::begin(nodes, 3).await;
     trial.open().await;
     for _ in 0..rounds() {
@@ -72,18 +73,14 @@ const RESERVE_MIB: u64 = 48;
 const LOW_MIB: u64 = 24;
 
 impl Small {
-    fn mount(at: &Path) -> Option<Self> {
+    fn mount(at: &Path) -> Self {
         fs::create_dir_all(at).unwrap();
         let size = format!("size={SIZE_MIB}m,mode=700");
         let mounted =
             Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(at).output();
-        match mounted {
-            Ok(done) if done.status.success() => Some(Self { at: at.to_owned() }),
-            _ => {
-                say("SKIPPED: a full disk needs the right to mount a tmpfs (root)");
-                None
-            }
-        }
+        let mounted = mounted.expect("mount runs");
+        assert!(mounted.status.success(), "{}", String::from_utf8_lossy(&mounted.stderr));
+        Self { at: at.to_owned() }
     }
 
     fn free_mib(&self) -> u64 {
@@ -134,6 +131,7 @@ async fn says_full(nodes: &Nodes, node: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the right to mount a tmpfs"]
 async fn a_full_disk_stops_its_node_or_its_writes_and_loses_nothing() {
     let _alone = alone().await;
     let nodes = Nodes::new(3);
@@ -141,8 +139,7 @@ async fn a_full_disk_stops_its_node_or_its_writes_and_loses_nothing() {
     for node in 1..=3 {
         let text = fs::read_to_string(nodes.file(node)).unwrap();
         fs::write(nodes.file(node), format!("disk_reserve_mib = {RESERVE_MIB}\n{text}")).unwrap();
-        let Some(disk) = Small::mount(&nodes.data(node)) else { return };
-        disks.push(disk);
+        disks.push(Small::mount(&nodes.data(node)));
     }
     let disk = |node: u64| &disks[usize::try_from(node - 1).unwrap()];
     // Declared after `disks`, so that the nodes end before their disks are unmounted.
@@ -227,9 +224,10 @@ async fn all_full<'a>(trial: &mut Trial, disk: impl Fn(u64) -> &'a Small) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
 async fn a_standalone_node_whose_disk_hangs_acknowledges_nothing_and_answers_all() {
     let mut nodes = Nodes::new(1);
-    let Some(orders) = Orders::load(&mut nodes, 1) else { return };
+    let orders = Orders::load(&mut nodes, 1);
     let dir = tempfile::tempdir().unwrap();
     let mut command = Command::new(binary());
     command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]);

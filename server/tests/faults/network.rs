@@ -69,9 +69,10 @@ async fn a_network_partition_loses_nothing() {
 
 /// The same with the kernel's network: nodes in namespaces, with certificates.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the right to create network namespaces"]
 async fn a_cable_that_is_pulled_loses_nothing() {
     let _alone = alone().await;
-    let Some(spaces) = Spaces::make(3) else { return };
+    let spaces = Spaces::make(3);
     let mut trial = Trial::begin(Nodes::in_spaces(&spaces.addresses()), 3).await;
     trial.open().await;
     for _ in 0..rounds() {

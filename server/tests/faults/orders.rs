@@ -1,7 +1,7 @@
 //! Controls the library that replaces some functions of libc: compiles it, loads it into nodes, and
 //! changes what it does while they run.
 //!
-//! Owns one file of orders per node. Tests are skipped without a compiler or on another system.
+//! Owns one file of orders per node. It needs rustc, and Linux on x86_64 with glibc.
 
 use std::fs::File;
 use std::os::unix::fs::FileExt;
@@ -11,38 +11,23 @@ use std::process::Command;
 use tempfile::TempDir;
 
 use crate::faults::nodes::Nodes;
-use crate::faults::trial::say;
 
 pub struct Orders {
     dir: TempDir,
 }
 
 impl Orders {
-    /// Loads the library into the first `voters` nodes at their next start; `None` if that is
-    /// impossible.
-    pub fn load(nodes: &mut Nodes, voters: u64) -> Option<Self> {
-        if !cfg!(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu")) {
-            say("SKIPPED: clocks and syncs are replaced on Linux x86_64 with glibc only");
-            return None;
-        }
+    /// Loads the library into the first `voters` nodes at their next start.
+    pub fn load(nodes: &mut Nodes, voters: u64) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let library = dir.path().join("shim.so");
         let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/faults/shim.rs");
         let compiled = Command::new(std::env::var_os("RUSTC").unwrap_or("rustc".into()))
             .args(["--edition", "2024", "--crate-type", "cdylib", "-O", source, "-o"])
             .arg(&library)
-            .output();
-        let failed = match compiled {
-            Ok(done) if done.status.success() => None,
-            Ok(done) => panic!("{}", String::from_utf8_lossy(&done.stderr)),
-            Err(error) => Some(error),
-        };
-        if let Some(error) = failed {
-            say(&format!(
-                "SKIPPED: clocks and syncs cannot be replaced, rustc does not run: {error}"
-            ));
-            return None;
-        }
+            .output()
+            .expect("rustc runs");
+        assert!(compiled.status.success(), "{}", String::from_utf8_lossy(&compiled.stderr));
         let orders = Self { dir };
         for node in 1..=voters {
             orders.write(node, [0; 3]);
@@ -55,7 +40,7 @@ impl Orders {
                 ],
             );
         }
-        Some(orders)
+        orders
     }
 
     /// Shifts the node's wall clock from now on.

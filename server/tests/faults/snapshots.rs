@@ -229,11 +229,12 @@ async fn killed_during_install(trial: &mut Trial) {
 /// A node that dies at the first sync of its first start, at the second of its second start, and so
 /// on until one start succeeds. So it dies once between any two steps to the disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
 async fn a_follower_that_dies_at_every_sync_of_an_install_loses_nothing() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);
     nodes.configure(PURGE_AT_ONCE);
-    let Some(orders) = Orders::load(&mut nodes, 3) else { return };
+    let orders = Orders::load(&mut nodes, 3);
     let mut trial = Trial::begin(nodes, 3).await;
     trial.open().await;
     for _ in 0..rounds() {

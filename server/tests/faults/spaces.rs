@@ -6,8 +6,6 @@
 use std::net::{IpAddr, Ipv4Addr};
 use std::process::Command;
 
-use crate::faults::trial::say;
-
 pub struct Spaces {
     bridge: String,
     nodes: Vec<Space>,
@@ -21,18 +19,13 @@ struct Space {
 }
 
 impl Spaces {
-    /// Creates `count` namespaces. If this machine does not allow it, prints the reason and returns
-    /// `None`.
-    pub fn make(count: u8) -> Option<Self> {
+    /// Creates `count` namespaces.
+    pub fn make(count: u8) -> Self {
         let id = std::process::id();
         let net = [10, 213, u8::try_from(id % 250).unwrap()];
         let mut made = Self { bridge: format!("hfb{}", id % 100_000), nodes: Vec::new() };
-        let done = made.build(net, count);
-        if let Err(why) = done {
-            say(&format!("SKIPPED: network namespaces cannot be made here: {why}"));
-            return None;
-        }
-        Some(made)
+        made.build(net, count).expect("network namespaces can be created");
+        made
     }
 
     fn build(&mut self, [a, b, c]: [u8; 3], count: u8) -> Result<(), String> {

@@ -4,6 +4,9 @@ use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Stdio};
 
 use holdfast_server::client::{Client, Limits, Request};
+use holdfast_testkit::hotel::Hotel;
+use holdfast_testkit::nodes::until;
+use holdfast_testkit::outbox;
 use holdfast_testkit::server::binary;
 use serde_json::{Value, json};
 
@@ -34,9 +37,18 @@ impl Demo {
         self.said.iter().find_map(|line| Some(line.split_once(&email)?.1.trim().to_owned()))
     }
 
+    /// The word that follows `start` at the beginning of a line.
+    fn word_after(&self, start: &str) -> &str {
+        let rest = self.said.iter().find_map(|line| line.strip_prefix(start));
+        rest.and_then(|rest| rest.split_whitespace().next()).expect(start)
+    }
+
+    fn anyone(&self) -> Client {
+        described::client(self.word_after("Open "), Limits::default())
+    }
+
     async fn sign_in(&self, role: &str, password: &str) -> Option<Client> {
-        let url = self.said.iter().find_map(|line| line.strip_prefix("Open ")?.split(' ').next());
-        let anyone = described::client(url.unwrap(), Limits::default());
+        let anyone = self.anyone();
         let body = json!({"email": format!("{role}@demo.example"), "password": password});
         let reply = anyone.send(&Request::post("/v1/auth/token").json(&body)).await.unwrap();
         Some(anyone.with_token(&reply.field("access_token")?).unwrap())
@@ -87,4 +99,23 @@ async fn passwords_are_made_only_for_loopback_and_are_shown_once() {
     let demo = Demo::start(&dir, "127.0.0.1:0", &["--new-passwords"]);
     assert!(demo.sign_in("admin", &passwords[2]).await.is_none());
     assert!(demo.sign_in("admin", &demo.password("admin").unwrap()).await.is_some());
+}
+
+#[tokio::test]
+async fn the_mail_about_a_booking_is_in_the_outbox_that_the_greeting_names() {
+    let dir = Dir::new();
+    let demo = Demo::start(&dir, "127.0.0.1:0", &[]);
+    assert_eq!(demo.word_after("  mails "), dir.path().join("outbox").to_str().unwrap());
+    let partner = demo.anyone().with_token(demo.word_after("PARTNER=")).unwrap();
+    let admin = demo.anyone().with_token(demo.word_after("ADMIN=")).unwrap();
+    let hotel = Hotel::open(&partner, &admin, &[1], 5).await;
+    hotel.book(&partner, "mailed", 1).await;
+    let mails = || outbox::mails(dir.path(), "guest@test.invalid").concat();
+    until("the confirmation is written", async || mails().contains("booking.ics")).await;
+
+    // The tour of the API reads a token from its file as soon as the request is answered.
+    let account = json!({"email": "ann@example.com", "password": "mango and sticky rice"});
+    let registered = demo.anyone().post("/v1/auth/register", "ann", &account).await.unwrap();
+    assert!(registered.is_success(), "{}", registered.refusal());
+    outbox::token(dir.path(), "ann@example.com", "hfv_");
 }

@@ -102,7 +102,8 @@ impl AppState {
         let store = settings.media.as_ref().map(|it| it.within("imports").within(cluster_id));
         let dir = settings.data_dir.join("imports");
         let mirror = |it| Mirror::new(app.node().clone(), it, cluster_id, doors);
-        let courier = settings.mail.is_some().then(|| Box::new(Queue(app.clone())) as _);
+        let is_queued = settings.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
+        let courier = is_queued.then(|| Box::new(Queue(app.clone())) as _);
         let identity = Identity::new(app.clone(), keys, &settings.data_dir).mailing_by(courier);
         let (identity, mail) = (Arc::new(identity), settings.mail.clone());
         let webhooks =

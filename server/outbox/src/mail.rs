@@ -44,7 +44,7 @@ pub struct Mailer {
 }
 
 impl Mailer {
-    /// With `settings`, `identity` must give its mails to a [`Queue`].
+    /// With [`Settings::queues_account_mails`], `identity` must give its mails to a [`Queue`].
     pub fn new(
         app: App,
         identity: Arc<Identity>,

@@ -13,6 +13,7 @@ use holdfast_engine::zone::{DEFAULT as ZONE, Zone};
 use holdfast_http::auth::Role;
 use holdfast_http::settings::Shares;
 use holdfast_http::state::AppState;
+use holdfast_outbox::mail;
 use holdfast_tools::client::{Client, Limits};
 use holdfast_tools::demo::load::{Cast, Doors};
 use holdfast_tools::demo::showcase::Showcase;
@@ -65,6 +66,9 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
     );
     config.ready_after_load = true;
     config.payments = config.payments.for_demo();
+    if config.mail.is_none() {
+        config.mail = mail::Settings::for_demo()?;
+    }
     // A few clients load the data as fast as the node answers.
     config.limits = Shares::LOAD;
     // The demo's output is for people, so log only warnings and errors by default.

@@ -3,7 +3,7 @@
 //! **Invariant:** neither an error nor `Debug` shows the password.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use http::uri::Authority;
 use lettre::message::Mailbox;
@@ -20,6 +20,22 @@ pub struct Settings {
     pub(super) dir: PathBuf,
     /// The scheme and host of the pages, to which mails link; `None` for no links.
     pub site: Option<String>,
+    /// `false`: mails about accounts are written at once as plain files, as without `[mail]`.
+    pub queues_account_mails: bool,
+}
+
+impl Settings {
+    /// Adds the mails about bookings to the files in the outbox, and changes nothing else.
+    pub fn for_demo() -> Result<Option<Self>, Error> {
+        let from = Some("Holdfast demo <no-reply@demo.example>".to_owned());
+        let settings = File { from, ..File::default() }.check()?;
+        Ok(settings.map(|settings| Self { queues_account_mails: false, ..settings }))
+    }
+
+    /// Where mails are written, relative to the data directory; `None` if they go to a server.
+    pub fn directory(&self) -> Option<&Path> {
+        self.server.is_none().then_some(self.dir.as_path())
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,6 +86,7 @@ impl File {
             server: self.smtp.map(|url| server(&url, self.password)).transpose()?,
             dir: self.dir.unwrap_or_else(|| "outbox".into()),
             site: None,
+            queues_account_mails: true,
         }))
     }
 }

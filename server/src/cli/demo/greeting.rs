@@ -4,6 +4,7 @@
 
 use holdfast_http::auth::keys::MintError;
 use holdfast_http::auth::{Keys, Role};
+use holdfast_outbox::mail;
 use holdfast_tools::client::{Client, Limits, Request};
 use holdfast_tools::demo::Demo;
 use holdfast_tools::demo::showcase::{APPLICANT, RESORT};
@@ -49,6 +50,10 @@ pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow:
     println!("  operators  http://{}", server.ops());
     let data_dir = server.config().data_dir.display();
     println!("  data       {data_dir}");
+    if let Some(outbox) = server.config().mail.as_ref().and_then(mail::Settings::directory) {
+        let outbox = server.config().data_dir.join(outbox);
+        println!("  mails      {} (a file each, the newest last; none is sent)", outbox.display());
+    }
     println!(
         "\nTokens, valid for {TOKEN_HOURS} hours (admin: {ADMIN_TOKEN_HOURS}); paste them first:\n"
     );

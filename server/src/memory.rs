@@ -129,6 +129,7 @@ fn total_mib() -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::config::Config;
 
     #[test]
     fn reserving_more_memory_than_the_machine_has_is_refused() {
@@ -138,7 +139,8 @@ mod tests {
 
     #[test]
     fn by_default_no_memory_is_reserved() {
-        reserve(0).unwrap().wait().unwrap();
+        let Touching(threads) = reserve(Config::default().memory_reserve_mib).unwrap();
+        assert!(threads.is_empty(), "every reserve has threads that touch it");
     }
 
     #[test]
@@ -152,7 +154,15 @@ mod tests {
 
     #[test]
     fn the_allocator_uses_reserved_memory() {
+        // SAFETY: any size may be asked for, and the blocks are neither read nor written.
+        let allocate = |bytes| unsafe { libmimalloc_sys::mi_malloc(bytes) };
+        // A node has allocated before it reserves. So the allocator has a GiB of addresses of its
+        // own, which it uses up first.
+        assert!(!allocate(1).is_null());
         reserve(64).unwrap().wait().unwrap();
+        let bytes = 16 * usize::try_from(MIB).unwrap();
+        // Only a block of the reserve is in memory before its first use.
+        assert!((0..128).any(|_| pages_absent(allocate(bytes), bytes) == 0));
     }
 
     /// Pages of the mapping that are not in memory, from the process's page table. The resident

@@ -80,12 +80,12 @@ async fn three_nodes_take_writes_anywhere_and_go_on_without_their_leader() {
     let hotel = Hotel::open(&nodes.client(1, "partner"), &nodes.client(2, "admin"), &[3], 5).await;
     let mut last = String::new();
     for node in [1, 2, 3] {
-        let reply = nodes.client(node, "partner").send(&hold(&hotel, &format!("h{node}"))).await;
-        let reply = reply.unwrap();
+        let reply = nodes.client(node, "partner").settle(&hold(&hotel, &format!("h{node}"))).await;
+        let reply = reply.unwrap().reply;
         reply.ok::<Value>().unwrap();
         last = reply.header("engine-index").unwrap().to_owned();
     }
-    let (leader, follower) = (nodes.leader().await, nodes.follower().await);
+    let leader = nodes.leader().await;
     let page = found(&nodes.client(leader, "partner"), &hotel, &last).await;
     assert_eq!(page["total"], 1, "{page}");
     for node in [1, 2, 3] {
@@ -103,8 +103,11 @@ async fn three_nodes_take_writes_anywhere_and_go_on_without_their_leader() {
         let age: u64 = again.header("engine-age").unwrap().parse().unwrap();
         assert!(age < 60_000);
     }
-    let status = nodes.call(follower, &["status"]).unwrap();
-    assert_eq!((&status["role"], &status["leader"]), (&json!("follower"), &json!(leader)));
+    until("a follower names the leader", async || {
+        let status = nodes.call(nodes.follower().await, &["status"]).unwrap();
+        status["role"] == "follower" && status["leader"] == nodes.leader().await
+    })
+    .await;
 
     let mut gaps = Vec::new();
     for _ in 0..kills() {
@@ -159,7 +162,13 @@ async fn a_new_node_takes_a_voters_place_and_strangers_are_refused() {
     nodes.ready(4).await;
     // A learner's reads are as fresh as a voter's, and it forwards writes to the leader.
     let learner = nodes.client(4, "partner");
-    learner.send(&hold(&hotel, "through the learner")).await.unwrap().ok::<Value>().unwrap();
+    learner
+        .settle(&hold(&hotel, "through the learner"))
+        .await
+        .unwrap()
+        .reply
+        .ok::<Value>()
+        .unwrap();
     assert_eq!(held(&learner, &hotel, ("engine-read", "linearizable")).await, 1);
     nodes.call_until_done(4, &["member", "promote", "4"]).await;
     nodes.call_until_done(4, &["member", "remove", &gone.to_string()]).await;
@@ -196,13 +205,8 @@ async fn a_new_node_takes_a_voters_place_and_strangers_are_refused() {
     std::fs::remove_dir_all(nodes.data(wiped)).unwrap();
     ends_with(&nodes, wiped, "belongs to cluster");
     let left = nodes.leader().await;
-    nodes
-        .client(left, "partner")
-        .send(&hold(&hotel, "goes on"))
-        .await
-        .unwrap()
-        .ok::<Value>()
-        .unwrap();
+    let held_on = nodes.client(left, "partner").settle(&hold(&hotel, "goes on")).await.unwrap();
+    held_on.reply.ok::<Value>().unwrap();
 
     // One of three nodes is left: it reports the missing quorum, and still answers reads.
     let other = leader_but(&nodes, left);

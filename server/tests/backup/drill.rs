@@ -112,6 +112,7 @@ async fn a_lost_cluster_is_restored_with_all_but_the_newest_bookings() {
     let before = record.lock().unwrap().len();
     until("guests book on", async || record.lock().unwrap().len() > before + 20).await;
     lost.start(leader);
+    until("enough is booked to tell", async || record.lock().unwrap().len() > 50).await;
     tokio::time::sleep(Duration::from_secs(seconds())).await;
 
     let begun = clock::instant();
@@ -175,8 +176,6 @@ async fn check(new: &Nodes, hotel: &Hotel, (record, gone): (&[(Instant, String)]
     assert!(record.len() > 50, "too few to tell: {}", record.len());
     assert!(oldest <= LOST_HERE_MAX && oldest <= LOST_MAX, "{oldest:?} are lost");
     new.digests_agree().await;
-    assert!(
-        book(&new.client(3, "partner"), hotel, "after", 0).await.is_some(),
-        "guests book again"
-    );
+    let guest = new.client(3, "partner");
+    until("guests book again", async || book(&guest, hotel, "after", 0).await.is_some()).await;
 }

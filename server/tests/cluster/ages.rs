@@ -42,7 +42,7 @@ async fn a_nodes_state_is_never_older_than_reported_or_requested() {
         // afterwards.
         nodes.up[&follower].signal("STOP");
         let key = format!("missed {round}");
-        writer.send(&hold(&hotel, &key)).await.unwrap().ok::<Value>().unwrap();
+        writer.settle(&hold(&hotel, &key)).await.unwrap().reply.ok::<Value>().unwrap();
         let told = clock::instant();
         nodes.up[&follower].signal("CONT");
         if round % 2 == 0 {

@@ -15,7 +15,7 @@ fn booking(hold: &str, key: &str) -> Request {
 
 /// Sends a request that must succeed; returns the new id.
 async fn makes(client: &Client, request: &Request) -> String {
-    let reply = client.send(request).await.unwrap();
+    let reply = client.settle(request).await.unwrap().reply;
     assert_eq!(reply.status, 201, "{}", reply.refusal());
     reply.field("id").unwrap()
 }

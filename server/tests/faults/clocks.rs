@@ -12,12 +12,15 @@ const STEPS: [(&str, i64); 2] = [("ten years ahead", 3_652 * DAY_MS), ("a day be
 /// Most milliseconds between log time and real time; a change of leader takes a few seconds.
 const LOG_OFF_MS_MAX: u64 = 5_000;
 
-/// Checks that a node reports a log time close to real time.
-fn log_is_right(nodes: &Nodes, node: u64) {
-    let status = nodes.call(node, &["status"]).unwrap();
-    let log: Timestamp = status["log_time"].as_str().unwrap().parse().unwrap();
-    let off = log.as_millisecond().unsigned_abs().abs_diff(clock::wall_clock_ms());
-    assert!(off < LOG_OFF_MS_MAX, "node {node}: the log's time is {off} ms off: {status}");
+/// Waits until a node reports a log time close to real time. A slow node catches up; a log that has
+/// followed a wrong clock does not.
+async fn log_is_right(nodes: &Nodes, node: u64) {
+    until("the log's time is close to real time", async || {
+        let status = nodes.call(node, &["status"]).unwrap();
+        let log: Timestamp = status["log_time"].as_str().unwrap().parse().unwrap();
+        log.as_millisecond().unsigned_abs().abs_diff(clock::wall_clock_ms()) < LOG_OFF_MS_MAX
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -34,7 +37,7 @@ async fn a_jump_of_the_wall_clock_does_not_move_log_time_or_end_holds() {
             trial.begin_fault();
             orders.wall_clock_ms(leader, ms);
             trial.writes_continue(&format!("leader's clock {step}")).await;
-            log_is_right(&trial.nodes, leader);
+            log_is_right(&trial.nodes, leader).await;
             // Nor can a node with such a clock become leader: it transfers leadership again.
             let other = trial.nodes.follower().await;
             trial.nodes.call_until_done(leader, &["leader", "transfer"]).await;
@@ -45,7 +48,7 @@ async fn a_jump_of_the_wall_clock_does_not_move_log_time_or_end_holds() {
                 .await;
             trial.writes_continue(&format!("lead given to a node whose clock is {step}")).await;
             for node in trial.nodes.up.keys() {
-                log_is_right(&trial.nodes, *node);
+                log_is_right(&trial.nodes, *node).await;
             }
             orders.mend(leader);
         }
@@ -65,6 +68,6 @@ async fn starts_with_a_wrong_clock(trial: &mut Trial, orders: &Orders) {
     orders.wall_clock_ms(node, STEPS[1].1);
     trial.nodes.start(node);
     trial.nodes.ready(node).await;
-    log_is_right(&trial.nodes, node);
+    log_is_right(&trial.nodes, node).await;
     orders.mend(node);
 }

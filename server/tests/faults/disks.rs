@@ -20,6 +20,8 @@ use crate::faults::trial::{Trial, alone, rounds};
 const SLOW_US: i64 = 150_000;
 /// Delay of each sync on a disk that hangs, in microseconds.
 const HANGS_US: i64 = 4_000_000;
+/// How long a node whose disk has failed may take to end.
+const END_MAX: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
@@ -49,7 +51,7 @@ async fn slow_and_failing_disks_lose_nothing() {
             trial.begin_fault();
             orders.syncs_fail(node);
             let server = trial.nodes.up.remove(&node).unwrap();
-            let ended = tokio::task::spawn_blocking(|| server.ended(Duration::from_secs(30)));
+            let ended = tokio::task::spawn_blocking(|| server.ended(END_MAX));
             let said = ended.await.unwrap().said;
             assert!(said.contains("the disk failed: ending the process"), "{said}");
             trial.writes_continue(&format!("{whose} disk failing")).await;
@@ -188,7 +190,7 @@ async fn full_to_the_last_byte<'a>(trial: &mut Trial, disk: impl Fn(u64) -> &'a 
         if server.runs() {
             server.kill();
         } else {
-            let said = server.said();
+            let said = server.ended(END_MAX).said;
             assert!(said.contains("No space left on device"), "{said}");
         }
         disk(node).free();

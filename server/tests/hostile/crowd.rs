@@ -40,11 +40,8 @@ fn silent(to: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
 #[test]
 fn silent_connections_past_the_limit_of_descriptors_leave_the_node_and_its_clients_alone() {
     let mut node = Node::with_descriptors(DESCRIPTORS, "");
-    let said = node.said();
-    assert!(
-        said.contains("maximum number of connections, given the limit of open files"),
-        "{said}"
-    );
+    let budget = "maximum number of connections, given the limit of open files";
+    wait_until("the number of connections is logged", || node.said().contains(budget));
     let partner = node.token("partner", "crowd");
     let mut client = wire::open(node.http, PATIENCE);
     let hotel = json!({

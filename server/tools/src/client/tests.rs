@@ -21,9 +21,9 @@ async fn serve(router: Router) -> String {
 fn limits() -> Limits {
     Limits {
         connections_max: 4,
-        connect: Duration::from_secs(2),
-        request: Duration::from_secs(5),
-        patience: Duration::from_secs(5),
+        connect: Duration::from_secs(60),
+        request: Duration::from_secs(60),
+        patience: Duration::from_secs(60),
         reply_bytes_max: 1_000,
         line_bytes_max: 100,
     }

@@ -53,6 +53,21 @@ async fn a_hotel_returns_its_age_bands_and_tax_profile() {
 }
 
 #[tokio::test]
+async fn taxes_are_set_without_if_match_and_refused_with_a_stale_one() {
+    let house = House::open().await;
+    let admin = house.admin();
+    let put = |fee_bp: u16| {
+        Request::put("/v1/admin/taxes/TH-83").json(&json!({"from": "2026-01-01", "fee_bp": fee_bp}))
+    };
+    let first = admin.send(&put(100)).await.unwrap();
+    let second: Value = admin.send(&put(110)).await.unwrap().ok().unwrap();
+    assert_eq!([&second["version"], &second["fee_bp"]], [3, 110]);
+    let stale = put(120).if_match(first.header("etag").unwrap());
+    problem(&admin.send(&stale).await.unwrap(), 412, "precondition.failed");
+    house.server.shutdown().await;
+}
+
+#[tokio::test]
 async fn taxes_are_set_by_admins_and_seen_by_nobody_else() {
     let house = House::open().await;
     let admin = house.admin();
@@ -66,8 +81,6 @@ async fn taxes_are_set_by_admins_and_seen_by_nobody_else() {
     let reply = admin.send(&Request::get("/v1/admin/taxes/Phuket")).await.unwrap();
     let read: Value = reply.ok().unwrap();
     assert_eq!(read, set);
-    let refused = admin.send(&bare("TH-83", &body)).await.unwrap();
-    problem(&refused, 428, "precondition.required");
     let refused = admin.send(&bare("TH-83", &body).if_match("\"1\"")).await.unwrap();
     problem(&refused, 412, "precondition.failed");
     // Writing the current values again succeeds, with the ETag that was read.

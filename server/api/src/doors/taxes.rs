@@ -12,7 +12,7 @@ use holdfast_engine::quote::tax::Scope;
 
 use holdfast_http::auth::Admin;
 use holdfast_http::body::Json;
-use holdfast_http::etag::IfMatch;
+use holdfast_http::etag::MaybeIfMatch;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
@@ -54,19 +54,19 @@ pub async fn read(
 
 /// Set a province's taxes
 ///
-/// Requires the `ETag` from reading; all provinces share one table. New rates apply from a given
-/// check-in date; existing holds and bookings keep their price. `country` sets the rates for
-/// provinces without their own.
+/// New rates apply from a given check-in date; existing holds and bookings keep their price.
+/// `country` sets the rates for provinces without their own. `If-Match` is optional, and is checked
+/// against the one table that all provinces share.
 #[utoipa::path(put, path = "/v1/admin/taxes/{province}", tag = "admins",
     request_body = TaxesBody,
-    params(("province" = String, Path), ("If-Match" = String, Header)),
+    params(("province" = String, Path), ("If-Match" = Option<String>, Header)),
     security(("bearer" = ["admin"])),
     responses((status = 200, body = TaxesView), (status = "default", body = Document)))]
 pub async fn set(
     State(state): State<AppState>,
     Admin(principal): Admin,
     Path(province): Path<String>,
-    IfMatch(version): IfMatch,
+    MaybeIfMatch(version): MaybeIfMatch,
     Json(body): Json<TaxesBody>,
 ) -> Result<Reply, Problem> {
     let scope = scope_of(&province)?;

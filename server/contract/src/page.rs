@@ -35,6 +35,33 @@ impl Paging {
     }
 }
 
+/// Pagination parameters of a short list, which comes whole unless the client asks for pages.
+#[derive(Debug, Clone, Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct OptionalPaging {
+    /// Page size, 1 to 200. Default: the whole list.
+    pub limit: Option<usize>,
+    /// `next_cursor` of the previous page.
+    pub cursor: Option<String>,
+    #[param(inline)]
+    pub lang: Option<super::language::Language>,
+}
+
+impl OptionalPaging {
+    /// Takes the page from all items of a list, in the order of their keys.
+    pub fn page<const N: usize, T>(
+        &self,
+        items: impl Iterator<Item = ([u8; N], T)>,
+    ) -> Result<Page<T>, Problem> {
+        let most = self.limit.map_or(Ok(usize::MAX), |asked| limit(Some(asked)))?;
+        let after = self.cursor.as_deref().map(decode_cursor::<N>).transpose()?;
+        let mut items: Vec<_> = items.filter(|(key, _)| Some(*key) > after).collect();
+        items.sort_unstable_by_key(|(key, _)| *key);
+        Ok(cut(most, items.into_iter()))
+    }
+}
+
 /// One page of a list.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct Page<T> {

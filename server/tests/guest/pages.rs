@@ -1,5 +1,6 @@
 //! The pages of a hotel's lists follow each other without gaps and repetitions.
 
+use holdfast_contract::limits::PAGE_DEFAULT;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
@@ -67,6 +68,30 @@ async fn room_types_rate_plans_and_blocks_come_in_pages() {
     assert_eq!(walk(&partner, &blocks).await, made);
     partner.get(&format!("{blocks}?limit=201")).await.refuses(422, "field.range");
     partner.get(&format!("{blocks}?cursor=AAAA")).await.refuses(422, "cursor.invalid");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn room_types_rate_plans_and_blocks_come_whole_without_a_limit() {
+    let house = House::open().await;
+    let hotel = house.hotel("Whole", (1, 60), |_| {}).await;
+    let partner = house.partner("chain");
+    let room_type = &hotel.kinds[0].room_type;
+    let name = json!({"th": "ก", "en": "A"});
+    let room = json!({"name": name, "max_adults": 2, "max_children": 0, "max_occupancy": 2});
+    let plan = json!({"name": name, "tax_inclusive": true});
+    let block = json!({"name": "B", "from": "2027-01-20", "to": "2027-01-22",
+        "lines": [{"room_type_id": room_type, "rooms": 1}], "status": "tentative"});
+    for (path, body, existing) in [
+        (format!("/v1/hotels/{}/room-types", hotel.id), room, 1),
+        (format!("/v1/room-types/{room_type}/rate-plans"), plan, 1),
+        (format!("/v1/hotels/{}/blocks", hotel.id), block, 0),
+    ] {
+        for at in existing..=PAGE_DEFAULT {
+            partner.post(&path, &format!("{path}/{at}"), &body).await.expect(201);
+        }
+        assert_eq!(whole(&partner, &path).await.len(), PAGE_DEFAULT + 1, "{path}");
+    }
     house.close().await;
 }
 

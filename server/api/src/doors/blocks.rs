@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use axum::extract::State;
 use holdfast_contract::block::{BlockBody, BlockKind, BlockLineBody, BlockPatch, BlockView};
-use holdfast_contract::page;
-use holdfast_contract::page::{Page, Paging};
+use holdfast_contract::page::{OptionalPaging, Page};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::block::Block;
 use holdfast_engine::catalogue::Hotel;
@@ -61,20 +60,20 @@ pub async fn create(
 ///
 /// Oldest first, including released ones.
 #[utoipa::path(get, path = "/v1/hotels/{id}/blocks", tag = "partners",
-    params(("id" = String, Path), Paging),
+    params(("id" = String, Path), OptionalPaging),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
     responses((status = 200, body = Page<BlockView>), (status = "default", body = Document)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
     Id(id): Id<HotelId>,
-    Query(paging): Query<Paging>,
+    Query(paging): Query<OptionalPaging>,
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
     let reader = state.reader();
     let found = reader.blocks_of(hotel.ix).into_iter();
-    let found = found.filter_map(|id| Some((id.0, reader.block(id)?)));
-    let page = page::of_ids(&paging, found)?;
+    let found = found.filter_map(|id| Some((id.0.to_be_bytes(), reader.block(id)?)));
+    let page = paging.page(found)?;
     Ok(Reply::ok(&page.map(|block| view(&state, &hotel, &block))))
 }
 

@@ -2,8 +2,7 @@
 
 use axum::extract::State;
 use holdfast_app::catalogue::rate_plans::parent_of;
-use holdfast_contract::page;
-use holdfast_contract::page::{Page, Paging};
+use holdfast_contract::page::{OptionalPaging, Page};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::rate_plan::{RatePlanBody, RatePlanView};
 use holdfast_engine::catalogue::RatePlan;
@@ -55,19 +54,22 @@ pub async fn create(
 ///
 /// Oldest first, without removed ones.
 #[utoipa::path(get, path = "/v1/room-types/{id}/rate-plans", tag = "partners",
-    params(("id" = String, Path), Paging),
+    params(("id" = String, Path), OptionalPaging),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
     responses((status = 200, body = Page<RatePlanView>), (status = "default", body = Document)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
     Id(id): Id<RoomTypeId>,
-    Query(paging): Query<Paging>,
+    Query(paging): Query<OptionalPaging>,
 ) -> Result<Reply, Problem> {
     let (room_type, _) = state.on_behalf_of(&principal).own_room_type(id)?;
     let reader = state.reader();
-    let found = room_type.rate_plans.iter().filter_map(|ix| Some((ix.0, reader.rate_plan(*ix)?)));
-    let page = page::of_positions(&paging, found.filter(|(_, plan)| !plan.removed))?;
+    let found = room_type
+        .rate_plans
+        .iter()
+        .filter_map(|ix| Some((ix.0.to_be_bytes(), reader.rate_plan(*ix)?)));
+    let page = paging.page(found.filter(|(_, plan)| !plan.removed))?;
     Ok(Reply::ok(&page.map(|plan| view(&state, &plan))))
 }
 

@@ -1,8 +1,7 @@
 //! Room types of a partner's hotel: create, list, read, change, remove.
 
 use axum::extract::State;
-use holdfast_contract::page;
-use holdfast_contract::page::{Page, Paging};
+use holdfast_contract::page::{OptionalPaging, Page};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::room_type::{RoomTypeBody, RoomTypeView};
 use holdfast_engine::catalogue::RoomType;
@@ -59,19 +58,20 @@ pub async fn create(
 ///
 /// Oldest first, without removed ones.
 #[utoipa::path(get, path = "/v1/hotels/{id}/room-types", tag = "partners",
-    params(("id" = String, Path), Paging),
+    params(("id" = String, Path), OptionalPaging),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
     responses((status = 200, body = Page<RoomTypeView>), (status = "default", body = Document)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
     Id(id): Id<HotelId>,
-    Query(paging): Query<Paging>,
+    Query(paging): Query<OptionalPaging>,
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
     let reader = state.reader();
-    let found = hotel.room_types.iter().filter_map(|ix| Some((ix.0, reader.room_type(*ix)?)));
-    let page = page::of_positions(&paging, found.filter(|(_, room_type)| !room_type.removed))?;
+    let found =
+        hotel.room_types.iter().filter_map(|ix| Some((ix.0.to_be_bytes(), reader.room_type(*ix)?)));
+    let page = paging.page(found.filter(|(_, room_type)| !room_type.removed))?;
     Ok(Reply::ok(&page.map(|room_type| view(&state, &room_type))))
 }
 

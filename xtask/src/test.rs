@@ -16,6 +16,43 @@ use crate::{browser, cargo, check};
 /// The published booking data, which is not part of the repository.
 const DEMAND: &str = "../shared/data/bookings/resort_bookings.csv.gz";
 
+/// What ignored tests need.
+struct Need {
+    /// A part of their names.
+    test: &'static str,
+    /// A shell command that succeeds where they can run.
+    probe: &'static str,
+    otherwise: &'static str,
+}
+
+const NEEDS: [Need; 5] = [
+    Need {
+        test: "published_demand",
+        probe: "test -f \"$HOLDFAST_DEMAND_CSV\"",
+        otherwise: "HOLDFAST_DEMAND_CSV names no file",
+    },
+    Need {
+        test: "a_full_disk_stops",
+        probe: "unshare --mount mount -t tmpfs probe /tmp",
+        otherwise: "no tmpfs can be mounted",
+    },
+    Need {
+        test: "a_cable_that_is_pulled",
+        probe: "ip netns add holdfast-probe-$$ && ip netns delete holdfast-probe-$$",
+        otherwise: "no network namespace can be made",
+    },
+    Need {
+        test: "systemd_accepts",
+        probe: "command -v systemd-analyze",
+        otherwise: "this machine has no systemd",
+    },
+    Need {
+        test: "of_the_last_release",
+        probe: "test -f \"$HOLDFAST_RELEASED_BUILD\"",
+        otherwise: "it belongs to `./dev soak upgrade`",
+    },
+];
+
 /// The tests that run a second time, with the trial version of every format.
 const OF_FORMATS: &str = "test(encoding) | (binary(=engine) & test(/^rules::/))";
 
@@ -47,9 +84,9 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
 
 /// Installs nextest, and the programs that tests start.
 pub fn install_tools(sh: &Shell) -> Result<()> {
-    let systemd = ("systemd", "command -v systemd-analyze");
+    let ip = ("iproute2", "command -v ip");
     let kill = ("procps", "command -v pgrep");
-    install::packages(sh, &[POSTGRES, PYTHON, NODE, CURL, JQ, systemd, kill])?;
+    install::packages(sh, &[POSTGRES, PYTHON, NODE, CURL, JQ, ip, kill])?;
     install::cargo_tool(sh, &install::NEXTEST)?;
     install::unpacked(sh, "prometheus", &["prometheus", "promtool"])?;
     install::unpacked(sh, "nginx", &["nginx"])?;
@@ -80,15 +117,14 @@ pub fn names(list: Cmd<'_>) -> Result<Vec<String>> {
 /// A test is ignored if it needs something from outside. It runs if that is here, and is listed as
 /// skipped otherwise.
 fn every_test(sh: &Shell, options: &[String]) -> Result<()> {
-    if sh.path_exists(DEMAND) {
-        set_default(sh, "HOLDFAST_DEMAND_CSV", crate::root().join(DEMAND));
-    }
-    let has_demand = sh.var_os("HOLDFAST_DEMAND_CSV").is_some();
-    let lacking = if has_demand { "not test(published_demand)" } else { "all()" };
+    set_default(sh, "HOLDFAST_DEMAND_CSV", crate::root().join(DEMAND));
     let mut filter = "all()".to_owned();
-    for name in names(nextest(sh, "list", lacking).arg("--run-ignored=only"))? {
-        skip(&name, "it needs what its #[ignore] names");
-        filter += &format!(" - test(={name})");
+    for name in names(nextest(sh, "list", "all()").arg("--run-ignored=only"))? {
+        let need = NEEDS.iter().find(|need| name.contains(need.test));
+        if !need.is_some_and(|need| install::succeeds(sh, need.probe)) {
+            skip(&name, need.map_or("it is ignored", |need| need.otherwise));
+            filter += &format!(" - test(={name})");
+        }
     }
     Ok(nextest(sh, "run", &filter).arg("--run-ignored=all").args(options).run()?)
 }

@@ -11,6 +11,9 @@ use bytes::Bytes;
 use holdfast_contract::problem::{Blocker, Document, FieldError};
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_http::browser::page_headers;
+use holdfast_http::caching::Keep;
+use holdfast_http::etag;
 use http::{HeaderName, HeaderValue, header};
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -18,9 +21,6 @@ use utoipa::OpenApi;
 use utoipa::openapi::security::{HttpAuthScheme, HttpBuilder, SecurityScheme};
 
 use crate::describe;
-use holdfast_http::browser::page_headers;
-use holdfast_http::caching::Keep;
-use holdfast_http::etag;
 
 const PAGE: &str = include_str!("../assets/docs.html");
 

@@ -41,15 +41,14 @@ pub mod waitlist;
 pub mod webhooks;
 
 use holdfast_app::Done;
+use holdfast_http::direct;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
-
-use holdfast_http::direct;
-use holdfast_http::reply::Reply;
-use holdfast_http::state::AppState;
 
 /// An empty body; it may be left out.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]

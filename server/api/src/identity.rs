@@ -2,13 +2,13 @@
 
 use axum::extract::State;
 use holdfast_contract::jwks::KeySet;
+use holdfast_http::caching::Keep;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::doors::{accounts, api_keys, partners, sessions, teams};
-use holdfast_http::caching::Keep;
-use holdfast_http::reply::Reply;
-use holdfast_http::state::AppState;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

@@ -11,14 +11,13 @@ use futures_util::future::join_all;
 use holdfast_app::clock;
 use holdfast_contract::inspect::RefusalView;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_http::envelope::millis_up;
+use holdfast_http::state::AppState;
 use holdfast_replication::{NoAnswer, Question, Topic};
 use holdfast_telemetry::refusals::Filter;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::task::spawn_blocking;
-
-use holdfast_http::envelope::millis_up;
-use holdfast_http::state::AppState;
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

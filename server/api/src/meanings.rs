@@ -25,11 +25,10 @@ use holdfast_contract::webhook::WebhookBody;
 use holdfast_engine::codec::{Encode, encode};
 use holdfast_engine::ids::{UploadId, UserId};
 use holdfast_engine::money::Currency;
+use holdfast_http::idempotency::{HEADER, MEANINGS};
 use holdfast_imports::Reading;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-
-use holdfast_http::idempotency::{HEADER, MEANINGS};
 
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[

@@ -23,11 +23,6 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
 use holdfast_contract::audit::AuditParams;
 use holdfast_contract::problem::{Problem, Unrendered};
-use holdfast_replication::VersionStatus;
-use http::request::Parts;
-use http::{Method, StatusCode, header};
-use serde::{Deserialize, Serialize};
-
 use holdfast_http::envelope::{NOSNIFF, millis_up, no_such_method, no_such_route};
 use holdfast_http::head;
 use holdfast_http::limits::METRICS_WAIT;
@@ -35,6 +30,10 @@ use holdfast_http::query::known::{Known, refuse_unknown};
 use holdfast_http::recorder;
 use holdfast_http::state::AppState;
 use holdfast_http::trace::{TRACEPARENT, Trace};
+use holdfast_replication::VersionStatus;
+use http::request::Parts;
+use http::{Method, StatusCode, header};
+use serde::{Deserialize, Serialize};
 
 /// The data of `holdfast admin status`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use holdfast_api as api;
 use holdfast_http::listen::Listener;
 use holdfast_http::state::AppState;
 use tokio::sync::watch;
@@ -41,7 +40,7 @@ impl Public {
             std::future::pending::<()>().await;
         };
         let pages = config.pages.clone();
-        let routes = api::with_pages(state.clone(), &|rules| {
+        let routes = holdfast_api::with_pages(state.clone(), &|rules| {
             pages.map(|settings| holdfast_web::site(state.clone(), rules, settings))
         });
         tokio::select! {

@@ -11,13 +11,12 @@ use std::io::Read;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
-use holdfast_api as api;
 use holdfast_contract::language::thai;
 use holdfast_tools::client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
 
-static DOCUMENT: LazyLock<Value> = LazyLock::new(api::document);
+static DOCUMENT: LazyLock<Value> = LazyLock::new(holdfast_api::document);
 /// The same, with every object closed unless it says otherwise.
 static CLOSED: LazyLock<Value> = LazyLock::new(|| {
     let mut components = DOCUMENT["components"].clone();

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use holdfast_contract::problem::codes;
 use holdfast_contract::problem::codes::Known;
+use holdfast_http::ari::NDJSON;
 use serde_json::{Map, Value, json};
 
 use super::headers::Facts;
 use super::{Operation, each_operation, headers, refusals, schemas_of};
 use crate::doors::availability::EVENT_STREAM;
-use holdfast_http::ari::NDJSON;
 
 const PROBLEM: &str = "application/problem+json";
 /// Operations whose successful replies public caches may keep, although no object in them has a

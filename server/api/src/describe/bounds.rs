@@ -10,11 +10,11 @@ use holdfast_engine::limits::{
     NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX, POLICY_TIERS_MAX, PROMO_HOTELS_MAX,
     RATE_PLANS_PER_ROOM_TYPE_MAX, ROOM_TYPES_PER_HOTEL_MAX,
 };
+use holdfast_http::limits::OVERVIEW_NODES_MAX;
 use holdfast_privacy::limits::EXPORT_ITEMS_MAX;
 use serde_json::{Map, Value, json};
 
 use super::{each_object, is_of, schemas_of};
-use holdfast_http::limits::OVERVIEW_NODES_MAX;
 
 /// Limits of the integer types, by the name that the generator gives them.
 const WIDTHS: [(&str, i64, u64); 8] = [

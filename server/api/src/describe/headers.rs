@@ -1,9 +1,9 @@
 //! The headers of all requests and replies, described once.
 
+use holdfast_http::limits::IDEMPOTENCY_KEY_CHARS_MAX;
 use serde_json::{Map, Value, json};
 
 use super::{Operation, each_operation, words};
-use holdfast_http::limits::IDEMPOTENCY_KEY_CHARS_MAX;
 
 /// Headers that every request may have: component name, header, description, schema.
 fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {

@@ -2,11 +2,11 @@
 //!
 //! **Invariant:** names are unique, and a name changes only with its path.
 
+use holdfast_http::language;
+use holdfast_http::operations::name_of;
 use serde_json::{Map, Value, json};
 
 use super::{Operation, each_operation};
-use holdfast_http::language;
-use holdfast_http::operations::name_of;
 
 /// Names every operation.
 pub fn name(document: &mut Value) {

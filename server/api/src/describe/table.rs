@@ -10,9 +10,8 @@ use holdfast_engine::limits::{
     LINE_QUANTITY_MAX, MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, REFERENCE_BYTES_MAX,
     SERVICE_BP_MAX, STAY_LIMIT_MAX, TEXT_BYTES_MAX, VAT_BP_MAX, WAITLIST_OFFER_S_MAX,
 };
-use holdfast_identity::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
-
 use holdfast_http::limits::{ARI_SOURCE_CHARS_MAX, DESTINATION_QUERY_CHARS_MAX};
+use holdfast_identity::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
 
 /// The format of a value.
 #[derive(Debug, Clone, Copy)]

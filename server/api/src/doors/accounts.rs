@@ -8,13 +8,6 @@ use holdfast_contract::account::{
 use holdfast_contract::check::Check;
 use holdfast_contract::page::{Page, Paging, encode_cursor};
 use holdfast_contract::problem::{Document, Problem};
-use holdfast_identity::Password;
-use holdfast_identity::users::{Account, Filter};
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::Empty;
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{Admin, AnyPrincipal};
 use holdfast_http::body::{Json, MaybeJson};
@@ -22,6 +15,13 @@ use holdfast_http::etag::IfMatch;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_identity::Password;
+use holdfast_identity::users::{Account, Filter};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

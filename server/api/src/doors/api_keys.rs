@@ -5,16 +5,15 @@ use holdfast_contract::api_key::{ApiKeyBody, ApiKeyView};
 use holdfast_contract::page::{Page, Paging, cut};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{ApiKeyId, PartnerId};
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke))

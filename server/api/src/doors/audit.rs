@@ -18,17 +18,17 @@ use holdfast_contract::audit::{
 };
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{BookingId, PartnerId, RatePlanId};
-use http::{HeaderMap, header};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use crate::ops;
 use holdfast_http::auth::{Admin, Manager, Principal};
 use holdfast_http::envelope::streamed;
 use holdfast_http::operations::name_of;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::{HeaderMap, header};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::ops;
 
 const NDJSON: &str = "application/x-ndjson";
 

@@ -9,8 +9,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::block::Block;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{BlockId, HotelId};
-
-use super::Resource;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::Json;
 use holdfast_http::etag::{IfMatch, MaybeIfMatch};
@@ -18,6 +16,8 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::Resource;
 
 fn view(state: &AppState, hotel: &Hotel, block: &Block) -> BlockView {
     let reader = state.reader();

@@ -22,8 +22,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::BookingId;
-use http::StatusCode;
-
 use holdfast_http::auth::{AnyPrincipal, Principal};
 use holdfast_http::direct::bookings::unpaid;
 pub use holdfast_http::direct::bookings::{reply, view};
@@ -32,6 +30,7 @@ use holdfast_http::language::Requested;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
 
 /// The reply with the [`current`] state of a booking.
 pub async fn as_it_is(

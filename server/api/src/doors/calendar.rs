@@ -7,13 +7,12 @@ use holdfast_contract::language::Language;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::calendar::Span;
 use holdfast_engine::ids::HotelId;
-use http::HeaderMap;
-
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::HeaderMap;
 
 /// Read a hotel's calendar
 ///

@@ -8,13 +8,12 @@ use holdfast_contract::language::Language;
 use holdfast_contract::page;
 use holdfast_contract::page::Page;
 use holdfast_contract::problem::{Document, Problem};
-use http::HeaderMap;
-
 use holdfast_http::caching::Keep;
 use holdfast_http::limits::{DESTINATION_QUERY_CHARS_MAX, DESTINATIONS_DEFAULT};
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::HeaderMap;
 
 /// Suggest destinations
 ///

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use holdfast_contract::event::{EventPage, EventParams};
 use holdfast_contract::problem::{Document, Problem};
-
 use holdfast_http::auth::Partner;
 use holdfast_http::limits::{POLL_REPLY_TIME, REQUEST_TIMEOUT};
 use holdfast_http::query::Query;

@@ -13,14 +13,14 @@ use holdfast_contract::problem::{self, Document, Problem};
 use holdfast_engine::Reader;
 use holdfast_engine::explain::{ExplainRequest, Explained};
 use holdfast_engine::ids::{HotelId, RatePlanId, RoomTypeId};
-use http::HeaderMap;
-
-use super::offers::{limit, place};
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::HeaderMap;
+
+use super::offers::{limit, place};
 
 /// Explain a stay
 ///

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use holdfast_contract::fx::{FxBody, FxView, check_published, ecb};
 use holdfast_contract::problem::{Document, Problem};
-
 use holdfast_http::auth::Admin;
 use holdfast_http::body::JsonOrCsv;
 use holdfast_http::etag::IfMatch;

@@ -12,14 +12,13 @@ use holdfast_engine::Code;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::{Hold, Status};
 use holdfast_engine::ids::HoldId;
-use http::StatusCode;
-
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
 
 /// Read a hold
 ///

@@ -12,9 +12,6 @@ use holdfast_contract::page::{Page, Paging, of_positions};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
-use http::HeaderMap;
-
-use super::{Empty, Resource};
 use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::etag::IfMatch;
@@ -22,6 +19,9 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::HeaderMap;
+
+use super::{Empty, Resource};
 
 /// A hotel with the ids of its room types, as partners and admins see it.
 pub fn view(state: &AppState, hotel: &Hotel) -> HotelView {

@@ -16,14 +16,6 @@ use holdfast_contract::ari::DateOrder;
 use holdfast_contract::import::{Fault, ImportAccepted, ImportView, ObjectBody, Status};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{HotelId, ImportId};
-use holdfast_imports::{Order, Reading};
-use http::{StatusCode, header};
-use serde::Deserialize;
-use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use self::incoming::Incoming;
 use holdfast_http::ari::options;
 use holdfast_http::auth::Manager;
 use holdfast_http::auth::extract::Lasting;
@@ -32,6 +24,14 @@ use holdfast_http::language::{self, Requested};
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_imports::{Order, Reading};
+use http::{StatusCode, header};
+use serde::Deserialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use self::incoming::Incoming;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

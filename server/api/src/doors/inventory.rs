@@ -9,14 +9,13 @@ use holdfast_contract::position::position_text;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;
-use serde::Deserialize;
-
 use holdfast_http::auth::Manager;
 use holdfast_http::limits::{INVENTORY_NIGHTS_MAX, INVENTORY_PAGE_DEFAULT};
 use holdfast_http::query::date;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use serde::Deserialize;
 
 /// The range of nights.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]

@@ -4,14 +4,14 @@ use axum::extract::State;
 use holdfast_contract::mail::{DeadLetterView, RetriedView};
 use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::{Document, Problem};
-
-use super::Empty;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::MaybeJson;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::Empty;
 
 /// List dead letters
 ///

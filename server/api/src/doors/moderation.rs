@@ -6,16 +6,16 @@ use holdfast_contract::moderation::{ListingChange, ReturnBody};
 use holdfast_contract::page::{Page, Paging, cut};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::ChangeId;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::Empty;
 use holdfast_http::auth::{Admin, Principal};
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(list)).routes(routes!(approve)).routes(routes!(send_back))

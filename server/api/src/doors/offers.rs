@@ -8,14 +8,13 @@ use holdfast_contract::page;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{HotelId, RatePlanIx, RoomTypeIx};
 use holdfast_engine::offers::{OffersRequest, Product};
-use http::HeaderMap;
-
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
 use holdfast_http::limits::OFFERS_PAGE_DEFAULT;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::HeaderMap;
 
 /// Read a hotel's offers
 ///

@@ -10,13 +10,13 @@ use holdfast_engine::Reader;
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::HotelIx;
 use holdfast_engine::zone::{self, Zone};
-use tokio::task::JoinSet;
-
-use crate::inspection::{self, Summary};
 use holdfast_http::auth::Admin;
 use holdfast_http::limits::OVERVIEW_NODES_MAX;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use tokio::task::JoinSet;
+
+use crate::inspection::{self, Summary};
 
 /// Read the overview
 ///

@@ -7,17 +7,17 @@ use holdfast_contract::organisation::{PartnerBody, PartnerView, PartnersQuery};
 use holdfast_contract::page::{Page, Paging, of_ids};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::PartnerId;
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::Empty;
 use holdfast_http::auth::{Admin, Guest, Partner};
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

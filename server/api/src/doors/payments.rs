@@ -9,13 +9,6 @@ use holdfast_contract::payment::{AmountBody, OpenPayment, PaymentSettings, Payme
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{BookingId, HotelId};
 use holdfast_engine::money::Amount;
-use holdfast_payments::inbox::{Error, Signed};
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::Empty;
-use super::bookings::as_it_is;
 use holdfast_http::auth::{Admin, Manager, Principal};
 use holdfast_http::body::{self, Json, MaybeJson};
 use holdfast_http::etag::IfMatch;
@@ -23,6 +16,13 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_payments::inbox::{Error, Signed};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
+use super::bookings::as_it_is;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

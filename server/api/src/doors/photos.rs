@@ -7,9 +7,6 @@ use holdfast_contract::page::{Page, Paging, of_ids};
 use holdfast_contract::photo::{PhotoBody, PhotoId, PhotoPatch, PhotoUpload, PhotoView};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::HotelId;
-use http::StatusCode;
-
-use super::imports::uploads::OwnUrl;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::Json;
 use holdfast_http::etag::IfMatch;
@@ -17,6 +14,9 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+
+use super::imports::uploads::OwnUrl;
 
 /// Add a photo
 ///

@@ -14,6 +14,9 @@ use holdfast_contract::saved_search::SavedSearchView;
 use holdfast_documents::Receipts;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::hold::Hold;
+use holdfast_http::auth::{AnyPrincipal, Principal};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
 use holdfast_identity::saved_searches::saved_searches_of;
 use holdfast_identity::teams::{Invitation, Invitee};
 use holdfast_privacy::limits::EXPORT_ITEMS_MAX;
@@ -23,9 +26,6 @@ use utoipa::ToSchema;
 
 use super::waitlist::WaitlistView;
 use super::{bookings, waitlist};
-use holdfast_http::auth::{AnyPrincipal, Principal};
-use holdfast_http::reply::Reply;
-use holdfast_http::state::AppState;
 
 /// Everything that is held about you.
 #[derive(Serialize, ToSchema)]

@@ -11,8 +11,6 @@ use holdfast_contract::promo::{PromoBody, PromoView, PromosParams, WhosePromo};
 use holdfast_engine::Principal as EnginePrincipal;
 use holdfast_engine::ids::PartnerId;
 use holdfast_engine::promo::{Promo, PromoCode};
-
-use super::Resource;
 use holdfast_http::auth::{Manager, Principal};
 use holdfast_http::body::Json;
 use holdfast_http::etag::{IfMatch, MaybeIfMatch};
@@ -20,6 +18,8 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::Resource;
 
 pub fn view(state: &AppState, promo: &Promo) -> PromoView {
     let reader = state.reader();

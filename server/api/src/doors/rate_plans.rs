@@ -7,8 +7,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::rate_plan::{RatePlanBody, RatePlanView};
 use holdfast_engine::catalogue::RatePlan;
 use holdfast_engine::ids::{RatePlanId, RoomTypeId};
-
-use super::Resource;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::Json;
 use holdfast_http::etag::IfMatch;
@@ -16,6 +14,8 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::Resource;
 
 fn view(state: &AppState, rate_plan: &RatePlan) -> RatePlanView {
     let room_type = state.reader().room_type(rate_plan.room_type);

@@ -10,11 +10,6 @@ use holdfast_contract::receipt::{
 };
 use holdfast_documents::{Receipts, Sheet};
 use holdfast_engine::ids::{BookingId, HotelId};
-use http::{HeaderMap, HeaderValue, StatusCode, header};
-use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
 use holdfast_http::auth::{AnyPrincipal, Manager};
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::etag::IfMatch;
@@ -23,6 +18,10 @@ use holdfast_http::language::{self, Requested};
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::{HeaderMap, HeaderValue, StatusCode, header};
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
 
 /// A PDF file.
 #[derive(ToSchema)]

@@ -13,13 +13,13 @@ use holdfast_contract::report::{
 use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::report::Report;
-use serde::Serialize;
-
-use super::inventory::{Range, key, nights};
 use holdfast_http::auth::{Manager, Principal};
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use serde::Serialize;
+
+use super::inventory::{Range, key, nights};
 
 /// Report occupancy and revenue by night
 ///

@@ -6,8 +6,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::room_type::{RoomTypeBody, RoomTypeView};
 use holdfast_engine::catalogue::RoomType;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
-
-use super::Resource;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::Json;
 use holdfast_http::etag::IfMatch;
@@ -15,6 +13,8 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::Resource;
 
 /// A room type with the ids of its rate plans.
 pub fn view(state: &AppState, room_type: &RoomType) -> RoomTypeView {

@@ -5,15 +5,14 @@ use holdfast_contract::page::{Page, Paging, of_ids};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::saved_search::{SavedSearchBody, SavedSearchView};
 use holdfast_engine::ids::SavedSearchId;
-use holdfast_identity::saved_searches::saved_searches_of;
-use http::StatusCode;
-
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_identity::saved_searches::saved_searches_of;
+use http::StatusCode;
 
 /// Save a search
 ///

@@ -8,11 +8,6 @@ use holdfast_contract::check::Check;
 use holdfast_contract::page::{Page, Paging, of_ids};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::SessionId;
-use holdfast_identity::Password;
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{AnyPrincipal, MaybePrincipal};
 use holdfast_http::body::{Json, MaybeJson};
@@ -20,6 +15,10 @@ use holdfast_http::language::Requested;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_identity::Password;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

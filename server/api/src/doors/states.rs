@@ -3,11 +3,10 @@
 use holdfast_contract::language::states::StatesView;
 use holdfast_contract::language::{Language, Spoken};
 use holdfast_contract::problem::Document;
-use http::HeaderMap;
-
 use holdfast_http::caching::Keep;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
+use http::HeaderMap;
 
 /// List the labels of states
 ///

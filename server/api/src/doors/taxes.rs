@@ -9,7 +9,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::tax::{TaxesBody, TaxesView};
 use holdfast_engine::command::SetTaxes;
 use holdfast_engine::quote::tax::Scope;
-
 use holdfast_http::auth::Admin;
 use holdfast_http::body::Json;
 use holdfast_http::etag::MaybeIfMatch;

@@ -7,13 +7,6 @@ use holdfast_contract::organisation::{AcceptBody, InvitationBody, InvitationView
 use holdfast_contract::page::{Page, Paging, of_ids};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::{InvitationId, UserId};
-use holdfast_identity::teams::Acceptance;
-use holdfast_identity::users::Filter;
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::accounts;
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{MaybePrincipal, Partner};
 use holdfast_http::body::{Json, MaybeJson};
@@ -22,6 +15,13 @@ use holdfast_http::language::Requested;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_identity::teams::Acceptance;
+use holdfast_identity::users::Filter;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::accounts;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

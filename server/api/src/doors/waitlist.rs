@@ -12,16 +12,15 @@ use holdfast_engine::command::HoldLine;
 use holdfast_engine::ids::{RatePlanId, RoomTypeId, WaitId};
 use holdfast_engine::limits::{HOLD_TTL_S_MIN, WAITLIST_OFFER_S_MAX};
 use holdfast_engine::waitlist::{Entry, Status};
-use http::StatusCode;
-use serde::Serialize;
-use utoipa::ToSchema;
-
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+use serde::Serialize;
+use utoipa::ToSchema;
 
 /// An entry in a hotel's waitlist.
 #[derive(Debug, Clone, Serialize, ToSchema)]

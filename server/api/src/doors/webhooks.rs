@@ -7,11 +7,6 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::webhook::{
     DeliveryId, DeliveryView, QueuedView, WebhookBody, WebhookId, WebhookPatch, WebhookView,
 };
-use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-use super::{Empty, Resource};
 use holdfast_http::auth::Partner;
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::etag::IfMatch;
@@ -19,6 +14,11 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::{Empty, Resource};
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()

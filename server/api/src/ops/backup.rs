@@ -10,13 +10,13 @@ use holdfast_app::instant;
 use holdfast_backup::archiver::{Archiver, Error};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_http::body::Json as Given;
+use holdfast_http::state::AppState;
 use holdfast_objects::Place;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 
 use super::progress::LastPlace;
-use holdfast_http::body::Json as Given;
-use holdfast_http::state::AppState;
 
 /// The target.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

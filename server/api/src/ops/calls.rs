@@ -10,12 +10,11 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use holdfast_app::origin;
 use holdfast_contract::problem::Problem;
+use holdfast_http::envelope::in_our_words;
+use holdfast_http::limits::OPS_CALLS_MAX;
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-
-use holdfast_http::envelope::in_our_words;
-use holdfast_http::limits::OPS_CALLS_MAX;
 
 /// The main runtime and the slots for operator requests.
 #[derive(Clone)]

@@ -7,17 +7,16 @@ use axum::extract::{Path, State};
 use holdfast_contract::feed::{ChangeView, Changes, Feed};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_replication::ConfirmError;
-use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted};
-use http::StatusCode;
-use parking_lot::Mutex;
-use serde::Deserialize;
-
 use holdfast_http::limits::{
     FEED_BATCHES_READ_MAX, FEED_ITEMS_DEFAULT, FEED_ITEMS_MAX, FEED_WAIT_MAX,
 };
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
+use holdfast_replication::ConfirmError;
+use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted};
+use http::StatusCode;
+use parking_lot::Mutex;
+use serde::Deserialize;
 
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]

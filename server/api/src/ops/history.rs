@@ -13,14 +13,14 @@ use holdfast_contract::inventory::CellView;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::Night;
 use holdfast_engine::ids::{BookingId, HoldId, RoomTypeId};
+use holdfast_http::auth::Principal;
+use holdfast_http::query::Query;
+use holdfast_http::state::AppState;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::log;
 use crate::doors::{audit, bookings};
-use holdfast_http::auth::Principal;
-use holdfast_http::query::Query;
-use holdfast_http::state::AppState;
 
 pub(super) const PARAMETERS: &[&str] =
     &["hold", "booking", "room_type", "night", "since", "until", "limit", "cursor"];

@@ -4,12 +4,12 @@ use axum::extract::State;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::HotelId;
-
-use crate::doors::hotels::{approval, view};
 use holdfast_http::auth::Principal;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use crate::doors::hotels::{approval, view};
 
 pub(super) async fn list(
     State(state): State<AppState>,

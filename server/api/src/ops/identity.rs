@@ -12,6 +12,11 @@ use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
+use holdfast_http::auth::Principal;
+use holdfast_http::body::Json;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
 use holdfast_identity::keys::{PublicKey, key_id};
 use holdfast_identity::users::{Rank, Standing};
 use holdfast_privacy::Named;
@@ -20,11 +25,6 @@ use serde::Deserialize;
 use serde_json::json;
 
 use crate::doors::{accounts, api_keys, partners};
-use holdfast_http::auth::Principal;
-use holdfast_http::body::Json;
-use holdfast_http::query::{Id, Query};
-use holdfast_http::reply::Reply;
-use holdfast_http::state::AppState;
 
 type Answer = Result<Reply, Problem>;
 

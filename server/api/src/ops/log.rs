@@ -13,12 +13,11 @@ use holdfast_app::instant;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Command, Reader, Verb};
-use holdfast_replication::backup::StoredEntry;
-use serde::{Deserialize, Serialize};
-
 use holdfast_http::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
+use holdfast_replication::backup::StoredEntry;
+use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -4,13 +4,12 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_contract::problem::Problem;
-use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus, Membership};
-use http::StatusCode;
-use serde::{Deserialize, Serialize};
-
 use holdfast_http::body::Json as Given;
 use holdfast_http::envelope::millis_up;
 use holdfast_http::state::AppState;
+use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus, Membership};
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
 
 /// A member of the cluster, as shown by `holdfast admin member list`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,9 +7,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::State;
 use holdfast_contract::problem::Problem;
-use holdfast_mirror::{Error, Mirror, Status, Verified};
-
 use holdfast_http::state::AppState;
+use holdfast_mirror::{Error, Mirror, Status, Verified};
 
 pub(super) async fn status(State(state): State<AppState>) -> Result<Json<Status>, Problem> {
     answer(configured(&state)?.status().await)

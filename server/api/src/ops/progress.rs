@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use holdfast_http::state::AppState;
 use holdfast_objects::Place;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-
-use holdfast_http::state::AppState;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Written {

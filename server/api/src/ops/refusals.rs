@@ -5,14 +5,14 @@ use axum::extract::State;
 use holdfast_contract::check::Check;
 use holdfast_contract::inspect::{Inspection, Unanswered};
 use holdfast_contract::problem::Problem;
+use holdfast_http::query::Query;
+use holdfast_http::state::AppState;
 use holdfast_telemetry::ids;
 use holdfast_telemetry::limits::{INSPECT_ITEMS_DEFAULT, INSPECT_ITEMS_MAX};
 use holdfast_telemetry::refusals::Filter;
 use serde::Deserialize;
 
 use crate::inspection;
-use holdfast_http::query::Query;
-use holdfast_http::state::AppState;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -6,9 +6,8 @@ use axum::Json;
 use axum::extract::State;
 use holdfast_contract::problem::Problem;
 use holdfast_contract::snapshot::Taken;
-use holdfast_replication::SnapshotError;
-
 use holdfast_http::state::AppState;
+use holdfast_replication::SnapshotError;
 
 pub(super) async fn take(State(state): State<AppState>) -> Result<Json<Taken>, Problem> {
     let taken = state.node().snapshots().take().await.map_err(|error| {

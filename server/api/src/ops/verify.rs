@@ -14,16 +14,15 @@ use axum::response::{IntoResponse, Response};
 use futures_util::stream;
 use holdfast_contract::problem::Problem;
 use holdfast_contract::verified::{DigestAt, Line, Report, parts};
+use holdfast_http::limits::VERIFY_TELL_EVERY;
+use holdfast_http::query::Query;
+use holdfast_http::state::AppState;
 use holdfast_replication::verify::{GiveUp, Scope, VerifyError};
 use holdfast_replication::{Progress, Verification};
 use http::{HeaderValue, header};
 use serde::Deserialize;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, watch};
-
-use holdfast_http::limits::VERIFY_TELL_EVERY;
-use holdfast_http::query::Query;
-use holdfast_http::state::AppState;
 
 /// Lines that wait for a slow client.
 const LINES_MAX: usize = 4;

@@ -1,9 +1,9 @@
 //! The error codes that come from accounts, organisations and API keys.
 
+use holdfast_http::auth::permission::Needs;
 use serde_json::{Value, json};
 
 use super::TEXT;
-use holdfast_http::auth::permission::Needs;
 
 /// For operations that check a password.
 const PASSWORD: [&str; 3] = ["auth.disabled", "auth.invalid_credentials", "auth.locked"];

@@ -12,11 +12,10 @@ use futures_util::stream;
 use holdfast_app::clock;
 use holdfast_app::events::{End, Listener};
 use holdfast_contract::availability::{AvailabilityData, reason};
+use holdfast_http::limits::{EVENTS_PIECE_BYTES, RECONNECT_AFTER};
 use tokio::sync::mpsc;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::timeout_at;
-
-use holdfast_http::limits::{EVENTS_PIECE_BYTES, RECONNECT_AFTER};
 
 /// Starts the task on the current runtime.
 pub fn start(listener: Listener, duration: Duration, heartbeat: Duration) -> Body {

@@ -8,14 +8,14 @@ use holdfast_contract::hold::Names;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::booking::Status;
 use holdfast_engine::ids::BookingId;
-use http::StatusCode;
-
-use super::{reply, view};
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::etag::MaybeIfMatch;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+
+use super::{reply, view};
 
 /// Cancel a booking
 ///

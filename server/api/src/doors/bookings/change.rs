@@ -7,9 +7,6 @@ use holdfast_contract::booking::BookingView;
 use holdfast_contract::change::{ChangeBody, ChangeParams};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::BookingId;
-use http::StatusCode;
-
-use super::{reply, view};
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::etag::IfMatch;
@@ -17,6 +14,9 @@ use holdfast_http::idempotency::MaybeIdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+
+use super::{reply, view};
 
 /// Change a booking
 ///

@@ -6,10 +6,6 @@ use axum::extract::State;
 use holdfast_contract::booking::BookingView;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::BookingId;
-use http::StatusCode;
-
-use super::reply;
-use crate::doors::Empty;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::MaybeJson;
 use holdfast_http::etag::MaybeIfMatch;
@@ -17,6 +13,10 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use http::StatusCode;
+
+use super::reply;
+use crate::doors::Empty;
 
 /// Check a guest in
 ///

@@ -10,13 +10,13 @@ use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
-
-use super::view;
 use holdfast_http::auth::Manager;
 use holdfast_http::limits::LISTED_BOOKINGS_MAX;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+
+use super::view;
 
 /// List a hotel's bookings
 ///

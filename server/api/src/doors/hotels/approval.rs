@@ -10,16 +10,16 @@ use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::{HotelId, HotelIx};
-use serde::Deserialize;
-
-use super::{resource, view};
-use crate::doors::Empty;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use serde::Deserialize;
+
+use super::{resource, view};
+use crate::doors::Empty;
 
 /// Which hotels to list.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]

@@ -7,7 +7,6 @@ use holdfast_contract::moderation::ListingChange;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::catalogue::{Hotel, RoomType};
 use holdfast_engine::ids::HotelId;
-
 use holdfast_http::auth::Principal;
 use holdfast_http::caching::Keep;
 use holdfast_http::reply::Reply;

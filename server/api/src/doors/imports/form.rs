@@ -9,11 +9,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use holdfast_contract::import::{Fault, FileType};
 use holdfast_contract::problem::Problem;
+use holdfast_http::limits::FORM_OVERHEAD_BYTES_MAX;
 use holdfast_imports::{Content, Source};
 use multer::Multipart;
 use parking_lot::Mutex;
-
-use holdfast_http::limits::FORM_OVERHEAD_BYTES_MAX;
 
 /// Carries an error of the body through the parser.
 #[derive(Debug, thiserror::Error)]

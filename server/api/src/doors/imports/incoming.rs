@@ -13,6 +13,10 @@ use holdfast_contract::import::{Fault, FileType, ObjectBody};
 use holdfast_contract::json;
 use holdfast_contract::limits::IMPORT_BYTES_MAX;
 use holdfast_contract::problem::Problem;
+use holdfast_http::arrival::pace_of;
+use holdfast_http::auth::extract::Lasting;
+use holdfast_http::limits::{ARI_DRAIN_TIMEOUT, FILE_PIECE_BYTES, FORM_OVERHEAD_BYTES_MAX};
+use holdfast_http::state::AppState;
 use holdfast_imports::{Content, Source};
 use http::{HeaderMap, HeaderName, header};
 use http_body::Body as _;
@@ -21,10 +25,6 @@ use tokio::task::yield_now;
 use tokio::time::timeout;
 
 use super::form;
-use holdfast_http::arrival::pace_of;
-use holdfast_http::auth::extract::Lasting;
-use holdfast_http::limits::{ARI_DRAIN_TIMEOUT, FILE_PIECE_BYTES, FORM_OVERHEAD_BYTES_MAX};
-use holdfast_http::state::AppState;
 
 pub struct Incoming {
     headers: HeaderMap,

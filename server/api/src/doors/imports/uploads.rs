@@ -3,17 +3,17 @@
 use axum::extract::{FromRequestParts, Path, Request, State};
 use holdfast_contract::import::{Fault, UploadBody, UploadView};
 use holdfast_contract::problem::{Document, Problem};
+use holdfast_http::auth::Partner;
+use holdfast_http::body::Json;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
 use http::request::Parts;
 use http::uri::Authority;
 use http::{StatusCode, header};
 use utoipa::ToSchema;
 
 use super::{Incoming, detached};
-use holdfast_http::auth::Partner;
-use holdfast_http::body::Json;
-use holdfast_http::idempotency::IdempotencyKey;
-use holdfast_http::reply::Reply;
-use holdfast_http::state::AppState;
 
 /// The start of a node's own upload URLs, by the scheme and host that the client has used. It goes
 /// only to that client, so its headers can be believed.

@@ -12,10 +12,9 @@ use holdfast_app::waits;
 use holdfast_contract::photo;
 use holdfast_contract::position::digits;
 use holdfast_contract::problem::Problem;
+use holdfast_http::state::AppState;
 use holdfast_media::{IMMUTABLE, PATH, Served};
 use http::{HeaderMap, StatusCode, header};
-
-use holdfast_http::state::AppState;
 
 const UNIT: &str = "bytes";
 

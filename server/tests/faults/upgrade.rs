@@ -1,8 +1,9 @@
-//! Upgrades a cluster node by node, while guests book, to a build with the next file format, newer
-//! time zone rules, the next command encoding, and newer rules of apply.
+//! Upgrades a cluster node by node while guests book: from the last release to this build, and from
+//! this build to the next one.
 //!
-//! The older build must refuse upgraded files. The newer build is the product with `--cfg
-//! holdfast_format="next"`; `./dev upgrade` builds it and passes its path.
+//! The next build is this binary with `HOLDFAST_TEST_FORMAT=next`. It has the next file format,
+//! newer time zone rules, the next command encoding, and newer rules of apply. The older build must
+//! refuse its files.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -16,18 +17,7 @@ use crate::faults::nodes::{Nodes, until};
 use crate::faults::snapshots::{
     PURGE_AT_ONCE, follows, leave_behind, purge_up_to, restarts_itself,
 };
-use crate::faults::trial::{Trial, alone, say};
-
-const NEXT: &str = "HOLDFAST_NEXT_BUILD";
-
-/// The newer build, if there is one.
-fn next_build() -> Option<PathBuf> {
-    let found = std::env::var_os(NEXT).map(PathBuf::from);
-    if found.is_none() {
-        say("SKIPPED: an upgrade needs a later build, which `./dev upgrade` makes");
-    }
-    found
-}
+use crate::faults::trial::{Trial, alone};
 
 /// This build's versions of the command encoding, the time zone rules and the rules of apply.
 const OLD: [&str; 3] = ["2", "2026f", "1"];
@@ -86,18 +76,57 @@ async fn extensions_of_a_hold(trial: &Trial, node: u64) -> usize {
     extensions
 }
 
-/// Stops a node in order and starts it with the later build.
-async fn upgrade(trial: &mut Trial, node: u64, build: &Path) {
+/// Stops a node in order, and starts it with the program and the environment that it has now.
+async fn restart(trial: &mut Trial, node: u64) {
     assert_eq!(trial.nodes.up.remove(&node).unwrap().stop(), Some(0));
-    trial.nodes.programs.insert(node, build.to_owned());
     trial.nodes.start(node);
     trial.nodes.all_ready().await;
+}
+
+/// Restarts a node as the next build.
+async fn upgrade(trial: &mut Trial, node: u64) {
+    let next_format = ("HOLDFAST_TEST_FORMAT".to_owned(), "next".to_owned());
+    trial.nodes.environment.insert(node, vec![next_format]);
+    restart(trial, node).await;
+}
+
+/// Lets a node lead, and waits until writes continue.
+async fn lead(trial: &Trial, node: u64) {
+    let leader = trial.nodes.leader().await;
+    if leader != node {
+        let to = node.to_string();
+        trial.nodes.call_until_done(leader, &["leader", "transfer", "--to", &to]).await;
+    }
+    trial.writes_continue(&format!("node {node} leads")).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs a released binary: ./dev soak upgrade"]
+async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
+    let released = std::env::var_os("HOLDFAST_RELEASED_BUILD")
+        .expect("HOLDFAST_RELEASED_BUILD names the binary of the last release");
+    let _alone = alone().await;
+    let mut nodes = Nodes::new(3);
+    nodes.configure(PURGE_AT_ONCE);
+    nodes.programs.extend((1..=3).map(|node| (node, PathBuf::from(&released))));
+    let mut trial = Trial::begin(nodes, 3).await;
+    trial.open().await;
+    // Each node is upgraded with the release's snapshots, and its log after them.
+    purge_up_to(&trial.nodes, 0).await;
+    trial.begin_fault();
+    for node in 1..=3 {
+        trial.nodes.programs.remove(&node);
+        restart(&mut trial, node).await;
+        // While the cluster is mixed, each build follows the other: node 3 is upgraded last.
+        lead(&trial, node).await;
+        lead(&trial, 3).await;
+    }
+    trial.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     let _alone = alone().await;
-    let Some(build) = next_build() else { return };
     let nodes = Nodes::new(3);
     nodes.configure(PURGE_AT_ONCE);
     let mut trial = Trial::begin(nodes, 3).await;
@@ -110,22 +139,22 @@ async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     let mut followers = trial.nodes.up.keys().copied().filter(|node| *node != leader);
     let (first, second) = (followers.next().unwrap(), followers.next().unwrap());
 
-    upgrade(&mut trial, first, &build).await;
+    upgrade(&mut trial, first).await;
     trial.writes_continue("one of three is upgraded").await;
     keeps_versions(&trial, OLD).await;
     // First only the node's log has the next version, later its snapshots too.
     old_build_leaves_new_files_alone(&mut trial, first).await;
-    mixed(&mut trial, (first, second)).await;
+    mixed(&mut trial, first, second).await;
     old_build_leaves_new_files_alone(&mut trial, first).await;
 
-    upgrade(&mut trial, second, &build).await;
+    upgrade(&mut trial, second).await;
     trial.writes_continue("two of three are upgraded").await;
     // The old versions stay in force, whoever leads: one of three nodes cannot read the next
     // encoding.
     keeps_versions(&trial, OLD).await;
     let leader =
-        *trial.nodes.up.keys().find(|node| !trial.nodes.programs.contains_key(node)).unwrap();
-    upgrade(&mut trial, leader, &build).await;
+        *trial.nodes.up.keys().find(|node| !trial.nodes.environment.contains_key(node)).unwrap();
+    upgrade(&mut trial, leader).await;
     trial.writes_continue("all are upgraded").await;
     until("the last one has them too: the next versions are in force", async || {
         trial.nodes.up.keys().all(|node| versions(&trial, *node) == NEW)
@@ -135,21 +164,16 @@ async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     purge_up_to(&trial.nodes, trial.last_entry(first)).await;
     trial.writes_continue("snapshots of the next version").await;
     // This start uses a snapshot that names the versions of its state.
-    upgrade(&mut trial, first, &build).await;
+    upgrade(&mut trial, first).await;
     trial.writes_continue("begun with such a snapshot").await;
     keeps_versions(&trial, NEW).await;
     trial.close().await;
 }
 
 /// Both builds lead for a while. Then the older one is sent a snapshot that it cannot read.
-async fn mixed(trial: &mut Trial, (new, old): (u64, u64)) {
+async fn mixed(trial: &mut Trial, new: u64, old: u64) {
     for to in [new, old, new] {
-        let asked = trial.nodes.leader().await;
-        if asked != to {
-            let to = to.to_string();
-            trial.nodes.call_until_done(asked, &["leader", "transfer", "--to", &to]).await;
-        }
-        trial.writes_continue(&format!("node {to} leads in a mixed cluster")).await;
+        lead(trial, to).await;
     }
     leave_behind(trial, old).await;
     trial.nodes.start(old);
@@ -172,7 +196,7 @@ async fn mixed(trial: &mut Trial, (new, old): (u64, u64)) {
 async fn old_build_leaves_new_files_alone(trial: &mut Trial, node: u64) {
     // Before that, the node may not have written anything yet that the older build cannot read.
     follows(trial, node).await;
-    let build = trial.nodes.programs.remove(&node).unwrap();
+    let environment = trial.nodes.environment.remove(&node).unwrap();
     assert_eq!(trial.nodes.up.remove(&node).unwrap().stop(), Some(0));
     let before = files(&trial.nodes.data(node).join("log"));
     let ended = trial.nodes.try_start(node).err().expect("the older build refuses");
@@ -186,7 +210,7 @@ async fn old_build_leaves_new_files_alone(trial: &mut Trial, node: u64) {
         before,
         "the refused start changed files"
     );
-    trial.nodes.programs.insert(node, build);
+    trial.nodes.environment.insert(node, environment);
     trial.nodes.start(node);
     trial.nodes.all_ready().await;
     trial.writes_continue("the build before is refused on upgraded files").await;

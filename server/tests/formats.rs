@@ -1,42 +1,37 @@
-//! Data directories in other versions of the file formats. Every build must start on version 1; it
-//! must refuse a later version with a reason and leave it unchanged.
+//! Files that other builds have written. Every build must open those of all releases and of version
+//! 1 of the file formats; it must refuse a later version with a reason and leave it unchanged.
 //!
-//! Owns the fixture: a node's directory in version 1, and what that node had answered.
+//! `fixtures/README.md` describes the files. **Invariant**: they never change.
 
-use holdfast_testkit::{hotel, server};
+mod recording;
+mod releases;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use holdfast_server::client::{Client, Limits};
+use holdfast_server::client::Limits;
+use holdfast_testkit::server::{Ended, Server, binary};
+use ring::digest::{Context, SHA256};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::formats::hotel::Hotel;
-use crate::formats::server::{Ended, Server, binary};
-
-/// The fixture grows older and older, so log time must be allowed to jump ahead.
+/// The fixture of version 1 grows older and older, so log time must be allowed to jump ahead.
 const FLAGS: [&str; 1] = ["--accept-clock"];
-/// Bookings made before the first snapshot, between the two, and after the second.
-const BOOKINGS: [usize; 3] = [4, 4, 4];
 
-fn fixture() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/version-1")
+fn fixture(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
 }
 
-/// A copy of the fixture's data directory, to start a node on.
-fn copied() -> TempDir {
+/// A copy of a fixture's directory that a node may write to.
+fn copied(name: &str) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
-    copy(&fixture().join("data"), dir.path());
-    dir
-}
-
-fn copy(from: &Path, to: &Path) {
-    for (name, bytes) in files(from) {
-        let path = to.join(name);
+    for (name, bytes) in files(&fixture(name)) {
+        let path = dir.path().join(name);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, bytes).unwrap();
     }
+    dir
 }
 
 /// All files below a folder, by their relative path.
@@ -54,33 +49,41 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     found
 }
 
-fn client(server: &Server, role: &str) -> Client {
-    server.client(role, role, Limits::default())
+#[test]
+fn the_fixtures_never_change() {
+    for (name, expected) in [
+        ("version-1", "ad04f9f874e999433a3dc0cc82739f18"),
+        ("8da6aff", "82d66b5cbb09fa4515f28b13238561d3"),
+        ("e0886f9d", "74462efc61bcadcfb95454e802d64f69"),
+    ] {
+        let mut hasher = Context::new(&SHA256);
+        for (path, bytes) in files(&fixture(name)) {
+            hasher.update(format!("{} {}\n", path.display(), bytes.len()).as_bytes());
+            hasher.update(&bytes);
+        }
+        let checksum = u128::from_be_bytes(hasher.finish().as_ref()[..16].try_into().unwrap());
+        assert_eq!(format!("{checksum:032x}"), expected, "users have files like those of {name}");
+    }
 }
 
 #[tokio::test]
 async fn a_data_directory_of_version_1_starts_with_all_its_bookings() {
-    let dir = copied();
+    let dir = copied("version-1/data");
     let told: Vec<Value> =
-        serde_json::from_slice(&fs::read(fixture().join("told.json")).unwrap()).unwrap();
+        serde_json::from_slice(&fs::read(fixture("version-1/told.json")).unwrap()).unwrap();
     // Start twice: the second start reads files that this build has written.
     for _ in 0..2 {
-        let server = Server::try_start(dir.path(), &FLAGS).unwrap_or_else(|ended| {
-            panic!(
-                "{}\nBefore the first release the fixture may be written anew: cargo test -p \
-                 holdfast-server --test formats -- --ignored",
-                ended.said
-            )
-        });
-        let partner = client(&server, "partner");
+        let server = Server::try_start(dir.path(), &FLAGS).unwrap();
+        let partner = server.client("partner", "partner", Limits::default());
         for body in &told {
             let path = format!("/v1/bookings/{}", body["id"].as_str().unwrap());
             let reply = partner.get(&path).await.unwrap();
             assert_eq!(reply.status, 200, "{path}: {}", reply.refusal());
             let now = reply.json::<Value>().unwrap();
-            assert_eq!(lost(body, &now), None, "{path}\nnow: {now}");
+            let lost = lost("", body, &now);
+            assert!(lost.is_empty(), "{path}: {lost:#?}");
         }
-        assert_eq!(told.len(), BOOKINGS.iter().sum::<usize>());
+        assert_eq!(told.len(), 12);
         assert_eq!(server.stop(), Some(0));
     }
     let report = admin(dir.path(), &["verify"]);
@@ -88,17 +91,19 @@ async fn a_data_directory_of_version_1_starts_with_all_its_bookings() {
     assert!(report["first_index"].as_u64() > Some(1), "its log begins behind a snapshot: {report}");
 }
 
-/// The first field of an old answer that is missing or different now. A later build may add fields.
-fn lost(then: &Value, now: &Value) -> Option<String> {
+/// The fields of an old answer that are missing or different now, each with its path without
+/// indexes. A later build may add fields.
+fn lost(path: &str, then: &Value, now: &Value) -> Vec<String> {
     match (then, now) {
-        (Value::Object(then), Value::Object(now)) => then.iter().find_map(|(name, then)| {
-            let lost = lost(then, now.get(name).unwrap_or(&Value::Null));
-            lost.map(|lost| format!("{name}: {lost}"))
-        }),
+        (Value::Object(fields), Value::Object(_)) => fields
+            .iter()
+            .flat_map(|(name, then)| lost(&format!("{path}/{name}"), then, &now[name]))
+            .collect(),
         (Value::Array(then), Value::Array(now)) if then.len() == now.len() => {
-            then.iter().zip(now).find_map(|(then, now)| lost(then, now))
+            then.iter().zip(now).flat_map(|(then, now)| lost(path, then, now)).collect()
         }
-        _ => (then != now).then(|| format!("{then} became {now}")),
+        _ if then == now => Vec::new(),
+        _ => vec![format!("{path}: {then} became {now}")],
     }
 }
 
@@ -106,7 +111,8 @@ fn admin(dir: &Path, words: &[&str]) -> Value {
     let mut command = std::process::Command::new(binary());
     let done = command.arg("admin").args(words).args(["--json", "--data-dir"]).arg(dir).output();
     let done = done.unwrap();
-    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    let said = [done.stdout.as_slice(), done.stderr.as_slice()].concat();
+    assert!(done.status.success(), "{words:?}: {}", String::from_utf8_lossy(&said));
     serde_json::from_slice(&done.stdout).unwrap()
 }
 
@@ -123,7 +129,7 @@ fn refused(dir: &Path) -> Ended {
 
 #[test]
 fn files_of_a_later_version_are_refused_and_left_unchanged() {
-    let dir = copied();
+    let dir = copied("version-1/data");
     let names: Vec<PathBuf> = files(dir.path()).into_keys().collect();
     let newest = names.iter().filter(|name| name.extension().is_some_and(|it| it == "hfsnap"));
     let newest = dir.path().join(newest.max().unwrap());
@@ -144,41 +150,4 @@ fn files_of_a_later_version_are_refused_and_left_unchanged() {
     assert!(said.contains("has layout 2") && said.contains("reads layout 1"), "{said}");
     fs::write(&identity, text).unwrap();
     assert_eq!(Server::try_start(dir.path(), &FLAGS).unwrap().stop(), Some(0));
-}
-
-#[tokio::test]
-#[ignore = "rewrites the fixture, which is allowed only before the first release"]
-async fn the_fixture_is_written() {
-    let dir = tempfile::tempdir().unwrap();
-    let config = dir.path().join("node.toml");
-    fs::write(&config, "[snapshots]\nlog_kept = 0\n").unwrap();
-    let data = dir.path().join("data");
-    let server = Server::try_start(&data, &["--config", config.to_str().unwrap()]).unwrap();
-    let (partner, operator) = (client(&server, "partner"), client(&server, "admin"));
-    let hotel = Hotel::open(&partner, &operator, &[30, 5], 10).await;
-    let mut booked = Vec::new();
-    for (round, count) in BOOKINGS.iter().enumerate() {
-        for number in 0..*count {
-            booked.push(hotel.book(&partner, &format!("{round}-{number}"), number).await);
-        }
-        if round < 2 {
-            admin(&data, &["snapshot"]);
-        }
-    }
-    let mut told = Vec::new();
-    for id in booked {
-        let reply = partner.get(format!("/v1/bookings/{id}")).await.unwrap();
-        told.push(reply.json::<Value>().unwrap());
-    }
-    assert_eq!(server.stop(), Some(0));
-    let _ = fs::remove_dir_all(fixture());
-    copy(&data, &fixture().join("data"));
-    // A start does not read RocksDB's logs and options, or the lock file.
-    for name in files(&fixture()).keys() {
-        let file = name.file_name().unwrap().to_str().unwrap();
-        if file == "lock" || file.starts_with("LOG") || file.starts_with("OPTIONS") {
-            fs::remove_file(fixture().join(name)).unwrap();
-        }
-    }
-    fs::write(fixture().join("told.json"), serde_json::to_vec_pretty(&told).unwrap()).unwrap();
 }

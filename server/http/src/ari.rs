@@ -9,7 +9,7 @@
 mod ahead;
 mod apply;
 mod bounds;
-pub(crate) mod options;
+pub mod options;
 mod read;
 mod read_back;
 mod replies;
@@ -49,7 +49,7 @@ pub use self::streams::Streams;
 
 /// The only door whose body is a stream.
 pub const PATH: &str = "/v1/ari";
-pub(crate) const NDJSON: &str = "application/x-ndjson";
+pub const NDJSON: &str = "application/x-ndjson";
 const CSV: &str = "text/csv";
 const SOURCE_DEFAULT: &str = "default";
 

@@ -115,7 +115,7 @@ impl Lanes {
     }
 
     /// The low-priority threads, for reads that go on after they have waited.
-    pub(crate) fn readers(&self) -> &Background {
+    pub fn readers(&self) -> &Background {
         &self.readers
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Router;
 use serde_json::Value;
 
-pub use crate::connection::Routes;
+pub use crate::connection::{LongLived, Routes};
 use crate::direct::Direct;
 use crate::envelope::{self, Envelope};
 use crate::operations::Operations;

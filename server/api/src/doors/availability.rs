@@ -9,10 +9,10 @@ use holdfast_contract::availability::{AvailabilityData, AvailabilityParams};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::HotelId;
 use holdfast_http::arrival::Arrival;
-use holdfast_http::connection::LongLived;
 use holdfast_http::envelope::streamed;
 use holdfast_http::limits::HEARTBEAT_EVERY;
 use holdfast_http::query::{Id, Query};
+use holdfast_http::routes::LongLived;
 use holdfast_http::state::AppState;
 use http::HeaderMap;
 

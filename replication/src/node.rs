@@ -65,6 +65,16 @@ use crate::submit::{ManySubmission, Submission, SubmitError};
 #[derive(Clone)]
 pub struct Node(Arc<Inner>);
 
+#[allow(unsafe_code, reason = "the compiler would prove this again for every future: ADR 0053")]
+const _: () = {
+    const fn is_shareable<T: Send + Sync>() {}
+    is_shareable::<Arc<Inner>>();
+    // SAFETY: its only field is `Send`, as checked above.
+    unsafe impl Send for Node {}
+    // SAFETY: its only field is `Sync`, as checked above.
+    unsafe impl Sync for Node {}
+};
+
 struct Inner {
     replica: Arc<Replica>,
     log: Log,

@@ -59,6 +59,8 @@ const OF_FORMATS: &str = "test(encoding) | (binary(=engine) & test(/^rules::/))"
 pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     // Everything is built once, so what a later build could reuse would only cost time.
     set_default(sh, "CARGO_INCREMENTAL", "0");
+    // A panic names its line without debug information too.
+    set_default(sh, "CARGO_PROFILE_DEV_DEBUG", "false");
     stage("installing tools", || {
         install::packages(sh, &browser::PACKAGES)?;
         install_tools(sh)

@@ -26,6 +26,16 @@ pub struct Reader {
     pub(crate) shared: Arc<Shared>,
 }
 
+#[allow(unsafe_code, reason = "the compiler would prove this again for every future: ADR 0053")]
+const _: () = {
+    const fn is_shareable<T: Send + Sync>() {}
+    is_shareable::<Arc<Shared>>();
+    // SAFETY: its only field is `Send`, as checked above.
+    unsafe impl Send for Reader {}
+    // SAFETY: its only field is `Sync`, as checked above.
+    unsafe impl Sync for Reader {}
+};
+
 impl std::ops::Deref for Reader {
     type Target = Shared;
 

@@ -52,6 +52,16 @@ pub struct Secrets {
 #[derive(Clone)]
 pub struct AppState(Arc<Inner>);
 
+#[allow(unsafe_code, reason = "the compiler would prove this again for every future: ADR 0053")]
+const _: () = {
+    const fn is_shareable<T: Send + Sync>() {}
+    is_shareable::<Arc<Inner>>();
+    // SAFETY: its only field is `Send`, as checked above.
+    unsafe impl Send for AppState {}
+    // SAFETY: its only field is `Sync`, as checked above.
+    unsafe impl Sync for AppState {}
+};
+
 struct Inner {
     app: App,
     identity: Arc<Identity>,

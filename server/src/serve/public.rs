@@ -39,9 +39,8 @@ impl Public {
             state.readiness().set_settled();
             std::future::pending::<()>().await;
         };
-        let pages = config.pages.clone();
         let routes = holdfast_api::with_pages(state.clone(), &|rules| {
-            pages.map(|settings| holdfast_web::site(state.clone(), rules, settings))
+            config.pages.clone().map(|settings| holdfast_web::site(state.clone(), rules, settings))
         });
         tokio::select! {
             () = http.run(routes, stopping) => {}

@@ -12,7 +12,7 @@ use super::{assert_no_breaks, save_for_next_release};
 
 #[test]
 fn every_released_operation_accepts_and_returns_what_it_did() {
-    let current = holdfast_http::api::document();
+    let current = holdfast_api::document();
     save_for_next_release("openapi.json", &current.to_string());
     assert_no_breaks("openapi.json", |frozen| {
         document_breaks(&serde_json::from_str(frozen).unwrap(), &current)

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use holdfast_server::client::{Client, Limits, Request};
+use holdfast_testkit::described;
 use holdfast_testkit::hotel::{Hotel, RoomType};
 use holdfast_testkit::server::Server;
 use jiff::civil::Date;
@@ -70,7 +71,7 @@ impl Recording {
 
     /// Gets a token for each caller. Call it once per test, because a refresh token works once.
     pub async fn sign_in(&self, server: &Server) -> Tokens {
-        let anonymous = Client::new(&server.url(), Limits::default()).unwrap();
+        let anonymous = described::client(&server.url(), Limits::default());
         let mut tokens = Tokens::new();
         for (name, credential) in &self.callers {
             let token = match credential {
@@ -91,7 +92,7 @@ impl Recording {
 
     /// Sends every request again, and fails with all differences from the recorded answers.
     pub async fn compare(&self, server: &Server, tokens: &Tokens) {
-        let anonymous = Client::new(&server.url(), Limits::default()).unwrap();
+        let anonymous = described::client(&server.url(), Limits::default());
         let mut differences = Vec::new();
         for exchange in &self.exchanges {
             let client = match &exchange.caller {

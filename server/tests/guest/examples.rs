@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use holdfast_engine::Night;
 use holdfast_engine::civil::DAY_MS;
 use holdfast_server::client::Request;
-use holdfast_server::http::api;
 use serde_json::{Map, Value, json};
 
 use crate::guest::house::{Answer, Caller, House};
@@ -118,7 +117,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
 /// above, or in `clients/world.py`.
 #[test]
 fn every_operation_with_a_body_has_an_example() {
-    let document = api::document();
+    let document = holdfast_api::document();
     let mut bodies = 0;
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {

@@ -19,7 +19,6 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Download, Limits, Reply, Request, Upload};
 use holdfast_server::config::{Config, Shares};
 use holdfast_server::data_dir::DataDir;
-use holdfast_server::http::api;
 use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::payment::Payments;
@@ -156,7 +155,7 @@ impl House {
         let listener = tokio::spawn({
             let state = state.clone();
             async move {
-                let doors = listener.run(api::router(state.clone()), stopping.clone());
+                let doors = listener.run(holdfast_api::router(state.clone()), stopping.clone());
                 let outbox = OptionFuture::from(sends.then(|| {
                     let mail = state.mailer().clone().run(stopping.clone());
                     join(mail, state.webhooks().clone().run(64, stopping.clone()))

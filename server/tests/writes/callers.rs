@@ -2,7 +2,6 @@
 
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Reply, Request};
-use holdfast_server::http::api;
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, case, operations};
@@ -105,7 +104,7 @@ async fn ask(house: &House, caller: Option<Role>, case: &Case) -> Reply {
 
 /// A request for each described operation, and who may call it.
 async fn every_case(world: &World<'_>) -> Vec<(Case, Vec<Option<Role>>)> {
-    let document = api::document();
+    let document = holdfast_api::document();
     let mut cases = Vec::new();
     for operation in operations(&["GET", "POST", "PUT", "PATCH", "DELETE"]) {
         let (method, path) = operation.split_once(' ').unwrap();

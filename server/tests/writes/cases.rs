@@ -2,7 +2,6 @@
 
 use holdfast_server::auth::Role;
 use holdfast_server::client::Request;
-use holdfast_server::http::api;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -38,7 +37,7 @@ pub struct Case {
 
 /// The described operations with these methods.
 pub fn operations(methods: &[&str]) -> Vec<String> {
-    let document = serde_json::to_value(api::document()).unwrap();
+    let document = serde_json::to_value(holdfast_api::document()).unwrap();
     let paths = document["paths"].as_object().unwrap();
     let all = paths.iter().flat_map(|(path, item)| {
         let item = item.as_object().unwrap();

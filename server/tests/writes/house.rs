@@ -18,7 +18,6 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits, Reply, Request};
 use holdfast_server::config::Config;
 use holdfast_server::data_dir::DataDir;
-use holdfast_server::http::api;
 use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::state::AppState;
@@ -134,7 +133,7 @@ impl House {
         let client = described::client(&url, Limits::default());
         let (stop, stopping) = watch::channel(false);
         let imports = state.imports().clone().run(stopping.clone());
-        let doors = listener.run(api::router(state.clone()), stopping);
+        let doors = listener.run(holdfast_api::router(state.clone()), stopping);
         let doors = tokio::spawn(async {
             tokio::join!(doors, imports);
         });

@@ -163,7 +163,7 @@ async fn every_post_keeps_its_answer_when_the_node_that_gave_it_is_gone() {
 
 #[test]
 fn the_description_requires_a_key_for_every_post_that_takes_one() {
-    let document = serde_json::to_value(holdfast_server::http::api::document()).unwrap();
+    let document = serde_json::to_value(holdfast_api::document()).unwrap();
     for operation in keyed_posts() {
         let path = operation.split(' ').nth(1).unwrap();
         let parameters = document["paths"][path]["post"]["parameters"].as_array().unwrap();

@@ -8,29 +8,21 @@ pub mod of_hotel;
 use std::sync::Arc;
 
 use axum::extract::State;
+use holdfast_app::Error;
 use holdfast_app::bookings::Visible;
-use holdfast_app::bookings::purchase::{Bought, Purchase};
 use holdfast_app::payment::promptpay;
-use holdfast_app::payment::transfer::Transfer;
-use holdfast_app::{Done, Error};
-use holdfast_contract::booking::{BookingBody, BookingView};
-use holdfast_contract::hold::Names;
-use holdfast_contract::language::Language;
+use holdfast_contract::booking::BookingView;
 use holdfast_contract::page;
 use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::booking::Booking;
-use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::BookingId;
 use holdfast_http::auth::{AnyPrincipal, Principal};
 use holdfast_http::direct::bookings::unpaid;
 pub use holdfast_http::direct::bookings::{reply, view};
-use holdfast_http::idempotency::IdempotencyKey;
-use holdfast_http::language::Requested;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use http::StatusCode;
 
 /// The reply with the [`current`] state of a booking.
 pub async fn as_it_is(

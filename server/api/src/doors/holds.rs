@@ -4,21 +4,18 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_app::Done;
-use holdfast_app::holds::Held;
-use holdfast_contract::hold::{ExtendBody, HoldBody, HoldStatus, HoldView, Names};
+use holdfast_contract::hold::{ExtendBody, HoldStatus, HoldView, Names};
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::shown::Shown;
-use holdfast_engine::Code;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::{Hold, Status};
 use holdfast_engine::ids::HoldId;
 use holdfast_http::auth::AnyPrincipal;
-use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::body::MaybeJson;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use http::StatusCode;
 
 /// Read a hold
 ///

@@ -5,7 +5,7 @@
 //! even if the client disconnects.
 
 mod form;
-pub(crate) mod incoming;
+pub mod incoming;
 pub(super) mod uploads;
 
 use axum::body::Body;

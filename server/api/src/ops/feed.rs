@@ -1,7 +1,5 @@
 //! `GET /v1/ops/feed`: what happened, from the change feed; and `…/readers`: who reads it. The same in metrics.
 
-use std::collections::BTreeSet;
-
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_contract::feed::{ChangeView, Changes, Feed};
@@ -15,7 +13,6 @@ use holdfast_http::state::AppState;
 use holdfast_replication::ConfirmError;
 use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted};
 use http::StatusCode;
-use parking_lot::Mutex;
 use serde::Deserialize;
 
 #[derive(Debug, Clone, Deserialize)]

@@ -71,6 +71,9 @@ fn filters_of(file: &str, packages: &[(String, String)], tests: &[String]) -> Ve
         return Vec::new();
     };
     let mut filters = vec![format!("(package(={package}) - binary(=server))")];
+    if package == "holdfast-engine" {
+        filters.push("binary(=schedules)".to_owned());
+    }
     if !file.starts_with("server/") {
         return filters;
     }
@@ -114,7 +117,7 @@ mod tests {
     fn a_file_that_no_test_is_named_after_runs_the_general_ones() {
         assert_eq!(selected("server/contract/src/hold.rs")[1..], ["test(/^guest::holds::/)"]);
         assert_eq!(selected("server/app/src/clock.rs")[1..], [GENERAL]);
-        assert_eq!(selected("engine/src/hold.rs").len(), 1);
+        assert_eq!(selected("snapshot/src/file.rs").len(), 1);
         assert!(selected("README.md").is_empty());
     }
 }

@@ -77,6 +77,7 @@ pub use version::{Able, Lacking, Versioned};
 // integration tests' test data into the engine, because such a build contains only the engine.
 #[cfg(all(test, holdfast_checked))]
 #[path = "../tests"]
+#[allow(clippy::cast_possible_truncation, clippy::duplicate_mod, reason = "test code")]
 mod checked {
     #[cfg(not(holdfast_sync = "loom"))]
     pub mod mix;

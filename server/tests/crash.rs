@@ -2,7 +2,7 @@
 //! the server at a random moment, and after a restart every earlier answer is compared with the
 //! state.
 //!
-//! `HOLDFAST_CRASH_ROUNDS` sets the number of rounds (default 20). `HOLDFAST_CRASH_SEED` repeats
+//! `HOLDFAST_CRASH_ROUNDS` sets the number of rounds (default 6). `HOLDFAST_CRASH_SEED` repeats
 //! the random choices of a run.
 
 mod damage;
@@ -53,7 +53,7 @@ fn say(text: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_acknowledged_is_lost_and_nothing_is_done_twice() {
-    let rounds = from_environment("HOLDFAST_CRASH_ROUNDS").unwrap_or(20);
+    let rounds = from_environment("HOLDFAST_CRASH_ROUNDS").unwrap_or(6);
     let seed = from_environment("HOLDFAST_CRASH_SEED")
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     say(&format!("crash: {rounds} rounds, HOLDFAST_CRASH_SEED={seed}"));

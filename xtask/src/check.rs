@@ -4,7 +4,7 @@ use anyhow::Result;
 use xshell::{Shell, cmd};
 
 use crate::stages::{independent_stage, skip, stage};
-use crate::{install, scripts, tidy};
+use crate::{install, scripts, test, tidy};
 
 pub fn all(sh: &Shell) -> Result<()> {
     stage("format", || format(sh))?;
@@ -28,7 +28,8 @@ pub fn format(sh: &Shell) -> Result<()> {
 }
 
 pub fn clippy(sh: &Shell) -> Result<()> {
-    Ok(cmd!(sh, "cargo clippy --workspace --all-targets --locked --quiet -- -D warnings").run()?)
+    let targets = ["--all-targets", "--test", "simulation"];
+    Ok(cmd!(sh, "cargo clippy --workspace {targets...} --locked --quiet -- -D warnings").run()?)
 }
 
 /// With the examples, dependencies have the features that they have for clippy, and are not checked
@@ -59,5 +60,8 @@ fn dependencies(sh: &Shell) -> Result<()> {
 pub fn fix(sh: &Shell) -> Result<()> {
     cmd!(sh, "cargo clippy --workspace --all-targets --fix --allow-dirty --allow-staged").run()?;
     cmd!(sh, "cargo fmt --all").run()?;
-    Ok(tidy::write_pages(crate::root())?)
+    tidy::write_pages(crate::root())?;
+    install::cargo_tool(sh, &install::NEXTEST)?;
+    let generator = test::nextest(sh, "run", "test(the_checked_in_description_is)");
+    Ok(generator.env("HOLDFAST_WRITE_OPENAPI", "1").run()?)
 }

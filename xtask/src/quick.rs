@@ -27,6 +27,9 @@ const TESTED_AS: [(&str, &[&str]); 8] = [
 const LAYERS: [&str; 9] =
     ["server", "src", "tests", "api", "app", "contract", "doors", "guest", "http"];
 
+/// The rules of the repository, and whether the generated files are up to date.
+const ALWAYS: &str = "package(=xtask) | test(the_checked_in_description_is)";
+
 /// For a file of the server that no test is named after.
 const GENERAL: &str = "test(/^(doors::problems|guest::journey|writes)::/)";
 
@@ -36,7 +39,7 @@ pub fn run(sh: &Shell, files: &[String]) -> Result<()> {
     let all_tests =
         stage("building the tests", || test::names(test::nextest(sh, "list", "binary(=server)")))?;
     let packages = packages()?;
-    let mut filters = BTreeSet::from(["package(=xtask)".to_owned()]);
+    let mut filters = BTreeSet::from([ALWAYS.to_owned()]);
     filters.extend(files.iter().flat_map(|file| filters_of(file, &packages, &all_tests)));
     let filter = Vec::from_iter(filters).join(" | ");
     stage("tests", || Ok(test::nextest(sh, "run", &filter).run()?))?;

@@ -9,8 +9,10 @@ use xshell::{Cmd, Shell, cmd};
 use crate::stages::{new_seed, say, stage};
 use crate::{cargo, schedules};
 
-/// The fixed seeds of every run, and those within which each bug must be found.
+/// The seeds of `./dev simulate`, and those within which each bug must be found.
 const SEEDS: u64 = 200;
+/// The fixed seeds of `./dev test`.
+const TEST_SEEDS: u64 = 60;
 /// How long every run tries new seeds.
 const NEW_SEEDS_SECONDS: u64 = 20;
 
@@ -32,7 +34,7 @@ impl Simulator {
     }
 
     pub fn check(&self, sh: &Shell) -> Result<()> {
-        stage("simulation: fixed seeds", || self.on_all_cores(sh, 1, SEEDS))?;
+        stage("simulation: fixed seeds", || self.on_all_cores(sh, 1, TEST_SEEDS))?;
         stage("simulation: the same traces twice", || self.repeats(sh))?;
         stage("simulation: new seeds", || self.new_seeds(sh, NEW_SEEDS_SECONDS))?;
         stage("simulation: injected bugs", || self.finds_bugs(sh))

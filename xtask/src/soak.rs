@@ -62,7 +62,8 @@ fn properties(sh: &Shell, minutes: u64) -> Result<()> {
 }
 
 fn faults(sh: &Shell, minutes: u64) -> Result<()> {
-    let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)");
+    let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)")
+        .env("HOLDFAST_CRASH_ROUNDS", "20");
     repeat(minutes, || Ok(tests.run()?))
 }
 

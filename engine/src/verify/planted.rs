@@ -1,6 +1,7 @@
 //! Corruptions put into a small state one by one. Each must be reported with its part, id, night,
 //! expected value and found value.
 
+#[allow(clippy::duplicate_mod, reason = "only the build for model checkers has it twice")]
 #[path = "../../tests/world/drafts.rs"]
 mod drafts;
 mod house;

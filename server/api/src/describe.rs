@@ -1,4 +1,4 @@
-//! The finished OpenAPI document: what the doors' own types say, and what all doors share.
+//! Generates `openapi.json`: what the doors' own types say, and what all doors share.
 //!
 //! Types and doors are annotated where they are defined. This module adds in one pass what would
 //! otherwise be repeated: operation names, errors by operation, headers, number limits, and
@@ -19,13 +19,25 @@ mod words;
 
 use serde_json::{Map, Value};
 
-pub use examples::{month_for, move_to};
+use crate::docs::dates::each_object;
 
 /// The path of schemas in the document.
 const SCHEMAS: &str = "#/components/schemas/";
 
-/// Builds the document that is served.
-pub fn finish(document: &utoipa::openapi::OpenApi) -> Value {
+/// `./dev fix` sets this, so that the test writes the file instead of comparing it.
+const WRITE: &str = "HOLDFAST_WRITE_OPENAPI";
+
+#[test]
+fn the_checked_in_description_is_the_one_that_the_code_gives() {
+    let generated = format!("{:#}\n", finish(&crate::all().into_openapi()));
+    if std::env::var_os(WRITE).is_some() {
+        std::fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/openapi.json"), generated).unwrap();
+    } else {
+        assert!(generated == crate::DESCRIPTION, "openapi.json is outdated; run ./dev fix");
+    }
+}
+
+fn finish(document: &utoipa::openapi::OpenApi) -> Value {
     // Made of our own types, so this cannot fail; the first test would find such a bug.
     let mut document = serde_json::to_value(document).unwrap_or_default();
     schemas::mend(&mut document);
@@ -59,18 +71,6 @@ fn each_operation(document: &mut Value, mut with: impl FnMut(Operation<'_>)) {
                 with(Operation { method, path, body });
             }
         }
-    }
-}
-
-/// Calls `with` for every object, outer ones first.
-fn each_object(value: &mut Value, with: &mut impl FnMut(&mut Map<String, Value>)) {
-    match value {
-        Value::Object(fields) => {
-            with(fields);
-            fields.values_mut().for_each(|value| each_object(value, with));
-        }
-        Value::Array(items) => items.iter_mut().for_each(|item| each_object(item, with)),
-        _ => {}
     }
 }
 

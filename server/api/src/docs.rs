@@ -2,6 +2,8 @@
 //!
 //! The page is embedded and loads nothing from other servers.
 
+pub mod dates;
+
 use std::sync::Arc;
 
 use axum::Router;
@@ -16,11 +18,8 @@ use holdfast_http::caching::Keep;
 use holdfast_http::etag;
 use http::{HeaderName, HeaderValue, header};
 use parking_lot::Mutex;
-use serde_json::Value;
 use utoipa::OpenApi;
 use utoipa::openapi::security::{HttpAuthScheme, HttpBuilder, SecurityScheme};
-
-use crate::describe;
 
 const PAGE: &str = include_str!("../assets/docs.html");
 
@@ -83,7 +82,6 @@ async fn page() -> impl IntoResponse {
 
 /// The description as it is served, with examples for an upcoming month.
 struct Served {
-    document: Value,
     /// The last served text.
     text: Mutex<Option<Text>>,
 }
@@ -97,25 +95,24 @@ struct Text {
 
 impl Served {
     fn on(&self, today: Night) -> Text {
-        let month = describe::month_for(today);
+        let month = dates::month_for(today);
         let mut text = self.text.lock();
         if let Some(text) = text.as_ref().filter(|text| text.month == month) {
             return text.clone();
         }
-        let mut document = self.document.clone();
-        describe::move_to(&mut document, month);
+        let mut document = crate::document();
+        dates::move_to(&mut document, month);
         let bytes = Bytes::from(document.to_string());
         let tag = etag::of_content(&bytes);
         text.insert(Text { month, bytes, tag }).clone()
     }
 }
 
-/// The two pages, for a finished description. `now` returns log time.
+/// The two pages. `now` returns log time.
 pub fn router<S: Clone + Send + Sync + 'static>(
-    document: Value,
     now: impl Fn() -> LogTimeMs + Clone + Send + Sync + 'static,
 ) -> Router<S> {
-    let served = Arc::new(Served { document, text: Mutex::new(None) });
+    let served = Arc::new(Served { text: Mutex::new(None) });
     let json = move || async move {
         let Text { bytes, tag, .. } = served.on(now().night());
         let kind = HeaderValue::from_static("application/json");

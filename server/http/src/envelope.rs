@@ -121,7 +121,7 @@ impl<D: Door> Service<Request> for Enveloped<D> {
     type Error = Infallible;
     type Future = Answering;
 
-    /// Always: [`Door::answer`] waits for the door.
+    /// Always: `Door::answer` waits for the door.
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }

@@ -242,9 +242,30 @@ fn unsatisfied(schema: &Value, components: &Value, body: &Value) -> Vec<String> 
 }
 
 fn compiled(schema: &Value, components: &Value) -> Arc<Validator> {
-    let whole = json!({"components": components, "allOf": [schema]});
+    let mut used = Map::new();
+    collect_references(schema, &components["schemas"], &mut used);
+    let whole = json!({"components": {"schemas": used}, "allOf": [schema]});
     let options = jsonschema::options().with_draft(Draft::Draft202012);
     Arc::new(options.should_validate_formats(true).build(&whole).unwrap())
+}
+
+/// Copies the schemas that `value` refers to. A validator of all schemas takes long to compile.
+fn collect_references(value: &Value, schemas: &Value, used: &mut Map<String, Value>) {
+    match value {
+        Value::String(text) => {
+            let path = text.strip_prefix("#/components/schemas/");
+            if let Some(name) = path.and_then(|path| path.split('/').next())
+                && used.insert(name.to_owned(), schemas[name].clone()).is_none()
+            {
+                collect_references(&schemas[name], schemas, used);
+            }
+        }
+        Value::Object(fields) => {
+            fields.values().for_each(|it| collect_references(it, schemas, used));
+        }
+        Value::Array(items) => items.iter().for_each(|it| collect_references(it, schemas, used)),
+        _ => {}
+    }
 }
 
 /// Closes every object with fields, so that an undeclared field in a reply is an error.

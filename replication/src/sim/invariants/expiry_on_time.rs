@@ -59,7 +59,9 @@ impl Standing {
         }
         let mut first = None;
         self.0.retain(|id| {
-            let Some(hold) = reader.hold(*id).filter(|hold| hold.is_live()) else { return false };
+            let Some(hold) = reader.hold(*id).filter(holdfast_engine::hold::Hold::is_live) else {
+                return false;
+            };
             first = Some(first.map_or(hold.expires_ms, |ms: LogTimeMs| ms.min(hold.expires_ms)));
             true
         });

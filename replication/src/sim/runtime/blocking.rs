@@ -86,8 +86,7 @@ pub(crate) fn wait<T: Send + 'static>(answer: oneshot::Receiver<T>) -> Option<T>
     let place = Arc::new(Mutex::new(None));
     let put = place.clone();
     ask(Asked::Wait(Box::pin(async move { *put.lock() = answer.await.ok() })));
-    let answer = place.lock().take();
-    answer
+    place.lock().take()
 }
 
 /// The virtual time on a thread that may block; `None` on others.

@@ -8,7 +8,7 @@
 use std::collections::BTreeSet;
 
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::hold::Status;
+use holdfast_engine::hold::{Hold, Status};
 use holdfast_engine::ids::HoldId;
 use holdfast_engine::{Batch, Event, Reader, Verb};
 
@@ -59,7 +59,7 @@ impl Standing {
         }
         let mut first = None;
         self.0.retain(|id| {
-            let Some(hold) = reader.hold(*id).filter(holdfast_engine::hold::Hold::is_live) else {
+            let Some(hold) = reader.hold(*id).filter(Hold::is_live) else {
                 return false;
             };
             first = Some(first.map_or(hold.expires_ms, |ms: LogTimeMs| ms.min(hold.expires_ms)));

@@ -1,7 +1,8 @@
 # The program, the libraries that it links and the public certificate authorities. No shell, and no
 # zone data: the program has its own. From the root of the repository:
 #
-#     docker build -f deploy/docker/Dockerfile -t localhost/holdfast .
+#     docker build -f deploy/docker/Dockerfile -t localhost/holdfast \
+#         --build-arg HOLDFAST_COMMIT="$(git rev-parse --short=8 HEAD)" .
 #
 # With `--build-arg PROGRAM=prebuilt`, the context is a folder with a `holdfast` that runs on Debian 12.
 ARG PROGRAM=compiled

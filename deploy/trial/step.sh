@@ -86,7 +86,8 @@ build() {
     else
         stand_in rust -v "$(rustc --print sysroot):/toolchain:ro"
         cargo fetch --locked
-        from=(--build-arg PROGRAM=compiled -v "${CARGO_HOME:-$HOME/.cargo}/registry:/usr/local/cargo/registry" .)
+        from=(--build-arg PROGRAM=compiled --build-arg "HOLDFAST_COMMIT=$(git rev-parse --short=8 HEAD)"
+            -v "${CARGO_HOME:-$HOME/.cargo}/registry:/usr/local/cargo/registry" .)
     fi
     buildah bud --pull-never -f "$PWD/deploy/docker/Dockerfile" -t localhost/holdfast "${from[@]}"
     podman images localhost/holdfast

@@ -21,7 +21,11 @@ const CONTAINER_TOOLS: [Package; 10] = [
 ];
 
 pub fn image(sh: &Shell, arguments: &[String]) -> Result<()> {
-    ensure!(install::is_root(sh), "containers on a network of their own need root; use sudo");
+    ensure!(
+        install::is_root(sh),
+        "containers on a network of their own need root: run `sudo {} image`",
+        std::env::current_exe()?.display()
+    );
     // Without a binary, the image's own first stage compiles one.
     let binary = cargo::given_binary_or(sh, arguments, |_| Ok("".into()))?;
     install::packages(sh, &CONTAINER_TOOLS)?;

@@ -7,6 +7,7 @@ use std::env;
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
@@ -78,6 +79,9 @@ pub fn is_root(sh: &Shell) -> bool {
 
 /// Installs those of the packages that are missing, in one go.
 pub fn packages(sh: &Shell, wanted: &[Package]) -> Result<()> {
+    // Stages run side by side, and apt-get refuses to run twice.
+    static APT: Mutex<()> = Mutex::new(());
+    let _one_at_a_time = APT.lock();
     let missing = wanted.iter().filter(|(_, probe)| !succeeds(sh, probe));
     apt_install(sh, &missing.map(|(name, _)| *name).collect::<Vec<_>>())
 }

@@ -2,9 +2,11 @@
 //!
 //! It knows the product only from outside, and is linked into nothing.
 
+use std::env;
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 
 use anyhow::{Result, bail};
 use xshell::{Shell, cmd};
@@ -28,11 +30,15 @@ pub mod tidy;
 
 const USAGE: &str = include_str!("usage.txt");
 
-/// The root of the workspace.
+/// The root of the workspace. `./dev` names it, because cargo does not rebuild a checkout that was
+/// copied or moved.
 #[must_use]
 pub fn root() -> &'static Path {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.parent().unwrap_or(here)
+    static ROOT: LazyLock<PathBuf> = LazyLock::new(|| {
+        let compiled = || Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("");
+        env::var_os("XTASK_ROOT").map_or_else(compiled, PathBuf::from)
+    });
+    &ROOT
 }
 
 /// Runs the command that the first argument names.
@@ -49,8 +55,8 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "check" => |sh, _| check::all(sh),
         "fix" => |sh, _| check::fix(sh),
         "package" => package::run,
-        "schedules" => |sh, _| schedules::Checkers::build(sh)?.check(sh),
-        "simulations" => |sh, _| simulation::Simulator::build(sh)?.check(sh),
+        "schedules" => |sh, _| schedules::Checkers::build(sh).map(|built| built.check(sh)),
+        "simulations" => |sh, _| simulation::Simulator::build(sh).map(|built| built.check(sh)),
         "simulate" => simulation::simulate,
         "upgrade" => |sh, _| test::upgrade(sh),
         "clients" => |sh, _| test::clients(sh, &cargo::debug_binary(sh)?, &[]),

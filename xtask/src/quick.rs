@@ -53,7 +53,7 @@ fn changed(sh: &Shell) -> Result<Vec<String>> {
     files += "\n";
     files += &cmd!(sh, "git ls-files --others --exclude-standard").read()?;
     if files.trim().is_empty() {
-        files = cmd!(sh, "git show --name-only --format= HEAD").read()?;
+        files = cmd!(sh, "git diff --name-only HEAD~1").read()?;
     }
     Ok(files.lines().filter(|file| !file.is_empty()).map(str::to_owned).collect())
 }
@@ -69,6 +69,9 @@ fn packages() -> Result<Vec<(String, String)>> {
 
 /// Filters of nextest for one file, given the names of the server's tests.
 fn filters_of(file: &str, packages: &[(String, String)], tests: &[String]) -> Vec<String> {
+    if file.starts_with("fuzz/") {
+        return vec!["binary(=fuzz)".to_owned()];
+    }
     let around = packages.iter().filter(|(folder, _)| file.starts_with(&format!("{folder}/")));
     let Some((_, package)) = around.max_by_key(|(folder, _)| folder.len()) else {
         return Vec::new();
@@ -121,6 +124,7 @@ mod tests {
         assert_eq!(selected("server/contract/src/hold.rs")[1..], ["test(/^guest::holds::/)"]);
         assert_eq!(selected("server/app/src/clock.rs")[1..], [GENERAL]);
         assert_eq!(selected("snapshot/src/file.rs").len(), 1);
+        assert_eq!(selected("fuzz/seeds/bodies.txt"), ["binary(=fuzz)"]);
         assert!(selected("README.md").is_empty());
     }
 }

@@ -52,7 +52,9 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &PEERS)?;
     // Memory is kept once it was touched. Otherwise every figure measures the hypervisor.
     sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
-    if sh.read_file(dist_dir(sh).join("sources")).ok() == Some(sources_digest(sh)?) {
+    if let Ok(built_from) = sh.read_file(dist_dir(sh).join("sources"))
+        && built_from == sources_digest(sh)?
+    {
         return Ok(sh.cmd(program(sh, "bench")?).args(arguments).run()?);
     }
     say("building the benchmarks without LTO and PGO; run `./dev release` first for those");

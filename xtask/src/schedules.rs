@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::cargo;
-use crate::stages::{say, stage};
+use crate::stages::{independent_stage, say};
 
 /// Each injected bug, and words of the invariant that it violates. A failure without these words is
 /// another failure.
@@ -32,12 +32,12 @@ impl Checkers {
         })
     }
 
-    pub fn check(&self, sh: &Shell) -> Result<()> {
-        stage("schedules: loom and shuttle", || {
+    pub fn check(&self, sh: &Shell) {
+        independent_stage("schedules: loom and shuttle", || {
             passes(schedules(sh, &self.loom))?;
             passes(schedules(sh, &self.shuttle))
-        })?;
-        stage("schedules: injected bugs", || {
+        });
+        independent_stage("schedules: injected bugs", || {
             let checkers =
                 [("loom", &self.loom), ("shuttle", &self.shuttle), ("threads", &self.threads)];
             for (bug, invariant) in BUGS {
@@ -49,7 +49,7 @@ impl Checkers {
                 }
             }
             Ok(())
-        })
+        });
     }
 }
 

@@ -72,6 +72,10 @@ impl Linter {
 }
 
 pub fn lint(sh: &Shell) -> Result<()> {
+    if !sh.path_exists(".git") {
+        skip("the linters of scripts", "only git knows which files are the project's");
+        return Ok(());
+    }
     let listed = cmd!(sh, "git ls-files -z --cached --others --exclude-standard").read()?;
     // What cannot be read as text is no script.
     let texts = listed.split('\0').filter_map(|file| Some((file, sh.read_file(file).ok()?)));

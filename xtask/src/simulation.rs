@@ -6,7 +6,7 @@ use std::thread;
 use anyhow::{Context, Result, bail, ensure};
 use xshell::{Cmd, Shell, cmd};
 
-use crate::stages::{new_seed, say, stage};
+use crate::stages::{independent_stage, new_seed, say};
 use crate::{cargo, schedules};
 
 /// The seeds of `./dev simulate`, and those within which each bug must be found.
@@ -33,11 +33,11 @@ impl Simulator {
         cargo::test_binary(sh, "simulation", &[]).map(Self)
     }
 
-    pub fn check(&self, sh: &Shell) -> Result<()> {
-        stage("simulation: fixed seeds", || self.on_all_cores(sh, 1, TEST_SEEDS))?;
-        stage("simulation: the same traces twice", || self.repeats(sh))?;
-        stage("simulation: new seeds", || self.new_seeds(sh, NEW_SEEDS_SECONDS))?;
-        stage("simulation: injected bugs", || self.finds_bugs(sh))
+    pub fn check(&self, sh: &Shell) {
+        independent_stage("simulation: fixed seeds", || self.on_all_cores(sh, 1, TEST_SEEDS));
+        independent_stage("simulation: the same traces twice", || self.repeats(sh));
+        independent_stage("simulation: new seeds", || self.new_seeds(sh, NEW_SEEDS_SECONDS));
+        independent_stage("simulation: injected bugs", || self.finds_bugs(sh));
     }
 
     /// Seeds that no earlier run had. One that violates an invariant is printed, and repeats it.

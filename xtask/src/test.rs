@@ -61,11 +61,13 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     set_default(sh, "CARGO_INCREMENTAL", "0");
     // A panic names its line without debug information too.
     set_default(sh, "CARGO_PROFILE_DEV_DEBUG", "false");
-    stage("installing tools", || {
-        install::packages(sh, &browser::PACKAGES)?;
-        install_tools(sh)
-    })?;
-    check::all(sh)?;
+    let install = |sh: &Shell| {
+        independent_stage("installing tools", || {
+            install::packages(sh, &browser::PACKAGES)?;
+            install_tools(sh)
+        });
+    };
+    beside(sh, install, || check::all(sh))?;
     let binary = stage("building the tests", || {
         cmd!(sh, "cargo test --workspace --locked --quiet --no-run").run()?;
         cargo::debug_binary(sh)
@@ -73,14 +75,28 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
     let simulator = stage("building the simulation", || Simulator::build(sh))?;
     // Tests wait for disks and clocks much of their time, and the model checkers never do.
-    let beside = sh.clone();
-    thread::scope(|scope| {
-        let checks = scope.spawn(move || checkers.check(&beside).and(simulator.check(&beside)));
+    let check_models = |sh: &Shell| {
+        checkers.check(sh);
+        simulator.check(sh);
+    };
+    beside(sh, check_models, || {
         independent_stage("tests", || every_test(sh, options));
         independent_stage("tests of the next formats", || next_formats(sh));
-        independent_stage("clients", || clients(sh, &binary, &[]));
-        independent_stage("journeys in a browser", || browser::journeys(sh, &binary, &[""; 0]));
-        checks.join().expect("a check does not panic")
+        // Each of these keeps only one processor busy.
+        let run_clients = |sh: &Shell| independent_stage("clients", || clients(sh, &binary, &[]));
+        beside(sh, run_clients, || {
+            independent_stage("journeys", || browser::journeys(sh, &binary, &[""; 0]));
+        });
+    });
+    Ok(())
+}
+
+/// Runs `other` on a second thread while `main` runs, and waits for both.
+fn beside<T>(sh: &Shell, other: impl FnOnce(&Shell) + Send, main: impl FnOnce() -> T) -> T {
+    let sh = sh.clone();
+    thread::scope(|scope| {
+        scope.spawn(move || other(&sh));
+        main()
     })
 }
 

@@ -3,8 +3,8 @@
 //! A leader applies the commands it has, and its followers apply what they decode. So whatever is
 //! decoded must be the same after another round trip, in an entry and alone.
 
-use holdfast_engine::Encoding;
 use holdfast_engine::limits::BATCH_BYTES_MAX;
+use holdfast_engine::{Encoding, StoredBatch};
 
 use crate::input::hex_lines;
 use crate::target::{MIB, Target};
@@ -14,11 +14,17 @@ pub const TARGET: Target =
     Target { name: "command_codec", seeds, check, memory_max: BATCH_BYTES_MAX + 4 * MIB };
 
 fn seeds() -> Vec<Vec<u8>> {
-    hex_lines(include_str!("../../../engine/tests/fixtures/verbs.hex"))
+    let current = hex_lines(include_str!("../../../engine/tests/fixtures/verbs.hex"));
+    let legacy = hex_lines(include_str!("../../../engine/tests/fixtures/verbs-8da6aff.hex"));
+    [current, legacy].concat()
 }
 
 fn check(input: &[u8]) -> bool {
-    let Ok(batch) = Encoding::read(input) else { return false };
+    let Ok(StoredBatch { batch, is_legacy }) = StoredBatch::read(input) else { return false };
+    if is_legacy {
+        // That layout is never written.
+        return true;
+    }
     let encoding = Encoding::of(input[0].into()).expect("the encoding was just read");
     assert_eq!(Encoding::read(&encoding.write(&batch)).expect("an entry reads back"), batch);
     assert!(Encoding::read(&input[..input.len() - 1]).is_err(), "a cut entry is read");

@@ -252,6 +252,10 @@ fn every_currency_is_written_as_icu_writes_it_with_the_decimals_of_iso_4217() {
     let letters = || b'A'..=b'Z';
     let codes =
         letters().flat_map(|a| letters().flat_map(move |b| letters().map(move |c| [a, b, c])));
+    // The ICU of Debian 12 is older than the Caribbean guilder.
+    let question = "Intl.supportedValuesOf('currency').includes('XCG')";
+    let answer = Command::new("node").args(["-p", question]).output().unwrap().stdout;
+    let codes = codes.filter(|code| code != b"XCG" || answer.starts_with(b"true"));
     let (mut asked, mut ours) = (Vec::new(), Vec::new());
     for currency in codes.map(Currency) {
         let Some(digits) = iso4217::exponent(currency) else { continue };

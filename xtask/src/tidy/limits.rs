@@ -14,7 +14,7 @@ pub struct Bound {
 
 const OPENING: &str = "# Limits\n\n\
     Every bound has a name in a `limits.rs` and a row here. This page is made from those files by\n\
-    `./dev fix`; a test fails when it differs from them. Engine limits, those from\n\
+    `./dev fix`; a test fails when it differs from them. Engine bounds, those from\n\
     `HORIZON_NIGHTS_DEFAULT` on excepted, are part of the rules that the log names: one changes with a\n\
     new version of them ([ADR 0024](adr/0024-versions-are-the-logs.md)). Replication and server bounds\n\
     belong to one node.\n";

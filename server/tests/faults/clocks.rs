@@ -18,7 +18,11 @@ async fn log_is_right(nodes: &Nodes, node: u64) {
     until("the log's time is close to real time", async || {
         let status = nodes.call(node, &["status"]).unwrap();
         let log: Timestamp = status["log_time"].as_str().unwrap().parse().unwrap();
-        log.as_millisecond().unsigned_abs().abs_diff(clock::wall_clock_ms()) < LOG_OFF_MS_MAX
+        let log_ms = log.as_millisecond().unsigned_abs();
+        let real_ms = clock::wall_clock_ms();
+        // No wait excuses this: real time would catch up with a log that has jumped ahead.
+        assert!(log_ms < real_ms + LOG_OFF_MS_MAX, "node {node}: the log is ahead: {status}");
+        real_ms < log_ms + LOG_OFF_MS_MAX
     })
     .await;
 }

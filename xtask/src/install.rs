@@ -36,6 +36,8 @@ pub const JQ: Package = ("jq", "command -v jq");
 pub struct CargoTool {
     name: &'static str,
     version: &'static str,
+    /// The version of conda-forge's build, which is preferred where micromamba is installed.
+    conda: Option<&'static str>,
     /// The digest of a wheel with this version for x86-64, which saves minutes of compiling.
     wheel_sha256: Option<&'static str>,
 }
@@ -43,14 +45,17 @@ pub struct CargoTool {
 pub const NEXTEST: CargoTool = CargoTool {
     name: "cargo-nextest",
     version: "0.9.148",
+    conda: Some("0.9.132"),
     wheel_sha256: Some("76d7faec7ba7e1f15f888268761bb1449309b1eb801ec5cbe9c04a5685f42968"),
 };
 pub const DENY: CargoTool = CargoTool {
     name: "cargo-deny",
     version: "0.20.2",
+    conda: Some("0.19.0"),
     wheel_sha256: Some("ae708f458c23ce1eecfd8f169befbb47424bdc21ecf0965e36db3b1d98400fee"),
 };
-pub const FUZZ: CargoTool = CargoTool { name: "cargo-fuzz", version: "0.13.2", wheel_sha256: None };
+pub const FUZZ: CargoTool =
+    CargoTool { name: "cargo-fuzz", version: "0.13.2", conda: None, wheel_sha256: None };
 
 pub fn cache() -> PathBuf {
     let named = env::var_os("XDG_CACHE_HOME").filter(|path| !path.is_empty()).map(PathBuf::from);
@@ -160,7 +165,10 @@ pub fn python_program(sh: &Shell, program: &str, requirement: &str) -> Result<()
 }
 
 pub fn cargo_tool(sh: &Shell, tool: &CargoTool) -> Result<()> {
-    let CargoTool { name, version, wheel_sha256 } = tool;
+    let CargoTool { name, version, conda, wheel_sha256 } = tool;
+    if let Some(installed) = conda.and_then(|version| from_conda(sh, name, version)) {
+        return put_on_path(sh, &installed);
+    }
     let home = cache().join(format!("{name}-{version}"));
     let installed = home.join("bin").join(name);
     if !installed.exists() {
@@ -173,6 +181,17 @@ pub fn cargo_tool(sh: &Shell, tool: &CargoTool) -> Result<()> {
         }
     }
     put_on_path(sh, &installed)
+}
+
+/// `None` without micromamba, or if conda-forge has no build for this machine.
+fn from_conda(sh: &Shell, name: &str, version: &str) -> Option<PathBuf> {
+    let home = cache().join(format!("conda-{name}-{version}"));
+    let installed = home.join("bin").join(name);
+    if !installed.exists() {
+        let create = cmd!(sh, "micromamba create -y -q -p {home} -c conda-forge {name}={version}");
+        create.quiet().ignore_stdout().run().ok()?;
+    }
+    Some(installed)
 }
 
 fn from_wheel(sh: &Shell, tool: &CargoTool, digest: &str, installed: &Path) -> Result<()> {

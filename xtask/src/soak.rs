@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::simulation::Simulator;
@@ -17,12 +17,13 @@ const LAST_RELEASE: &str = "e0886f9d";
 /// Runs for about so many minutes.
 type Part = fn(&Shell, u64) -> Result<()>;
 
-const PARTS: [(&str, Part); 8] = [
+const PARTS: [(&str, Part); 9] = [
     ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
     ("properties", properties),
     ("schedules", |sh, minutes| repeat(minutes, || schedules::soak(sh, new_seed()))),
     ("faults", faults),
     ("upgrade", upgrade),
+    ("demand", |sh, _| demand(sh)),
     ("doors", doors),
     ("hostile", hostile),
     ("proxies", proxies),
@@ -65,6 +66,13 @@ fn faults(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)")
         .env("HOLDFAST_CRASH_ROUNDS", "20");
     repeat(minutes, || Ok(tests.run()?))
+}
+
+fn demand(sh: &Shell) -> Result<()> {
+    let file = test::demand(sh);
+    ensure!(file.is_file(), "HOLDFAST_DEMAND_CSV names no file; docs/oracles.md says which it is");
+    let tests = nextest(sh, "run", "test(published_demand)").arg("--run-ignored=only");
+    Ok(tests.env("HOLDFAST_DEMAND_CSV", file).run()?)
 }
 
 fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {

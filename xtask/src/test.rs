@@ -1,7 +1,7 @@
 //! `./dev test`, and how every command runs tests.
 
-use std::path::Path;
-use std::thread;
+use std::path::{Path, PathBuf};
+use std::thread::{self, Scope, ScopedJoinHandle};
 
 use anyhow::Result;
 use serde_json::Value;
@@ -59,45 +59,45 @@ const OF_FORMATS: &str = "test(encoding) | (binary(=engine) & test(/^rules::/))"
 pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     // Everything is built once, so what a later build could reuse would only cost time.
     set_default(sh, "CARGO_INCREMENTAL", "0");
+    set_default(sh, "CARGO_PROFILE_DEV_CODEGEN_UNITS", "1");
     // A panic names its line without debug information too.
     set_default(sh, "CARGO_PROFILE_DEV_DEBUG", "false");
-    let install = |sh: &Shell| {
-        independent_stage("installing tools", || {
-            install::packages(sh, &browser::PACKAGES)?;
-            install_tools(sh)
+    // No stage keeps two processors busy all the time, so those that need no cargo run beside others.
+    thread::scope(|scope| {
+        let installing = beside(scope, sh, |sh| {
+            independent_stage("installing tools", || {
+                install::packages(sh, &browser::PACKAGES)?;
+                install_tools(sh)
+            });
         });
-    };
-    beside(sh, install, || check::all(sh))?;
-    let binary = stage("building the tests", || {
-        cmd!(sh, "cargo test --workspace --locked --quiet --no-run").run()?;
-        cargo::debug_binary(sh)
-    })?;
-    let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
-    let simulator = stage("building the simulation", || Simulator::build(sh))?;
-    // Tests wait for disks and clocks much of their time, and the model checkers never do.
-    let check_models = |sh: &Shell| {
-        checkers.check(sh);
-        simulator.check(sh);
-    };
-    beside(sh, check_models, || {
-        independent_stage("tests", || every_test(sh, options));
-        independent_stage("tests of the next formats", || next_formats(sh));
-        // Each of these keeps only one processor busy.
-        let run_clients = |sh: &Shell| independent_stage("clients", || clients(sh, &binary, &[]));
-        beside(sh, run_clients, || {
+        stage("format", || check::format(sh))?;
+        let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
+        beside(scope, sh, move |sh| checkers.check(sh));
+        check::sources(sh)?;
+        let binary = stage("building the tests", || {
+            cmd!(sh, "cargo build --workspace --locked --quiet --tests --test simulation").run()?;
+            cargo::debug_binary(sh)
+        })?;
+        let simulator = Simulator::build(sh)?;
+        beside(scope, sh, move |sh| simulator.check(sh));
+        installing.join().expect("it does not panic");
+        beside(scope, sh, move |sh| {
+            independent_stage("clients", || clients(sh, &binary, &[]));
             independent_stage("journeys", || browser::journeys(sh, &binary, &[""; 0]));
         });
-    });
-    Ok(())
+        independent_stage("tests", || every_test(sh, options));
+        independent_stage("tests of the next formats", || next_formats(sh));
+        Ok(())
+    })
 }
 
-/// Runs `other` on a second thread while `main` runs, and waits for both.
-fn beside<T>(sh: &Shell, other: impl FnOnce(&Shell) + Send, main: impl FnOnce() -> T) -> T {
+fn beside<'scope>(
+    scope: &'scope Scope<'scope, '_>,
+    sh: &Shell,
+    work: impl FnOnce(&Shell) + Send + 'scope,
+) -> ScopedJoinHandle<'scope, ()> {
     let sh = sh.clone();
-    thread::scope(|scope| {
-        scope.spawn(move || other(&sh));
-        main()
-    })
+    scope.spawn(move || work(&sh))
 }
 
 /// Installs nextest, and the programs that tests start.
@@ -135,7 +135,7 @@ pub fn names(list: Cmd<'_>) -> Result<Vec<String>> {
 /// A test is ignored if it needs something from outside. It runs if that is here, and is listed as
 /// skipped otherwise.
 fn every_test(sh: &Shell, options: &[String]) -> Result<()> {
-    set_default(sh, "HOLDFAST_DEMAND_CSV", crate::root().join(DEMAND));
+    let _sampled = sh.push_env("HOLDFAST_DEMAND_CSV", sample_of_demand(sh)?);
     let mut filter = "all()".to_owned();
     for name in names(nextest(sh, "list", "all()").arg("--run-ignored=only"))? {
         let need = NEEDS.iter().find(|need| name.contains(need.test));
@@ -145,6 +145,22 @@ fn every_test(sh: &Shell, options: &[String]) -> Result<()> {
         }
     }
     Ok(nextest(sh, "run", &filter).arg("--run-ignored=all").args(options).run()?)
+}
+
+/// The published demand, which may not exist.
+pub fn demand(sh: &Shell) -> PathBuf {
+    crate::root().join(sh.var_os("HOLDFAST_DEMAND_CSV").unwrap_or_else(|| DEMAND.into()))
+}
+
+/// Every tenth row of it. All rows take a quarter of an hour, and `./dev soak demand` has them.
+fn sample_of_demand(sh: &Shell) -> Result<PathBuf> {
+    let (whole, sample) = (demand(sh), cargo::target_dir(sh).join("tmp/demand.csv"));
+    if !whole.is_file() {
+        return Ok(whole);
+    }
+    let rows = cmd!(sh, "gzip --decompress --stdout --force {whole}").read()?;
+    sh.write_file(&sample, rows.split_inclusive('\n').step_by(10).collect::<String>())?;
+    Ok(sample)
 }
 
 fn next_formats(sh: &Shell) -> Result<()> {

@@ -13,6 +13,7 @@ use holdfast_app::origin::DoorCode;
 use http::{Method, StatusCode};
 use metrics::{Counter, Histogram};
 use parking_lot::RwLock;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::lanes::Class;
@@ -20,6 +21,30 @@ use crate::auth::permission::Needs;
 use crate::auth::{Access, Role};
 use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
 use crate::recorder;
+
+/// What a node needs of the description at its start. The rest, some megabytes, is skipped.
+#[derive(Deserialize)]
+pub struct Outline {
+    /// By path and method.
+    paths: HashMap<String, HashMap<String, Described>>,
+}
+
+#[derive(Deserialize)]
+struct Described {
+    #[serde(default)]
+    security: Value,
+}
+
+impl Outline {
+    pub fn of(description: &str) -> serde_json::Result<Self> {
+        serde_json::from_str(description)
+    }
+
+    /// The `operationId` of every operation.
+    pub fn names(&self) -> impl Iterator<Item = String> {
+        self.paths.iter().flat_map(|(path, item)| item.keys().map(|method| name_of(method, path)))
+    }
+}
 
 /// Every described operation.
 #[derive(Default)]
@@ -48,11 +73,10 @@ struct Meters {
 }
 
 impl Operations {
-    /// Reads the finished description.
-    pub fn of(document: &Value) -> Self {
+    pub fn of(outline: &Outline) -> Self {
         // Handles that are created before the recorder would record nothing.
         recorder::metrics();
-        let paths = document["paths"].as_object().into_iter().flatten();
+        let paths = outline.paths.iter();
         Self(paths.map(|(path, item)| (path.clone(), operations(path, item))).collect())
     }
 
@@ -145,15 +169,14 @@ pub fn takes_file(path: &str) -> bool {
     matches!(path, "/v1/hotels/{id}/inventory/import" | "/v1/uploads/{token}")
 }
 
-fn operations(path: &str, item: &Value) -> Vec<Operation> {
-    let described = item.as_object().into_iter().flatten();
-    let each = described.filter_map(|(method, operation)| {
+fn operations(path: &str, item: &HashMap<String, Described>) -> Vec<Operation> {
+    let each = item.iter().filter_map(|(method, operation)| {
         let door = DoorCode::public(&name_of(method, path));
         let method = method.to_ascii_uppercase().parse().ok()?;
         Some(Operation {
             class: Class::of(&method, path),
             needs: Needs::of(&method, path),
-            access: access(&operation["security"]),
+            access: access(&operation.security),
             timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
             meters: Meters::default(),
             path: path.to_owned(),
@@ -214,7 +237,7 @@ mod tests {
     fn every_status_and_method_of_an_operation_is_counted_apart() {
         let security = json!([]);
         let document = json!({"paths": {"/counted/{id}": {"get": {"security": security}}}});
-        let operations = Operations::of(&document);
+        let operations = Operations::of(&Outline::of(&document.to_string()).unwrap());
         let operation = &operations.0["/counted/{id}"][0];
         for (method, status) in [("GET", 200), ("GET", 200), ("GET", 404), ("HEAD", 200)] {
             let status = StatusCode::from_u16(status).unwrap();

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use axum::Router;
-use serde_json::Value;
 
 pub use crate::connection::{LongLived, Routes};
 use crate::direct::Direct;
 use crate::envelope::{self, Envelope};
-use crate::operations::Operations;
+use crate::operations::{Operations, Outline};
 use crate::pages::{Rules, Site};
 use crate::query::known::Known;
 use crate::state::AppState;
@@ -16,7 +15,7 @@ use crate::state::AppState;
 /// The API's router, and what its description says.
 pub struct Api<'a> {
     pub router: Router<AppState>,
-    pub description: &'a Value,
+    pub outline: &'a Outline,
     pub parameters: Known,
 }
 
@@ -24,7 +23,7 @@ pub struct Api<'a> {
 ///
 /// It is not generic, so that the envelope is compiled here and not in the calling crate.
 pub fn public(state: AppState, api: Api<'_>, site: &dyn Fn(Rules) -> Option<Site>) -> Routes {
-    let operations = Arc::new(Operations::of(api.description));
+    let operations = Arc::new(Operations::of(api.outline));
     let site = site(Rules(Arc::clone(&operations)));
     let (pages, refusal) = site.map(|site| (site.router, site.refusal)).unzip();
     let envelope = Envelope::new(state.clone(), operations, api.parameters, refusal);

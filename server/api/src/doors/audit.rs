@@ -205,11 +205,7 @@ pub async fn viewer(state: &AppState, partner: Option<PartnerId>) -> Result<View
 
 /// The number and name of every door of both listeners.
 fn doors() -> Vec<(u32, String)> {
-    let document = crate::document();
-    let paths = document["paths"].as_object().into_iter().flatten();
-    let operations = paths.filter_map(|(_, item)| item.as_object()).flatten();
-    let public = operations.filter_map(|(_, operation)| operation["operationId"].as_str());
-    let public = public.map(|name| (DoorCode::public(name).0, name.to_owned()));
+    let public = crate::OUTLINE.names().map(|name| (DoorCode::public(&name).0, name));
     let calls = ops::calls().map(|(method, path)| name_of(method.as_str(), path));
     public.chain(calls.map(|name| (DoorCode::operator(&name).0, name))).collect()
 }

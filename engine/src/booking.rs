@@ -1,5 +1,7 @@
 //! Bookings: confirmed holds.
 
+pub mod account;
+pub mod cause;
 pub mod fees;
 pub mod ledger;
 
@@ -31,8 +33,8 @@ pub struct Departure {
     pub on: Night,
 }
 
-/// What remains to be settled after a cancellation or no-show. `paid + owed = fee + refund`, and
-/// `refund` or `owed` is 0.
+/// What remained to be settled at a cancellation or no-show. Without goodwill, chargebacks and
+/// write-offs, `paid + owed = fee + refund`, and `refund` or `owed` is 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Settlement {
     pub at_ms: LogTimeMs,
@@ -43,7 +45,7 @@ pub struct Settlement {
     pub owed: Amount,
 }
 
-/// What remains to be paid or refunded for an active booking after a change.
+/// What remains to be paid or refunded for a booking that was not cancelled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Balance {
     /// To be paid now: the part of the deposit that was not paid yet.
@@ -145,31 +147,6 @@ impl Booking {
             Status::CheckedOut(Departure { at_ms, .. })
             | Status::Cancelled(Settlement { at_ms, .. })
             | Status::NoShow(Settlement { at_ms, .. }) => Some(at_ms),
-        }
-    }
-
-    /// What remains to be paid or refunded while the booking is active.
-    #[must_use]
-    pub fn balance(&self) -> Balance {
-        let (paid, total) = (self.payment.amount, self.terms.total);
-        let due = self.terms.deposit_due().saturating_sub(paid).max(Amount::ZERO);
-        Balance {
-            due,
-            refund: paid.saturating_sub(total.max(self.fee_floor)).max(Amount::ZERO),
-            at_hotel: total.saturating_sub(paid).saturating_sub(due).max(Amount::ZERO),
-            retained: self.fee_floor.saturating_sub(total).max(Amount::ZERO),
-        }
-    }
-
-    /// What remains to be settled if the booking ends with `fee`.
-    #[must_use]
-    pub fn settle(&self, fee: Amount, at_ms: LogTimeMs) -> Settlement {
-        let over = self.payment.amount.saturating_sub(fee);
-        Settlement {
-            at_ms,
-            fee,
-            refund: over.max(Amount::ZERO),
-            owed: over.saturating_neg().max(Amount::ZERO),
         }
     }
 }

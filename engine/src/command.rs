@@ -13,6 +13,7 @@ mod check_in;
 mod check_out;
 mod confirm;
 mod confirm_feed;
+mod decide;
 mod extend;
 pub mod genesis;
 mod hold;
@@ -44,6 +45,7 @@ pub use check_in::CheckIn;
 pub use check_out::CheckOut;
 pub use confirm::Confirm;
 pub use confirm_feed::ConfirmFeed;
+pub use decide::{Act, Decide};
 pub use extend::Extend;
 pub use genesis::Genesis;
 pub use hold::{Hold, HoldLine};
@@ -251,6 +253,7 @@ pub enum Verb {
     SetVersion(SetVersion),
     ConfirmFeed(ConfirmFeed),
     Transact(Box<Transact>),
+    Decide(Box<Decide>),
 }
 
 impl Verb {
@@ -266,6 +269,7 @@ impl Verb {
             | Self::SetVersion(_)
             | Self::ConfirmFeed(_) => return None,
             Self::Transact(verb) => return verb.principal,
+            Self::Decide(verb) => verb.act.principal(),
             Self::AddHotel(verb) => Principal::Partner(verb.partner.0),
             Self::ChangeHotel(verb) => verb.principal,
             Self::SetHotelStatus(verb) => verb.principal,

@@ -15,14 +15,17 @@ pub struct Rules(u32);
 impl Rules {
     /// The version of a log that names none.
     pub const BASE: Self = Self(1);
+    /// A cancellation or change says who asked for it, a ledger has more kinds of steps, a
+    /// chargeback is not owed again, and a booking with open money is not archived.
+    pub const WHO_PAYS: Self = Self(2);
     /// As a later build would have it, for the test of an upgrade: a hold can be extended once
     /// more.
-    const NEXT: Self = Self(2);
+    const NEXT: Self = Self(3);
 
     /// The newest version that this build can apply.
     #[must_use]
     pub fn newest() -> Self {
-        if trial::is_next_format() { Self::NEXT } else { Self::BASE }
+        if trial::is_next_format() { Self::NEXT } else { Self::WHO_PAYS }
     }
 
     /// `None` for a version that this build does not have.

@@ -320,6 +320,7 @@ async fn configure(node: &Node, config: &Config) -> Result<(), Error> {
         if config.cell_share.is_some_and(|asked| asked != cell_share) {
             return Err(Error::CellShare { made: cell_share });
         }
+        node.raise_versions().await;
         return Ok(());
     }
     let genesis = Genesis {
@@ -330,10 +331,11 @@ async fn configure(node: &Node, config: &Config) -> Result<(), Error> {
         .submit(Command::plain(Verb::Genesis(genesis)), None)
         .await
         .map_err(|error| Error::Genesis(error.to_string()))?;
-    match applied.outcome.refusal() {
-        None => Ok(()),
-        Some(refusal) => Err(Error::Genesis(refusal.code.name().to_owned())),
+    if let Some(refusal) = applied.outcome.refusal() {
+        return Err(Error::Genesis(refusal.code.name().to_owned()));
     }
+    node.raise_versions().await;
+    Ok(())
 }
 
 impl Server {

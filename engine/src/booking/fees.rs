@@ -5,6 +5,7 @@
 //! change retained.
 
 use super::Booking;
+use crate::catalogue::Hotel;
 use crate::catalogue::policy::Priced;
 use crate::civil::LogTimeMs;
 use crate::hold::Line;
@@ -19,6 +20,13 @@ pub fn cancelling(booking: &Booking, at_ms: LogTimeMs, zone: &Zone) -> Amount {
         line.policy.fee(priced, at_ms, &line.deadlines(booking.terms.check_in, zone))
     });
     fee.max(booking.fee_floor)
+}
+
+/// What a no-show costs: the fee for cancelling at the check-in time that the stay was booked with.
+#[must_use]
+pub fn no_show(booking: &Booking, hotel: &Hotel, zone: &Zone) -> Amount {
+    let terms = &booking.terms;
+    cancelling(booking, zone.instant(terms.check_in, terms.check_in_minute(hotel)), zone)
 }
 
 /// What cancelling `booking` costs in a legacy entry.

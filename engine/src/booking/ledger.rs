@@ -3,11 +3,12 @@
 //! The server decides which steps to take; the engine keeps them and adds them up. **Invariant**:
 //! the amount of a [`Payment`] with a ledger is [`Ledger::paid`].
 
-use super::{Booking, Payment, Status};
+use super::cause::Decision;
+use super::{Booking, Payment};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
 use crate::codec::{Decode, Encode};
-use crate::limits::{PAYMENT_STEPS_MAX, PROVIDER_REFERENCE_BYTES_MAX};
+use crate::limits::{PAYMENT_STEPS_MAX, PROVIDER_REFERENCE_BYTES_MAX, REASON_BYTES_MAX};
 use crate::money::Amount;
 
 /// What a step does. The tags of this and [`State`] are stored: append only.
@@ -20,9 +21,21 @@ pub enum Kind {
     Refund,
     /// The guest's bank takes money back.
     Dispute,
+    /// The guest's bank asks about a payment, and takes nothing. This and the later kinds exist from
+    /// [`crate::rules::Rules::WHO_PAYS`] on.
+    Inquiry,
+    /// A refund that somebody has made at the provider.
+    ProviderRefund,
+    /// Lowers the price by an amount that is then refunded.
+    Goodwill,
+    /// Gives up what the guest owes.
+    WriteOff,
+    /// Takes back an earlier step that was entered by mistake.
+    Reversal,
 }
 
 /// How far a step is. A dispute is pending while it is open, and has failed if the hotel won it.
+/// An inquiry has failed once it is closed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub enum State {
     Pending,
@@ -30,18 +43,19 @@ pub enum State {
     Failed,
 }
 
-/// One movement of money.
+/// One movement of money, or a correction of the books.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Step {
     pub kind: Kind,
     pub state: State,
     /// Minor units, at least 0.
     pub amount: Amount,
-    /// For a refund by the provider: the number of the step whose money it returns.
+    /// The number of the step whose money the provider returns, or that is reversed.
     pub of: Option<u8>,
     /// The money moved outside any provider, and somebody has said so.
     pub by_hand: bool,
-    /// The provider's own reference; empty if there is none yet, or if it is the payment's.
+    /// The provider's own reference; empty if there is none yet, or if it is the payment's. A
+    /// correction has its reason here.
     pub reference: String,
     /// When it was last recorded. Apply sets this and the next two.
     pub at_ms: LogTimeMs,
@@ -52,7 +66,7 @@ pub struct Step {
 }
 
 /// The steps of one booking, numbered from 0.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ledger {
     /// What was authorised at booking, minor units.
     pub authorised: Amount,
@@ -63,6 +77,8 @@ pub struct Ledger {
     /// Rises with every change.
     pub revision: u32,
     pub steps: Vec<Step>,
+    /// Read it with [`Booking::decision`].
+    pub decision: Option<Box<Decision>>,
 }
 
 impl Kind {
@@ -71,8 +87,12 @@ impl Kind {
         match self {
             Self::Capture => "capture",
             Self::Charge => "charge",
-            Self::Refund => "refund",
+            Self::Refund | Self::ProviderRefund => "refund",
             Self::Dispute => "dispute",
+            Self::Inquiry => "inquiry",
+            Self::Goodwill => "goodwill",
+            Self::WriteOff => "write_off",
+            Self::Reversal => "reversal",
         }
     }
 
@@ -80,6 +100,23 @@ impl Kind {
     #[must_use]
     pub const fn takes(self) -> bool {
         matches!(self, Self::Capture | Self::Charge)
+    }
+
+    /// Whether the hotel or the marketplace returns money.
+    #[must_use]
+    pub const fn refunds(self) -> bool {
+        matches!(self, Self::Refund | Self::ProviderRefund)
+    }
+
+    /// Whether staff enter it to put the books right. No money moves.
+    #[must_use]
+    pub const fn is_correction(self) -> bool {
+        matches!(self, Self::Goodwill | Self::WriteOff | Self::Reversal)
+    }
+
+    /// Whether the first rules have it.
+    pub(crate) const fn is_of_first_rules(self) -> bool {
+        matches!(self, Self::Capture | Self::Charge | Self::Refund | Self::Dispute)
     }
 }
 
@@ -100,15 +137,45 @@ impl Step {
         }
     }
 
-    pub(crate) fn is_valid(&self) -> bool {
-        self.amount >= Amount::ZERO && self.reference.len() <= PROVIDER_REFERENCE_BYTES_MAX
+    /// Why a correction was made, if its author said so.
+    #[must_use]
+    pub fn reason(&self) -> Option<&str> {
+        Some(self.reference.as_str()).filter(|text| self.kind.is_correction() && !text.is_empty())
     }
+
+    /// What it adds to what the guest has paid.
+    #[must_use]
+    pub const fn movement(&self) -> Amount {
+        match self.kind {
+            Kind::Capture | Kind::Charge => self.amount,
+            Kind::Refund | Kind::ProviderRefund | Kind::Dispute => self.amount.saturating_neg(),
+            Kind::Inquiry | Kind::Goodwill | Kind::WriteOff | Kind::Reversal => Amount::ZERO,
+        }
+    }
+
+    pub(crate) fn is_valid(&self) -> bool {
+        let is_correction = self.kind.is_correction();
+        let most = if is_correction { REASON_BYTES_MAX } else { PROVIDER_REFERENCE_BYTES_MAX };
+        self.amount >= Amount::ZERO
+            && self.reference.len() <= most
+            && (!is_correction || self.state == State::Done)
+    }
+}
+
+/// The steps that count, with their numbers.
+fn entries(steps: &[Step]) -> impl Iterator<Item = (usize, &Step)> {
+    let reversals = steps.iter().filter(|step| step.kind == Kind::Reversal);
+    let reversed: Vec<_> = reversals.filter_map(|step| step.of).map(usize::from).collect();
+    steps.iter().enumerate().filter(move |(number, step)| {
+        step.state != State::Failed && step.kind != Kind::Reversal && !reversed.contains(number)
+    })
 }
 
 impl Ledger {
     #[must_use]
     pub const fn new(authorised: Amount, balance_days: Option<u16>) -> Self {
-        Self { authorised, balance_days, agreed: None, revision: 0, steps: Vec::new() }
+        let steps = Vec::new();
+        Self { authorised, balance_days, agreed: None, revision: 0, steps, decision: None }
     }
 
     /// What the guest has paid and not got back, at least 0. Pending steps count, and so does the
@@ -118,15 +185,8 @@ impl Ledger {
     pub fn paid(&self) -> Amount {
         let is_captured = self.steps.iter().any(|step| step.kind == Kind::Capture);
         let first = if is_captured { Amount::ZERO } else { self.authorised };
-        let counted = self.steps.iter().filter(|step| step.state != State::Failed);
-        let add = |sum: Amount, step: &Step| {
-            sum.saturating_add(if step.kind.takes() {
-                step.amount
-            } else {
-                step.amount.saturating_neg()
-            })
-        };
-        counted.fold(first, add).max(Amount::ZERO)
+        let movements = entries(&self.steps).map(|(_, step)| step.movement());
+        movements.fold(first, Amount::saturating_add).max(Amount::ZERO)
     }
 }
 
@@ -134,6 +194,29 @@ impl Payment {
     #[must_use]
     pub fn steps(&self) -> &[Step] {
         self.ledger.as_ref().map_or(&[], |ledger| &ledger.steps)
+    }
+
+    /// The steps that count, with their numbers: not those that have failed or were reversed, and
+    /// no reversals.
+    pub fn entries(&self) -> impl Iterator<Item = (usize, &Step)> {
+        entries(self.steps())
+    }
+
+    /// The step with this number, if a person has entered it and it still counts.
+    #[must_use]
+    pub fn reversible(&self, number: usize) -> Option<&Step> {
+        let (_, step) = self.entries().find(|(at, _)| *at == number)?;
+        (step.by_hand || step.kind.is_correction()).then_some(step)
+    }
+
+    /// Whether the end of its capture is recorded, whatever that was.
+    #[must_use]
+    pub fn is_captured(&self) -> bool {
+        self.steps().iter().any(|step| step.kind == Kind::Capture)
+    }
+
+    pub(crate) fn ledger_mut(&mut self) -> &mut Ledger {
+        self.ledger.get_or_insert_with(|| Ledger::new(self.amount, None).into())
     }
 
     /// What was authorised at booking.
@@ -157,17 +240,17 @@ impl Payment {
     /// The sum of the refunds that are done.
     #[must_use]
     pub fn refunded(&self) -> Amount {
-        self.sum(|step| step.kind == Kind::Refund && step.state == State::Done)
+        self.sum(|step| step.kind.refunds() && step.state == State::Done)
     }
 
     /// The sum of the disputes that are open or lost.
     #[must_use]
     pub fn disputed(&self) -> Amount {
-        self.sum(|step| step.kind == Kind::Dispute && step.state != State::Failed)
+        self.sum(|step| step.kind == Kind::Dispute)
     }
 
     fn sum(&self, counts: impl Fn(&Step) -> bool) -> Amount {
-        let counted = self.steps().iter().filter(|step| counts(step));
+        let counted = self.entries().map(|(_, step)| step).filter(|step| counts(step));
         counted.fold(Amount::ZERO, |sum, step| sum.saturating_add(step.amount))
     }
 
@@ -188,18 +271,6 @@ impl Booking {
         Some(self.terms.check_in.minus(self.payment.ledger.as_ref()?.balance_days?))
     }
 
-    /// What the guest has to pay now or, if negative, gets back. `is_balance_due` says whether
-    /// [`Self::balance_due_on`] has come; then all is owed, with what changes have retained.
-    #[must_use]
-    pub fn owed(&self, is_balance_due: bool) -> Amount {
-        if let Status::Cancelled(ended) | Status::NoShow(ended) = self.status {
-            return ended.fee.saturating_sub(self.payment.amount);
-        }
-        let balance = self.balance();
-        let all = self.terms.total.max(self.fee_floor).saturating_sub(self.payment.amount);
-        if is_balance_due { all } else { balance.due.saturating_sub(balance.refund) }
-    }
-
     /// The booking as the command that made its version returned it: without what has happened to
     /// its payment since.
     #[must_use]
@@ -218,26 +289,45 @@ impl Booking {
 /// Set in the length of a payment's method if a ledger follows the payment. Without one, the bytes
 /// are those that a payment had before ledgers existed.
 const HAS_LEDGER: u64 = 1 << 63;
+/// The same if a decision follows the ledger.
+const HAS_DECISION: u64 = 1 << 62;
 
 impl Encode for Payment {
     fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
         let Self { intent, method, provider_reference, amount, ledger } = self;
-        let flag = if ledger.is_some() { HAS_LEDGER } else { 0 };
-        (intent, method.len() as u64 | flag).encode(encoder)?;
+        let flags = match ledger {
+            Some(ledger) if ledger.decision.is_some() => HAS_LEDGER | HAS_DECISION,
+            Some(_) => HAS_LEDGER,
+            None => 0,
+        };
+        (intent, method.len() as u64 | flags).encode(encoder)?;
         method.bytes().try_for_each(|byte| byte.encode(encoder))?;
         (provider_reference, amount).encode(encoder)?;
-        ledger.iter().try_for_each(|ledger| ledger.encode(encoder))
+        let Some(ledger) = ledger else { return Ok(()) };
+        let Ledger { authorised, balance_days, agreed, revision, steps, decision } = &**ledger;
+        (authorised, balance_days, agreed, revision, steps).encode(encoder)?;
+        decision.iter().try_for_each(|decision| decision.encode(encoder))
     }
 }
 
 impl<C> Decode<C> for Payment {
     fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
         let (intent, length): (u128, u64) = Decode::decode(decoder)?;
-        let method = (0..length & !HAS_LEDGER).map(|_| u8::decode(decoder));
+        let method = (0..length & !(HAS_LEDGER | HAS_DECISION)).map(|_| u8::decode(decoder));
         let method = String::from_utf8(method.collect::<Result<_, _>>()?);
         let method = method.map_err(|error| DecodeError::Utf8 { inner: error.utf8_error() })?;
         let (provider_reference, amount) = Decode::decode(decoder)?;
-        let ledger = (length & HAS_LEDGER != 0).then(|| Decode::decode(decoder)).transpose()?;
+        let ledger = if length & HAS_LEDGER == 0 {
+            if length & HAS_DECISION != 0 {
+                return Err(DecodeError::Other("a decision without a ledger"));
+            }
+            None
+        } else {
+            let (authorised, balance_days, agreed, revision, steps) = Decode::decode(decoder)?;
+            let decision = (length & HAS_DECISION != 0).then(|| Decode::decode(decoder));
+            let decision = decision.transpose()?;
+            Some(Box::new(Ledger { authorised, balance_days, agreed, revision, steps, decision }))
+        };
         Ok(Self { intent, method, provider_reference, amount, ledger })
     }
 }

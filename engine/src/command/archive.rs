@@ -3,7 +3,7 @@
 //!
 //! The status does not matter: a guest who was never checked in or out has left, too, and the
 //! nights are no longer kept. Bookings keep their status and version, and their client references
-//! stay taken. The leader proposes this command with a tick, because a tick moves the window that
+//! stay taken. A booking with open money stays until that is settled. The leader proposes this command with a tick, because a tick moves the window that
 //! decides what is due.
 
 use crate::codec::{Decode, Encode};

@@ -51,7 +51,7 @@ impl Steps for Cancel {
     }
 
     fn apply(&self, (booking, fee): (Arc<Booking>, Amount), writer: &mut Writer) -> Outcome {
-        let settlement = booking.settle(fee, writer.now_ms);
+        let settlement = writer.settlement(&booking, fee);
         let cancelled = writer.change_status(&booking, Status::Cancelled(settlement));
         writer.events.push(Event::Before(Before::Booking(booking)));
         writer.events.push(Event::BookingCancelled(Arc::clone(&cancelled)));

@@ -35,10 +35,10 @@ pub struct Modify {
 
 /// A change that passed all checks.
 pub(crate) struct Modification {
-    booking: Arc<Booking>,
-    terms: Terms,
+    pub(super) booking: Arc<Booking>,
+    pub(super) terms: Terms,
     /// What cancelling the booking would cost before the change.
-    fee_floor: Amount,
+    pub(super) fee_floor: Amount,
 }
 
 impl Steps for Modify {

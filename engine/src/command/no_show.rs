@@ -43,17 +43,16 @@ impl Steps for NoShow {
         if !writer.cells_sold(&booking) {
             return Err(Code::Invariant.into());
         }
-        let check_in_ms = zone.instant(terms.check_in, terms.check_in_minute(&hotel));
         let fee = if writer.is_legacy {
             fees::legacy_no_show(&booking, writer.now_ms, &zone)
         } else {
-            fees::cancelling(&booking, check_in_ms, &zone)
+            fees::no_show(&booking, &hotel, &zone)
         };
         Ok((booking, fee))
     }
 
     fn apply(&self, (booking, fee): (Arc<Booking>, Amount), writer: &mut Writer) -> Outcome {
-        let settlement = booking.settle(fee, writer.now_ms);
+        let settlement = writer.settlement(&booking, fee);
         writer.move_booking(booking, Status::NoShow(settlement))
     }
 }

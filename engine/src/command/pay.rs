@@ -83,9 +83,11 @@ impl Steps for RecordStep {
     type Valid = Arc<Booking>;
 
     /// Refusals in order: malformed, not found, version mismatch, the ledger is full, then a
-    /// conflict: a gap in the numbers, another kind than the step had, or a second capture.
+    /// conflict: a gap in the numbers, another kind than the step had, a second capture, a change of
+    /// a correction, or a reversal of what cannot be reversed.
     fn validate(&self, writer: &Writer) -> Result<Arc<Booking>, Stop> {
-        if !self.step.is_valid() {
+        let is_known = self.step.kind.is_of_first_rules() || writer.shared.knows_who_pays();
+        if !is_known || !self.step.is_valid() {
             return Err(Code::Malformed.into());
         }
         let booking = writer.shared.bookings.get(&self.booking).ok_or(Code::NotFound)?;
@@ -96,12 +98,15 @@ impl Steps for RecordStep {
         if number >= PAYMENT_STEPS_MAX {
             return Err(Code::CapacityReached.into());
         }
-        let is_capture = |step: &Step| step.kind == Kind::Capture;
-        let fits = match steps.get(number) {
-            Some(earlier) => earlier.kind == self.step.kind,
-            None => {
-                number == steps.len() && !(is_capture(&self.step) && steps.iter().any(is_capture))
-            }
+        let Step { kind, amount, of, .. } = self.step;
+        let fits = match (steps.get(number), kind) {
+            (Some(earlier), _) => earlier.kind == kind && !kind.is_correction(),
+            _ if number != steps.len() => false,
+            (None, Kind::Capture) => !booking.payment.is_captured(),
+            (None, Kind::Reversal) => of
+                .and_then(|of| booking.payment.reversible(of.into()))
+                .is_some_and(|reversed| reversed.amount == amount),
+            (None, _) => true,
         };
         if fits { Ok(booking) } else { Err(Code::StateConflict.into()) }
     }
@@ -126,11 +131,11 @@ impl Steps for RecordStep {
 /// Stores the booking with a changed ledger.
 fn write(writer: &mut Writer, before: &Booking, change: impl FnOnce(&mut Ledger)) -> Arc<Booking> {
     let mut booking = before.clone();
-    let payment = &mut booking.payment;
-    let ledger = payment.ledger.get_or_insert_with(|| Ledger::new(payment.amount, None).into());
+    let ledger = booking.payment.ledger_mut();
     change(ledger);
     ledger.revision = ledger.revision.wrapping_add(1);
-    payment.amount = ledger.paid();
+    booking.payment.amount = ledger.paid();
+    writer.check_outs.release(booking.id);
     let booking = Arc::new(booking);
     writer.shared.bookings.insert(booking.id, Arc::clone(&booking));
     booking

@@ -18,6 +18,9 @@ use crate::ids::BookingId;
 impl Writer {
     /// Archives at most `max` bookings whose check-out lies `days` or more before the first night
     /// kept, in the order of [`super::check_outs`]. Returns how many.
+    ///
+    /// Those with open money stay, and do not count towards `max`: a node that has started from a
+    /// snapshot meets them again, and must archive the same bookings as the others.
     pub(crate) fn archive_due(&mut self, days: u16, max: u32) -> u32 {
         let Some((first, _)) = self.shared.window() else { return 0 };
         let Some(last) = first.0.checked_sub(days).map(Night) else { return 0 };
@@ -33,7 +36,11 @@ impl Writer {
             self.prefetch_bookings(&due);
             for id in due {
                 // Verification reports an index entry without a booking; here it is skipped.
-                if let Some(booking) = self.shared.bookings.get(&id) {
+                let Some(booking) = self.shared.bookings.get(&id) else { continue };
+                if self.shared.knows_who_pays() && booking.has_open_money() {
+                    self.check_outs.hold_back(booking.terms.check_out, id);
+                    left += 1;
+                } else {
                     self.archive(booking);
                     archived += 1;
                 }

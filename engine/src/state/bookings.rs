@@ -11,6 +11,7 @@ use crate::command::Principal;
 use crate::event::{Before, Event};
 use crate::hold::Terms;
 use crate::ids::{BookingId, RoomTypeIx};
+use crate::money::Amount;
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::stay::Stay;
@@ -68,6 +69,15 @@ impl Writer {
         Outcome::BookingChanged(booking)
     }
 
+    /// What remains to be settled if the booking ends now with `fee`.
+    pub(crate) fn settlement(&self, booking: &Booking, fee: Amount) -> booking::Settlement {
+        if self.shared.knows_who_pays() {
+            booking.settle(fee, self.now_ms)
+        } else {
+            booking.settle_by_first_rules(fee, self.now_ms)
+        }
+    }
+
     /// Whether the booking's rooms are counted as sold in its cells.
     pub(crate) fn cells_sold(&self, booking: &Booking) -> bool {
         let lines = &booking.terms.lines;
@@ -92,6 +102,7 @@ impl Writer {
         if matches!(status, booking::Status::Cancelled(_)) {
             self.return_committed_promo(&booking.terms);
         }
+        self.check_outs.release(ended.id);
         let ended = Arc::new(ended);
         self.shared.bookings.insert(ended.id, Arc::clone(&ended));
         ended

@@ -27,6 +27,8 @@ pub(crate) struct CheckOuts {
     nights: BTreeMap<Night, Bookings>,
     /// The part that is sorted, by descending id.
     sorted: Option<(Night, usize)>,
+    /// Those that were due while they had open money. They cannot be taken until they change.
+    held_back: BTreeMap<BookingId, Night>,
 }
 
 /// The bookings of one night.
@@ -74,8 +76,21 @@ impl CheckOuts {
         self.spoil(night, part_of(id));
     }
 
+    /// Keeps a booking that was just taken.
+    pub(crate) fn hold_back(&mut self, night: Night, id: BookingId) {
+        self.held_back.insert(id, night);
+    }
+
+    /// Lets a booking be taken again, if it was held back.
+    pub(crate) fn release(&mut self, id: BookingId) {
+        if let Some(night) = self.held_back.remove(&id) {
+            self.add(night, id);
+        }
+    }
+
     /// Removes a booking that no longer checks out on this night.
     pub(crate) fn remove(&mut self, night: Night, id: BookingId) {
+        self.release(id);
         let Some(bookings) = self.nights.get_mut(&night) else { return };
         bookings.distribute();
         let part = part_of(id);
@@ -126,9 +141,10 @@ impl CheckOuts {
     /// In no order.
     pub(crate) fn entries(&self) -> impl Iterator<Item = (Night, BookingId)> {
         let of = |(&night, bookings): (&Night, _)| (night, bookings);
-        self.nights.iter().map(of).flat_map(|(night, bookings): (_, &Bookings)| {
+        let waiting = self.nights.iter().map(of).flat_map(|(night, bookings): (_, &Bookings)| {
             bookings.parts.iter().flatten().chain(&bookings.new).map(move |&id| (night, id))
-        })
+        });
+        waiting.chain(self.held_back.iter().map(|(&id, &night)| (night, id)))
     }
 }
 

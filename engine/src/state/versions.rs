@@ -83,6 +83,12 @@ impl Shared {
         // As for the encoding.
         Rules::of(self.version(Versioned::Rules)).unwrap_or(Rules::BASE)
     }
+
+    /// Whether [`Rules::WHO_PAYS`] is in force.
+    #[must_use]
+    pub fn knows_who_pays(&self) -> bool {
+        self.rules() >= Rules::WHO_PAYS
+    }
 }
 
 impl Writer {

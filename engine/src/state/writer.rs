@@ -284,6 +284,7 @@ impl Writer {
             Verb::SetVersion(verb) => verb.apply(self),
             Verb::ConfirmFeed(verb) => verb.apply(self),
             Verb::Transact(verb) => verb.apply(self),
+            Verb::Decide(verb) => verb.run(self),
         }
     }
 
@@ -415,7 +416,7 @@ fn is_stored(verb: &Verb, outcome: &Outcome) -> bool {
                 && match verb {
                     Verb::BeginPayment(begin) => begin.revive,
                     Verb::Confirm(confirm) => confirm.revive,
-                    Verb::Modify(_) => true,
+                    Verb::Modify(_) | Verb::Decide(_) => true,
                     _ => false,
                 };
             ends || refusal.code.is_stored()

@@ -34,6 +34,16 @@ pub(super) struct Raising {
 /// The answer of another member; `None` if it did not answer.
 type Said = (u64, Option<Has>);
 
+impl super::Node {
+    /// Raises the versions now if this node leads, and not at the next regular attempt.
+    pub async fn raise_versions(&self) {
+        let members = &self.0.membership.members;
+        if self.leads() && members.wants_newer() {
+            Raising { members: Arc::clone(members) }.raise().await;
+        }
+    }
+}
+
 impl Raising {
     /// Runs until the log names the newest versions that this node has, which only a
     /// restart can change.

@@ -1,6 +1,7 @@
 //! Bookings: who may see and change them.
 
 pub mod cancel;
+pub mod cause;
 pub mod change;
 pub mod desk;
 pub mod purchase;

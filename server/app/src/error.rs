@@ -119,6 +119,14 @@ pub enum PaymentError {
     TooManyCodes { retry_after_s: u32 },
     /// An amount that a hotel reports is not within what is open.
     NotOpen { most: Amount, currency: Currency },
+    /// Only a hotel or an admin may name a fee, or another initiator than the guest.
+    CauseByGuest,
+    /// The fee that staff have named is higher than this, or in another currency.
+    FeeTooHigh { most: Amount, currency: Currency },
+    /// The fee is this, and not the one that the caller expects.
+    FeeChanged { fee: Amount, currency: Currency },
+    /// The booking has no such step, or the step cannot be reversed.
+    NotReversible,
     /// The provider of this method does not know the token.
     TokenUnknown { method: String },
     /// The provider did not answer in time: the payment may have succeeded.
@@ -137,6 +145,8 @@ pub enum Unavailable {
     NotConfirmed,
     Stopping,
     DiskFull,
+    /// It needs rules that come into force when all nodes are upgraded.
+    Upgrading,
     /// It is unknown whether the command took effect.
     OutcomeUnknown {
         /// Whether a retry with the same key returns the outcome.

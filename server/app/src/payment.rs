@@ -4,6 +4,7 @@
 //! in the log already, and asking a provider again about the same intent never moves money twice.
 
 pub mod by_hand;
+mod corrections;
 pub mod hotel;
 pub mod lapsed;
 mod mock;

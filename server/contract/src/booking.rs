@@ -8,8 +8,9 @@ use holdfast_engine::booking::{Booking, Settlement, Status as EngineStatus};
 use holdfast_engine::money::Amount;
 use serde::{Deserialize, Serialize};
 use unicode_segmentation::UnicodeSegmentation;
-use utoipa::{IntoParams, ToSchema};
+use utoipa::ToSchema;
 
+use super::cause::{ChangeView, Initiator};
 use super::check::Check;
 use super::hold::{LineView, Names};
 use super::money::{Money, MoneyBody, check_expected};
@@ -189,16 +190,6 @@ impl From<EngineStatus> for BookingStatus {
     }
 }
 
-/// Options of a cancellation.
-#[derive(Debug, Clone, Copy, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
-pub struct CancelParams {
-    /// Change nothing; return what the cancellation would cost now.
-    #[serde(default)]
-    pub dry_run: bool,
-}
-
 /// The cost of a cancellation or a no-show.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct SettlementView {
@@ -210,6 +201,13 @@ pub struct SettlementView {
     pub refund: Money,
     /// The part of the fee that has not been paid.
     pub owed: Money,
+    /// Whose wish it was; absent if an earlier release recorded it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub initiated_by: Option<Initiator>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// What the policy would have cost beyond the fee.
+    pub waived: Money,
     /// Whether this was a dry run, which cancels nothing.
     pub dry_run: bool,
 }
@@ -217,7 +215,8 @@ pub struct SettlementView {
 /// What the guest still has to pay, and what is refunded, after a change.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct BalanceView {
-    /// Payable now: the part of the deposit that has not been paid. A card is charged by itself.
+    /// Payable now: the part of the deposit that has not been paid, which a card is charged by
+    /// itself. After check-out, all that is left.
     pub due: Money,
     /// To the guest. Never so much that less remains than the fee for cancelling would have been at
     /// the time of the change.
@@ -260,7 +259,7 @@ pub struct BookingView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<String>,
     pub payment: PaymentView,
-    /// Outstanding payments and refunds of an active booking.
+    /// Outstanding payments and refunds of an active booking, and after check-out while there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub balance: Option<BalanceView>,
     /// Whether this was a dry run, which changes nothing; the booking is shown as it would be.
@@ -268,6 +267,9 @@ pub struct BookingView {
     pub dry_run: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cancellation: Option<SettlementView>,
+    /// Present if a change of dates, rooms or guests made this version.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub change: Option<ChangeView>,
     /// The amounts to settle after a no-show.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_show: Option<SettlementView>,
@@ -295,11 +297,18 @@ pub struct BookingView {
 }
 
 impl BookingView {
-    pub fn of(booking: &Booking, personal: Option<Personal>, names: &Names<'_>) -> Self {
+    /// `reason` is that of its cancellation, no-show or last change, in plain text.
+    pub fn of(
+        booking: &Booking,
+        personal: Option<Personal>,
+        reason: Option<String>,
+        names: &Names<'_>,
+    ) -> Self {
         let terms = &booking.terms;
         let (guest, requests) = personal
             .map_or((None, None), |personal| (Some(personal.guest.into()), personal.requests));
-        let settled = |ended| Some(SettlementView::of(ended, booking, names));
+        let change = ChangeView::of(booking, reason);
+        let settled = |ended| Some(SettlementView::of(ended, change.clone(), booking, names));
         let (cancellation, no_show, departed_at) = match booking.status {
             EngineStatus::Cancelled(ended) => (settled(ended), None, None),
             EngineStatus::NoShow(ended) => (None, settled(ended), None),
@@ -326,6 +335,7 @@ impl BookingView {
             balance: BalanceView::of(booking),
             dry_run: false,
             cancellation,
+            change: change.filter(|_| booking.ended_ms().is_none()),
             no_show,
             departed_at,
             client_reference: terms.client_reference().map(str::to_owned),
@@ -357,10 +367,12 @@ impl BookingView {
 
 impl BalanceView {
     fn of(booking: &Booking) -> Option<Self> {
-        if !matches!(booking.status, EngineStatus::Confirmed | EngineStatus::CheckedIn) {
-            return None;
-        }
         let balance = booking.balance();
+        match booking.status {
+            EngineStatus::Confirmed | EngineStatus::CheckedIn => {}
+            EngineStatus::CheckedOut(_) if balance.due.max(balance.refund) > Amount::ZERO => {}
+            _ => return None,
+        }
         let money = |amount| Money::new(amount, booking.terms.currency);
         let scheduled = plan::scheduled(booking);
         let later = scheduled.map_or(Amount::ZERO, |(_, amount)| amount);
@@ -376,13 +388,16 @@ impl BalanceView {
 }
 
 impl SettlementView {
-    pub fn of(ended: Settlement, booking: &Booking, names: &Names<'_>) -> Self {
+    fn of(ended: Settlement, by: Option<ChangeView>, booking: &Booking, names: &Names<'_>) -> Self {
         let currency = booking.terms.currency;
         Self {
             at: instant::local(ended.at_ms, &names.zone),
             fee: Money::new(ended.fee, currency),
             refund: Money::new(ended.refund, currency),
             owed: Money::new(ended.owed, currency),
+            initiated_by: by.as_ref().map(|by| by.initiated_by),
+            waived: by.as_ref().map_or(Money::new(Amount::ZERO, currency), |by| by.waived.clone()),
+            reason: by.and_then(|by| by.reason),
             dry_run: false,
         }
     }

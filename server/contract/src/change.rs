@@ -1,10 +1,12 @@
 //! Changes of bookings; fields that are left out do not change.
 
+use holdfast_app::bookings::cause::CauseDraft;
 use holdfast_app::bookings::change::ChangeDraft;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use super::booking::{GuestBody, check_requests};
+use super::cause::{Initiator, Sum, check_reason};
 use super::check::Check;
 use super::hold::{LineBody, check_lines};
 use super::money::{Money, MoneyBody, check_expected};
@@ -36,6 +38,21 @@ pub struct ChangeBody {
     #[serde(default)]
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
+    /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
+    /// side. Only at the guest's wish are nights retained that are no longer free to cancel.
+    #[serde(default)]
+    pub initiated_by: Option<Initiator>,
+    /// For hotels and admins: a lower `balance.retained` than the policy's; 0 waives it.
+    #[serde(default)]
+    pub fee: Option<Sum>,
+    /// The `balance.retained` that a dry run has shown. If it is another now, nothing changes.
+    #[serde(default)]
+    pub expected_fee: Option<Sum>,
+    /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
+    /// leave personal data out.
+    #[serde(default)]
+    #[schema(max_length = 500)]
+    pub reason: Option<String>,
 }
 
 /// Options of a change.
@@ -61,6 +78,13 @@ impl ChangeBody {
             guest: self.guest.as_ref().map(|guest| guest.check(&mut check)),
             requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
             expected_total: check_expected(self.expected_total.as_ref(), &mut check),
+            cause: CauseDraft {
+                initiator: self.initiated_by.map(Into::into),
+                fee: self.fee.as_ref().map(|fee| fee.check("/fee", &mut check)),
+                expected_fee: (self.expected_fee.as_ref())
+                    .map(|fee| fee.check("/expected_fee", &mut check)),
+                reason: check_reason("/reason", self.reason.as_deref(), &mut check),
+            },
         };
         check.finish()?;
         Ok(draft)

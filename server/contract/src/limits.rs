@@ -109,3 +109,6 @@ pub const WEBHOOK_URL_BYTES_MAX: usize = 2_048;
 
 /// Types of events, or families of them, that a webhook names.
 pub const WEBHOOK_TYPES_MAX: usize = 64;
+
+/// Characters of the reason for a cancellation, a change or a correction of a ledger.
+pub const REASON_CHARS_MAX: usize = 500;

@@ -1,7 +1,7 @@
 //! A booking's payment, what hotels report about money, and their payment settings
 //! (docs/payments.md).
 
-use holdfast_app::holds::Expected;
+use holdfast_app::bookings::cause::Stated;
 use holdfast_app::instant;
 use holdfast_app::limits::BALANCE_DAYS_MAX;
 use holdfast_app::payment::by_hand::Open;
@@ -19,6 +19,7 @@ use qrcode::{EcLevel, QrCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use crate::cause::{Sum, check_reason};
 use crate::check::Check;
 use crate::limits::{AMOUNT_MAX, WORD_BYTES_MAX};
 use crate::money::{Money, MoneyBody};
@@ -116,12 +117,26 @@ pub struct PaymentView {
     pub captured: Money,
     /// All that the guest has got back so far.
     pub refunded: Money,
-    /// Every movement of money, oldest first.
+    /// What the guest's bank has taken back, or holds while a dispute is open.
+    pub charged_back: Money,
+    /// What the hotel has given up of the price or the fee.
+    pub goodwill: Money,
+    /// What the guest will not pay: charged back, or given up as lost.
+    pub written_off: Money,
+    /// What the guest still gets back, from the provider or by hand.
+    pub owed_to_guest: Money,
+    /// What the guest still has to pay, now or later. At all times, `captured` − `refunded` −
+    /// `charged_back` = price or fee − `goodwill` − `written_off` + `owed_to_guest` − `owed_by_guest`.
+    pub owed_by_guest: Money,
+    /// Every movement of money and every correction, oldest first.
     #[schema(max_items = 128)]
     pub steps: Vec<PaymentStep>,
     /// What the hotel has to return by hand.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to_refund: Option<Money>,
+    /// What the hotel has to collect, because no card will pay it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub due: Option<Money>,
     /// Until when the rooms wait for a transfer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<String>,
@@ -133,12 +148,16 @@ pub struct PaymentView {
     pub qr_svg: Option<String>,
 }
 
-/// One movement of money.
+/// One movement of money, or a correction.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct PaymentStep {
-    /// `capture`, `charge`, `refund` or `dispute`.
+    /// Its position in `steps`, from 0.
+    pub number: usize,
+    /// `capture`, `charge`, `refund` or `dispute`. No money moves with `inquiry`, `goodwill`,
+    /// `write_off` and `reversal`.
     pub kind: &'static str,
-    /// `pending`, `done` or `failed`; for a dispute `open`, `lost` or `won`.
+    /// `pending`, `done` or `failed`; for a dispute `open`, `lost` or `won`; for an inquiry `open`
+    /// or `closed`.
     pub result: &'static str,
     pub amount: Money,
     /// Whether the money moved outside any provider.
@@ -150,26 +169,44 @@ pub struct PaymentStep {
     /// The provider's own reference, if it differs from the payment's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
+    /// Why a correction was made.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// The number of the step that a reversal takes back. That step then counts in no sum.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reverses: Option<u8>,
+}
+
+/// The word for the state of a step.
+pub const fn step_result(kind: Kind, state: State) -> &'static str {
+    match (kind, state) {
+        (Kind::Dispute | Kind::Inquiry, State::Pending) => "open",
+        (Kind::Inquiry, _) => "closed",
+        (Kind::Dispute, State::Done) => "lost",
+        (Kind::Dispute, State::Failed) => "won",
+        (_, State::Pending) => "pending",
+        (_, State::Done) => "done",
+        (_, State::Failed) => "failed",
+    }
 }
 
 impl PaymentView {
     pub(crate) fn of(booking: &Booking, zone: &Zone) -> Self {
         let (payment, standing) = (&booking.payment, plan::standing(booking));
         let money = |amount| Money::new(amount, booking.terms.currency);
-        let step = |step: &Step| PaymentStep {
+        let account = booking.account();
+        let open = |amount: Amount| (amount > Amount::ZERO).then(|| money(amount));
+        let step = |(number, step): (usize, &Step)| PaymentStep {
+            number,
             kind: step.kind.name(),
-            result: match (step.kind, step.state) {
-                (Kind::Dispute, State::Pending) => "open",
-                (Kind::Dispute, State::Done) => "lost",
-                (Kind::Dispute, State::Failed) => "won",
-                (_, State::Pending) => "pending",
-                (_, State::Done) => "done",
-                (_, State::Failed) => "failed",
-            },
+            result: step_result(step.kind, step.state),
             amount: money(step.amount),
             by_hand: step.by_hand,
             at: (step.state != State::Pending).then(|| instant::local(step.at_ms, zone)),
-            reference: Some(step.reference.clone()).filter(|it| !it.is_empty()),
+            reference: Some(step.reference.clone())
+                .filter(|it| !it.is_empty() && !step.kind.is_correction()),
+            reason: step.reason().map(str::to_owned),
+            reverses: step.of.filter(|_| step.kind == Kind::Reversal),
         };
         Self {
             intent: intent_text(payment.intent),
@@ -177,10 +214,16 @@ impl PaymentView {
             reference: payment.provider_reference.clone(),
             amount: money(payment.authorised()),
             status: standing.into(),
-            captured: money(payment.captured()),
-            refunded: money(payment.refunded()),
-            steps: payment.steps().iter().map(step).collect(),
-            to_refund: (standing == Standing::ToRefund).then(|| money(plan::to_refund(booking))),
+            captured: money(account.received),
+            refunded: money(account.refunded),
+            charged_back: money(account.charged_back),
+            goodwill: money(account.goodwill),
+            written_off: money(account.written_off),
+            owed_to_guest: money(account.owed_to_guest),
+            owed_by_guest: money(account.owed_by_guest),
+            steps: payment.steps().iter().enumerate().map(step).collect(),
+            to_refund: open(plan::to_refund(booking)),
+            due: open(plan::due(booking)),
             expires_at: None,
             qr_payload: None,
             qr_svg: None,
@@ -218,10 +261,47 @@ pub struct AmountBody {
 }
 
 impl AmountBody {
-    pub fn check(&self) -> Result<Expected, Problem> {
+    pub fn check(&self) -> Result<Stated, Problem> {
         let Money { amount, currency } = &self.amount;
         let amount = Check::one(|check| check.range("/amount/amount", *amount, 0..=AMOUNT_MAX))?;
-        Ok(Expected { amount: Amount(amount), currency: currency.to_string() })
+        Ok(Stated { amount: Amount(amount), currency: Some(currency.to_string()) })
+    }
+}
+
+/// An amount that the hotel gives up.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CorrectionBody {
+    /// At least 1.
+    pub amount: Sum,
+    /// The guest reads it, and it stays in the audit trail, so leave personal data out.
+    #[serde(default)]
+    #[schema(max_length = 500)]
+    pub reason: Option<String>,
+}
+
+impl CorrectionBody {
+    pub fn check(&self) -> Result<(Stated, Option<String>), Problem> {
+        Check::one(|check| {
+            let amount = self.amount.check("/amount", check);
+            (amount, check_reason("/reason", self.reason.as_deref(), check))
+        })
+    }
+}
+
+/// Why a step is reversed.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReversalBody {
+    /// The guest reads it, and it stays in the audit trail, so leave personal data out.
+    #[serde(default)]
+    #[schema(max_length = 500)]
+    pub reason: Option<String>,
+}
+
+impl ReversalBody {
+    pub fn check(&self) -> Result<Option<String>, Problem> {
+        Check::one(|check| check_reason("/reason", self.reason.as_deref(), check))
     }
 }
 
@@ -281,7 +361,7 @@ pub struct OpenPayment {
     /// The booking's reference, which its PromptPay code has too.
     pub reference: String,
     pub hotel_id: String,
-    /// `awaiting_payment`, `expired` or `to_refund`.
+    /// `awaiting_payment`, `expired`, `to_refund` or `due`.
     pub status: PaymentStatus,
     /// The amount of a code that is not paid.
     pub awaited: Option<Money>,
@@ -289,6 +369,9 @@ pub struct OpenPayment {
     pub expires_at: Option<String>,
     /// What has to be returned by hand.
     pub to_refund: Money,
+    /// What the guest owes and no card will pay: after a declined charge, a change, a cancellation,
+    /// or check-out.
+    pub due: Money,
 }
 
 impl OpenPayment {
@@ -299,12 +382,14 @@ impl OpenPayment {
             hotel_id: hotel.id.to_string(),
             status: match open.awaited {
                 _ if open.to_refund() > Amount::ZERO => PaymentStatus::ToRefund,
+                _ if open.due() > Amount::ZERO => PaymentStatus::Due,
                 Some(_) if is_awaited => PaymentStatus::AwaitingPayment,
                 _ => PaymentStatus::Expired,
             },
             awaited: open.awaited.map(|(amount, _)| Money::new(amount, open.currency)),
             expires_at: open.awaited.map(|(_, until)| instant::local(until, &hotel.zone)),
             to_refund: Money::new(open.to_refund(), open.currency),
+            due: Money::new(open.due(), open.currency),
         }
     }
 }

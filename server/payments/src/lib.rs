@@ -5,6 +5,7 @@
 
 pub mod inbox;
 pub mod limits;
+mod reports;
 pub mod settings;
 mod settle;
 mod signature;

@@ -3,17 +3,18 @@
 //! A crash between any two leaves a ledger from which the next leader goes on. **Invariant:** a
 //! charge or refund is ordered only while the log has it as pending, always under the same number.
 
-use holdfast_app::payment::by_hand::{Open, note, record};
+use holdfast_app::payment::by_hand::{Open, record};
 use holdfast_app::payment::plan::{self, Next};
-use holdfast_app::payment::{Moved, Order, PaymentProvider, STEPS, Unanswered};
+use holdfast_app::payment::{Moved, Order, PaymentProvider, Reported, STEPS, Unanswered};
 use holdfast_app::{App, Error};
 use holdfast_engine::Night;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::RecordStep;
-use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
+
+use crate::reports::reported;
 
 /// Why a booking is not settled yet.
 #[derive(Debug, thiserror::Error)]
@@ -57,10 +58,10 @@ fn next(app: &App, booking: &Booking) -> Next {
     plan::next(booking, today)
 }
 
-/// Whether the hotel's list has what it must refund by hand.
+/// Whether the hotel's list has what it must refund or collect by hand.
 fn is_listed(app: &App, booking: &Booking) -> bool {
     let listed = app.open_payment(booking).ok().flatten();
-    listed.map_or(Amount::ZERO, |open| open.overpaid) == plan::to_refund(booking)
+    listed.map_or(Amount::ZERO, |open| open.overpaid) == app.overpaid(booking)
 }
 
 /// Takes one step, from its intent to its end.
@@ -88,7 +89,7 @@ pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
         Next::Wait(_) | Next::Nothing => {
             let listed = app.transact(|transaction| {
                 let now = app.reader().booking(booking.id);
-                let overpaid = plan::to_refund(now.as_deref().unwrap_or(booking));
+                let overpaid = app.overpaid(now.as_deref().unwrap_or(booking));
                 Open::change(transaction, booking, |open| open.overpaid = overpaid)
             });
             listed.await?;
@@ -107,8 +108,7 @@ async fn capture(
     let ended = ended(app, booking, step, moved).await?;
     let recorded = app.transact(|transaction| {
         let now = app.reader().booking(booking.id);
-        let is_open = |now: &Booking| now.payment.steps().iter().all(|it| it.kind != Kind::Capture);
-        if let Some(now) = now.filter(|now| is_open(now)) {
+        if let Some(now) = now.filter(|now| !now.payment.is_captured()) {
             record(transaction, RecordStep::next(&now, ended.clone()));
         }
         Ok::<_, Error>(())
@@ -137,6 +137,12 @@ async fn finish(
         None if is_refund => STEPS.call(provider.refund(order)).await?,
         None => STEPS.call(provider.charge(order)).await?,
     };
+    if is_refund && moved == Moved::Failed && app.reader().knows_who_pays() {
+        // Somebody may have refunded it at the provider, and no webhook has said so.
+        for refund in STEPS.call(provider.own_refunds(order)).await? {
+            reported(app, booking.id, Kind::ProviderRefund, &refund).await?;
+        }
+    }
     let ended = ended(app, booking, step, moved).await?;
     let recorded = app.transact(|transaction| {
         if let Some(now) = app.reader().booking(booking.id).filter(|now| pending(now).is_some()) {
@@ -168,8 +174,9 @@ async fn ended(app: &App, booking: &Booking, step: Step, moved: Moved) -> Result
         Moved::Done { reference, amount } => Step { state: State::Done, amount, reference, ..step },
         Moved::Failed => Step { state: State::Failed, ..step },
         Moved::Disputed { dispute: reference } => {
-            let open = Step { reference, ..Step::new(Kind::Dispute, State::Pending, step.amount) };
-            dispute(app, booking.id, &open).await?;
+            let (payment, amount) = (booking.payment.provider_reference.clone(), step.amount);
+            let open = Reported { reference, payment, amount, state: State::Pending };
+            reported(app, booking.id, Kind::Dispute, &open).await?;
             Step { state: State::Done, ..step }
         }
     })
@@ -179,67 +186,4 @@ fn count(step: &Step) {
     let result = if step.state == State::Done { "done" } else { "failed" };
     metrics::counter!("holdfast_payment_steps_total", "kind" => step.kind.name(), "result" => result)
         .increment(1);
-}
-
-/// Records a dispute, or its new state. One that has ended is not opened again.
-pub async fn dispute(app: &App, id: BookingId, step: &Step) -> Result<(), Error> {
-    let recorded = app.transact(|transaction| {
-        let Some(booking) = app.reader().booking(id) else { return Ok(false) };
-        let steps = booking.payment.steps();
-        let is_same = |it: &Step| it.kind == Kind::Dispute && it.reference == step.reference;
-        let number = steps.iter().position(is_same).unwrap_or(steps.len());
-        let is_news = |it: &Step| it.state != step.state && step.state != State::Pending;
-        if steps.get(number).is_none_or(is_news) {
-            record(transaction, RecordStep::at(&booking, number, step.clone()));
-        }
-        Ok::<_, Error>(true)
-    });
-    if recorded.await?.made {
-        Ok(())
-    } else {
-        note_archived(app, id, "disputed", step.amount).await
-    }
-}
-
-/// A refund that counted as done has failed at the guest's bank.
-pub async fn refund_failed(app: &App, id: BookingId, number: usize) -> Result<(), Error> {
-    let recorded = app.transact(|transaction| {
-        let Some(booking) = app.reader().booking(id) else { return Ok(false) };
-        let is_open = |it: &&Step| it.kind == Kind::Refund && it.state != State::Failed;
-        if let Some(step) = booking.payment.steps().get(number).filter(is_open) {
-            let failed = Step { state: State::Failed, ..step.clone() };
-            record(transaction, RecordStep::at(&booking, number, failed));
-        }
-        Ok::<_, Error>(true)
-    });
-    if recorded.await?.made {
-        return Ok(());
-    }
-    let booking = app.node().archived(id).await.or(Err(Error::Internal))?;
-    let amount = booking.and_then(|it| Some(it.payment.steps().get(number)?.amount));
-    note_archived(app, id, "refund_failed", amount.unwrap_or(Amount::ZERO)).await
-}
-
-/// An archived booking cannot change, so only the audit trail and the node's log learn of it.
-async fn note_archived(
-    app: &App,
-    id: BookingId,
-    action: &str,
-    amount: Amount,
-) -> Result<(), Error> {
-    // Another deployment may use the same account.
-    let Some(booking) = app.node().archived(id).await.or(Err(Error::Internal))? else {
-        return Ok(());
-    };
-    tracing::warn!(
-        booking = %id, action,
-        "the payment of an archived booking has changed at the provider: its ledger does not show \
-         that, and its guest may be owed money. Look at the payment there"
-    );
-    let noted = app.transact(|transaction| {
-        transaction.note(note(app, &booking, action, amount)?);
-        Ok::<_, Error>(())
-    });
-    noted.await?;
-    Ok(())
 }

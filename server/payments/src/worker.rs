@@ -79,7 +79,9 @@ impl Worker {
 
     async fn lead(&self, app: &App) {
         let mut term = Term::new(app);
-        while app.node().leads() {
+        // New rules may have more to do for bookings that have not changed.
+        let rules = app.reader().rules();
+        while app.node().leads() && app.reader().rules() == rules {
             let changed = self.changed().replace(Vec::new());
             match changed {
                 Some(ids) => ids.into_iter().for_each(|id| term.look_at(id)),

@@ -124,6 +124,7 @@ impl House {
         let node = Node::open(options).await.unwrap();
         let genesis = Genesis { horizon_nights: HORIZON_NIGHTS_DEFAULT, quota };
         node.submit(Command::plain(Verb::Genesis(genesis)), None).await.unwrap();
+        node.raise_versions().await;
         let cluster = data_dir.identity().cluster_id.clone();
         let config = Config {
             data_dir: dir.path().to_owned(),

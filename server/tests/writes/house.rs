@@ -147,6 +147,12 @@ impl House {
             // There may be no leader yet.
             let _ = node.submit(Command::plain(Verb::Genesis(genesis)), None).await;
         }
+        while !node.reader().knows_who_pays() {
+            for running in self.nodes.values() {
+                running.state.node().raise_versions().await;
+            }
+            tokio::task::yield_now().await;
+        }
     }
 
     /// Stops a node in order, but without transferring leadership.

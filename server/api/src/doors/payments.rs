@@ -1,5 +1,7 @@
 //! Payments: providers' webhooks, what hotels report about money, and their settings.
 
+pub mod corrections;
+
 use axum::extract::{Path, Request, State};
 use holdfast_app::payment::by_hand::Open;
 use holdfast_app::{Done, clock};
@@ -29,6 +31,9 @@ pub fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(confirm))
         .routes(routes!(received))
         .routes(routes!(refunded))
+        .routes(routes!(corrections::refund))
+        .routes(routes!(corrections::write_off))
+        .routes(routes!(corrections::reverse))
         .routes(routes!(of_hotel))
         .routes(routes!(settings, set_settings))
         .routes(routes!(refunds))
@@ -116,8 +121,8 @@ async fn reply(
 
 /// List a hotel's open payments
 ///
-/// PromptPay codes that are not paid, until a week after their window, and money that has to be
-/// refunded by hand. In no particular order.
+/// PromptPay codes that are not paid, until a week after their window, money that has to be refunded
+/// by hand, and money that guests owe and no card will pay. In no particular order.
 #[utoipa::path(get, path = "/v1/hotels/{id}/payments", tag = "partners",
     params(("id" = String, Path), Paging),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),

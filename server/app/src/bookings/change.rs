@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use holdfast_engine::booking::cause::{Cause, Fee};
 use holdfast_engine::booking::{Booking, fees};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::Encode;
-use holdfast_engine::command::{Along, Modify, Pay};
+use holdfast_engine::command::{Act, Along, Modify, Pay};
 use holdfast_engine::stay::{StayRequest, check_change};
-use holdfast_engine::{Code, Command, Idempotency, Night, Refusal, Verb};
+use holdfast_engine::{Code, Command, Idempotency, Night, Refusal};
 
+use super::cause::{CauseDraft, check_fee, with_fee};
 use super::{Visible, changed};
 use crate::app::{Done, OnBehalfOf};
 use crate::error::Error;
@@ -25,6 +27,7 @@ pub struct ChangeDraft {
     pub guest: Option<Guest>,
     pub requests: Option<String>,
     pub expected_total: Option<Expected>,
+    pub cause: CauseDraft,
 }
 
 impl ChangeDraft {
@@ -38,7 +41,8 @@ impl ChangeDraft {
         let lines = self.lines.as_deref().map(meaning_of);
         let guest = self.guest.as_ref().map(Guest::meaning);
         let total = self.expected_total.as_ref().map(Expected::meaning);
-        ((self.check_in, self.check_out, lines), guest, self.requests.clone(), total)
+        let stay = (self.check_in, self.check_out, lines);
+        (stay, guest, self.requests.clone(), total, self.cause.clone())
     }
 
     /// The new guest data; `None` if it does not change. Missing parts come from `before`.
@@ -87,11 +91,14 @@ impl Change<'_> {
             }
         };
         self.found.check_open(self.by.app)?;
-        let verb = Verb::Modify(self.modify().await?);
+        let (app, currency) = (self.by.app, self.found.booking.terms.currency);
+        let cause = self.by.cause(self.found, &self.draft.cause)?;
+        let act = Act::Modify(Box::new(self.modify().await?));
+        let fee = || self.changed(&cause).ok().map(|(_, fee)| fee);
+        let verb = app.verb((act, cause.clone()), fee(), currency)?;
         self.keep_agreed().await?;
-        changed(
-            self.by.app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?,
-        )
+        let applied = app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await;
+        changed(applied.map_err(|error| with_fee(error, currency, fee))?)
     }
 
     /// A hotel sets its own prices, so its change of a guest's stay must not reach the guest's card.
@@ -142,10 +149,18 @@ impl Change<'_> {
 
     /// The booking as it would be after the change, without a log entry.
     pub fn preview(&self) -> Result<Booking, Error> {
-        let (reader, now) = (self.by.app.reader(), self.by.app.now_ms());
-        let (booking, hotel): (&Booking, &Hotel) = (&self.found.booking, &self.found.hotel);
         self.found.check_version(self.version)?;
         self.found.check_open(self.by.app)?;
+        let cause = self.by.cause(self.found, &self.draft.cause)?;
+        let (booking, fee) = self.changed(&cause)?;
+        check_fee(&cause, fee, booking.terms.currency)?;
+        Ok(booking)
+    }
+
+    /// The booking with its new terms, and what it then retains.
+    fn changed(&self, cause: &Cause) -> Result<(Booking, Fee), Error> {
+        let (reader, now) = (self.by.app.reader(), self.by.app.now_ms());
+        let (booking, hotel): (&Booking, &Hotel) = (&self.found.booking, &self.found.hotel);
         let wanted = self.stay_request(hotel)?;
         let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
         let terms = check_change(reader, hotel, booking, &wanted, now)
@@ -154,8 +169,9 @@ impl Change<'_> {
             let refusal = Refusal { total: Some(terms.total), ..Code::PriceChanged.into() };
             return Err(self.with_price(Error::judged(refusal, reader)));
         }
-        let fee_floor = fees::cancelling(booking, now, &booking.terms.zone(hotel));
-        Ok(Booking { terms: terms.into(), fee_floor, ..booking.clone() })
+        let cancelling = fees::cancelling(booking, now, &booking.terms.zone(hotel));
+        let (fee, fee_floor) = cause.changing(booking, terms.total, cancelling);
+        Ok((Booking { terms: terms.into(), fee_floor, ..booking.clone() }, fee))
     }
 
     fn stay_request(&self, hotel: &Hotel) -> Result<StayRequest, Error> {

@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
-use holdfast_engine::booking::Booking;
-use holdfast_engine::command::{CheckIn, CheckOut, NoShow};
+use holdfast_engine::booking::cause::Initiator;
+use holdfast_engine::booking::{Booking, Status, fees};
+use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow};
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
 use holdfast_engine::{Command, Idempotency, Verb};
 
-use super::changed;
+use super::cause::CauseDraft;
+use super::{Visible, changed};
 use crate::app::{Done, OnBehalfOf};
 use crate::error::Error;
 use crate::idempotency::Begun;
@@ -22,7 +25,8 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<Arc<Booking>>, Error> {
         let principal = self.acting();
-        self.record(booking, key, Verb::CheckIn(CheckIn { booking, principal, version })).await
+        self.record(booking, key, |_| Ok(Verb::CheckIn(CheckIn { booking, principal, version })))
+            .await
     }
 
     pub async fn check_out(
@@ -32,33 +36,49 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<Arc<Booking>>, Error> {
         let principal = self.acting();
-        self.record(booking, key, Verb::CheckOut(CheckOut { booking, principal, version })).await
+        self.record(booking, key, |_| Ok(Verb::CheckOut(CheckOut { booking, principal, version })))
+            .await
     }
 
+    /// It is always the guest who has not come, but staff may lower the fee.
     pub async fn no_show(
         self,
         booking: BookingId,
         version: Option<u32>,
+        draft: &CauseDraft,
         key: Idempotency,
     ) -> Result<Done<Arc<Booking>>, Error> {
-        let principal = self.acting();
-        self.record(booking, key, Verb::NoShow(NoShow { booking, principal, version })).await
+        let draft = CauseDraft { initiator: Some(Initiator::Guest), ..draft.clone() };
+        let verb = |found: &Visible| {
+            let act = Act::NoShow(NoShow { booking, principal: self.acting(), version });
+            let cause = self.cause(found, &draft)?;
+            let is_open = found.booking.status == Status::Confirmed;
+            let fee = is_open.then(|| cause.ending(no_show_fee(found)));
+            self.app.verb((act, cause), fee, found.booking.terms.currency)
+        };
+        self.record(booking, key, verb).await
     }
 
     async fn record(
         self,
         booking: BookingId,
         key: Idempotency,
-        event: Verb,
+        event: impl FnOnce(&Visible) -> Result<Verb, Error>,
     ) -> Result<Done<Arc<Booking>>, Error> {
         let applied = match self.app.begin(key)? {
             Begun::Stored(applied) => applied,
             Begun::First(_claim) => {
                 // Another partner's booking counts as not found, without a log entry.
-                self.visible_booking(booking).await?.check_open(self.app)?;
-                self.app.submit(Command::keyed(key, event), None).await?
+                let found = self.visible_booking(booking).await?;
+                found.check_open(self.app)?;
+                self.app.submit(Command::keyed(key, event(&found)?), None).await?
             }
         };
         changed(applied)
     }
+}
+
+/// What a no-show costs by the policy.
+pub fn no_show_fee(Visible { booking, hotel, .. }: &Visible) -> Amount {
+    fees::no_show(booking, hotel, &booking.terms.zone(hotel))
 }

@@ -15,8 +15,8 @@ use holdfast_engine::{Code, Idempotency};
 
 use super::plan::{self, Standing};
 use crate::app::{App, Done, OnBehalfOf};
+use crate::bookings::cause::Stated;
 use crate::error::{Error, PaymentError, Thing};
-use crate::holds::{Expected, expected_in};
 use crate::limits::TRANSFER_UNPAID_MS_KEPT;
 use crate::registry::{Row, Table, Transaction};
 
@@ -28,7 +28,7 @@ pub struct Open {
     pub currency: Currency,
     /// The amount of a code that is not paid, and the end of its window.
     pub awaited: Option<(Amount, LogTimeMs)>,
-    /// To be refunded after a change or cancellation: see [`plan::to_refund`].
+    /// [`plan::to_refund`] or, if negative, [`plan::due`].
     pub overpaid: Amount,
     /// To be refunded because it came late, twice or with another amount.
     pub unbooked: Amount,
@@ -50,7 +50,12 @@ impl Open {
     }
 
     pub fn to_refund(&self) -> Amount {
-        self.overpaid.saturating_add(self.unbooked)
+        self.overpaid.max(Amount::ZERO).saturating_add(self.unbooked)
+    }
+
+    /// What the hotel has to collect.
+    pub fn due(&self) -> Amount {
+        self.overpaid.saturating_neg().max(Amount::ZERO)
     }
 
     /// Returns what `change` does. At most once per transaction and booking.
@@ -89,6 +94,15 @@ pub fn record(transaction: &mut Transaction<'_>, step: RecordStep) {
 }
 
 impl App {
+    /// What [`Open::overpaid`] should be.
+    pub fn overpaid(&self, booking: &Booking) -> Amount {
+        match plan::to_refund(booking) {
+            // An earlier build would show a negative amount as one to refund.
+            Amount::ZERO if self.reader().knows_who_pays() => plan::due(booking).saturating_neg(),
+            to_refund => to_refund,
+        }
+    }
+
     pub fn open_payment(&self, booking: &Booking) -> Result<Option<Open>, Error> {
         self.row(Open::id(booking.terms.hotel, booking.id))
     }
@@ -100,7 +114,15 @@ impl App {
         after: Option<u128>,
     ) -> impl Iterator<Item = (u128, Open)> {
         let before_first = Open::id(hotel, BookingId(0)).checked_sub(1);
-        self.rows::<Open>(after.max(before_first)).take_while(move |(_, open)| open.hotel == hotel)
+        let rows = self.rows::<Open>(after.max(before_first));
+        rows.take_while(move |(_, open)| open.hotel == hotel).filter_map(|(id, mut open)| {
+            // The leader updates a row a moment after its booking.
+            if let Some(booking) = self.reader().booking(open.booking) {
+                open.overpaid = self.overpaid(&booking);
+            }
+            let is_open = open.awaited.is_some() || open.to_refund().max(open.due()) > Amount::ZERO;
+            is_open.then_some((id, open))
+        })
     }
 }
 
@@ -109,7 +131,7 @@ impl OnBehalfOf<'_> {
     pub async fn record_received(
         self,
         id: BookingId,
-        amount: &Expected,
+        amount: &Stated,
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         self.managed(id).await?;
@@ -119,7 +141,8 @@ impl OnBehalfOf<'_> {
             if matches!(plan::standing(&booking), Standing::Authorised | Standing::Pending) {
                 return Err(conflict());
             }
-            let amount = at_most(amount, booking.owed(true), booking.terms.currency)?;
+            let owed = booking.expected_account().owed_by_guest;
+            let amount = at_most(amount, owed, booking.terms.currency)?;
             record(transaction, RecordStep::next(&booking, by_hand(Kind::Charge, amount)));
             transaction.answer(&());
             Ok(())
@@ -131,7 +154,7 @@ impl OnBehalfOf<'_> {
     pub async fn record_refunded(
         self,
         id: BookingId,
-        amount: &Expected,
+        amount: &Stated,
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         let known = self.managed(id).await?;
@@ -164,7 +187,7 @@ impl OnBehalfOf<'_> {
     }
 
     /// The booking, or the one that a transfer was for, if the caller manages its hotel.
-    async fn managed(self, id: BookingId) -> Result<Booking, Error> {
+    pub(super) async fn managed(self, id: BookingId) -> Result<Booking, Error> {
         let (booking, hotel) = match self.visible_booking(id).await {
             Ok(found) => (Booking::clone(&found.booking), found.hotel),
             Err(Error::NotFound(_)) => self.visible_transfer(id).map(|it| (it.0.booking, it.1))?,
@@ -179,8 +202,7 @@ fn by_hand(kind: Kind, amount: Amount) -> Step {
     Step { by_hand: true, ..Step::new(kind, State::Done, amount) }
 }
 
-fn at_most(amount: &Expected, most: Amount, currency: Currency) -> Result<Amount, Error> {
-    let amount = expected_in(Some(amount), currency).ok().flatten();
-    let amount = amount.filter(|amount| (Amount(1)..=most).contains(amount));
+pub(super) fn at_most(amount: &Stated, most: Amount, currency: Currency) -> Result<Amount, Error> {
+    let amount = amount.of(currency).filter(|amount| (Amount(1)..=most).contains(amount));
     amount.ok_or(PaymentError::NotOpen { most: most.max(Amount::ZERO), currency }.into())
 }

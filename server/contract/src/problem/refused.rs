@@ -149,6 +149,27 @@ fn of_payment(error: &PaymentError) -> Problem {
                 format!("must be 1 to {most} minor units of {code}, which is what is open");
             Problem::field("/amount", "payment.amount", detail)
         }
+        PaymentError::CauseByGuest => {
+            Problem::forbidden("Only the hotel or an admin can name a `fee` or another initiator.")
+        }
+        PaymentError::FeeTooHigh { most, currency } => {
+            let code = currency.code();
+            let detail = format!(
+                "must be at most {most} minor units of {code}: a fee cannot be raised, and only the \
+                 guest's own wish costs one"
+            );
+            Problem::field("/fee", "payment.fee", detail)
+        }
+        PaymentError::FeeChanged { fee, currency } => Problem::conflict(
+            "price.changed",
+            "The fee differs from the one you expected; see `fee`.",
+        )
+        .with("fee", Money::new(*fee, *currency)),
+        PaymentError::NotReversible => Problem::conflict(
+            "payment.not_reversible",
+            "Only a step that staff have entered can be reversed: once, and before money is \
+             returned because of it.",
+        ),
         PaymentError::TokenUnknown { method } => {
             let detail = format!("is not a token of `{method}`");
             Problem::field("/payment/token", "payment.token_unknown", detail)
@@ -179,6 +200,11 @@ fn of_unavailable(error: Unavailable) -> Problem {
         Unavailable::Stopping => {
             ("engine.stopping", "This node is stopping; nothing was changed.", 2)
         }
+        Unavailable::Upgrading => (
+            "engine.upgrading",
+            "This is possible once all nodes are upgraded; nothing was changed.",
+            2,
+        ),
         Unavailable::DiskFull => {
             ("engine.disk_full", "The disks are full; nothing was changed.", 5)
         }

@@ -23,8 +23,8 @@ use crate::state::AppState;
 
 /// A booking with its personal data decrypted.
 pub fn view(state: &AppState, hotel: &Hotel, booking: &Booking) -> BookingView {
-    let personal = state.app().personal_of(booking);
-    BookingView::of(booking, personal, &Names::of(state.reader(), hotel, &booking.terms))
+    let (personal, reason) = (state.app().personal_of(booking), state.app().reason_of(booking));
+    BookingView::of(booking, personal, reason, &Names::of(state.reader(), hotel, &booking.terms))
 }
 
 /// The booking that a transfer is for, while there is none.

@@ -29,7 +29,7 @@ impl Mailer {
         let (terms, personal) = (&booking.terms, self.app.personal_of(&booking)?);
         let hotel = self.app.reader().hotel(terms.hotel)?;
         let names = Names::of(self.app.reader(), &hotel, terms);
-        let view = BookingView::of(&booking, None, &names);
+        let view = BookingView::of(&booking, None, self.app.reason_of(&booking), &names);
         // The mail about the cancellation says all that is still true.
         if view.cancellation.is_some() && event != Event::Cancelled {
             return None;

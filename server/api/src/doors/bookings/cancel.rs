@@ -1,10 +1,10 @@
-//! Cancels a booking for the fee in its own policy, or returns what that would cost.
+//! Cancels a booking, or returns what that would cost.
 
 use axum::extract::State;
 use holdfast_app::Error;
-use holdfast_app::bookings::cancel::{Cancelled, settlement};
-use holdfast_contract::booking::{BookingView, CancelParams, SettlementView};
-use holdfast_contract::hold::Names;
+use holdfast_app::bookings::cancel::Cancelled;
+use holdfast_contract::booking::{BookingView, SettlementView};
+use holdfast_contract::cause::CancelParams;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::booking::Status;
 use holdfast_engine::ids::BookingId;
@@ -19,8 +19,10 @@ use super::{reply, view};
 
 /// Cancel a booking
 ///
-/// Possible before check-in. The reply contains fee and refund. Repeating the request returns the
-/// first answer. For a booking that waits for a transfer, it ends the wait, and the hold goes on.
+/// Possible before check-in. The guest's own wish costs the policy's fee; if the hotel or the
+/// marketplace cancels, the guest gets everything back. The reply contains fee and refund.
+/// Repeating the request returns the first answer. For a booking that waits for a transfer, it ends the
+/// wait, and the hold goes on.
 #[utoipa::path(delete, path = "/v1/bookings/{id}", tag = "guests",
     params(("id" = String, Path), CancelParams, ("If-Match" = Option<String>, Header)),
     security(("bearer" = [])),
@@ -32,7 +34,7 @@ pub async fn cancel(
     MaybeIfMatch(version): MaybeIfMatch,
     Query(params): Query<CancelParams>,
 ) -> Result<Reply, Problem> {
-    let caller = state.on_behalf_of(&principal);
+    let (caller, cause) = (state.on_behalf_of(&principal), params.check()?);
     let found = match caller.visible_booking(id).await {
         Err(Error::NotFound(_)) => {
             let (transfer, _) = caller.visible_transfer(id)?;
@@ -53,13 +55,15 @@ pub async fn cancel(
     }
     let as_it_is = || Ok(Reply::ok(&view(&state, hotel, booking)).etag(booking.version));
     if params.dry_run {
-        let Some(settled) = settlement(state.app(), &found)? else { return as_it_is() };
-        let names = Names::of(state.reader(), hotel, &booking.terms);
-        let told = SettlementView { dry_run: true, ..SettlementView::of(settled, booking, &names) };
-        let view = BookingView { cancellation: Some(told), ..view(&state, hotel, booking) };
+        let Some(cancelled) = caller.preview_cancellation(&found, &cause)? else {
+            return as_it_is();
+        };
+        let told = view(&state, hotel, &cancelled).cancellation;
+        let cancellation = told.map(|told| SettlementView { dry_run: true, ..told });
+        let view = BookingView { cancellation, ..view(&state, hotel, booking) };
         return Ok(Reply::ok(&view).etag(booking.version));
     }
-    match caller.cancel_booking(&found, version).await? {
+    match caller.cancel_booking(&found, version, &cause).await? {
         Cancelled::Before => as_it_is(),
         Cancelled::Now(done) => reply(&state, StatusCode::OK, &done),
     }

@@ -4,6 +4,7 @@
 
 use axum::extract::State;
 use holdfast_contract::booking::BookingView;
+use holdfast_contract::cause::NoShowBody;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::BookingId;
 use holdfast_http::auth::Manager;
@@ -70,9 +71,9 @@ pub async fn check_out(
 ///
 /// Possible from 00:00 on the check-in day until 48 hours after 00:00 on the check-out day. The
 /// first night stays sold, and later ones are available again. The fee is that of cancelling at
-/// check-in time; the reply contains the amounts to settle.
+/// check-in time, unless you lower it; the reply contains the amounts to settle.
 #[utoipa::path(post, path = "/v1/bookings/{id}/no-show", tag = "partners",
-    request_body = Option<Empty>,
+    request_body = Option<NoShowBody>,
     params(("id" = String, Path), ("Idempotency-Key" = String, Header),
         ("If-Match" = Option<String>, Header)),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
@@ -85,9 +86,10 @@ pub async fn no_show(
     Id(booking): Id<BookingId>,
     MaybeIfMatch(version): MaybeIfMatch,
     key: IdempotencyKey,
-    _: MaybeJson<Empty>,
+    MaybeJson(body): MaybeJson<NoShowBody>,
 ) -> Result<Reply, Problem> {
-    let key = key.bind(state.sealer(), &caller, &());
-    let recorded = state.on_behalf_of(&caller).no_show(booking, version, key).await?;
+    let cause = body.unwrap_or_default().check()?;
+    let key = key.bind(state.sealer(), &caller, &cause);
+    let recorded = state.on_behalf_of(&caller).no_show(booking, version, &cause, key).await?;
     reply(&state, StatusCode::OK, &recorded)
 }

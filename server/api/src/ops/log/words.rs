@@ -5,7 +5,7 @@
 use holdfast_app::origin::DoorCode;
 use holdfast_engine::ari::Target;
 use holdfast_engine::command::{
-    Allot, Along, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
+    Act, Allot, Along, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
 };
 use holdfast_engine::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::quote::tax::Scope;
@@ -53,6 +53,14 @@ pub fn of(verb: &Verb, reader: &Reader) -> String {
         Verb::Confirm(it) => format!("book {} as {}", it.hold, it.booking),
         Verb::Modify(it) => format!("change {}", it.booking),
         Verb::Cancel(it) => format!("cancel {}", it.booking),
+        Verb::Decide(it) => {
+            let act = match &it.act {
+                Act::Cancel(act) => format!("cancel {}", act.booking),
+                Act::Modify(act) => format!("change {}", act.booking),
+                Act::NoShow(act) => format!("mark {} as a no-show", act.booking),
+            };
+            format!("{act} for the {}", it.cause.initiator.name())
+        }
         Verb::CheckIn(it) => format!("check in {}", it.booking),
         Verb::CheckOut(it) => format!("check out {}", it.booking),
         Verb::NoShow(it) => format!("mark {} as a no-show", it.booking),

@@ -4,6 +4,19 @@ super::phrases! {
     "The amount is not open" => "ไม่มียอดค้างตามจำนวนนี้";
     "The hotel does not take this method" => "โรงแรมไม่รับวิธีชำระเงินนี้";
     "Invalid PromptPay id" => "หมายเลขพร้อมเพย์ไม่ถูกต้อง";
+    "The fee is too high" => "ค่าธรรมเนียมสูงเกินไป";
+    "The step cannot be reversed" => "กลับรายการนี้ไม่ได้";
+    "The cluster is being upgraded" => "ระบบกำลังอัปเกรด";
+    "This is possible once all nodes are upgraded; nothing was changed."
+        => "ทำรายการนี้ได้เมื่ออัปเกรดครบทุกโหนดแล้ว ยังไม่มีการเปลี่ยนแปลงใด ๆ";
+    "Only the hotel or an admin can name a `fee` or another initiator."
+        => "เฉพาะโรงแรมหรือผู้ดูแลระบบเท่านั้นที่ระบุ `fee` หรือผู้ขอรายอื่นได้";
+    "must be at most {most} minor units of {code}: a fee cannot be raised, and only the guest's own wish costs one"
+        => "ต้องไม่เกิน {most} หน่วยย่อยของ {code} เพราะเพิ่มค่าธรรมเนียมไม่ได้ และคิดค่าธรรมเนียมเฉพาะเมื่อผู้เข้าพักเป็นผู้ขอ";
+    "The fee differs from the one you expected; see `fee`."
+        => "ค่าธรรมเนียมไม่ตรงกับที่คุณคาดไว้ โปรดดู `fee`";
+    "Only a step that staff have entered can be reversed: once, and before money is returned because of it."
+        => "กลับรายการได้เฉพาะรายการที่พนักงานบันทึกเอง ได้ครั้งเดียว และต้องยังไม่มีการคืนเงินจากรายการนั้น";
     "Invalid signature" => "ลายเซ็นไม่ถูกต้อง";
     "Payment provider not found" => "ไม่พบผู้ให้บริการชำระเงิน";
     "Too many PromptPay codes" => "ขอคิวอาร์โค้ดพร้อมเพย์บ่อยเกินไป";

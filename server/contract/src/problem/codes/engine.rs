@@ -27,6 +27,9 @@ super::codes! {
     ["engine.stopping", 503] "The node is stopping"
         "The node is shutting down; nothing was changed."
         "Retry on any node.";
+    ["engine.upgrading", 503] "The cluster is being upgraded"
+        "The request needs rules that not all nodes have yet; nothing was changed."
+        "Retry when the operator has upgraded every node.";
     ["idempotency.share_reached", 429] "Too many idempotency keys"
         "The number of stored idempotency keys of this caller has reached its limit."
         "Wait until the oldest keys expire, which takes a day at most.";

@@ -81,6 +81,9 @@ super::codes! {
     ["payment.amount", 422] "The amount is not open"
         "The amount is 0, in another currency, or more than is owed or to be refunded."
         "Read the booking, and report at most what it shows as open.";
+    ["payment.fee", 422] "The fee is too high"
+        "The fee is higher than the policy's, in another currency, or named for something that the guest did not ask for."
+        "Send a lower fee, or `initiated_by=guest` if you relay the guest's wish.";
     ["payment.method_not_taken", 422] "The hotel does not take this method"
         "The method does not support the hotel's currency, or PromptPay has no payee or no deposit to collect."
         "Book again with another method and a new `Idempotency-Key`.";

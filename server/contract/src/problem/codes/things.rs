@@ -84,6 +84,9 @@ super::codes! {
     ["payment.declined", 402] "The payment was declined"
         "The provider declined the payment; the hold remains valid."
         "Book again with another payment token and a new `Idempotency-Key` before the hold expires.";
+    ["payment.not_reversible", 409] "The step cannot be reversed"
+        "There is no such step, a provider made it, it is reversed already, or money was returned because of it."
+        "Read the booking's steps. Reverse the later refund first, or refund as goodwill.";
     ["payment.provider_unknown", 404] "Payment provider not found"
         "The deployment takes no webhooks from the provider in the path."
         "Check the path, `payments.providers` and the provider's `webhook_secret`.";
@@ -97,8 +100,8 @@ super::codes! {
         "The payment provider did not answer in time."
         "Retry with the same `Idempotency-Key`; otherwise the hold expires.";
     ["price.changed", 409] "The price has changed"
-        "The total differs from `expected_total`; `quote` has the current price."
-        "Accept the new total: send it as `expected_total`, with a new `Idempotency-Key`.";
+        "The total differs from `expected_total`; `quote` has the current price. Or the fee differs from `expected_fee`; `fee` has the current one."
+        "Accept the new amount: send it as `expected_total` or `expected_fee`, with a new `Idempotency-Key`.";
     ["price.out_of_range", 422] "Price out of range"
         "A price, or the resulting total, is too large."
         "Send a smaller amount.";

@@ -1,0 +1,177 @@
+//! The account of a booking: where every satang is, computed from its price and its ledger.
+//!
+//! Goodwill lowers the price and is paid out. A chargeback, a refund made at the provider and a
+//! write-off only forgive what the guest would otherwise owe, so none of them causes a refund.
+//! **Invariant**: [`Account::adds_up`].
+
+use super::ledger::{Kind, State};
+use super::{Balance, Booking, Payment, Settlement, Status};
+use crate::civil::LogTimeMs;
+use crate::money::Amount;
+
+/// Minor units, each at least 0.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Account {
+    /// The total with what changes have retained, or the fee of a cancellation or no-show.
+    pub price: Amount,
+    pub received: Amount,
+    pub refunded: Amount,
+    /// By disputes that are open or lost.
+    pub charged_back: Amount,
+    /// What the hotel has given up of the price, here or by a refund at the provider.
+    pub goodwill: Amount,
+    /// What the guest will not pay: charged back, or given up as lost.
+    pub written_off: Amount,
+    pub owed_to_guest: Amount,
+    /// Now or later.
+    pub owed_by_guest: Amount,
+}
+
+/// Whether steps that have not ended count as done.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pending {
+    Counts,
+    Waits,
+}
+
+/// `a − b`, at least 0.
+fn beyond(a: Amount, b: Amount) -> Amount {
+    a.saturating_sub(b).max(Amount::ZERO)
+}
+
+fn add(sum: &mut Amount, amount: Amount) {
+    *sum = sum.saturating_add(amount);
+}
+
+impl Account {
+    fn of(price: Amount, payment: &Payment, pending: Pending) -> Self {
+        let mut it = Self { price, ..Self::default() };
+        let [mut goodwill_unpaid, mut at_provider, mut forgiven] = [Amount::ZERO; 3];
+        if pending == Pending::Counts && !payment.is_captured() {
+            it.received = payment.authorised();
+        }
+        for (_, step) in payment.entries() {
+            let has_moved = step.state == State::Done || pending == Pending::Counts;
+            match step.kind {
+                Kind::Capture | Kind::Charge if has_moved => add(&mut it.received, step.amount),
+                Kind::Refund | Kind::ProviderRefund if has_moved => {
+                    add(&mut it.refunded, step.amount);
+                    if step.kind == Kind::ProviderRefund {
+                        add(&mut at_provider, beyond(step.amount, goodwill_unpaid));
+                    }
+                    goodwill_unpaid = beyond(goodwill_unpaid, step.amount);
+                }
+                Kind::Dispute => add(&mut it.charged_back, step.amount),
+                Kind::Goodwill => {
+                    add(&mut it.goodwill, step.amount);
+                    add(&mut goodwill_unpaid, step.amount);
+                }
+                Kind::WriteOff => add(&mut forgiven, step.amount),
+                _ => {}
+            }
+        }
+        it.goodwill = it.goodwill.min(price);
+        let (cost, kept) = (beyond(price, it.goodwill), it.kept());
+        it.owed_to_guest = beyond(kept, cost).max(goodwill_unpaid.min(kept));
+        let short = cost.saturating_sub(kept).saturating_add(it.owed_to_guest);
+        add(&mut it.goodwill, short.min(at_provider));
+        let short = beyond(short, at_provider);
+        it.written_off = short.min(forgiven.saturating_add(it.charged_back));
+        it.owed_by_guest = beyond(short, it.written_off);
+        it
+    }
+
+    /// What the guest has paid and not got back. A chargeback after a refund makes it negative.
+    #[must_use]
+    pub const fn kept(&self) -> Amount {
+        self.received.saturating_sub(self.refunded).saturating_sub(self.charged_back)
+    }
+
+    /// What the hotel has in the end.
+    #[must_use]
+    pub const fn earned(&self) -> Amount {
+        self.price.saturating_sub(self.goodwill).saturating_sub(self.written_off)
+    }
+
+    #[must_use]
+    pub fn adds_up(&self) -> bool {
+        let open = self.owed_to_guest.saturating_sub(self.owed_by_guest);
+        self.kept() == self.earned().saturating_add(open)
+    }
+}
+
+impl Booking {
+    /// See [`Account::price`].
+    #[must_use]
+    pub fn price(&self) -> Amount {
+        match self.status {
+            Status::Cancelled(ended) | Status::NoShow(ended) => ended.fee,
+            _ => self.terms.total.max(self.fee_floor),
+        }
+    }
+
+    /// By the money that has moved.
+    #[must_use]
+    pub fn account(&self) -> Account {
+        Account::of(self.price(), &self.payment, Pending::Waits)
+    }
+
+    /// As it will be if the authorisation is captured and all pending steps succeed. Decisions use
+    /// this one, so that they do not move the same money again.
+    #[must_use]
+    pub fn expected_account(&self) -> Account {
+        Account::of(self.price(), &self.payment, Pending::Counts)
+    }
+
+    /// What remains to be paid or refunded unless the booking is cancelled.
+    #[must_use]
+    pub fn balance(&self) -> Balance {
+        let price = self.terms.total.max(self.fee_floor);
+        let account = Account::of(price, &self.payment, Pending::Counts);
+        let at_hotel = match self.status {
+            Status::CheckedOut(_) => Amount::ZERO,
+            _ => account.owed_by_guest.min(beyond(price, self.terms.deposit_due())),
+        };
+        Balance {
+            due: beyond(account.owed_by_guest, at_hotel),
+            refund: account.owed_to_guest,
+            at_hotel,
+            retained: beyond(price, self.terms.total),
+        }
+    }
+
+    /// What the guest's card has to pay now or, if negative, what the guest gets back.
+    /// `is_balance_due` says whether [`Self::balance_due_on`] has come; then all is owed.
+    #[must_use]
+    pub fn owed(&self, is_balance_due: bool) -> Amount {
+        let Account { price, owed_to_guest, owed_by_guest, .. } = self.expected_account();
+        match self.status {
+            _ if owed_to_guest > Amount::ZERO => owed_to_guest.saturating_neg(),
+            Status::Cancelled(_) | Status::NoShow(_) => owed_by_guest,
+            _ if is_balance_due => owed_by_guest,
+            _ => beyond(owed_by_guest, beyond(price, self.terms.deposit_due())),
+        }
+    }
+
+    /// Whether anything is due either way or waits for its date, or a step has not ended. What a
+    /// guest pays at the hotel is due at check-out.
+    #[must_use]
+    pub fn has_open_money(&self) -> bool {
+        let has_left = matches!(self.status, Status::CheckedOut(_));
+        self.owed(has_left || self.balance_due_on().is_some()) != Amount::ZERO
+            || self.payment.steps().iter().any(|step| step.state == State::Pending)
+    }
+
+    /// What remains to be settled if the booking ends with `fee`.
+    #[must_use]
+    pub fn settle(&self, fee: Amount, at_ms: LogTimeMs) -> Settlement {
+        let account = Account::of(fee, &self.payment, Pending::Counts);
+        Settlement { at_ms, fee, refund: account.owed_to_guest, owed: account.owed_by_guest }
+    }
+
+    /// The same by the first rules, under which a guest owed a chargeback again.
+    pub(crate) fn settle_by_first_rules(&self, fee: Amount, at_ms: LogTimeMs) -> Settlement {
+        let paid = self.payment.amount;
+        Settlement { at_ms, fee, refund: beyond(paid, fee), owed: beyond(fee, paid) }
+    }
+}

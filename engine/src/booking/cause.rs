@@ -1,0 +1,134 @@
+//! Who asks for a cancellation, a change or a no-show, and what that makes it cost.
+//!
+//! **Invariant**: a guest never pays more than the policy says, and nothing for what the hotel or
+//! the marketplace takes away.
+
+use super::{Booking, Sealed};
+use crate::codec::{Decode, Encode};
+use crate::limits::REASON_BYTES_MAX;
+use crate::money::Amount;
+
+/// Whose wish it is. The tags of this and [`Reason`] are stored: append only.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
+pub enum Initiator {
+    #[default]
+    Guest,
+    Hotel,
+    Marketplace,
+}
+
+impl Initiator {
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Guest => "guest",
+            Self::Hotel => "hotel",
+            Self::Marketplace => "marketplace",
+        }
+    }
+}
+
+/// Why, in the words of whoever sent the request.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub enum Reason {
+    #[default]
+    None,
+    /// Of a hotel or an admin. The audit trail shows it.
+    Staff(String),
+    /// A guest's own words are personal data.
+    Guest(Sealed),
+}
+
+/// What a request says about who pays. The default is a guest's own wish.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Cause {
+    pub initiator: Initiator,
+    /// A lower fee than the policy's, minor units. A higher one has no effect.
+    pub fee: Option<Amount>,
+    /// The fee that the caller was shown.
+    pub expected_fee: Option<Amount>,
+    pub reason: Reason,
+}
+
+/// The fee of a cancellation or a no-show, or all that is retained after a change. Minor units.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Fee {
+    /// If the guest asked, and nothing were waived.
+    pub of_policy: Amount,
+    /// The most that this initiator's request may cost.
+    pub most: Amount,
+    pub charged: Amount,
+}
+
+/// What a booking keeps of the cause of its last change, or of its end.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Decision {
+    /// The version of the booking that it made.
+    pub version: u32,
+    pub initiator: Initiator,
+    /// What the policy would have cost beyond the fee, minor units.
+    pub waived: Amount,
+    pub reason: Reason,
+}
+
+impl Cause {
+    /// The fee of a cancellation or a no-show that costs `of_policy` by the policy.
+    #[must_use]
+    pub fn ending(&self, of_policy: Amount) -> Fee {
+        self.lowered(of_policy, Amount::ZERO)
+    }
+
+    /// What is retained after a change to a new `total`, and the booking's new
+    /// [`Booking::fee_floor`]. `cancelling` is the policy's fee for the booking as it was.
+    #[must_use]
+    pub fn changing(&self, before: &Booking, total: Amount, cancelling: Amount) -> (Fee, Amount) {
+        let retained = |floor: Amount, total| floor.saturating_sub(total).max(Amount::ZERO);
+        // What the guest's earlier changes have cost stays.
+        let earlier = retained(before.fee_floor, before.terms.total);
+        let earlier = earlier.min(retained(before.fee_floor, total));
+        let fee = self.lowered(retained(cancelling, total), earlier);
+        let floor = if self.initiator == Initiator::Guest { cancelling } else { before.fee_floor };
+        (fee, floor.min(total.saturating_add(fee.charged)))
+    }
+
+    fn lowered(&self, of_policy: Amount, of_others: Amount) -> Fee {
+        let most = if self.initiator == Initiator::Guest { of_policy } else { of_others };
+        Fee { of_policy, most, charged: self.fee.map_or(most, |fee| fee.min(most)) }
+    }
+
+    /// Whether `fee` is what the caller was shown, if the caller said so.
+    #[must_use]
+    pub fn expects(&self, fee: Fee) -> bool {
+        self.expected_fee.is_none_or(|expected| expected == fee.charged)
+    }
+
+    /// The booking with the decision that makes its next version.
+    #[must_use]
+    pub fn noted(&self, booking: &Booking, fee: Fee) -> Booking {
+        let mut noted = booking.clone();
+        noted.payment.ledger_mut().decision = Some(Box::new(Decision {
+            version: booking.version + 1,
+            initiator: self.initiator,
+            waived: fee.of_policy.saturating_sub(fee.charged),
+            reason: self.reason.clone(),
+        }));
+        noted
+    }
+
+    pub(crate) fn is_valid(&self) -> bool {
+        let reason = match &self.reason {
+            Reason::None => 0,
+            Reason::Staff(text) => text.len(),
+            Reason::Guest(sealed) => sealed.bytes.len(),
+        };
+        reason <= REASON_BYTES_MAX && self.fee.is_none_or(|fee| fee >= Amount::ZERO)
+    }
+}
+
+impl Booking {
+    /// The decision that made this version; `None` if another command did.
+    #[must_use]
+    pub fn decision(&self) -> Option<&Decision> {
+        self.payment.ledger.as_ref()?.decision.as_deref().filter(|it| it.version == self.version)
+    }
+}

@@ -1,0 +1,83 @@
+//! Decide: a cancellation, a change or a no-show that says who asked for it, and so who pays.
+
+use std::sync::Arc;
+
+use super::modify::Modification;
+use super::{Cancel, Modify, NoShow, Principal, Steps, Stop};
+use crate::booking::Booking;
+use crate::booking::cause::{Cause, Fee, Initiator};
+use crate::codec::{Decode, Encode};
+use crate::outcome::Outcome;
+use crate::refusal::Code;
+use crate::state::Writer;
+
+/// Exists from [`crate::rules::Rules::WHO_PAYS`] on.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Decide {
+    pub act: Act,
+    pub cause: Cause,
+}
+
+/// The tags are part of the log's format: append only.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum Act {
+    Cancel(Cancel),
+    Modify(Box<Modify>),
+    NoShow(NoShow),
+}
+
+impl Act {
+    #[must_use]
+    pub const fn principal(&self) -> Principal {
+        match self {
+            Self::Cancel(verb) => verb.principal,
+            Self::Modify(verb) => verb.principal,
+            Self::NoShow(verb) => verb.principal,
+        }
+    }
+}
+
+impl Decide {
+    /// Refusals in order: malformed, those of the act, not found (only whoever acts for the hotel
+    /// may name a fee or another initiator), and price changed without a total: it is not the
+    /// expected fee.
+    pub(crate) fn run(&self, writer: &mut Writer) -> Outcome {
+        if !writer.shared.knows_who_pays() || !self.cause.is_valid() {
+            return Code::Malformed.into();
+        }
+        let ending = |writer: &Writer, (booking, of_policy): (Arc<Booking>, _)| {
+            let fee = self.cause.ending(of_policy);
+            Ok((self.noted(writer, &booking, fee)?, fee.charged))
+        };
+        let outcome = match &self.act {
+            Act::Cancel(verb) => writer
+                .validate(|writer| ending(writer, verb.validate(writer)?))
+                .map(|valid| verb.apply(valid, writer)),
+            Act::NoShow(verb) => writer
+                .validate(|writer| ending(writer, verb.validate(writer)?))
+                .map(|valid| verb.apply(valid, writer)),
+            Act::Modify(verb) => writer
+                .validate(|writer| self.changing(writer, verb.validate(writer)?))
+                .map(|valid| verb.apply(valid, writer)),
+        };
+        outcome.unwrap_or_else(|refusal| refusal)
+    }
+
+    fn changing(&self, writer: &Writer, valid: Modification) -> Result<Modification, Stop> {
+        let Modification { booking, terms, fee_floor } = valid;
+        let (fee, fee_floor) = self.cause.changing(&booking, terms.total, fee_floor);
+        Ok(Modification { booking: self.noted(writer, &booking, fee)?, terms, fee_floor })
+    }
+
+    fn noted(&self, writer: &Writer, booking: &Booking, fee: Fee) -> Result<Arc<Booking>, Stop> {
+        let hotel = writer.shared.hotels.get_full(booking.terms.hotel.0).ok_or(Code::NotFound)?;
+        let is_own_wish = self.cause.initiator == Initiator::Guest && self.cause.fee.is_none();
+        if !is_own_wish && !self.act.principal().acts_for(hotel.partner) {
+            return Err(Code::NotFound.into());
+        }
+        if !self.cause.expects(fee) {
+            return Err(Code::PriceChanged.into());
+        }
+        Ok(Arc::new(self.cause.noted(booking, fee)))
+    }
+}

@@ -1,0 +1,154 @@
+//! What requests say about who pays, and what a booking shows of it (docs/payments.md).
+
+use holdfast_app::bookings::cause::{CauseDraft, Stated};
+use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::cause::Initiator as EngineInitiator;
+use holdfast_engine::money::Amount;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::check::Check;
+use crate::limits::{AMOUNT_MAX, REASON_CHARS_MAX};
+use crate::money::{Money, MoneyBody};
+use crate::problem::Problem;
+use crate::text::check_line;
+
+/// Whose wish a cancellation or a change is. Only the guest's own wish costs a fee.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Initiator {
+    Guest,
+    Hotel,
+    Marketplace,
+}
+
+impl From<Initiator> for EngineInitiator {
+    fn from(initiator: Initiator) -> Self {
+        match initiator {
+            Initiator::Guest => Self::Guest,
+            Initiator::Hotel => Self::Hotel,
+            Initiator::Marketplace => Self::Marketplace,
+        }
+    }
+}
+
+impl From<EngineInitiator> for Initiator {
+    fn from(initiator: EngineInitiator) -> Self {
+        match initiator {
+            EngineInitiator::Guest => Self::Guest,
+            EngineInitiator::Hotel => Self::Hotel,
+            EngineInitiator::Marketplace => Self::Marketplace,
+        }
+    }
+}
+
+/// An amount in the booking's currency: its minor units, alone or with the currency.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[serde(untagged)]
+pub enum Sum {
+    Minor(u64),
+    #[schema(value_type = MoneyBody)]
+    Money(Money),
+}
+
+impl Sum {
+    pub fn check(&self, pointer: &str, check: &mut Check) -> Stated {
+        let (amount, currency) = match self {
+            Self::Minor(amount) => (i64::try_from(*amount).unwrap_or(i64::MAX), None),
+            Self::Money(money) => (money.amount, Some(money.currency.to_string())),
+        };
+        Stated { amount: Amount(check.range(pointer, amount, 0..=AMOUNT_MAX)), currency }
+    }
+}
+
+/// `None` if it is empty, as a form sends it. Line breaks become spaces.
+pub fn check_reason(pointer: &str, text: Option<&str>, check: &mut Check) -> Option<String> {
+    let text = text?.lines().collect::<Vec<_>>().join(" ");
+    let text = check_line(pointer, &text, 0..=usize::MAX, check);
+    if text.chars().count() > REASON_CHARS_MAX {
+        let detail = format!("must have at most {REASON_CHARS_MAX} characters");
+        check.fault(pointer, "text.too_long", detail);
+    }
+    Some(text).filter(|text| !text.is_empty())
+}
+
+/// Options of a cancellation.
+#[derive(Debug, Clone, Default, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct CancelParams {
+    /// Change nothing; return what the cancellation would cost now.
+    #[serde(default)]
+    pub dry_run: bool,
+    /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
+    /// side. If you relay a guest's wish, say `guest`: only then does the policy's fee apply.
+    #[serde(default)]
+    #[param(inline)]
+    pub initiated_by: Option<Initiator>,
+    /// For hotels and admins: a lower fee than the policy's, in minor units; 0 waives it.
+    #[serde(default)]
+    #[param(maximum = 9_007_199_254_740_991_i64)]
+    pub fee: Option<u64>,
+    /// The fee that you were shown, in minor units. If it is another now, nothing is cancelled.
+    #[serde(default)]
+    #[param(maximum = 9_007_199_254_740_991_i64)]
+    pub expected_fee: Option<u64>,
+    /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
+    /// leave personal data out.
+    #[serde(default)]
+    #[param(max_length = 500)]
+    pub reason: Option<String>,
+}
+
+impl CancelParams {
+    pub fn check(&self) -> Result<CauseDraft, Problem> {
+        Check::one(|check| CauseDraft {
+            initiator: self.initiated_by.map(Into::into),
+            fee: self.fee.map(|fee| Sum::Minor(fee).check("?fee", check)),
+            expected_fee: self.expected_fee.map(|it| Sum::Minor(it).check("?expected_fee", check)),
+            reason: check_reason("?reason", self.reason.as_deref(), check),
+        })
+    }
+}
+
+/// Options of a no-show.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NoShowBody {
+    /// A lower fee than the policy's; 0 waives it.
+    #[serde(default)]
+    pub fee: Option<Sum>,
+    /// The guest reads it, and it stays in the audit trail, so leave personal data out.
+    #[serde(default)]
+    #[schema(max_length = 500)]
+    pub reason: Option<String>,
+}
+
+impl NoShowBody {
+    pub fn check(&self) -> Result<CauseDraft, Problem> {
+        Check::one(|check| CauseDraft {
+            fee: self.fee.as_ref().map(|fee| fee.check("/fee", check)),
+            reason: check_reason("/reason", self.reason.as_deref(), check),
+            ..CauseDraft::default()
+        })
+    }
+}
+
+/// Who asked for the change that made this version of a booking.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct ChangeView {
+    pub initiated_by: Initiator,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// What the policy would have retained besides.
+    pub waived: Money,
+}
+
+impl ChangeView {
+    /// `reason` is the booking's, in plain text.
+    pub fn of(booking: &Booking, reason: Option<String>) -> Option<Self> {
+        let decision = booking.decision()?;
+        let waived = Money::new(decision.waived, booking.terms.currency);
+        Some(Self { initiated_by: decision.initiator.into(), reason, waived })
+    }
+}

@@ -1,6 +1,7 @@
 //! The guests' API of a real node, over HTTP. The tests control the node's clock.
 
 mod accounts;
+mod addresses;
 mod archive;
 mod arrivals;
 mod bookings;

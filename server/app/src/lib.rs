@@ -10,6 +10,7 @@ pub mod bookings;
 pub mod catalogue;
 pub mod clock;
 pub mod destinations;
+pub mod email;
 pub mod erasure;
 pub mod error;
 pub mod events;

@@ -9,14 +9,12 @@ use holdfast_identity::limits::{ACCESS_TTL_S, PASSWORD_CHARS_MAX, PASSWORD_CHARS
 use holdfast_identity::sessions::{Session, SignedIn};
 use holdfast_identity::users::{self, Account, Filter, Profile};
 use serde::{Deserialize, Serialize};
-use unicode_normalization::UnicodeNormalization;
-use unicode_normalization::char::is_combining_mark;
 use utoipa::{IntoParams, ToSchema};
 
-use crate::booking::is_address;
 use crate::check::Check;
+use crate::email::{check_known, check_new};
 use crate::language::Language;
-use crate::limits::{EMAIL_BYTES_MAX, NAME_GRAPHEMES_MAX};
+use crate::limits::NAME_GRAPHEMES_MAX;
 use crate::organisation::{Rank, partner_id};
 use crate::problem::Problem;
 use crate::text::check_line;
@@ -185,7 +183,7 @@ impl RegisterBody {
     /// `spoken` is the language of the request.
     pub fn check(&self, spoken: Language) -> Result<(Profile, Password), Problem> {
         let mut check = Check::new();
-        let email = check_email(&self.email, &mut check);
+        let email = check_new("/email", &self.email, &mut check);
         let password = check_password("/password", &self.password, &mut check);
         let name = self.name.as_deref().and_then(|name| check_name(name, &mut check));
         let profile = Profile { email, name, language: self.language.unwrap_or(spoken).into() };
@@ -215,28 +213,14 @@ impl UsersQuery {
         });
         let partner = self.partner_id.as_deref().map(partner_id).transpose()?;
         let email =
-            Check::one(|check| self.email.as_deref().map(|it| address("?email", it, check)))?;
+            Check::one(|check| self.email.as_deref().map(|it| check_known("?email", it, check)))?;
         Ok(Filter { email, role, partner })
     }
 }
 
-/// Checks the field `email`.
+/// Checks the field `email` of a request that names an account.
 pub fn check_email(text: &str, check: &mut Check) -> String {
-    address("/email", text, check)
-}
-
-/// Mails go to this address, so it has nothing that could make it a list (RFC 5322, 3.2.3).
-fn address(pointer: &str, text: &str, check: &mut Check) -> String {
-    let email: String = text.trim().nfc().collect();
-    let is_allowed = |symbol: char| match symbol {
-        '(' | ')' | '<' | '>' | '[' | ']' | ':' | ';' | '\\' | ',' | '"' => false,
-        _ => symbol.is_ascii() || symbol.is_alphanumeric() || is_combining_mark(symbol),
-    };
-    if !is_address(&email) || !email.chars().all(is_allowed) || email.contains("..") {
-        let detail = format!("must be an e-mail address of at most {EMAIL_BYTES_MAX} bytes");
-        check.fault(pointer, "email.invalid", detail);
-    }
-    email
+    check_known("/email", text, check)
 }
 
 /// Checks a new password. Only its length counts (NIST SP 800-63B).

@@ -12,13 +12,14 @@ use utoipa::ToSchema;
 
 use super::cause::{ChangeView, Initiator};
 use super::check::Check;
+use super::email;
 use super::hold::{LineView, Names};
 use super::money::{Money, MoneyBody, check_expected};
 use super::payment::{PaymentBody, PaymentStatus, PaymentView};
 use super::phone;
 use super::quote::{PolicyView, QuoteView};
 use super::text::check_line;
-use crate::limits::{EMAIL_BYTES_MAX, NAME_GRAPHEMES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX};
+use crate::limits::{NAME_GRAPHEMES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX};
 use crate::problem::Problem;
 use holdfast_app::instant;
 use holdfast_app::limits::PERSONAL_BYTES_MAX;
@@ -117,11 +118,7 @@ impl BookingBody {
 
 impl GuestBody {
     pub fn check(&self, check: &mut Check) -> personal::Guest {
-        let email = self.email.trim().to_owned();
-        if !is_address(&email) {
-            let detail = format!("must be an e-mail address of at most {EMAIL_BYTES_MAX} bytes");
-            check.fault("/guest/email", "email.invalid", detail);
-        }
+        let email = email::check_new("/guest/email", &self.email, check);
         let phone = self.phone.as_ref().map(|phone| phone.trim().to_owned());
         let phone_e164 = match phone.as_deref().map(phone::read) {
             Some(Ok(e164)) => e164,
@@ -138,18 +135,6 @@ impl GuestBody {
         let name = check_line("/guest/name", &self.name, 1..=NAME_GRAPHEMES_MAX, check);
         personal::Guest { name, email, phone, phone_e164 }
     }
-}
-
-/// One `@` between a name and a host. Only sending mail can show whether an address works.
-pub(crate) fn is_address(text: &str) -> bool {
-    let Some((name, host)) = text.rsplit_once('@') else { return false };
-    text.len() <= EMAIL_BYTES_MAX
-        && !name.is_empty()
-        && !host.is_empty()
-        && !host.starts_with('.')
-        && !host.ends_with('.')
-        && !text.chars().any(|symbol| symbol.is_whitespace() || symbol.is_control())
-        && !name.contains('@')
 }
 
 pub fn check_requests(text: &str, check: &mut Check) -> String {
@@ -417,18 +402,6 @@ mod tests {
         match body.check() {
             Ok(_) => Vec::new(),
             Err(problem) => problem.errors.iter().map(|error| error.pointer.clone()).collect(),
-        }
-    }
-
-    #[test]
-    fn only_the_format_of_addresses_and_numbers_is_checked() {
-        for email in ["a@b", "สมชาย@ตัวอย่าง.ไทย", "line-1@replay.invalid", "a+b@c.d.e"]
-        {
-            assert!(is_address(email), "{email}");
-        }
-        let long = format!("{}@b.c", "a".repeat(EMAIL_BYTES_MAX - 3));
-        for email in ["", "a", "@b", "a@", "a b@c", "a@b@c", "a@.b", "a@b.", "a\n@b", &long] {
-            assert!(!is_address(email), "{email}");
         }
     }
 

@@ -19,6 +19,7 @@ mod counted;
 pub mod desk;
 pub mod destination;
 pub mod digest;
+mod email;
 pub mod event;
 pub mod explain;
 pub mod feed;

@@ -73,6 +73,9 @@ pub const FX_SOURCE_GRAPHEMES_MAX: usize = 40;
 /// Longest e-mail address, in bytes (RFC 5321).
 pub const EMAIL_BYTES_MAX: usize = 254;
 
+/// Longest part of an e-mail address before its `@`, in bytes (RFC 5321).
+pub const EMAIL_NAME_BYTES_MAX: usize = 64;
+
 /// Longest telephone number, in characters.
 pub const PHONE_CHARS_MAX: usize = 32;
 

@@ -9,8 +9,8 @@ use holdfast_identity::users::{self, Account};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::account::check_email;
 use crate::check::Check;
+use crate::email::check_new;
 use crate::language::Language;
 use crate::limits::NAME_GRAPHEMES_MAX;
 use crate::problem::Problem;
@@ -135,7 +135,7 @@ impl PartnerBody {
 impl InvitationBody {
     /// `spoken` is the language of the request.
     pub fn check(&self, spoken: Language) -> Result<Invitee, Problem> {
-        let email = Check::one(|check| check_email(&self.email, check))?;
+        let email = Check::one(|check| check_new("/email", &self.email, check))?;
         let rank = match self.role {
             Rank::Owner => users::Rank::Owner,
             Rank::Staff => users::Rank::Staff,

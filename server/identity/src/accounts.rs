@@ -64,8 +64,10 @@ impl Identity {
         password: Hash,
     ) -> Result<User, Error> {
         let (id, address) = (UserId(self.mint()), self.address(&profile.email));
-        if transaction.get::<Address>(address)?.is_some() {
-            return Err(Error::EmailTaken);
+        for spelling in self.app.sealer().guest_digests(&profile.email) {
+            if transaction.get::<Address>(spelling)?.is_some() {
+                return Err(Error::EmailTaken);
+            }
         }
         let user = User {
             id,

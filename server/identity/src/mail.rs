@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** of all that a client has written, only a checked address is in a header.
 
+use holdfast_app::email::with_ascii_domain;
 use holdfast_engine::codec::{Decode, Encode};
 use jiff::Timestamp;
 
@@ -66,6 +67,7 @@ impl Mail<'_> {
     pub fn message(&self) -> String {
         let (id, Written { to, language, subject, text, token, closing }) =
             (self.id, self.written());
+        let to = with_ascii_domain(&to);
         let language = if language == Thai { "th" } else { "en" };
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");

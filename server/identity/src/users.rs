@@ -1,6 +1,7 @@
 //! Users: what is stored of them, and how they are found.
 //!
-//! **Invariant:** an e-mail address has at most one user, whatever its case.
+//! **Invariant:** an e-mail address has at most one user, however it is spelled. Only a released
+//! build may have given two spellings a user each, and each is then found by its own.
 
 use holdfast_app::error::Thing;
 use holdfast_app::principal::Role;
@@ -212,8 +213,21 @@ impl Identity {
         Ok((found, None))
     }
 
-    pub(crate) fn address(&self, email: &str) -> u128 {
-        self.app.sealer().guest_digest(email)
+    /// The digest under which an address has its account, or would get one.
+    pub fn address(&self, email: &str) -> u128 {
+        let sealer = self.app.sealer();
+        let mut digests = sealer.guest_digests(email).into_iter();
+        let taken = digests.find(|digest| self.app.has_row::<Address>(*digest));
+        taken.unwrap_or_else(|| sealer.guest_digest(email))
+    }
+
+    /// The digests of all spellings of a user's address. A profile that cannot be read must not
+    /// prevent a removal or an erasure, so it gives the account's own digest.
+    pub fn addresses_of(&self, user: &User) -> Vec<u128> {
+        match self.opened(user.clone()) {
+            Ok(account) => self.app.sealer().guest_digests(&account.profile.email),
+            Err(_) => vec![user.address],
+        }
     }
 
     pub fn user(&self, id: UserId) -> Result<User, Error> {

@@ -1,7 +1,8 @@
 //! Erases a person: decides whether that may be done, and does it in one transaction.
 //!
 //! **Invariant:** the keys, the account, its mails and the record of the erasure change in one log
-//! entry, or not at all. Booking facts never change.
+//! entry, or not at all. Only what is stored under another spelling of an international address goes
+//! in an entry before it. Booking facts never change.
 
 use holdfast_app::Done;
 use holdfast_app::erasure::Erasure;
@@ -51,41 +52,62 @@ impl Privacy {
         // Users cannot keep an operator waiting.
         let turn = if *by == Principal::operator() { None } else { Some(self.turn().await?) };
         self.identity.catch_up().await?;
-        let (user, address, owns_address) = match named {
+        let (user, address, spellings, owns_address) = match named {
             Named::User(id) => {
                 let user = self.identity.user(id)?;
-                (Some(id), user.address, user.is_verified)
+                (Some(id), user.address, self.identity.addresses_of(&user), user.is_verified)
             }
             Named::Address(email) => {
-                let address = self.app.sealer().guest_digest(email);
-                (self.identity.user_at(address)?.map(|user| user.id), address, true)
+                let address = self.identity.address(email);
+                let user = self.identity.user_at(address)?.map(|user| user.id);
+                (user, address, self.app.sealer().guest_digests(email), true)
             }
         };
-        let person = self.person(user, owns_address.then_some(address));
+        let person = self.person(user, if owns_address { spellings.clone() } else { Vec::new() });
         let erasure = Erasure { user, address, owns_address, keys: person.keys.clone() };
         let planned = erasure.clone();
         let searched = self.search(turn, move |privacy| {
             if !force {
-                privacy.check(&planned, &privacy.find(&person, !owns_address)?)?;
+                privacy.check(&planned, &spellings, &privacy.find(&person, !owns_address)?)?;
             }
-            Ok(privacy.traces(&planned))
+            Ok(privacy.steps(&planned, &person.addresses))
         });
-        let traces = searched.await?;
-        let has_traces = !(traces.letters.is_empty() && traces.invitations.is_empty());
-        if user.is_none() && erasure.keys.is_empty() && !has_traces {
-            return Err(Thing::User.into());
+        let mut done = None;
+        for (step, traces) in searched.await? {
+            let id = self.app.mint(0);
+            let erased = self.app.transact(|transaction| {
+                transaction.by_caller(by)?;
+                if let Some(user) = user.filter(|_| !force) {
+                    self.identity.check_dispensable(transaction, user)?;
+                }
+                write(transaction, id, &step, &traces)
+            });
+            done = Some(erased.await?);
+            self.leave_waitlists(&traces).await;
         }
-        let id = self.app.mint(0);
-        let erased = self.app.transact(|transaction| {
-            transaction.by_caller(by)?;
-            if let Some(user) = user.filter(|_| !force) {
-                self.identity.check_dispensable(transaction, user)?;
+        Ok(done.ok_or(Thing::User)?.with(erasure))
+    }
+
+    /// One erasure for each spelling that has something to erase, because a record names one digest.
+    /// The account goes last, so that its user can ask again after a failure. Blocks.
+    fn steps(&self, whole: &Erasure, owned: &[u128]) -> Vec<(Erasure, Traces)> {
+        let others = owned.iter().copied().filter(|address| *address != whole.address);
+        let mut steps = Vec::new();
+        for address in others.chain([whole.address]) {
+            let is_last = address == whole.address;
+            let mut keys = self.app.reader().guest_key_ids(address);
+            keys.retain(|key| whole.keys.contains(key));
+            let user = whole.user.filter(|_| is_last);
+            let step = Erasure { user, address, owns_address: whole.owns_address, keys };
+            let traces = self.traces(&step);
+            // Mails are found by any spelling.
+            let has_letters = is_last && !traces.letters.is_empty();
+            let has_traces = has_letters || !traces.invitations.is_empty();
+            if user.is_some() || !step.keys.is_empty() || has_traces {
+                steps.push((step, traces));
             }
-            write(transaction, id, &erasure, &traces)
-        });
-        let done = erased.await?;
-        self.leave_waitlists(&traces).await;
-        Ok(done.with(erasure))
+        }
+        steps
     }
 
     /// Applies an erasure that a restored state lacks. It was checked when it was first made.
@@ -102,7 +124,7 @@ impl Privacy {
         Ok(())
     }
 
-    fn check(&self, erasure: &Erasure, found: &Found) -> Result<(), Error> {
+    fn check(&self, erasure: &Erasure, spellings: &[u128], found: &Found) -> Result<(), Error> {
         let now = self.app.now_ms();
         let is_paying =
             found.holds.iter().any(|hold| matches!(hold.status_at(now), HoldStatus::Confirming(_)));
@@ -113,7 +135,7 @@ impl Privacy {
         let mut sealed = found.bookings.values().map(|booking| &booking.guest);
         let would_stay = !erasure.owns_address
             && sealed.any(|it| {
-                it.guest == erasure.address
+                spellings.contains(&it.guest)
                     && self.app.reader().guest_key(it.guest, it.key).is_some()
             });
         if would_stay { Err(Error::Unverified) } else { Ok(()) }

@@ -29,8 +29,8 @@ use crate::limits::{EXPORT_ITEMS_MAX, PERSON_SEARCH_WAIT_MAX};
 #[derive(Clone)]
 pub(crate) struct Person {
     pub user: Option<UserId>,
-    /// The digest of their address, if it is known to be theirs.
-    pub address: Option<u128>,
+    /// The digests of their address's spellings, if it is known to be theirs.
+    pub addresses: Vec<u128>,
     /// The ids of that address's keys.
     pub keys: Vec<u128>,
 }
@@ -62,7 +62,7 @@ impl Person {
     fn has(&self, booking: &Booking) -> bool {
         let sealed = &booking.guest;
         self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
-            || (self.address == Some(sealed.guest) && self.keys.contains(&sealed.key))
+            || (self.addresses.contains(&sealed.guest) && self.keys.contains(&sealed.key))
     }
 }
 
@@ -77,14 +77,15 @@ impl Privacy {
             Err(error) => return Err(error),
         };
         let verified = account.as_ref().filter(|account| account.user.is_verified);
-        let person = self.person(Some(caller.user), verified.map(|it| it.user.address));
+        let addresses = verified.map(|it| self.identity.addresses_of(&it.user));
+        let person = self.person(Some(caller.user), addresses.unwrap_or_default());
         let found = self.search(Some(turn), move |privacy| privacy.find(&person, true)).await?;
         Ok(Export { account, sessions, found })
     }
 
-    pub(crate) fn person(&self, user: Option<UserId>, address: Option<u128>) -> Person {
-        let keys = address.map(|address| self.app.reader().guest_key_ids(address));
-        Person { user, address, keys: keys.unwrap_or_default() }
+    pub(crate) fn person(&self, user: Option<UserId>, addresses: Vec<u128>) -> Person {
+        let keys = addresses.iter().flat_map(|it| self.app.reader().guest_key_ids(*it)).collect();
+        Person { user, addresses, keys }
     }
 
     /// Waits until other users' searches have ended.
@@ -125,8 +126,8 @@ impl Privacy {
             found.holds = reader.holds_by(Booker::Guest(user.0));
             found.waitlist = reader.waitlist_entries_by(Booker::Guest(user.0));
         }
-        if let Some(address) = person.address {
-            found.invitations = self.identity.invitations_to(address).collect();
+        for address in &person.addresses {
+            found.invitations.extend(self.identity.invitations_to(*address));
         }
         keep_newest(&mut found.holds, |hold| hold.terms.id.0);
         keep_newest(&mut found.waitlist, |entry| entry.id.0);

@@ -101,6 +101,18 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_international_domain_is_mailed_in_punycode() {
+    let (house, mut smtp) = open().await;
+    let hotel = house.hotel("Sea", (1, 1), |_| {}).await;
+    let booked = book(&house, &hotel, "anna@münchen.example", "en").await;
+    assert_eq!(booked.body["guest"]["email"], "anna@münchen.example");
+    let reference = booked.body["reference"].as_str().unwrap();
+    let mail = smtp.mail("anna@xn--mnchen-3ya.example", 1).await;
+    assert!(mail["subject"].as_str().unwrap().contains(reference));
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guest_with_an_account_is_told_of_an_offer_and_its_expiry() {
     let (house, mut smtp) = open().await;
     let hotel = house.hotel("Sea", (1, 1), |_| {}).await;

@@ -115,10 +115,13 @@ impl Identity {
         invitee: &Invitee,
     ) -> Result<(), Error> {
         let (partner, address) = (partner_of(caller)?, self.address(&invitee.email));
+        let spellings = self.app.sealer().guest_digests(&invitee.email);
         let mut team = Team::get(transaction, partner)?;
         for id in std::mem::take(&mut team.invitations) {
             match transaction.get::<Invitation>(id.0)? {
-                Some(open) if open.address == address => open.end(transaction, "replaced"),
+                Some(open) if spellings.contains(&open.address) => {
+                    open.end(transaction, "replaced")
+                }
                 Some(_) => team.invitations.push(id),
                 None => {}
             }
@@ -192,7 +195,8 @@ impl Identity {
             join(transaction, &mut user, Standing::Member(open.partner, rank))?;
             self.begin_session(transaction, user.unless_locked()?, from, false)
         };
-        match (self.user_at(open.address)?, &password) {
+        let address = self.address(&email);
+        match (self.user_at(address)?, &password) {
             (Some(user), _) if caller.is_some_and(|caller| caller.user == user.id) => {
                 self.app
                     .transact(|it| User::get(it, user.id).and_then(|user| enter(it, user)))
@@ -200,7 +204,7 @@ impl Identity {
             }
             (_, None) => Err(Error::PasswordRequired),
             (Some(_), Some(password)) => {
-                self.with_password(Claim { address: open.address, password, from }, enter).await
+                self.with_password(Claim { address, password, from }, enter).await
             }
             (None, Some(password)) => {
                 let (profile, hash) =

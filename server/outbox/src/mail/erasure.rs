@@ -38,7 +38,7 @@ impl Mailer {
         self.app.rows::<Letter>(None).chain(dead).filter_map(move |(id, letter)| {
             let Content::Account(sealed) = letter.content else { return None };
             let written: Written = sealed.open(sealer, id).ok()?;
-            (sealer.guest_digest(&written.to) == address).then_some(id)
+            sealer.guest_digests(&written.to).contains(&address).then_some(id)
         })
     }
 
@@ -94,9 +94,11 @@ impl Mailer {
             head.lines().take_while(|line| !line.is_empty()).find_map(|it| it.strip_prefix(name))
         };
         let key = header(KEY_HEADER).and_then(hexadecimal);
-        let to = self.app.sealer().guest_digest(header("To:").unwrap_or_default());
-        let is_earlier =
-            |owned| erased.addresses.get(&(to, owned)).is_some_and(|at| written_ms(id) <= *at);
+        let to = self.app.sealer().guest_digests(header("To:").unwrap_or_default());
+        let is_earlier = |owned: bool| {
+            let mut times = to.iter().filter_map(|to| erased.addresses.get(&(*to, owned)));
+            times.any(|at| written_ms(id) <= *at)
+        };
         // Who has not shown that the address is theirs erases no mail about a booking.
         let is_erased = key.is_some_and(|key| erased.keys.contains(&key))
             || is_earlier(true)

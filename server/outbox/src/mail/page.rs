@@ -6,6 +6,7 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template;
+use holdfast_app::email::with_ascii_domain;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_identity::{Purpose, Written};
 use lettre::address::Envelope;
@@ -111,7 +112,7 @@ impl Page {
         (id, at): (u128, LogTimeMs),
         link: Option<&Link>,
     ) -> Result<Message, Fault> {
-        let to: Address = self.to.parse().or(Err(Fault::Address))?;
+        let to: Address = with_ascii_domain(&self.to).parse().or(Err(Fault::Address))?;
         let envelope = Envelope::new(Some(from.email.clone()), vec![to.clone()]);
         let header = |name, value: &str| {
             HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned())

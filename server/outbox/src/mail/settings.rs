@@ -5,6 +5,7 @@
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
+use holdfast_app::email::with_ascii_domain;
 use http::uri::Authority;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::authentication::Credentials;
@@ -80,15 +81,22 @@ impl File {
         let Some(from) = self.from else {
             return if self.smtp.is_some() { Err(Error::From) } else { Ok(None) };
         };
-        let from = from.parse::<Mailbox>().ok().filter(|it| it.email.to_string().is_ascii());
         Ok(Some(Settings {
-            from: from.ok_or(Error::From)?,
+            from: sender(&from).ok_or(Error::From)?,
             server: self.smtp.map(|url| server(&url, self.password)).transpose()?,
             dir: self.dir.unwrap_or_else(|| "outbox".into()),
             site: None,
             queues_account_mails: true,
         }))
     }
+}
+
+/// Every server must take it, so only its domain may be international.
+fn sender(text: &str) -> Option<Mailbox> {
+    let mailbox: Mailbox = text.parse().ok()?;
+    let address =
+        with_ascii_domain(&format!("{}@{}", mailbox.email.user(), mailbox.email.domain()));
+    address.is_ascii().then_some(Mailbox::new(mailbox.name, address.parse().ok()?))
 }
 
 fn server(url: &str, password: Option<String>) -> Result<Server, Error> {
@@ -122,6 +130,15 @@ impl std::fmt::Debug for File {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_senders_domain_is_sent_in_punycode() {
+        let from = sender("Desk <desk@münchen.example>").unwrap();
+        assert_eq!(from.email.domain(), "xn--mnchen-3ya.example");
+        assert_eq!(from.name.as_deref(), Some("Desk"));
+        assert_eq!(sender("desk@example,com"), None);
+        assert_eq!(sender("สมชาย@example.com"), None);
+    }
 
     #[test]
     fn only_a_loopback_address_goes_without_tls() {

@@ -1,6 +1,7 @@
 //! A user's own account: details, password, sessions, the export of their data, and its erasure.
 
 use holdfast_api::doors::privacy::{erased, exported};
+use holdfast_app::email::normal_form;
 use holdfast_contract::account::{ProfileBody, SessionView, UserView, check_password};
 use holdfast_contract::check::Check;
 use holdfast_engine::ids::SessionId;
@@ -88,7 +89,7 @@ async fn erase_page(v: Visit) -> Answer {
 async fn erase(v: Visit, form: Form) -> Answer {
     let caller = v.may("delete /v1/me").await?;
     let email = v.state.identity().account(caller.user)?.profile.email;
-    if form.text("/email").to_lowercase() != email.to_lowercase() {
+    if normal_form(form.text("/email")) != normal_form(&email) {
         return Err(v.own_fault("/email", v.t("This is not the address of your account.")));
     }
     erased(&v.state, (*caller).clone()).await?;

@@ -69,7 +69,8 @@ fn has_words(v: &Visit, booking: &Booking, words: &str) -> bool {
     if let Some(personal) = v.state.app().personal_of(booking) {
         let guest = personal.guest;
         let digits = guest.phone.map(|phone| phone.replace(|it: char| !it.is_numeric(), ""));
-        texts.extend([guest.name, guest.email].into_iter().chain(digits).chain(guest.phone_e164));
+        texts.extend(holdfast_app::email::spellings(&guest.email));
+        texts.extend([guest.name].into_iter().chain(digits).chain(guest.phone_e164));
     }
     let text = fold(&texts.join(" "));
     words.split(' ').all(|word| text.contains(word))

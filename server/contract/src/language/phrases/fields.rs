@@ -119,6 +119,17 @@ super::phrases! {
     "guest and requests may have at most {most} bytes together"
         => "ข้อมูลผู้เข้าพักและคำขอพิเศษรวมกันต้องไม่เกิน {most} ไบต์";
     "must be an e-mail address of at most {most} bytes" => "ต้องเป็นอีเมลที่ยาวไม่เกิน {most} ไบต์";
+    "must be an e-mail address without `{symbol}`" => "ต้องเป็นอีเมลที่ไม่มี `{symbol}`";
+    "must be an e-mail address without spaces" => "ต้องเป็นอีเมลที่ไม่มีช่องว่าง";
+    "must be an e-mail address without the character U+{number}"
+        => "ต้องเป็นอีเมลที่ไม่มีอักขระ U+{number}";
+    "must be an e-mail address with one `@` between a name and a domain"
+        => "ต้องเป็นอีเมลที่มี `@` หนึ่งตัวคั่นระหว่างชื่อกับโดเมน";
+    "must not have a dot at its start or end, beside the `@`, or after another dot"
+        => "ต้องไม่มีจุดอยู่หน้าสุด ท้ายสุด ติดกับ `@` หรือติดกับจุดอื่น";
+    "must have at most {most} bytes before the `@`" => "ส่วนที่อยู่หน้า `@` ต้องยาวไม่เกิน {most} ไบต์";
+    "must have a valid domain name after the `@`, such as `example.com`"
+        => "ส่วนที่อยู่หลัง `@` ต้องเป็นชื่อโดเมนที่ถูกต้อง เช่น `example.com`";
     "must be a telephone number: digits of any script, spaces and `+-()./`, with an optional \
      extension (`ext. 12`), at most {most} characters"
         => "ต้องเป็นหมายเลขโทรศัพท์ที่ประกอบด้วยตัวเลข ช่องว่าง และ `+-()./` โดยระบุเบอร์ต่อได้ (`ext. 12`) \

@@ -12,7 +12,7 @@ use crate::sealed::Sealed;
 use crate::sessions::SignedIn;
 use crate::tally::Counted;
 use crate::users::{Account, Address, Profile, Standing, User};
-use crate::{Error, Identity, Network, Password, teams};
+use crate::{Error, Identity, Network, Password};
 
 impl Identity {
     /// Creates a guest's account, signs it in, and sends the mail that verifies its address.
@@ -49,7 +49,7 @@ impl Identity {
                 None => self.new_user(transaction, profile, password)?,
             };
             transaction.by_caller(&Principal::operator())?;
-            teams::move_user(transaction, &mut user, standing)?;
+            self.move_user(transaction, &mut user, standing)?;
             self.reset(transaction, user, password, from);
             Ok(())
         });
@@ -132,13 +132,17 @@ impl Identity {
         changed.await
     }
 
-    /// Locks an account and ends its sessions, or unlocks it and forgets its wrong passwords.
+    /// Locks an account and ends its sessions and invitations, or unlocks it and forgets its wrong
+    /// passwords.
     pub async fn set_locked(&self, id: UserId, is_locked: bool) -> Result<Done<Account>, Error> {
         let operator = Principal::operator();
         let changed = self.change_user(&operator, id, |transaction, user| {
             user.is_locked = is_locked;
             if is_locked {
                 user.end_sessions(transaction, None);
+                for open in self.invitations_involving(transaction, user)? {
+                    open.end(transaction, "withdrawn");
+                }
             } else {
                 transaction.remove::<Failures>(user.address);
             }
@@ -153,7 +157,7 @@ impl Identity {
         standing.partner().map(|partner| self.app.organisation(partner)).transpose()?;
         let operator = Principal::operator();
         let set = |transaction: &mut Transaction<'_>, user: &mut User| {
-            teams::move_user(transaction, user, standing)
+            self.move_user(transaction, user, standing)
         };
         self.change_user(&operator, id, set).await
     }

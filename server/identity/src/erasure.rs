@@ -22,12 +22,25 @@ impl Identity {
         })
     }
 
-    pub fn erase_invitation(
+    /// Ends these invitations, and those to and from the user in their organisation, even if their
+    /// address is not verified: they could register it again.
+    pub fn erase_invitations(
+        &self,
         transaction: &mut Transaction<'_>,
-        id: InvitationId,
+        ids: &[InvitationId],
+        user: Option<UserId>,
     ) -> Result<(), Error> {
-        if let Some(open) = transaction.get::<Invitation>(id.0)? {
-            open.end(transaction, "withdrawn");
+        let user = user.map(|id| transaction.get::<User>(id.0)).transpose()?.flatten();
+        let mut open = match user {
+            Some(user) => self.invitations_involving(transaction, &user)?,
+            None => Vec::new(),
+        };
+        open.retain(|it| !ids.contains(&it.id));
+        for id in ids {
+            open.extend(transaction.get::<Invitation>(id.0)?);
+        }
+        for invitation in open {
+            invitation.end(transaction, "withdrawn");
         }
         Ok(())
     }

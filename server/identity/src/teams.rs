@@ -1,7 +1,8 @@
 //! The users of a partner organisation: founding one, joining it, and leaving it.
 //!
 //! Doors check that the caller is an owner. **Invariant:** a user is in a team exactly if their
-//! standing names that organisation; only `move_user` changes either.
+//! standing names that organisation; only `move_user` changes either. No invitation that is older
+//! than a user's removal lets them back in.
 
 mod invitations;
 
@@ -47,37 +48,46 @@ pub(crate) fn partner_of(caller: &Principal) -> Result<PartnerId, Error> {
     Ok(caller.org.ok_or(Thing::Partner)?)
 }
 
-/// Gives a user another standing, and updates the teams. The caller stores the user.
-pub(crate) fn move_user(
-    transaction: &mut Transaction<'_>,
-    user: &mut User,
-    to: Standing,
-) -> Result<(), Error> {
-    if user.standing == to {
-        return Ok(());
-    }
-    for partner in user.standing.partner().into_iter().chain(to.partner()) {
-        let mut team = Team::get(transaction, partner)?;
-        team.members.remove(&user.id);
-        if let Some(rank) = to.rank().filter(|_| to.partner() == Some(partner)) {
-            check_room(team.members.len(), MEMBERS_MAX)?;
-            team.members.insert(user.id, rank);
-        }
-        transaction.put(partner.0, &team);
-    }
-    user.set_standing(transaction, to);
-    Ok(())
-}
-
-/// The same for a user who must be a guest so far.
-fn join(transaction: &mut Transaction<'_>, user: &mut User, to: Standing) -> Result<(), Error> {
-    if user.standing != Standing::Guest {
-        return Err(Error::NotAGuest);
-    }
-    move_user(transaction, user, to)
-}
-
 impl Identity {
+    /// Gives a user another standing, and updates the teams. The caller stores the user.
+    pub(crate) fn move_user(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &mut User,
+        to: Standing,
+    ) -> Result<(), Error> {
+        if user.standing == to {
+            return Ok(());
+        }
+        for open in self.invitations_involving(transaction, user)? {
+            open.end(transaction, "withdrawn");
+        }
+        for partner in user.standing.partner().into_iter().chain(to.partner()) {
+            let mut team = Team::get(transaction, partner)?;
+            team.members.remove(&user.id);
+            if let Some(rank) = to.rank().filter(|_| to.partner() == Some(partner)) {
+                check_room(team.members.len(), MEMBERS_MAX)?;
+                team.members.insert(user.id, rank);
+            }
+            transaction.put(partner.0, &team);
+        }
+        user.set_standing(transaction, to);
+        Ok(())
+    }
+
+    /// The same for a user who must be a guest so far.
+    fn join(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &mut User,
+        to: Standing,
+    ) -> Result<(), Error> {
+        if user.standing != Standing::Guest {
+            return Err(Error::NotAGuest);
+        }
+        self.move_user(transaction, user, to)
+    }
+
     /// Creates an organisation that waits for approval, with the caller as its owner.
     pub async fn found(
         &self,
@@ -87,7 +97,7 @@ impl Identity {
     ) -> Result<Done<Organisation>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
-            join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
+            self.join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
             user.put(transaction);
             partners::apply(transaction, id, name)?;
             transaction.answer(&id);
@@ -97,7 +107,7 @@ impl Identity {
         Ok(done.with(Organisation { status: Status::Pending, ..self.app.organisation(done.made)? }))
     }
 
-    /// Makes a user of the caller's organisation a guest, and ends their sessions.
+    /// Makes a user of the caller's organisation a guest, and ends their sessions and invitations.
     pub async fn remove_member(&self, caller: &Principal, id: UserId) -> Result<Done<()>, Error> {
         let partner = partner_of(caller)?;
         let removed = self.change_user(caller, id, |transaction, user| {
@@ -110,7 +120,7 @@ impl Identity {
             if is_last && caller.session().is_some() && !is_pending {
                 return Err(Error::LastOwner);
             }
-            move_user(transaction, user, Standing::Guest)
+            self.move_user(transaction, user, Standing::Guest)
         });
         Ok(removed.await?.with(()))
     }

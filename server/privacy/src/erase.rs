@@ -80,7 +80,7 @@ impl Privacy {
                 if let Some(user) = user.filter(|_| !force) {
                     self.identity.check_dispensable(transaction, user)?;
                 }
-                write(transaction, id, &step, &traces)
+                write(&self.identity, transaction, id, &step, &traces)
             });
             done = Some(erased.await?);
             self.leave_waitlists(&traces).await;
@@ -117,7 +117,7 @@ impl Privacy {
         let erased = self.app.transact(|transaction| match transaction.get::<Erasure>(id)? {
             // Another node was faster.
             Some(_) => Ok(()),
-            None => write(transaction, id, erasure, &traces),
+            None => write(&self.identity, transaction, id, erasure, &traces),
         });
         erased.await?;
         self.leave_waitlists(&traces).await;
@@ -168,6 +168,7 @@ impl Privacy {
 
 /// Everything that an erasure changes, the first time and after a restore.
 fn write(
+    identity: &Identity,
     transaction: &mut Transaction<'_>,
     id: u128,
     erasure: &Erasure,
@@ -180,9 +181,7 @@ fn write(
         remove_saved_searches(transaction, user)?;
         note.partner = Identity::erase_user(transaction, user)?;
     }
-    for invitation in &traces.invitations {
-        Identity::erase_invitation(transaction, *invitation)?;
-    }
+    identity.erase_invitations(transaction, &traces.invitations, erasure.user)?;
     for letter in &traces.letters {
         Mailer::erase_letter(transaction, *letter);
     }

@@ -6,6 +6,7 @@ use holdfast_engine::Idempotency;
 use holdfast_identity::Error;
 use holdfast_identity::api_keys::Draft;
 use holdfast_identity::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
+use holdfast_identity::users::{Rank, Standing};
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
@@ -16,6 +17,12 @@ const KEYS: &str = "/v1/partner/api-keys";
 
 async fn remove(by: &Device, whom: &Device) -> Answer {
     by.caller.delete(&format!("/v1/partner/users/{}", whom.user["id"].as_str().unwrap())).await
+}
+
+/// The addresses of an organisation's open invitations.
+async fn invited(owner: &Caller) -> Vec<Value> {
+    let open = owner.get("/v1/partner/invitations").await.expect(200).body;
+    open["items"].as_array().unwrap().iter().map(|it| it["email"].clone()).collect()
 }
 
 /// A key of the partner `chain`, and its id.
@@ -98,6 +105,62 @@ async fn an_invitation_ends_when_it_is_replaced_or_withdrawn_its_sender_leaves_o
     let expired = house.invite(&owner.caller, "late@example.com", "staff").await;
     house.wait(INVITATION_MS / 1_000);
     has_ended(expired).await;
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_removed_user_cannot_return_by_an_earlier_invitation() {
+    let house = House::open().await;
+    let owner = house.partner("chain");
+    let staff = house.colleague(&owner, "s@example.com", "staff").await;
+    let promotion = house.invite(&owner, "S@example.com", "owner").await;
+    staff.caller.auth(&promotion, json!({})).await.refuses(409, "user.has_role");
+    let elsewhere = house.invite(&house.partner("rival"), "s@Example.com", "staff").await;
+    house.invite(&owner, "other@example.com", "staff").await;
+    let id = staff.user["id"].as_str().unwrap();
+    owner.delete(&format!("/v1/partner/users/{id}")).await.expect(204);
+
+    let password = json!({"password": PASSWORD});
+    house.nobody().auth(&promotion, password.clone()).await.refuses(404, "invitation.not_found");
+    assert_eq!(invited(&owner).await, ["other@example.com"]);
+    house.nobody().auth(&elsewhere, password).await.expect(200);
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn invitations_do_not_return_with_their_senders_rights() {
+    let house = House::open().await;
+    let (owner, partner) = house.founder("one@example.com").await;
+    let identity = house.state.identity();
+    let id = owner.user["id"].as_str().unwrap().parse().unwrap();
+    let member = |rank| Standing::Member(partner.parse().unwrap(), rank);
+    let before_demotion = house.invite(&owner.caller, "a@example.com", "owner").await;
+    identity.set_role(id, member(Rank::Staff)).await.unwrap();
+    identity.set_role(id, member(Rank::Owner)).await.unwrap();
+    let password = json!({"password": PASSWORD});
+    let accepted = house.nobody().auth(&before_demotion, password.clone()).await;
+    accepted.refuses(404, "invitation.not_found");
+
+    let caller = house.device(house.sign_in("one@example.com", PASSWORD).await).caller;
+    let before_lock = house.invite(&caller, "b@example.com", "owner").await;
+    identity.set_locked(id, true).await.unwrap();
+    identity.set_locked(id, false).await.unwrap();
+    house.nobody().auth(&before_lock, password).await.refuses(404, "invitation.not_found");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erased_user_cannot_return_even_if_their_address_was_not_verified() {
+    let house = House::open().await;
+    let (founder, _) = house.founder("one@example.com").await;
+    let owner = house.colleague(&founder.caller, "two@example.com", "owner").await.caller;
+    let back = house.invite(&owner, "one@example.com", "owner").await;
+    house.invite(&founder.caller, "friend@example.com", "owner").await;
+    house.invite(&owner, "other@example.com", "staff").await;
+    founder.caller.delete("/v1/me").await.expect(204);
+    let accepted = house.nobody().auth(&back, json!({"password": PASSWORD})).await;
+    accepted.refuses(404, "invitation.not_found");
+    assert_eq!(invited(&owner).await, ["other@example.com"]);
     house.close().await;
 }
 

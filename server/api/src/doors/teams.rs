@@ -125,8 +125,8 @@ pub async fn members(
 
 /// Remove a user
 ///
-/// For owners. The user becomes a guest and is signed out everywhere. API keys that they created
-/// stay.
+/// For owners. The user becomes a guest and is signed out everywhere. The organisation's invitations
+/// to them and from them are withdrawn. API keys that they created stay.
 #[utoipa::path(delete, path = "/v1/partner/users/{id}", tag = "organisations",
     params(("id" = String, Path)), security(("bearer" = ["partner"])),
     responses((status = 204), (status = "default", body = Document)))]

@@ -13,7 +13,7 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 
-use super::{Team, join, partner_of};
+use super::{Team, partner_of};
 use crate::error::check_room;
 use crate::limits::{INVITATION_MS, INVITATIONS_MAX};
 use crate::lockout::Claim;
@@ -159,6 +159,24 @@ impl Identity {
         Ok(open)
     }
 
+    /// The open invitations of a user's organisation that they have sent, or that are for them.
+    pub(crate) fn invitations_involving(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &User,
+    ) -> Result<Vec<Invitation>, Error> {
+        let Some(partner) = user.standing.partner() else { return Ok(Vec::new()) };
+        let addresses = self.addresses_of(user);
+        let mut found = Vec::new();
+        for id in Team::get(transaction, partner)?.invitations {
+            let open = transaction.get::<Invitation>(id.0)?;
+            found.extend(
+                open.filter(|it| it.by == Some(user.id) || addresses.contains(&it.address)),
+            );
+        }
+        Ok(found)
+    }
+
     pub async fn withdraw(&self, caller: &Principal, id: InvitationId) -> Result<Done<()>, Error> {
         let withdrawn = self.app.transact(|transaction| {
             let own =
@@ -192,7 +210,7 @@ impl Identity {
             transaction.by(user.acting(), user.id);
             open.end(transaction, "accepted");
             user.is_verified = true;
-            join(transaction, &mut user, Standing::Member(open.partner, rank))?;
+            self.join(transaction, &mut user, Standing::Member(open.partner, rank))?;
             self.begin_session(transaction, user.unless_locked()?, from, false)
         };
         let address = self.address(&email);

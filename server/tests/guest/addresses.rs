@@ -1,9 +1,7 @@
 //! E-mail addresses: every endpoint refuses the same ones, and all spellings are one person.
 
-use holdfast_app::principal::Principal;
 use holdfast_identity::Password;
 use holdfast_identity::users::{Language, Profile, Standing};
-use holdfast_privacy::Named;
 use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
@@ -98,14 +96,15 @@ async fn bookings_under_every_spelling_are_exported_and_erased() {
     let export = anna.get("/v1/me/export").await.expect(200).body;
     assert_eq!(export["bookings"].as_array().unwrap().len(), 3);
 
-    let operator = Principal::operator();
-    let erased = house.state.privacy().erase(&operator, Named::Address(PUNYCODE), true).await;
-    assert_eq!(erased.unwrap().made.keys.len(), 2);
+    anna.delete("/v1/me").await.refuses(409, "user.has_bookings");
+    house.wait(5 * 86_400);
+    let anna = house.device(house.sign_in(PUNYCODE, PASSWORD).await).caller;
+    anna.delete("/v1/me").await.expect(204);
     for id in &ids {
         assert_eq!(guest_of(&house, id).await, Value::Null);
     }
     assert_eq!(guest_of(&house, &other).await["email"], "anna@munchen.example");
-    anna.get("/v1/me").await.refuses(401, "auth.revoked");
+    house.sign_in(UNICODE, PASSWORD).await.refuses(401, "auth.invalid_credentials");
     house.close().await;
 }
 

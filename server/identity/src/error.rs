@@ -33,6 +33,8 @@ pub enum Error {
     LastOwner,
     /// The person has a stay that is not over, or is paying for one.
     HasBookings,
+    /// The person owes money or is owed some, or a payment of theirs is pending or disputed.
+    HasOpenMoney,
     /// The user has booked under an address that they have not verified.
     Unverified,
     /// An expiry is not in the future.

@@ -42,7 +42,7 @@ pub(crate) struct Traces {
 
 impl Privacy {
     /// Refusals in order: nobody is found; then, unless `force`, [`Error::HasBookings`],
-    /// [`Error::Unverified`] and [`Error::LastOwner`].
+    /// [`Error::Unverified`], [`Error::HasOpenMoney`] and [`Error::LastOwner`].
     pub async fn erase(
         &self,
         by: &Principal,
@@ -66,9 +66,14 @@ impl Privacy {
         let person = self.person(user, if owns_address { spellings.clone() } else { Vec::new() });
         let erasure = Erasure { user, address, owns_address, keys: person.keys.clone() };
         let planned = erasure.clone();
+        let is_owed_refund = !force && self.is_owed_refund(&person).await?;
         let searched = self.search(turn, move |privacy| {
             if !force {
-                privacy.check(&planned, &spellings, &privacy.find(&person, !owns_address)?)?;
+                let found = privacy.find(&person, !owns_address)?;
+                privacy.check(&planned, &spellings, &found)?;
+                if is_owed_refund || found.has_open_money {
+                    return Err(Error::HasOpenMoney);
+                }
             }
             Ok(privacy.steps(&planned, &person.addresses))
         });

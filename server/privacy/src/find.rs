@@ -5,15 +5,18 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::sync::Arc;
 
 use holdfast_app::Error as AppError;
 use holdfast_app::error::{Thing, Unavailable};
+use holdfast_app::payment::by_hand::Open;
 use holdfast_app::principal::Principal;
 use holdfast_engine::Principal as Booker;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::{BookingId, UserId};
+use holdfast_engine::money::Amount;
 use holdfast_engine::waitlist::Entry;
 use holdfast_identity::Error;
 use holdfast_identity::sessions::Session;
@@ -48,6 +51,8 @@ pub struct Found {
     pub invitations: Vec<(Invitation, Invitee)>,
     /// Whether a stay is not over, even one that is left out.
     pub(crate) has_open_stay: bool,
+    /// Whether the ledger of a booking in memory is not settled.
+    pub(crate) has_open_money: bool,
 }
 
 /// Everything about a caller.
@@ -116,6 +121,7 @@ impl Privacy {
         // In the direction in which bookings move, so that none is missed.
         reader.for_each_booking(|booking| {
             if person.has(booking) {
+                found.has_open_money |= booking.has_open_money();
                 self.add(&mut found, Arc::clone(booking));
             }
         });
@@ -135,20 +141,37 @@ impl Privacy {
         Ok(found)
     }
 
+    /// Whether a hotel's list has a refund for the person. Only the list knows of a transfer that
+    /// has booked nothing, and of what is left to refund of an archived booking, whose ledger no
+    /// longer changes.
+    pub(crate) async fn is_owed_refund(&self, person: &Person) -> Result<bool, AppError> {
+        let owed: Vec<BookingId> = self
+            .app
+            .rows::<Open>(None)
+            .filter_map(|(_, open)| (open.to_refund() > Amount::ZERO).then_some(open.booking))
+            .collect();
+        for id in owed {
+            let mut booking = self.app.reader().booking(id);
+            if booking.is_none() {
+                booking = self.app.node().archived(id).await.map_err(unreadable_archive)?;
+            }
+            if booking.is_none() {
+                booking = self.app.transfer(id)?.map(|transfer| Arc::new(transfer.booking));
+            }
+            if booking.is_some_and(|booking| person.has(&booking)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), AppError> {
         let read = self.app.node().for_each_archived(|booking| {
             if person.has(&booking) {
                 self.add(found, Arc::new(booking));
             }
         });
-        read.map_err(|error| {
-            tracing::error!(
-                %error,
-                "the archive cannot be searched: guests get 500 for an export or an erasure at \
-                 this node. Check the disk that holds the archive"
-            );
-            AppError::Internal
-        })
+        read.map_err(unreadable_archive)
     }
 
     fn add(&self, found: &mut Found, booking: Arc<Booking>) {
@@ -168,6 +191,15 @@ impl Privacy {
                 terms.zone(&hotel).night_at(self.app.now_ms()) <= terms.check_out
             })
     }
+}
+
+fn unreadable_archive(error: impl Display) -> AppError {
+    tracing::error!(
+        %error,
+        "the archive cannot be searched: guests get 500 for an export or an erasure at this node. \
+         Check the disk that holds the archive"
+    );
+    AppError::Internal
 }
 
 /// Ids begin with the time.

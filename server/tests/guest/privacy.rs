@@ -2,6 +2,7 @@
 
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::Table;
+use holdfast_privacy::Named;
 use holdfast_testkit::nodes::{free_ports, until};
 use serde_json::{Value, json};
 
@@ -154,20 +155,39 @@ async fn an_erasure_waits_for_stays_and_payments_and_leaves_waitlists() {
 
     let sign_in = async || house.device(house.sign_in(ANN, PASSWORD).await).caller;
     let ann = sign_in().await;
-    let for_bob = book(&ann, &hotel, BOB, 25).await;
+    book(&ann, &hotel, BOB, 11).await;
     ann.delete("/v1/me").await.refuses(409, "user.has_bookings");
-    ann.delete(&for_bob).await.expect(200);
-    book(&desk, &hotel, ANN, 11).await;
+    book(&desk, &hotel, ANN, 12).await;
     book(&desk, &hotel, BOB, 28).await;
     let wish = hotel.hold("2027-01-28", "2027-01-29", 1);
     let entry = ann.post("/v1/waitlist", "wait", &wish).await.expect(201).id();
     assert_eq!(ann.get("/v1/me/export").await.body["waitlist"][0]["id"], entry);
     // The day of the check-out, which the hotel never reports, and the day after it.
-    house.wait(2 * 86_400);
+    house.wait(3 * 86_400);
     sign_in().await.delete("/v1/me").await.refuses(409, "user.has_bookings");
     house.wait(86_400);
     sign_in().await.delete("/v1/me").await.expect(204);
     assert_eq!(read(&house, &format!("/v1/waitlist/{entry}")).await["status"], "cancelled");
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erasure_waits_for_a_refund_to_a_card_unless_an_operator_forces_it() {
+    // This node settles no payments, so the refund stays open.
+    let house = House::open().await;
+    let hotel = house.hotel("Owing", (1, 9), |_| {}).await;
+    let ann = house.register(ANN).await.caller;
+    verify(&house, ANN).await;
+    let path = book(&ann, &hotel, ANN, 25).await;
+    ann.delete(&path).await.expect(200);
+    ann.delete("/v1/me").await.refuses(409, "user.has_open_money");
+
+    let (privacy, operator) = (house.state.privacy(), Principal::operator());
+    let refused = privacy.erase(&operator, Named::Address(ANN), false).await;
+    assert!(matches!(refused, Err(holdfast_identity::Error::HasOpenMoney)));
+    assert_eq!(read(&house, &path).await["guest"]["email"], ANN);
+    assert!(privacy.erase(&operator, Named::Address(ANN), true).await.is_ok());
+    assert_eq!(read(&house, &path).await["guest"], Value::Null);
     house.close().await;
 }
 

@@ -11,8 +11,10 @@ use http::HeaderName;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use crate::guest::cards::{Till, amount, steps};
-use crate::guest::house::Answer;
+use crate::guest::archive::wait_until_archived;
+use crate::guest::cards::{GUEST, Till, amount, steps};
+use crate::guest::house::{Answer, Caller};
+use crate::guest::people::PASSWORD;
 
 const SECRET: [u8; 24] = [7; 24];
 
@@ -206,6 +208,44 @@ async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
     guest.post("/v1/bookings", "card again", &order).await.expect(201);
     bank(&till, &asked.body, "t2", 300_000).await.expect(204);
     assert_eq!(till.read(&asked.id()).await["payment"]["to_refund"]["amount"], 599_999);
+    till.house.close().await;
+}
+
+/// An account under the address that the bookings have.
+async fn verified_guest(till: &mut Till) -> Caller {
+    let guest = till.house.register(GUEST).await.caller;
+    let mail = till.mail("").await;
+    let token = regex::Regex::new(r"hfv_\w+").unwrap().find(&mail).unwrap().as_str().to_owned();
+    till.house.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+    guest
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_erasure_waits_until_the_hotel_has_refunded_each_transfer() {
+    let mut till = open(Some("+66812345678")).await;
+    let guest = verified_guest(&mut till).await;
+    let paid = ask(&till).await.expect(202);
+    bank(&till, &paid.body, "t1", 300_000).await.expect(204);
+    till.cancel(&paid.id()).await;
+    guest.delete("/v1/me").await.refuses(409, "user.has_open_money");
+    till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
+
+    // Another amount books nothing.
+    let short = ask(&till).await.expect(202);
+    bank(&till, &short.body, "t2", 100_000).await.expect(204);
+    till.cancel(&short.id()).await;
+    guest.delete("/v1/me").await.refuses(409, "user.has_open_money");
+    // Nobody else waits for that money.
+    till.house.register("bob@example.com").await.caller.delete("/v1/me").await.expect(204);
+    till.report(&short.id(), "payment/refunded", &amount(100_000)).await.expect(200);
+
+    // The first code is paid again, and its booking goes to the archive.
+    bank(&till, &paid.body, "t3", 300_000).await.expect(204);
+    wait_until_archived(&till.house, 45 * 24, &paid.id()).await;
+    let guest = till.house.device(till.house.sign_in(GUEST, PASSWORD).await).caller;
+    guest.delete("/v1/me").await.refuses(409, "user.has_open_money");
+    till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
+    guest.delete("/v1/me").await.expect(204);
     till.house.close().await;
 }
 

@@ -119,6 +119,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
             "mirror",
             "outbox",
             "payments",
+            "privacy",
             "web",
             "testkit",
             "media",

@@ -97,8 +97,8 @@ pub async fn exported<T: Send + 'static>(
 ///
 /// Removes your account and ends its sessions. If your address is verified, every booking under it
 /// loses its guest and requests for good; dates and amounts stay. Bookings that you have made under
-/// other addresses stay as they are. Refused while a stay is not over, and for the last owner of an
-/// organisation.
+/// other addresses stay as they are. Refused while a stay is not over or money is not settled, and
+/// for the last owner of an organisation.
 #[utoipa::path(delete, path = "/v1/me", tag = "identity", security(("bearer" = [])),
     responses((status = 204), (status = "default", body = Document)))]
 pub async fn erase(

@@ -143,7 +143,7 @@ async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> An
             let mut problem = Problem::from(error);
             match &*problem.code {
                 "user.unverified" => problem.detail.push_str(" Or name the address, not the id."),
-                "user.has_bookings" | "partner.last_owner" => {
+                "user.has_bookings" | "user.has_open_money" | "partner.last_owner" => {
                     problem.detail.push_str(" Or use --force.");
                 }
                 _ => {}

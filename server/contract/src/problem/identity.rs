@@ -72,6 +72,10 @@ impl From<Error> for Problem {
                 "user.has_bookings",
                 "A stay is not over, or is being paid for. Cancel it, or wait until after check-out.",
             ),
+            Error::HasOpenMoney => Self::conflict(
+                "user.has_open_money",
+                "A refund, a payment or a dispute is still open. Wait until it is settled, or ask the hotel.",
+            ),
             Error::Unverified => Self::conflict(
                 "user.unverified",
                 "Verify the e-mail address first, so that the bookings made under it are erased too.",

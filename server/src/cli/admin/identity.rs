@@ -64,7 +64,7 @@ pub enum UserCall {
     Erase {
         #[command(flatten)]
         whom: Whom,
-        /// Even if a stay is not over, or an organisation loses its last owner
+        /// Even if a stay is not over, money is not settled, or an organisation loses its last owner
         #[arg(long)]
         force: bool,
     },

@@ -47,7 +47,13 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("get", "/v1/me" | "/v1/me/sessions") => vec![&["user.not_found"]],
         ("patch", "/v1/me") => vec![&TEXT, &["user.not_found"]],
         ("delete", "/v1/me") => {
-            vec![&["partner.last_owner", "user.has_bookings", "user.not_found", "user.unverified"]]
+            vec![&[
+                "partner.last_owner",
+                "user.has_bookings",
+                "user.has_open_money",
+                "user.not_found",
+                "user.unverified",
+            ]]
         }
         ("post", "/v1/partner") => vec![&TEXT, &["user.has_role", "user.not_found"]],
         ("get", "/v1/partner") => vec![&["partner.not_found"]],

@@ -15,6 +15,7 @@ super::phrases! {
     "The organisation awaits approval" => "องค์กรอยู่ระหว่างรออนุมัติ";
     "The last owner cannot leave" => "นำเจ้าของคนสุดท้ายออกไม่ได้";
     "The user has a stay that is not over" => "ผู้ใช้มีการเข้าพักที่ยังไม่สิ้นสุด";
+    "The user has money that is not settled" => "ผู้ใช้มียอดเงินที่ยังค้างอยู่";
     "The address is not verified" => "อีเมลยังไม่ได้รับการยืนยัน";
     "The organisation is not approved" => "องค์กรยังไม่ได้รับการอนุมัติ";
     "The organisation is suspended" => "องค์กรถูกระงับ";
@@ -45,6 +46,8 @@ super::phrases! {
         => "ผู้ใช้นี้เป็นผู้ดูแลระบบหรือสังกัดองค์กรอยู่แล้ว";
     "An organisation needs an owner; invite another one first."
         => "องค์กรต้องมีเจ้าของ โปรดเชิญเจ้าของคนใหม่ก่อน";
+    "A refund, a payment or a dispute is still open. Wait until it is settled, or ask the hotel."
+        => "ยังมีการคืนเงิน การชำระเงิน หรือข้อโต้แย้งการชำระเงินค้างอยู่ โปรดรอจนกว่าจะเรียบร้อย หรือสอบถามโรงแรม";
     "A stay is not over, or is being paid for. Cancel it, or wait until after check-out."
         => "มีการเข้าพักที่ยังไม่สิ้นสุดหรืออยู่ระหว่างชำระเงิน โปรดยกเลิกการจอง หรือรอจนพ้นวันเช็กเอาต์";
     "Verify the e-mail address first, so that the bookings made under it are erased too."

@@ -54,6 +54,9 @@ super::codes! {
     ["user.has_bookings", 409] "The user has a stay that is not over"
         "The hotel needs the guest's data for a booking that is confirmed or checked in, or is being paid for."
         "`GET /v1/me/export` lists the bookings. Cancel it, wait until after check-out, or contact the marketplace.";
+    ["user.has_open_money", 409] "The user has money that is not settled"
+        "The user is owed a refund or owes money, or a payment is pending or disputed. The hotel needs the guest's data to settle it."
+        "`GET /v1/me/export` lists the bookings. Wait for the refund, pay what is due, or contact the hotel.";
     ["user.has_role", 409] "The user has another role"
         "The user is an admin or already belongs to an organisation."
         "Leave that organisation, or use another address.";

@@ -103,6 +103,8 @@ pub const WRITEBACKS_QUEUED_MAX: usize = 256;
 pub const WAL_FILES_BYTES_MAX: u64 = 256 * 1024 * 1024;
 /// WAL files kept for reuse.
 pub const WAL_FILES_RECYCLED: usize = 4;
+/// How long the log waits for its readers before it is reopened. Writes wait meanwhile.
+pub const LOG_REOPEN_WAIT_MAX: Duration = Duration::from_millis(100);
 
 /// How far the guard may lag behind what was acknowledged, besides the time that writing it takes.
 pub const GUARD_LAG_MAX: Duration = Duration::from_millis(100);

@@ -67,6 +67,9 @@ pub(crate) struct Log {
     wal: Arc<Wal>,
     guard: Arc<Guard>,
     db: Arc<Database>,
+    /// The arguments of [`rocks::open`].
+    log_dir: PathBuf,
+    strict: bool,
 }
 
 /// One group's log. `fresh`: nothing was ever written or acknowledged, so it may be initialised.
@@ -100,6 +103,16 @@ impl Log {
     /// entries that the guard recorded.
     pub fn read_only(dir: &Path, id: GroupId) -> Result<DiskReader, LogError> {
         open::read_only(dir, id)
+    }
+
+    /// Removes the bytes of purged entries from the log's files. Returns `false` if it must be
+    /// called again. Blocks.
+    pub fn scrub(&self) -> Result<bool, LogError> {
+        let compacted = self.db.get().map_or(Ok(()), |db| rocks::compact(&db));
+        compacted.map_err(error::storage_error)?;
+        // A recycled WAL file keeps old entries until they are overwritten. RocksDB deletes those
+        // files only when it opens.
+        self.db.reopen(|| rocks::open(&self.log_dir, self.strict)).map_err(error::storage_error)
     }
 
     /// Writes pending requests, flushes RocksDB's WAL, updates the guard and frees the files.

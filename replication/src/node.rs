@@ -29,6 +29,7 @@ mod verification;
 pub(crate) mod versions;
 
 use std::convert::Infallible;
+use std::io;
 use std::sync::Arc;
 
 use holdfast_engine::booking::Booking;
@@ -184,6 +185,21 @@ impl Node {
     /// This node's snapshots.
     pub fn snapshots(&self) -> &SnapshotTaker {
         &self.0.snapshots
+    }
+
+    /// Takes the next step to remove the entries up to `index`, and the snapshots before it, from
+    /// this node's files. Call it with pauses until it returns `true`: it takes two snapshots with
+    /// an entry between them, and waits until the backup has those entries.
+    pub async fn scrub(&self, index: u64) -> io::Result<bool> {
+        if !self.0.snapshots.purge_up_to(index).await.map_err(io::Error::other)? {
+            return Ok(false);
+        }
+        let node = self.clone();
+        let scrubbed = runtime::spawn_blocking(move || {
+            node.0.snapshots.files.remove_before(index)?;
+            node.0.log.scrub().map_err(io::Error::other)
+        });
+        scrubbed.await.unwrap_or_else(|_| Err(io::Error::other("scrubbing the log panicked")))
     }
 
     /// The log, for a backup.

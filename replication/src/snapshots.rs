@@ -267,6 +267,13 @@ impl Snapshots {
         let older = kept.get(SNAPSHOTS_KEPT - 1).map(|older| older.index);
         Ok(older.map(|older| self.held().map_or(older, |held| older.min(held.1.index))))
     }
+
+    /// Removes every file with a state from before entry `index`, which [`Self::older`] must have
+    /// reached. Blocks.
+    pub fn remove_before(&self, index: u64) -> io::Result<()> {
+        self.drop_parts(index.saturating_sub(1))?;
+        self.shelf.remove_before(index)
+    }
 }
 
 /// The contents of a snapshot file.

@@ -127,6 +127,16 @@ impl Shelf {
         self.files.rename_synced(&kept.path, &kept.path.with_extension(DAMAGED))
     }
 
+    /// Removes the snapshots from before entry `index`, damaged ones too. The caller has checked
+    /// that newer ones are on disk.
+    pub fn remove_before(&self, index: u64) -> io::Result<()> {
+        let all = self.list()?.into_iter().chain(self.with_ending(DAMAGED)?);
+        for gone in all.filter(|kept| kept.index < index) {
+            self.files.remove(&gone.path)?;
+        }
+        self.files.sync_dir(&self.dir)
+    }
+
     /// Removes old snapshots, except the newest few and the one as of entry `held`, and old damaged
     /// ones. Returns the newest few, newest first.
     pub fn tidy(&self, held: Option<u64>) -> io::Result<Vec<Kept>> {

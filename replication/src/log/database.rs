@@ -3,7 +3,8 @@
 
 use parking_lot::{MappedRwLockReadGuard, RwLock, RwLockReadGuard};
 
-use super::rocks::DB;
+use super::rocks::{DB, Error};
+use crate::limits::LOG_REOPEN_WAIT_MAX;
 
 pub(crate) struct Database(RwLock<Option<DB>>);
 
@@ -15,6 +16,18 @@ impl Database {
     /// The database, or `None` if it is closed. It stays open while the returned guard exists.
     pub fn get(&self) -> Option<MappedRwLockReadGuard<'_, DB>> {
         RwLockReadGuard::try_map(self.0.read(), Option::as_ref).ok()
+    }
+
+    /// Flushes and closes the database, and opens it again; its users wait meanwhile. Returns
+    /// `false` if it is closed, or if a long read uses it. If `open` fails, it stays closed.
+    pub fn reopen(&self, open: impl FnOnce() -> Result<DB, Error>) -> Result<bool, Error> {
+        let Some(mut slot) = self.0.try_write_for(LOG_REOPEN_WAIT_MAX) else { return Ok(false) };
+        let Some(db) = slot.as_ref() else { return Ok(false) };
+        // Then nothing depends on the recovery of a recycled WAL file.
+        db.flush()?;
+        *slot = None;
+        *slot = Some(open()?);
+        Ok(true)
     }
 
     pub fn close(&self) {

@@ -32,7 +32,7 @@ impl Log {
         let db = rocks::open(&log_dir, strict).map_err(storage_error)?;
         let db = Arc::new(Database::new(db));
         let wal = Wal::start(db.clone(), guard.clone(), on_disk_failure, standalone, observer)?;
-        Ok(Self { wal: Arc::new(wal), guard, db })
+        Ok(Self { wal: Arc::new(wal), guard, db, log_dir, strict })
     }
 }
 

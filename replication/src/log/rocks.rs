@@ -8,8 +8,8 @@ use std::io;
 use std::path::Path;
 
 use rocksdb::{
-    BlockBasedOptions, DBCompactionStyle, DBCompressionType, DBRecoveryMode, Options, ReadOptions,
-    WriteOptions,
+    BlockBasedOptions, BottommostLevelCompaction, CompactOptions, DBCompactionStyle,
+    DBCompressionType, DBRecoveryMode, Options, ReadOptions, WriteOptions,
 };
 pub(crate) use rocksdb::{DB, DBRawIterator, Error, WriteBatch};
 
@@ -57,6 +57,23 @@ pub(crate) fn make_dirs(dir: &Path, log_dir: &Path) -> io::Result<()> {
 /// Opens without changing a file, so that a log that is refused stays as it was.
 pub(crate) fn open_read_only(dir: &Path, strict: bool) -> Result<DB, Error> {
     DB::open_for_read_only(&options(strict), dir, false)
+}
+
+/// Writes all table and blob files again, without the deleted values. Writes continue. The options
+/// that it sets last until the database is closed.
+pub(crate) fn compact(db: &DB) -> Result<(), Error> {
+    // Otherwise a blob file stays whole while one of its values is in use.
+    db.set_options(&[
+        ("enable_blob_garbage_collection", "true"),
+        ("blob_garbage_collection_age_cutoff", "1.0"),
+    ])?;
+    db.flush()?;
+    let mut options = CompactOptions::default();
+    // Otherwise a file may only be moved to the last level.
+    options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
+    db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &options);
+    // The compaction returns no error, but a failed one makes this fail.
+    db.flush()
 }
 
 fn options(strict: bool) -> Options {

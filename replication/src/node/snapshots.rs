@@ -122,6 +122,25 @@ impl SnapshotTaker {
         Ok(())
     }
 
+    /// Takes the next step towards a log that is purged up to `index`, whatever lagging followers
+    /// need. Returns whether it is. It waits for the backup, and for a snapshot that is being sent.
+    pub(super) async fn purge_up_to(&self, index: u64) -> Result<bool, SnapshotError> {
+        if self.files.older()? < Some(index) {
+            self.take().await?;
+            return Ok(false);
+        }
+        let purged = self.replica.raft.metrics().borrow_watched().purged.map(|it| it.index);
+        if purged >= Some(index) {
+            return Ok(true);
+        }
+        let applied = self.replica.applied.index();
+        if let Some(upto) = applied.and_then(|applied| self.log_keep.may_purge(index, applied)) {
+            let asked = self.replica.raft.trigger().purge_log(upto).await;
+            asked.map_err(|fatal| SnapshotError::NodeStopped(fatal.to_string()))?;
+        }
+        Ok(false)
+    }
+
     /// The last entry that may be purged; `None` if none may.
     fn may_purge(&self) -> Option<u64> {
         let older = self.files.older().unwrap_or_else(|error| {

@@ -286,6 +286,10 @@ pub(crate) fn open_read_only(dir: &Path, strict: bool) -> Result<DB, Error> {
     open(dir, strict)
 }
 
+pub(crate) fn compact(db: &DB) -> Result<(), Error> {
+    db.flush()
+}
+
 pub(crate) fn open_archive(dir: &Path) -> Result<DB, Error> {
     open(dir, true)
 }

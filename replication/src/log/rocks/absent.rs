@@ -79,6 +79,10 @@ pub(crate) fn open_archive(_: &Path) -> Result<DB, Error> {
     Err(Error)
 }
 
+pub(crate) fn compact(db: &DB) -> Result<(), Error> {
+    match *db {}
+}
+
 pub(crate) fn make_dir(_: &Path) -> io::Result<()> {
     Err(io::Error::other(ABSENT))
 }

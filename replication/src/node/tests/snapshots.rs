@@ -161,6 +161,52 @@ pub(super) async fn digests_are_equal(group: &Group, last: u64) {
     }
 }
 
+/// Whether a file of the log's RocksDB contains `text`.
+fn log_files_have(dir: &TempDir, text: &str) -> bool {
+    let has = |bytes: Vec<u8>| bytes.windows(text.len()).any(|it| it == text.as_bytes());
+    let files = fs::read_dir(dir.path().join("raft-log")).expect("there");
+    files.flatten().any(|file| fs::read(file.path()).is_ok_and(has))
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn scrubbed_entries_are_in_no_file_of_any_node_and_the_cluster_goes_on() {
+    let mut group = Group::begin().await;
+    let (leader, follower) = (group.leader().await, group.follower().await);
+    let mut indexes = Vec::new();
+    for first in [987_654_000, 123_456_000] {
+        // Large enough for a blob file.
+        let commands = (first..first + 150).map(add_partner).collect();
+        let queued = group.nodes[&leader].submit_many(commands).await.expect("queued");
+        indexes.push(queued.await.expect("applied").index);
+    }
+    group.applied_everywhere(indexes[1]).await;
+    // This node then has both entries in one blob file; the others have them in a WAL file.
+    group.nodes.remove(&follower).expect("there").shutdown().await;
+    group.start(follower).await;
+
+    let mut number = 100;
+    for (id, node) in &group.nodes {
+        let dir = &group.dirs[id];
+        let damaged = shelf(dir).join("00000000000000000001.damaged");
+        fs::write(&damaged, "an old state").expect("written");
+        assert!(log_files_have(dir, "P987654000"));
+        loop {
+            number += 1;
+            group.applied_everywhere(group.write(leader, add_partner(number)).await).await;
+            if node.scrub(indexes[0]).await.expect("scrubbed") {
+                break;
+            }
+        }
+        assert!(!log_files_have(dir, "P987654000") && !damaged.exists());
+        assert!(log_files_have(dir, "P123456000"));
+    }
+    group.nodes.remove(&follower).expect("there").shutdown().await;
+    group.start(follower).await;
+    let last = group.write(leader, add_partner(99)).await;
+    digests_are_equal(&group, last).await;
+    group.stop().await;
+}
+
 /// Takes two snapshots on `leader` and waits until its log is purged up to the first.
 pub(super) async fn cut_behind(group: &Group, leader: u64, from: u128) -> u64 {
     for number in from..from + 20 {

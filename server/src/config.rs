@@ -12,6 +12,7 @@ mod sections;
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use holdfast_audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
 use holdfast_backup::settings as backup;
@@ -23,6 +24,7 @@ use holdfast_engine::limits::{
 use holdfast_http::settings::{Settings, shares, transport};
 use holdfast_oidc::settings as oidc;
 use holdfast_outbox::mail::settings as mail;
+use holdfast_privacy::limits::{PURGE_WITHIN_DEFAULT, PURGE_WITHIN_MIN};
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
 };
@@ -34,7 +36,9 @@ pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
 pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
-use sections::{FileArchive, FileLog, FileQuota, FileSize, FileSnapshots, FileWebhooks};
+use sections::{
+    FileArchive, FileLog, FilePrivacy, FileQuota, FileSize, FileSnapshots, FileWebhooks,
+};
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -65,6 +69,9 @@ pub struct Config {
     /// A follower that lags by more receives a snapshot. Default 16,384. In a file: `log_kept`
     /// under `[snapshots]`.
     pub log_kept: u64,
+    /// How long after an erasure the node's log and snapshots may keep the key; at least a minute.
+    /// Default 7 days. In a file: `purge_within` under `[privacy]`.
+    pub purge_within: Duration,
     /// The size of the change feed above which the oldest changes are deleted, in MiB; at least 64.
     /// Use the same value on all nodes of a cluster. Default 4,096. In a file: `max_mib` under
     /// `[feed]`.
@@ -139,6 +146,7 @@ impl Default for Config {
             horizon_nights: None,
             archive_after_days: ARCHIVE_DAYS_DEFAULT,
             log_kept: LOG_KEPT_ENTRIES_DEFAULT,
+            purge_within: PURGE_WITHIN_DEFAULT,
             feed_max_mib: FEED_BYTES_DEFAULT / MIB,
             audit_max_mib: AUDIT_BYTES_DEFAULT / MIB,
             cell_share: None,
@@ -185,6 +193,8 @@ struct File {
     archive: FileArchive,
     #[serde(default)]
     snapshots: FileSnapshots,
+    #[serde(default)]
+    privacy: FilePrivacy,
     #[serde(default)]
     feed: FileSize,
     #[serde(default)]
@@ -258,6 +268,11 @@ pub enum Error {
     Horizon { found: u16 },
     #[error("archive.after_days is {found}; it must be {ARCHIVE_DAYS_MIN} to {ARCHIVE_DAYS_MAX}")]
     ArchiveDays { found: u16 },
+    #[error(
+        "privacy.purge_within is `{found}`; it must be a number and a unit, such as 12h or 7d, and \
+         at least 1m"
+    )]
+    PurgeWithin { found: String },
     #[error("feed.max_mib is {found}; it must be at least {}", FEED_BYTES_MIN / MIB)]
     FeedMax { found: u64 },
     #[error("audit.max_mib is {found}; it must be at least {}", AUDIT_BYTES_MIN / MIB)]
@@ -351,6 +366,10 @@ impl Config {
         take(&mut self.log_filter, file.log.filter);
         take(&mut self.archive_after_days, file.archive.after_days);
         take(&mut self.log_kept, file.snapshots.log_kept);
+        if let Some(found) = file.privacy.purge_within {
+            let within = backup::parse_duration(&found).filter(|it| *it >= PURGE_WITHIN_MIN);
+            self.purge_within = within.ok_or(Error::PurgeWithin { found })?;
+        }
         take(&mut self.feed_max_mib, file.feed.max_mib);
         take(&mut self.audit_max_mib, file.audit.max_mib);
         take(&mut self.disk_reserve_mib, file.disk_reserve_mib);

@@ -197,6 +197,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
         bulk.spawn(state.mailer().clone().run(stopping.clone())),
         bulk.spawn(state.privacy().clone().keep_up(stopping.clone())),
+        // Not at low priority: writes wait while it reopens the log.
+        tokio::spawn(state.privacy().clone().keep_purging(config.purge_within, stopping.clone())),
         tokio::spawn({
             let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
             Public { http, state, config, stopping, fail }.run()

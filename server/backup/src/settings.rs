@@ -76,11 +76,12 @@ fn duration(
     bounds: impl FnOnce(Duration) -> Result<Duration, &'static str>,
 ) -> Result<Duration, Error> {
     let Some(found) = found else { return Ok(default) };
-    let Some(duration) = parse(&found) else { return Err(Error::Duration { key, found }) };
+    let Some(duration) = parse_duration(&found) else { return Err(Error::Duration { key, found }) };
     bounds(duration).map_err(|bounds| Error::Bounds { key, found, bounds })
 }
 
-fn parse(text: &str) -> Option<Duration> {
+/// A number and a unit, such as `30s`, `10m`, `6h` or `30d`.
+pub fn parse_duration(text: &str) -> Option<Duration> {
     let unit = text.chars().last()?;
     let number: u64 = text.strip_suffix(unit)?.parse().ok()?;
     let seconds = match unit {

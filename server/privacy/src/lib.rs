@@ -7,6 +7,7 @@
 mod erase;
 mod find;
 pub mod limits;
+mod purge;
 mod upkeep;
 
 use std::path::{Path, PathBuf};

@@ -14,3 +14,12 @@ pub const ERASED_RECORDS_MAX: usize = 500;
 pub const ERASURES_LOOK_EVERY: Duration = Duration::from_secs(1);
 /// After this time a node looks at its mail files again: a mail may have been on its way.
 pub const ERASED_FILES_AGAIN_AFTER: Duration = Duration::from_secs(60);
+/// How long a node's files may keep an erased key, unless `privacy.purge_within` says otherwise.
+pub const PURGE_WITHIN_DEFAULT: Duration = Duration::from_secs(7 * 24 * 3_600);
+/// The least value of `privacy.purge_within`.
+pub const PURGE_WITHIN_MIN: Duration = Duration::from_secs(60);
+/// How often a node looks whether erased keys must be purged, and takes the next step; twenty times
+/// within `privacy.purge_within` if that is more often.
+pub const PURGE_LOOK_EVERY: Duration = Duration::from_secs(60);
+/// How long a purge of erased keys may wait before it raises an alarm.
+pub const PURGE_ALARM_AFTER: Duration = Duration::from_secs(2 * 3_600);

@@ -18,6 +18,12 @@ pub struct FileSnapshots {
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
+pub struct FilePrivacy {
+    pub purge_within: Option<String>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct FileSize {
     pub max_mib: Option<u64>,
 }

@@ -216,6 +216,11 @@ fn values_are_taken_at_their_bounds_and_refused_one_past_them() {
         assert_eq!(field(setup.load(&format!("{key} = {good}"))), good);
         assert!(setup.check(&format!("{key} = {bad}"), "", &[]).unwrap_err().contains(key));
     }
+    assert_eq!(setup.load("privacy.purge_within = \"60s\"").purge_within.as_secs(), 60);
+    for bad in ["59s", "a week"] {
+        let refusal = setup.check(&format!("privacy.purge_within = {bad:?}"), "", &[]).unwrap_err();
+        assert!(refusal.contains("privacy.purge_within"), "{refusal}");
+    }
     assert_eq!(setup.load("quota.cell_share = true").cell_share, Some(true));
     let longest = "#".repeat(CONFIG_FILE_BYTES_MAX as usize);
     assert!(setup.check(&longest, "", &[]).is_ok());

@@ -3,8 +3,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::Duration;
 
 use holdfast_server::client::{Client, Limits, Request};
+use holdfast_server::config::Config;
+use holdfast_server::serve;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::postgres::Postgres;
@@ -12,7 +15,7 @@ use holdfast_testkit::server::{Server, binary};
 use serde_json::{Value, json};
 
 use crate::doors::described;
-use crate::doors::house::{Dir, House, key};
+use crate::doors::house::{Dir, House, config, key};
 use crate::doors::watched::{admin, hold};
 
 const NAME: &str = "Kanokwan Zetterlund";
@@ -154,6 +157,45 @@ fn call(house: &House, words: &[&str]) -> Value {
         tokio::task::block_in_place(|| admin(house.dir.path(), &[words, &["--json"]].concat()));
     assert!(done.status.success(), "{words:?}: {}", String::from_utf8_lossy(&done.stderr));
     serde_json::from_slice(&done.stdout).unwrap()
+}
+
+/// Books under an address, takes a snapshot, and erases the guest. Returns the encrypted key.
+async fn book_and_erase(house: &House, hotel: &Hotel, email: &str) -> Vec<u8> {
+    book(&house.partner("inn"), hotel, (NAME, email)).await;
+    let state = house.server.state();
+    let key = state.reader().guest_key_newest(state.sealer().guest_digest(email));
+    let wrapped = key.unwrap().bytes;
+    call(house, &["snapshot"]);
+    assert!(files_with(house.dir.path(), &[&wrapped]).len() >= 2, "the log and the snapshot");
+    call(house, &["user", "erase", email, "--force"]);
+    wrapped
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_quiet_node_purges_erased_keys_from_all_files_even_across_a_restart() {
+    let is_purged = |house: &House, count: &str| {
+        fs::read_to_string(house.dir.path().join("erasures.purged")).is_ok_and(|it| it == count)
+    };
+    let house = House::open().await;
+    let hotel = Hotel::open(&house.partner("inn"), &house.admin(), &[5], 5).await;
+    let before_restart = book_and_erase(&house, &hotel, EMAIL).await;
+    let House { server, dir } = house;
+    server.shutdown().await;
+    assert!(!files_with(dir.path(), &[&before_restart]).is_empty());
+
+    let soon = Config { purge_within: Duration::from_secs(1), ..config(&dir) };
+    let house = House { server: serve::start(soon, None).await.unwrap(), dir };
+    until("the first key is purged", async || is_purged(&house, "1")).await;
+    assert_eq!(files_with(house.dir.path(), &[&before_restart]), Vec::<PathBuf>::new());
+
+    let stays = book(&house.partner("inn"), &hotel, ("Stays", "stays@example.com")).await;
+    let while_running = book_and_erase(&house, &hotel, "second@example.com").await;
+    until("the second key is purged", async || is_purged(&house, "2")).await;
+    assert_eq!(files_with(house.dir.path(), &[&while_running]), Vec::<PathBuf>::new());
+
+    let house = house.reopen().await;
+    assert_eq!(guest_of(&house.admin(), &stays).await["name"], "Stays");
+    house.server.shutdown().await;
 }
 
 /// Restores the house's backup to `to`; the error is what the command said.

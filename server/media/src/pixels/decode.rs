@@ -22,8 +22,9 @@ use crate::limits::{DECODE_BYTES_MAX, JPEG_SCANS_MAX, PIXELS_MAX, PNG_EXTRA_BYTE
 /// How other kinds of files begin. Each is too long to occur in compressed pixels by chance.
 const OTHER_KINDS: [&[u8]; 4] = [b"%PDF-1.", b"%PDF-2.", b"Rar!\x1a\x07", b"7z\xbc\xaf\x27\x1c"];
 /// The same for pages and scripts, in any case.
-const MARKUP: [&[u8]; 7] =
-    [b"<script", b"<iframe", b"<!doctype", b"<html>", b"<html ", b"<?php ", b"<?php\n"];
+const MARKUP: [&[u8]; 6] = [b"<script", b"<iframe", b"<html>", b"<html ", b"<?php ", b"<?php\n"];
+/// The document types that a browser runs. Others are data: Photoshop writes a `plist`.
+const PAGE_TYPES: [&[u8]; 2] = [b"html", b"svg"];
 /// Begins the last record of a ZIP archive, whose 22 bytes end with the length of a comment.
 const ZIP_END: &[u8] = b"PK\x05\x06";
 
@@ -42,10 +43,11 @@ pub fn decode(file: Vec<u8>) -> Result<(RgbImage, Orientation), Refusal> {
 /// Other bytes after the pixels are fine: phones put a video or a second picture there.
 fn is_polyglot(file: &[u8]) -> bool {
     let is_markup = |at: usize| {
-        let begins = |tag: &&[u8]| {
-            file.get(at..at + tag.len()).is_some_and(|it| it.eq_ignore_ascii_case(tag))
-        };
-        MARKUP.iter().any(begins)
+        let text = file.get(at..).unwrap_or_default();
+        let begins = |text: &[u8], any: &[&[u8]]| any.iter().any(|it| after(text, it).is_some());
+        begins(text, &MARKUP)
+            || after(text, b"<!doctype")
+                .is_some_and(|it| begins(it.trim_ascii_start(), &PAGE_TYPES))
     };
     let ends_zip = |at: usize| match file.get(at + 20..) {
         Some([low, high, rest @ ..]) => {
@@ -56,6 +58,12 @@ fn is_polyglot(file: &[u8]) -> bool {
     OTHER_KINDS.iter().any(|start| memmem::find(file, start).is_some())
         || memchr_iter(b'<', file).any(is_markup)
         || memmem::find_iter(file, ZIP_END).any(ends_zip)
+}
+
+/// The rest of `text`, if it begins with `start` in any case.
+fn after<'a>(text: &'a [u8], start: &[u8]) -> Option<&'a [u8]> {
+    let (found, rest) = text.split_at_checked(start.len())?;
+    found.eq_ignore_ascii_case(start).then_some(rest)
 }
 
 /// Checks the sides, and the memory that the decoder needs for so many pixels.

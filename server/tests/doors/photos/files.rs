@@ -76,6 +76,9 @@ async fn a_photo_is_turned_upright_and_loses_its_metadata_in_every_size() {
     // One tag: orientation 6, "turn it clockwise".
     let exif = b"Exif\0\0MM\0\x2a\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0";
     let file = with_segment(&jpeg(3_200, 400), 0xe1, &[exif, SECRET].concat());
+    // Photoshop on a Mac stores its print settings as a property list.
+    let plist = br#"<!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "PropertyList-1.0.dtd">"#;
+    let file = with_segment(&file, 0xed, &[&b"Photoshop 3.0\0"[..], plist, SECRET].concat());
     // Phones append a video.
     let file = [&with_segment(&file, 0xfe, SECRET), SECRET].concat();
     let photo = upload(&partner, &hotel, &file, json!({})).await;
@@ -127,6 +130,8 @@ async fn a_hostile_file_is_refused_with_its_reason_and_nothing_of_it_is_kept() {
         ("half a JPEG", good[..good.len() / 2].to_vec(), "damaged"),
         ("also an archive", [&good[..], &empty_zip].concat(), "polyglot"),
         ("also a page", with_segment(&good, 0xfe, b"<ScRiPt></script>"), "polyglot"),
+        ("declared as a page", with_segment(&good, 0xfe, b"<!DocType\n HTML><p>"), "polyglot"),
+        ("a script in a list", with_segment(&good, 0xfe, b"<!DOCTYPE plist><script>"), "polyglot"),
         ("also a PDF", with_segment(&good, 0xfe, b"%PDF-1.7"), "polyglot"),
         ("a drawing", b"<svg xmlns='http://www.w3.org/2000/svg'/>".to_vec(), "format"),
         ("lossless WebP", encoded(halves(16, 16), ImageFormat::WebP), "format"),

@@ -202,6 +202,13 @@ async fn rates_are_replaced_whole_by_version_and_wrong_ones_change_nothing() {
     for file in ["", "PK\u{3}\u{4}", "Date, USD, \n", cut, &twice, &zero, &undated] {
         house.load_rates(file).await.refuses(422, "fx.file");
     }
+    for name in ["TBH", "Thai baht", "usd", "EUR"] {
+        house.load_rates(&DAILY.replace("THB", name)).await.refuses(422, "fx.file");
+    }
+    let repeated = "Date,THB,\n2026-10-30,37.6,\n2026-10-30,38.6,\n";
+    for file in [repeated, "Date,USD,\n2026-10-30,1.1,37.6\n"] {
+        house.load_rates(file).await.refuses(422, "fx.file");
+    }
     assert_eq!(admin.get(FX).await.body, set);
 
     let history = "\u{feff}Date,USD,CYP,BGN,RUB,\r\n2026-10-29,1.2,N/A,N/A,90,\r\n\
@@ -277,4 +284,12 @@ fn every_currency_is_written_as_icu_writes_it_with_the_decimals_of_iso_4217() {
     let differing: Vec<_> =
         ours.iter().zip(icu.lines()).filter(|(ours, icu)| ours != icu).collect();
     assert!(differing.is_empty(), "{differing:?}");
+}
+
+#[test]
+fn the_case_of_a_file_of_rates_does_not_matter() {
+    let rates = |file: &str| holdfast_contract::fx::ecb::read(file.as_bytes()).unwrap().rates;
+    assert_eq!(rates(DAILY).len(), 4);
+    assert_eq!(rates(&DAILY.replace("THB", "thb")), rates(DAILY));
+    assert_eq!(rates(&DAILY.to_lowercase()), rates(DAILY));
 }

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! These are `eurofxref.csv` and `eurofxref-hist.csv`. **Invariant:** a file that was cut within a
-//! line is refused, because each line ends with a comma.
+//! line is refused, because each line ends with a comma. No rate of a current currency is dropped.
 
 use holdfast_engine::Night;
 use holdfast_engine::money::fx::{Rate, Rates};
@@ -19,14 +19,19 @@ use crate::problem::Problem;
 
 const EURO: Currency = Currency(*b"EUR");
 
+/// Currencies that the history has columns for, although they no longer exist.
+const WITHDRAWN: [&str; 11] =
+    ["BGN", "CYP", "EEK", "HRK", "LTL", "LVL", "MTL", "ROL", "SIT", "SKK", "TRL"];
+
 /// The rates of the newest day in a file, sorted by currency and without a version. Currencies
-/// without a rate on that day are left out, and so are those that ISO 4217 no longer lists.
+/// without a rate on that day are left out, and so are withdrawn ones. Case does not matter.
 pub fn read(file: &[u8]) -> Result<Rates, Problem> {
     let text = str::from_utf8(file).map_err(|_| no_header())?.trim_start_matches('\u{feff}');
+    let text = text.to_ascii_uppercase();
     let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty());
     let mut rows = lines.map(|(number, line)| (number, line.split(',').map(str::trim).collect()));
     let (_, header): (usize, Vec<&str>) = rows.next().ok_or_else(no_header)?;
-    let ["Date", codes @ ..] = &header[..] else { return Err(no_header()) };
+    let ["DATE", codes @ ..] = &header[..] else { return Err(no_header()) };
     let is_new = |(at, code): (usize, &&str)| !codes[..at].contains(code);
     if codes.len() > FX_RATES_MAX || !codes.iter().enumerate().all(is_new) {
         return Err(no_header());
@@ -34,6 +39,9 @@ pub fn read(file: &[u8]) -> Result<Rates, Problem> {
     let mut newest: Option<Rates> = None;
     for (line, cells) in rows {
         let day = day_of(line, codes, &cells)?;
+        if newest.as_ref().is_some_and(|it| it.date == day.date && it.rates != day.rates) {
+            return Err(refused(format!("Line {line} repeats a day with other rates.")));
+        }
         if newest.as_ref().is_none_or(|newest| newest.date < day.date) {
             newest = Some(day);
         }
@@ -48,10 +56,19 @@ fn day_of(line: usize, codes: &[&str], cells: &[&str]) -> Result<Rates, Problem>
     };
     let undated = || refused(format!("Line {line} does not begin with a date."));
     let (date, mut rates) = (night_of(date).ok_or_else(undated)?, Vec::new());
-    for (code, cell) in codes.iter().zip(cells).filter(|(_, cell)| **cell != "N/A") {
-        if let Some(currency) = iso4217::find(code).filter(|currency| *currency != EURO) {
-            let wrong = || refused(format!("Line {line} has no valid rate for {code}."));
-            rates.push((currency, Rate::parse(cell).ok_or_else(wrong)?));
+    for (column, (&code, &cell)) in (2_usize..).zip(codes.iter().zip(cells)) {
+        let wrong = || refused(format!("Line {line} has no valid rate for {code}."));
+        match iso4217::find(code) {
+            _ if cell == "N/A" => {}
+            // Any other rate of the euro shows that the file has another base currency.
+            Some(EURO) if Rate::parse(cell) == Some(Rate::ONE) => {}
+            Some(EURO) => return Err(wrong()),
+            Some(currency) => rates.push((currency, Rate::parse(cell).ok_or_else(wrong)?)),
+            None if cell.is_empty() || WITHDRAWN.contains(&code) => {}
+            None => {
+                let detail = format!("Column {column} has a rate, but no known currency code.");
+                return Err(refused(detail));
+            }
         }
     }
     rates.sort_unstable_by_key(|(currency, _)| currency.0);

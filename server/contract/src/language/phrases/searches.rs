@@ -15,6 +15,9 @@ super::phrases! {
         => "ไฟล์นี้ไม่มีอัตราแลกเปลี่ยน โปรดส่ง `eurofxref.csv` ทั้งไฟล์";
     "Line {line} has more or fewer cells than the header."
         => "บรรทัดที่ {line} มีจำนวนช่องไม่เท่ากับหัวตาราง";
+    "Line {line} repeats a day with other rates." => "บรรทัดที่ {line} มีวันที่ซ้ำแต่อัตราแลกเปลี่ยนต่างกัน";
+    "Column {column} has a rate, but no known currency code."
+        => "คอลัมน์ที่ {column} มีอัตราแลกเปลี่ยน แต่ไม่มีรหัสสกุลเงินที่ระบบรู้จัก";
     "Line {line} does not begin with a date." => "บรรทัดที่ {line} ไม่ได้ขึ้นต้นด้วยวันที่";
     "Line {line} has no valid rate for {code}." => "บรรทัดที่ {line} มีอัตราของ {code} ที่ไม่ถูกต้อง";
     "The file must begin with `Date` and the codes of currencies, each once. Unpack the ECB's ZIP \

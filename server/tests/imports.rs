@@ -2,5 +2,6 @@
 
 mod failures;
 mod files;
+mod misreading;
 mod partner;
 mod uploads;

@@ -11,6 +11,7 @@ use holdfast_contract::ari::{Line, Refusal};
 use crate::csv::{self, Header};
 use crate::inflate::{Inflate, Inflated};
 use crate::json;
+use crate::names::check_not_widened;
 use crate::options::{Format, Numbering, Options};
 use crate::split::{Piece, Splitter};
 
@@ -163,8 +164,9 @@ impl Decoder {
         })
     }
 
-    /// Applies the options that concern every line.
+    /// Applies the rules and options that concern every line.
     fn complete<'a>(&'a self, line: &mut Line<'a>) -> Result<(), Refusal> {
+        check_not_widened(line)?;
         if let Some(currency) = &self.options.currency
             && **line.currency.get_or_insert(currency.code().into()) != *currency.code()
         {

@@ -2,6 +2,8 @@
 //!
 //! **Invariant:** what belongs to another partner is refused like what does not exist.
 
+mod written;
+
 use std::sync::Arc;
 
 use holdfast_contract::ari::{Line, Refusal};
@@ -11,6 +13,8 @@ use holdfast_engine::catalogue::{Hotel, RoomType};
 use holdfast_engine::ids::{HotelId, PartnerId, RatePlanIx};
 use holdfast_engine::money::Currency;
 
+use self::written::WrittenNames;
+pub(crate) use self::written::check_not_widened;
 use crate::decoder::Parsed;
 
 /// What a partner's lines may name.
@@ -21,13 +25,14 @@ pub struct Names {
     hotel: Option<HotelId>,
     /// The next line most likely has the same ids.
     last: Option<Last>,
+    written: WrittenNames,
 }
 
-/// What ids meant at a log index.
+/// What ids, and the names beside them, meant at a log index.
 #[derive(Debug, Clone)]
 struct Last {
     index: u64,
-    ids: [Option<String>; 3],
+    ids: [Option<String>; 6],
     found: Found,
 }
 
@@ -60,7 +65,7 @@ pub struct Resolved {
 impl Names {
     /// `hotel` is the only hotel that lines may write; `None` for all of the partner's.
     pub fn new(reader: Reader, partner: PartnerId, hotel: Option<HotelId>) -> Self {
-        Self { reader, partner, hotel, last: None }
+        Self { reader, partner, hotel, last: None, written: WrittenNames::default() }
     }
 
     /// Resolves a line against this node's current catalogue.
@@ -83,7 +88,14 @@ impl Names {
     }
 
     fn find(&mut self, line: &Line<'_>) -> Result<Found, Refusal> {
-        let ids = [line.hotel.as_deref(), line.room_type.as_deref(), line.rate_plan.as_deref()];
+        let ids = [
+            line.hotel.as_deref(),
+            line.room_type.as_deref(),
+            line.rate_plan.as_deref(),
+            line.hotel_name.as_deref(),
+            line.room_type_name.as_deref(),
+            line.rate_plan_name.as_deref(),
+        ];
         let index = self.reader.applied_index();
         if let Some(last) = &self.last
             && last.index == index
@@ -96,7 +108,7 @@ impl Names {
         Ok(found)
     }
 
-    fn look_up(&self, line: &Line<'_>) -> Result<Found, Refusal> {
+    fn look_up(&mut self, line: &Line<'_>) -> Result<Found, Refusal> {
         let (hotel, room_type) = match line.room_type.as_deref() {
             Some(id) => self.room_type(id).ok_or(LineRefusal::UnknownRoomType)?,
             None => (self.whole_hotel(line)?, None),
@@ -106,6 +118,7 @@ impl Names {
         }
         let named = room_type.as_deref().zip(line.rate_plan.as_deref());
         let rate_plan = named.map(|(room_type, id)| self.rate_plan(room_type, id)).transpose()?;
+        self.written.check(&self.reader, line, &hotel, room_type.as_deref(), rate_plan)?;
         let target = room_type.map_or(Target::Hotel(hotel.ix), |it| Target::RoomType(it.ix));
         Ok(Found { target, rate_plan, currency: hotel.draft.currency })
     }

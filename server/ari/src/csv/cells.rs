@@ -5,7 +5,7 @@
 use holdfast_contract::ari::Refusal;
 
 /// The cells of a row, without their quotes and surrounding spaces. A doubled quote stays doubled:
-/// only names have quotes, and nothing reads them.
+/// only names have quotes, and they are compared without them.
 pub struct Cells<'a> {
     rest: Option<&'a str>,
     separator: u8,

@@ -74,7 +74,9 @@ impl Header {
                 return Err(Refusal::new("field.missing", "", "is missing"));
             }
             _ if text.is_empty() => {}
-            Column::HotelName | Column::RoomTypeName | Column::RatePlanName => {}
+            Column::HotelName => line.hotel_name = Some(text.into()),
+            Column::RoomTypeName => line.room_type_name = Some(text.into()),
+            Column::RatePlanName => line.rate_plan_name = Some(text.into()),
             Column::Currency | Column::Unnamed => {}
             Column::Seq => line.seq = whole()?.map(|seq| seq.max(0).cast_unsigned()),
             Column::Hotel => line.hotel = Some(text.into()),

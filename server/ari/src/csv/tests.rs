@@ -80,7 +80,7 @@ fn a_row_means_what_its_json_means() {
     let json = r#"{"room_type":"rt_1","from":"2027-04-13","to":"2027-04-30","days":["fri","sat"],
         "price":150050,"occupancy_prices":[{"adults":1,"price":1250},{"adults":2,"price":1500}],
         "closed":true,"clear":["min_stay_arrival"],"max_advance":null,"release_days":3,
-        "currency":"THB"}"#;
+        "currency":"THB","hotel_name":"a \"\"b\"\";"}"#;
     let mut found = Line::default();
     Header::read(header, &Options::default()).unwrap().read_row(row, &mut found).unwrap();
     assert_eq!(found, serde_json::from_str::<Line<'_>>(json).unwrap());
@@ -112,6 +112,9 @@ fn faults_are_named_with_row_and_column() {
         ("H,overbook\nR,\"1\nR,\"1\"5\nR,\"1\"\r\n", &["2:4 csv.quote", "3:4 csv.quote", "4"]),
         ("sep=,\r\nH,overbook\nR", &["3:4 csv.ragged_row"]),
         (&format!("H\n{}R", ",,\n".repeat(2_000)), &["2002"]),
+        ("hotel,from,to,room_type_name\nR,a\nR,\n", &["2 ari.room_type_required", "3"]),
+        ("hotel,from,to,rate_plan_name\nR,a\n", &["2 ari.room_type_required"]),
+        ("H,rate_plan_name,closed\nR,a,yes\nR,a,\n", &["2 ari.rate_plan_required", "3"]),
         ("H,allotment_delta\nR,1\n", &["2 ari.seq_required"]),
         ("H,allotment_delta,seq\nR,1,1\nR,1,\n", &["2", "3 field.missing"]),
     ] {

@@ -41,6 +41,27 @@ async fn rejected_rows_of_a_spreadsheet_are_listed_and_the_others_applied() {
 }
 
 #[tokio::test]
+async fn push_has_the_names_of_a_row_checked() {
+    let dir = Dir::new();
+    let node = Watched::start(&dir, "");
+    let (hotel, tool) = (node.hotel(5).await, Tool::of(&node));
+    let partner = node.server.client("partner", "partner", Default::default());
+    let body = json!({"name": {"th": "ซูพีเรีย", "en": "Superior"},
+        "max_adults": 2, "max_children": 1, "max_occupancy": 3});
+    let path = format!("/v1/hotels/{}/room-types", hotel.id);
+    assert_eq!(partner.post(path, "superior", &body).await.unwrap().status, 201);
+    let night = hotel.night(0);
+    for (id, code) in
+        [(hotel.room_types[0].id.as_str(), "ari.name_mismatch"), ("", "ari.room_type_required")]
+    {
+        let row = format!("Superior,{},{id},{night},{night},yes", hotel.id);
+        let sheet = format!("room_type_name,hotel,room_type,from,to,closed\n{row}\n");
+        let report = tool.json("push - --source office", &sheet, 1);
+        assert!(report["applied"] == 0 && report["errors"][0]["code"] == code, "{report}");
+    }
+}
+
+#[tokio::test]
 async fn diff_finds_exactly_the_values_that_differ() {
     let dir = Dir::new();
     let node = Watched::start(&dir, "");

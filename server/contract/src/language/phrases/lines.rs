@@ -6,6 +6,18 @@ super::phrases! {
     "A line with a rate plan needs a room type." => "บรรทัดที่ระบุแผนราคาต้องระบุประเภทห้องด้วย";
     "Name a room type, or a hotel to open or close."
         => "โปรดระบุประเภทห้อง หรือโรงแรมที่ต้องการเปิดหรือปิดขาย";
+    "The line has the name of a room type or rate plan, but no id in `room_type`. Add the id, or \
+     remove the names if you mean the whole hotel."
+        => "บรรทัดนี้มีชื่อประเภทห้องหรือแผนราคา แต่ไม่มีรหัสใน `room_type` โปรดระบุรหัส หรือลบชื่อออกหากหมายถึงทั้งโรงแรม";
+    "The line has the name of a rate plan, but no id in `rate_plan`. Add the id, or remove the \
+     name if you mean the whole room type."
+        => "บรรทัดนี้มีชื่อแผนราคา แต่ไม่มีรหัสใน `rate_plan` โปรดระบุรหัส หรือลบชื่อออกหากหมายถึงทั้งประเภทห้อง";
+    "The name is that of another hotel than the id; correct one of them."
+        => "ชื่อและรหัสเป็นของคนละโรงแรม โปรดแก้ไขให้ตรงกัน";
+    "The name is that of another room type than the id; correct one of them."
+        => "ชื่อและรหัสเป็นของคนละประเภทห้อง โปรดแก้ไขให้ตรงกัน";
+    "The name is that of another rate plan than the id; correct one of them."
+        => "ชื่อและรหัสเป็นของคนละแผนราคา โปรดแก้ไขให้ตรงกัน";
     "There is no such room type here." => "ไม่พบประเภทห้องที่ระบุ";
     "The room type has no such rate plan." => "ประเภทห้องนี้ไม่มีแผนราคาที่ระบุ";
     "The line contains no value to write." => "บรรทัดนี้ไม่มีค่าที่จะบันทึก";

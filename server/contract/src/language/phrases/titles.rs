@@ -177,6 +177,7 @@ super::phrases! {
     "The row does not match the header" => "แถวไม่ตรงกับหัวตาราง";
     "Thousands separator in a number" => "ตัวเลขมีเครื่องหมายคั่นหลักพัน";
     "Unknown column" => "ไม่รู้จักคอลัมน์";
+    "The name contradicts the id" => "ชื่อไม่ตรงกับรหัส";
     "Ambiguous date" => "วันที่กำกวม";
     "Too many blank lines" => "มีบรรทัดว่างมากเกินไป";
     "The line contradicts itself" => "ข้อมูลในบรรทัดขัดแย้งกัน";

@@ -34,6 +34,9 @@ super::codes! {
     ["ari.max_below_min"] "Maximum stay below minimum stay"
         "A maximum stay is below its minimum."
         "Raise the maximum, or clear the minimum.";
+    ["ari.name_mismatch"] "The name contradicts the id"
+        "The line has the name of one hotel, room type or rate plan, and the id of another."
+        "Correct the name or the id.";
     ["ari.no_line"] "No line found"
         "Too much data arrived without a complete, non-blank line; the stream was ended."
         "Send shorter lines, and continue after the source's last `seq`.";
@@ -47,13 +50,13 @@ super::codes! {
         "The body ended in the middle of a line, which was not applied."
         "Continue after the source's last `seq`.";
     ["ari.rate_plan_required"] "A rate plan is required"
-        "Prices and stay restrictions belong to a rate plan, and the line names none."
+        "Prices and stay restrictions belong to a rate plan, and the line names none; or it sets `closed` with a plan's name but without its id."
         "Name `rate_plan`.";
     ["ari.release_out_of_range"] "Cut-off out of range"
         "`release_days` or `release_time` is invalid."
         "Send 0 to 1,100 days and a time of day.";
     ["ari.room_type_required"] "A room type is required"
-        "Without a room type, a line can only set `closed` for the hotel."
+        "Without a room type, a line can only set `closed` for the hotel, and has no name of a room type or rate plan."
         "Name `room_type`.";
     ["ari.seq_required"] "A sequence number is required"
         "CSV without a column `seq` uses `allotment_delta`, which a retry would add again."

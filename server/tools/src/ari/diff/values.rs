@@ -8,11 +8,14 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 /// Fields that say where or how to write.
-const NO_VALUES: [&str; 10] = [
+const NO_VALUES: [&str; 13] = [
     "seq",
     "hotel",
     "room_type",
     "rate_plan",
+    "hotel_name",
+    "room_type_name",
+    "rate_plan_name",
     "from",
     "to",
     "days",

@@ -1,0 +1,62 @@
+//! Rows and files that have two readings, or contradict themselves, write nothing.
+
+use holdfast_server::client::Request;
+use serde_json::{Value, json};
+
+use crate::imports::partner::{CSV, NIGHTS, Partner, ROOMS, alone, key};
+
+async fn create(partner: &Partner, path: String, body: Value) {
+    let reply = partner.client.post(path, key(), &body).await.unwrap();
+    assert_eq!(reply.status, 201, "{:?}", reply.body);
+}
+
+#[tokio::test]
+async fn a_row_writes_neither_more_than_it_names_nor_something_else() {
+    let (_dir, _server, partner) = alone().await;
+    let (hotel, kind) = (&partner.hotel.id, &partner.hotel.room_types[0]);
+    let (room, plan, night) = (&kind.id, &kind.rate_plan, partner.hotel.night(0));
+    let body = json!({"name": {"th": "ซูพีเรีย", "en": "Superior"},
+        "max_adults": 2, "max_children": 1, "max_occupancy": 3});
+    create(&partner, format!("/v1/hotels/{hotel}/room-types"), body).await;
+    let body = json!({"name": {"th": "ประหยัด", "en": "Saver"}, "tax_inclusive": false});
+    create(&partner, format!("/v1/room-types/{room}/rate-plans"), body).await;
+    let body = json!({"name": {"th": "อื่น", "en": "Other"}, "province": "TH-83", "lat": 7.88,
+        "lon": 98.39, "stars": 3, "property_type": "hotel"});
+    create(&partner, "/v1/hotels".to_owned(), body).await;
+
+    let rows = [
+        (format!("Test hotel,ห้อง 0 / Room 0,rate,{room},{plan},no"), None),
+        (format!(",Superior,,{room},{plan},yes"), Some("ari.name_mismatch")),
+        (format!(",ซูพีเรีย /  SUPERIOR,,{room},,yes"), Some("ari.name_mismatch")),
+        (format!(",Room 0,ประหยัด,{room},{plan},yes"), Some("ari.name_mismatch")),
+        ("Other,,,,,yes".to_owned(), Some("ari.name_mismatch")),
+        (",Superior,,,,yes".to_owned(), Some("ari.room_type_required")),
+        (",,Saver,,,yes".to_owned(), Some("ari.room_type_required")),
+        (format!(",Room 0,Rate,{room},,yes"), Some("ari.rate_plan_required")),
+        (format!("Former,Former,Former,{room},{plan},no"), None),
+    ];
+    let mut file =
+        "hotel,from,to,hotel_name,room_type_name,rate_plan_name,room_type,rate_plan,closed\n"
+            .to_owned();
+    for (row, _) in &rows {
+        file += &format!("{hotel},{night},{night},{row}\n");
+    }
+    let digest = async || {
+        partner.client.get("/v1/ari/digest").await.unwrap().json::<Value>().unwrap()["digest"]
+            .clone()
+    };
+    let before = digest().await;
+
+    let reply = partner.send(&Request::post("/v1/ari").bytes(CSV, file.clone())).await;
+    let results = str::from_utf8(&reply.body).unwrap().lines().take(rows.len());
+    let codes: Value = results.map(|it| it.parse::<Value>().unwrap()["code"].clone()).collect();
+    assert_eq!(codes, rows.iter().map(|row| json!(row.1)).collect::<Value>());
+
+    let job = partner.import(&partner.file("", CSV, file)).await;
+    let codes: Value =
+        job["errors"].as_array().unwrap().iter().map(|it| it["code"].clone()).collect();
+    assert_eq!(codes, rows.iter().filter_map(|row| row.1).collect::<Value>());
+    assert_eq!(job["errors"][0]["column"], 5, "{job}");
+    assert_eq!(digest().await, before);
+    assert_eq!(partner.allotments().await, [ROOMS; NIGHTS]);
+}

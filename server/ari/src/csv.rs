@@ -8,6 +8,7 @@ mod column;
 mod date;
 mod header;
 mod number;
+mod order;
 mod row;
 mod sheet;
 
@@ -15,6 +16,7 @@ use std::borrow::Cow;
 
 pub(crate) use self::column::Column;
 pub use self::header::Header;
+pub(crate) use self::order::DateEvidence;
 pub(crate) use self::sheet::Sheet;
 
 /// Without it, Excel reads UTF-8 in the system's code page, which garbles Thai.

@@ -1,6 +1,10 @@
 //! Rows and files that have two readings, or contradict themselves, write nothing.
 
+use std::io::Write;
+
+use flate2::write::GzEncoder;
 use holdfast_server::client::Request;
+use http::header::CONTENT_ENCODING;
 use serde_json::{Value, json};
 
 use crate::imports::partner::{CSV, NIGHTS, Partner, ROOMS, alone, key};
@@ -58,5 +62,57 @@ async fn a_row_writes_neither_more_than_it_names_nor_something_else() {
     assert_eq!(codes, rows.iter().filter_map(|row| row.1).collect::<Value>());
     assert_eq!(job["errors"][0]["column"], 5, "{job}");
     assert_eq!(digest().await, before);
+    assert_eq!(partner.allotments().await, [ROOMS; NIGHTS]);
+}
+
+#[tokio::test]
+async fn all_dates_of_a_file_are_read_in_the_order_that_it_shows() {
+    let (_dir, _server, partner) = alone().await;
+    let hotel = &partner.hotel;
+    let ambiguous = (0..NIGHTS).find(|night| {
+        let date = hotel.night(*night);
+        date.day() <= 12 && date.day() != date.month()
+    });
+    let ambiguous = ambiguous.unwrap();
+    let plain = (0..NIGHTS).find(|night| hotel.night(*night).day() > 12).unwrap();
+    let row = |night: usize, form: &str| {
+        let date = hotel.night(night).strftime(form).to_string();
+        format!("{},{date},{date},9\n", hotel.room_types[0].id)
+    };
+    let start = format!("room_type,from,to,allotment\n{}", row(ambiguous, "%m/%d/%Y"));
+    let month_first = start.clone() + &row(plain, "%m/%d/%Y");
+    for (query, file, code) in [
+        ("", start + &row(plain, "%Y-%m-%d"), "date.ambiguous"),
+        ("?dates=dmy", month_first.clone(), "date.order_conflict"),
+        ("", month_first.clone() + &row(plain, "%d/%m/%Y"), "date.order_conflict"),
+    ] {
+        let job = partner.import(&partner.file(query, CSV, file)).await;
+        assert!(job["failure"]["code"] == code && job["counts"]["lines"] == 0, "{job}");
+    }
+    let mut wanted = [ROOMS; NIGHTS];
+    assert_eq!(partner.allotments().await, wanted);
+    partner.import(&partner.file("", CSV, month_first)).await;
+    wanted[ambiguous] = 9;
+    wanted[plain] = 9;
+    assert_eq!(partner.allotments().await, wanted);
+}
+
+#[tokio::test]
+async fn a_file_that_breaks_after_its_first_rows_writes_none_of_them() {
+    let (_dir, _server, partner) = alone().await;
+    let packed = |text: String| {
+        let mut gzip = GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        gzip.write_all(text.as_bytes()).unwrap();
+        gzip.finish().unwrap()
+    };
+    let csv = partner.deltas([(0, "1"), (1, "1")]);
+    let mut cut = packed(csv.clone());
+    cut.truncate(cut.len() - 4);
+    let endless = packed(csv + &"\n".repeat(2_000));
+    for (file, code) in [(cut, "ari.gzip"), (endless, "ari.blank_lines")] {
+        let request = partner.file("", CSV, file).header(CONTENT_ENCODING, "gzip");
+        let job = partner.import(&request).await;
+        assert!(job["failure"]["code"] == code && job["counts"]["lines"] == 0, "{job}");
+    }
     assert_eq!(partner.allotments().await, [ROOMS; NIGHTS]);
 }

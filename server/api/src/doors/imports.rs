@@ -53,7 +53,8 @@ pub struct Params {
     /// The currency of all prices. CSV with `price` needs it, or a column `currency`.
     #[param(example = "THB")]
     currency: Option<String>,
-    /// The order of CSV dates such as `01/04/2027`. Without it, ambiguous dates are rejected.
+    /// The order of CSV dates such as `01/04/2027`. By default, the file's other dates must show
+    /// it. A file that contradicts it is refused.
     #[param(inline)]
     dates: Option<DateOrder>,
 }

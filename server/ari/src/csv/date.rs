@@ -11,7 +11,7 @@ const SHORT_BUDDHIST_YEARS_FROM: u16 = 60;
 
 /// A date as `YYYY-MM-DD`. Without a declared order, it must have only one reading.
 pub fn iso(text: &str, order: Option<DateOrder>) -> Result<Word<'_>, Refusal> {
-    if matches!(text.as_bytes(), [_, _, _, _, b'-', _, _, b'-', _, _]) {
+    if is_iso(text) {
         return Ok(text.into());
     }
     match night(text, order) {
@@ -25,8 +25,12 @@ pub fn iso(text: &str, order: Option<DateOrder>) -> Result<Word<'_>, Refusal> {
     }
 }
 
+pub fn is_iso(text: &str) -> bool {
+    matches!(text.as_bytes(), [_, _, _, _, b'-', _, _, b'-', _, _])
+}
+
 /// `None` if it is ambiguous.
-fn night(text: &str, order: Option<DateOrder>) -> Result<Option<Night>, Error> {
+pub fn night(text: &str, order: Option<DateOrder>) -> Result<Option<Night>, Error> {
     let mut parts = text.split(['/', '.', '-', ' ']);
     let [Some(first), Some(second), Some(third), None] = [(); 4].map(|()| parts.next()) else {
         return Err(Error::Form);

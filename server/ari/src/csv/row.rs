@@ -38,6 +38,12 @@ impl Header {
         Cells::new(row, self.separator).nth(at)?.ok()?.parse().ok()
     }
 
+    /// The cells `from` and `to`, unless the row is ragged.
+    pub(crate) fn date_cells<'a>(&self, row: &'a str) -> Option<[&'a str; 2]> {
+        let values = self.values(row).ok()?;
+        Some([values[Column::From as usize], values[Column::To as usize]])
+    }
+
     /// Checks the row's shape before any value: in a ragged row, values are in wrong columns.
     fn values<'a>(&self, row: &'a str) -> Result<Values<'a>, Refusal> {
         let (mut values, mut found): (Values<'_>, _) = ([""; Column::ALL.len()], 0);

@@ -54,7 +54,7 @@ fn plain(input: impl AsRef<[u8]>) -> Vec<String> {
     decode(Options::default(), input)
 }
 
-fn compress(encoding: Encoding, text: &str) -> Vec<u8> {
+pub fn compress(encoding: Encoding, text: &str) -> Vec<u8> {
     if encoding == Encoding::Zstd {
         return zstd::encode_all(text.as_bytes(), 3).unwrap();
     }

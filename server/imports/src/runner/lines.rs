@@ -1,4 +1,4 @@
-//! Reads the file of a job in batches.
+//! Reads the file of a job in batches, after a survey of all of it.
 //!
 //! **Invariant:** the same file gives the same lines in the same order on every node, so their
 //! count is a position.
@@ -6,18 +6,20 @@
 use std::sync::Arc;
 
 use holdfast_ari::csv::Header;
-use holdfast_ari::{Decoder, Names, Row, Step};
+use holdfast_ari::{Decoder, Names, Options, Row, Step, Survey, SurveyStep};
 use holdfast_contract::ari::Refusal;
 use tokio::task::yield_now;
 
 use crate::Imports;
-use crate::files::{Chunk, Error, Files};
+use crate::files::{Chunk, Error, File, Files};
 use crate::job::Job;
 use crate::limits::{STEP_LINES_MAX, STEP_NIGHTS_MAX};
 
 pub struct Lines<'a> {
     files: &'a Files,
     chunks: std::vec::IntoIter<Chunk>,
+    /// The file and what its sender says about it, until the survey.
+    unsurveyed: Option<(File, Options)>,
     decoder: Decoder,
     names: Names,
     /// Lines that an earlier run has dealt with.
@@ -34,6 +36,7 @@ impl<'a> Lines<'a> {
         Self {
             files: &imports.files,
             chunks: job.file.chunks().collect::<Vec<_>>().into_iter(),
+            unsurveyed: Some((job.file, job.options())),
             decoder: Decoder::new(job.options()),
             names: Names::new(reader, job.partner, Some(job.hotel)),
             to_skip: job.progress.counts.0.lines + job.progress.unsettled.len() as u64,
@@ -48,6 +51,12 @@ impl<'a> Lines<'a> {
 
     /// The lines of one command.
     pub async fn batch(&mut self) -> Result<Vec<Row>, Error> {
+        if let Some((file, options)) = self.unsurveyed.take() {
+            match survey(self.files, file, options).await? {
+                Ok(options) => self.decoder = Decoder::new(options),
+                Err(why) => self.end = Some(Err(why)),
+            }
+        }
         let (mut rows, mut nights) = (Vec::new(), 0);
         while self.end.is_none() && rows.len() < STEP_LINES_MAX && nights < STEP_NIGHTS_MAX {
             match self.decoder.step() {
@@ -73,5 +82,26 @@ impl<'a> Lines<'a> {
             }
         }
         Ok(rows)
+    }
+}
+
+/// The options with which to decode a file, or why none of it may be applied.
+async fn survey(
+    files: &Files,
+    file: File,
+    options: Options,
+) -> Result<Result<Options, Refusal>, Error> {
+    let mut survey = Survey::new(options);
+    let mut chunks = file.chunks();
+    loop {
+        match survey.step() {
+            Ok(SurveyStep::Pause) => yield_now().await,
+            Ok(SurveyStep::NeedInput) => match chunks.next() {
+                Some(chunk) => survey.push(files.read(chunk).await?),
+                None => survey.finish(),
+            },
+            Ok(SurveyStep::End(options)) => return Ok(Ok(options)),
+            Err(why) => return Ok(Err(why)),
+        }
     }
 }

@@ -163,6 +163,10 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   assert.equal(await page.locator('tbody tr').count(), 5);
   await check(page, 'import');
 
+  // The page assumes no order of day and month.
+  await upload('dates.csv', `${rows[0]}\n${room.id},,4/2/2027,4/5/2027,9`);
+  await page.getByText(t('The file cannot be imported.')).waitFor();
+
   // Another organisation and a guest see and change nothing; an admin only reads the calendar.
   const paths = ['/calendar', '/calendar/nights', '/import', '/import/spreadsheet'].map((path) => base + path);
   for (const [who, status, posted] of [[await api.newPartner(), 404, 404], ['guest', 403, 403], ['admin', 200, 403]]) {

@@ -31,6 +31,10 @@ async fn rejected_rows_of_a_spreadsheet_are_listed_and_the_others_applied() {
     let mut packed = GzEncoder::new(fs::File::create(&path).unwrap(), Compression::fast());
     packed.write_all(sheet.as_bytes()).and_then(|()| packed.try_finish()).unwrap();
     assert_eq!(tool.json(&format!("push {} {options}", path.display()), "", 1)["unchanged"], 1);
+    let mixed = dir.path().join("mixed.csv");
+    fs::write(&mixed, "room_type,from,to,allotment\nx,13/4/2027,4/14/2027,1\n").unwrap();
+    let push_mixed = format!("push {} --source office", mixed.display());
+    fails_with(&tool.run(&push_mixed, ""), "date.order_conflict");
     fails_with(&tool.run("push - --source office", &sheet), "csv.currency_required");
     fails_with(&tool.run("push /no/file --source office", ""), "cannot read /no/file");
     printed(tool.run("push -", &sheet), 2);

@@ -1,12 +1,14 @@
 //! Reads a file or standard input line by line, in whichever format and compression it has.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, BufRead, BufReader, Read, Seek};
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use holdfast_ari::{Decoder, Encoding, Format, Numbering, Options, Parsed, Step};
+use holdfast_ari::{
+    Decoder, Encoding, Format, Numbering, Options, Parsed, Step, Survey, SurveyStep,
+};
 use holdfast_contract::ari::DateOrder;
 use holdfast_engine::money::{Currency, iso4217};
 
@@ -44,18 +46,35 @@ fn date_order(name: &str) -> serde_json::Result<DateOrder> {
 }
 
 impl Input {
-    /// Visits every line that is not blank. Blocks.
+    /// Visits every line that is not blank. A regular file is surveyed first. Blocks.
     pub fn read(&self, visit: impl FnMut(Parsed<'_>) -> anyhow::Result<()>) -> anyhow::Result<()> {
         let read = || {
-            let mut bytes: Box<dyn Read> = match self.file.to_str() {
-                Some("-") => Box::new(io::stdin()),
-                _ => Box::new(File::open(&self.file)?),
-            };
-            let mut start = Vec::new();
-            bytes.by_ref().take(SIGNATURE_BYTES).read_to_end(&mut start)?;
-            decode(start.chain(bytes), self.options(&start), visit)
+            if self.file.to_str() == Some("-") {
+                let (options, bytes) = self.begin(io::stdin())?;
+                return decode(bytes, options, visit);
+            }
+            let file = File::open(&self.file)?;
+            let (options, bytes) = self.begin(&file)?;
+            if !file.metadata()?.is_file() {
+                return decode(bytes, options, visit);
+            }
+            let options = survey(bytes, options)?;
+            let mut again = &file;
+            again.rewind()?;
+            decode(again, options, visit)
         };
         read().with_context(|| format!("cannot read {}", self.file.display()))
+    }
+
+    /// The options that the first bytes show, and the whole input.
+    fn begin<R: Read>(
+        &self,
+        mut bytes: R,
+    ) -> io::Result<(Options, io::Chain<io::Cursor<Vec<u8>>, R>)> {
+        let mut start = Vec::new();
+        bytes.by_ref().take(SIGNATURE_BYTES).read_to_end(&mut start)?;
+        let options = self.options(&start);
+        Ok((options, io::Cursor::new(start).chain(bytes)))
     }
 
     fn options(&self, start: &[u8]) -> Options {
@@ -87,15 +106,37 @@ impl Input {
     }
 }
 
+/// These bounds protect a server from its clients; here they would only refuse the user's own file.
+fn unbounded(mut options: Options) -> Options {
+    (options.bounds.stream_bytes, options.bounds.inflate_free) = (u64::MAX / 2, u64::MAX / 2);
+    options
+}
+
+/// Reads a whole file, and returns the options with which to decode it.
+fn survey(bytes: impl Read, options: Options) -> anyhow::Result<Options> {
+    let mut survey = Survey::new(unbounded(options));
+    let mut bytes = BufReader::new(bytes);
+    loop {
+        match survey.step() {
+            Ok(SurveyStep::Pause) => {}
+            Ok(SurveyStep::NeedInput) => {
+                let piece = Bytes::copy_from_slice(bytes.fill_buf()?);
+                bytes.consume(piece.len());
+                if piece.is_empty() { survey.finish() } else { survey.push(piece) }
+            }
+            Ok(SurveyStep::End(options)) => return Ok(options),
+            Err(why) => bail!("{}: {}", why.code, why.detail),
+        }
+    }
+}
+
 /// Visits every line of `bytes`, as soon as it has arrived.
 pub fn decode(
     bytes: impl Read,
-    mut options: Options,
+    options: Options,
     mut visit: impl FnMut(Parsed<'_>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    // These protect a server from its clients; here they would only refuse the user's own file.
-    (options.bounds.stream_bytes, options.bounds.inflate_free) = (u64::MAX / 2, u64::MAX / 2);
-    let (mut decoder, mut bytes) = (Decoder::new(options), BufReader::new(bytes));
+    let (mut decoder, mut bytes) = (Decoder::new(unbounded(options)), BufReader::new(bytes));
     loop {
         match decoder.step() {
             Step::Line(parsed) => visit(parsed)?,

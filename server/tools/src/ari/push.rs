@@ -1,7 +1,7 @@
 //! `holdfast ari push`: sends a file as numbered NDJSON, over as many connections as it takes.
 //!
 //! **Invariant:** a line gets its `seq` once, and is kept until it is answered. So it can be sent
-//! again without being applied twice, and the input is read only once.
+//! again without being applied twice, and the input is decoded only once.
 
 mod ledger;
 mod numbered;

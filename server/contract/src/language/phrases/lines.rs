@@ -115,6 +115,18 @@ super::phrases! {
         => "ตัวเลขน่าจะมีเครื่องหมายคั่นหลักพัน โปรดนำเครื่องหมายออก";
     "The date can be read in two ways; write it like 2027-01-31, or add `?dates=dmy` or `?dates=mdy`."
         => "วันที่นี้อ่านได้สองแบบ โปรดเขียนแบบ 2027-01-31 หรือเพิ่ม `?dates=dmy` หรือ `?dates=mdy`";
+    "A date in row {row} can be read in two ways, and no other date shows the order. Choose day \
+     first (`dmy`) or month first (`mdy`), or write dates like 2027-01-31."
+        => "วันที่ในแถวที่ {row} อ่านได้สองแบบ และไม่มีวันที่อื่นที่บอกลำดับ โปรดเลือกวันขึ้นก่อน (`dmy`) หรือเดือนขึ้นก่อน (`mdy`) หรือเขียนแบบ 2027-01-31";
+    "Row {one} has the day before the month, but row {other} has the month before the day. Write \
+     all dates in one order."
+        => "แถวที่ {one} เขียนวันก่อนเดือน แต่แถวที่ {other} เขียนเดือนก่อนวัน โปรดเขียนวันที่ทั้งหมดในลำดับเดียวกัน";
+    "You chose dates with the day first, but row {row} has the month first. Choose the other \
+     order, or correct the row."
+        => "คุณเลือกวันขึ้นก่อน แต่แถวที่ {row} เขียนเดือนขึ้นก่อน โปรดเลือกอีกลำดับหนึ่ง หรือแก้ไขแถวดังกล่าว";
+    "You chose dates with the month first, but row {row} has the day first. Choose the other \
+     order, or correct the row."
+        => "คุณเลือกเดือนขึ้นก่อน แต่แถวที่ {row} เขียนวันขึ้นก่อน โปรดเลือกอีกลำดับหนึ่ง หรือแก้ไขแถวดังกล่าว";
     "The cell has a value, but its column has no name." => "เซลล์นี้มีค่า แต่คอลัมน์ไม่มีชื่อ";
     "The row has {found} cells, but the header has {wanted}."
         => "แถวนี้มี {found} เซลล์ แต่แถวหัวตารางมี {wanted} เซลล์";

@@ -178,6 +178,7 @@ super::phrases! {
     "Thousands separator in a number" => "ตัวเลขมีเครื่องหมายคั่นหลักพัน";
     "Unknown column" => "ไม่รู้จักคอลัมน์";
     "The name contradicts the id" => "ชื่อไม่ตรงกับรหัส";
+    "Dates in two orders" => "ลำดับวันและเดือนขัดแย้งกัน";
     "Ambiguous date" => "วันที่กำกวม";
     "Too many blank lines" => "มีบรรทัดว่างมากเกินไป";
     "The line contradicts itself" => "ข้อมูลในบรรทัดขัดแย้งกัน";

@@ -130,6 +130,9 @@ super::codes! {
     ["date.invalid"] "Invalid date"
         "The text is not a calendar date, or uses the Buddhist era."
         "Send `YYYY-MM-DD` in the Gregorian calendar.";
+    ["date.order_conflict"] "Dates in two orders"
+        "The dates of a file contradict each other or the declared order; no row was written."
+        "Write all dates in one order, and declare that order or none.";
     ["field.duplicate"] "Duplicate field"
         "The line contains the same field twice."
         "Send each field once.";

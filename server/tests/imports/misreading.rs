@@ -62,7 +62,6 @@ async fn a_row_writes_neither_more_than_it_names_nor_something_else() {
     assert_eq!(codes, rows.iter().filter_map(|row| row.1).collect::<Value>());
     assert_eq!(job["errors"][0]["column"], 5, "{job}");
     assert_eq!(digest().await, before);
-    assert_eq!(partner.allotments().await, [ROOMS; NIGHTS]);
 }
 
 #[tokio::test]

@@ -49,7 +49,7 @@ async fn push_has_the_names_of_a_row_checked() {
     let dir = Dir::new();
     let node = Watched::start(&dir, "");
     let (hotel, tool) = (node.hotel(5).await, Tool::of(&node));
-    let partner = node.server.client("partner", "partner", Default::default());
+    let partner = node.client("partner");
     let body = json!({"name": {"th": "ซูพีเรีย", "en": "Superior"},
         "max_adults": 2, "max_children": 1, "max_occupancy": 3});
     let path = format!("/v1/hotels/{}/room-types", hotel.id);

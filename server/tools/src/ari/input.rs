@@ -67,10 +67,7 @@ impl Input {
     }
 
     /// The options that the first bytes show, and the whole input.
-    fn begin<R: Read>(
-        &self,
-        mut bytes: R,
-    ) -> io::Result<(Options, io::Chain<io::Cursor<Vec<u8>>, R>)> {
+    fn begin(&self, mut bytes: impl Read) -> io::Result<(Options, impl Read)> {
         let mut start = Vec::new();
         bytes.by_ref().take(SIGNATURE_BYTES).read_to_end(&mut start)?;
         let options = self.options(&start);

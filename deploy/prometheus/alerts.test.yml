@@ -241,6 +241,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_payment_provider_errors_total{instance="good",cause="account"}', values: '1x90'}
+      - {series: 'holdfast_payment_provider_errors_total{instance="good",cause="token"}', values: '0x75 1x15'}
+      - {series: 'holdfast_payment_provider_errors_total{instance="bad",cause="account"}', values: '0x75 1x15'}
+      - {series: 'holdfast_payment_provider_errors_total{instance="bad",cause="token"}', values: '0x75 9x15'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastPaymentAccountRefused", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+      - expr: count by (instance) (ALERTS{alertname="HoldfastPaymentTokensUnknown", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_payments_failing{instance="good"}', values: '0x70 1x20'}
       - {series: 'holdfast_payments_failing{instance="bad"}', values: '0x60 1x30'}
     promql_expr_test:

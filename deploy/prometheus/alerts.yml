@@ -221,6 +221,22 @@ groups:
           guests: Guests are not affected; reports from Postgres are out of date.
           action: Run `holdfast admin mirror status`, and check the load and the locks in Postgres.
 
+      - alert: HoldfastPaymentAccountRefused
+        expr: increase(holdfast_payment_provider_errors_total{cause="account"}[15m]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "The card provider refuses this deployment's account or key."
+          guests: Guests cannot pay by card, and charges and refunds wait.
+          action: Read the provider's code in the node's log, and check `payments.stripe.secret_key` and the account.
+
+      - alert: HoldfastPaymentTokensUnknown
+        expr: increase(holdfast_payment_provider_errors_total{cause="token"}[15m]) > 5
+        labels: {severity: ticket}
+        annotations:
+          summary: "The card provider does not know the cards that clients send."
+          guests: Guests of those clients cannot pay by card.
+          action: Check that the clients' publishable key and `payments.stripe.secret_key` belong to one account.
+
       - alert: HoldfastPaymentsFailing
         expr: holdfast_payments_failing > 0
         for: 15m

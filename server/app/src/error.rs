@@ -129,6 +129,10 @@ pub enum PaymentError {
     NotReversible,
     /// The provider of this method does not know the token.
     TokenUnknown { method: String },
+    /// The guest has to open this URL of the provider; then the same request continues.
+    RequiresAction { url: String },
+    /// The provider refuses because of the deployment's account. Nothing was charged.
+    Unavailable,
     /// The provider did not answer in time: the payment may have succeeded.
     Unknown,
 }

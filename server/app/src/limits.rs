@@ -12,7 +12,8 @@ pub const LAPSED_PAYMENTS_MAX: usize = 65_536;
 /// Of those, how many per guest, partner or admin; beyond that, their own oldest one is dropped.
 pub const LAPSED_PER_PRINCIPAL_MAX: usize = 1_024;
 
-/// How long a request waits for a payment provider before it answers that the result is unknown.
+/// How long a request waits for a payment provider that has no limit of its own, before it answers
+/// that the result is unknown.
 pub const PAYMENT_WAIT_MAX: Duration = Duration::from_secs(4);
 
 /// How long a capture, charge, refund or void may take before it is tried again.
@@ -41,6 +42,15 @@ pub const MOCK_SLOW: Duration = Duration::from_secs(2);
 
 /// Calls that the mock provider remembers for `tok_lost`.
 pub const MOCK_LOST_ANSWERS_MAX: usize = 65_536;
+
+/// How long rooms wait for a guest who is on a card provider's page, in seconds.
+pub const CHECKOUT_WINDOW_S: u32 = 20 * 60;
+
+/// How long such a payment is kept, in milliseconds: longer than the provider's page can be open.
+pub const CHECKOUT_MS_KEPT: u64 = 2 * 24 * 3_600 * 1_000;
+
+/// Such payments that are kept; then new ones are refused.
+pub const CHECKOUTS_MAX: usize = 1_000_000;
 
 /// PromptPay transfers that are kept; then new ones are refused.
 pub const TRANSFERS_MAX: usize = 1_000_000;

@@ -4,6 +4,7 @@
 //! in the log already, and asking a provider again about the same intent never moves money twice.
 
 pub mod by_hand;
+pub mod checkout;
 mod corrections;
 pub mod hotel;
 pub mod lapsed;
@@ -12,11 +13,15 @@ pub mod plan;
 pub mod promptpay;
 pub mod transfer;
 
+use std::time::Duration;
+
 use futures_util::future::BoxFuture;
+use holdfast_engine::booking::ledger::State;
 use holdfast_engine::money::{Amount, Currency};
 use uuid::Uuid;
 
 use self::promptpay::PromptPay;
+use crate::error::PaymentError;
 use crate::limits::{PAYMENT_STEP_WAIT_MAX, PAYMENT_WAIT_MAX};
 use crate::outbound::{Service, TimedOut};
 
@@ -46,18 +51,24 @@ pub struct Charge {
     /// Minor units. With 0, the provider only checks the means of payment and keeps it.
     pub amount: Amount,
     pub currency: Currency,
-    /// The provider's token for the guest's payment method.
+    /// The provider's token for the guest's payment method; empty if the guest is to enter it on
+    /// the provider's page.
     pub token: String,
+    /// Where the provider sends the guest back to. Without it, the guest cannot be asked anything.
+    pub return_url: Option<String>,
 }
 
 /// A provider's definite answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Authorisation {
     /// The money is reserved, with the provider's reference.
-    Granted {
-        reference: String,
-    },
+    Granted { reference: String },
+    /// The guest has to open this URL. Then [`PaymentProvider::resume`] takes the reference.
+    RequiresAction { reference: String, url: String },
+    /// The card's bank has said no.
     Declined,
+    /// Nothing is reserved, for a reason other than the card.
+    Refused(PaymentError),
 }
 
 /// A capture, charge or refund.
@@ -83,6 +94,17 @@ pub enum Moved {
     Disputed { dispute: String },
     /// No money has moved, and none will for this order.
     Failed,
+}
+
+/// A dispute, or a refund that was made at the provider, as the provider has it now.
+#[derive(Debug, Clone)]
+pub struct Reported {
+    /// The provider's id of the dispute or refund.
+    pub reference: String,
+    /// The provider's reference of the payment that it is about.
+    pub payment: String,
+    pub amount: Amount,
+    pub state: State,
 }
 
 /// Why there is no definite answer. The call may have had its effect.
@@ -116,8 +138,28 @@ pub trait PaymentProvider: Send + Sync {
         true
     }
 
+    /// Whether it has a page of its own on which a guest can enter a card.
+    fn has_page(&self) -> bool {
+        false
+    }
+
+    /// How long a guest's request waits for it.
+    fn wait_max(&self) -> Duration {
+        PAYMENT_WAIT_MAX
+    }
+
     /// Reserves the money, and keeps the means of payment for later charges.
     fn authorise<'a>(&'a self, charge: &'a Charge) -> Answer<'a, Authorisation>;
+
+    /// What has become of an authorisation that required an action of the guest.
+    fn resume<'a>(&'a self, _reference: &'a str) -> Answer<'a, Authorisation> {
+        Box::pin(std::future::ready(Ok(Authorisation::Declined)))
+    }
+
+    /// Ends such an authorisation, whatever the guest has done, and releases its money.
+    fn cancel<'a>(&'a self, _reference: &'a str) -> Answer<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
 
     /// Releases the money of an intent that has no booking. Returns `false` if an authorisation may
     /// still show up; then it is called again later.
@@ -135,6 +177,11 @@ pub trait PaymentProvider: Send + Sync {
     /// before an order is repeated, because providers forget idempotency keys.
     fn status<'a>(&'a self, _order: Order<'a>, _is_refund: bool) -> Answer<'a, Option<Moved>> {
         Box::pin(std::future::ready(Ok(None)))
+    }
+
+    /// The refunds of `order.reference` that were made at the provider and not by us.
+    fn own_refunds<'a>(&'a self, _order: Order<'a>) -> Answer<'a, Vec<Reported>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
     }
 }
 
@@ -192,9 +239,10 @@ impl Payments {
 }
 
 impl dyn PaymentProvider + '_ {
-    /// Asks the provider and waits as long as a guest's request may; `None` without an answer.
-    pub async fn ask(&self, charge: &Charge) -> Option<Authorisation> {
-        let answer = AUTHORISATIONS.call(self.authorise(charge)).await;
+    /// Waits for its answer as long as a guest's request may; `None` without one.
+    pub async fn wait_for(&self, answer: Answer<'_, Authorisation>) -> Option<Authorisation> {
+        let service = Service { timeout: self.wait_max(), ..AUTHORISATIONS };
+        let answer = service.call(answer).await;
         let warn = |error: &Unanswered| {
             tracing::warn!(
                 %error, method = self.method(),

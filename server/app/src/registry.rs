@@ -50,6 +50,7 @@ pub enum Table {
     Transfers = 28,
     OpenPayments = 29,
     TransfersAsked = 30,
+    Checkouts = 63,
     Erasures = 32,
     FxRates = 36,
     SavedSearches = 37,

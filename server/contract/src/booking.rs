@@ -111,6 +111,7 @@ impl BookingBody {
             payment: Means {
                 method: self.payment.method.clone(),
                 token: self.payment.token.clone().unwrap_or_default(),
+                return_url: self.payment.return_url.clone(),
             },
         })
     }

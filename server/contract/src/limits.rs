@@ -107,6 +107,9 @@ pub const REPORT_CHANNELS_MAX: usize = 200;
 /// Visible characters of a buyer's address on a receipt.
 pub const ADDRESS_GRAPHEMES_MAX: usize = 300;
 
+/// Bytes of the URL to which a guest comes back from a card provider.
+pub const RETURN_URL_BYTES_MAX: usize = 2_048;
+
 /// Bytes of the URL of a webhook.
 pub const WEBHOOK_URL_BYTES_MAX: usize = 2_048;
 

@@ -21,7 +21,7 @@ use utoipa::ToSchema;
 
 use crate::cause::{Sum, check_reason};
 use crate::check::Check;
-use crate::limits::{AMOUNT_MAX, WORD_BYTES_MAX};
+use crate::limits::{AMOUNT_MAX, RETURN_URL_BYTES_MAX, WORD_BYTES_MAX};
 use crate::money::{Money, MoneyBody};
 use crate::problem::Problem;
 
@@ -33,10 +33,21 @@ pub struct PaymentBody {
     #[schema(value_type = PaymentMethod, example = "mock")]
     pub method: String,
     /// For `stripe`, the id of a PaymentMethod. For `mock`: `tok_ok`, `tok_declined`, `tok_timeout`,
-    /// `tok_slow`, `tok_lost`, `tok_partial` or `tok_dispute`. Not needed for `promptpay`.
+    /// `tok_slow`, `tok_lost`, `tok_partial` or `tok_dispute`. Not needed for `promptpay`, or for
+    /// `stripe` with `return_url`: the guest then enters the card on Stripe's page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "tok_ok")]
     pub token: Option<String>,
+    /// For `stripe`: the `http` or `https` URL to which the guest comes back from Stripe's page or
+    /// from 3-D Secure. With it, the reply can be `payment.requires_action`. Without it, a card
+    /// that needs 3-D Secure is declined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "https://app.example/paid", min_length = 1, max_length = 2_048)]
+    pub return_url: Option<String>,
+    /// The guest has agreed that the card is saved, and charged without them for the balance,
+    /// changes and fees of this booking. Must be `true` with `return_url`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub later_charges_agreed: bool,
 }
 
 /// Payment methods.
@@ -60,10 +71,31 @@ impl PaymentBody {
                 check.fault(pointer, "field.range", detail);
             }
         }
-        if self.token.is_none() && self.method != holdfast_app::payment::promptpay::METHOD {
+        let is_card = self.method != holdfast_app::payment::promptpay::METHOD;
+        if is_card && self.token.is_none() && self.return_url.is_none() {
             check.fault("/payment/token", "field.required", "required with this method");
         }
+        let Some(return_url) = &self.return_url else { return };
+        if !is_web_address(return_url) {
+            let detail =
+                format!("must be an http or https URL of at most {RETURN_URL_BYTES_MAX} bytes");
+            check.fault("/payment/return_url", "field.range", detail);
+        }
+        if is_card && !self.later_charges_agreed {
+            let pointer = "/payment/later_charges_agreed";
+            check.fault(pointer, "field.required", "required with this method");
+        }
     }
+}
+
+fn is_web_address(text: &str) -> bool {
+    let is_absolute = |uri: http::Uri| {
+        matches!(uri.scheme_str(), Some("http" | "https"))
+            && uri.host().is_some_and(|host| !host.is_empty())
+    };
+    text.len() <= RETURN_URL_BYTES_MAX
+        && text.bytes().all(|byte| byte.is_ascii_graphic())
+        && text.parse::<http::Uri>().is_ok_and(is_absolute)
 }
 
 /// The state of a booking's money. `pending`: the provider is being asked. `due` and `failed`: the

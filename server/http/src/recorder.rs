@@ -49,6 +49,9 @@ pub async fn keep_up() {
 /// Alarms exist from the start, because Prometheus sees no increase in the first value of a series.
 fn show_alarms() {
     metrics::counter!("holdfast_http_panics_total").increment(0);
+    for cause in ["account", "token"] {
+        metrics::counter!("holdfast_payment_provider_errors_total", "cause" => cause).increment(0);
+    }
     metrics::gauge!("holdfast_http_address_alarm", "listener" => "public").set(0.0);
     metrics::gauge!("holdfast_http_address_rate_alarm").set(0.0);
     metrics::gauge!("holdfast_tls_reload_failing").set(0.0);

@@ -1,19 +1,20 @@
-//! Webhooks from providers: a bank reports a transfer, and Stripe a dispute or a failed refund.
+//! Webhooks from providers: a bank reports a transfer, and Stripe a payment, dispute or refund.
 //!
 //! **Invariant:** nothing of a body is read before its signature is checked, and a webhook is
 //! acknowledged only when the log has its effect. A repetition changes nothing.
 
+use holdfast_app::error::PaymentError;
 use holdfast_app::payment::transfer::Payment;
-use holdfast_app::payment::{STEPS, promptpay};
+use holdfast_app::payment::{Answer, STEPS, promptpay};
 use holdfast_app::{App, waits};
-use holdfast_engine::booking::ledger::{Kind, Step};
+use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::limits::TRANSACTION_ID_BYTES_MAX;
 pub use crate::signature::Signed;
-use crate::stripe::{self, Stripe};
+use crate::stripe::{self, Movement, Stripe};
 use crate::{Settings, settle};
 
 /// Takes the webhooks of one node.
@@ -107,19 +108,47 @@ impl Inbox {
 
     async fn of_stripe(&self, stripe: &Stripe, event: Value) -> Result<(), Error> {
         let object = &event["data"]["object"];
-        match (object["object"].as_str(), object["status"].as_str(), stripe::origin(object)) {
-            (Some("dispute"), ..) => {
+        let has_failed = matches!(object["status"].as_str(), Some("failed" | "canceled"));
+        let payment = object["payment_intent"].as_str();
+        match (object["object"].as_str().unwrap_or_default(), stripe::origin(object), payment) {
+            ("dispute", ..) => {
                 let id = object["id"].as_str().ok_or(Error::Body)?;
-                let found = waits::outside(STEPS.call(stripe.dispute(id))).await;
-                let Some(found) = found.or(Err(Error::Unanswered))? else { return Ok(()) };
-                let step = Step::new(Kind::Dispute, found.state, found.amount);
-                let step = Step { reference: id.to_owned(), ..step };
-                Ok(settle::dispute(&self.app, found.booking, &step).await?)
+                self.record(Box::pin(stripe.dispute(id))).await
             }
-            (Some("refund"), Some("failed" | "canceled"), Some((booking, Some(step)))) => {
+            ("refund", Some((booking, Some(step))), _) if has_failed => {
                 Ok(settle::refund_failed(&self.app, booking, step).await?)
             }
+            ("refund", None, Some(payment)) => {
+                self.record(Box::pin(stripe.dashboard_refunds(payment))).await
+            }
+            ("charge", _, Some(payment)) if event["type"] == "charge.refunded" => {
+                self.record(Box::pin(stripe.dashboard_refunds(payment))).await
+            }
+            ("checkout.session" | "payment_intent" | "setup_intent", Some((booking, None)), _) => {
+                Box::pin(self.continue_checkout(booking)).await
+            }
             _ => Ok(()),
+        }
+    }
+
+    async fn record(&self, movements: Answer<'_, Vec<Movement>>) -> Result<(), Error> {
+        let movements = waits::outside(STEPS.call(movements)).await.or(Err(Error::Unanswered))?;
+        for Movement { booking, kind, report } in movements {
+            settle::reported(&self.app, booking, kind, &report).await?;
+        }
+        Ok(())
+    }
+
+    /// Makes the booking of a guest who has paid and not come back.
+    async fn continue_checkout(&self, id: BookingId) -> Result<(), Error> {
+        let checkout = self.app.checkout(id)?.filter(|_| self.app.reader().booking(id).is_none());
+        let Some(checkout) = checkout else { return Ok(()) };
+        match self.app.continue_checkout(&checkout).await {
+            Err(holdfast_app::Error::Payment(PaymentError::Unknown)) => Err(Error::Unanswered),
+            Ok(_) | Err(holdfast_app::Error::Payment(_) | holdfast_app::Error::Refused(_)) => {
+                Ok(())
+            }
+            Err(error) => Err(error.into()),
         }
     }
 }

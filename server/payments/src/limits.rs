@@ -32,6 +32,21 @@ pub const WEBHOOK_TOLERANCE_S: u64 = 300;
 /// Bytes of a bank's id for a transaction.
 pub const TRANSACTION_ID_BYTES_MAX: usize = 128;
 
+/// Requests that a node sends to Stripe in a second by default: the limit of a sandbox.
+pub const STRIPE_REQUESTS_PER_SECOND_DEFAULT: u32 = 25;
+
+/// How long a guest's request waits for Stripe, with all calls, their turns and their retries.
+pub const STRIPE_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// Attempts at one call for a guest while Stripe says that it should be repeated.
+pub const STRIPE_ATTEMPTS_MAX: u32 = 10;
+
+/// The pause after the first of these attempts, in milliseconds. It doubles each time.
+pub const STRIPE_PAUSE_FIRST_MS: u64 = 250;
+
+/// The longest pause between two of these attempts, in milliseconds.
+pub const STRIPE_PAUSE_MAX_MS: u64 = 2_000;
+
 /// Bytes of an answer from Stripe.
 pub const STRIPE_ANSWER_BYTES_MAX: usize = 4 * 1_024 * 1_024;
 

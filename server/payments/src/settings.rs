@@ -12,7 +12,7 @@ use holdfast_engine::limits::TRANSFER_WINDOW_S_MAX;
 use reqwest::Url;
 use serde::Deserialize;
 
-use crate::limits::TRANSFER_MINUTES_DEFAULT;
+use crate::limits::{STRIPE_REQUESTS_PER_SECOND_DEFAULT, TRANSFER_MINUTES_DEFAULT};
 use crate::stripe::{self, Stripe};
 
 const STRIPE_API: &str = "https://api.stripe.com";
@@ -78,6 +78,7 @@ struct FileStripe {
     secret_key: Option<Secret<String>>,
     webhook_secret: Option<Secret<String>>,
     api_base: Option<String>,
+    requests_per_second: Option<u32>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -106,6 +107,8 @@ pub enum Error {
         "payments.stripe.api_base must be an https URL without a path, or http to a loopback address"
     )]
     StripeApi,
+    #[error("payments.stripe.requests_per_second must be at least 1")]
+    StripeRate,
     #[error(
         "payments.promptpay.id must be a Thai mobile number such as +66812345678, without spaces, \
          or a tax id of 13 digits"
@@ -165,10 +168,12 @@ impl FileStripe {
             let is_here = host.parse().is_ok_and(|address: IpAddr| address.is_loopback());
             url.path() == "/" && (url.scheme() == "https" || url.scheme() == "http" && is_here)
         });
+        let rate = self.requests_per_second.unwrap_or(STRIPE_REQUESTS_PER_SECOND_DEFAULT);
         Ok(stripe::Account {
             secret_key: self.secret_key.filter(is_test).ok_or(Error::StripeKey)?,
             webhook_secret: self.webhook_secret.filter(is_secret).ok_or(Error::StripeSecret)?,
             api: api.ok_or(Error::StripeApi)?,
+            requests_per_second: (rate > 0).then_some(rate).ok_or(Error::StripeRate)?,
         })
     }
 }
@@ -188,12 +193,15 @@ mod tests {
             json!({"providers": ["stripe"], "stripe": keys})
         };
         let promptpay = |keys: Value| json!({"providers": ["promptpay"], "promptpay": keys});
+        let mut stopped = stripe("sk_test_sesame", STRIPE_API);
+        stopped["stripe"]["requests_per_second"] = 0.into();
         for (section, error) in [
             (json!({"providers": []}), Error::Providers),
             (json!({"providers": ["mock", "cash"]}), Error::Providers),
             (json!({"promptpay": {"id": "+66812345678"}}), Error::Unused("promptpay.id")),
             (stripe("sk_live_sesame", STRIPE_API), Error::StripeKey),
             (stripe("sk_test_sesame", "http://10.0.0.1"), Error::StripeApi),
+            (stopped, Error::StripeRate),
             (promptpay(json!({"id": "(+66) 812345678"})), Error::Payee),
             (promptpay(json!({"minutes": 61})), Error::Minutes),
             (promptpay(json!({"webhook_secret": "whsec_c2hvcnQ="})), Error::BankSecret),

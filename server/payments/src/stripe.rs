@@ -5,18 +5,24 @@
 //! **Invariant:** only an answer that says so makes an order failed.
 
 mod api;
+mod authorise;
+mod pace;
+mod refusal;
+
+use std::time::Duration;
 
 use holdfast_app::payment::{
-    Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Unanswered, intent_text,
-    read_intent,
+    Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Reported, Unanswered,
+    intent_text, read_intent,
 };
-use holdfast_engine::booking::ledger::State;
+use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use serde_json::Value;
 
 pub use self::api::Account;
-use self::api::{Api, Posted, text};
+use self::api::{Api, path_of, text};
+use crate::limits::STRIPE_WAIT_MAX;
 
 /// Its name in requests.
 pub const METHOD: &str = "stripe";
@@ -25,81 +31,33 @@ const STEP: &str = "metadata[holdfast_step]";
 /// Stripe counts them in other units than ISO 4217 does.
 const OTHER_UNITS: [&str; 3] = ["ISK", "MGA", "UGX"];
 
-pub struct Stripe(Api);
+pub struct Stripe {
+    background: Api,
+    guests: Api,
+}
 
-/// A dispute as Stripe has it now.
+/// What has happened to a booking's money at Stripe without an order of ours.
 #[derive(Debug)]
-pub struct Dispute {
+pub struct Movement {
     pub booking: BookingId,
-    pub amount: Amount,
-    pub state: State,
+    pub kind: Kind,
+    pub report: Reported,
 }
 
 impl Stripe {
     pub fn new(account: Account) -> Self {
-        Self(Api::new(account))
-    }
-
-    async fn reserve(&self, charge: &Charge) -> Result<Authorisation, Unanswered> {
-        let intent = intent_text(charge.intent);
-        let form = [(INTENT, intent.clone())];
-        let customer =
-            self.0.post("customers", &format!("{intent}_customer"), &form).await?.made()?;
-        let mut form = vec![
-            (INTENT, intent.clone()),
-            ("customer", text(&customer, "id")?.to_owned()),
-            ("payment_method", charge.token.clone()),
-            ("payment_method_types[]", "card".to_owned()),
-            ("confirm", "true".to_owned()),
-        ];
-        let (path, granted) = if charge.amount == Amount::ZERO {
-            form.push(("usage", "off_session".to_owned()));
-            ("setup_intents", "succeeded")
-        } else {
-            form.extend(money(charge.amount, charge.currency));
-            form.push(("capture_method", "manual".to_owned()));
-            form.push(("setup_future_usage", "off_session".to_owned()));
-            // There is no way to show the guest a challenge.
-            form.push(("error_on_requires_action", "true".to_owned()));
-            ("payment_intents", "requires_capture")
-        };
-        let Posted::Made(made) = self.0.post(path, &intent, &form).await? else {
-            return Ok(Authorisation::Declined);
-        };
-        match text(&made, "status")? {
-            status if status == granted => {
-                Ok(Authorisation::Granted { reference: text(&made, "id")?.to_owned() })
-            }
-            "requires_action" | "requires_payment_method" | "canceled" => {
-                Ok(Authorisation::Declined)
-            }
-            status => Err(unclear(status)),
-        }
-    }
-
-    /// The search is the only way from our reference to a PaymentIntent, and it lags.
-    async fn release(&self, intent: u128) -> Result<bool, Unanswered> {
-        let intent = intent_text(intent);
-        let query = [("query", format!("metadata['holdfast_intent']:'{intent}'"))];
-        let found = self.0.get("payment_intents/search", &query).await?;
-        let found = found["data"].as_array().map_or(&[][..], Vec::as_slice);
-        for payment in found {
-            let path = format!("payment_intents/{}", text(payment, "id")?);
-            match text(&self.0.get(&path, &[]).await?, "status")? {
-                "canceled" | "requires_payment_method" => {}
-                _ => _ = self.0.post(&format!("{path}/cancel"), "", &[]).await?.made()?,
-            }
-        }
-        Ok(!found.is_empty())
+        let background = Api::new(account);
+        Self { guests: background.for_guests(), background }
     }
 
     /// A PaymentIntent can be captured only once, and says itself whether it was. So this needs no
     /// key, under which a failure would be repeated for a day.
     async fn take(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
         let path = format!("payment_intents/{}", order.reference);
-        let payment = match self.0.post(&format!("{path}/capture"), "", &[]).await? {
-            Posted::Made(payment) => payment,
-            Posted::Refused(_) => self.0.get(&path, &[]).await?,
+        let payment = match self.background.post(&format!("{path}/capture"), "", &[]).await? {
+            Ok(payment) => payment,
+            Err(refusal) if refusal.is_of_account() => return Err(refusal.into()),
+            Err(_) => self.background.get(&path, &[]).await?,
         };
         Ok(match of_payment(&payment)? {
             Moved::Done { amount, .. } => Moved::Done { reference: String::new(), amount },
@@ -135,7 +93,7 @@ impl Stripe {
         self.order("refunds", order, form).await?.map_or(Ok(Moved::Failed), |it| of_refund(&it))
     }
 
-    /// `None` if it is refused.
+    /// `None` if it is refused for good. A fault of the account leaves the order open.
     async fn order(
         &self,
         path: &str,
@@ -145,7 +103,10 @@ impl Stripe {
         let intent = intent_text(order.intent);
         let key = format!("{intent}_{}", order.step);
         form.extend([(INTENT, intent), (STEP, order.step.to_string())]);
-        Ok(self.0.post(path, &key, &form).await?.made().ok())
+        match self.background.post(path, &key, &form).await? {
+            Err(refusal) if refusal.is_of_account() => Err(refusal.into()),
+            posted => Ok(posted.ok()),
+        }
     }
 
     async fn look_up(
@@ -155,34 +116,64 @@ impl Stripe {
     ) -> Result<Option<Moved>, Unanswered> {
         let is_ours = |it: &Value| origin(it) == Some((BookingId(order.intent), Some(order.step)));
         if is_refund {
-            let all = self.0.list("refunds", ("payment_intent", order.reference)).await?;
+            let all = self.background.list("refunds", ("payment_intent", order.reference)).await?;
             return all.iter().find(|it| is_ours(it)).map(of_refund).transpose();
         }
         let first = self.authorisation(order).await?;
         let Ok(customer) = text(&first, "customer") else { return Ok(None) };
-        let all = self.0.list("payment_intents", ("customer", customer)).await?;
+        let all = self.background.list("payment_intents", ("customer", customer)).await?;
         all.iter().find(|it| is_ours(it)).map(of_payment).transpose()
     }
 
     async fn authorisation(&self, order: Order<'_>) -> Result<Value, Unanswered> {
-        let is_setup = order.reference.starts_with("seti_");
-        let kind = if is_setup { "setup_intents" } else { "payment_intents" };
-        self.0.get(&format!("{kind}/{}", order.reference), &[]).await
+        self.background.get(&path_of(order.reference), &[]).await
     }
 
-    /// Read anew, because webhooks come in any order. `None` if it is not about a payment of ours.
-    pub async fn dispute(&self, id: &str) -> Result<Option<Dispute>, Unanswered> {
-        let dispute = self.0.get(&format!("disputes/{id}"), &[]).await?;
-        let Ok(payment) = text(&dispute, "payment_intent") else { return Ok(None) };
-        let payment = self.0.get(&format!("payment_intents/{payment}"), &[]).await?;
-        let state = match text(&dispute, "status")? {
-            "won" | "warning_closed" | "prevented" => State::Failed,
-            "lost" => State::Done,
-            _ => State::Pending,
+    /// Read anew, because webhooks come in any order. Empty if it is not about a payment of ours.
+    pub async fn dispute(&self, id: &str) -> Result<Vec<Movement>, Unanswered> {
+        let dispute = self.background.get(&format!("disputes/{id}"), &[]).await?;
+        let Ok(payment) = text(&dispute, "payment_intent") else { return Ok(Vec::new()) };
+        let Some((booking, _)) = origin(&self.background.get(&path_of(payment), &[]).await?) else {
+            return Ok(Vec::new());
         };
-        let amount = amount(&dispute, "amount")?;
-        Ok(origin(&payment).map(|(booking, _)| Dispute { booking, amount, state }))
+        let (kind, state) = match text(&dispute, "status")? {
+            "warning_needs_response" | "warning_under_review" => (Kind::Inquiry, State::Pending),
+            "warning_closed" => (Kind::Inquiry, State::Failed),
+            "won" | "prevented" => (Kind::Dispute, State::Failed),
+            "lost" => (Kind::Dispute, State::Done),
+            _ => (Kind::Dispute, State::Pending),
+        };
+        Ok(vec![Movement { booking, kind, report: reported(&dispute, state)? }])
     }
+
+    /// The refunds of a PaymentIntent that we have not ordered, oldest first. Empty if the payment
+    /// is not ours.
+    pub async fn dashboard_refunds(&self, id: &str) -> Result<Vec<Movement>, Unanswered> {
+        let payment = self.background.get(&path_of(id), &[]).await?;
+        // In our version of the API, releasing money that was only reserved makes a refund too.
+        let Some((booking, _)) = origin(&payment).filter(|_| payment["status"] == "succeeded")
+        else {
+            return Ok(Vec::new());
+        };
+        let released = amount(&payment, "amount")?.0 - amount(&payment, "amount_received")?.0;
+        let mut refunds = self.background.list("refunds", ("payment_intent", id)).await?;
+        refunds.pop_if(|oldest| oldest["amount"] == released);
+        let mut movements = Vec::new();
+        for refund in refunds.iter().rev().filter(|refund| origin(refund).is_none()) {
+            let report = reported(refund, refund_state(refund)?)?;
+            movements.push(Movement { booking, kind: Kind::ProviderRefund, report });
+        }
+        Ok(movements)
+    }
+}
+
+fn reported(object: &Value, state: State) -> Result<Reported, Unanswered> {
+    Ok(Reported {
+        reference: text(object, "id")?.to_owned(),
+        payment: text(object, "payment_intent")?.to_owned(),
+        amount: amount(object, "amount")?,
+        state,
+    })
 }
 
 /// The booking and the step that an object was made for; `None` if it is not ours.
@@ -209,12 +200,21 @@ fn of_payment(payment: &Value) -> Result<Moved, Unanswered> {
     }
 }
 
-/// One that is pending counts as done; a webhook says if it fails later.
-fn of_refund(refund: &Value) -> Result<Moved, Unanswered> {
+fn refund_state(refund: &Value) -> Result<State, Unanswered> {
     match text(refund, "status")? {
-        "succeeded" | "pending" => done(refund, "amount"),
-        "failed" | "canceled" => Ok(Moved::Failed),
+        "succeeded" => Ok(State::Done),
+        "pending" | "requires_action" => Ok(State::Pending),
+        "failed" | "canceled" => Ok(State::Failed),
         status => Err(unclear(status)),
+    }
+}
+
+/// A refund is pending while the account lacks the money, so its step stays pending too.
+fn of_refund(refund: &Value) -> Result<Moved, Unanswered> {
+    match refund_state(refund)? {
+        State::Done => done(refund, "amount"),
+        State::Failed => Ok(Moved::Failed),
+        State::Pending => Err(unclear("pending")),
     }
 }
 
@@ -241,12 +241,28 @@ impl PaymentProvider for Stripe {
             && !OTHER_UNITS.contains(&currency.code())
     }
 
+    fn has_page(&self) -> bool {
+        true
+    }
+
+    fn wait_max(&self) -> Duration {
+        STRIPE_WAIT_MAX
+    }
+
     fn authorise<'a>(&'a self, charge: &'a Charge) -> Answer<'a, Authorisation> {
-        Box::pin(self.reserve(charge))
+        Box::pin(authorise::begin(&self.guests, charge))
+    }
+
+    fn resume<'a>(&'a self, reference: &'a str) -> Answer<'a, Authorisation> {
+        Box::pin(authorise::resume(&self.guests, reference))
+    }
+
+    fn cancel<'a>(&'a self, reference: &'a str) -> Answer<'a, ()> {
+        Box::pin(authorise::cancel(&self.guests, reference))
     }
 
     fn void(&self, intent: u128) -> Answer<'_, bool> {
-        Box::pin(self.release(intent))
+        Box::pin(authorise::void(&self.background, intent))
     }
 
     fn capture<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
@@ -263,5 +279,12 @@ impl PaymentProvider for Stripe {
 
     fn status<'a>(&'a self, order: Order<'a>, is_refund: bool) -> Answer<'a, Option<Moved>> {
         Box::pin(self.look_up(order, is_refund))
+    }
+
+    fn own_refunds<'a>(&'a self, order: Order<'a>) -> Answer<'a, Vec<Reported>> {
+        Box::pin(async move {
+            let refunds = self.dashboard_refunds(order.reference).await;
+            refunds.map(|all| all.into_iter().map(|refund| refund.report).collect())
+        })
     }
 }

@@ -4,6 +4,7 @@
 //! retry with its key continues the same payment. **Invariant:** no booking without an authorised
 //! payment, and no payment that its hold does not name.
 
+mod by_checkout;
 mod by_transfer;
 
 use std::sync::Arc;
@@ -48,8 +49,10 @@ pub struct BookingDraft {
 #[derive(Debug, Clone)]
 pub struct Means {
     pub method: String,
-    /// The provider's token; empty for PromptPay.
+    /// The provider's token; empty for PromptPay, and for a card that is entered at the provider.
     pub token: String,
+    /// Where the provider sends the guest back to, who has then agreed to later charges.
+    pub return_url: Option<String>,
 }
 
 impl BookingDraft {
@@ -60,7 +63,11 @@ impl BookingDraft {
         // An empty text counts as none.
         let requests = requests.clone().filter(|text| !text.is_empty());
         let total = self.expected_total.as_ref().map(Expected::meaning);
-        let payment = (self.payment.method.clone(), self.payment.token.clone());
+        // Without a return URL, the meaning must stay what releases have stored.
+        let Means { method, token, return_url } = &self.payment;
+        let token =
+            return_url.as_ref().map_or_else(|| token.clone(), |url| format!("{token}\n{url}"));
+        let payment = (method.clone(), token);
         (self.hold, Guest::meaning(guest), requests, total, self.revive, payment)
     }
 }
@@ -173,12 +180,17 @@ impl Purchase<'_> {
         payment: Payment,
     ) -> Result<Applied, Error> {
         let (intent, amount) = (payment.intent, payment.amount);
+        if let Some(checkout) = self.by.app.checkout(BookingId(intent))? {
+            return Box::pin(self.by.app.continue_checkout(&checkout)).await;
+        }
         let days = self.by.app.balance_days(hotel, terms)?;
         let ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
         let token = self.draft.payment.token.clone();
+        let return_url = self.draft.payment.return_url.clone();
+        let charge = Charge { intent, amount, currency: terms.currency, token, return_url };
         // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
-        let charge = Charge { intent, amount, currency: terms.currency, token };
-        match waits::outside(waits::in_turn(Box::pin(provider.ask(&charge)))).await {
+        let answer = Box::pin(provider.wait_for(provider.authorise(&charge)));
+        match waits::outside(waits::in_turn(answer)).await {
             Some(Authorisation::Granted { reference }) => {
                 let payment = Payment { provider_reference: reference, ledger, ..payment };
                 let confirmed = self.confirm(terms.id, payment).await;
@@ -191,15 +203,33 @@ impl Purchase<'_> {
                 confirmed
             }
             Some(Authorisation::Declined) => self.decline(terms.id, intent).await,
+            Some(Authorisation::RequiresAction { reference, url }) => {
+                let payment = Payment { provider_reference: reference, ledger, ..payment };
+                Box::pin(self.await_guest(terms.id, payment)).await?;
+                Err(PaymentError::RequiresAction { url }.into())
+            }
+            Some(Authorisation::Refused(error)) => {
+                Box::pin(self.free_hold(terms.id, intent)).await?;
+                Err(error.into())
+            }
             None => Err(PaymentError::Unknown.into()),
         }
     }
 
     /// Checked before anything is recorded: an unknown method or token is an invalid field.
     fn way(&self) -> Result<Way<'_>, Error> {
-        let (Means { method, token }, all) = (&self.draft.payment, self.by.app.payments());
+        let Means { method, token, return_url } = &self.draft.payment;
+        let all = self.by.app.payments();
         match (all.provider(method), all.promptpay()) {
+            (Some(_), _) if return_url.is_some() && !self.by.app.has_checkouts() => {
+                Err(PaymentError::MethodNotTaken.into())
+            }
             (Some(provider), _) if provider.knows(token) => Ok(Way::Provider(provider)),
+            (Some(provider), _)
+                if token.is_empty() && return_url.is_some() && provider.has_page() =>
+            {
+                Ok(Way::Provider(provider))
+            }
             (Some(_), _) => Err(PaymentError::TokenUnknown { method: method.clone() }.into()),
             (None, Some(promptpay)) if method == promptpay::METHOD => Ok(Way::Transfer(promptpay)),
             (None, _) => Err(PaymentError::MethodUnknown(all.methods()).into()),
@@ -280,6 +310,16 @@ impl Purchase<'_> {
         let declined =
             self.submit(Verb::DeclinePayment(DeclinePayment { hold, principal, intent })).await?;
         Err(unexpected(&declined.made))
+    }
+
+    /// Ends the payment without the request's key, under which "declined" would be stored.
+    async fn free_hold(&self, hold: HoldId, intent: u128) -> Result<(), Error> {
+        let decline = DeclinePayment { hold, principal: self.by.acting(), intent };
+        match self.by.app.submit(Command::plain(Verb::DeclinePayment(decline)), None).await {
+            Err(error) if error.refused().is_none() || is_for_now(&error) => Err(error),
+            // The outcome is always a refusal.
+            _ => Ok(()),
+        }
     }
 
     /// Adds the currency to a new total, and the components if the total is that of the hold.

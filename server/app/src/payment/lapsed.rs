@@ -128,9 +128,7 @@ impl Lapsed {
                 }
                 continue;
             };
-            // No provider has heard of a transfer.
-            if !matches!(app.transfer(BookingId(intent)), Ok(Some(_)))
-                && !app.payments().void(intent).await
+            if !void(app, BookingId(intent)).await
                 && let Some(pause) = VOID_PAUSES.get(tries)
                 && again.len() < LAPSED_PAYMENTS_MAX
             {
@@ -139,6 +137,15 @@ impl Lapsed {
             tokio::task::yield_now().await;
         }
     }
+}
+
+/// Returns whether it is sure that nothing is left of the payment.
+async fn void(app: &App, id: BookingId) -> bool {
+    if let Ok(Some(checkout)) = app.checkout(id) {
+        return app.cancel_checkout(&checkout).await;
+    }
+    // No provider has heard of a transfer.
+    matches!(app.transfer(id), Ok(Some(_))) || app.payments().void(id.0).await
 }
 
 #[cfg(test)]

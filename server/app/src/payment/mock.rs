@@ -135,7 +135,8 @@ mod tests {
         let mock = Mock::default();
         let answer = |token: &str| {
             let token = token.to_owned();
-            let charge = Charge { intent: 7, amount: Amount(1), currency: Currency::THB, token };
+            let currency = Currency::THB;
+            let charge = Charge { intent: 7, amount: Amount(1), currency, token, return_url: None };
             mock.authorise(&charge).now_or_never()
         };
         assert!(matches!(answer("tok_ok"), Some(Ok(Authorisation::Granted { .. }))));

@@ -31,6 +31,9 @@ pub struct Members {
     /// The path of the hold or booking that has the reference, for `reference.duplicate`.
     #[schema(pattern = "^/v1/")]
     link: Option<String>,
+    /// The page that the guest has to open, for `payment.requires_action`.
+    #[schema(pattern = "^https://")]
+    redirect_url: Option<String>,
     /// The position after which all events are kept, for `events.gone`.
     oldest: Option<String>,
 }

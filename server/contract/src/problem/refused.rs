@@ -22,6 +22,8 @@ use crate::quote::{Priced, QuoteView};
 const SHARE_RETRY_AFTER_S: u32 = 600;
 /// `Retry-After` while a payment is in progress, in seconds.
 const PAYMENT_RETRY_AFTER_S: u32 = 2;
+/// `Retry-After` while the card provider refuses the deployment's account, in seconds.
+const PAYMENT_UNAVAILABLE_RETRY_AFTER_S: u32 = 60;
 
 impl From<Error> for Problem {
     fn from(error: Error) -> Self {
@@ -174,6 +176,20 @@ fn of_payment(error: &PaymentError) -> Problem {
             let detail = format!("is not a token of `{method}`");
             Problem::field("/payment/token", "payment.token_unknown", detail)
         }
+        PaymentError::RequiresAction { url } => Problem::new(
+            StatusCode::PAYMENT_REQUIRED,
+            "payment.requires_action",
+            "Send the guest to `redirect_url`. When they are back, send this again with the same \
+             Idempotency-Key.",
+        )
+        .with("redirect_url", url),
+        PaymentError::Unavailable => Problem::new(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "payment.unavailable",
+            "Cards cannot be accepted at the moment. Your card is not the reason, and nothing was \
+             charged. Pay in another way, or try again later.",
+        )
+        .retry_after(PAYMENT_UNAVAILABLE_RETRY_AFTER_S),
         PaymentError::Unknown => Problem::new(
             StatusCode::GATEWAY_TIMEOUT,
             "payment.unknown",

@@ -53,14 +53,16 @@ pub fn reply(
 ///
 /// Authorises the payment and confirms the hold; the money is captured a moment later. If the provider
 /// does not answer, the reply is 504, and a retry with the same key continues the same payment. With
-/// `promptpay` the reply is 202 with a QR code, and the booking is made when the money arrives. Mails
-/// to the guest are in the language of this request.
+/// `promptpay` the reply is 202 with a QR code, and the booking is made when the money arrives. With
+/// `payment.return_url` the reply can be `payment.requires_action`: send the guest to its
+/// `redirect_url`, and retry with the same key. Mails to the guest are in the language of this request.
 #[utoipa::path(post, path = "/v1/bookings", tag = "guests", request_body = BookingBody,
     params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
     responses((status = 201, body = BookingView),
         (status = 202, description = "`awaiting_payment`, with the code in `payment`",
             body = BookingView),
-        (status = 402, description = "`payment.declined`; the hold remains valid", body = Document),
+        (status = 402, description = "`payment.declined` or `payment.requires_action`; the hold remains valid",
+            body = Document),
         (status = 410, description = "`hold.expired`", body = Document),
         (status = 504, description = "`payment.unknown`", body = Document),
         (status = "default", body = Document)))]

@@ -141,6 +141,9 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Duration of calls to other systems, by `service`"),
     ("holdfast_outbound_calls_total", Counter, "calls",
         "Calls to other systems, by `service` and `result`: ok, failed or timeout"),
+    ("holdfast_payment_provider_errors_total", Counter, "requests",
+        "Requests that a card provider has refused, by `cause`: account (its key or settings) or \
+         token (an unknown card)"),
     ("holdfast_payment_steps_total", Counter, "steps",
         "Captures, charges and refunds that have ended, by `kind` and `result`: done or failed"),
     ("holdfast_payments_failing", Gauge, "bookings",

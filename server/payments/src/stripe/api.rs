@@ -1,19 +1,36 @@
-//! Requests to Stripe's API, and what its statuses mean.
+//! Requests to Stripe's API: their pace, their retries, and what their statuses mean.
 //!
 //! **Invariant:** an error has Stripe's type and code but never its message, which may quote the key.
 
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_app::outbound::{Breaker, Retries};
 use holdfast_app::payment::Unanswered;
+use holdfast_engine::civil::LogTimeMs;
 use reqwest::redirect::Policy;
 use reqwest::{Client, Method, Url};
 use serde_json::Value;
 use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
+use tokio::time::sleep;
 
-use crate::limits::{STRIPE_ANSWER_BYTES_MAX, STRIPE_PAGES_MAX};
+use super::pace::{Pace, Priority};
+use super::refusal::{Cause, Refusal};
+use crate::limits::{
+    STRIPE_ANSWER_BYTES_MAX, STRIPE_ATTEMPTS_MAX, STRIPE_PAGES_MAX, STRIPE_PAUSE_FIRST_MS,
+    STRIPE_PAUSE_MAX_MS,
+};
 use crate::settings::Secret;
 
-/// Whatever the account's default is.
+/// Whatever the account's default is. Later versions do not take `payment_method_types`.
 const VERSION: &str = "2024-06-20";
+
+const RETRIES: Retries = Retries {
+    pause_first_ms: STRIPE_PAUSE_FIRST_MS,
+    pause_max_ms: STRIPE_PAUSE_MAX_MS,
+    patience_ms: u64::MAX,
+};
 
 /// The section `[payments.stripe]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,43 +38,61 @@ pub struct Account {
     pub(crate) secret_key: Secret<String>,
     pub(crate) webhook_secret: Secret<String>,
     pub(crate) api: Url,
+    pub(crate) requests_per_second: u32,
 }
 
 pub struct Api {
     account: Account,
-    client: OnceCell<Client>,
+    client: Arc<OnceCell<Client>>,
+    pace: Arc<Pace>,
+    priority: Priority,
 }
 
 type Form<'a> = [(&'a str, String)];
 
 /// A definite answer.
-pub enum Posted {
-    Made(Value),
-    /// Nothing has moved: the card was declined, or the request cannot be carried out.
-    Refused(String),
-}
+pub type Posted = Result<Value, Refusal>;
 
-impl Posted {
-    pub fn made(self) -> Result<Value, Unanswered> {
-        match self {
-            Self::Made(made) => Ok(made),
-            Self::Refused(why) => Err(Unanswered::Unclear(why)),
-        }
-    }
+struct Reply {
+    status: u16,
+    /// The header `Stripe-Should-Retry`.
+    should_retry: Option<bool>,
+    body: Value,
 }
 
 impl Api {
+    /// For background work, which repeats its own calls.
     pub fn new(account: Account) -> Self {
-        Self { account, client: OnceCell::new() }
+        let pace = Arc::new(Pace::new(account.requests_per_second));
+        Self { account, client: Arc::default(), pace, priority: Priority::Background }
+    }
+
+    /// The same connections and pace, for calls that a guest waits for.
+    pub fn for_guests(&self) -> Self {
+        Self {
+            account: self.account.clone(),
+            client: Arc::clone(&self.client),
+            pace: Arc::clone(&self.pace),
+            priority: Priority::Guest,
+        }
     }
 
     /// `path` follows `/v1/`. An empty `key` is none.
     pub async fn post(&self, path: &str, key: &str, form: &Form<'_>) -> Result<Posted, Unanswered> {
-        self.send(Method::POST, path, key, form).await
+        judge(self.send(&Method::POST, path, key, form).await?)
     }
 
     pub async fn get(&self, path: &str, query: &Form<'_>) -> Result<Value, Unanswered> {
-        self.send(Method::GET, path, "", query).await?.made()
+        Ok(judge(self.send(&Method::GET, path, "", query).await?)??)
+    }
+
+    /// Succeeds also if the object is already gone.
+    pub async fn delete(&self, path: &str) -> Result<(), Unanswered> {
+        let reply = self.send(&Method::DELETE, path, "", &[]).await?;
+        if reply.status != 404 {
+            judge(reply)??;
+        }
+        Ok(())
     }
 
     /// All objects with a value. Unlike a search, a list has everything that was made before it.
@@ -77,24 +112,50 @@ impl Api {
         Err(Unanswered::Unclear("a list is too long".to_owned()))
     }
 
+    /// Repeats a guest's call while Stripe says that this may help.
     async fn send(
         &self,
-        method: Method,
+        method: &Method,
         path: &str,
         key: &str,
         form: &Form<'_>,
-    ) -> Result<Posted, Unanswered> {
+    ) -> Result<Reply, Unanswered> {
+        let mut before = None;
+        loop {
+            self.pace.wait_for_turn(self.priority).await;
+            let reply = self.send_once(method, path, key, form).await?;
+            // 409: the same request is still running. 429: the rate limit, or a locked object.
+            let should_retry = reply.should_retry.unwrap_or(matches!(reply.status, 409 | 429));
+            if reply.status == 200 || !should_retry || self.priority == Priority::Background {
+                return Ok(reply);
+            }
+            let breaker = Breaker::failed(before, RETRIES, LogTimeMs(0), 0);
+            if breaker.failures >= STRIPE_ATTEMPTS_MAX {
+                return Ok(reply);
+            }
+            sleep(Duration::from_millis(breaker.retry_ms.0)).await;
+            before = Some(breaker);
+        }
+    }
+
+    async fn send_once(
+        &self,
+        method: &Method,
+        path: &str,
+        key: &str,
+        form: &Form<'_>,
+    ) -> Result<Reply, Unanswered> {
         if !path.split('/').all(is_id) {
             return Err(Unanswered::Unclear("an id has not the form of Stripe's".to_owned()));
         }
         let form = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
         let (mut url, client) = (self.account.api.clone(), self.client().await?);
         url.set_path(&format!("/v1/{path}"));
-        let mut request = if method == Method::GET {
-            url.set_query(Some(&form));
-            client.get(url)
-        } else {
+        let mut request = if *method == Method::POST {
             client.post(url).header("content-type", "application/x-www-form-urlencoded").body(form)
+        } else {
+            url.set_query(Some(&form));
+            client.request(method.clone(), url)
         };
         if !key.is_empty() {
             request = request.header("idempotency-key", key);
@@ -109,7 +170,12 @@ impl Api {
                 return Err(Unanswered::Unclear("it is too large".to_owned()));
             }
         }
-        judge(response.status().as_u16(), serde_json::from_slice(&body).unwrap_or_default())
+        let should_retry = response.headers().get("stripe-should-retry");
+        Ok(Reply {
+            status: response.status().as_u16(),
+            should_retry: should_retry.and_then(|value| value.to_str().ok()?.parse().ok()),
+            body: serde_json::from_slice(&body).unwrap_or_default(),
+        })
     }
 
     async fn client(&self) -> Result<&Client, Unanswered> {
@@ -131,18 +197,22 @@ impl Api {
     }
 }
 
-fn judge(status: u16, body: Value) -> Result<Posted, Unanswered> {
-    let word = |name| text(&body["error"], name).unwrap_or("none");
+fn judge(Reply { status, body, .. }: Reply) -> Result<Posted, Unanswered> {
+    if status == 200 && body.is_object() {
+        return Ok(Ok(body));
+    }
+    let error = &body["error"];
+    let word = |name| text(error, name).unwrap_or("none");
     let why = format!("status {status}, type {}, code {}", word("type"), word("code"));
-    match (status, word("type")) {
-        (200, _) if body.is_object() => Ok(Posted::Made(body)),
-        (402, "card_error") => Ok(Posted::Refused(why)),
-        (400 | 402 | 404, "invalid_request_error") => {
-            tracing::info!(why, "Stripe has refused a request");
-            Ok(Posted::Refused(why))
+    match Cause::of(status, error) {
+        Some(cause) => {
+            let refusal = Refusal { cause, why };
+            refusal.report();
+            Ok(Err(refusal))
         }
-        (401 | 403 | 429 | 502..=504, _) => Err(Unanswered::Unreachable(why)),
-        _ => Err(Unanswered::Unclear(why)),
+        None if matches!(status, 502..=504) => Err(Unanswered::Unreachable(why)),
+        // Also a 429: Stripe answers, so the calls for other bookings need not stop.
+        None => Err(Unanswered::Unclear(why)),
     }
 }
 
@@ -152,6 +222,16 @@ fn failed(error: reqwest::Error) -> Unanswered {
         cause = source;
     }
     Unanswered::Unreachable(cause.to_string())
+}
+
+/// The path of a Checkout Session, a SetupIntent or a PaymentIntent.
+pub fn path_of(id: &str) -> String {
+    let kind = match id.split('_').next() {
+        Some("cs") => "checkout/sessions",
+        Some("seti") => "setup_intents",
+        _ => "payment_intents",
+    };
+    format!("{kind}/{id}")
 }
 
 /// A field that is an id or a word.

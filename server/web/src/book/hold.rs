@@ -1,12 +1,15 @@
 //! A hold's page, where the guest gives their details and pays, and its extension and release.
 
 use holdfast_api::doors::holds::view;
+use holdfast_app::error::PaymentError;
 use holdfast_app::{Error, instant};
 use holdfast_contract::hold::{HoldStatus, HoldView};
+use holdfast_engine::Code;
 use holdfast_engine::command::Principal;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
+use http::{HeaderValue, header};
 
 use super::pay::Ways;
 use super::summary::{Countdown, Facts, Summary};
@@ -39,13 +42,61 @@ struct StatePage<'a> {
     unanswered: Option<Wish>,
 }
 
+/// A hold that waits for its guest to pay on the card provider's page.
+#[derive(Template)]
+#[template(path = "book/card.html")]
+struct CardPage<'a> {
+    v: &'a Visit,
+    summary: Summary<'a>,
+    countdown: Countdown<'a>,
+    until: String,
+    /// The provider's page.
+    url: &'a str,
+    abandon: String,
+}
+
+/// Also where a guest comes back from the card provider, whose answer then makes the booking.
 pub async fn page(v: Visit, Id(id): Id<HoldId>) -> Answer {
     let caller = v.may_as_guest("get /v1/holds/{id}").await?;
     let (held, hotel) = v.state.on_behalf_of(&caller).visible_hold(Some(id))?;
     let status = held.status_at(v.state.now_ms());
+    let mut card = None;
+    if let Status::Confirming(payment) = status
+        && let Some(checkout) = v.state.app().checkout(BookingId(payment.intent))?
+    {
+        let booking = BookingId(payment.intent);
+        match Box::pin(v.state.app().continue_checkout(&checkout)).await {
+            Ok(_) => return v.see(format!("/bookings/{booking}?new=1")),
+            Err(Error::Payment(PaymentError::RequiresAction { url })) => {
+                card = Some((booking, url));
+            }
+            Err(Error::Refused(refused)) if refused.refusal.code == Code::PaymentDeclined => {
+                return v.done(format!("/holds/{id}"), declined(&v));
+            }
+            // The page says that the payment is in progress, and asks again.
+            Err(_) => {}
+        }
+    }
+    let until = instant::local(held.expires_ms, &hotel.zone);
     let hold = view(&v.state, &hotel, &held, status)?;
     let ways = Ways::of(&v, &hotel, &held.terms)?;
     let summary = Summary::of(&v, hotel, held.terms.stay(), (&hold.lines, &hold.quote));
+    if let Some((booking, url)) = card {
+        let mut reply = v.render(&CardPage {
+            v: &v,
+            summary,
+            countdown: Countdown::to(&v, held.expires_ms),
+            until: v.clock(until),
+            url: &url,
+            abandon: format!("/bookings/{booking}/abandon"),
+        })?;
+        if v.param("pay").is_some()
+            && let Ok(refresh) = HeaderValue::try_from(format!("0; url={url}"))
+        {
+            reply.headers_mut().insert(header::REFRESH, refresh);
+        }
+        return Ok(reply);
+    }
     match status {
         Status::Confirmed(booking) => v.see(format!("/bookings/{booking}")),
         Status::Confirming(payment) if hold.status == HoldStatus::AwaitingPayment => {
@@ -98,11 +149,13 @@ pub fn refused(v: &Visit, id: HoldId, error: Error) -> Answer {
         "hold.expired" | "hold.released" | "hold.confirming" | "hold.already_confirmed" => {
             v.see(format!("/holds/{id}"))
         }
-        "payment.declined" => Err(v.own_problem(v.t(
-            "The card was declined, and nothing was charged. Try another card or another way to pay.",
-        ))),
+        "payment.declined" => Err(v.own_problem(declined(v))),
         _ => Err(problem),
     }
+}
+
+fn declined(v: &Visit) -> &'static str {
+    v.t("The card was declined, and nothing was charged. Try another card or another way to pay.")
 }
 
 impl Visit {

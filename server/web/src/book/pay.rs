@@ -1,9 +1,10 @@
 //! Paying for a hold: the ways that a page can offer, and the request to book.
 //!
-//! No page takes a card's number. A real provider needs its own script for that, which the pages'
-//! content security policy does not allow.
+//! No page takes a card's number: the guest enters it on the provider's own page (ADR 0056).
 
+use holdfast_app::Error;
 use holdfast_app::bookings::purchase::{Bought, Purchase};
+use holdfast_app::error::PaymentError;
 use holdfast_app::payment::promptpay::{self, Payee};
 use holdfast_contract::booking::BookingBody;
 use holdfast_engine::catalogue::Hotel;
@@ -44,10 +45,10 @@ impl Ways {
                 promptpay::METHOD => {
                     notes.push(v.t("This hotel does not take PromptPay.").to_owned());
                 }
-                _ => notes.push(
-                    v.t("These pages cannot take a real card. Cards by {0} work only in an app that uses the API.")
-                        .with(method),
-                ),
+                _ if takes_card(v, method, terms) => {
+                    offered.push((method, v.t("Credit or debit card")));
+                }
+                _ => notes.push(v.t("This stay cannot be paid for by card.").to_owned()),
             }
         }
         Ok(Self { offered, notes })
@@ -55,6 +56,10 @@ impl Ways {
 
     pub fn has_mock(&self) -> bool {
         self.offered.iter().any(|(method, _)| *method == MOCK)
+    }
+
+    pub fn has_card(&self) -> bool {
+        self.offered.iter().any(|(method, _)| is_card(method))
     }
 
     /// The mock provider's tokens, with what they do.
@@ -69,6 +74,17 @@ impl Ways {
             ("tok_dispute", v.t("The payment is disputed later")),
         ]
     }
+}
+
+/// Whether the method is a provider of real cards.
+fn is_card(method: &str) -> bool {
+    method != MOCK && method != promptpay::METHOD
+}
+
+fn takes_card(v: &Visit, method: &str, terms: &Terms) -> bool {
+    let app = v.state.app();
+    let provider = app.payments().provider(method);
+    app.has_checkouts() && provider.is_some_and(|it| it.has_page() && it.takes(terms.currency))
 }
 
 /// Who gets a hotel's PromptPay transfers.
@@ -89,12 +105,19 @@ pub fn guest(form: &Form) -> Value {
 pub async fn book(v: Visit, form: Form) -> Answer {
     let caller = v.may_as_guest("post /v1/bookings").await?;
     let method = form.text("/payment/method");
-    let token = form.optional("/payment/token").filter(|_| method != promptpay::METHOD);
+    let token = form.optional("/payment/token").filter(|_| method == MOCK);
+    let return_url =
+        is_card(method).then(|| format!("{}/holds/{}", v.origin, form.text("/hold_id")));
     let body: BookingBody = form.body(json!({
         "hold_id": form.text("/hold_id"),
         "guest": guest(&form),
         "requests": form.optional("/requests"),
-        "payment": {"method": method, "token": token},
+        "payment": {
+            "method": method,
+            "token": token,
+            "return_url": return_url,
+            "later_charges_agreed": form.flag("/payment/later_charges_agreed"),
+        },
         "expected_total": Wish::posted(&form).total(&v)?,
     }))?;
     let mut draft = body.check()?;
@@ -105,15 +128,24 @@ pub async fn book(v: Visit, form: Form) -> Answer {
     let id = match Box::pin(purchase.run()).await.map(|done| done.made) {
         Ok(Bought::Booked(booking)) => booking.id,
         Ok(Bought::Awaited(transfer)) => transfer.booking.id,
+        // Browsers apply `form-action 'self'` to redirects too, so the hold's page leads on.
+        Err(Error::Payment(PaymentError::RequiresAction { .. })) => {
+            return v.see(format!("/holds/{hold}?pay=1"));
+        }
         Err(error) => return refused(&v, hold, error),
     };
     v.see(format!("/bookings/{id}?new=1"))
 }
 
-/// Stops waiting for a transfer. If the money came first, the hold's page leads to the booking.
+/// Stops waiting for a transfer or a card. If the money came first, the hold's page leads to the
+/// booking.
 pub async fn abandon(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let caller = v.may_as_guest("delete /v1/bookings/{id}").await?;
     let by = v.state.on_behalf_of(&caller);
+    if let Some(checkout) = v.state.app().checkout(id)? {
+        Box::pin(by.abandon_checkout(&checkout)).await?;
+        return v.see(format!("/holds/{}", checkout.hold));
+    }
     let (transfer, _) = by.visible_transfer(id)?;
     by.abandon_transfer(&transfer).await?;
     v.see(format!("/holds/{}", transfer.booking.terms.id))

@@ -20,6 +20,17 @@ super::phrases! {
     "Invalid signature" => "ลายเซ็นไม่ถูกต้อง";
     "Payment provider not found" => "ไม่พบผู้ให้บริการชำระเงิน";
     "Too many PromptPay codes" => "ขอคิวอาร์โค้ดพร้อมเพย์บ่อยเกินไป";
+    "The guest has to confirm the payment" => "ลูกค้าต้องยืนยันการชำระเงิน";
+    "Send the guest to `redirect_url`. When they are back, send this again with the same \
+     Idempotency-Key."
+        => "โปรดพาลูกค้าไปที่ `redirect_url` เมื่อลูกค้ากลับมาแล้ว ให้ส่งคำขอซ้ำด้วย Idempotency-Key เดิม";
+    "Cards cannot be accepted now" => "ขณะนี้รับชำระด้วยบัตรไม่ได้";
+    "Cards cannot be accepted at the moment. Your card is not the reason, and nothing was \
+     charged. Pay in another way, or try again later."
+        => "ขณะนี้ระบบรับชำระด้วยบัตรไม่ได้ ปัญหาไม่ได้เกิดจากบัตรของคุณ และไม่มีการเรียกเก็บเงิน \
+            โปรดชำระด้วยวิธีอื่นหรือลองใหม่ภายหลัง";
+    "must be an http or https URL of at most {most} bytes"
+        => "ต้องเป็น URL แบบ http หรือ https ที่ยาวไม่เกิน {most} ไบต์";
     "You have asked for too many PromptPay codes in a day. Pay by card, or wait."
         => "คุณขอคิวอาร์โค้ดพร้อมเพย์เกินจำนวนที่กำหนดต่อวัน โปรดชำระด้วยบัตรหรือรอก่อน";
     "required with this method" => "ต้องระบุเมื่อใช้วิธีชำระเงินนี้";

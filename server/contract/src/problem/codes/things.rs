@@ -90,12 +90,18 @@ super::codes! {
     ["payment.provider_unknown", 404] "Payment provider not found"
         "The deployment takes no webhooks from the provider in the path."
         "Check the path, `payments.providers` and the provider's `webhook_secret`.";
+    ["payment.requires_action", 402] "The guest has to confirm the payment"
+        "The guest has to enter their card or pass 3-D Secure at `redirect_url`; the rooms wait for 20 minutes."
+        "Send the guest there. When they come to `payment.return_url`, repeat the request with the same `Idempotency-Key`.";
     ["payment.signature", 400] "Invalid signature"
         "The webhook's signature is wrong or missing, or its timestamp is more than five minutes away."
         "Check the signing secret and both clocks, and send the body unchanged.";
     ["payment.too_many_codes", 429] "Too many PromptPay codes"
         "The caller has asked for as many PromptPay codes as one day allows."
         "Pay by card, or wait as long as `Retry-After` says.";
+    ["payment.unavailable", 503] "Cards cannot be accepted now"
+        "The provider refuses the deployment's account or key. Nothing was charged, and the hold remains valid."
+        "Book with another method, or retry later. The operator has an alert.";
     ["payment.unknown", 504] "Payment status unknown"
         "The payment provider did not answer in time."
         "Retry with the same `Idempotency-Key`; otherwise the hold expires.";

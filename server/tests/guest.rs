@@ -39,6 +39,7 @@ mod reminders;
 mod reports;
 mod saved_searches;
 mod search;
+mod stripe;
 mod teams;
 mod today;
 mod transfers;

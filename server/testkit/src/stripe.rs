@@ -21,9 +21,12 @@ impl Stripe {
         Self { client: described::client(&url, Limits::default()), url, _process: process }
     }
 
-    /// The section `[payments.stripe]` for it.
+    /// The section `[payments.stripe]` for it, with a pace that slows no test.
     pub fn section(&self) -> Value {
-        json!({"secret_key": "sk_test_double", "webhook_secret": "whsec_double", "api_base": self.url})
+        json!({
+            "secret_key": "sk_test_double", "webhook_secret": "whsec_double", "api_base": self.url,
+            "requests_per_second": 10_000,
+        })
     }
 
     /// Calls a method of its `Control`.

@@ -1,6 +1,7 @@
 //! What keeps the pages safe, seen over HTTP. `server/tests/browser` uses them as people do.
 
 mod browser;
+mod cards;
 mod sessions;
 
 use std::io::Read;

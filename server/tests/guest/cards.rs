@@ -43,7 +43,7 @@ impl Till {
         Self { house, hotel, smtp }
     }
 
-    async fn with_stripe() -> (Self, Stripe) {
+    pub async fn with_stripe() -> (Self, Stripe) {
         let stripe = Stripe::start();
         (Self::open(json!({"providers": ["stripe"], "stripe": stripe.section()})).await, stripe)
     }
@@ -66,7 +66,7 @@ impl Till {
             .await
     }
 
-    async fn book(&self, day: u8, token: &str) -> Answer {
+    pub async fn book(&self, day: u8, token: &str) -> Answer {
         let method = if token.starts_with("pm_") { "stripe" } else { "mock" };
         self.send(&self.order(day, json!({"method": method, "token": token})).await).await
     }
@@ -134,7 +134,7 @@ impl Till {
         found.unwrap()["text"].as_str().unwrap().to_owned()
     }
 
-    async fn deliver(&self, webhook: &Value) -> Answer {
+    pub async fn deliver(&self, webhook: &Value) -> Answer {
         let [body, signature] =
             ["body", "signature"].map(|it| webhook[it].as_str().unwrap().to_owned());
         let request = Request::post("/v1/payments/webhooks/stripe").bytes("application/json", body);
@@ -205,7 +205,7 @@ async fn no_failure_of_the_provider_moves_money_twice_even_after_it_has_forgotte
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lost_authorisation_is_continued_by_a_retry_or_else_voided() {
     let (till, stripe) = Till::with_stripe().await;
-    for token in ["pm_card_chargeDeclined", "pm_card_authenticationRequired", "pm_unknown"] {
+    for token in ["pm_card_chargeDeclined", "pm_card_authenticationRequired"] {
         till.book(20, token).await.refuses(402, "payment.declined");
     }
     let card = json!({"method": "stripe", "token": "pm_card_visa"});

@@ -2,8 +2,8 @@
 # Receivers that others have written. `python` and `javascript` are the Standard Webhooks libraries: they read a list of
 # {secret, headers, body} and print whether each is genuine. `smtp` is a mail server, and `scan` reads a PromptPay code.
 # `stripe` is our own double of Stripe. Without an argument it only installs them: once, with pinned versions, outside the clone.
-# `pdf` reads a PDF, and prints its text.
-# usage: run.sh [python | javascript | pdf | smtp ARGUMENTS... | scan PAYEE | stripe]
+# `pdf` reads a PDF, and prints its text. `stripe-types` compares the double with Stripe's SDK.
+# usage: run.sh [python | javascript | pdf | smtp ARGUMENTS... | scan PAYEE | stripe | stripe-types]
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 pins=$(cat "$here/package.json" "$here/requirements.txt" | sha256sum | cut -c1-12)
@@ -27,4 +27,5 @@ pdf) exec "$tools/venv/bin/python" "$here/pdf.py" ;;
 smtp) exec "$tools/venv/bin/python" "$here/smtp.py" "${@:2}" ;;
 scan) NODE_PATH=$tools/node_modules exec "$tools/venv/bin/python" "$here/scan.py" "$2" ;;
 stripe) exec "$tools/venv/bin/python" "$here/stripe_double.py" ;;
+stripe-types) exec "$tools/venv/bin/python" "$here/stripe_types.py" ;;
 esac

@@ -4,7 +4,9 @@ Idempotency: the first answer to a key is repeated, a 500 too; other parameters 
 a request that fails validation stores nothing. The search lags: it finds an object only the second time.
 
 Payment methods: `pm_card_visa` works, `pm_card_chargeDeclined` never does, `pm_card_authenticationRequired` needs a
-challenge, and `pm_card_once` is declined when the guest is absent.
+challenge until it is saved, and `pm_card_once` is declined when the guest is absent.
+
+It takes and answers only what the tables below have; `stripe_types.py` compares them with Stripe's SDK.
 
 It prints its port. A test controls it with JSON below `/_/`; see `Control`.
 """
@@ -20,21 +22,92 @@ from urllib.parse import parse_qsl, urlsplit
 
 KEY, WEBHOOK_SECRET = "sk_test_double", "whsec_double"
 CARDS = {"pm_card_visa", "pm_card_chargeDeclined", "pm_card_authenticationRequired", "pm_card_once"}
-INTENT = {"customer", "payment_method", "payment_method_types[]", "confirm"}
-PAYMENT = {"amount", "currency", "capture_method", "setup_future_usage", "error_on_requires_action", "off_session"}
+VERSION = "2024-06-20"
+
+# What creating an object takes, with the allowed values if they are words.
+METADATA = {f"metadata[holdfast_{name}]": [] for name in ("intent", "step", "later_charges")}
+CARD = METADATA | {"customer": [], "payment_method_types[]": ["card"]}
+INTENT = CARD | {"payment_method": [], "confirm": ["true"], "return_url": []}
+PARAMETERS = {
+    "customer": METADATA,
+    "setup_intent": INTENT | {"usage": ["off_session"]},
+    "payment_intent": INTENT | {
+        "amount": [], "currency": [], "capture_method": ["manual"], "setup_future_usage": ["off_session"],
+        "error_on_requires_action": ["true"], "off_session": ["true"],
+    },
+    "checkout.session": CARD | {
+        "mode": ["payment", "setup"], "success_url": [], "cancel_url": [], "line_items[0][quantity]": [],
+        "line_items[0][price_data][currency]": [], "line_items[0][price_data][unit_amount]": [],
+        "line_items[0][price_data][product_data][name]": [], "payment_intent_data[capture_method]": ["manual"],
+        "payment_intent_data[setup_future_usage]": ["off_session"], "payment_intent_data[metadata][holdfast_intent]": [],
+        "setup_intent_data[metadata][holdfast_intent]": [],
+    },
+    "refund": METADATA | {"payment_intent": [], "amount": []},
+}
+# Besides `id`, `object` and `metadata`.
+FIELDS = {
+    "customer": {"deleted"},
+    "setup_intent": {"status", "customer", "payment_method", "next_action"},
+    "payment_intent": {"status", "customer", "payment_method", "next_action", "amount", "amount_received"},
+    "checkout.session": {"status", "customer", "url", "payment_intent", "setup_intent"},
+    "refund": {"status", "payment_intent", "amount"},
+    "dispute": {"status", "payment_intent", "amount"},
+    "charge": {"payment_intent"},
+}
+STATUSES = {
+    "setup_intent": {"requires_action", "requires_payment_method", "succeeded", "canceled"},
+    "payment_intent": {"requires_action", "requires_payment_method", "requires_capture", "succeeded", "canceled"},
+    "checkout.session": {"open", "complete", "expired"},
+    "refund": {"pending", "succeeded", "failed", "canceled"},
+    "dispute": {"warning_needs_response", "warning_under_review", "warning_closed", "needs_response", "under_review", "won", "lost"},
+}
+CODES = {
+    "account_invalid", "amount_too_large", "amount_too_small", "api_key_expired", "card_declined", "charge_already_refunded",
+    "charge_disputed", "idempotency_key_in_use", "lock_timeout", "parameter_unknown", "payment_intent_unexpected_state",
+    "rate_limit", "resource_missing", "setup_intent_unexpected_state", "testmode_charges_only",
+}
+EVENTS = {
+    "charge.dispute.updated", "charge.refund.updated", "charge.refunded", "checkout.session.completed", "refund.created",
+    "payment_intent.amount_capturable_updated", "payment_intent.payment_failed", "setup_intent.setup_failed",
+    "setup_intent.succeeded",
+}
 
 LOCK = threading.Condition()
 OBJECTS, ANSWERS, RUNNING, SEARCHED, FAULTS, HANGING = {}, {}, set(), set(), [], []
+# The saved cards by customer, the form behind each page that a guest can visit, and the times of the last requests.
+SAVED, PAGES, RECENT = {}, {}, []
+ACCOUNT = {"per_second": None, "lacks_funds": False, "refund_lists": 0}
 
 
 class Refusal(Exception):
-    def __init__(self, status, kind, code, is_stored=False):
+    def __init__(self, status, kind, code=None, is_stored=False, param=None):
         super().__init__(code)
-        self.answer, self.is_stored = (status, {"error": {"type": kind, "code": code, "message": code}}), is_stored
+        assert code is None or code in CODES, code
+        error = {"type": kind, "code": code, "param": param, "message": "It was refused."}
+        self.answer, self.is_stored = (status, {"error": error}), is_stored
 
 
-def invalid(code, status=400):
-    return Refusal(status, "invalid_request_error", code)
+def invalid(code, status=400, param=None):
+    return Refusal(status, "invalid_request_error", code, param=param)
+
+
+def checked(answer):
+    """The answer, which must keep to the tables."""
+    kind = answer.get("object")
+    if kind in FIELDS:
+        assert answer.keys() - {"id", "object", "metadata"} <= FIELDS[kind], answer
+        assert answer.get("status") in STATUSES.get(kind, {None}), answer
+    for item in answer.get("data", []):
+        checked(item)
+    return answer
+
+
+def webhook(kind, about, age_s=0):
+    assert kind in EVENTS, kind
+    body = json.dumps({"id": "evt_1", "object": "event", "type": kind, "data": {"object": checked(about)}}, indent=2)
+    now = int(time.time()) - age_s
+    signature = hmac.new(WEBHOOK_SECRET.encode(), f"{now}.{body}".encode(), hashlib.sha256).hexdigest()
+    return {"body": body, "signature": f"t={now},v1={signature},v0=0"}
 
 
 def make(prefix, kind, form, **fields):
@@ -50,74 +123,142 @@ def find(name, kind):
     return OBJECTS[name]
 
 
-def only(form, known):
-    if any(name not in known and not name.startswith("metadata[") for name in form):
-        raise invalid("parameter_unknown")
+def only(form, kind):
+    for name, value in form.items():
+        if name not in PARAMETERS[kind] or value not in (PARAMETERS[kind][name] or [value]):
+            raise invalid("parameter_unknown", param=name)
 
 
 def every(kind, **having):
     return [it for it in OBJECTS.values() if it["object"] == kind and having.items() <= it.items()]
 
 
+def page(made, form):
+    """The URL at which the guest completes an object."""
+    url = f"https://pay.stripe.example/{made['id']}"
+    PAGES[url] = (made, form)
+    return url
+
+
+def grant(made, form):
+    if "off_session" in (form.get("setup_future_usage"), form.get("usage")):
+        SAVED[form["customer"]].append(form["payment_method"])
+    made |= {"status": "requires_capture" if form.get("capture_method") == "manual" else "succeeded", "next_action": None}
+    if made["status"] == "succeeded" and "amount" in made:
+        made["amount_received"] = made["amount"]
+    return made
+
+
 def intent(prefix, kind, form, **fields):
-    find(form["customer"], "customer")
-    card = form["payment_method"]
-    if card not in CARDS or form["confirm"] != "true":
-        raise invalid("resource_missing")
+    only(form, kind)
+    if form["customer"] not in SAVED:
+        raise invalid("resource_missing", param="customer")
+    card, is_absent = form["payment_method"], form.get("off_session") == "true"
+    if card not in CARDS or (is_absent and card not in SAVED[form["customer"]]):
+        raise invalid("resource_missing", param="payment_method")
     made = make(prefix, kind, form, customer=form["customer"], payment_method=card, **fields)
-    is_absent = form.get("off_session") == "true"
-    if is_absent and card not in OBJECTS[form["customer"]]["cards"]:
-        raise invalid("payment_method_not_attached")
-    if card == "pm_card_authenticationRequired" and "error_on_requires_action" not in form and not is_absent:
-        made["status"] = "requires_action"
-    elif card != "pm_card_visa" and (card != "pm_card_once" or is_absent):
+    is_challenged = card == "pm_card_authenticationRequired" and not is_absent
+    if is_challenged and "error_on_requires_action" not in form:
+        action = {"type": "use_stripe_sdk"}
+        if "return_url" in form:
+            action = {"type": "redirect_to_url", "redirect_to_url": {"url": page(made, form)}}
+        made |= {"status": "requires_action", "next_action": action}
+        return made
+    if is_challenged or card == "pm_card_chargeDeclined" or (card == "pm_card_once" and is_absent):
         made |= {"status": "requires_payment_method", "payment_method": None}
         raise Refusal(402, "card_error", "card_declined", True)
-    elif "off_session" in (form.get("setup_future_usage"), form.get("usage")):
-        OBJECTS[form["customer"]]["cards"].append(card)
-    return made
+    return grant(made, form)
 
 
 def pay(form):
-    only(form, INTENT | PAYMENT)
     amount = int(form["amount"])
     if amount < 1_000:
-        raise invalid("amount_too_small")
-    made = intent("pi", "payment_intent", form, amount=amount, amount_received=0, status="requires_capture")
-    if form.get("capture_method") != "manual":
-        made |= {"status": "succeeded", "amount_received": amount}
-    return made
+        raise invalid("amount_too_small", param="amount")
+    return intent("pi", "payment_intent", form, amount=amount, amount_received=0)
+
+
+def complete(session, form):
+    """The guest enters a card on a Checkout page. Only then does the session have an intent."""
+    kind = f"{form['mode']}_intent"
+    given = {name.replace(f"{kind}_data[", "").replace("]", "", 1): value for name, value in form.items() if name.startswith(kind)}
+    given |= {"customer": form["customer"], "payment_method": "pm_card_visa"}
+    if kind == "setup_intent":
+        made = intent("seti", kind, given | {"usage": "off_session"})
+    else:
+        made = pay(given | {"amount": form["line_items[0][price_data][unit_amount]"]})
+    session |= {"status": "complete", "url": None, kind: made["id"]}
 
 
 def refund(form):
-    only(form, {"payment_intent", "amount"})
+    only(form, "refund")
     paid, amount = find(form["payment_intent"], "payment_intent"), int(form["amount"])
     if every("dispute", payment_intent=paid["id"], status="needs_response"):
         raise invalid("charge_disputed")
-    before = sum(it["amount"] for it in every("refund", payment_intent=paid["id"], status="succeeded"))
-    if not 0 < amount <= paid["amount_received"] - before:
-        raise invalid("amount_too_large")
-    return make("re", "refund", form, payment_intent=paid["id"], amount=amount, status="succeeded")
+    gone = [it for it in every("refund", payment_intent=paid["id"]) if it["status"] in ("succeeded", "pending")]
+    gone += every("dispute", payment_intent=paid["id"], status="lost")
+    left = paid["amount_received"] - sum(it["amount"] for it in gone)
+    if not 0 < amount <= left:
+        raise invalid("amount_too_large", param="amount") if left else invalid("charge_already_refunded")
+    status = "pending" if ACCOUNT["lacks_funds"] else "succeeded"
+    return make("re", "refund", form, payment_intent=paid["id"], amount=amount, status=status)
 
 
 def post(path, form):
     match path:
         case ["customers"]:
-            return make("cus", "customer", form, cards=[])
+            only(form, "customer")
+            made = make("cus", "customer", form)
+            SAVED[made["id"]] = []
+            return made
         case ["setup_intents"]:
-            only(form, INTENT | {"usage"})
-            return intent("seti", "setup_intent", form, status="succeeded")
+            return intent("seti", "setup_intent", form)
         case ["payment_intents"]:
             return pay(form)
-        case ["payment_intents", name, "capture" | "cancel" as action]:
+        case ["payment_intents", name, "capture"]:
             paid = find(name, "payment_intent")
             if paid["status"] != "requires_capture":
                 raise invalid("payment_intent_unexpected_state")
-            paid |= {"status": "canceled"} if action == "cancel" else {"status": "succeeded", "amount_received": paid["amount"]}
+            paid |= {"status": "succeeded", "amount_received": paid["amount"]}
             return paid
+        case ["payment_intents" | "setup_intents" as kinds, name, "cancel"]:
+            found = find(name, kinds[:-1])
+            if found["status"] in ("succeeded", "canceled"):
+                raise invalid(f"{kinds[:-1]}_unexpected_state")
+            found["status"] = "canceled"
+            return found
+        case ["checkout", "sessions"]:
+            only(form, "checkout.session")
+            made = make("cs", "checkout.session", form, customer=form["customer"], status="open")
+            made["url"] = page(made, form)
+            return made
+        case ["checkout", "sessions", name, "expire"]:
+            session = find(name, "checkout.session")
+            if session["status"] != "open":
+                raise invalid(None)
+            session |= {"status": "expired", "url": None}
+            return session
         case ["refunds"]:
             return refund(form)
-    raise invalid("url_invalid", 404)
+    raise invalid(None, 404)
+
+
+def delete(path):
+    if path[0] != "customers" or SAVED.pop(path[1], None) is None:
+        raise invalid("resource_missing", 404)
+    return {"id": path[1], "object": "customer", "deleted": True}
+
+
+def admit(headers):
+    """Refuses a request with another key or version, or beyond the rate limit."""
+    if headers["Authorization"] != f"Bearer {KEY}":
+        raise invalid(None, 401)
+    if headers["Stripe-Version"] != VERSION:
+        raise invalid(None)
+    now = time.monotonic()
+    RECENT[:] = [at for at in RECENT if now - at < 1]
+    if len(RECENT) == ACCOUNT["per_second"]:
+        raise invalid("rate_limit", 429)
+    RECENT.append(now)
 
 
 def get(path, query):
@@ -127,7 +268,10 @@ def get(path, query):
             SEARCHED.add(query["query"])
             found = [it for it in every("payment_intent") if it["metadata"]["holdfast_intent"] == wanted]
             return {"object": "search_result", "data": found if is_indexed else [], "has_more": False}
+        case ["checkout", "sessions", name]:
+            return find(name, "checkout.session")
         case [kinds]:
+            ACCOUNT["refund_lists"] += kinds == "refunds"
             # Newest first, and two to a page, so that every client has to turn it.
             having = {name: query[name] for name in ("customer", "payment_intent") if name in query}
             found = every(kinds[:-1], **having)[::-1]
@@ -136,7 +280,7 @@ def get(path, query):
             return {"object": "list", "data": found[:2], "has_more": len(found) > 2}
         case [kinds, name]:
             return find(name, kinds[:-1])
-    raise invalid("url_invalid", 404)
+    raise invalid(None, 404)
 
 
 def operation(path, form):
@@ -153,7 +297,7 @@ def once(path, form, key):
         raise Refusal(409, "idempotency_error", "idempotency_key_in_use")
     if key in ANSWERS:
         if ANSWERS[key][0] != request:
-            raise Refusal(400, "idempotency_error", "parameters_differ")
+            raise Refusal(400, "idempotency_error")
         return ANSWERS[key][1]
     fault = next((it for it in FAULTS if it["on"] == operation(path, form)), None)
     FAULTS[:] = [it for it in FAULTS if it is not fault]
@@ -165,7 +309,11 @@ def once(path, form, key):
         except Refusal as refusal:
             answer, is_stored = refusal.answer, refusal.is_stored
     if isinstance(fault["do"], int):
-        answer, is_stored = Refusal(fault["do"], "api_error", "failure").answer, fault["do"] == 500
+        answer, is_stored = Refusal(fault["do"], "api_error").answer, fault["do"] == 500
+        if "should_retry" in fault:
+            answer += ({"Stripe-Should-Retry": fault["should_retry"]},)
+    elif fault["do"] in CODES:
+        answer = invalid(fault["do"], {"rate_limit": 429, "lock_timeout": 429, "api_key_expired": 401}.get(fault["do"], 400)).answer
     if key and is_stored:
         ANSWERS[key] = (request, answer)
     if fault["do"] == "hang":
@@ -181,7 +329,7 @@ class Control:
 
     @staticmethod
     def fault(**fault):
-        """The next operation `on` will `do`: "hang", "drop" or a status, `when` "before" or "after" its effect."""
+        """The next operation `on` will `do`: "hang", "drop", a status or an error code, `when` "before" or "after" its effect."""
         FAULTS.append(fault)
 
     @staticmethod
@@ -200,7 +348,7 @@ class Control:
         """The sums of one intent, or of all."""
 
         def total(kind, field, status):
-            ours = (it for it in every(kind, status=status) if intent in (None, it["metadata"]["holdfast_intent"]))
+            ours = (it for it in every(kind, status=status) if intent in (None, it["metadata"].get("holdfast_intent")))
             return sum(it[field] for it in ours)
 
         return {
@@ -209,21 +357,55 @@ class Control:
             "refunded": total("refund", "amount", "succeeded"),
             "hanging": len(HANGING),
             "faults": len(FAULTS),
+            "customers": len(SAVED),
+            "pages": len(every("checkout.session", status="open")),
+            "refund_lists": ACCOUNT["refund_lists"],
         }
 
     @staticmethod
-    def change(name, status, age_s=0):
+    def limit(per_second):
+        ACCOUNT["per_second"] = per_second
+
+    @staticmethod
+    def lack_funds(lacks):
+        """Refunds are pending until the account has money again."""
+        ACCOUNT["lacks_funds"] = lacks
+        for pending in [] if lacks else every("refund", status="pending"):
+            pending["status"] = "succeeded"
+
+    @staticmethod
+    def visit(url, passes=True):
+        """The guest pays on a Checkout page, or answers a challenge. Returns the webhook, and where the guest goes next."""
+        made, form = PAGES[url]
+        assert made["status"] in ("open", "requires_action"), made
+        is_setup = made["object"] == "setup_intent"
+        if made["status"] == "open":
+            complete(made, form)
+            kind = "checkout.session.completed"
+        elif passes:
+            grant(made, form)
+            kind = "setup_intent.succeeded" if is_setup else "payment_intent.amount_capturable_updated"
+        else:
+            made |= {"status": "requires_payment_method", "payment_method": None, "next_action": None}
+            kind = "setup_intent.setup_failed" if is_setup else "payment_intent.payment_failed"
+        return webhook(kind, made) | {"return_url": form.get("success_url", form.get("return_url"))}
+
+    @staticmethod
+    def refund(name, amount):
+        """Somebody refunds a payment in the dashboard. Returns the webhooks about it."""
+        made = refund({"payment_intent": name, "amount": amount})
+        charge = {"id": "ch_1", "object": "charge", "metadata": OBJECTS[name]["metadata"], "payment_intent": name}
+        return [webhook("charge.refunded", charge), webhook("refund.created", made)]
+
+    @staticmethod
+    def change(name, status, age_s=0, amount=None):
         """Sets the status of a refund, or of a payment's dispute. Returns the webhook about it."""
         changed = OBJECTS[name]
         if changed["object"] == "payment_intent":
             found = every("dispute", payment_intent=name)
-            changed = found[0] if found else make("dp", "dispute", {}, payment_intent=name, amount=changed["amount"])
+            changed = found[0] if found else make("dp", "dispute", {}, payment_intent=name, amount=amount or changed["amount"])
         changed["status"] = status
-        kind = "refund.failed" if changed["object"] == "refund" else "charge.dispute.updated"
-        body = json.dumps({"id": "evt_1", "object": "event", "type": kind, "data": {"object": changed}}, indent=2)
-        now = int(time.time()) - age_s
-        signature = hmac.new(WEBHOOK_SECRET.encode(), f"{now}.{body}".encode(), hashlib.sha256).hexdigest()
-        return {"body": body, "signature": f"t={now},v1={signature},v0=0"}
+        return webhook("charge.refund.updated" if changed["object"] == "refund" else "charge.dispute.updated", changed, age_s)
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -237,25 +419,27 @@ class Handler(BaseHTTPRequestHandler):
             try:
                 if version == "_":
                     answer = 200, getattr(Control, path[0])(**json.loads(body))
-                elif self.headers["Authorization"] != f"Bearer {KEY}":
-                    raise invalid("api_key_invalid", 401)
-                elif self.command == "GET":
-                    answer = 200, get(path, dict(parse_qsl(url.query)))
                 else:
-                    answer = once(path, dict(parse_qsl(body)), self.headers["Idempotency-Key"])
+                    admit(self.headers)
+                    if self.command == "POST":
+                        answer = once(path, dict(parse_qsl(body)), self.headers["Idempotency-Key"])
+                    else:
+                        answer = 200, delete(path) if self.command == "DELETE" else get(path, dict(parse_qsl(url.query)))
             except Refusal as refusal:
                 answer = refusal.answer
             if answer is None:
                 self.close_connection = True
                 return
-            text = json.dumps(answer[1]).encode()
+            text = json.dumps(answer[1] if version == "_" else checked(answer[1])).encode()
         self.send_response(answer[0])
+        for name, value in (answer[2] if len(answer) > 2 else {}).items():
+            self.send_header(name, value)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
         self.wfile.write(text)
 
-    do_POST = do_GET
+    do_POST = do_DELETE = do_GET
 
     def log_message(self, *_):
         pass
@@ -269,7 +453,8 @@ class Server(ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-server = Server(("127.0.0.1", 0), Handler)
-threading.Thread(target=server.serve_forever, daemon=True).start()
-print(json.dumps({"port": str(server.server_port)}), flush=True)
-sys.stdin.read()
+if __name__ == "__main__":
+    server = Server(("127.0.0.1", 0), Handler)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    print(json.dumps({"port": str(server.server_port)}), flush=True)
+    sys.stdin.read()

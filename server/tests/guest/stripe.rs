@@ -1,0 +1,263 @@
+//! What Stripe adds to cards: its errors, its rate limit, 3-D Secure, and what happens in its dashboard.
+
+use futures_util::future::join_all;
+use holdfast_testkit::nodes::until;
+use holdfast_testkit::outside::Running;
+use holdfast_testkit::stripe::Stripe;
+use serde_json::{Value, json};
+
+use crate::guest::cards::{Till, steps};
+use crate::guest::house::booking;
+
+const RETURN_URL: &str = "https://app.example/paid";
+
+/// A payment whose guest can be sent to Stripe; without a token, to its Checkout page.
+fn with_guest(token: Option<&str>) -> Value {
+    json!({"method": "stripe", "token": token, "return_url": RETURN_URL, "later_charges_agreed": true})
+}
+
+/// Sends the order, and returns where its guest has to go.
+async fn redirect_of(till: &Till, order: &Value) -> Value {
+    till.send(order).await.refuses(402, "payment.requires_action").body["redirect_url"].clone()
+}
+
+async fn hold_of(till: &Till, order: &Value) -> Value {
+    let path = format!("/v1/holds/{}", order["hold_id"].as_str().unwrap());
+    till.house.guest("ann").get(&path).await.expect(200).body
+}
+
+/// The id of a booking of 3,000.00 that is captured, and the id of its PaymentIntent.
+async fn paid_booking(till: &Till) -> (String, Value) {
+    let id = till.book(20, "pm_card_visa").await.expect(201).id();
+    let payment = till.when(&id, "captured").await["payment"]["reference"].take();
+    (id, payment)
+}
+
+async fn until_steps(till: &Till, id: &str, wanted: &str) {
+    until(wanted, async || {
+        till.house.wait(1);
+        steps(&till.read(id).await) == wanted
+    })
+    .await;
+}
+
+async fn count(stripe: &Stripe, name: &str) -> Value {
+    stripe.control("books", json!({})).await[name].take()
+}
+
+#[test]
+fn the_double_has_only_parameters_and_states_that_stripes_sdk_has() {
+    let compared = Running::start_in("receivers", "stripe-types");
+    assert_eq!(compared.said["differences"], "");
+    let planted = "payment_intent parameter capture_method; payment_intent parameter metadata_; \
+                   refund status done";
+    assert_eq!(compared.said["planted"], planted);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_fault_of_the_account_is_an_alert_and_declines_no_card() {
+    let metrics = holdfast_http::recorder::metrics();
+    let (till, stripe) = Till::with_stripe().await;
+    let order = till.order(20, json!({"method": "stripe", "token": "pm_card_visa"})).await;
+    for code in ["testmode_charges_only", "account_invalid", "api_key_expired"] {
+        stripe.fault("authorise", "before", code).await;
+        till.send(&order).await.refuses(503, "payment.unavailable");
+        assert_eq!(hold_of(&till, &order).await["status"], "active");
+    }
+    let alert = r#"holdfast_payment_provider_errors_total{cause="account"} 3"#;
+    assert!(metrics.render().contains(alert));
+    till.book(20, "pm_unknown").await.refuses(422, "payment.token_unknown");
+    till.book(20, "pm_card_chargeDeclined").await.refuses(402, "payment.declined");
+    assert_eq!(count(&stripe, "customers").await, 0, "those of failed attempts are deleted");
+
+    let id = till.send(&order).await.expect(201).id();
+    stripe.fault("charge", "before", "account_invalid").await;
+    till.leave_on(&id, 23).await;
+    until_steps(&till, &id, "capture done 300000, charge done 150000").await;
+    assert_eq!(count(&stripe, "faults").await, 0);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guests_call_is_repeated_while_stripe_says_so_and_not_otherwise() {
+    let (till, stripe) = Till::with_stripe().await;
+    for code in ["rate_limit", "lock_timeout"] {
+        stripe.fault("authorise", "before", code).await;
+    }
+    till.book(20, "pm_card_visa").await.expect(201);
+    let fault = |status: u16, should_retry: &str| json!({"on": "authorise", "when": "before", "do": status, "should_retry": should_retry});
+    stripe.control("fault", fault(503, "true")).await;
+    till.book(20, "pm_card_visa").await.expect(201);
+    stripe.control("fault", fault(429, "false")).await;
+    till.book(20, "pm_card_visa").await.refuses(504, "payment.unknown");
+    till.house.close().await;
+}
+
+/// Takes five seconds, which is also longer than a request waits for the mock provider.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn sixty_bookings_at_once_succeed_at_25_requests_a_second() {
+    let stripe = Stripe::start();
+    stripe.control("limit", json!({"per_second": 25})).await;
+    let mut section = stripe.section();
+    section.as_object_mut().unwrap().remove("requests_per_second");
+    let till = Till::open(json!({"providers": ["stripe"], "stripe": section})).await;
+    let mut orders = Vec::new();
+    for number in 0..60 {
+        let guest = till.house.guest(&format!("guest{number}"));
+        let day = 11 + number % 6 * 3;
+        let stay = till.hotel.hold(&format!("2027-01-{day}"), &format!("2027-01-{}", day + 2), 1);
+        let mut order = booking(&guest.holds("hold", &stay).await, "pm_card_visa");
+        order["payment"]["method"] = "stripe".into();
+        orders.push((guest, order));
+    }
+    let sent = orders.iter().map(|(guest, order)| guest.post("/v1/bookings", "book", order));
+    for answer in join_all(sent).await {
+        answer.expect(201);
+    }
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_partial_dispute_holds_back_only_its_amount_and_an_inquiry_nothing() {
+    let (till, stripe) = Till::with_stripe().await;
+    for (status, amount, kind, refunded) in [
+        ("lost", 50_000, "dispute", 250_000),
+        ("warning_needs_response", 300_000, "inquiry", 300_000),
+    ] {
+        let (id, payment) = paid_booking(&till).await;
+        let change = json!({"name": payment, "status": status, "amount": amount});
+        till.deliver(&stripe.control("change", change).await).await.expect(204);
+        let cancelled = till.cancel(&id).await;
+        assert_eq!(cancelled["cancellation"]["refund"]["amount"], refunded);
+        let step = &cancelled["payment"]["steps"][1];
+        assert_eq!((&step["kind"], &step["amount"]["amount"]), (&json!(kind), &json!(amount)));
+        let intent = &cancelled["payment"]["intent"];
+        until("the refund", async || stripe.books(intent).await == [0, 300_000, refunded]).await;
+    }
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refund_in_the_dashboard_is_neither_charged_again_nor_refunded_twice() {
+    let (till, stripe) = Till::with_stripe().await;
+    for has_webhook in [true, false] {
+        let (id, payment) = paid_booking(&till).await;
+        let webhooks = stripe.control("refund", json!({"name": payment, "amount": 300_000})).await;
+        if has_webhook {
+            for webhook in webhooks.as_array().unwrap() {
+                till.deliver(webhook).await.expect(204);
+                assert_eq!(steps(&till.read(&id).await), "capture done 300000, refund done 300000");
+            }
+        }
+        till.cancel(&id).await;
+        let ended = till.when(&id, "refunded").await;
+        assert_eq!(ended["payment"]["refunded"]["amount"], 300_000);
+        assert_eq!(stripe.books(&ended["payment"]["intent"]).await, [0, 300_000, 0]);
+        until("nothing is open", async || till.open_payments().await.is_empty()).await;
+    }
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refund_is_pending_as_long_as_it_is_at_stripe() {
+    let (till, stripe) = Till::with_stripe().await;
+    let (id, _) = paid_booking(&till).await;
+    stripe.control("lack_funds", json!({"lacks": true})).await;
+    till.cancel(&id).await;
+    until("the worker asks again", async || {
+        till.house.wait(1);
+        count(&stripe, "refund_lists").await.as_u64() >= Some(2)
+    })
+    .await;
+    assert_eq!(steps(&till.read(&id).await), "capture done 300000, refund pending 300000");
+    stripe.control("lack_funds", json!({"lacks": false})).await;
+    until_steps(&till, &id, "capture done 300000, refund done 300000").await;
+    assert_eq!(stripe.books(&Value::Null).await, [0, 300_000, 300_000]);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn after_a_challenge_or_checkout_the_same_request_books_and_the_card_can_be_charged_later() {
+    let (till, stripe) = Till::with_stripe().await;
+    let challenged = Some("pm_card_authenticationRequired");
+    for (percent_bp, token, all) in [
+        (10_000, challenged, "capture done 300000, charge done 150000"),
+        (10_000, None, "capture done 300000, charge done 150000"),
+        (0, challenged, "charge done 300000"),
+        (0, None, "charge done 300000"),
+    ] {
+        till.set_deposit(percent_bp).await;
+        let order = till.order(if percent_bp == 0 { 10 } else { 20 }, with_guest(token)).await;
+        let url = redirect_of(&till, &order).await;
+        // Longer than a hold waits for a card without its guest.
+        till.house.wait(300);
+        assert_eq!(redirect_of(&till, &order).await, url);
+        stripe.control("visit", json!({"url": url})).await;
+        let id = till.send(&order).await.expect(201).id();
+        assert!(till.send(&order).await.expect(201).is_replayed());
+        if percent_bp == 0 {
+            till.report(&id, "no-show", &json!({})).await.expect(200);
+        } else {
+            till.leave_on(&id, 23).await;
+        }
+        until_steps(&till, &id, all).await;
+    }
+    assert_eq!(stripe.books(&Value::Null).await, [0, 1_500_000, 0]);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_webhook_books_for_a_guest_who_has_paid_and_a_failed_challenge_frees_the_hold() {
+    let (till, stripe) = Till::with_stripe().await;
+    let order = till.order(20, with_guest(None)).await;
+    let webhook = stripe.control("visit", json!({"url": redirect_of(&till, &order).await})).await;
+    for _ in 0..2 {
+        till.deliver(&webhook).await.expect(204);
+    }
+    assert_eq!(hold_of(&till, &order).await["status"], "confirmed");
+    let booked = till.send(&order).await.expect(201);
+    assert_eq!(booked.body["guest"]["name"], order["guest"]["name"]);
+
+    let order = till.order(20, with_guest(Some("pm_card_authenticationRequired"))).await;
+    let url = redirect_of(&till, &order).await;
+    stripe.control("visit", json!({"url": url, "passes": false})).await;
+    till.send(&order).await.refuses(402, "payment.declined");
+    assert_eq!(hold_of(&till, &order).await["status"], "active");
+    assert_eq!(count(&stripe, "customers").await, 1);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_who_never_comes_back_leaves_no_money_reserved_and_no_page_open() {
+    let (till, stripe) = Till::with_stripe().await;
+    for token in [None, Some("pm_card_authenticationRequired")] {
+        let order = till.order(20, with_guest(token)).await;
+        stripe.control("visit", json!({"url": redirect_of(&till, &order).await})).await;
+    }
+    redirect_of(&till, &till.order(20, with_guest(None)).await).await;
+    assert_eq!(stripe.books(&Value::Null).await, [600_000, 0, 0]);
+    till.house.wait(20 * 60 + 1);
+    // A hold of the same rooms makes the log end the others.
+    till.order(20, json!({})).await;
+    until("all are cancelled", async || count(&stripe, "customers").await == 0).await;
+    assert_eq!(stripe.books(&Value::Null).await, [0, 0, 0]);
+    assert_eq!(count(&stripe, "pages").await, 0);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_return_url_must_be_a_web_address_and_needs_the_agreement_to_later_charges() {
+    let (till, _stripe) = Till::with_stripe().await;
+    let mut order = till.order(20, with_guest(None)).await;
+    let longest = format!("{RETURN_URL}{}", "a".repeat(2_048 - RETURN_URL.len()));
+    for url in ["/paid", "javascript:alert(1)", "https://app.example/a b", &format!("{longest}a")] {
+        order["payment"]["return_url"] = url.into();
+        till.send(&order).await.refuses(422, "field.range");
+    }
+    order["payment"]["return_url"] = longest.into();
+    order["payment"]["later_charges_agreed"] = false.into();
+    till.send(&order).await.refuses(422, "field.required");
+    order["payment"]["later_charges_agreed"] = true.into();
+    redirect_of(&till, &order).await;
+    till.house.close().await;
+}

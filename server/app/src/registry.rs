@@ -50,7 +50,6 @@ pub enum Table {
     Transfers = 28,
     OpenPayments = 29,
     TransfersAsked = 30,
-    Checkouts = 63,
     Erasures = 32,
     FxRates = 36,
     SavedSearches = 37,
@@ -67,6 +66,7 @@ pub enum Table {
     PhotosAwaited = 50,
     PhotoFiles = 51,
     PhotoMarks = 52,
+    Checkouts = 63,
 }
 
 /// A record of one table.

@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::limits::TRANSACTION_ID_BYTES_MAX;
 pub use crate::signature::Signed;
 use crate::stripe::{self, Movement, Stripe};
-use crate::{Settings, settle};
+use crate::{Settings, reports};
 
 /// Takes the webhooks of one node.
 pub struct Inbox {
@@ -116,7 +116,7 @@ impl Inbox {
                 self.record(Box::pin(stripe.dispute(id))).await
             }
             ("refund", Some((booking, Some(step))), _) if has_failed => {
-                Ok(settle::refund_failed(&self.app, booking, step).await?)
+                Ok(reports::refund_failed(&self.app, booking, step).await?)
             }
             ("refund", None, Some(payment)) => {
                 self.record(Box::pin(stripe.dashboard_refunds(payment))).await
@@ -134,7 +134,7 @@ impl Inbox {
     async fn record(&self, movements: Answer<'_, Vec<Movement>>) -> Result<(), Error> {
         let movements = waits::outside(STEPS.call(movements)).await.or(Err(Error::Unanswered))?;
         for Movement { booking, kind, report } in movements {
-            settle::reported(&self.app, booking, kind, &report).await?;
+            reports::reported(&self.app, booking, kind, &report).await?;
         }
         Ok(())
     }

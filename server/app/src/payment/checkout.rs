@@ -44,7 +44,7 @@ impl Row for Checkout {
 impl App {
     /// Whether a payment may wait for the guest: every member of the cluster must know how to end it.
     pub fn has_checkouts(&self) -> bool {
-        self.reader().rules().at_least(2)
+        self.reader().knows_who_pays()
     }
 
     pub fn checkout(&self, id: BookingId) -> Result<Option<Checkout>, Error> {

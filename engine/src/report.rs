@@ -1,13 +1,16 @@
-//! A hotel's figures from memory: rooms and revenue by night, pace, and its arrivals.
+//! A hotel's figures from memory: rooms and revenue by night, pace, its arrivals and their earnings.
 //!
 //! Only sums are made here; ratios are for the caller. A report is read while the writer continues:
 //! each booking and each night is consistent, the whole is not of one instant. **Invariant**: the
 //! sums equal those of the mirror's views, which docs/reports.md defines.
 
+mod earnings;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::AddAssign;
 use std::sync::Arc;
 
+pub use self::earnings::Earnings;
 use crate::booking::{Booking, Status};
 use crate::catalogue::Hotel;
 use crate::civil::{LogTimeMs, Night};
@@ -19,12 +22,18 @@ use crate::money::Amount;
 use crate::state::Reader;
 use crate::state::arrivals::{Dates, On};
 
+/// An instant that every change lies before.
+const NOW: LogTimeMs = LogTimeMs(u64::MAX);
+
 /// Room-nights that are sold, and what they earn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Sales {
     pub sold: u64,
     /// The part of `sold` that is free of charge.
     pub complimentary: u64,
+    /// The part of `sold` that was kept for no-shows, unless it is complimentary. It has no revenue,
+    /// because the guest pays a fee instead.
+    pub no_show_nights: u64,
     /// After discounts, without service charge and taxes, in the hotel's currency.
     pub revenue: Amount,
 }
@@ -33,6 +42,7 @@ impl AddAssign for Sales {
     fn add_assign(&mut self, more: Self) {
         self.sold += more.sold;
         self.complimentary += more.complimentary;
+        self.no_show_nights += more.no_show_nights;
         self.revenue = self.revenue.saturating_add(more.revenue);
     }
 }
@@ -169,13 +179,13 @@ impl Report {
         let mut nights: Vec<_> = self.nights().map(|it| (it, [Sales::default(); 2])).collect();
         // A booking may have had these nights before a change.
         for booking in self.bookings(Dates::ALL) {
-            for (side, instant) in [instant, LogTimeMs(u64::MAX)].into_iter().enumerate() {
+            for (side, instant) in [instant, NOW].into_iter().enumerate() {
                 let Some(books) = self.books_before(&booking, instant) else { continue };
                 let stay = books.check_in.until(Night(u16::MAX));
                 for (night, revenue) in stay.zip(books.nightly) {
                     let at = night.0.checked_sub(self.from.0).map(usize::from);
                     if let Some(sum) = at.and_then(|at| nights.get_mut(at)?.1.get_mut(side)) {
-                        *sum += self.sales(&booking.terms, books.rooms, revenue);
+                        *sum += self.sales(&booking, instant, books.rooms, revenue);
                     }
                 }
             }
@@ -203,6 +213,18 @@ impl Report {
         cohorts
     }
 
+    /// What the bookings that arrive on these dates have earned, with all their nights.
+    #[must_use]
+    pub fn earnings(&self) -> Earnings {
+        let mut sum = Earnings::default();
+        for booking in self.bookings(Dates { on: On::Arrival, from: self.from, to: self.to }) {
+            if self.has_own_currency(&booking.terms) {
+                sum += Earnings::of(&booking);
+            }
+        }
+        sum
+    }
+
     fn nights(&self) -> impl Iterator<Item = Night> + use<> {
         self.from.until(self.to.plus(1))
     }
@@ -222,7 +244,7 @@ impl Report {
             for line in &terms.lines {
                 let nights = sold.check_in.until(sold.check_out).zip(line.nightly_room());
                 for (night, revenue) in nights.filter(|it| (self.from..=self.to).contains(&it.0)) {
-                    let sales = self.sales(terms, line.quantity.into(), revenue);
+                    let sales = self.sales(&booking, NOW, line.quantity.into(), revenue);
                     visit(terms, (line.room_type, night), sales);
                 }
             }
@@ -244,16 +266,21 @@ impl Report {
         Some(books)
     }
 
-    fn sales(&self, terms: &Terms, rooms: u32, revenue: Amount) -> Sales {
+    /// One night of `booking`, as it counted just before `instant`.
+    fn sales(&self, booking: &Booking, instant: LogTimeMs, rooms: u32, revenue: Amount) -> Sales {
+        let is_free = booking.terms.is_complimentary();
+        let is_no_show = matches!(booking.status, Status::NoShow(ended) if ended.at_ms < instant);
+        let has_revenue = !is_no_show && self.has_own_currency(&booking.terms);
         Sales {
             sold: rooms.into(),
-            complimentary: if terms.is_complimentary() { rooms.into() } else { 0 },
-            // A hotel may change its currency once its stays are over.
-            revenue: if terms.currency == self.hotel.draft.currency {
-                revenue
-            } else {
-                Amount::ZERO
-            },
+            complimentary: if is_free { rooms.into() } else { 0 },
+            no_show_nights: if is_no_show && !is_free { rooms.into() } else { 0 },
+            revenue: if has_revenue { revenue } else { Amount::ZERO },
         }
+    }
+
+    /// A hotel may change its currency once its stays are over.
+    fn has_own_currency(&self, terms: &Terms) -> bool {
+        terms.currency == self.hotel.draft.currency
     }
 }

@@ -1,17 +1,25 @@
-//! Reports from memory, and what they count: rooms out of order, channels and complimentary stays.
+//! Reports from memory, and what they count: rooms out of order, channels, complimentary stays and
+//! earnings.
 
 use holdfast_engine::ari::{Change, Line, LineOutcome, LineRefusal, OnConflict};
+use holdfast_engine::booking::cause::Cause;
+use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::command::{Archive, Confirm, Hold};
+use holdfast_engine::command::{
+    Act, Along, Archive, CheckIn, CheckOut, Confirm, Decide, Hold, NoShow, Pay, RecordStep,
+    SetVersion, Transact,
+};
 use holdfast_engine::hold::Sale;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::limits::{BOOKING_REVISIONS_MAX, CHANNEL_BYTES_MAX};
 use holdfast_engine::money::Amount;
 use holdfast_engine::report::{Figures, Report, Sales};
-use holdfast_engine::{Code, Outcome, Principal, Verb};
+use holdfast_engine::{Code, Outcome, Principal, Verb, Versioned};
 
 use crate::world::changes::{change, changed, to};
-use crate::world::{DAY, GUEST, HOUR, OWNER, Product, World, cancel, line, night, stay};
+use crate::world::{
+    DAY, GUEST, HOUR, NIGHT_TOTAL, OWNER, Product, World, cancel, line, night, stay,
+};
 
 /// The room revenue of one night of [`World::open`].
 const PRICE: i64 = 100_000;
@@ -76,11 +84,110 @@ fn a_complimentary_stay_is_sold_but_earns_nothing_however_it_changes() {
     let mut longer = change(free, to(5, 8));
     longer.principal = OWNER;
     assert_eq!(changed(&mut world, longer).terms.total, Amount::ZERO);
-    let sales = Sales { sold: 3, complimentary: 1, revenue: Amount(2 * PRICE) };
+    let sales = Sales { sold: 3, complimentary: 1, no_show_nights: 0, revenue: Amount(2 * PRICE) };
     assert_eq!(figures(&world, product, 7).sales, sales);
     let channels = report(&world, product, 0, 30).channels();
     let sold: Vec<_> = channels.iter().map(|(name, it)| (name.as_str(), it.sold)).collect();
     assert_eq!(sold, [("direct", 6), ("owner", 3)]);
+}
+
+/// A hotel under the rules that have every kind of step, and a booking from tomorrow on.
+fn with_booking(nights: u16) -> (World, Product, BookingId) {
+    let (mut world, product) = World::open(10);
+    succeed(&mut world, Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    let booking = world.book(product, stay(1, nights), 1);
+    (world, product, booking)
+}
+
+#[track_caller]
+fn succeed(world: &mut World, verb: Verb) {
+    let outcome = world.run(verb);
+    assert!(outcome.refusal().is_none(), "{outcome:?}");
+}
+
+/// Room revenue, service charge and taxes, retained nights, and the two fees of tomorrow's arrivals.
+fn price_lines(world: &World, product: Product, booking: BookingId) -> [i64; 5] {
+    let earnings = report(world, product, 1, 1).earnings();
+    assert_eq!(earnings.account, world.reader.booking(booking).unwrap().account());
+    let lines = [
+        earnings.room_revenue,
+        earnings.service_and_taxes,
+        earnings.retained_nights,
+        earnings.cancellation_fees,
+        earnings.no_show_fees,
+    ];
+    assert_eq!(lines.iter().sum::<Amount>(), earnings.account.price);
+    let daily = report(world, product, 0, 9).daily();
+    let by_night: Amount = daily.iter().map(|row| row.figures.sales.revenue).sum();
+    assert_eq!(by_night, earnings.room_revenue);
+    lines.map(|amount| amount.0)
+}
+
+#[test]
+fn the_nights_after_an_early_check_out_are_retained() {
+    for (nights, days_stayed, expected) in [
+        (1, 0, [0, 0, NIGHT_TOTAL, 0, 0]),
+        (3, 1, [PRICE, NIGHT_TOTAL - PRICE, 2 * NIGHT_TOTAL, 0, 0]),
+        (1, 1, [PRICE, NIGHT_TOTAL - PRICE, 0, 0, 0]),
+    ] {
+        let (mut world, product, booking) = with_booking(nights);
+        world.now += DAY;
+        succeed(&mut world, Verb::CheckIn(CheckIn { booking, principal: OWNER, version: None }));
+        world.now += days_stayed * DAY;
+        succeed(&mut world, Verb::CheckOut(CheckOut { booking, principal: OWNER, version: None }));
+        assert_eq!(price_lines(&world, product, booking), expected);
+    }
+}
+
+#[test]
+fn what_a_change_retains_and_the_fee_of_a_cancellation_have_their_own_lines() {
+    // Cancelling costs half of the three nights.
+    let (mut world, product, booking) = with_booking(3);
+    changed(&mut world, change(booking, to(1, 2)));
+    let shortened = [PRICE, NIGHT_TOTAL - PRICE, NIGHT_TOTAL / 2, 0, 0];
+    assert_eq!(price_lines(&world, product, booking), shortened);
+    succeed(&mut world, cancel(booking));
+    assert_eq!(price_lines(&world, product, booking), [0, 0, 0, 3 * NIGHT_TOTAL / 2, 0]);
+}
+
+#[test]
+fn a_no_show_earns_its_fee_and_no_room_revenue() {
+    for fee in [2 * NIGHT_TOTAL, 5_000, 0] {
+        let (mut world, product, booking) = with_booking(2);
+        world.now += DAY;
+        let act = Act::NoShow(NoShow { booking, principal: OWNER, version: None });
+        let cause = Cause { fee: Some(Amount(fee)), ..Cause::default() };
+        succeed(&mut world, Verb::Decide(Box::new(Decide { act, cause })));
+        assert_eq!(price_lines(&world, product, booking), [0, 0, 0, 0, fee]);
+        let first_night = report(&world, product, 1, 1);
+        assert_eq!(first_night.earnings().waived_fees, Amount(2 * NIGHT_TOTAL - fee));
+        let kept = Sales { sold: 1, no_show_nights: 1, ..Sales::default() };
+        let booked = Sales { sold: 1, revenue: Amount(PRICE), ..Sales::default() };
+        assert_eq!(figures(&world, product, 1).sales, kept);
+        assert_eq!(first_night.pace(world.now), [(night(1), [booked, kept])]);
+    }
+}
+
+#[test]
+fn goodwill_write_offs_and_chargebacks_lower_what_is_earned() {
+    let (mut world, product, corrected) = with_booking(1);
+    world.book(product, stay(1, 2), 1);
+    world.book(product, stay(2, 1), 1);
+    for (kind, amount) in [
+        (Kind::Capture, 100_000),
+        (Kind::Goodwill, 3_000),
+        (Kind::Dispute, 500),
+        (Kind::WriteOff, 7_000),
+    ] {
+        let booking = world.reader.booking(corrected).unwrap();
+        let record = RecordStep::next(&booking, Step::new(kind, State::Done, Amount(amount)));
+        let along = Some(Along::Pay(Box::new(Pay::Record(record))));
+        succeed(&mut world, Verb::Transact(Box::new(Transact { along, ..Transact::default() })));
+    }
+    let account = report(&world, product, 1, 1).earnings().account;
+    let sums = [account.goodwill, account.charged_back, account.written_off, account.earned()];
+    assert_eq!(sums, [3_000, 500, 7_500, 3 * NIGHT_TOTAL - 10_500].map(Amount));
+    assert!(account.adds_up());
 }
 
 #[test]

@@ -10,7 +10,7 @@ use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, ratio};
-use holdfast_engine::report::{Cohort, Daily, Figures, Report, Sales};
+use holdfast_engine::report::{Cohort, Daily, Earnings, Figures, Report, Sales};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -92,7 +92,7 @@ impl Basis {
             engine_index: position_text(report.reader.applied_index()),
             occupancy: "sold/rooms",
             occupancy_sellable: "sold/(rooms-out_of_order-blocked)",
-            adr: "room_revenue/(sold-complimentary)",
+            adr: "room_revenue/(sold-complimentary-no_show_nights)",
             revpar: "room_revenue/rooms",
         }
     }
@@ -106,6 +106,9 @@ pub struct SalesView {
     sold: u64,
     /// The part of `sold` that is free of charge.
     complimentary: u64,
+    /// The part of `sold` that was kept for no-shows and is not complimentary. Their fees are not
+    /// room revenue.
+    no_show_nights: u64,
     /// After discounts, without service charge and taxes.
     room_revenue: Money,
     adr: Option<Money>,
@@ -113,9 +116,10 @@ pub struct SalesView {
 
 impl SalesView {
     fn of(sales: Sales, currency: Currency) -> Self {
-        let Sales { sold, complimentary, revenue } = sales;
+        let Sales { sold, complimentary, no_show_nights, revenue } = sales;
         let adr = adr(sales).map(|it| Money::new(it, currency));
-        Self { sold, complimentary, room_revenue: Money::new(revenue, currency), adr }
+        let room_revenue = Money::new(revenue, currency);
+        Self { sold, complimentary, no_show_nights, room_revenue, adr }
     }
 }
 
@@ -309,6 +313,65 @@ pub struct BookingCohort {
     arrivals: Arrivals,
 }
 
+/// The ledgers of bookings, added up.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+#[schema(as = ReportEarnings)]
+pub struct EarningsView {
+    /// Of all their sold nights: after discounts, without service charge and taxes.
+    room_revenue: Money,
+    /// The service charge and taxes on `room_revenue`.
+    service_and_taxes: Money,
+    /// Nights that were given up by an early check-out or a change and still cost, with taxes.
+    retained_nights: Money,
+    /// The fees of cancellations, with taxes.
+    cancellation_fees: Money,
+    /// The fees of no-shows, with taxes.
+    no_show_fees: Money,
+    /// What the hotel has given up of these prices and fees.
+    goodwill: Money,
+    /// What guests will not pay: charged back, or given up as lost.
+    written_off: Money,
+    /// Room revenue, service charge and taxes, retained nights and fees, less `goodwill` and
+    /// `written_off`. It equals `received - refunded - charged_back - owed_to_guest + owed_by_guest`.
+    earned: Money,
+    /// All that guests have paid.
+    received: Money,
+    /// All that was returned to guests.
+    refunded: Money,
+    /// Taken back by disputes that are open or lost.
+    charged_back: Money,
+    /// Still to be refunded.
+    owed_to_guest: Money,
+    /// Still to be paid, now or later.
+    owed_by_guest: Money,
+    /// What cancellations and no-shows would have cost beyond their fees by the policy. It is in no
+    /// other line.
+    waived_fees: Money,
+}
+
+impl EarningsView {
+    fn of(earnings: &Earnings, currency: Currency) -> Self {
+        let money = |amount: Amount| Money::new(amount, currency);
+        let account = &earnings.account;
+        Self {
+            room_revenue: money(earnings.room_revenue),
+            service_and_taxes: money(earnings.service_and_taxes),
+            retained_nights: money(earnings.retained_nights),
+            cancellation_fees: money(earnings.cancellation_fees),
+            no_show_fees: money(earnings.no_show_fees),
+            goodwill: money(account.goodwill),
+            written_off: money(account.written_off),
+            earned: money(account.earned()),
+            received: money(account.received),
+            refunded: money(account.refunded),
+            charged_back: money(account.charged_back),
+            owed_to_guest: money(account.owed_to_guest),
+            owed_by_guest: money(account.owed_by_guest),
+            waived_fees: money(earnings.waived_fees),
+        }
+    }
+}
+
 /// What a dashboard shows.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct SummaryReport {
@@ -324,6 +387,8 @@ pub struct SummaryReport {
     /// The same by the month in which they were booked, oldest first.
     #[schema(max_items = 2_200)]
     cohorts: Vec<BookingCohort>,
+    /// What the bookings whose check-in is one of these dates have earned, and where that money is.
+    earnings: EarningsView,
 }
 
 impl SummaryReport {
@@ -352,6 +417,7 @@ impl SummaryReport {
             channels: channels.collect(),
             arrivals: all.into(),
             cohorts: cohorts.collect(),
+            earnings: EarningsView::of(&report.earnings(), currency),
         }
     }
 }
@@ -367,7 +433,7 @@ pub const fn sellable(figures: Figures) -> u64 {
 
 /// The average daily rate: revenue by room nights that are paid for; `None` without any.
 pub fn adr(sales: Sales) -> Option<Amount> {
-    per(sales.revenue, sales.sold - sales.complimentary)
+    per(sales.revenue, sales.sold - sales.complimentary - sales.no_show_nights)
 }
 
 /// Revenue per available room: by all room nights; `None` without any.

@@ -84,3 +84,42 @@ async fn the_reports_count_rooms_out_of_order_channels_and_complimentary_stays()
     guest.get(&path).await.refuses(403, "auth.forbidden");
     house.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_summary_adds_up_to_what_the_bookings_cost() {
+    let house = House::open().await;
+    let hotel = house.hotel("Earning", (1, 10), |_| {}).await;
+    let guest = house.guest("ann");
+    let night = hotel.hold("2027-01-11", "2027-01-12", 1);
+    let mut paths = Vec::new();
+    for key in ["stays", "leaves", "absent", "cancels"] {
+        paths.push(format!("/v1/bookings/{}", guest.books(key, &night).await.id()));
+    }
+    // Half of 1,500.00.
+    guest.delete(&paths[3]).await.expect(200);
+    house.wait(86_400);
+    let desk = house.partner("chain");
+    desk.post(&format!("{}/check-in", paths[1]), "in", &json!({})).await.expect(200);
+    desk.post(&format!("{}/check-out", paths[1]), "out", &json!({})).await.expect(200);
+    let lowered = json!({"fee": 20_000});
+    desk.post(&format!("{}/no-show", paths[2]), "no-show", &lowered).await.expect(200);
+
+    let path = format!("/v1/hotels/{}/reports/summary?from=2027-01-11&to=2027-01-11", hotel.id);
+    let summary = desk.get(&path).await.expect(200).body;
+    assert_eq!(
+        pick(&summary, "/sold /no_show_nights /room_revenue/amount /adr/amount"),
+        json!([2, 1, 127_443, 127_443])
+    );
+    for (line, amount) in [
+        ("room_revenue", 127_443),
+        ("service_and_taxes", 22_557),
+        ("retained_nights", 150_000),
+        ("cancellation_fees", 75_000),
+        ("no_show_fees", 20_000),
+        ("earned", 395_000),
+        ("waived_fees", 130_000),
+    ] {
+        assert_eq!(summary["earnings"][line]["amount"], amount, "{line}");
+    }
+    house.close().await;
+}

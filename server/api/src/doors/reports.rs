@@ -70,7 +70,7 @@ pub async fn pace(
 /// Summarise a range of nights
 ///
 /// Occupancy, ADR and RevPAR of all room types and nights together; sales by channel; lead time,
-/// length of stay and cancellations of the arrivals.
+/// length of stay, cancellations and earnings of the arrivals. The earnings add up to their ledgers.
 #[utoipa::path(get, path = "/v1/hotels/{id}/reports/summary", tag = "partners",
     params(("id" = String, Path), SummaryParams),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),

@@ -20,6 +20,11 @@ pub enum Error {
     Migration(#[from] refinery::Error),
     #[error("the schema has migration {0}, which only a later build knows; upgrade this node")]
     SchemaAhead(i64),
+    #[error(
+        "this node leaves the mirror to the earlier build until every member is upgraded; upgrade, \
+         start or remove the other members"
+    )]
+    Upgrading,
     #[error("column {table}.{column} has type {found} instead of {expected}; change it back")]
     Type { table: &'static str, column: &'static str, found: String, expected: &'static str },
     #[error(

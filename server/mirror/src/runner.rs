@@ -87,7 +87,7 @@ impl Mirror {
     async fn try_lock(&self, database: &mut Database) -> Result<bool, Error> {
         self.check_in_touch()?;
         self.own_position(database).await?;
-        database.try_lock().await
+        Ok(self.may_migrate() && database.try_lock().await?)
     }
 
     fn check_in_touch(&self) -> Result<(), Error> {

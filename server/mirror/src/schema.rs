@@ -6,17 +6,26 @@ use refinery::error::Kind;
 use refinery::{Migration, Runner};
 use tokio_postgres::error::SqlState;
 
-use crate::Error;
 use crate::database::Database;
 use crate::rows::{HISTORY, STATE};
+use crate::{Error, Mirror};
 
 const MIGRATIONS: &[(&str, &str)] = &[
     ("V1__tables", include_str!("../migrations/V1__tables.sql")),
     ("V2__reports", include_str!("../migrations/V2__reports.sql")),
+    ("V3__earnings", include_str!("../migrations/V3__earnings.sql")),
 ];
 
 /// The number of the newest migration.
 pub const VERSION: i64 = MIGRATIONS.len() as i64;
+
+impl Mirror {
+    /// Whether every member knows all migrations. A build that lacks one could never write the
+    /// schema again, so until then the mirror is left to the nodes that are not upgraded.
+    pub(crate) fn may_migrate(&self) -> bool {
+        self.node.reader().knows_who_pays()
+    }
+}
 
 impl Database {
     /// For the holder of the lock.

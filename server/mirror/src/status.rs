@@ -47,12 +47,14 @@ impl Mirror {
             ),
             Err(error) => (false, self.confirmed(), None, Some(error.to_string())),
         };
+        let may_migrate = self.may_migrate();
         let state = match (runner, &error) {
-            (Some(_), _) if is_due => "resynchronising",
+            (Some(_), _) if is_due && may_migrate => "resynchronising",
             (_, Some(_)) => "failing",
             (Some(_), None) => "following",
             (None, None) => "waiting",
         };
+        let error = error.or_else(|| (!may_migrate).then(|| Error::Upgrading.to_string()));
         let position = position.unwrap_or_default();
         let (lag_changes, lag_seconds) = self.lag(position).await?;
         let (schema, position) = (self.settings.schema.clone(), position.to_string());
@@ -93,6 +95,9 @@ impl Mirror {
             sleep(BATCH_PAUSE).await;
             if database.runner().await?.is_none() {
                 patience = patience.checked_sub(start.elapsed()).ok_or_else(|| {
+                    if !self.may_migrate() {
+                        return Error::Upgrading;
+                    }
                     let failure = self.failure.borrow().clone();
                     Error::Stalled(failure.unwrap_or_else(|| "no node takes over".to_owned()))
                 })?;

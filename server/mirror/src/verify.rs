@@ -77,7 +77,12 @@ impl Mirror {
 
     /// Waits until the mirror has all changes so far, and the imports as of `index`.
     async fn wait_for_runner(&self, database: &Database, index: u64) -> Result<(), Error> {
+        let runner = database.runner().await?;
         let newest = self.catch_up().await?;
+        if runner.is_some() && !self.may_migrate() {
+            // The runner is of an earlier build, and its tables lack columns.
+            return Err(Error::Upgrading);
+        }
         let has_all = |it: &Stored| {
             !it.awaits_resync()
                 && it.progress.position >= newest

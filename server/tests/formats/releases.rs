@@ -35,6 +35,26 @@ fn recording_of_8da6aff() -> Recording {
     recording
 }
 
+/// The same for `e0886f9d`.
+fn recording_of_e0886f9d() -> Recording {
+    let mut recording = Recording::of("e0886f9d");
+    recording.intended_differences = vec![
+        // In two hotels, a no-show that cost nothing counted as 1,500.00 of room revenue.
+        "/basis/adr: \"room_revenue/(sold-complimentary)\" became",
+        "/room_revenue/amount: 6991481 became 6841481",
+        "/adr/amount: 233049 became 235913",
+        "/revpar/amount: 16259 became 15910",
+        "/channels/room_revenue/amount: 4541481 became 4391481",
+        "/channels/adr/amount: 197456 became 199613",
+        "/room_revenue/amount: 6721481 became 6571481",
+        "/adr/amount: 240053 became 243388",
+        "/revpar/amount: 15631 became 15283",
+        "/channels/room_revenue/amount: 4271481 became 4121481",
+        "/channels/adr/amount: 203404 became 206074",
+    ];
+    recording
+}
+
 #[tokio::test]
 async fn a_data_directory_of_8da6aff_opens_whole() {
     opens_whole(copied("8da6aff/data").path(), &recording_of_8da6aff()).await;
@@ -42,7 +62,7 @@ async fn a_data_directory_of_8da6aff_opens_whole() {
 
 #[tokio::test]
 async fn a_data_directory_of_e0886f9d_opens_whole() {
-    opens_whole(copied("e0886f9d/data").path(), &Recording::of("e0886f9d")).await;
+    opens_whole(copied("e0886f9d/data").path(), &recording_of_e0886f9d()).await;
 }
 
 #[tokio::test]
@@ -52,7 +72,7 @@ async fn a_backup_of_8da6aff_restores_whole() {
 
 #[tokio::test]
 async fn a_backup_of_e0886f9d_restores_whole() {
-    restores_whole("e0886f9d", Recording::of("e0886f9d")).await;
+    restores_whole("e0886f9d", recording_of_e0886f9d()).await;
 }
 
 #[tokio::test]
@@ -85,6 +105,10 @@ async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
     assert_eq!(postgres.psql(resyncs), "empty");
     let report = admin(data.path(), &["mirror", "verify"]);
     assert_eq!(report["ok"], true, "{report}");
+    // This booking is archived. Its guest paid for one night, and left on the day of arrival.
+    let earned = "SELECT retained_nights_minor, earned_minor FROM bookings JOIN payments
+        ON booking_id = id WHERE id = 'bkg_0351exvx5nefksqhpm5z71c000'";
+    assert_eq!(postgres.psql(earned), "176550|176550");
 }
 
 async fn restores_whole(release: &str, mut recording: Recording) {

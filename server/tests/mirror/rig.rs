@@ -40,20 +40,30 @@ pub struct Rig {
 impl Rig {
     /// With hotels, some traffic, and a mirror that has all of it.
     pub async fn start(seed: u64) -> Self {
-        let (dir, postgres) = (tempfile::tempdir().unwrap(), Postgres::start());
-        let time = Arc::new(DrivenTime::new(START.0));
-        let node = open(&dir.path().join("node"), &time).await;
-        let mirror = mirror(&node, &postgres, "ours");
-        let (traffic, random) = (Traffic::default(), StdRng::seed_from_u64(seed));
-        let mut rig =
-            Self { running: JoinSet::new(), mirror, node, postgres, time, traffic, random, dir };
-        let founding = rig.traffic.founding();
-        rig.send(founding).await;
+        let mut rig = Self::empty(seed).await;
+        rig.found().await;
         rig.resume();
         rig.sees("SELECT schema_version > 0 FROM mirror_position").await;
         rig.traffic_at_once(500).await;
         rig.is_equal().await;
         rig
+    }
+
+    /// With an empty log, which stays at the first rules, and a mirror that does not run yet.
+    pub async fn empty(seed: u64) -> Self {
+        let (dir, postgres) = (tempfile::tempdir().unwrap(), Postgres::start());
+        let time = Arc::new(DrivenTime::new(START.0));
+        let node = open(&dir.path().join("node"), &time).await;
+        let mirror = mirror(&node, &postgres, "ours");
+        let (traffic, random) = (Traffic::default(), StdRng::seed_from_u64(seed));
+        Self { running: JoinSet::new(), mirror, node, postgres, time, traffic, random, dir }
+    }
+
+    /// Adds the hotels, and puts the newest rules in force.
+    pub async fn found(&mut self) {
+        let founding = self.traffic.founding();
+        self.send(founding).await;
+        self.node.raise_versions().await;
     }
 
     pub async fn pause(&mut self) {

@@ -65,6 +65,11 @@ async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
         "DROP TABLE booking_revisions CASCADE; ALTER TABLE inventory DROP out_of_order CASCADE;
          ALTER TABLE holds DROP channel CASCADE, DROP complimentary CASCADE;
          ALTER TABLE bookings DROP channel CASCADE, DROP complimentary CASCADE;
+         ALTER TABLE bookings DROP initiated_by, DROP waived_fee_minor, DROP room_revenue_minor,
+             DROP service_and_taxes_minor, DROP retained_nights_minor;
+         ALTER TABLE payments DROP price_minor, DROP goodwill_minor, DROP written_off_minor,
+             DROP earned_minor, DROP charged_back_minor, DROP owed_to_guest_minor,
+             DROP owed_by_guest_minor;
          UPDATE mirror_position SET schema_version = 1;
          DELETE FROM refinery_schema_history WHERE version > 1",
     );
@@ -72,6 +77,20 @@ async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
     rig.sees("SELECT schema_version > 1 FROM mirror_position").await;
     rig.is_equal().await;
     assert_eq!(rig.resyncs().await, "empty migrated");
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nothing_is_migrated_while_the_log_has_the_rules_of_an_earlier_build() {
+    let mut rig = Rig::empty(18).await;
+    rig.resume();
+    rig.sees("SELECT count(*) > 0 FROM pg_stat_activity WHERE usename = 'holdfast'").await;
+    rig.fails_with("until every member is upgraded").await;
+    assert_eq!(rig.mirror.status().await.unwrap().state, "waiting");
+    assert_eq!(rig.sql("SELECT to_regnamespace('holdfast') IS NULL"), "t");
+    rig.found().await;
+    rig.sees("SELECT schema_version > 2 FROM mirror_position").await;
+    rig.is_equal().await;
     rig.stop().await;
 }
 

@@ -13,7 +13,7 @@ import pandas as pd
 import demand
 from hotel import Client, Hotel, day
 
-COUNTS = ["rooms", "out_of_order", "blocked", "sold", "complimentary", "available", "room_revenue"]
+COUNTS = ["rooms", "out_of_order", "blocked", "sold", "complimentary", "no_show_nights", "available", "room_revenue"]
 RATIOS = ["occupancy", "occupancy_sellable", "adr", "revpar"]
 
 
@@ -34,11 +34,16 @@ def room_nights(stays, calendar):
     floor, remainder = divmod(room * nights.price, listed)
     left = room - floor.groupby(nights.stay).transform("sum")
     rank = remainder.groupby(nights.stay).rank(method="first", ascending=False)
-    return nights.assign(room_revenue=floor + (rank <= left), sold=1, complimentary=nights.free * 1)
+    service = half_up(listed * 10, 100)
+    added = service + half_up((listed + service) * 7, 100)
+    return nights.assign(
+        room_revenue=floor + (rank <= left), sold=1, complimentary=nights.free * 1, no_show_nights=0,
+        stay_total=(listed + added * ~nights.inclusive) * ~nights.free,
+    )
 
 
 def with_ratios(sums):
-    paid = sums.sold - sums.complimentary
+    paid = sums.sold - sums.complimentary - sums.no_show_nights
     sellable = sums.rooms - sums.out_of_order - sums.blocked
     return sums.assign(
         occupancy=sums.sold / sums.rooms,
@@ -73,7 +78,7 @@ def main(args):
     assert 0 < (refused == "inventory.insufficient").sum() and refused.count() < len(stays) / 2
     booked = stays[refused.isna()]
     nights = room_nights(booked[~booked.cancelled], calendar)
-    sales = ["sold", "complimentary", "room_revenue"]
+    sales = ["sold", "complimentary", "no_show_nights", "room_revenue"]
     daily = calendar.join(nights.groupby(["kind", "night"])[sales].sum(), ["kind", "night"]).fillna(0)
     daily["available"] = daily.rooms - daily.out_of_order - daily.blocked - daily.sold
     daily = with_ratios(daily).assign(
@@ -107,6 +112,25 @@ def main(args):
     pace = view("SELECT * FROM report_pace ORDER BY as_of").groupby("night").last().reset_index()
     same("report_pace", pace[pace.sold > 0], books[books.sold > 0], "night", ["sold", "room_revenue"])
     compare_cohorts(booked.assign(bookings=1), view, summary)
+    compare_earnings(nights, view, summary)
+
+
+def compare_earnings(nights, view, summary):
+    """The plans are free to cancel, and no stay has begun."""
+    stays = nights.groupby("stay").agg(
+        check_in=("check_in", "first"), room_revenue=("room_revenue", "sum"), earned=("stay_total", "first")
+    )
+    stays = stays.assign(
+        check_in=stays.check_in.map(day), service_and_taxes=stays.earned - stays.room_revenue,
+        retained_nights=0, cancellation_fees=0, no_show_fees=0, goodwill=0, written_off=0,
+    )
+    lines = list(stays.columns.drop("check_in"))
+    total = stays[lines].sum().to_frame().T.assign(all=1)
+    same("earnings", [summary["earnings"] | {"all": 1}], total, "all", lines)
+    found, expected = (
+        it.groupby("check_in")[lines].sum().reset_index() for it in (table(view("TABLE report_earnings")), stays)
+    )
+    same("report_earnings", found[found.earned > 0], expected[expected.earned > 0], "check_in", lines)
 
 
 def compare_cohorts(booked, view, summary):

@@ -27,6 +27,7 @@ impl Source {
         let node = Node::open(Options::alone(dir)).await?;
         let world = World::of(hotels, durable::tomorrow(node.now_ms()));
         durable::load(&node, world).await?;
+        node.raise_versions().await;
         Ok(Self { node, world, requests: Requests::new(world, 1, 1_000_000) })
     }
 

@@ -4,10 +4,12 @@
 //! people write names into it.
 
 use holdfast_engine::Reader;
+use holdfast_engine::booking::account::Account;
 use holdfast_engine::booking::{Booking, Settlement, Status};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
+use holdfast_engine::report::Earnings;
 use holdfast_engine::state::Revision;
 use holdfast_replication::feed::Owner;
 
@@ -17,7 +19,8 @@ use crate::table::{Action, table};
 
 table! {
     BOOKINGS { name: "bookings", key: 2 }
-    fn booking_itself(state: &Reader, booking: &Booking), month = booking.created_ms.night();
+    fn booking_itself(state: &Reader, booking: &Booking, earnings: &Earnings),
+        month = booking.created_ms.night();
     id: Text = booking.id,
     created_at: Timestamptz = booking.created_ms,
     hotel_id: Text = state.hotel(booking.terms.hotel).map(|it| it.id),
@@ -45,6 +48,11 @@ table! {
     guest_sealed: Bytea = booking.guest.bytes[..],
     channel: Text = booking.terms.channel(),
     complimentary: Bool = booking.terms.is_complimentary(),
+    initiated_by: Text = booking.decision().map(|it| it.initiator.name()),
+    waived_fee_minor: Int8 = earnings.waived_fees,
+    room_revenue_minor: Int8 = earnings.room_revenue,
+    service_and_taxes_minor: Int8 = earnings.service_and_taxes,
+    retained_nights_minor: Int8 = earnings.retained_nights,
 }
 
 table! {
@@ -84,7 +92,7 @@ table! {
 
 table! {
     PAYMENTS { name: "payments" }
-    fn payment(booking: &Booking);
+    fn payment(booking: &Booking, account: &Account);
     booking_id: Text = booking.id,
     method: Text = booking.payment.method,
     provider_reference: Text = booking.payment.provider_reference,
@@ -96,16 +104,24 @@ table! {
     captured_minor: Int8 = booking.payment.captured(),
     refunded_minor: Int8 = booking.payment.refunded(),
     disputed_minor: Int8 = booking.payment.disputed(),
+    price_minor: Int8 = account.price,
+    goodwill_minor: Int8 = account.goodwill,
+    written_off_minor: Int8 = account.written_off,
+    earned_minor: Int8 = account.earned(),
+    charged_back_minor: Int8 = account.charged_back,
+    owed_to_guest_minor: Int8 = account.owed_to_guest,
+    owed_by_guest_minor: Int8 = account.owed_by_guest,
 }
 
 impl Rows {
     pub fn paid(&mut self, booking: &Booking) {
-        self.payment(Action::Upsert, booking);
+        self.payment(Action::Upsert, booking, &booking.account());
     }
 
     pub fn booking(&mut self, action: Action, state: &Reader, booking: &Booking) {
-        self.booking_itself(action, state, booking);
-        self.payment(action, booking);
+        let earnings = Earnings::of(booking);
+        self.booking_itself(action, state, booking, &earnings);
+        self.payment(action, booking, &earnings.account);
         if action != Action::Insert {
             // It may have had more lines.
             booking.id.put(self.begin(&ITEMS, Action::Delete));

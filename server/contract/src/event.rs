@@ -4,6 +4,7 @@
 //! time, and however it is delivered.
 
 mod data;
+mod payments;
 mod stays;
 
 use std::time::Duration;

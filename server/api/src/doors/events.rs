@@ -11,8 +11,8 @@ use holdfast_http::state::AppState;
 
 /// Read your events
 ///
-/// What happened to your hotels, bookings, holds and inventory, in order. Store `next_after` with
-/// the result of your work and send it as `after`, at any node: you get every event once. An API key
+/// What happened to your hotels, bookings, payments, holds and inventory, in order. Store `next_after`
+/// with the result of your work and send it as `after`, at any node: you get every event once. An API key
 /// gets the types that its scopes may read. Events contain no personal data.
 #[utoipa::path(get, path = "/v1/events", tag = "partners", params(EventParams),
     security(("bearer" = ["partner"])),

@@ -27,9 +27,11 @@ impl Access {
     /// `None` if the kind is not for partners.
     pub fn of(kind: Kind) -> Option<Self> {
         match kind.name().split('.').next()? {
-            // How a guest's payment goes is not the hotel's business.
+            // How a guest's attempts to book go is not the hotel's business.
             _ if matches!(kind, Kind::HoldPaying | Kind::HoldDeclined) => None,
-            "hold" | "booking" | "waitlist" | "block" => Some(Self::With(Scope::BookingsRead)),
+            "hold" | "booking" | "payment" | "waitlist" | "block" => {
+                Some(Self::With(Scope::BookingsRead))
+            }
             "inventory" => Some(Self::With(Scope::AriRead)),
             "hotel" | "room_type" | "rate_plan" | "promo" | "moderation" => Some(Self::Everyone),
             _ => None,

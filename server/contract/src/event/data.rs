@@ -1,7 +1,7 @@
 //! The `data` of an event, by what the event is about.
 //!
-//! **Invariant:** every field is copied by name. None identifies a guest or a payment, and none is
-//! free text in which somebody may have written a name.
+//! **Invariant:** every field is copied by name. None identifies a guest or a payment at its provider,
+//! and none is free text in which somebody may have written a name.
 
 use holdfast_replication::feed::What;
 use holdfast_replication::feed::record::Written;
@@ -9,6 +9,7 @@ use serde::Serialize;
 use serde_json::Value;
 use utoipa::ToSchema;
 
+use super::payments::PaymentEvent;
 use super::stays::{BlockEvent, BookingEvent, HoldEvent, WaitlistEvent};
 use crate::audit::values::{days, setting};
 use crate::{feed, hotel};
@@ -42,13 +43,15 @@ pub enum EventData {
     RatePlan { id: String, room_type_id: String, version: u32 },
     /// For `promo.*`.
     Promo { promo_code: String, version: u32 },
-    /// For `moderation.changed` and `hotel.transferred`.
+    /// For `moderation.changed`, `hotel.transferred` and `payment.noted`.
     Notice {
-        /// The id of the proposed change, or of the hotel.
+        /// The id of the proposed change, the hotel or the booking.
         id: String,
         /// What happened to it, such as `approved`.
         action: String,
     },
+    /// For `payment.changed`.
+    Payment(PaymentEvent),
 }
 
 /// Nights that were written.
@@ -88,6 +91,7 @@ impl EventData {
             | What::BookingCheckedIn(it)
             | What::BookingCheckedOut(it)
             | What::BookingNoShow(it) => Self::Booking((&it.after).into()),
+            What::PaymentChanged(it) => Self::Payment(it.into()),
             What::HoldCreated(it) => Self::Hold(it.into()),
             What::HoldExtended(it) | What::HoldReleased(it) | What::HoldExpired(it) => {
                 Self::Hold(it.into())
@@ -122,7 +126,7 @@ impl EventData {
             What::PromoAdded(it) | What::PromoChanged(it) | What::PromoRemoved(it) => {
                 Self::Promo { promo_code: it.after.code.clone(), version: it.after.version }
             }
-            What::ModerationChanged(it) | What::HotelTransferred(it) => {
+            What::ModerationChanged(it) | What::HotelTransferred(it) | What::PaymentNoted(it) => {
                 Self::Notice { id: it.subject.clone(), action: it.action.clone() }
             }
             _ => return None,

@@ -7,6 +7,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 
 use crate::booking::BookingStatus;
+use crate::cause::Initiator;
 use crate::money::Money;
 
 /// A booking. Read the booking itself for its guest.
@@ -26,6 +27,8 @@ pub struct BookingEvent {
     /// The fee of a cancellation or a no-show.
     fee: Option<Money>,
     refund: Option<Money>,
+    /// Whose wish a change, a cancellation or a no-show was; otherwise, or if it is not known, `null`.
+    initiated_by: Option<Initiator>,
 }
 
 /// Booked rooms of one type and rate plan.
@@ -115,6 +118,7 @@ impl From<&Booking> for BookingEvent {
             complimentary: terms.is_complimentary(),
             fee: settled.map(|left| money(left.fee)),
             refund: settled.map(|left| money(left.refund)),
+            initiated_by: booking.decision.as_ref().map(|decision| decision.initiator.into()),
         }
     }
 }

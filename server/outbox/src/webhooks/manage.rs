@@ -4,6 +4,7 @@
 //! here waits for a receiver.
 
 use bincode::{Decode, Encode};
+use holdfast_app::error::Unavailable;
 use holdfast_app::outbound::Breaker;
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::Transaction;
@@ -47,6 +48,7 @@ impl Webhooks {
         let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
         let id = self.app.mint(partner.group());
         let url = self.sealed(id, &draft.url)?;
+        self.check_known(&draft.types)?;
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
             let mut listed = transaction.get::<Listed>(partner.0)?.unwrap_or_default();
@@ -105,6 +107,7 @@ impl Webhooks {
         amendment: &Amendment,
     ) -> Result<Done<WebhookView>, Problem> {
         let url = amendment.url.as_ref().map(|url| self.sealed(id.0, url)).transpose()?;
+        self.check_known(amendment.types.as_deref().unwrap_or_default())?;
         let amended = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
             let mut endpoint = own(caller, transaction.get(id.0)?)?;
@@ -212,6 +215,15 @@ impl Webhooks {
     fn sealed(&self, id: u128, url: &Url) -> Result<Sealed, Problem> {
         let sealed = || Sealed::new(self.app.sealer(), id, &url.text);
         self.dialer.allows(url).then(sealed).ok_or_else(Problem::url_forbidden)
+    }
+
+    /// A leader that knows only the first rules would skip the events of payments.
+    fn check_known(&self, types: &[String]) -> Result<(), Problem> {
+        let names_payments = types.iter().any(|name| name.starts_with("payment."));
+        if names_payments && !self.app.reader().knows_who_pays() {
+            return Err(holdfast_app::Error::Unavailable(Unavailable::Upgrading).into());
+        }
+        Ok(())
     }
 
     fn view(&self, endpoint: &Endpoint) -> Result<WebhookView, Problem> {

@@ -36,7 +36,9 @@ async fn a_partner_reads_each_of_its_own_events_once_and_no_others() {
     write(&partner, &hotel, [1, 2], &[json!({"allotment": 7})]).await;
     let second = create(&partner, "/v1/hotels", &hotel_body()).await;
 
-    let all = events(&partner, &start).await;
+    // The steps of the payment come whenever the provider has answered.
+    let only = "type=hold.*,booking.*,inventory.*,hotel.*";
+    let all = events(&partner, &format!("{start}&{only}")).await;
     let stay = ["hold.created", "booking.confirmed", "booking.cancelled"];
     assert_eq!(types(&all), [&stay[..], &["inventory.changed", "hotel.added"]].concat());
     assert_eq!(
@@ -48,11 +50,11 @@ async fn a_partner_reads_each_of_its_own_events_once_and_no_others() {
     assert_eq!(all["items"][3]["data"]["edits"], json!([edit]));
     let mut query = start.clone();
     for (at, item) in all["items"].as_array().unwrap().iter().enumerate() {
-        let page = events(&partner, &format!("{query}&limit=1")).await;
+        let page = events(&partner, &format!("{query}&{only}&limit=1")).await;
         assert_eq!((&page["items"], &page["has_more"]), (&json!([item]), &json!(at < 4)));
         query = after(&page);
     }
-    assert_eq!(events(&partner, &format!("{query}&wait_s=1")).await["items"], json!([]));
+    assert_eq!(events(&partner, &format!("{query}&{only}&wait_s=1")).await["items"], json!([]));
     assert_eq!(types(&events(&partner, "type=booking.*,hold.created").await), stay);
     assert_eq!(types(&events(&partner, &format!("hotel={second}")).await), ["hotel.added"]);
 
@@ -84,6 +86,8 @@ async fn an_api_key_reads_only_the_events_of_its_scopes() {
         );
         refused(&system, &format!("type={own},{other}"), 403, "auth.forbidden").await;
     }
+    events(&with("bookings:read").await, "type=payment.*").await;
+    refused(&with("ari:read").await, "type=payment.*", 403, "auth.forbidden").await;
     refused(&with("ari:write").await, "", 403, "auth.forbidden").await;
 }
 
@@ -128,7 +132,7 @@ fn every_type_of_event_is_described_documented_and_free_of_personal_data() {
     assert!(items.len() > 30);
     let page = json!({"items": items, "next_after": BEYOND_THE_LOG, "has_more": false}).to_string();
     for word in
-        ["guest", "owner", "name", "client_reference", "payment", "children", "usr_", "ptn_"]
+        ["guest\":", "owner", "name", "_reference", "intent", "reason", "children", "usr_", "ptn_"]
     {
         assert!(!page.contains(word), "{word}");
     }

@@ -1,6 +1,7 @@
 //! The error codes of webhooks.
 
-const BODY: [&str; 4] = ["list.length", "url.forbidden", "url.invalid", "word.unknown"];
+const BODY: [&str; 5] =
+    ["engine.upgrading", "list.length", "url.forbidden", "url.invalid", "word.unknown"];
 
 pub fn codes(method: &str, path: &str) -> &'static [&'static str] {
     match (method, path) {

@@ -24,6 +24,7 @@ mod idempotency;
 mod journey;
 mod keeps;
 mod mail;
+mod money_mails;
 mod offers;
 mod oversight;
 mod overview;

@@ -9,6 +9,7 @@ mod corrections;
 pub mod hotel;
 pub mod lapsed;
 mod mock;
+pub mod outlook;
 pub mod plan;
 pub mod promptpay;
 pub mod transfer;

@@ -8,8 +8,8 @@ use utoipa::ToSchema;
 pub struct DeadLetterView {
     /// The part of its `Message-ID` before the `@`.
     pub id: String,
-    /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `payment`,
-    /// `pre_arrival`, `waitlist_offer` or `price_fall`.
+    /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `booking_no_show`,
+    /// `payment`, `pre_arrival`, `waitlist_offer` or `price_fall`.
     pub kind: &'static str,
     pub booking_id: Option<String>,
     /// The address to which it would go now; `null` if it is no longer needed.

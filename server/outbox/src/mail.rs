@@ -3,6 +3,7 @@
 //! The queue is a table of the registry. **Invariant:** a mail leaves it only when the server has
 //! taken it, when it becomes a dead letter, or when what it is about is gone.
 
+mod account;
 mod arrival;
 mod calendar;
 mod dead;
@@ -10,6 +11,7 @@ mod erasure;
 #[cfg(test)]
 mod layouts;
 mod letter;
+mod notes;
 mod page;
 mod payments;
 mod price_fall;
@@ -18,6 +20,7 @@ mod sender;
 pub mod settings;
 mod smtp;
 mod stays;
+mod steps;
 mod words;
 
 use std::path::{Path, PathBuf};

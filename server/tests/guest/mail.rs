@@ -80,6 +80,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     let mail = smtp.mail("o@example.com", 2).await;
     assert_eq!(mail["subject"], format!("New booking: Sea ({reference})"));
     says(&mail, &["Mon 1 February 2027, 14:00", "1 × Room 0 (Rate)", "VAT", "Service charge"]);
+    says(&mail, &["Requests", "high floor"]);
 
     let change = json!({"check_out": "2027-02-03", "requests": "a cot"});
     let change = Request::new(Method::PATCH, path).if_match("*").json(&change);
@@ -95,7 +96,18 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     assert_eq!([&ended["fee"]["amount"], &ended["refund"]["amount"]], [150_000, 300_000]);
     assert_eq!(smtp.mail("สมชาย@example.com", 3).await["stays"], stay("2027-02-03", "CANCELLED"));
     let text = smtp.mail("o@example.com", 4).await["text"].as_str().unwrap().replace('\r', "");
-    assert!(text.contains("Fee: THB\u{a0}1,500.00\n  Refund due: THB\u{a0}3,000.00"), "{text}");
+    assert!(text.contains("Asked for by: the guest\n  Fee: THB\u{a0}1,500.00\n"), "{text}");
+    // This node captures nothing.
+    assert!(text.contains("Being charged to the card: THB\u{a0}4,500.00"), "{text}");
+    assert!(text.contains("Being refunded to the card: THB\u{a0}3,000.00"), "{text}");
+    assert!(!text.contains("Paid"), "{text}");
+    for (number, method) in [(1, "PUBLISH"), (2, "PUBLISH"), (3, "CANCEL")] {
+        let calendar = smtp.mail("สมชาย@example.com", number).await["calendar"][0].take();
+        assert_eq!(calendar[0], method);
+        let lines: Vec<_> = calendar[1].as_str().unwrap().lines().collect();
+        assert!(lines.contains(&format!("METHOD:{method}").as_str()), "{lines:?}");
+        assert!(lines.contains(&"ORGANIZER:mailto:desk@example.com"), "{lines:?}");
+    }
     assert!(house.mails("o@example.com").is_empty());
     house.close().await;
 }

@@ -187,6 +187,10 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
     );
     let ended = till.report(&unlucky.id(), "payment/refunded", &amount(300_000)).await.expect(200);
     assert_eq!(states(&ended.body), ["expired", "refunded"]);
+    assert!(till.mail("Refund made").await.contains("3,000.00"));
+    let noted = till.house.partner("chain").get("/v1/events?type=payment.noted").await.expect(200);
+    let last = &noted.body["items"].as_array().unwrap().last().unwrap()["data"];
+    assert!(last["id"] == unlucky.body["id"] && last["action"] == "refunded", "{last}");
     till.house.close().await;
 }
 

@@ -61,6 +61,7 @@ class Handler:
             text=mail.get_body(["plain"]).get_content(),
             html=mail.get_body(["html"]).get_content(),
             stays=stays(files[0]) if files else None,
+            calendar=[[it.get_param("method"), it.get_content()] for it in mail.iter_attachments()],
             secured=bool(session.ssl and session.authenticated),
             defects=[defect for part in mail.walk() for defect in part.defects],
         )

@@ -1,4 +1,4 @@
-//! A stay as an iCalendar file (RFC 5545).
+//! A stay as an iCalendar file (RFC 5545), which is published and cancelled as RFC 5546 says.
 //!
 //! It has dates and no times, so no reader can move it to another day. **Invariant:** its end is
 //! the day of departure, which is not part of it: it has one day for each night.
@@ -20,11 +20,20 @@ pub struct Stay<'a> {
     pub nights: (Night, Night),
     pub zone: &'a str,
     pub hotel: &'a str,
+    /// The sender's address.
+    pub organizer: &'a str,
     pub is_cancelled: bool,
 }
 
+pub struct Calendar {
+    /// The content type must repeat it (RFC 6047, 2.4).
+    pub method: &'static str,
+    pub text: String,
+}
+
 impl Stay<'_> {
-    pub fn file(&self) -> String {
+    pub fn file(&self) -> Calendar {
+        let method = if self.is_cancelled { "CANCEL" } else { "PUBLISH" };
         let date = |night: Night| night.date().strftime("%Y%m%d").to_string();
         let changed = Timestamp::from_millisecond(self.changed_ms.0.cast_signed());
         let hotel = self.hotel.replace('\\', "\\\\").replace(';', "\\;").replace(',', "\\,");
@@ -33,10 +42,11 @@ impl Stay<'_> {
             "BEGIN:VCALENDAR",
             "VERSION:2.0",
             "PRODID:-//Holdfast//Bookings//EN",
-            "METHOD:PUBLISH",
+            &format!("METHOD:{method}"),
             &format!("X-WR-TIMEZONE:{}", self.zone),
             "BEGIN:VEVENT",
             &format!("UID:{}", self.id),
+            &format!("ORGANIZER:mailto:{}", self.organizer),
             &format!("SEQUENCE:{}", self.version),
             &format!("DTSTAMP:{}", changed.unwrap_or_default().strftime("%Y%m%dT%H%M%SZ")),
             &format!("DTSTART;VALUE=DATE:{}", date(self.nights.0)),
@@ -48,7 +58,7 @@ impl Stay<'_> {
             "END:VEVENT",
             "END:VCALENDAR",
         ];
-        lines.into_iter().map(folded).collect()
+        Calendar { method, text: lines.into_iter().map(folded).collect() }
     }
 }
 

@@ -50,11 +50,14 @@ impl Mailer {
             Content::Account(_) => ("account", None),
             Content::Arrival(id) => ("pre_arrival", Some(id)),
             Content::Offer { .. } => ("waitlist_offer", None),
-            Content::Payment { id, .. } => ("payment", Some(id)),
+            Content::Payment { id, .. } | Content::Step { id, .. } | Content::Note { id, .. } => {
+                ("payment", Some(id))
+            }
             Content::PriceFall { .. } => ("price_fall", None),
             Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),
             Content::Booking { id, event: Event::Changed, .. } => ("booking_changed", Some(id)),
             Content::Booking { id, event: Event::Cancelled, .. } => ("booking_cancelled", Some(id)),
+            Content::Booking { id, event: Event::NoShow, .. } => ("booking_no_show", Some(id)),
         };
         let (reason, smtp_status) = match *fault {
             Fault::Refused(status) => ("refused", Some(status)),

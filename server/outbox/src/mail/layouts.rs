@@ -1,10 +1,12 @@
 //! The bytes of stored records never change: a node must read what earlier builds have written.
 
 use holdfast_app::registry::Row;
+use holdfast_engine::booking::ledger::State;
 use holdfast_engine::codec::{decode, encode};
 use holdfast_identity::Written;
 
 use super::letter::{Content, Dead, Event, Fault, Followed, Letter};
+use super::notes::Action;
 
 #[test]
 fn stored_mails_stay_readable() {
@@ -19,4 +21,16 @@ fn stored_mails_stay_readable() {
     let written: Written = decode(&encode(&texts)).unwrap();
     assert_eq!([written.to, written.subject, written.token], ["to", "subject", "token"]);
     assert_eq!(decode::<Followed>(&encode(&(1u64, 2u32))).unwrap().0.ordinal, 2);
+}
+
+#[test]
+fn mails_that_the_first_rules_lack_have_their_tags_and_say_so() {
+    let step: Content = decode(&encode(&(6u32, 1u128, 2u8, 2u32, Some(3u128)))).unwrap();
+    assert!(matches!(step, Content::Step { number: 2, state: State::Failed, .. }));
+    let note: Content = decode(&encode(&(7u32, 1u128, 2u128, 2u32, "5", Some(3u128)))).unwrap();
+    assert!(matches!(note, Content::Note { action: Action::Disputed, .. }));
+    let booking =
+        |event: u32| -> Content { decode(&encode(&(1u32, 2u128, event, Some(3u128)))).unwrap() };
+    let known = [step, note, booking(3), booking(2)].map(|it| it.is_of_first_rules());
+    assert_eq!(known, [false, false, false, true]);
 }

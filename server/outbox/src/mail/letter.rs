@@ -6,8 +6,9 @@
 use bincode::{Decode, Encode};
 use holdfast_app::outbound::Breaker;
 use holdfast_app::registry::{Row, Table};
+use holdfast_engine::booking::ledger::State;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{BookingId, HoldId, SavedSearchId, UserId};
+use holdfast_engine::ids::{BookingId, HoldId, HotelId, SavedSearchId, UserId};
 use holdfast_identity::Sealed;
 use holdfast_identity::saved_searches::Price;
 use holdfast_replication::feed::Position;
@@ -49,6 +50,22 @@ pub enum Content {
         user: UserId,
         falls: Vec<(SavedSearchId, Option<Price>)>,
     },
+    /// A step of a booking's ledger has reached this state. To the guest, or to an owner.
+    Step {
+        id: BookingId,
+        number: u8,
+        state: State,
+        owner: Option<UserId>,
+    },
+    /// Money that no ledger has. To the guest, or to an owner.
+    Note {
+        id: BookingId,
+        hotel: HotelId,
+        action: super::notes::Action,
+        /// As the feed has it, with its currency.
+        amount: String,
+        owner: Option<UserId>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -56,6 +73,7 @@ pub enum Event {
     Confirmed,
     Changed,
     Cancelled,
+    NoShow,
 }
 
 /// Why a mail was not taken.
@@ -101,6 +119,16 @@ impl Row for Followed {
 
 impl Followed {
     pub const ID: u128 = 0;
+}
+
+impl Content {
+    /// Whether a node that knows only the first rules can read it.
+    pub const fn is_of_first_rules(&self) -> bool {
+        !matches!(
+            self,
+            Self::Step { .. } | Self::Note { .. } | Self::Booking { event: Event::NoShow, .. }
+        )
+    }
 }
 
 impl Letter {

@@ -15,6 +15,7 @@ use lettre::message::{Attachment, Mailbox, MultiPart};
 use lettre::{Address, Message};
 
 use super::Mailer;
+use super::calendar::Calendar;
 use super::letter::{Content, Fault};
 use super::words::Words;
 
@@ -27,8 +28,7 @@ pub struct Page {
     pub code: String,
     pub sections: Vec<Section>,
     pub closing: String,
-    /// An iCalendar file.
-    pub calendar: Option<String>,
+    pub calendar: Option<Calendar>,
 }
 
 /// Where on the pages the reader goes on.
@@ -66,6 +66,13 @@ impl Mailer {
             Content::Arrival(id) => self.about_arrival(id),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
+            Content::Step { id, owner: None, .. } if self.is_unreadable(id) => {
+                return Err(Fault::Unreadable);
+            }
+            Content::Step { id, number, state, owner } => self.about_step(id, number, state, owner),
+            Content::Note { id, hotel, action, ref amount, owner } => {
+                self.about_note(id, hotel, action, amount, owner)
+            }
             Content::PriceFall { user, ref falls } => self.about_price_fall(user, falls)?,
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
@@ -82,12 +89,16 @@ impl Page {
     pub fn link(&self, site: &str, content: &Content) -> Option<Link> {
         let booking = |id| (("See the booking", "ดูการจอง"), format!("/bookings/{id}"));
         let ((english, thai), path) = match *content {
-            Content::Booking { owner: Some(_), .. } => {
+            Content::Booking { owner: Some(_), .. }
+            | Content::Step { owner: Some(_), .. }
+            | Content::Note { owner: Some(_), .. } => {
                 (("Open the portal", "เปิดพอร์ทัลโรงแรม"), "/partner".to_owned())
             }
-            Content::Booking { id, .. } | Content::Arrival(id) | Content::Payment { id, .. } => {
-                booking(id)
-            }
+            Content::Booking { id, .. }
+            | Content::Arrival(id)
+            | Content::Payment { id, .. }
+            | Content::Step { id, .. }
+            | Content::Note { id, .. } => booking(id),
             Content::Offer { hold, .. } => (("Book now", "จองเลย"), format!("/holds/{hold}")),
             Content::PriceFall { .. } => {
                 (("Your saved searches", "การค้นหาที่บันทึกไว้"), "/saved-searches".to_owned())
@@ -129,10 +140,11 @@ impl Page {
         let text = Text { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let html = Html { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let mut body = MultiPart::alternative_plain_html(text, html);
-        if let Some(calendar) = self.calendar.clone() {
-            let kind = ContentType::parse("text/calendar; charset=utf-8; method=PUBLISH");
+        if let Some(Calendar { method, text }) = &self.calendar {
+            let kind =
+                ContentType::parse(&format!("text/calendar; charset=utf-8; method={method}"));
             let file = Attachment::new("booking.ics".to_owned());
-            let file = file.body(calendar, kind.or(Err(Fault::Unreadable))?);
+            let file = file.body(text.clone(), kind.or(Err(Fault::Unreadable))?);
             body = MultiPart::mixed().multipart(body).singlepart(file);
         }
         head.multipart(body).or(Err(Fault::Unreadable))

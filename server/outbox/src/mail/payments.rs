@@ -6,7 +6,6 @@
 use bincode::{Decode, Encode};
 use holdfast_app::payment::plan::{self, Standing};
 use holdfast_app::payment::transfer::TO_REFUND;
-use holdfast_contract::language::Language;
 use holdfast_contract::money::Money;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State};
@@ -14,10 +13,9 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_replication::feed::What;
 
-use super::Mailer;
 use super::letter::Content;
 use super::page::{Page, Section};
-use super::words::Words;
+use super::{Mailer, account};
 
 /// The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -49,25 +47,28 @@ impl Mailer {
 
     pub(super) fn about_payment(&self, id: BookingId, trouble: Trouble) -> Option<Page> {
         let (booking, amount) = self.still_open(id, trouble)?;
-        let (personal, hotel) =
-            (self.app.personal_of(&booking)?, self.app.hotel_of(&booking.terms));
-        let hotel = hotel.ok()?;
-        let words = Words(if personal.reads_thai { Language::Th } else { Language::En });
+        let (to, words) = self.guest_of(&booking)?;
+        let hotel = self.app.hotel_of(&booking.terms).ok()?;
         let [title, text, label, closing] = sentences(trouble).map(|(en, th)| words.say(en, th));
         let rows = [
             (words.say("Reference", "หมายเลขการจอง"), id.reference()),
             (label, words.money(&Money::new(amount, booking.terms.currency))),
         ];
         let rows = rows.map(|(name, value)| (name.to_owned(), value)).to_vec();
-        let payment =
-            Section { title: words.say("Payment", "การชำระเงิน"), rows };
+        let mut sections =
+            vec![Section { title: words.say("Details", "รายละเอียด"), rows }];
+        // The other two are about money that no ledger has.
+        if trouble == Trouble::Declined {
+            sections.push(account::section(words, &booking, &self.outlook(&booking, &hotel)));
+        }
+        sections.push(self.stay(words, &hotel, &booking.terms));
         Some(Page {
-            to: personal.guest.email,
+            to,
             words,
             subject: format!("{title}: {} ({})", words.name(&hotel.draft.name), id.reference()),
             text: text.to_owned(),
             code: String::new(),
-            sections: vec![payment, self.stay(words, &hotel, &booking.terms)],
+            sections,
             closing: closing.to_owned(),
             calendar: None,
         })

@@ -7,9 +7,11 @@ use std::convert::Infallible;
 
 use futures_util::future::BoxFuture;
 use holdfast_app::{App, clock};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::search::Filters;
 use holdfast_identity::{Courier, Sealed, Written};
+use holdfast_replication::feed::record::{Booking, BookingStatus, Changed};
 use holdfast_replication::feed::{Change, FeedError, Kind, Position, Role, Wanted, What};
 use tokio::task::yield_now;
 use tokio::time::sleep;
@@ -23,10 +25,12 @@ use crate::limits::{
 
 /// The name under which the change feed knows this reader.
 const READER: &str = "mail";
-const MAILED: [Kind; 7] = [
+const MAILED: [Kind; 9] = [
     Kind::BookingConfirmed,
     Kind::BookingChanged,
     Kind::BookingCancelled,
+    Kind::BookingCheckedIn,
+    Kind::BookingNoShow,
     Kind::WaitlistOffered,
     Kind::PaymentChanged,
     Kind::PaymentLapsed,
@@ -154,30 +158,50 @@ impl Mailer {
 
     /// Who is told of a change.
     fn contents(&self, change: &Change) -> Vec<Content> {
-        if let Some(content) = self.payment_content(&change.what) {
-            return vec![content];
-        }
         let hotel = change.hotel.and_then(|hotel| self.app.reader().hotel_by_id(hotel));
-        let Some(hotel) = hotel.filter(|it| it.draft.property_type != Filters::TEST_HOTEL) else {
+        if hotel.as_ref().is_some_and(|it| it.draft.property_type == Filters::TEST_HOTEL) {
             return Vec::new();
-        };
-        let (id, event) = match &change.what {
+        }
+        let mut contents: Vec<_> = self.payment_content(&change.what).into_iter().collect();
+        if let Some(hotel) = hotel {
+            contents.extend(self.contents_at(&hotel, &change.what));
+        }
+        // Any node may lead next, and has to read them.
+        if !self.app.reader().knows_who_pays() {
+            contents.retain(Content::is_of_first_rules);
+        }
+        contents
+    }
+
+    fn contents_at(&self, hotel: &Hotel, what: &What) -> Vec<Content> {
+        let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
-            What::BookingChanged(it) if it.after.version <= 1 + MAILED_CHANGES_MAX => {
+            What::BookingChanged(it) | What::BookingCheckedIn(it) if is_mailed_change(it) => {
                 (it.after.id, Event::Changed)
             }
             What::BookingCancelled(it) => (it.after.id, Event::Cancelled),
+            What::BookingNoShow(it) => (it.after.id, Event::NoShow),
+            What::PaymentChanged(it) => return self.step_contents(hotel, it),
+            What::PaymentNoted(it) => return self.note_contents(hotel, it),
             What::WaitlistOffered(it) if it.owner.role == Role::Guest => {
                 let guest = UserId(it.owner.id);
                 return it.offer.map(|hold| Content::Offer { hold, guest }).into_iter().collect();
             }
             _ => return Vec::new(),
         };
-        let owners = self.identity.mailed_owners(hotel.partner).map(Some);
-        [None]
-            .into_iter()
-            .chain(owners)
-            .map(|owner| Content::Booking { id, event, owner })
-            .collect()
+        let recipients = [None].into_iter().chain(self.owners(hotel));
+        recipients.map(|owner| Content::Booking { id, event, owner }).collect()
     }
+
+    /// Who gets a hotel's mails, as letters name them: `None` would be the guest.
+    pub(super) fn owners(&self, hotel: &Hotel) -> Vec<Option<UserId>> {
+        self.identity.mailed_owners(hotel.partner).map(Some).collect()
+    }
+}
+
+/// The feed names a change by the status after it, so one during the stay looks like a check-in.
+fn is_mailed_change(Changed { after, before }: &Changed<Booking>) -> bool {
+    let is_checked_in = |booking: &Booking| matches!(booking.status, BookingStatus::CheckedIn);
+    let is_check_in = is_checked_in(after) && !before.as_ref().is_some_and(is_checked_in);
+    !is_check_in && after.version <= 1 + MAILED_CHANGES_MAX
 }

@@ -5,18 +5,20 @@
 
 use holdfast_app::instant::Local;
 use holdfast_contract::booking::BookingView;
+use holdfast_contract::cause::Initiator;
 use holdfast_contract::hold::Names;
 use holdfast_contract::language::Language;
 use holdfast_contract::money::Money;
+use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::{Hold, Status, Terms};
 use holdfast_engine::ids::{BookingId, HoldId, UserId};
 
-use super::Mailer;
 use super::calendar::Stay;
 use super::letter::Event;
 use super::page::{Page, Section};
 use super::words::Words;
+use super::{Mailer, account};
 
 impl Mailer {
     pub(super) fn about_booking(
@@ -30,44 +32,60 @@ impl Mailer {
         let hotel = self.app.reader().hotel(terms.hotel)?;
         let names = Names::of(self.app.reader(), &hotel, terms);
         let view = BookingView::of(&booking, None, self.app.reason_of(&booking), &names);
-        // The mail about the cancellation says all that is still true.
-        if view.cancellation.is_some() && event != Event::Cancelled {
+        // The mail about its end says all that is still true.
+        let has_ended = view.cancellation.is_some() || view.no_show.is_some();
+        if has_ended && matches!(event, Event::Confirmed | Event::Changed) {
             return None;
         }
         let (to, words) = match owner {
             Some(owner) => self.recipient(owner)?,
-            None if personal.reads_thai => (personal.guest.email, Words(Language::Th)),
-            None => (personal.guest.email, Words(Language::En)),
+            None => self.guest_of(&booking)?,
         };
         let (title, text) = heading(words, event, owner.is_some());
         let (name, mut stay) = (words.name(&hotel.draft.name), self.stay(words, &hotel, terms));
         stay.rows.insert(0, row(words.say("Reference", "หมายเลขการจอง"), view.reference.clone()));
         stay.rows.insert(1, row(words.say("Guest", "ผู้เข้าพัก"), personal.guest.name));
-        let calendar = Stay {
-            id,
-            version: booking.version,
-            changed_ms: booking.changed_ms,
-            nights: (terms.check_in, terms.check_out),
-            zone: names.zone.name(),
-            hotel: &name,
-            is_cancelled: event == Event::Cancelled,
-        };
-        let closing = match owner {
-            Some(_) => words.say("You get this mail as an owner.", "คุณได้รับอีเมลนี้ในฐานะเจ้าของบัญชี"),
-            None => words.say(
-                "Please quote the reference when you contact the hotel.",
-                "โปรดแจ้งหมายเลขการจองเมื่อติดต่อโรงแรม",
-            ),
+        if let Some(requests) = personal.requests.filter(|it| owner.is_some() && !it.is_empty()) {
+            // On one line, so that no part of it can pass for another row.
+            let requests = requests.split_whitespace().collect::<Vec<_>>().join(" ");
+            stay.rows.push(row(words.say("Requests", "คำขอพิเศษ"), requests));
+        }
+        let has_calendar = owner.is_none() && event != Event::NoShow;
+        let calendar = self.settings.as_ref().filter(|_| has_calendar).map(|settings| {
+            let stay = Stay {
+                id,
+                version: booking.version,
+                changed_ms: booking.changed_ms,
+                nights: (terms.check_in, terms.check_out),
+                zone: names.zone.name(),
+                hotel: &name,
+                organizer: settings.from.email.as_ref(),
+                is_cancelled: event == Event::Cancelled,
+            };
+            stay.file()
+        });
+        let outlook = self.outlook(&booking, &hotel);
+        let mut sections = vec![
+            decision(words, event, &view),
+            stay,
+            price(words, &view),
+            account::section(words, &booking, &outlook),
+        ];
+        sections.extend((!has_ended).then(|| policy(words, &view)));
+        sections.retain(|section| !section.rows.is_empty());
+        let text = match owner {
+            Some(_) => account::with_task(words, text, &outlook),
+            None => text.to_owned(),
         };
         Some(Page {
             to,
             words,
             subject: format!("{title}: {name} ({})", view.reference),
-            text: text.to_owned(),
+            text,
             code: String::new(),
-            sections: vec![stay, price(words, &view), cancellation(words, &view)],
-            closing: closing.to_owned(),
-            calendar: owner.is_none().then(|| calendar.file()),
+            sections,
+            closing: closing(words, owner.is_some()),
+            calendar,
         })
     }
 
@@ -111,7 +129,14 @@ impl Mailer {
         })
     }
 
-    fn recipient(&self, user: UserId) -> Option<(String, Words)> {
+    /// The guest's address and language; `None` after an erasure.
+    pub(super) fn guest_of(&self, booking: &Booking) -> Option<(String, Words)> {
+        let personal = self.app.personal_of(booking)?;
+        let language = if personal.reads_thai { Language::Th } else { Language::En };
+        Some((personal.guest.email, Words(language)))
+    }
+
+    pub(super) fn recipient(&self, user: UserId) -> Option<(String, Words)> {
         let profile = self.identity.account(user).ok()?.profile;
         Some((profile.email, profile.language.into()))
     }
@@ -145,8 +170,20 @@ impl Mailer {
     }
 }
 
-fn row(name: &str, value: String) -> (String, String) {
+pub(super) fn row(name: &str, value: String) -> (String, String) {
     (name.to_owned(), value)
+}
+
+pub(super) fn closing(words: Words, is_for_hotel: bool) -> String {
+    let closing = if is_for_hotel {
+        words.say("You get this mail as an owner.", "คุณได้รับอีเมลนี้ในฐานะเจ้าของบัญชี")
+    } else {
+        words.say(
+            "Please quote the reference when you contact the hotel.",
+            "โปรดแจ้งหมายเลขการจองเมื่อติดต่อโรงแรม",
+        )
+    };
+    closing.to_owned()
 }
 
 /// The guests of one room.
@@ -182,17 +219,19 @@ fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'s
             ("Booking cancelled", "This booking was cancelled."),
             ("ยกเลิกการจอง", "การจองนี้ถูกยกเลิกแล้ว"),
         ),
+        (Event::NoShow, _) => (
+            (
+                "No-show",
+                "The hotel reports that the guest did not arrive, so this booking has ended.",
+            ),
+            ("ไม่มาเข้าพัก", "โรงแรมแจ้งว่าผู้เข้าพักไม่มาตามกำหนด การจองนี้จึงสิ้นสุดแล้ว"),
+        ),
     };
     (words.say(english.0, thai.0), words.say(english.1, thai.1))
 }
 
 fn price(words: Words, view: &BookingView) -> Section {
     let (amounts, balance) = (&view.quote.amounts, view.balance.as_ref());
-    // A step may still be under way when the mail about its change is written.
-    let [charged, refunded] = ["charge", "refund"].map(|kind| {
-        let steps = view.payment.steps.iter().filter(|it| it.kind == kind && it.result != "failed");
-        Money { amount: steps.map(|step| step.amount.amount).sum(), ..view.total.clone() }
-    });
     let all = [
         ("Rooms", "ค่าห้องพัก", Some(&amounts.room)),
         ("Service charge", "ค่าบริการ", Some(&amounts.service_charge)),
@@ -200,37 +239,50 @@ fn price(words: Words, view: &BookingView) -> Section {
         ("Provincial fee", "ค่าธรรมเนียมจังหวัด", Some(&amounts.provincial_fee)),
         ("Total", "ยอดรวม", Some(&amounts.total)),
         ("Discount, already deducted", "ส่วนลดที่หักแล้ว", Some(&amounts.promo)),
-        ("Paid at booking", "ชำระเมื่อจอง", Some(&view.payment.amount)),
-        ("Charged later", "เรียกเก็บเพิ่มภายหลัง", Some(&charged)),
-        ("Refunded after changes", "คืนเงินจากการแก้ไข", balance.map(|_| &refunded)),
-        ("Due now", "ยอดค้างชำระ", balance.map(|it| &it.due)),
-        ("To pay at the hotel", "ชำระที่โรงแรม", balance.map(|it| &it.at_hotel)),
         ("Fee for changes", "ค่าธรรมเนียมการแก้ไข", balance.map(|it| &it.retained)),
-        ("Refund due", "ยอดเงินคืน", balance.map(|it| &it.refund)),
     ];
     let rows = all.into_iter().filter_map(|(english, thai, amount)| {
         let amount = amount.filter(|it| it.amount != 0 || english == "Total")?;
         Some(row(words.say(english, thai), words.money(amount)))
     });
-    let scheduled = balance.and_then(|it| {
-        let on = words.date(it.scheduled_on.as_ref()?.parse().ok()?);
-        let name = format!("{} {on}", words.say("To be charged on", "จะเรียกเก็บวันที่"));
-        Some((name, words.money(it.scheduled.as_ref()?)))
-    });
-    Section { title: words.say("Price", "ราคา"), rows: rows.chain(scheduled).collect() }
+    Section { title: words.say("Price", "ราคา"), rows: rows.collect() }
 }
 
-fn cancellation(words: Words, view: &BookingView) -> Section {
-    if let Some(ended) = &view.cancellation {
-        let mut rows = vec![
-            row(words.say("Fee", "ค่าธรรมเนียม"), words.money(&ended.fee)),
-            row(words.say("Refund due", "ยอดเงินคืน"), words.money(&ended.refund)),
-        ];
-        if ended.owed.amount != 0 {
-            rows.push(row(words.say("Still owed", "ยอดค้างชำระ"), words.money(&ended.owed)));
-        }
-        return Section { title: words.say("Cancellation", "การยกเลิก"), rows };
-    }
+/// Who asked for a change or an end, why, and what it costs. A confirmation has no such rows.
+fn decision(words: Words, event: Event, view: &BookingView) -> Section {
+    let title = match event {
+        Event::Confirmed | Event::Changed => words.say("Change", "การแก้ไข"),
+        Event::Cancelled => words.say("Cancellation", "การยกเลิก"),
+        Event::NoShow => words.say("No-show", "ไม่มาเข้าพัก"),
+    };
+    let ended = view.cancellation.as_ref().or(view.no_show.as_ref());
+    let change = view.change.as_ref().filter(|_| event == Event::Changed);
+    let (initiator, reason, waived) = match (ended, change) {
+        (Some(it), _) => (it.initiated_by, &it.reason, &it.waived),
+        (None, Some(it)) => (Some(it.initiated_by), &it.reason, &it.waived),
+        (None, None) => return Section { title, rows: Vec::new() },
+    };
+    // Nobody asks for a no-show. Its first sentence says who reports it.
+    let who = initiator.filter(|_| event != Event::NoShow).map(|initiator| match initiator {
+        Initiator::Guest => words.say("the guest", "ผู้เข้าพัก"),
+        Initiator::Hotel => words.say("the hotel", "โรงแรม"),
+        Initiator::Marketplace => words.say("the marketplace", "แพลตฟอร์ม"),
+    });
+    let is_waived =
+        waived.amount != 0 && !matches!(initiator, Some(Initiator::Hotel | Initiator::Marketplace));
+    let all = [
+        ("Asked for by", "ผู้ขอ", who.map(str::to_owned)),
+        ("Reason", "เหตุผล", reason.clone()),
+        ("Fee", "ค่าธรรมเนียม", ended.map(|it| words.money(&it.fee))),
+        ("Waived", "ค่าธรรมเนียมที่ยกเว้น", is_waived.then(|| words.money(waived))),
+    ];
+    let rows = all
+        .into_iter()
+        .filter_map(|(english, thai, value)| Some(row(words.say(english, thai), value?)));
+    Section { title, rows: rows.collect() }
+}
+
+fn policy(words: Words, view: &BookingView) -> Section {
     let tiers = view.policy.tiers.iter().map(|tier| {
         (
             format!("{} {}", words.say("Until", "ถึง"), words.instant(tier.until.0)),

@@ -1,0 +1,215 @@
+//! The mails about the steps of a ledger: who gets one, and what it says.
+//!
+//! Each mail about a booking says what its card is about to pay or get back. **Invariant:** a step
+//! that then happens as said causes no mail, and every other movement of money causes one.
+
+use holdfast_app::payment::plan::{self, Standing};
+use holdfast_contract::money::Money;
+use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::{BookingId, UserId};
+use holdfast_engine::money::Amount;
+use holdfast_replication::feed::record::Paid;
+
+use super::letter::Content;
+use super::page::{Page, Section};
+use super::stays::{closing, row};
+use super::words::Words;
+use super::{Mailer, account};
+use crate::limits::MAILED_CHANGES_MAX;
+
+impl Mailer {
+    pub(super) fn step_contents(&self, hotel: &Hotel, paid: &Paid) -> Vec<Content> {
+        let (is_for_guest, is_for_hotel) = match (paid.kind, paid.state) {
+            (Kind::Dispute, _) | (Kind::Refund | Kind::ProviderRefund, State::Failed) => {
+                (true, true)
+            }
+            // The guest has a mail of its own about a declined charge.
+            (Kind::Inquiry, State::Pending) | (Kind::Charge, State::Failed) => (false, true),
+            (Kind::Inquiry, _) | (_, State::Pending | State::Failed) => (false, false),
+            (Kind::Goodwill | Kind::Reversal, State::Done) => (true, true),
+            (Kind::WriteOff | Kind::ProviderRefund, State::Done) => (true, false),
+            (Kind::Capture | Kind::Charge | Kind::Refund, State::Done) => {
+                let booking = self.app.reader().booking(paid.booking);
+                (booking.is_some_and(|it| !was_announced(&it, hotel, paid.step.into())), false)
+            }
+        };
+        let owners = if is_for_hotel { self.owners(hotel) } else { Vec::new() };
+        let letter =
+            |owner| Content::Step { id: paid.booking, number: paid.step, state: paid.state, owner };
+        is_for_guest.then_some(None).into_iter().chain(owners).map(letter).collect()
+    }
+
+    /// `None` if the step has another state by now, or what it called for has been done.
+    pub(super) fn about_step(
+        &self,
+        id: BookingId,
+        number: u8,
+        state: State,
+        owner: Option<UserId>,
+    ) -> Option<Page> {
+        let booking = self.app.reader().booking(id)?;
+        let steps = booking.payment.steps();
+        let step = steps.get(usize::from(number)).filter(|step| step.state == state)?;
+        let hotel = self.app.reader().hotel(booking.terms.hotel)?;
+        let outlook = self.outlook(&booking, &hotel);
+        let is_needed = match (step.kind, state) {
+            (Kind::Charge, State::Failed) => plan::standing(&booking) == Standing::Failed,
+            (Kind::Refund, State::Failed) => outlook.to_refund > Amount::ZERO,
+            (Kind::Goodwill | Kind::Reversal, _) => owner.is_none() || outlook.needs_hotel(),
+            _ => true,
+        };
+        if !is_needed {
+            return None;
+        }
+        // The hotel's mail has no personal data, so it is also sent after the guest was erased.
+        let (to, words) = match owner {
+            Some(owner) => self.recipient(owner)?,
+            None => self.guest_of(&booking)?,
+        };
+        let [title, text] = sentences(step).map(|(english, thai)| words.say(english, thai));
+        let amount = words.money(&Money::new(step.amount, booking.terms.currency));
+        let mut rows = vec![
+            row(words.say("Reference", "หมายเลขการจอง"), id.reference()),
+            row(words.say("Amount", "จำนวนเงิน"), amount),
+        ];
+        if step.kind == Kind::Reversal {
+            let reversed = step.of.and_then(|of| steps.get(usize::from(of)));
+            rows.extend(reversed.map(|reversed| reversed_row(words, reversed)));
+        }
+        rows.extend(step.reason().map(|it| row(words.say("Reason", "เหตุผล"), it.to_owned())));
+        let mut sections = vec![
+            Section { title: words.say("Details", "รายละเอียด"), rows },
+            account::section(words, &booking, &outlook),
+            self.stay(words, &hotel, &booking.terms),
+        ];
+        sections.retain(|section| !section.rows.is_empty());
+        let text = match owner {
+            Some(_) if step.state == State::Pending => {
+                let task = words.say(
+                    "Please send the marketplace what shows that the payment is right, before the \
+                     bank's deadline.",
+                    "โปรดส่งหลักฐานการชำระเงินและการเข้าพักให้แพลตฟอร์มก่อนถึงกำหนดของธนาคาร",
+                );
+                format!("{text} {task}")
+            }
+            Some(_) => account::with_task(words, text, &outlook),
+            None => text.to_owned(),
+        };
+        Some(Page {
+            to,
+            words,
+            subject: format!("{title}: {} ({})", words.name(&hotel.draft.name), id.reference()),
+            text,
+            code: String::new(),
+            sections,
+            closing: closing(words, owner.is_some()),
+            calendar: None,
+        })
+    }
+}
+
+/// Whether the mail about what caused this payment or refund has said that it would come now.
+fn was_announced(booking: &Booking, hotel: &Hotel, number: usize) -> bool {
+    let steps = booking.payment.steps();
+    let Some(step) = steps.get(number).filter(|step| !step.by_hand) else { return false };
+    if step.kind == Kind::Capture {
+        return step.amount == booking.payment.authorised();
+    }
+    let has_ended = matches!(booking.status, Status::Cancelled(_) | Status::NoShow(_));
+    if has_ended && step.first_version == booking.version {
+        return true;
+    }
+    // The balance after a deposit comes long after the mail that named its date.
+    let due_ms = booking.balance_due_on().map(|on| booking.terms.zone(hotel).instant(on, 0));
+    let balance = due_ms.filter(|due_ms| booking.created_ms < *due_ms).and_then(|due_ms| {
+        steps.iter().position(|it| it.kind == Kind::Charge && !it.by_hand && it.at_ms >= due_ms)
+    });
+    balance != Some(number) && step.first_version <= 1 + MAILED_CHANGES_MAX
+}
+
+fn reversed_row(words: Words, reversed: &Step) -> (String, String) {
+    let [(english, thai), _] = sentences(reversed);
+    let name = words.say("Entry taken back", "รายการที่ยกเลิก");
+    row(name, words.say(english, thai).to_owned())
+}
+
+/// The beginning of the subject, and the first sentence.
+const fn sentences(step: &Step) -> [(&'static str, &'static str); 2] {
+    match (step.kind, step.state) {
+        (Kind::Capture | Kind::Charge, State::Failed) => [
+            ("Payment failed", "ชำระเงินไม่สำเร็จ"),
+            ("The guest's card could not be charged.", "เรียกเก็บเงินจากบัตรของผู้เข้าพักไม่สำเร็จ"),
+        ],
+        (Kind::Capture | Kind::Charge, _) if step.by_hand => [
+            ("Payment received", "ได้รับการชำระเงินแล้ว"),
+            ("The hotel has received this amount.", "โรงแรมได้รับเงินจำนวนนี้แล้ว"),
+        ],
+        (Kind::Capture | Kind::Charge, _) => [
+            ("Payment received", "ได้รับการชำระเงินแล้ว"),
+            ("Your card was charged this amount.", "เราได้เรียกเก็บเงินจำนวนนี้จากบัตรของคุณแล้ว"),
+        ],
+        (Kind::Refund | Kind::ProviderRefund, State::Failed) => [
+            ("Refund failed", "คืนเงินไม่สำเร็จ"),
+            ("This amount could not be refunded to the card.", "คืนเงินจำนวนนี้เข้าบัตรไม่สำเร็จ"),
+        ],
+        (Kind::Refund | Kind::ProviderRefund, _) if step.by_hand => RETURNED,
+        (Kind::Refund | Kind::ProviderRefund, _) => [
+            ("Refund made", "คืนเงินแล้ว"),
+            (
+                "This amount was refunded to your card. Your bank may need some days to show it.",
+                "เราได้คืนเงินจำนวนนี้เข้าบัตรของคุณแล้ว ธนาคารอาจใช้เวลาหลายวันก่อนแสดงรายการ",
+            ),
+        ],
+        (Kind::Dispute, State::Pending) => [
+            ("Payment disputed", "มีการโต้แย้งการชำระเงิน"),
+            (
+                "The card's bank holds this amount back until it has decided the dispute.",
+                "ธนาคารเจ้าของบัตรระงับเงินจำนวนนี้ไว้จนกว่าจะพิจารณาข้อโต้แย้งเสร็จ",
+            ),
+        ],
+        (Kind::Dispute, State::Done) => [
+            ("Payment charged back", "ธนาคารเรียกเงินคืนแล้ว"),
+            (
+                "The card's bank has decided the dispute, and returns this amount to the card.",
+                "ธนาคารเจ้าของบัตรพิจารณาข้อโต้แย้งแล้ว และคืนเงินจำนวนนี้เข้าบัตร",
+            ),
+        ],
+        (Kind::Dispute, State::Failed) => [
+            ("Dispute closed", "ข้อโต้แย้งสิ้นสุดแล้ว"),
+            (
+                "The dispute has ended without a chargeback, so this amount counts as paid.",
+                "ข้อโต้แย้งสิ้นสุดโดยไม่มีการเรียกเงินคืน จึงถือว่าชำระเงินจำนวนนี้แล้ว",
+            ),
+        ],
+        (Kind::Inquiry, _) => [
+            ("Inquiry about a payment", "ธนาคารสอบถามเรื่องการชำระเงิน"),
+            (
+                "The card's bank asks about this amount, and has taken nothing back so far.",
+                "ธนาคารเจ้าของบัตรสอบถามเกี่ยวกับเงินจำนวนนี้ และยังไม่ได้เรียกเงินคืน",
+            ),
+        ],
+        (Kind::Goodwill, _) => [
+            ("Refund as goodwill", "คืนเงินชดเชย"),
+            ("This amount is refunded as a gesture of goodwill.", "มีการคืนเงินจำนวนนี้เพื่อเป็นการชดเชย"),
+        ],
+        (Kind::WriteOff, _) => [
+            ("Amount written off", "ยกเว้นยอดค้างชำระ"),
+            ("You no longer have to pay this amount.", "คุณไม่ต้องชำระเงินจำนวนนี้แล้ว"),
+        ],
+        (Kind::Reversal, _) => [
+            ("Entry corrected", "แก้ไขรายการชำระเงิน"),
+            (
+                "An entry of this amount was a mistake, and no longer counts.",
+                "รายการจำนวนนี้ถูกบันทึกผิดพลาด และได้ยกเลิกแล้ว",
+            ),
+        ],
+    }
+}
+
+/// The same for money that the hotel has returned by hand.
+pub(super) const RETURNED: [(&str, &str); 2] = [
+    ("Refund made", "คืนเงินแล้ว"),
+    ("The hotel has returned this amount to you.", "โรงแรมได้คืนเงินจำนวนนี้ให้คุณแล้ว"),
+];

@@ -2,6 +2,7 @@
 
 mod browser;
 mod cards;
+mod money;
 mod sessions;
 
 use std::io::Read;

@@ -10,7 +10,7 @@ mod codes;
 mod hold;
 mod pay;
 mod profile;
-mod receipts;
+pub mod receipts;
 mod reserve;
 mod searches;
 mod summary;

@@ -9,6 +9,7 @@ mod bookings;
 mod figures;
 mod history;
 mod keys;
+mod money;
 mod reports;
 mod secret;
 mod stays;
@@ -33,7 +34,9 @@ pub fn router() -> Router {
         .route("/partner/hotels/{id}/desk", get(today::page))
         .route("/partner/hotels/{id}/bookings", get(bookings::page))
         .route("/partner/hotels/{id}/bookings/{booking}", get(booking::page))
+        .route("/partner/receipts/{id}/pdf", get(booking::receipt))
         .merge(actions::router())
+        .merge(money::router())
         .merge(blocks::router())
         .merge(waitlist::router())
         .merge(users::router())

@@ -16,6 +16,7 @@ pub mod form;
 mod frame;
 mod grid;
 pub mod layout;
+mod ledger;
 pub mod limits;
 mod listing;
 pub mod photos;

@@ -131,7 +131,7 @@ async function bookChangeCancel(tools, nok, page) {
   await follow(page, 'Cancel booking');
   await sees(page, 'Cancelling now is free.');
   await check(page, 'cancel');
-  await page.locator('[name=fee]').evaluate((fee) => { fee.value = 1; });
+  await page.locator('[name=expected_fee]').evaluate((fee) => { fee.value = 1; });
   await press(page, 'Yes, cancel it');
   await sees(page, 'The fee has changed. Check it, and confirm again.');
   assert.equal((await stored()).status, 'confirmed');
@@ -281,7 +281,7 @@ async function account(tools, nok, page, booking) {
     assert.equal((await stranger.goto(path)).status(), 404, path);
   }
   const before = await api.get('partner', `/v1${own}`);
-  await post(stranger, `${own}/cancel`, { version: before.version, fee: before.total.amount });
+  await post(stranger, `${own}/cancel`, { version: before.version, expected_fee: before.total.amount });
   assert.equal((await api.get('partner', `/v1${own}`)).status, 'confirmed');
   await stranger.close();
 

@@ -29,7 +29,7 @@ export default async function (given) {
     book: (name, stay) => api.book('guest', hotel, { guest: { name, email: 'guest@example.com', phone: '081 234 5678' }, ...stay }),
     read: (booking) => api.get(owner, `/v1/bookings/${booking.id}`),
   };
-  for (const part of [reports, desk, money, blocks, waitlist, users, keys, webhooks, outsiders]) await part(scene);
+  for (const part of [reports, desk, money, exceptions, blocks, waitlist, users, keys, webhooks, outsiders]) await part(scene);
 }
 
 async function reports({ page, base, book, api, owner, hotel, day, t, field, press, ask, fault, check, assert }) {
@@ -70,7 +70,7 @@ async function desk({ page, base, book, read, hotel, t, field, press, ask, told,
   await check(page, 'today');
 
   await page.getByRole('link', { name: t('No-show') }).click();
-  const fee = Number(await page.locator('[open] [name=fee]').inputValue());
+  const fee = Number((await page.locator('[open] dd').first().innerText()).replace(/\D/g, ''));
   await press('Report a no-show');
   await told('The no-show is recorded.');
   assert.equal((await read(missing)).no_show.fee.amount, fee);
@@ -113,7 +113,8 @@ async function money({ page, base, book, read, api, owner, hotel, day, until, fi
 
   // A cancellation counts only with the fee that was shown. The cash is then refunded by hand.
   await ask('Cancel this booking');
-  await page.locator('[name=fee]').evaluate((input) => { input.value = 1; });
+  await page.locator('[name="/initiated_by"][value=guest]').check();
+  await page.locator('[name=expected_fee]').evaluate((input) => { input.value = 1; });
   await press('Cancel this booking');
   await page.getByText(t('The fee has changed. Nothing was cancelled. Check the new fee.')).waitFor();
   assert.equal((await read(booking)).status, 'confirmed');
@@ -131,6 +132,63 @@ async function money({ page, base, book, read, api, owner, hotel, day, until, fi
   await press('The transfer has arrived');
   await told('The transfer is recorded, and the booking is made.');
   assert.equal((await read(awaited)).status, 'confirmed');
+}
+
+async function exceptions({ page, base, book, read, api, owner, hotel, day, until, press, ask, told, fault, check, t, assert }) {
+  const room = hotel.rooms[1];
+  const cancellation = [{ until_days: 1, until_time: '18:00', penalty: { percent_bp: 10_000 } }];
+  const terms = { name: { en: 'No refund', th: 'ไม่คืนเงิน' }, tax_inclusive: true, deposit: { percent_bp: 5000 }, cancellation };
+  const plan = await api.post(owner, `/v1/room-types/${room.id}/rate-plans`, terms);
+  await api.ari(owner, [{ room_type: room.id, rate_plan: plan.id, from: day(0), to: day(30), price: 100_000 }]);
+  const type = (name, text) => page.locator(`[open] [name="${name}"]`).fill(text);
+  const visit = async (name, from) => {
+    const booking = await book(name, { room, plan, from });
+    await until('the deposit is captured', async () => (await read(booking)).payment.status === 'captured');
+    await page.goto(`${base}/bookings/${booking.id}`);
+    return booking;
+  };
+
+  const missing = await visit('Dao Mee', 0);
+  await ask('Report a no-show');
+  await type('/fee', '9999');
+  await press('Report a no-show');
+  await fault('/fee');
+  await type('/fee', '0');
+  await press('Report a no-show');
+  await told('The no-show is recorded.');
+  assert.equal((await read(missing)).no_show.fee.amount, 0);
+
+  // A wrong entry is reversed, and the hotel gives up some of the price.
+  const booking = await visit('Fon Dee', 25);
+  const receipt = await api.post(owner, `/v1/bookings/${booking.id}/receipts`, {});
+  await press('Record the payment');
+  await told('The payment is recorded.');
+  await ask('Reverse a wrong entry');
+  await page.locator('[name=step]').check();
+  await press('Reverse a wrong entry');
+  await told('The entry is reversed.');
+  for (const [form, notice] of [['Write off a debt', 'The amount is written off.'], ['Refund as goodwill', 'The price is lowered, and the guest gets the amount back.']]) {
+    await ask(form);
+    await type('/amount', '100');
+    await type('/reason', 'Building works');
+    await press(form);
+    await told(notice);
+  }
+  await until('the goodwill is refunded', async () => (await read(booking)).payment.refunded.amount === 10_000);
+  const link = page.locator('#receipts').getByRole('link', { name: t('Receipt no. {0}', receipt.number) });
+  const file = await page.request.get(await link.getAttribute('href'));
+  assert.equal(file.headers()['content-type'], 'application/pdf');
+
+  // Nobody is chosen in advance, and the hotel's own wish costs the guest nothing.
+  await ask('Cancel this booking');
+  assert.deepEqual(await page.locator('[name="/initiated_by"]').evaluateAll((all) => all.map((it) => it.checked)), [false, false]);
+  await check(page, 'booking-ledger');
+  await page.locator('[name="/initiated_by"][value=hotel]').check();
+  await type('/reason', 'A flood');
+  await press('Cancel this booking');
+  await page.getByText(t('Cancelled by the hotel.')).waitFor();
+  const { fee, reason } = (await read(booking)).cancellation;
+  assert.deepEqual([fee.amount, reason], [0, 'A flood']);
 }
 
 async function blocks(scene) {
@@ -275,10 +333,10 @@ async function outsiders({ page, open, base, book, read, api, owner, staff, demo
   const { pathname: blockPath } = new URL(block);
   const pages = [...['desk', 'bookings', `bookings/${booking.id}`, 'reports', 'blocks', 'waitlist'].map((it) => `${base}/${it}`), blockPath];
   const step = (name) => `/partner/bookings/${booking.id}/${name}`;
-  const actions = [...['check-in', 'no-show', 'cancel', 'received'].map(step), `/partner/blocks/${blockPath.split('/').pop()}/release`];
+  const actions = [...['check-in', 'no-show', 'cancel', 'received', 'goodwill', 'write-off', 'reverse'].map(step), `/partner/blocks/${blockPath.split('/').pop()}/release`];
   // With a genuine token of that browser, so that only the caller's rights can refuse it.
   const posted = async (browser, path) => {
-    const form = { _token: await browser.locator('[name=_token]').first().inputValue(), version: booking.version, fee: 0, '/amount': 1 };
+    const form = { _token: await browser.locator('[name=_token]').first().inputValue(), version: booking.version, '/initiated_by': 'hotel', '/amount': 1, step: 0 };
     return (await browser.request.post(path, { form, maxRedirects: 0 })).status();
   };
   const refuses = async (browser, status, shown, sent) => {

@@ -68,7 +68,7 @@ async function changes({ open, api, hotel, day, field, named, press, sees, check
   assert(await page.locator('#preview button').isDisabled());
   // As if a deadline had passed since the preview.
   await page.goto(preview);
-  await named(page, 'floor').evaluate((floor) => { floor.value = 1; });
+  await named(page, 'expected_fee').evaluate((fee) => { fee.value = 1; });
   await press(page, 'Confirm the change');
   await sees(page, 'The fee has changed. Check it, and confirm again.');
   assert.equal((await api.get('guest', `/v1${path}`)).check_out, day(52));

@@ -9,11 +9,11 @@ use super::browser::{Browser, PASSWORD, form};
 use crate::doors::described;
 use crate::doors::house::{House, key, problem, shown};
 
-const EMAIL: &str = "nok@example.com";
+pub const EMAIL: &str = "nok@example.com";
 const SESSION: &str = "holdfast_session";
 
 /// Signs in to the API; returns a client, and the user's id.
-async fn api(house: &House) -> (Client, String) {
+pub async fn api(house: &House) -> (Client, String) {
     let body = json!({"email": EMAIL, "password": PASSWORD});
     let reply = house.anyone().send(&Request::post("/v1/auth/token").json(&body)).await.unwrap();
     let tokens: Value = reply.ok().unwrap();
@@ -21,7 +21,7 @@ async fn api(house: &House) -> (Client, String) {
     (client, tokens["user"]["id"].as_str().unwrap().to_owned())
 }
 
-async fn as_operator(house: &House, request: Request) {
+pub async fn as_operator(house: &House, request: Request) {
     let token = std::fs::read_to_string(house.dir.path().join("keys/operator.token")).unwrap();
     let client = described::client(&format!("http://{}", house.server.ops()), Limits::default());
     client.with_token(&token).unwrap().send(&request).await.unwrap().ok::<Value>().unwrap();

@@ -3,17 +3,18 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_api::doors::bookings::{current, view};
-use holdfast_app::bookings::cancel::settlement;
 use holdfast_app::payment::promptpay::Payee;
 use holdfast_contract::booking::{BookingStatus, BookingView};
+use holdfast_contract::cause::Initiator;
 use holdfast_contract::money::Money;
-use holdfast_contract::payment::{PaymentStatus, PaymentStep};
+use holdfast_contract::payment::PaymentStatus;
 use holdfast_contract::receipt::ReceiptView;
 use holdfast_documents::Receipts;
 use holdfast_engine::ids::BookingId;
 
 use super::pay::payee;
-use super::summary::{Countdown, Facts, Summary, policy, time_of};
+use super::summary::{Countdown, Facts, Summary, is_active, policy, time_of};
+use crate::ledger::{self, Entry};
 use crate::limits::OWN_BOOKINGS_PER_PAGE;
 use crate::prelude::*;
 
@@ -83,6 +84,7 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
         });
     }
     let (app, found) = (v.state.app(), v.state.on_behalf_of(&caller).visible_booking(id).await?);
+    let costs = ledger::cancellation_costs(&v, &caller, &found, Initiator::Guest);
     v.render(&Page {
         v: &v,
         booking,
@@ -90,8 +92,8 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
         receipts: Receipts { app, caller: &caller }.readable_of(id)?,
         policy: policy(&v, &booking.policy),
         is_new: v.param("new").is_some() && booking.status == BookingStatus::Confirmed,
-        may_change: !found.archived && booking.balance.is_some(),
-        may_cancel: !found.archived && matches!(settlement(app, &found), Ok(Some(_))),
+        may_change: !found.archived && is_active(booking),
+        may_cancel: !found.archived && matches!(costs, Ok(Some(_))),
     })
 }
 
@@ -114,6 +116,22 @@ impl Page<'_> {
         matches!(self.booking.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending)
     }
 
+    fn cause(&self) -> Vec<String> {
+        ledger::cause(self.v, self.booking)
+    }
+
+    fn payment_status(&self) -> String {
+        ledger::payment_status(self.v, &self.booking.payment)
+    }
+
+    fn entries(&self) -> Vec<Entry> {
+        ledger::entries(self.v, &self.booking.payment)
+    }
+
+    fn document_title(&self, document: &ReceiptView) -> String {
+        ledger::document_title(self.v, document)
+    }
+
     fn money(&self) -> Facts {
         let (v, booking) = (self.v, self.booking);
         let mut facts = Facts::default();
@@ -123,12 +141,23 @@ impl Page<'_> {
             facts = facts.row(v.t("Cancellation fee"), v.money(&ended.fee));
             facts = facts.unless_zero(v, v.t("Of that, from an earlier change"), &earlier);
         }
-        facts = facts.row(v.t("Paid so far"), v.money(&booking.payment.captured));
-        facts = facts.unless_zero(v, v.t("Refunded to you"), &booking.payment.refunded);
-        if let Some(open) = &booking.payment.to_refund {
+        let payment = &booking.payment;
+        let by_hand = payment.to_refund.as_ref().map_or(0, |open| open.amount);
+        let amount = payment.owed_to_guest.amount.saturating_sub(by_hand).max(0);
+        let on_its_way = Money { amount, ..payment.owed_to_guest.clone() };
+        facts = facts
+            .unless_zero(v, v.t("Goodwill"), &payment.goodwill)
+            .unless_zero(v, v.t("Written off"), &payment.written_off)
+            .row(v.t("Paid so far"), v.money(&payment.captured))
+            .unless_zero(v, v.t("Refunded to you"), &payment.refunded)
+            .unless_zero(v, v.t("Taken back by the bank"), &payment.charged_back)
+            .unless_zero(v, v.t("Refund in progress"), &on_its_way);
+        if let Some(open) = &payment.to_refund {
             facts = facts.row(v.t("The hotel will refund"), v.money(open));
         }
-        let Some(balance) = &booking.balance else { return facts };
+        let Some(balance) = &booking.balance else {
+            return facts.unless_zero(v, v.t("Still to pay"), &payment.owed_by_guest);
+        };
         if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
             facts = facts.row(v.t("Charged to the card on {0}").with(v.date(on)), v.money(amount));
         }
@@ -141,7 +170,8 @@ impl Page<'_> {
     /// What the guest has to know or do about the payment.
     fn advice(&self) -> Option<&'static str> {
         match self.booking.payment.status {
-            PaymentStatus::Due | PaymentStatus::Failed => {
+            PaymentStatus::Due => Some(self.v.t("Please pay what is due to the hotel.")),
+            PaymentStatus::Failed => {
                 Some(self.v.t("A part could not be charged. Please pay it to the hotel."))
             }
             PaymentStatus::Disputed => {
@@ -151,27 +181,17 @@ impl Page<'_> {
         }
     }
 
-    fn step(&self, step: &PaymentStep) -> String {
-        let v = self.v;
-        let what = match (step.kind, step.result) {
-            ("dispute", _) => v.t("Disputed: {0}"),
-            (_, "pending") => v.t("In progress: {0}"),
-            (_, "failed") => v.t("Failed: {0}"),
-            ("refund", _) => v.t("Refunded: {0}"),
-            _ => v.t("Paid: {0}"),
-        };
-        let when = step.at.as_ref().map(|at| format!(" · {}", v.instant(at)));
-        what.with(v.money(&step.amount)) + &when.unwrap_or_default()
-    }
-
-    /// Whether the guest may have paid more than the valid receipts state.
+    /// Whether the guest may have paid more than the valid receipts state. Credit notes are negative.
     fn may_ask_for_receipt(&self) -> bool {
         let valid = self.receipts.iter().filter(|receipt| receipt.voided.is_none());
         let stated = valid.fold(0_i64, |sum, receipt| sum.saturating_add(receipt.total.amount));
         let payment = &self.booking.payment;
         let paid = match payment.status {
             PaymentStatus::Authorised => payment.amount.amount,
-            _ => payment.captured.amount.saturating_sub(payment.refunded.amount),
+            _ => {
+                let returned = payment.refunded.amount.saturating_add(payment.charged_back.amount);
+                payment.captured.amount.saturating_sub(returned)
+            }
         };
         paid > stated
     }

@@ -1,12 +1,14 @@
 //! Cancelling a booking, with its fee shown first.
 
 use holdfast_api::doors::bookings::view;
-use holdfast_app::bookings::cancel::settlement;
-use holdfast_engine::booking::Settlement;
+use holdfast_app::bookings::cause::CauseDraft;
+use holdfast_contract::cause::Initiator;
+use holdfast_engine::booking::{Settlement, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 
-use super::summary::{Facts, Summary, plainly};
+use super::summary::{Facts, Summary, plainly, refusal};
+use crate::ledger::{cancellation_costs, expected_fee};
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -23,7 +25,8 @@ struct Page<'a> {
 pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let caller = v.may_as_guest("get /v1/bookings/{id}").await?;
     let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
-    let settled = settlement(v.state.app(), &found).map_err(|error| plainly(&v, error.into()))?;
+    let settled = cancellation_costs(&v, &caller, &found, Initiator::Guest);
+    let settled = settled.map_err(|problem| plainly(&v, problem))?;
     let Some(Settlement { fee, refund, owed, .. }) = settled else {
         return v.see(format!("/bookings/{id}"));
     };
@@ -45,13 +48,11 @@ pub async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may_as_guest("delete /v1/bookings/{id}").await?;
     let by = v.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
-    let plain = |error: holdfast_app::Error| plainly(&v, error.into());
-    if let Some(settled) = settlement(v.state.app(), &found).map_err(plain)? {
-        // A deadline may have passed while the page was open.
-        if form.number("fee")? != Some(settled.fee.0) {
-            return Err(v.own_problem(v.t("The fee has changed. Check it, and confirm again.")));
-        }
-        by.cancel_booking(&found, Some(form.version()?)).await.map_err(plain)?;
+    if !matches!(found.booking.status, Status::Cancelled(_)) {
+        let expected_fee = Some(expected_fee(&v, &form)?);
+        let draft = CauseDraft { expected_fee, ..CauseDraft::default() };
+        let done = Box::pin(by.cancel_booking(&found, Some(form.version()?), &draft)).await;
+        done.map_err(|error| refusal(&v, error))?;
     }
     v.done(format!("/bookings/{id}"), v.t("Your booking is cancelled."))
 }

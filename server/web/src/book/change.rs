@@ -14,8 +14,9 @@ use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 
-use super::summary::{Facts, Summary, plainly, policy};
+use super::summary::{Facts, Summary, is_active, plainly, policy, refusal};
 use super::wish::{Wish, ages};
+use crate::ledger::expected_fee;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -44,8 +45,8 @@ struct Preview<'a> {
     policy: Vec<String>,
     /// With the new total.
     wish: Wish,
-    /// What cancelling costs now. The hotel keeps at least that, whatever is changed.
-    floor: Amount,
+    /// What the hotel keeps besides the new total.
+    fee: Amount,
 }
 
 /// The fields of one line, with their present values.
@@ -61,7 +62,7 @@ pub async fn page(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let caller = v.may_as_guest("get /v1/bookings/{id}").await?;
     let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
     let booking = &view(&v.state, &found.hotel, &found.booking);
-    if found.archived || booking.balance.is_none() {
+    if found.archived || !is_active(booking) {
         return v.see(format!("/bookings/{id}"));
     }
     let wish = Wish::asked(&v).for_total(None);
@@ -107,17 +108,10 @@ fn dry_run(
 
 pub async fn stay(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may_as_guest("patch /v1/bookings/{id}").await?;
-    let (found, wish) =
-        (v.state.on_behalf_of(&caller).visible_booking(id).await?, Wish::posted(&form));
-    // A deadline may have passed while the page was open. With another version, this is a repetition
-    // or a conflict, which the change itself tells apart.
-    if found.booking.version == form.version()?
-        && let Ok(after) = dry_run(&v, &caller, &found, &wish)
-        && form.number("floor")? != Some(after.fee_floor.0)
-    {
-        return Err(v.own_problem(v.t("The fee has changed. Check it, and confirm again.")));
-    }
-    submit(&v, &caller, (&found, &form), &draft(&v, &wish)?).await?;
+    let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let mut draft = draft(&v, &Wish::posted(&form))?;
+    draft.cause.expected_fee = Some(expected_fee(&v, &form)?);
+    submit(&v, &caller, (&found, &form), &draft).await?;
     v.done(format!("/bookings/{id}"), v.t("Your booking is changed."))
 }
 
@@ -125,7 +119,7 @@ pub async fn guest_page(v: Visit, Id(id): Id<BookingId>) -> Answer {
     let caller = v.may_as_guest("get /v1/bookings/{id}").await?;
     let found = v.state.on_behalf_of(&caller).visible_booking(id).await?;
     let booking = &view(&v.state, &found.hotel, &found.booking);
-    if found.archived || booking.balance.is_none() || booking.guest.is_none() {
+    if found.archived || !is_active(booking) || booking.guest.is_none() {
         return v.see(format!("/bookings/{id}"));
     }
     v.render(&GuestPage { v: &v, booking, summary: Summary::of_booking(&v, booking)? })
@@ -148,7 +142,7 @@ async fn submit(
 ) -> Result<(), Problem> {
     let (by, key) = (v.state.on_behalf_of(caller), form.key(caller, &draft.meaning())?);
     let change = Change { by, found, version: Some(form.version()?), draft };
-    Box::pin(change.submit(Some(key))).await.map_err(|error| plainly(v, error.into()))?;
+    Box::pin(change.submit(Some(key))).await.map_err(|error| refusal(v, error))?;
     Ok(())
 }
 
@@ -183,7 +177,7 @@ impl<'a> Preview<'a> {
         }
         let (summary, policy) = (Summary::of_booking(v, after)?, policy(v, &after.policy));
         let wish = wish.for_total(Some(&after.total));
-        Ok(Self { summary, money, policy, wish, floor: changed.fee_floor })
+        Ok(Self { summary, money, policy, wish, fee: changed.balance().retained })
     }
 }
 

@@ -1,5 +1,6 @@
 //! A guest's receipts: asking for one, and reading it as a page or as a PDF file.
 
+use holdfast_app::principal::Principal;
 use holdfast_contract::receipt::{ReceiptBody, ReceiptId};
 use holdfast_documents::{Receipts, Sheet};
 use holdfast_engine::ids::BookingId;
@@ -27,7 +28,8 @@ pub async fn issue(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
 }
 
 pub async fn html(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
-    let (sheet, _) = sheet(&v, id).await?;
+    let caller = v.may_as_guest("get /v1/receipts/{id}").await?;
+    let (sheet, _) = sheet(&v, &caller, id)?;
     let html = v.in_bulk(async move { sheet.html() }).await?;
     let headers = [
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),
@@ -38,7 +40,12 @@ pub async fn html(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
 }
 
 pub async fn pdf(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
-    let (sheet, number) = sheet(&v, id).await?;
+    let caller = v.may_as_guest("get /v1/receipts/{id}").await?;
+    pdf_for(&v, &caller, id).await
+}
+
+pub async fn pdf_for(v: &Visit, caller: &Principal, id: ReceiptId) -> Answer {
+    let (sheet, number) = sheet(v, caller, id)?;
     let file = v.in_bulk(async move { sheet.pdf() }).await?;
     let name = format!("attachment; filename=receipt-{number:06}.pdf");
     let headers =
@@ -47,8 +54,7 @@ pub async fn pdf(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
 }
 
 /// With the receipt's number.
-async fn sheet(v: &Visit, id: ReceiptId) -> Result<(Sheet, u32), Problem> {
-    let caller = v.may_as_guest("get /v1/receipts/{id}").await?;
-    let receipt = Receipts { app: v.state.app(), caller: &caller }.read(id)?;
+fn sheet(v: &Visit, caller: &Principal, id: ReceiptId) -> Result<(Sheet, u32), Problem> {
+    let receipt = Receipts { app: v.state.app(), caller }.read(id)?;
     Ok((Sheet::of(&receipt, v.language), receipt.number))
 }

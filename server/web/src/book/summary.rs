@@ -6,7 +6,9 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
-use holdfast_contract::booking::BookingView;
+use holdfast_app::Error;
+use holdfast_app::error::PaymentError;
+use holdfast_contract::booking::{BookingStatus, BookingView};
 use holdfast_contract::hold::LineView;
 use holdfast_contract::money::Money;
 use holdfast_contract::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
@@ -19,6 +21,7 @@ use holdfast_engine::stay::Stay;
 use jiff::Timestamp;
 
 use super::wish::ages;
+use crate::ledger::fee_changed;
 use crate::limits::LINKED_ROOMS_MAX;
 use crate::prelude::*;
 
@@ -248,6 +251,19 @@ impl<'a> Countdown<'a> {
             (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
             (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
         }
+    }
+}
+
+/// Whether the stay lies ahead or goes on, so that it can be changed.
+pub fn is_active(booking: &BookingView) -> bool {
+    matches!(booking.status, BookingStatus::Confirmed | BookingStatus::CheckedIn)
+}
+
+/// A refusal of a change or a cancellation, in a guest's words.
+pub fn refusal(v: &Visit, error: Error) -> Problem {
+    match error {
+        Error::Payment(PaymentError::FeeChanged { .. }) => fee_changed(v),
+        other => plainly(v, other.into()),
     }
 }
 

@@ -1,20 +1,19 @@
 //! What hotel staff do with a booking. Each action leads back to the page that it was on.
 //!
-//! **Invariant:** a cancellation is refused if its fee is no longer the one that the page showed.
+//! **Invariant:** a cancellation names who wants it, and the fee that its page has shown.
 
-use holdfast_api::doors::bookings;
 use holdfast_app::Error;
-use holdfast_app::bookings::cancel::settlement;
+use holdfast_app::bookings::cause::CauseDraft;
 use holdfast_app::error::PaymentError;
-use holdfast_app::holds::Expected;
-use holdfast_app::principal::Principal;
+use holdfast_app::principal::{Principal, Role};
+use holdfast_contract::cause::{Initiator, NoShowBody, Sum};
 use holdfast_contract::money::Money;
-use holdfast_contract::payment::AmountBody;
-use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 
 use super::stays::{address, guest_name};
+use crate::ledger::expected_fee;
 use crate::limits::NOTICE_NAME_CHARS_MAX;
 use crate::prelude::*;
 
@@ -24,9 +23,6 @@ pub fn router() -> Router {
         .route("/partner/bookings/{id}/check-out", post(check_out))
         .route("/partner/bookings/{id}/no-show", post(no_show))
         .route("/partner/bookings/{id}/cancel", post(cancel))
-        .route("/partner/bookings/{id}/transfer", post(transfer))
-        .route("/partner/bookings/{id}/received", post(received))
-        .route("/partner/bookings/{id}/refunded", post(refunded))
 }
 
 async fn check_in(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
@@ -43,10 +39,13 @@ async fn check_out(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
 
 async fn no_show(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = v.may("post /v1/bookings/{id}/no-show").await?;
-    let (version, key) = (Some(form.version()?), form.key(&caller, &())?);
-    let done = v.state.on_behalf_of(&caller).no_show(id, version, key).await?;
-    let hotel = v.state.app().hotel_of(&done.made.terms)?;
-    v.done(address(&hotel, id), v.t("The no-show is recorded."))
+    let by = v.state.on_behalf_of(&caller);
+    let found = by.visible_booking(id).await?;
+    let draft = fee_and_reason(&form, &found.booking)?;
+    let key = form.key(&caller, &draft)?;
+    let done = Box::pin(by.no_show(id, Some(form.version()?), &draft, key)).await;
+    done.map_err(|error| worded(&v, error))?;
+    v.done(address(&found.hotel, id), v.t("The no-show is recorded."))
 }
 
 async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
@@ -54,63 +53,58 @@ async fn cancel(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
     let by = v.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     by.own_hotel(found.hotel.id)?;
-    if let Some(costs) = settlement(v.state.app(), &found)? {
-        if form.number("fee")? != Some(costs.fee.0) {
-            return Err(v.own_problem(
-                v.t("The fee has changed. Nothing was cancelled. Check the new fee."),
-            ));
-        }
-        by.cancel_booking(&found, Some(form.version()?)).await?;
+    if !matches!(found.booking.status, Status::Cancelled(_)) {
+        let draft = cancellation(&v, &caller, &form, &found.booking)?;
+        let done = Box::pin(by.cancel_booking(&found, Some(form.version()?), &draft)).await;
+        done.map_err(|error| worded(&v, error))?;
     }
     v.done(address(&found.hotel, id), v.t("The booking is cancelled."))
 }
 
-async fn transfer(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/bookings/{id}/payment/confirm").await?;
-    Box::pin(v.state.on_behalf_of(&caller).confirm_transfer(id, form.key(&caller, &())?)).await?;
-    let notice = match v.state.reader().booking(id) {
-        Some(_) => v.t("The transfer is recorded, and the booking is made."),
-        None => v.t("The transfer is recorded, but the rooms are gone. Refund the guest."),
-    };
-    v.done(form.page(), notice)
+/// For whom this user may cancel.
+pub fn initiators(caller: &Principal) -> Vec<Initiator> {
+    let marketplace = (caller.role == Role::Admin).then_some(Initiator::Marketplace);
+    [Initiator::Guest, Initiator::Hotel].into_iter().chain(marketplace).collect()
 }
 
-async fn received(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/bookings/{id}/payment/received").await?;
-    let amount = amount(&v, &caller, id, &form).await?;
-    let key = form.key(&caller, &amount.meaning())?;
-    let done = v.state.on_behalf_of(&caller).record_received(id, &amount, key).await;
-    done.map_err(|error| worded(&v, error))?;
-    v.done(form.page(), v.t("The payment is recorded."))
-}
-
-async fn refunded(v: Visit, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/bookings/{id}/payment/refunded").await?;
-    let amount = amount(&v, &caller, id, &form).await?;
-    let key = form.key(&caller, &amount.meaning())?;
-    let done = v.state.on_behalf_of(&caller).record_refunded(id, &amount, key).await;
-    done.map_err(|error| worded(&v, error))?;
-    v.done(form.page(), v.t("The refund is recorded."))
-}
-
-/// The typed amount, in the booking's currency.
-async fn amount(
+fn cancellation(
     v: &Visit,
     caller: &Principal,
-    id: BookingId,
     form: &Form,
-) -> Result<Expected, Problem> {
-    let currency = bookings::current(&v.state, caller, id).await?.1.terms.currency;
-    let typed = form.amount("/amount", currency)?.unwrap_or(0).max(0);
-    AmountBody { amount: Money::new(Amount(typed), currency) }.check()
+    booking: &Booking,
+) -> Result<CauseDraft, Problem> {
+    let chosen = initiators(caller).into_iter().find(|it| v.code(it) == form.text("/initiated_by"));
+    let Some(initiator) = chosen else {
+        return Err(v.own_fault("/initiated_by", v.t("Choose who wants to cancel.")));
+    };
+    let mut draft = fee_and_reason(form, booking)?;
+    draft.initiator = Some(initiator.into());
+    // Only the policy's fee can have risen since the page was opened.
+    if initiator == Initiator::Guest && draft.fee.is_none() {
+        draft.expected_fee = Some(expected_fee(v, form)?);
+    }
+    Ok(draft)
 }
 
-/// The API speaks of minor units.
+/// The fields that a cancellation has in common with a no-show.
+fn fee_and_reason(form: &Form, booking: &Booking) -> Result<CauseDraft, Problem> {
+    let currency = booking.terms.currency;
+    let fee = form.amount("/fee", currency)?;
+    let fee = fee.map(|fee| Sum::Money(Money::new(Amount(fee), currency)));
+    NoShowBody { fee, reason: form.optional("/reason").map(str::to_owned) }.check()
+}
+
+/// The API speaks of minor units, and of its own fields.
 fn worded(v: &Visit, error: Error) -> Problem {
     match error {
-        Error::Payment(PaymentError::NotOpen { most, currency }) => {
-            let detail = v.t("Enter an amount above zero and up to {0}.");
-            v.own_fault("/amount", detail.with(v.amount(most, currency)))
+        Error::Payment(PaymentError::FeeTooHigh { most, currency }) => {
+            let detail = v.t(
+                "Enter at most {0}. A fee can only be lowered, and only a guest's own wish costs one.",
+            );
+            v.own_fault("/fee", detail.with(v.amount(most, currency)))
+        }
+        Error::Payment(PaymentError::FeeChanged { .. }) => {
+            v.own_problem(v.t("The fee has changed. Nothing was cancelled. Check the new fee."))
         }
         other => other.into(),
     }

@@ -2,23 +2,30 @@
 //!
 //! **Invariant:** a step that costs money or frees rooms is shown with its effect before it is taken.
 
+mod payment;
+
 use std::sync::Arc;
 
 use axum::extract::Path;
 use holdfast_api::doors::bookings;
-use holdfast_app::bookings::cancel::settlement;
-use holdfast_app::payment::promptpay;
-use holdfast_contract::booking::{BookingStatus, BookingView, SettlementView};
-use holdfast_contract::money::Money;
-use holdfast_contract::payment::{PaymentStatus, PaymentStep};
-use holdfast_engine::booking::{Booking, Settlement, fees};
+use holdfast_app::bookings::Visible;
+use holdfast_app::bookings::desk::no_show_fee;
+use holdfast_app::principal::Principal;
+use holdfast_contract::booking::{BookingStatus, BookingView};
+use holdfast_contract::cause::Initiator;
+use holdfast_contract::receipt::{ReceiptId, ReceiptView};
+use holdfast_documents::Receipts;
+use holdfast_engine::booking::{Booking, Settlement};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
 
+use super::actions::initiators;
 use super::history::{self, Event};
 use super::stays::{Steps, channel, party, room_name, tone};
 use super::{in_hotel, no_page};
+use crate::book::receipts::pdf_for;
+use crate::ledger;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -31,8 +38,12 @@ struct Page<'a> {
     steps: Steps,
     /// It is made, and not archived.
     is_open: bool,
-    /// What cancelling costs now, if it is possible.
-    cancelling: Option<Settlement>,
+    /// What cancelling costs now, by who wants it; empty if it is not possible.
+    cancelling: Vec<(Initiator, Settlement)>,
+    /// What a no-show costs, if one can be reported.
+    no_show: Option<Settlement>,
+    /// Receipts and credit notes, oldest first.
+    documents: Vec<ReceiptView>,
     /// `None` if the audit trail cannot be read now.
     history: Option<Vec<Event>>,
 }
@@ -43,7 +54,12 @@ struct Question {
     step: &'static str,
     label: &'static str,
     effect: &'static str,
+    /// What it costs, if there is nothing to choose.
     costs: Option<Settlement>,
+    /// Who may want it, each with what it then costs.
+    choices: Vec<(String, String)>,
+    /// What the policy costs, if the step has a fee.
+    fee: Option<Amount>,
 }
 
 pub async fn page(v: Visit, ids: Path<(String, String)>) -> Answer {
@@ -60,9 +76,35 @@ pub async fn page(v: Visit, ids: Path<(String, String)>) -> Answer {
     };
     let open = made.filter(|it| !it.archived);
     let steps = open.as_ref().map(|_| Steps::of(&v, &hotel, &booking)).unwrap_or_default();
-    let cancelling = open.as_ref().and_then(|it| settlement(v.state.app(), it).ok()?);
-    let is_open = open.is_some();
-    v.render(&Page { v: &v, hotel: &hotel, booking, view, steps, is_open, cancelling, history })
+    let cancelling = open.as_ref().map(|it| cancelling(&v, &caller, it)).unwrap_or_default();
+    let missed = open.as_ref().filter(|_| steps.can_be_no_show);
+    let no_show = missed.map(|it| it.booking.settle(no_show_fee(it), v.state.now_ms()));
+    let documents = Receipts { app: v.state.app(), caller: &caller }.readable_of(id)?;
+    v.render(&Page {
+        v: &v,
+        hotel: &hotel,
+        booking,
+        view,
+        steps,
+        is_open: open.is_some(),
+        cancelling,
+        no_show,
+        documents,
+        history,
+    })
+}
+
+pub async fn receipt(v: Visit, Id(id): Id<ReceiptId>) -> Answer {
+    let caller = v.may("get /v1/receipts/{id}").await?;
+    pdf_for(&v, &caller, id).await
+}
+
+fn cancelling(v: &Visit, caller: &Principal, found: &Visible) -> Vec<(Initiator, Settlement)> {
+    let with_costs = |initiator: Initiator| {
+        let costs = ledger::cancellation_costs(v, caller, found, initiator).ok().flatten();
+        costs.map(|costs| (initiator, costs))
+    };
+    initiators(caller).into_iter().filter_map(with_costs).collect()
 }
 
 impl Page<'_> {
@@ -97,87 +139,23 @@ impl Page<'_> {
         self.v.amount(amount, self.booking.terms.currency)
     }
 
-    /// The parts of the total that are not zero.
-    fn price(&self) -> Vec<(&'static str, &Money)> {
-        let (v, amounts) = (self.v, &self.view.quote.amounts);
-        let parts = [
-            (v.t("Room charge"), &amounts.room),
-            (v.t("Service charge"), &amounts.service_charge),
-            (v.t("VAT"), &amounts.vat),
-            (v.t("Provincial fee"), &amounts.provincial_fee),
-        ];
-        parts.into_iter().filter(|(_, money)| money.amount != 0).collect()
+    fn cause(&self) -> Vec<String> {
+        ledger::cause(self.v, &self.view)
     }
 
-    fn ended(&self) -> Option<&SettlementView> {
-        self.view.cancellation.as_ref().or(self.view.no_show.as_ref())
-    }
-
-    fn method(&self) -> &str {
+    /// The value and the label of a choice of who wants to cancel.
+    fn choice(&self, initiator: Initiator, costs: Settlement) -> (String, String) {
         let v = self.v;
-        match self.view.payment.method.as_str() {
-            promptpay::METHOD => v.t("PromptPay"),
-            "mock" => v.t("Test card"),
-            _ => v.t("Card"),
-        }
-    }
-
-    fn movement(&self, step: &PaymentStep) -> String {
-        let v = self.v;
-        let kind = match (step.kind, step.by_hand) {
-            ("refund", true) => v.t("Refunded by the hotel"),
-            ("refund", false) => v.t("Refund"),
-            ("dispute", _) => v.t("Dispute"),
-            (_, true) => v.t("Paid to the hotel"),
-            (_, false) => v.t("Payment"),
+        let (label, rest) = match costs.owed {
+            Amount::ZERO => (v.t("{0}: the fee is {1}, and the guest gets back {2}"), costs.refund),
+            _ => (v.t("{0}: the fee is {1}, and the guest still pays {2}"), costs.owed),
         };
-        let result = match step.result {
-            "done" => return kind.to_owned(),
-            "failed" => v.t("failed"),
-            "lost" => v.t("lost"),
-            "won" => v.t("won"),
-            _ => v.t("in progress"),
-        };
-        format!("{kind} ({result})")
-    }
-
-    fn unpaid(&self) -> Option<Money> {
-        let owed = Money::new(self.booking.owed(true), self.booking.terms.currency);
-        (self.is_open && owed.amount > 0).then_some(owed)
-    }
-
-    /// A deposit alone is not shown as paid.
-    fn standing(&self) -> String {
-        let (v, status) = (self.v, self.view.payment.status);
-        if status == PaymentStatus::Captured && self.unpaid().is_some() {
-            return v.t("Partly paid").to_owned();
-        }
-        v.status("payment", status)
-    }
-
-    /// While a provider is being asked, nothing can be recorded.
-    fn receivable(&self) -> Option<String> {
-        let is_busy =
-            matches!(self.view.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending);
-        self.unpaid()
-            .filter(|_| !is_busy)
-            .map(|it| self.v.major(it.amount, self.booking.terms.currency))
-    }
-
-    fn refundable(&self) -> Option<String> {
-        let open = self.view.payment.to_refund.as_ref()?;
-        Some(self.v.major(open.amount, self.booking.terms.currency))
-    }
-
-    fn awaits_transfer(&self) -> bool {
-        match self.view.status {
-            BookingStatus::AwaitingPayment => true,
-            _ => self.view.payment.status == PaymentStatus::Expired,
-        }
+        let label = label.with(ledger::initiator_name(v, initiator));
+        (v.code(initiator), label.with(self.amount(costs.fee)).with(self.amount(rest)))
     }
 
     fn questions(&self) -> Vec<Question> {
-        let (v, booking) = (self.v, &self.booking);
+        let v = self.v;
         let is_early =
             self.is_open && self.view.status == BookingStatus::CheckedIn && !self.steps.is_leaving;
         let early = is_early.then(|| Question {
@@ -185,24 +163,25 @@ impl Page<'_> {
             label: v.t("Check out early"),
             effect: v.t("The remaining nights go back on sale. The price stays the same."),
             costs: None,
+            choices: Vec::new(),
+            fee: None,
         });
-        let no_show = self.steps.can_be_no_show.then(|| {
-            let (terms, zone) = (&booking.terms, booking.terms.zone(self.hotel));
-            let due = zone.instant(terms.check_in, terms.check_in_minute(self.hotel));
-            Question {
-                step: "no-show",
-                label: v.t("Report a no-show"),
-                effect: v.t("The first night stays sold. Later nights go back on sale."),
-                costs: Some(booking.settle(fees::cancelling(booking, due, &zone), due)),
-            }
+        let no_show = self.no_show.map(|costs| Question {
+            step: "no-show",
+            label: v.t("Report a no-show"),
+            effect: v.t("The first night stays sold. Later nights go back on sale."),
+            costs: Some(costs),
+            choices: Vec::new(),
+            fee: Some(costs.fee),
         });
-        let cancel = self.cancelling.map(|costs| Question {
+        let by_guest = self.cancelling.iter().find(|(who, _)| *who == Initiator::Guest);
+        let cancel = by_guest.map(|(_, by_policy)| Question {
             step: "cancel",
             label: v.t("Cancel this booking"),
-            effect: v.t(
-                "The rooms go back on sale. The booking's own cancellation policy sets the fee.",
-            ),
-            costs: Some(costs),
+            effect: v.t("The rooms go back on sale. Only a guest's own wish costs a fee."),
+            costs: None,
+            choices: self.cancelling.iter().map(|(who, costs)| self.choice(*who, *costs)).collect(),
+            fee: Some(by_policy.fee),
         });
         [early, no_show, cancel].into_iter().flatten().collect()
     }

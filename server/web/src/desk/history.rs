@@ -10,6 +10,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ApiKeyId, BookingId};
 use holdfast_replication::feed::What;
 
+use crate::ledger::step_name;
 use crate::limits::BOOKING_HISTORY_ROWS_MAX;
 use crate::prelude::*;
 
@@ -49,6 +50,9 @@ fn what(v: &Visit, what: &What) -> Option<&'static str> {
         What::BookingCheckedIn(_) => v.t("Guest checked in"),
         What::BookingCheckedOut(_) => v.t("Guest checked out"),
         What::BookingNoShow(_) => v.t("No-show reported"),
+        What::PaymentChanged(paid) if paid.kind.is_correction() => {
+            step_name(v, paid.kind.name(), false)
+        }
         What::PaymentChanged(paid) if paid.by_hand => v.t("Money recorded by hand"),
         What::PaymentNoted(_) => v.t("Transfer or refund noted"),
         _ => return None,

@@ -6,6 +6,7 @@ use holdfast_contract::audit::AuditRecord;
 use holdfast_engine::money::Amount;
 
 use super::{narrowed, words};
+use crate::ledger::step_name;
 use crate::limits::AUDIT_VALUES_SHOWN_MAX;
 use crate::prelude::*;
 
@@ -36,7 +37,8 @@ impl Entry {
         values.truncate(AUDIT_VALUES_SHOWN_MAX);
         let hotel =
             record.hotel_id.as_ref().and_then(|id| v.state.reader().hotel_by_id(id.parse().ok()?));
-        let prices = values.iter_mut().filter(|(field, ..)| field.ends_with(".price"));
+        let is_money = |field: &str| field.ends_with(".price") || field.ends_with("waived");
+        let prices = values.iter_mut().filter(|(field, ..)| is_money(field));
         for side in prices.flat_map(|(_, before, after)| [before, after]) {
             if let (Some(hotel), Ok(minor)) = (&hotel, side.parse()) {
                 *side = v.amount(Amount(minor), hotel.draft.currency);
@@ -48,6 +50,9 @@ impl Entry {
         {
             title = format!("{title} ({})", v.status("hotel", status));
         }
+        if let ("payment.changed", Some(kind)) = (&*record.kind, record.after["kind"].as_str()) {
+            title = format!("{title} ({})", step_name(v, kind, record.after["by_hand"] == true));
+        }
         Self {
             when: v.moment(&record.at),
             title,
@@ -55,7 +60,7 @@ impl Entry {
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),
             by: link("principal", &record.actor),
             facts: facts.take(AUDIT_VALUES_SHOWN_MAX).collect(),
-            values,
+            values: values.into_iter().map(|it| words::value(v, it)).collect(),
             values_left_out,
         }
     }

@@ -1,5 +1,8 @@
 //! The types of changes, and roles, in words. One that has none here is shown by its code.
 
+use holdfast_contract::cause::Initiator;
+
+use crate::ledger::initiator_name;
 use crate::prelude::*;
 
 /// `Hotel: status changed` for `hotel.status_changed`. A record's own `action` says more than its
@@ -16,6 +19,23 @@ pub fn role(v: &Visit, role: &str) -> &'static str {
         "admin" => v.t("Admin"),
         "operator" => v.t("Operator"),
         _ => v.t("Automatic"),
+    }
+}
+
+/// The fields that say who pays are put in words. Others keep the path that the API gives them.
+pub fn value(
+    v: &Visit,
+    (field, before, after): (String, String, String),
+) -> (String, String, String) {
+    let who = |code: String| match serde_json::from_value::<Initiator>(json!(code)) {
+        Ok(initiator) => initiator_name(v, initiator).to_owned(),
+        Err(_) => code,
+    };
+    match field.rsplit('.').next() {
+        Some("initiator") => (v.t("Who asked").to_owned(), who(before), who(after)),
+        Some("waived") => (v.t("Fee waived").to_owned(), before, after),
+        Some("reason") => (v.t("Reason").to_owned(), before, after),
+        _ => (field, before, after),
     }
 }
 

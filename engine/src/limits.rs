@@ -162,7 +162,6 @@ pub const WRAPPED_KEY_BYTES_MAX: usize = 256;
 pub const PAYMENT_METHOD_BYTES_MAX: usize = 64;
 /// Bytes of the reason for a cancellation, a change or a correction of a ledger, sealed or not.
 pub const REASON_BYTES_MAX: usize = 2_048;
-
 /// Bytes of a payment provider's own reference.
 pub const PROVIDER_REFERENCE_BYTES_MAX: usize = 256;
 /// Hotels of one deployment.

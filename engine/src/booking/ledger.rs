@@ -254,11 +254,13 @@ impl Payment {
         counted.fold(Amount::ZERO, |sum, step| sum.saturating_add(step.amount))
     }
 
-    /// Whether its ledger is within bounds, and adds up to its amount.
+    /// Whether a booking may begin with its ledger: it is within bounds, adds up to its amount, and
+    /// has nothing that the first rules lack.
     pub(crate) fn has_valid_ledger(&self) -> bool {
         self.ledger.as_ref().is_none_or(|ledger| {
             ledger.steps.len() <= PAYMENT_STEPS_MAX
-                && ledger.steps.iter().all(Step::is_valid)
+                && ledger.steps.iter().all(|step| step.is_valid() && step.kind.is_of_first_rules())
+                && ledger.decision.is_none()
                 && ledger.paid() == self.amount
         })
     }

@@ -3,8 +3,8 @@
 //!
 //! The status does not matter: a guest who was never checked in or out has left, too, and the
 //! nights are no longer kept. Bookings keep their status and version, and their client references
-//! stay taken. A booking with open money stays until that is settled. The leader proposes this command with a tick, because a tick moves the window that
-//! decides what is due.
+//! stay taken. A booking with open money stays until that is settled. The leader proposes this
+//! command with a tick, because a tick moves the window that decides what is due.
 
 use crate::codec::{Decode, Encode};
 use crate::limits::{ARCHIVE_DAYS_MAX, ARCHIVE_DAYS_MIN, ARCHIVE_MAX};

@@ -124,6 +124,7 @@ impl Writer {
         }
         let terms = &changed.terms;
         self.move_promo(&before.terms, terms);
+        self.check_outs.release(changed.id);
         if terms.check_out != before.terms.check_out {
             self.keep_reference(terms, Some(changed.id));
             self.check_outs.remove(before.terms.check_out, changed.id);

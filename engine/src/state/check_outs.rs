@@ -81,7 +81,8 @@ impl CheckOuts {
         self.held_back.insert(id, night);
     }
 
-    /// Lets a booking be taken again, if it was held back.
+    /// Lets a booking be taken again, if it was held back. Every change of a booking must call it,
+    /// because a node that has started from a snapshot holds nothing back.
     pub(crate) fn release(&mut self, id: BookingId) {
         if let Some(night) = self.held_back.remove(&id) {
             self.add(night, id);
@@ -110,7 +111,7 @@ impl CheckOuts {
         }
     }
 
-    /// The earliest check-out of a booking in memory.
+    /// The earliest check-out of a booking that is not held back.
     pub(crate) fn first(&self) -> Option<Night> {
         self.nights.first_key_value().map(|(&night, _)| night)
     }

@@ -3,11 +3,13 @@
 
 use std::collections::BTreeSet;
 
+use holdfast_engine::booking::cause::{Cause, Initiator, Reason};
+use holdfast_engine::booking::ledger;
 use holdfast_engine::catalogue::{
     Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
 };
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::command::{Along, Transact};
+use holdfast_engine::command::{Act, Along, Cancel, Decide, Pay, RecordStep, SetVersion, Transact};
 use holdfast_engine::event::Position;
 use holdfast_engine::event::Run;
 use holdfast_engine::ids::{
@@ -16,11 +18,12 @@ use holdfast_engine::ids::{
 use holdfast_engine::inventory::Cell;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::quote::Discount;
-use holdfast_engine::{Batch, Command, Event, Night, Principal, Weekdays};
+use holdfast_engine::{Batch, Command, Event, Night, Principal, Verb, Versioned, Weekdays};
 use holdfast_snapshot::feed::record::{
-    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Derivation, Held, Hold, Hotel, Lapsed,
-    Line, Noted, Occupancy, Opaque, Oversubscribed, Partner, Payment, Promo, RatePlan, Retired,
-    RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values, Waiting, Wish, Written,
+    AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Decision, Derivation, Held, Hold,
+    Hotel, Lapsed, Line, Noted, Occupancy, Opaque, Oversubscribed, Paid, Partner, Payment, Promo,
+    RatePlan, Retired, RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values,
+    Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 
@@ -182,6 +185,7 @@ fn booking(status: BookingStatus) -> Booking {
     Booking {
         id: BookingId(6),
         version: 2,
+        decision: None,
         status,
         terms: terms(),
         guest: Sealed { guest: 1, key: 2, bytes: Opaque(vec![1, 2, 3]) },
@@ -316,17 +320,18 @@ fn sample(kind: Kind) -> What {
     }
 }
 
-fn paid() -> holdfast_snapshot::feed::record::Paid {
-    use holdfast_engine::booking::ledger::{Kind, State};
-    holdfast_snapshot::feed::record::Paid {
+fn paid() -> Paid {
+    Paid {
         booking: BookingId(4),
         step: 1,
-        kind: Kind::Refund,
-        state: State::Done,
+        kind: ledger::Kind::Refund,
+        state: ledger::State::Done,
         amount: Amount(5),
         by_hand: true,
         paid: Amount(6),
         currency: Currency::THB,
+        reason: None,
+        reverses: None,
     }
 }
 
@@ -394,6 +399,81 @@ fn stored_changes_read_back() {
     let lines = GOLDEN.lines().filter(|line| !line.starts_with('#'));
     let written: Vec<u8> = lines.flat_map(|line| unhex(line.split_once(' ').unwrap().1)).collect();
     assert_eq!(read(&written), samples());
+}
+
+/// The bytes of a change with this record, which must read back.
+fn written(what: What) -> String {
+    let change = Change { what, ..samples().remove(1) };
+    let bytes = bytes(&change);
+    assert_eq!(read(&bytes), [change]);
+    hex(&bytes)
+}
+
+#[test]
+fn the_bytes_of_decisions_and_corrections_never_change() {
+    let reason = Some("a".to_owned());
+    for (initiator, tag) in
+        [(Initiator::Guest, "00"), (Initiator::Hotel, "01"), (Initiator::Marketplace, "02")]
+    {
+        let decision = Some(Decision { initiator, waived: Amount(9), reason: reason.clone() });
+        let after = Booking { decision, ..booking(BookingStatus::CheckedIn) };
+        let bytes = written(What::BookingChanged(Changed { after, before: None }.into()));
+        // The version, the mark, the initiator, what was waived, the reason, and the status.
+        let golden = ["02000000", "80", tag, "0900000000000000", "010100000061", "01"].concat();
+        assert!(bytes.contains(&golden), "{bytes}");
+    }
+    for (kind, reason, reverses, tag, end) in [
+        (ledger::Kind::Inquiry, None, None, "04", ""),
+        (ledger::Kind::ProviderRefund, None, None, "05", ""),
+        (ledger::Kind::Goodwill, reason.clone(), None, "06", "01010000006100"),
+        (ledger::Kind::WriteOff, None, None, "07", "0000"),
+        (ledger::Kind::Reversal, reason, Some(3), "08", "0101000000610103"),
+    ] {
+        let bytes = written(What::PaymentChanged(Paid { kind, reason, reverses, ..paid() }));
+        let golden = [tag, "01", "0500000000000000", "01", "0600000000000000", "544842", end];
+        assert!(bytes.ends_with(&golden.concat()), "{bytes}");
+    }
+}
+
+#[test]
+fn a_change_has_the_reasons_of_staff_and_never_those_of_a_guest() {
+    let (mut world, product) = world::World::open(5);
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    let [first, second] = [0; 2].map(|_| world.book(product, world::stay(0, 1), 1));
+    world.take_events();
+    let sealed = holdfast_engine::booking::Sealed { guest: 7, key: 8, bytes: vec![9] };
+    for (booking, principal, initiator, reason) in [
+        (first, world::OWNER, Initiator::Hotel, Reason::Staff("Flood".to_owned())),
+        (second, world::GUEST, Initiator::Guest, Reason::Guest(sealed)),
+    ] {
+        let act = Act::Cancel(Cancel { booking, principal, version: None });
+        let cause = Cause { initiator, reason, ..Cause::default() };
+        world.run(Verb::Decide(Box::new(Decide { act, cause })));
+    }
+    for (kind, of) in [(ledger::Kind::Goodwill, None), (ledger::Kind::Reversal, Some(0))] {
+        let step = ledger::Step::new(kind, ledger::State::Done, Amount(5));
+        let step = ledger::Step { of, reference: "Noise".to_owned(), ..step };
+        let record = RecordStep::next(&world.reader.booking(second).unwrap(), step);
+        let along = Some(Along::Pay(Box::new(Pay::Record(record))));
+        world.run(Verb::Transact(Box::new(Transact { along, ..Transact::default() })));
+    }
+    let events = world.take_events();
+    let entry = Entry { index: 1, at_ms: world.now, commands: vec![], events, ends: vec![] };
+    let (mut decisions, mut steps) = (Vec::new(), Vec::new());
+    for change in entry.changes(&mut PublicIds::new(world.reader.clone())) {
+        match change.what {
+            What::BookingCancelled(booking) => decisions.extend(booking.after.decision),
+            What::PaymentChanged(paid) => steps.push((paid.reason.unwrap(), paid.reverses)),
+            other => panic!("{other:?}"),
+        }
+    }
+    let waived = Amount(world::NIGHT_TOTAL);
+    let expected = [
+        Decision { initiator: Initiator::Hotel, waived, reason: Some("Flood".to_owned()) },
+        Decision { initiator: Initiator::Guest, waived: Amount::ZERO, reason: None },
+    ];
+    assert_eq!(decisions, expected);
+    assert_eq!(steps, [("Noise".to_owned(), None), ("Noise".to_owned(), Some(0))]);
 }
 
 #[test]
@@ -507,7 +587,7 @@ fn a_change_names_the_partner_that_the_hotel_had_then_even_if_the_state_is_ahead
     world.hold(product, world::stay(3, 1), 1);
     let version = world.reader.hotel(product.hotel).unwrap().version;
     let along = Some(Along::Transfer { hotel: product.hotel, version, to: world::RIVAL });
-    world.run(holdfast_engine::Verb::Transact(Transact { along, ..Transact::default() }.into()));
+    world.run(Verb::Transact(Transact { along, ..Transact::default() }.into()));
     world.hold(product, world::stay(3, 1), 1);
     let events = world.take_events();
     let entry = Entry { index: 1, at_ms: world.now, commands: vec![], events, ends: vec![] };

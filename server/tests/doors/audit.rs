@@ -237,6 +237,30 @@ async fn an_export_goes_on_beyond_a_page() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_audit_says_who_cancelled_and_why_money_was_given_back() {
+    let (house, partner, hotel) = open("chain").await;
+    let id = hotel.book(&partner, "one", 3).await;
+    let path = format!("/v1/bookings/{id}");
+    let goodwill = json!({"amount": 500, "reason": "Noise"});
+    let refunded = partner.post(format!("{path}/refunds"), key(), &goodwill).await.unwrap();
+    refunded.ok::<Value>().unwrap();
+    let cancel = Request::delete(format!("{path}?initiated_by=hotel&reason=Flood"));
+    partner.send(&cancel).await.unwrap().ok::<Value>().unwrap();
+    holdfast_testkit::hotel::settled(&partner, &id).await;
+
+    let history = items(&partner, &format!("{path}/history?order=oldest")).await;
+    let goodwill = history.iter().find(|it| it["after"]["kind"] == "goodwill").unwrap();
+    assert_eq!(goodwill["after"]["reason"], "Noise");
+    let cancelled = history.iter().find(|it| it["type"] == "booking.cancelled").unwrap();
+    let decision = json!({"initiator": "hotel", "waived": 0, "reason": "Flood"});
+    assert_eq!(cancelled["after"]["decision"], decision);
+    let table = admin_command(house.dir.path(), &["audit", "--booking", &id]);
+    let table = String::from_utf8(table.stdout).unwrap();
+    assert!(table.contains("Noise") && table.contains("Flood"), "{table}");
+    house.server.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_bookings_history_is_its_partners_and_the_audit_has_no_personal_data() {
     const NAME: &str = "Zetterlund";
     let (house, partner, hotel) = open(NAME).await;

@@ -9,6 +9,8 @@ mod catalogue;
 pub(super) mod edits;
 mod neighbours;
 
+use holdfast_engine::booking::cause::Reason;
+use holdfast_engine::booking::ledger::Kind as StepKind;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;
 use holdfast_engine::event::Before;
@@ -17,9 +19,9 @@ use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
 use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
 
 use super::record::{
-    Booking, BookingStatus, Changed, Held, Hold, Lapsed, Line, Opaque, Oversubscribed, Paid,
-    Payment, Retired, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord, Values,
-    Waiting, Wish, Written,
+    Booking, BookingStatus, Changed, Decision, Held, Hold, Lapsed, Line, Opaque, Oversubscribed,
+    Paid, Payment, Retired, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms as TermsRecord,
+    Values, Waiting, Wish, Written,
 };
 use super::{By, Change, Position, PublicIds, What};
 
@@ -212,7 +214,8 @@ impl PublicIds {
             Some(Before::Booking(before)) => Some(self.booked(before)?),
             _ => None,
         };
-        let changed = Changed { after: self.booked(after)?, before };
+        let booked = Booking { decision: decision(after), ..self.booked(after)? };
+        let changed = Changed { after: booked, before };
         Ok((self.at(after.terms.hotel)?, what(changed.into())))
     }
 
@@ -221,6 +224,7 @@ impl PublicIds {
         Ok(Booking {
             id: booking.id,
             version: booking.version,
+            decision: None,
             status: status(booking.status),
             terms: self.terms(&booking.terms, true)?,
             guest: Sealed {
@@ -329,7 +333,19 @@ fn paid(booking: &booking::Booking, number: u8) -> Result<What, Unknown> {
         by_hand: step.by_hand,
         paid: booking.payment.amount,
         currency: booking.terms.currency,
+        reason: step.reason().map(str::to_owned),
+        reverses: step.of.filter(|_| step.kind == StepKind::Reversal),
     }))
+}
+
+fn decision(booking: &booking::Booking) -> Option<Decision> {
+    let decision = booking.decision()?;
+    let reason = match &decision.reason {
+        Reason::Staff(text) => Some(text.clone()),
+        // A guest's own words are personal data.
+        Reason::None | Reason::Guest(_) => None,
+    };
+    Some(Decision { initiator: decision.initiator, waived: decision.waived, reason })
 }
 
 fn status(status: booking::Status) -> BookingStatus {

@@ -4,7 +4,7 @@
 //! the format no field is changed, moved or removed; kinds are only added, each with a new tag.
 
 use holdfast_engine::Night;
-use holdfast_engine::booking::ledger::{Kind as StepKind, State as StepState};
+use holdfast_engine::booking::cause::Initiator;
 use holdfast_engine::catalogue::{
     Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
 };
@@ -48,10 +48,14 @@ macro_rules! records {
 }
 
 // After the macro, which it uses.
+mod booking;
 mod edit;
+mod paid;
 mod terms;
 
+pub use booking::Booking;
 pub use edit::{AdultsPrice, Edit, Setting, Term, Values};
+pub use paid::Paid;
 pub use terms::Terms;
 
 /// The new version of something, with the old one where it was changed.
@@ -289,16 +293,13 @@ records! {
         intent: u128,
     }
 
-    Booking {
-        id: BookingId,
-        version: u32,
-        status: BookingStatus,
-        terms: Terms,
-        guest: Sealed,
-        payment: Payment,
-        /// The least fee for a cancellation, left by an earlier change.
-        fee_floor: Amount,
-        created_ms: LogTimeMs,
+    /// Who asked for a cancellation, a change or a no-show.
+    Decision {
+        initiator: Initiator,
+        /// What the policy would have cost beyond the fee.
+        waived: Amount,
+        /// That of a hotel or an admin. A guest's own words are never here.
+        reason: Option<String>,
     }
 
     Settlement {
@@ -319,19 +320,6 @@ records! {
         method: String,
         provider_reference: String,
         amount: Amount,
-    }
-
-    /// A step in the ledger of a booking.
-    Paid {
-        booking: BookingId,
-        step: u8,
-        kind: StepKind,
-        state: StepState,
-        amount: Amount,
-        by_hand: bool,
-        /// What the guest has paid and not got back, after this step.
-        paid: Amount,
-        currency: Currency,
     }
 
     /// A guest on a waitlist.
@@ -375,15 +363,8 @@ choices!(BookingStatus {
     NoShow(left: Settlement) = 4, "no_show";
 });
 
-choices!(StepKind {
-    Capture = 0, "capture";
-    Charge = 1, "charge";
-    Refund = 2, "refund";
-    Dispute = 3, "dispute";
-});
-
-choices!(StepState {
-    Pending = 0, "pending";
-    Done = 1, "done";
-    Failed = 2, "failed";
+choices!(Initiator {
+    Guest = 0, "guest";
+    Hotel = 1, "hotel";
+    Marketplace = 2, "marketplace";
 });

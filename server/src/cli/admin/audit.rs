@@ -104,11 +104,17 @@ pub fn row(record: &AuditRecord) -> [String; 7] {
     let ids =
         [&subject["rate_plan_id"], &subject["room_type_id"], &after["id"], &after["terms"]["hold"]];
     let about = ids.into_iter().find_map(Value::as_str);
+    let about = about.or(after["booking"].as_str().filter(|_| kind == "payment.changed"));
     let about = about.or_else(|| subject.as_object()?.values().rev().find_map(Value::as_str));
     let about = about.or(record.hotel_id.as_deref()).or(record.partner_id.as_deref());
     let mut changes = Vec::from_iter(subject["action"].as_str().map(str::to_owned));
     if !before.is_null() {
         differences("", before, after, &mut changes);
+    }
+    if kind == "payment.changed" {
+        let names = ["step", "kind", "state", "amount", "reverses", "reason"].into_iter();
+        let given = names.filter(|name| !after[*name].is_null());
+        changes.extend(given.map(|name| format!("{name} {}", after[name])));
     }
     if let Some(days) = subject["days"].as_array().filter(|days| (1..7).contains(&days.len())) {
         let days: Vec<_> = days.iter().filter_map(Value::as_str).collect();

@@ -143,7 +143,8 @@ fn payment(pay: &Pay) -> String {
     match pay {
         Pay::Record(RecordStep { booking, number, step, .. }) => {
             let (kind, state) = (step.kind.name(), format!("{:?}", step.state).to_lowercase());
-            format!("record step {number} of {booking}: {kind} of {} is {state}", step.amount)
+            let of = step.of.map(|of| format!(", for step {of}")).unwrap_or_default();
+            format!("record step {number} of {booking}: {kind} of {} is {state}{of}", step.amount)
         }
         Pay::Agreed(id) => format!("limit the card of {id} to what it costs now"),
         Pay::Await(it) => format!("let {} wait {} s for a transfer", it.hold, it.window_s),

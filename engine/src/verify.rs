@@ -18,6 +18,7 @@ mod cells;
 mod derived;
 mod expiry;
 mod finding;
+mod ledgers;
 #[cfg(test)]
 mod planted;
 mod promos;
@@ -104,6 +105,7 @@ impl Verifier {
             expiry::check_hint(owner, &self.books, writer, &mut self.findings);
             quota::check_owner(owner, &self.books, writer, &mut self.findings);
             blocks::check_owner(owner, &self.books, writer, &mut self.findings);
+            ledgers::check_owner(owner, writer, &mut self.findings);
         }
         let owners = touched.owners.iter();
         self.promos.after(owners, &touched.promos, writer, &mut self.findings);
@@ -151,6 +153,7 @@ impl Verifier {
         quota::check_all(&self.books, writer, &mut self.findings);
         references::check_all(&self.archive, writer, &mut self.findings);
         blocks::check_all(&self.books, writer, &mut self.findings);
+        ledgers::check_all(writer, &mut self.findings);
         tables::check_all(&self.archive, writer, &mut self.findings);
         self.promos.renew(is_first, &self.archive, writer, &mut self.findings);
         // After the checks above: it drops data that they need.

@@ -5,6 +5,7 @@
 #[path = "../../tests/world/drafts.rs"]
 mod drafts;
 mod house;
+mod ledgers;
 mod prices;
 mod promos;
 mod snapshots;

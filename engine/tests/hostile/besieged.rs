@@ -34,9 +34,10 @@ impl Besieged {
         if self.steps.is_multiple_of(WHOLE_EVERY) {
             self.verifier.check_all(&self.world.writer);
         }
-        // Ignore guests' keys: the door is responsible for them, and the engine stores what it
-        // gets.
-        let found = self.verifier.findings().iter().filter(|found| found.part != "guest_keys");
+        // Ignore guests' keys and the amounts in ledgers: the door is responsible for them, and
+        // the engine stores what it gets.
+        let found = self.verifier.findings().iter();
+        let found = found.filter(|found| !["guest_keys", "ledgers"].contains(&found.part));
         assert_eq!(found.collect::<Vec<_>>(), Vec::<&Finding>::new());
     }
 

@@ -125,6 +125,23 @@ async fn a_history_has_what_touched_the_cell_or_the_stay_and_outlives_the_log() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_booking_is_shown_with_its_payment_steps_and_without_the_reason_of_its_end() {
+    let site = Site::new().await;
+    let booking = site.hotel.book(&site.partner, "one", 2).await;
+    let cancel = Request::delete(format!("/v1/bookings/{booking}?reason=Illness"));
+    site.partner.send(&cancel).await.unwrap().ok::<Value>().unwrap();
+    holdfast_testkit::hotel::settled(&site.partner, &booking).await;
+
+    let found = site.admin(0, &format!("inspect {booking}"));
+    let now = &found["history"]["now"];
+    assert_eq!(column(&now["payment_steps"], "kind"), ["capture", "refund"]);
+    assert_eq!(column(&now["payment_steps"], "amount"), vec![now["total"].clone(); 2]);
+    assert_eq!(now["payment"]["status"], "refunded");
+    assert_eq!(now["cancellation"]["initiated_by"], "guest");
+    assert!(!now.to_string().contains("Illness"), "{now}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_hotel_goes_off_sale_and_back_and_the_log_says_who_did_it() {
     let site = Site::new().await;
     let Site { partner, hotel, .. } = &site;

@@ -32,6 +32,17 @@ const SHOWN: &[&str] = &[
     "check_out", "total", "cancellation", "no_show", "created_at", "expires_at", "version",
 ];
 const SHOWN_OF_LINES: &[&str] = &["room_type_id", "rate_plan_id", "quantity"];
+/// Without `reason`, which a guest may have written.
+const SHOWN_OF_SETTLEMENTS: &[&str] =
+    &["at", "fee", "refund", "owed", "initiated_by", "waived", "dry_run"];
+#[rustfmt::skip]
+const SHOWN_OF_PAYMENTS: &[&str] = &[
+    "method", "status", "captured", "refunded", "charged_back", "goodwill", "written_off",
+    "owed_to_guest", "owed_by_guest",
+];
+/// Only staff write the reason of a step.
+const SHOWN_OF_STEPS: &[&str] =
+    &["number", "kind", "result", "amount", "by_hand", "at", "reverses", "reason"];
 
 /// One page; it may be short although `next_cursor` is set.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -132,5 +143,14 @@ fn shown(view: &Value) -> Value {
     let mut shown = pick(view, SHOWN);
     let lines = view["lines"].as_array().into_iter().flatten();
     shown["lines"] = lines.map(|line| pick(line, SHOWN_OF_LINES)).collect();
+    for name in ["cancellation", "no_show"] {
+        if view[name].is_object() {
+            shown[name] = pick(&view[name], SHOWN_OF_SETTLEMENTS);
+        }
+    }
+    if let Some(steps) = view["payment"]["steps"].as_array() {
+        shown["payment"] = pick(&view["payment"], SHOWN_OF_PAYMENTS);
+        shown["payment_steps"] = steps.iter().map(|step| pick(step, SHOWN_OF_STEPS)).collect();
+    }
     shown
 }

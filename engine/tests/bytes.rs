@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use holdfast_engine::ari::{Available, Change, Line, OnConflict, Rules, Target};
 use holdfast_engine::block::{BlockDraft, BlockLine};
+use holdfast_engine::booking::cause::{Cause, Initiator, Reason};
 use holdfast_engine::booking::{Payment, Sealed, WrappedKey};
 use holdfast_engine::catalogue::{
     Adjustment, AgeBand, AgeBands, ChildCharge, Deposit, Derivation, HotelDraft, HotelStatus,
@@ -15,6 +16,7 @@ use holdfast_engine::catalogue::{
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::genesis::Quota;
+use holdfast_engine::command::{Act, AddPromo, ChangePromo, Decide, RemovePromo};
 use holdfast_engine::command::{
     AddBlock, AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Along, Archive, BeginPayment,
     Cancel, ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
@@ -22,7 +24,6 @@ use holdfast_engine::command::{
     Modify, NoShow, Release, ReleaseBlock, SetHotelStatus, SetTaxes, SetVersion, Sweep, Tick,
     Transact,
 };
-use holdfast_engine::command::{AddPromo, ChangePromo, RemovePromo};
 use holdfast_engine::command::{RemoveRatePlan, RemoveRoomType};
 use holdfast_engine::event::Position;
 use holdfast_engine::ids::{
@@ -91,11 +92,12 @@ pub fn name(verb: &Verb) -> &'static str {
         Verb::SetVersion(_) => "set_version",
         Verb::ConfirmFeed(_) => "confirm_feed",
         Verb::Transact(_) => "transact",
+        Verb::Decide(_) => "decide",
     }
 }
 
 /// The number of verbs that [`name`] knows.
-const VERBS: usize = 38;
+const VERBS: usize = 39;
 
 fn hotel() -> HotelDraft {
     HotelDraft {
@@ -446,6 +448,15 @@ pub fn samples() -> Vec<Verb> {
             notes: vec![Note::new(Topic::Transfer, &"a", "b").changed("c", "d").of(PartnerId(9))],
             answer: vec![10],
         })),
+        Verb::Decide(Box::new(Decide {
+            act: Act::Cancel(Cancel { booking: BookingId(2), principal, version }),
+            cause: Cause {
+                initiator: Initiator::Hotel,
+                fee: Some(Amount(3)),
+                expected_fee: Some(Amount(4)),
+                reason: Reason::Staff("a".to_owned()),
+            },
+        })),
     ]
 }
 
@@ -489,6 +500,25 @@ fn old_entries_read_back_as_they_were_written() {
         assert_eq!(verb, name(&sample));
         assert_eq!(Encoding::read(&unhex(bytes)).unwrap(), entry(at, sample));
     }
+}
+
+#[test]
+fn the_act_of_a_decision_is_a_tag_and_the_bytes_of_its_command() {
+    let mut seen = 0;
+    for verb in samples() {
+        let command = holdfast_engine::codec::encode(&verb);
+        let (tag, act) = match verb {
+            Verb::Cancel(verb) => (0, Act::Cancel(verb)),
+            Verb::Modify(verb) => (1, Act::Modify(Box::new(verb))),
+            Verb::NoShow(verb) => (2, Act::NoShow(verb)),
+            _ => continue,
+        };
+        // Both begin with the version of the encoding, and then have their tag.
+        let act = holdfast_engine::codec::encode(&act);
+        assert_eq!(hex(&act[1..]), format!("{tag:02x}000000{}", hex(&command[5..])));
+        seen += 1;
+    }
+    assert_eq!(seen, 3);
 }
 
 /// Whether a byte belongs to the room type of an ARI line for a whole hotel, which is not read: it

@@ -9,6 +9,7 @@ mod arrivals;
 mod blocks;
 mod catalogue;
 mod changes;
+mod decisions;
 mod holds;
 mod keeps;
 mod ledgers;
@@ -243,6 +244,7 @@ pub fn tables() -> BTreeSet<&'static str> {
         removals::tables,
         archive::tables,
         promos::tables,
+        decisions::tables,
     ];
     all.into_iter().flat_map(|tables| tables()).collect()
 }

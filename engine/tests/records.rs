@@ -1,6 +1,8 @@
 //! The bytes of archived records never change.
 
 use holdfast_engine::archive::{self, Archived};
+use holdfast_engine::booking::cause::{Decision, Initiator, Reason};
+use holdfast_engine::booking::ledger::{Kind, Ledger, State, Step};
 use holdfast_engine::booking::{Booking, Payment, Sealed, Settlement, Status};
 use holdfast_engine::catalogue::{
     AgeBand, AgeBands, ChildCharge, Deposit, Penalty, Policy, TaxProfile, Tier,
@@ -149,6 +151,64 @@ fn an_older_record_without_the_hotels_terms_stays_readable() {
     let record = archive::record(&booking_before());
     assert_eq!(hex(&record), GOLDEN_BEFORE.trim(), "and written as it was");
     assert_eq!(archive::read(&record).unwrap(), booking_before());
+}
+
+/// The record of a booking with this ledger, which must read back.
+fn with_ledger(ledger: Ledger) -> String {
+    let mut booking = booking();
+    booking.payment.ledger = Some(Box::new(ledger));
+    let record = archive::record(&booking);
+    assert_eq!(archive::read(&record).unwrap(), booking);
+    hex(&record)
+}
+
+/// The payment of [`booking`] from its method on, with these flags in the method's length, and a
+/// ledger up to its steps.
+fn payment_with(flags: &str) -> String {
+    let payment = ["6d6f636b", "0300000000000000702d31", "1300000000000000"].concat();
+    let ledger = ["0700000000000000", "00", "00", "00000000"].concat();
+    format!("04000000000000{flags}{payment}{ledger}")
+}
+
+#[test]
+fn the_bytes_of_a_ledgers_steps_never_change() {
+    let kinds = [
+        Kind::Capture,
+        Kind::Charge,
+        Kind::Refund,
+        Kind::Dispute,
+        Kind::Inquiry,
+        Kind::ProviderRefund,
+        Kind::Goodwill,
+        Kind::WriteOff,
+        Kind::Reversal,
+    ];
+    for (tag, kind) in kinds.into_iter().enumerate() {
+        let step = Step::new(kind, State::Done, Amount(5));
+        let step = Step { of: Some(6), reference: "a".to_owned(), ..step };
+        let record = with_ledger(Ledger { steps: vec![step], ..Ledger::new(Amount(7), None) });
+        let rest = ["01000000", "0500000000000000", "0106", "00", "010000000000000061"].concat();
+        let golden = format!("{}0100000000000000{tag:02x}000000{rest}", payment_with("80"));
+        assert!(record.contains(&golden), "{record}");
+    }
+}
+
+#[test]
+fn the_bytes_of_a_decision_never_change() {
+    let sealed = Sealed { guest: 0, key: 0, bytes: vec![9] };
+    let of_guest = format!("02000000{}010000000000000009", "00".repeat(32));
+    for (initiator, tag, reason, bytes) in [
+        (Initiator::Guest, "00", Reason::Guest(sealed), of_guest.as_str()),
+        (Initiator::Hotel, "01", Reason::Staff("a".to_owned()), "01000000010000000000000061"),
+        (Initiator::Marketplace, "02", Reason::None, "00000000"),
+    ] {
+        let decision = Decision { version: 2, initiator, waived: Amount(8), reason };
+        let decision = Some(Box::new(decision));
+        let record = with_ledger(Ledger { decision, ..Ledger::new(Amount(7), None) });
+        // No steps, then the decision.
+        let rest = ["0000000000000000", "02000000", tag, "000000", "0800000000000000", bytes];
+        assert!(record.contains(&format!("{}{}", payment_with("c0"), rest.concat())), "{record}");
+    }
 }
 
 #[test]

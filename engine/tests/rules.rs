@@ -17,11 +17,6 @@ use crate::determinism;
 use crate::outcomes::{ELSEWHERE, every_code, registry, tables};
 use crate::world::logs_of;
 
-/// Files with logs. Add one if no log contains a new command or refusal, and never change one.
-const LOGS: &[&[u8]] =
-    &[include_bytes!("fixtures/rules/1.logs"), include_bytes!("fixtures/rules/2.logs")];
-/// The answers of each version of the rules to these logs, oldest first.
-const ANSWERS: &[&str] = &[include_str!("fixtures/rules/1.answers")];
 /// Bounds that are part of the rules, as written in `limits.rs`.
 const BOUNDS: &str = include_str!("fixtures/rules/bounds");
 
@@ -35,8 +30,22 @@ fn proposed(name: &str, bytes: &[u8]) -> String {
     format!("cp {} engine/tests/fixtures/rules/{name}", path.display())
 }
 
+/// Read at run time, so that accepting a fixture needs no new build.
+fn fixture(name: &str) -> Option<Vec<u8>> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/rules");
+    std::fs::read(folder.join(name)).ok()
+}
+
+/// `1.logs`, `2.logs`, … Add a file if no log contains a new command or refusal, and never change
+/// one.
+fn files_of_logs() -> Vec<Vec<u8>> {
+    (1u32..).map_while(|number| fixture(&format!("{number}.logs"))).collect()
+}
+
 fn logs() -> Vec<Vec<Batch>> {
-    LOGS.iter().flat_map(|file| codec::decode::<Vec<Vec<Batch>>>(file).unwrap()).collect()
+    let files = files_of_logs();
+    assert!(!files.is_empty(), "the fixtures are not found");
+    files.iter().flat_map(|file| codec::decode::<Vec<Vec<Batch>>>(file).unwrap()).collect()
 }
 
 /// Applies a log under a version of the rules. Returns the outcomes of each entry, and a checksum
@@ -46,6 +55,14 @@ fn apply(log: &[Batch], rules: u32) -> (Vec<Vec<Outcome>>, u64) {
     let mut said = Vec::new();
     for (index, entry) in (1..).zip(log) {
         let (mut entry, mut outcomes) = (entry.clone(), Vec::new());
+        for command in &mut entry.commands {
+            // A log that switches to later rules stays under these.
+            if let Verb::SetVersion(SetVersion { of: Versioned::Rules, version }) =
+                &mut command.verb
+            {
+                *version = rules.min(*version);
+            }
+        }
         if reader.version(Versioned::Rules) != rules {
             // As early as the log can name it.
             let set = SetVersion { of: Versioned::Rules, version: rules };
@@ -85,40 +102,48 @@ fn difference((number, log): (usize, &[Batch]), said: &[Vec<Outcome>], lines: [&
     }
 }
 
+/// Says how the answers under a version of the rules differ from its file, if they do.
+fn changed_answers(logs: &[Vec<Batch>], rules: u32) -> Option<String> {
+    let file = format!("{rules}.answers");
+    let golden = String::from_utf8(fixture(&file).unwrap_or_default()).unwrap();
+    let golden = golden.lines().chain(std::iter::repeat(""));
+    let (mut now, mut differences) = (String::new(), Vec::new());
+    for ((number, log), was) in logs.iter().enumerate().zip(golden) {
+        let (said, state) = apply(log, rules);
+        let line = line(&said, state);
+        if line != was {
+            differences.push(difference((number, log), &said, [&line, was]));
+        }
+        now += &format!("{line}\n");
+    }
+    let first = differences.first()?;
+    Some(format!(
+        "By rules {rules}, {first}\n({} of {} logs differ.)\n\nNodes of this build would diverge from nodes \
+         of older ones. If that was not intended, fix it. If it was, add a new version of the rules: \
+         CONTRIBUTING (Command rules) says how. Only for new logs, or while no release has rules {rules}, \
+         accept the new answers:\n    {}",
+        differences.len(),
+        logs.len(),
+        proposed(&file, now.as_bytes()),
+    ))
+}
+
 #[test]
 fn the_answers_of_a_version_of_the_rules_never_change() {
-    let logs = logs();
-    for (rules, golden) in (1..).zip(ANSWERS) {
-        let (mut now, mut differences) = (String::new(), Vec::new());
-        let golden = golden.lines().chain(std::iter::repeat(""));
-        for ((number, log), was) in logs.iter().enumerate().zip(golden) {
-            let (said, state) = apply(log, rules);
-            let line = line(&said, state);
-            if line != was {
-                differences.push(difference((number, log), &said, [&line, was]));
-            }
-            now += &format!("{line}\n");
-        }
-        assert!(
-            differences.is_empty(),
-            "By rules {rules}, {}\n({} of {} logs differ.)\n\nNodes of this build would diverge from nodes \
-             of older ones. If that was not intended, fix it. If it was, add a new version of the rules: \
-             CONTRIBUTING (Command rules) says how. Only while no release has rules {rules}, accept \
-             the new answers:\n    {}",
-            differences[0],
-            differences.len(),
-            logs.len(),
-            proposed(&format!("{rules}.answers"), now.as_bytes()),
-        );
+    let mut versions = Able::default().versions(Versioned::Rules);
+    // The trial format has one version more.
+    if holdfast_engine::trial::is_next_format() {
+        versions.pop();
     }
+    let logs = logs();
+    let changed: Vec<_> =
+        versions.into_iter().filter_map(|rules| changed_answers(&logs, rules)).collect();
+    assert!(changed.is_empty(), "{}", changed.join("\n\n"));
 }
 
 #[test]
 fn every_version_of_the_rules_changes_some_answers() {
     let versions = Able::default().versions(Versioned::Rules);
-    // The trial format has one version more.
-    let trial = usize::from(holdfast_engine::trial::is_next_format());
-    assert_eq!(versions.len(), ANSWERS.len() + trial, "a file of answers for each");
     let logs = logs();
     let lines = |rules| logs.iter().map(move |log| apply(log, rules)).map(|it| line(&it.0, it.1));
     let different: BTreeSet<Vec<String>> =
@@ -167,7 +192,7 @@ fn the_logs_contain_every_command_and_refusal() {
     if verbs.is_empty() && codes.is_empty() {
         return;
     }
-    let number = LOGS.len() + 1;
+    let number = files_of_logs().len() + 1;
     let mut new = logs_of_today();
     new.retain(|log| {
         let (has_verbs, has_codes) = seen(std::slice::from_ref(log));
@@ -177,7 +202,7 @@ fn the_logs_contain_every_command_and_refusal() {
     let file = codec::encode(&new);
     panic!(
         "no log has the commands {verbs:?} or leads to the refusals {codes:?}. Add the logs of today's tests, \
-         name the file in `LOGS`, and add their answers:\n    {}",
+         and then their answers:\n    {}",
         proposed(&format!("{number}.logs"), &file),
     );
 }

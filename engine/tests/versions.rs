@@ -67,7 +67,7 @@ fn lisbon() -> (World, Product) {
     (world, product)
 }
 
-fn records(capture: Capture) -> Vec<(Part, Vec<u8>)> {
+pub fn records(capture: Capture) -> Vec<(Part, Vec<u8>)> {
     let mut records = Vec::new();
     let put = |part: Part, record: &[u8]| {
         records.push((part, record.to_vec()));
@@ -77,7 +77,7 @@ fn records(capture: Capture) -> Vec<(Part, Vec<u8>)> {
     records
 }
 
-fn load(records: &[(Part, Vec<u8>)], able: Able) -> Result<(Writer, Reader), LoadError> {
+pub fn load(records: &[(Part, Vec<u8>)], able: Able) -> Result<(Writer, Reader), LoadError> {
     let mut loading = State::load_able(able);
     for (part, record) in records {
         loading.put(Decoded::of(*part, record.clone())?)?;

@@ -17,16 +17,16 @@ use crate::world::{
     stay,
 };
 
-fn pay(pay: Pay) -> Verb {
+pub(super) fn pay(pay: Pay) -> Verb {
     let along = Some(Along::Pay(pay.into()));
     Verb::Transact(Box::new(Transact { along, ..Transact::default() }))
 }
 
-fn booking(world: &World, id: BookingId) -> Booking {
+pub(super) fn booking(world: &World, id: BookingId) -> Booking {
     Booking::clone(&world.reader.booking(id).unwrap())
 }
 
-fn add(world: &mut World, id: BookingId, step: Step) -> Outcome {
+pub(super) fn add(world: &mut World, id: BookingId, step: Step) -> Outcome {
     world.run(pay(Pay::Record(RecordStep::next(&booking(world, id), step))))
 }
 
@@ -40,7 +40,7 @@ fn arrival(world: &mut World, hold: HoldId) -> Verb {
     pay(Pay::Arrive(Confirm { intent: Some(5), expected_total, ..confirm }.into()))
 }
 
-fn verified(work: impl FnOnce()) {
+pub(super) fn verified(work: impl FnOnce()) {
     for log in logs_of(work) {
         let (mut world, mut verifier) = (World::unborn(), Verifier::new(0));
         for batch in log {

@@ -6,12 +6,14 @@ use holdfast_engine::ari::{Change, Line, OnConflict, Target};
 use holdfast_engine::catalogue::{AgeBands, HotelDraft, RoomTypeDraft, TaxProfile, Text};
 use holdfast_engine::civil::{DAY_MS, LogTimeMs};
 use holdfast_engine::command::{
-    AddHotel, AddPartner, AddRoomType, Allot, Genesis, Principal, Verb,
+    AddHotel, AddPartner, AddRoomType, Allot, Genesis, Principal, SetVersion, Verb,
 };
 use holdfast_engine::ids::{HotelId, HotelIx, PartnerId, RoomTypeId, RoomTypeIx};
 use holdfast_engine::money::Currency;
 use holdfast_engine::stay::Stay;
-use holdfast_engine::{Admission, Command, Demand, Night, Reader, State, Ticket, Weekdays, Writer};
+use holdfast_engine::{
+    Able, Admission, Command, Demand, Night, Reader, State, Ticket, Versioned, Weekdays, Writer,
+};
 
 use crate::clock::DrivenTime;
 
@@ -91,6 +93,11 @@ pub(crate) fn small_hotel() -> Vec<Command> {
     let allot = Allot { principal, partner: PARTNER, source: "test".into(), lines: vec![line] };
     let verbs = [
         Verb::Genesis(Genesis { horizon_nights: 365, quota: <_>::default() }),
+        // Otherwise the leader would write this entry at a moment of its own.
+        Verb::SetVersion(SetVersion {
+            of: Versioned::Rules,
+            version: Able::default().newest(Versioned::Rules),
+        }),
         Verb::AddPartner(AddPartner { id: PARTNER, name: "P".into() }),
         Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft: hotel_draft() }),
         Verb::AddRoomType(AddRoomType {

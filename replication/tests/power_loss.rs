@@ -43,6 +43,7 @@ fn knows(reader: &Reader, number: u128) -> bool {
 async fn genesis(node: &Node) {
     let verb = Verb::Genesis(Genesis { horizon_nights: 365, quota: <_>::default() });
     node.submit(Command::plain(verb), None).await.expect("applied");
+    node.raise_versions().await;
 }
 
 /// Writes from several callers, and records what was acknowledged before the disk image is taken.

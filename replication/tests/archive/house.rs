@@ -87,7 +87,8 @@ fn rate_plan() -> RatePlanDraft {
         meal_plan: MealPlan::Breakfast,
         tax_inclusive: false,
         policy: Policy { tiers: Vec::new() }.into(),
-        deposit: Deposit::Whole,
+        // Nothing is paid or owed here, so no booking is held back from the archive.
+        deposit: Deposit::PercentBp(0),
         rules: StayRules::default(),
         price_min: None,
         price_max: None,
@@ -99,6 +100,7 @@ fn rate_plan() -> RatePlanDraft {
 /// A hotel with many rooms on every night of a month.
 pub async fn open_hotel(node: &Node) {
     run(node, Verb::Genesis(Genesis { horizon_nights: 365, quota: <_>::default() })).await;
+    node.raise_versions().await;
     run(node, Verb::AddPartner(AddPartner { id: PARTNER, name: "P".into() })).await;
     run(node, Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft: hotel() })).await;
     for status in [HotelStatus::Pending, HotelStatus::Live] {

@@ -35,6 +35,8 @@ pub struct Nodes {
     spaces: BTreeMap<u64, String>,
     /// The program of a node, if it is not the one under test.
     pub programs: BTreeMap<u64, PathBuf>,
+    /// Whether a node runs, or has run, a release whose replies lack the fields added since.
+    pub has_older_build: bool,
 }
 
 impl Nodes {
@@ -48,7 +50,7 @@ impl Nodes {
         }
         let doors = (1..).zip(free_ports(voters)).collect();
         let (up, environment, ops, spaces, programs) = Default::default();
-        Self { dir, up, environment, doors, ops, spaces, programs }
+        Self { dir, up, environment, doors, ops, spaces, programs, has_older_build: false }
     }
 
     /// Creates the files of a cluster whose nodes each run in a namespace with their own address.
@@ -154,8 +156,17 @@ impl Nodes {
     /// One of several clients with the same role.
     pub fn client_as(&self, node: u64, role: &str, name: &str) -> Client {
         let limits = Limits { patience: Duration::from_secs(60), ..Limits::default() };
-        let anyone = described::client(&self.url(node), limits);
-        anyone.with_token(&self.up[&node].token(role, name)).unwrap()
+        self.anonymous(node, limits).with_token(&self.up[&node].token(role, name)).unwrap()
+    }
+
+    /// A client without a token. Its replies are checked against this build's description, unless
+    /// an older build may give them.
+    pub fn anonymous(&self, node: u64, limits: Limits) -> Client {
+        if self.has_older_build {
+            Client::new(&self.url(node), limits).unwrap()
+        } else {
+            described::client(&self.url(node), limits)
+        }
     }
 
     /// The status and text of a node's `/readyz`.

@@ -191,7 +191,7 @@ impl Ledger {
         nodes.digests_agree().await;
         for client in &clients {
             self.check_cells(client).await;
-            self.check_states(client).await;
+            self.check_states(client, nodes.has_older_build).await;
         }
         for node in nodes.up.keys() {
             let report = nodes.call(*node, &["verify"]).unwrap();
@@ -242,8 +242,8 @@ impl Ledger {
     }
 
     /// Checks the state of the newest stories and of some of all ages. Repeated requests must get
-    /// their first answers.
-    async fn check_states(&self, client: &Client) {
+    /// their first answers, with more fields only if an older build may have given those.
+    async fn check_states(&self, client: &Client, has_older_build: bool) {
         let stories = self.book().stories.clone();
         let newest = stories.iter().rev().take(ASKED_BY_NAME);
         let some = stories.iter().step_by((stories.len() / ASKED_BY_NAME).max(1));
@@ -265,8 +265,30 @@ impl Ledger {
                     "{}",
                     again.refusal()
                 );
-                assert_eq!(again.json::<Value>().unwrap(), *first);
+                let mut again = again.json::<Value>().unwrap();
+                if has_older_build {
+                    drop_new_fields(&mut again, first);
+                }
+                assert_eq!(again, *first);
             }
         }
+    }
+}
+
+/// Removes the fields that `old` does not have, at any depth.
+fn drop_new_fields(new: &mut Value, old: &Value) {
+    match new {
+        Value::Object(fields) => {
+            fields.retain(|name, _| old.get(name).is_some());
+            for (name, value) in fields {
+                drop_new_fields(value, &old[name]);
+            }
+        }
+        Value::Array(items) => {
+            for (at, item) in items.iter_mut().enumerate() {
+                drop_new_fields(item, &old[at]);
+            }
+        }
+        _ => {}
     }
 }

@@ -10,7 +10,6 @@ use std::time::Duration;
 use holdfast_server::client::{Client, Limits};
 use tokio::sync::{Mutex, MutexGuard};
 
-use crate::faults::described;
 use crate::faults::guests::Guests;
 use crate::faults::hotel::Hotel;
 use crate::faults::ledger::Ledger;
@@ -65,7 +64,7 @@ impl Trial {
         };
         let anyone = *self.nodes.up.keys().next().unwrap();
         let token = self.nodes.up[&anyone].token("partner", "partner");
-        described::client(&self.nodes.url(node), limits).with_token(&token).unwrap()
+        self.nodes.anonymous(node, limits).with_token(&token).unwrap()
     }
 
     /// Starts guests at every running node.

@@ -10,8 +10,9 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use holdfast_server::client::Request;
-use serde_json::json;
+use serde_json::{Value, json};
 
+use crate::faults::hotel::Hotel;
 use crate::faults::ledger::Stay;
 use crate::faults::nodes::{Nodes, until};
 use crate::faults::snapshots::{
@@ -20,9 +21,9 @@ use crate::faults::snapshots::{
 use crate::faults::trial::{Trial, alone};
 
 /// This build's versions of the command encoding, the time zone rules and the rules of apply.
-const OLD: [&str; 3] = ["2", "2026f", "1"];
+const OLD: [&str; 3] = ["2", "2026f", "2"];
 /// The same of the next build.
-const NEW: [&str; 3] = ["3", "2099a", "2"];
+const NEW: [&str; 3] = ["3", "2099a", "3"];
 /// How often a hold can be extended by the rules of each build.
 const EXTENSIONS: [usize; 2] = [2, 3];
 
@@ -31,6 +32,14 @@ fn versions(trial: &Trial, node: u64) -> Vec<String> {
     let status = trial.nodes.call(node, &["status"]).unwrap();
     let versions = status["versions"].as_array().unwrap().iter();
     versions.map(|version| version["in_force"].as_str().unwrap().to_owned()).collect()
+}
+
+/// Waits until every node has applied the switch to these versions.
+async fn switches_to(trial: &Trial, expected: [&str; 3]) {
+    until("the versions of all members are in force", async || {
+        trial.nodes.up.keys().all(|node| versions(trial, *node) == expected)
+    })
+    .await;
 }
 
 /// Checks that every node reports these versions and applies their rules.
@@ -100,6 +109,25 @@ async fn lead(trial: &Trial, node: u64) {
     trial.writes_continue(&format!("node {node} leads")).await;
 }
 
+/// The partner of a second hotel, which the trial's guests do not book.
+const INN: &str = "inn";
+
+/// Books a stay there that a guest could cancel only for its whole price. Returns the hotel's
+/// request to cancel it.
+async fn cancellation_by_a_hotel(nodes: &Nodes) -> Request {
+    let partner = nodes.client_as(1, "partner", INN);
+    let hotel = Hotel::open(&partner, &nodes.client(1, "admin"), &[1], 2).await;
+    let plan = json!({
+        "name": {"th": "ราคา", "en": "Rate"}, "tax_inclusive": false,
+        "cancellation": [{"until_days": 7, "until_time": "18:00", "penalty": {"percent_bp": 0}}],
+    });
+    let path = format!("/v1/rate-plans/{}", hotel.room_types[0].rate_plan);
+    let replace = Request::put(path).if_match("*").json(&plan);
+    partner.settle(&replace).await.unwrap().reply.ok::<Value>().unwrap();
+    let booking = hotel.book(&partner, INN, 0).await;
+    Request::delete(format!("/v1/bookings/{booking}?initiated_by=hotel"))
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs a released binary: ./dev soak upgrade"]
 async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
@@ -109,7 +137,9 @@ async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
     let mut nodes = Nodes::new(3);
     nodes.configure(PURGE_AT_ONCE);
     nodes.programs.extend((1..=3).map(|node| (node, PathBuf::from(&released))));
+    nodes.has_older_build = true;
     let mut trial = Trial::begin(nodes, 3).await;
+    let cancellation = cancellation_by_a_hotel(&trial.nodes).await;
     trial.open().await;
     // Each node is upgraded with the release's snapshots, and its log after them.
     purge_up_to(&trial.nodes, 0).await;
@@ -120,7 +150,20 @@ async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
         // While the cluster is mixed, each build follows the other: node 3 is upgraded last.
         lead(&trial, node).await;
         lead(&trial, 3).await;
+        if node < 3 {
+            // The release would charge the guest the fee.
+            let partner = trial.nodes.client_as(node, "partner", INN);
+            let reply = partner.send(&cancellation).await.unwrap();
+            assert_eq!((reply.status, reply.code().as_str()), (503, "engine.upgrading"));
+        }
     }
+    switches_to(&trial, OLD).await;
+    let partner = trial.nodes.client_as(1, "partner", INN);
+    let cancelled: Value = partner.settle(&cancellation).await.unwrap().reply.ok().unwrap();
+    assert_eq!(cancelled["cancellation"]["initiated_by"], "hotel");
+    assert_eq!(cancelled["cancellation"]["refund"], cancelled["total"]);
+    assert_eq!(cancelled["cancellation"]["waived"], cancelled["total"]);
+    trial.writes_continue("the rules of this build are in force").await;
     trial.close().await;
 }
 
@@ -131,6 +174,7 @@ async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     nodes.configure(PURGE_AT_ONCE);
     let mut trial = Trial::begin(nodes, 3).await;
     trial.open().await;
+    switches_to(&trial, OLD).await;
     keeps_versions(&trial, OLD).await;
     // Begin with files of the first version: snapshots, and the log after them.
     purge_up_to(&trial.nodes, 0).await;
@@ -156,10 +200,7 @@ async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
         *trial.nodes.up.keys().find(|node| !trial.nodes.environment.contains_key(node)).unwrap();
     upgrade(&mut trial, leader).await;
     trial.writes_continue("all are upgraded").await;
-    until("the last one has them too: the next versions are in force", async || {
-        trial.nodes.up.keys().all(|node| versions(&trial, *node) == NEW)
-    })
-    .await;
+    switches_to(&trial, NEW).await;
     trial.writes_continue("commands in the next encoding, by the next zone rules and rules").await;
     purge_up_to(&trial.nodes, trial.last_entry(first)).await;
     trial.writes_continue("snapshots of the next version").await;

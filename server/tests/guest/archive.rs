@@ -46,7 +46,8 @@ async fn an_archived_booking_can_be_read_but_not_changed() {
     let (guest, desk, admin) = (house.guest("ann"), house.partner("chain"), house.admin());
     let stay = hotel.hold("2027-01-12", "2027-01-13", 1);
     let slept = guest.books("slept", &stay).await.id();
-    let gone = guest.books("gone", &stay).await.id();
+    // Cancelling tonight's stay costs all that was paid, so no refund holds it back.
+    let gone = guest.books("gone", &hotel.hold("2027-01-10", "2027-01-11", 1)).await.id();
     let ahead = guest.books("ahead", &hotel.hold("2027-03-01", "2027-03-02", 1)).await.id();
     let at = |id: &str| format!("/v1/bookings/{id}");
     let cancelled = guest.delete(&at(&gone)).await.expect(200);

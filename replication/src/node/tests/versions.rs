@@ -136,6 +136,16 @@ async fn a_node_without_the_versions_in_force_cannot_join() {
 }
 
 #[tokio::test]
+async fn a_leader_can_raise_the_rules_without_waiting_for_its_next_attempt() {
+    let dir = directory();
+    let node = Node::open(options(&dir)).await.expect("opened");
+    node.submit(small_hotel().remove(0), None).await.expect("applied");
+    node.raise_versions().await;
+    assert_eq!(node.reader().version(Versioned::Rules), Able::default().newest(Versioned::Rules));
+    node.shutdown().await;
+}
+
+#[tokio::test]
 async fn a_standalone_node_switches_by_itself_and_an_older_build_is_refused_with_a_reason() {
     let dir = directory();
     let node = Node::open(later(options(&dir))).await.expect("opened");

@@ -66,4 +66,9 @@ pub const EXCEPTIONS: &[Exception] = &[
         pattern: r"^get /v1/hotels/\S+ .* body\.(created_at|partner_id|version) may now be absent$",
         reason: "only a hotel's partner and admins ever got these fields",
     },
+    Exception {
+        file: "e0886f9d/openapi.json",
+        pattern: r": request .*\.tax_id changed its pattern ",
+        reason: "the new pattern accepts all that the old one did, and also spaces and dashes",
+    },
 ];

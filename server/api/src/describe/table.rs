@@ -57,6 +57,7 @@ const EMAIL: &str =
     r"^ *[^@\s\x00-\x1f\x7f]+@[^@\s.\x00-\x1f\x7f]([^@\s\x00-\x1f\x7f]*[^@\s.\x00-\x1f\x7f])? *$";
 const LONG: Form = Text(0, TEXT_BYTES_MAX);
 const PASSWORD: Form = Text(PASSWORD_CHARS_MIN, PASSWORD_CHARS_MAX);
+const TAX_ID: Form = Pattern("^[ -]*([0-9][ -]*){13}$");
 const WORD: Form = Text(1, WORD_BYTES_MAX);
 
 #[rustfmt::skip] // A table with one row per name.
@@ -264,9 +265,14 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("parameter.token", "The token from the mail.", Pattern("^hfi_[0-9a-f]{80}$")),
     ("TransferBody.partner", "The id of the new organisation.", Id("ptn")),
     ("tax_id", "A Thai taxpayer's identification number.", Pattern("^[0-9]{13}$")),
+    ("Buyer.tax_id", "A Thai taxpayer's identification number; spaces and dashes are dropped.", TAX_ID),
+    ("SellerBody.tax_id", "A Thai taxpayer's identification number; spaces and dashes are dropped.", TAX_ID),
     ("branch", "The branch's number for VAT; `00000` for the head office.", Pattern("^[0-9]{5}$")),
     ("seller", "The business that receives the money.", Plain),
     ("buyer", "Who has paid.", Plain),
+    ("corrects", "The receipt that a credit note corrects; `null` for a receipt.", Plain),
+    ("in_baht", "The amounts in baht of a tax invoice in another currency, or of its credit note; otherwise `null`.", Plain),
+    ("unit_price", "`net` for one room and one night, on average and rounded; `null` for a fee and on a credit note.", Plain),
     ("voided", "How it was voided, if it was.", Plain),
     ("Buyer.address", "The address.", Text(1, TEXT_BYTES_MAX)),
     ("ReturnBody.reason", "The reason.", Text(1, TEXT_BYTES_MAX)),

@@ -12,7 +12,10 @@ use crate::limits::{ADDRESS_GRAPHEMES_MAX, NAME_GRAPHEMES_MAX};
 use crate::problem::Problem;
 use crate::text::{Name, Text, check_line};
 
-/// Who has paid, in Thai or Latin letters.
+/// The number of a business's main branch.
+pub const HEAD_OFFICE: &str = "00000";
+
+/// Who has paid.
 // The layout is stored, encrypted.
 #[derive(Clone, Serialize, Deserialize, ToSchema, Encode, Decode)]
 #[serde(deny_unknown_fields)]
@@ -22,6 +25,7 @@ pub struct Buyer {
     /// One line of 1 to 300 visible characters. A tax invoice needs it.
     pub address: Option<String>,
     pub tax_id: Option<String>,
+    /// The branch's number for VAT. Default with a tax id: `00000`, the head office.
     pub branch: Option<String>,
 }
 
@@ -111,9 +115,12 @@ impl From<&Seller> for SellerView {
     }
 }
 
+/// Returns the digits without the spaces and dashes that group them.
+///
 /// The last digit is `(11 − Σ (13 − i) · digit[i] mod 11) mod 10`, over the first twelve.
 fn check_tax_id(pointer: &str, text: &str, check: &mut Check) -> String {
-    let is_right = digits::<13>(text).is_some_and(|[first @ .., last]| {
+    let text = text.replace([' ', '-'], "");
+    let is_right = digits::<13>(&text).is_some_and(|[first @ .., last]| {
         let sum: u32 = first.iter().zip((2..=13).rev()).map(|(digit, weight)| digit * weight).sum();
         (11 - sum % 11) % 10 == last
     });
@@ -121,7 +128,7 @@ fn check_tax_id(pointer: &str, text: &str, check: &mut Check) -> String {
         let detail = "must be a Thai tax id: 13 digits, of which the last checks the others";
         check.fault(pointer, "field.invalid", detail);
     }
-    text.to_owned()
+    text
 }
 
 fn check_branch(pointer: &str, text: &str, check: &mut Check) -> String {

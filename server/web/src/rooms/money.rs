@@ -81,7 +81,7 @@ async fn set_seller(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let body: SellerBody = form.body(json!({
         "name": typed.text("/name"),
         "address": typed.text("/address"),
-        "tax_id": ungrouped(form.text("/tax_id")),
+        "tax_id": form.text("/tax_id"),
         "branch": form.text("/branch"),
     }))?;
     let receipts = Receipts { app: v.state.app(), caller: &caller };

@@ -20,6 +20,7 @@ use holdfast_app::App;
 use holdfast_app::payment::lapsed::Lapsed;
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_backup::keeper::Keeper;
+use holdfast_documents::CreditNotes;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
@@ -154,7 +155,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let lanes = Lanes::open().map_err(Error::Threads)?;
     let (lapsed, payments) = (Lapsed::default(), Worker::default());
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
-    let (observer, follower) = (Some(observer), Some(payments.follower(lapsed.follower())));
+    let credit_notes = CreditNotes::default();
+    let follower = credit_notes.follower(payments.follower(lapsed.follower()));
+    let (observer, follower) = (Some(observer), Some(follower));
     let options = Options { on_progress, observer, follower, ..options(&config, &data_dir) };
     let (http, node) = match config.http.port() {
         // No proxy knows this port, and the system might give it to another process.
@@ -195,6 +198,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         bulk.spawn(state.imports().clone().run(stopping.clone())),
         bulk.spawn(state.media().clone().run(stopping.clone())),
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
+        bulk.spawn(credit_notes.run(state.app().clone(), stopping.clone())),
         bulk.spawn(state.mailer().clone().run(stopping.clone())),
         bulk.spawn(state.privacy().clone().keep_up(stopping.clone())),
         // Not at low priority: writes wait while it reopens the log.

@@ -10,6 +10,7 @@ mod calendar;
 mod cancellations;
 mod cards;
 mod changes;
+mod credit_notes;
 mod currencies;
 mod deposits;
 mod description;

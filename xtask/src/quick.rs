@@ -13,7 +13,7 @@ use crate::{check, test, tidy};
 
 /// Crates whose tests have other names than they have.
 const TESTED_AS: [(&str, &[&str]); 8] = [
-    ("documents", &["receipts"]),
+    ("documents", &["receipts", "credit_notes"]),
     ("identity", &["accounts", "auth", "teams"]),
     ("media", &["photos"]),
     ("objects", &["backup", "stores", "uploads"]),

@@ -45,7 +45,7 @@ const PAGE: &str = include_str!("../assets/docs.html");
     tags(
         (name = "guests", description = "Search, offers, holds and bookings"),
         (name = "partners", description = "A partner's own hotels"),
-        (name = "receipts", description = "Numbered receipts and tax invoices for bookings"),
+        (name = "receipts", description = "Numbered receipts, tax invoices and credit notes for bookings"),
         (name = "ari", description = "Availability, rates and inventory in bulk"),
         (name = "admins", description = "Administration of the marketplace"),
         (name = "identity", description = "Accounts, sessions and signing keys"),

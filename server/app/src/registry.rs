@@ -60,6 +60,7 @@ pub enum Table {
     ReceiptNumbers = 44,
     Sellers = 45,
     Letterheads = 46,
+    ReceiptSupplements = 58,
     ArrivalsMailed = 47,
     Albums = 48,
     PhotoHotels = 49,

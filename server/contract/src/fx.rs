@@ -60,7 +60,7 @@ pub struct FxView {
 /// The reference rate by which an amount was converted.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct FxUsed {
-    /// Major units of the currency of `approx` for one of `total`, rounded to 12 decimals.
+    /// Major units of the converted amount for one of the original, rounded to 12 decimals.
     #[schema(example = "0.029647321073")]
     pub rate: String,
     /// The day for which it was published.

@@ -8,8 +8,9 @@ use holdfast_engine::codec::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-pub use self::parties::{Buyer, HotelSellerView, Seller, SellerBody, SellerView};
+pub use self::parties::{Buyer, HEAD_OFFICE, HotelSellerView, Seller, SellerBody, SellerView};
 use crate::check::Check;
+use crate::fx::FxUsed;
 use crate::language::Language;
 use crate::money::Money;
 use crate::problem::Problem;
@@ -20,7 +21,8 @@ pub use crate::webhook::ids::ReceiptId;
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReceiptBody {
-    /// Who has paid. Default: the booking's guest, by name only.
+    /// Who has paid. Default: the buyer of the receipt that it replaces, or else the booking's guest,
+    /// by name only.
     pub buyer: Option<Buyer>,
 }
 
@@ -55,6 +57,26 @@ pub enum Purpose {
     PartOfStay,
     Cancellation,
     NoShow,
+}
+
+/// A receipt states money that was received, and a credit note takes some of that back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = ReceiptKind)]
+pub enum Kind {
+    Receipt,
+    CreditNote,
+}
+
+/// Why the hotel no longer has the money: it was refunded, the guest's bank has taken it back, or it
+/// never arrived.
+// The tags are stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema, Encode, Decode)]
+#[serde(rename_all = "snake_case")]
+pub enum CreditReason {
+    Refund,
+    Chargeback,
+    NotReceived,
 }
 
 /// Whether a receipt counts.
@@ -102,16 +124,18 @@ pub struct ListParams {
     pub lang: Option<Language>,
 }
 
-/// A receipt. `net + service_charge + provincial_fee + vat = total`.
+/// A receipt or a credit note. `net + service_charge + provincial_fee + vat = total`. A credit
+/// note's amounts are negative, so the documents that are not void can simply be added up.
 #[derive(Debug, Serialize, ToSchema)]
 pub struct ReceiptView {
     #[schema(example = "rct_06f2k9d0c5xk7v8zq1m3n4p5r6")]
     pub id: String,
-    /// Counts the hotel's receipts from 1, without a gap.
+    /// Counts the hotel's receipts and credit notes together from 1, without a gap.
     pub number: u32,
+    pub kind: Kind,
     pub status: Status,
     /// Whether it is a tax invoice too: the hotel charges VAT and has named its seller, and the
-    /// buyer has an address.
+    /// buyer has an address. For a credit note, whether it corrects a tax invoice.
     pub tax_invoice: bool,
     /// When it was issued, in the hotel's time.
     #[schema(format = DateTime)]
@@ -141,11 +165,13 @@ pub struct ReceiptView {
     pub provincial_fee: Money,
     /// Value added tax.
     pub vat: Money,
-    /// The money that was received.
+    /// The money that was received or, if negative, is credited.
     pub total: Money,
     /// The total in Thai words; `null` unless it is in baht.
     pub total_in_words: Option<String>,
-    /// The numbers of the voided receipts that it replaces.
+    pub in_baht: Option<BahtView>,
+    pub corrects: Option<CorrectedView>,
+    /// The numbers of the voided documents that it replaces.
     #[schema(max_items = 16)]
     pub replaces: Vec<u32>,
     /// `null` while it counts.
@@ -160,8 +186,43 @@ pub struct ItemView {
     pub room_type_name: Option<Text>,
     /// The number of rooms; `null` for a fee.
     pub rooms_booked: Option<u16>,
+    /// The nights of the stay; `null` for a fee.
+    pub nights: Option<u16>,
+    pub unit_price: Option<Money>,
     /// After discounts, before service charge and taxes.
     pub net: Money,
+}
+
+/// What a document in another currency is worth in baht.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = ReceiptBaht)]
+pub struct BahtView {
+    /// Baht for one major unit, as when the tax invoice was issued.
+    pub fx: FxUsed,
+    /// Value added tax.
+    pub vat: Money,
+    /// With VAT.
+    pub total: Money,
+}
+
+/// The receipt that a credit note corrects.
+#[derive(Debug, Serialize, ToSchema)]
+#[schema(as = CorrectedReceipt)]
+pub struct CorrectedView {
+    /// The receipt's id.
+    #[schema(example = "rct_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// The receipt's number.
+    pub number: u32,
+    /// When the receipt was issued, in the hotel's time.
+    #[schema(format = DateTime)]
+    pub issued_at: String,
+    /// Why it is corrected.
+    pub reason: CreditReason,
+    /// What the receipt stated without VAT, less its earlier credit notes.
+    pub value_before: Money,
+    /// The same after this credit note.
+    pub value_after: Money,
 }
 
 /// How a receipt was voided.
@@ -179,6 +240,12 @@ pub struct VoidView {
 impl ReceiptBody {
     pub fn check(&self) -> Result<Option<Buyer>, Problem> {
         Check::one(|check| self.buyer.as_ref().map(|buyer| buyer.check(check)))
+    }
+}
+
+impl ReceiptView {
+    pub fn is_credit_note(&self) -> bool {
+        self.kind == Kind::CreditNote
     }
 }
 
@@ -225,12 +292,19 @@ impl Problem {
         Self::conflict("receipt.limit", detail)
     }
 
+    /// 409 for a tax invoice that could not show baht.
+    pub fn no_baht_rate() -> Self {
+        let detail = "A tax invoice must show baht, and there is no exchange rate for this currency. \
+                      Ask the marketplace to set one, or leave out the address for a plain receipt.";
+        Self::conflict("receipt.no_rate", detail)
+    }
+
     /// 422: there is no key to encrypt a buyer with.
     pub fn buyer_erased() -> Self {
         Self::field("/buyer", "field.unexpected", "must be left out, because the guest was erased")
     }
 
-    /// 422 for letters that the font of receipts lacks.
+    /// 422 for a seller in letters that the font of receipts lacks.
     pub fn unprintable(pointer: &str) -> Self {
         let detail = "must be sent in Thai or Latin letters, which a receipt can print";
         Self::field(pointer, "text.forbidden_character", detail)

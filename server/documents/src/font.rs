@@ -6,6 +6,7 @@
 
 use std::sync::LazyLock;
 
+use deunicode::deunicode_with_tofu;
 use harfrust::{Buffer, Font, ShapeOptions, ShaperFont, shape};
 use holdfast_contract::problem::Problem;
 use icu_segmenter::LineSegmenter;
@@ -38,10 +39,9 @@ pub struct Line<'t> {
     pub width: i32,
 }
 
-/// Refuses a text that a receipt would print with boxes.
+/// Refuses a text that a PDF cannot print as it is.
 pub fn check(pointer: &str, text: &str) -> Result<(), Problem> {
-    let has_all = Face::Regular.line(text).glyphs.iter().all(|glyph| glyph.id != 0);
-    if has_all { Ok(()) } else { Err(Problem::unprintable(pointer)) }
+    if Face::Regular.draws(text) { Ok(()) } else { Err(Problem::unprintable(pointer)) }
 }
 
 impl Face {
@@ -68,6 +68,33 @@ impl Face {
             Face::ALL.map(|face| Font::new(face.file(), 0).expect("the embedded file is a font"))
         });
         ShaperFont::new(&FONTS[self as usize]).with_scale(UNITS)
+    }
+
+    fn draws(self, text: &str) -> bool {
+        self.line(text).glyphs.iter().all(|glyph| glyph.id != 0)
+    }
+
+    /// The text with each run of letters that the font lacks as Latin letters in brackets.
+    pub fn printable(self, text: &str) -> String {
+        let shaper = self.shaper();
+        // Shaping is slower, but also composes letters and hides invisible ones.
+        let has = |letter: &str| {
+            letter.chars().all(|it| shaper.nominal_glyph(it.into()).is_some()) || self.draws(letter)
+        };
+        let letters: Vec<(&str, bool)> = text.graphemes(true).map(|it| (it, has(it))).collect();
+        let mut printable = String::new();
+        for run in letters.chunk_by(|one, next| one.1 == next.1) {
+            let part: String = run.iter().map(|(letter, _)| *letter).collect();
+            if run.iter().all(|(_, is_in_font)| *is_in_font) {
+                printable.push_str(&part);
+                continue;
+            }
+            let latin = deunicode_with_tofu(&part, "?").replace(char::is_control, " ");
+            printable.push('[');
+            printable.push_str(if latin.trim().is_empty() { "?" } else { latin.trim() });
+            printable.push(']');
+        }
+        printable
     }
 
     /// A letter that the font lacks is glyph 0, a box.
@@ -143,6 +170,19 @@ mod tests {
             // The last letter's ring goes below the tone mark that was typed before it.
             let ids = |text| face.line(text).glyphs.iter().map(|it| it.id).collect::<Vec<_>>();
             assert_eq!(ids("Spa น้ำ"), ids("Spa น\u{E4D}\u{E49}า"));
+        }
+    }
+
+    #[test]
+    fn letters_that_the_font_lacks_are_transliterated_and_marked() {
+        for face in Face::ALL {
+            assert_eq!(face.printable("น้ำ José Müller × 2"), "น้ำ José Müller × 2");
+            assert_eq!(face.printable("Mr Иван Петров"), "Mr [Ivan] [Petrov]");
+            assert_eq!(face.printable("王伟"), "[Wang Wei]");
+            for name in ["محمد", "김민준", "さくら", "प्रिया", "Ελένη", "\u{10FFFD}"]
+            {
+                assert!(check("", &face.printable(name)).is_ok(), "{name}");
+            }
         }
     }
 

@@ -1,33 +1,32 @@
 //! Issuing and voiding receipts.
 //!
-//! **Invariant:** a receipt is written in one transaction with the hotel's last number and the
-//! booking's list, so no number is skipped or used twice, and no money is stated twice.
+//! **Invariant:** no credit note stays valid when its receipt is void.
 
 use holdfast_app::bookings::Visible;
+use holdfast_app::error::Unavailable;
 use holdfast_app::idempotency::Begun;
-use holdfast_app::registry::{Row, Transaction};
-use holdfast_app::{Done, random};
+use holdfast_app::registry::Transaction;
+use holdfast_app::{Done, Error};
 use holdfast_contract::problem::Problem;
-use holdfast_contract::receipt::{Buyer, Reason, ReceiptId, ReceiptView};
+use holdfast_contract::receipt::{Buyer, HEAD_OFFICE, Reason, ReceiptId, ReceiptView};
 use holdfast_engine::Idempotency;
-use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::{Booking, Sealed};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::encode;
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::money::Currency;
 
+use crate::issued::{Document, Issued, next_id, note};
 use crate::limits::{
-    LETTERHEAD_MS_LONGER, RECEIPT_MS_KEPT, RECEIPTS_MAX, RECEIPTS_PER_BOOKING_MAX,
+    RECEIPT_MS_KEPT, RECEIPTS_MAX, RECEIPTS_PER_BOOKING_MAX, VOID_CREDIT_NOTES_MAX,
 };
 use crate::share::{self, Share};
-use crate::stored::{
-    Head, LastNumber, Letterhead, OfBooking, Receipt, Voided, hotel_of, id_of, number_of,
-};
-use crate::{Receipts, font, seller};
+use crate::stored::{Baht, Head, Parts, Receipt, Supplement, Voided, hotel_of};
+use crate::{Receipts, seller};
 
 impl Receipts<'_> {
     /// A receipt for the money that the booking's valid receipts do not state yet. Without `buyer`,
-    /// it names the guest.
+    /// it names the buyer of the receipt that it replaces, or else the guest.
     pub async fn issue(
         self,
         id: BookingId,
@@ -53,7 +52,7 @@ impl Receipts<'_> {
         Ok(done.with(self.view(&done.made)?))
     }
 
-    /// For those who manage the hotel. A receipt that is void already stays as it is.
+    /// For those who manage the hotel. A document that is void already stays as it is.
     pub async fn void(
         self,
         id: ReceiptId,
@@ -68,8 +67,7 @@ impl Receipts<'_> {
             if receipt.voided.is_none() {
                 let at_ms = self.app.now_ms();
                 receipt.voided = Some(Voided { at_ms, reason, replaced_by: None });
-                transaction.put(id.0, &receipt);
-                transaction.note(note(&hotel, "receipt_voided", Some(id)));
+                write_void(transaction, &hotel, &receipt)?;
             }
             transaction.answer(&receipt);
             Ok::<_, Problem>(())
@@ -85,90 +83,117 @@ impl Receipts<'_> {
         booking: &Booking,
         buyer: Option<&Buyer>,
     ) -> Result<(), Problem> {
-        let mut list = transaction.get::<OfBooking>(booking.id.0)?.unwrap_or_default();
-        let (mut stated, mut replaced) = (Vec::new(), Vec::new());
-        for id in &list.ids {
-            let Some(earlier) = transaction.get::<Receipt>(*id)? else { continue };
-            match earlier.voided {
-                None => stated.push(earlier.parts),
-                Some(Voided { replaced_by: None, .. }) => replaced.push(earlier),
-                Some(_) => {}
-            }
-        }
-        let (Share { purpose, items, parts }, issued_ms) = (
-            share::next(self.app.reader(), booking, &stated).ok_or_else(Problem::nothing_new)?,
-            self.app.now_ms(),
-        );
+        let issued = Issued::read(transaction, booking.id)?;
+        let stated: Vec<Parts> = issued.stated().iter().map(|(_, parts)| *parts).collect();
+        let Share { purpose, items, parts } =
+            share::next(self.app.reader(), booking, &stated).ok_or_else(Problem::nothing_new)?;
+        let replaced = issued.unreplaced(None);
         if !replaced.is_empty() && !self.caller.acting().acts_for(hotel.partner) {
             return Err(Problem::replaced_by_hotel());
         }
-        let LastNumber(last) = transaction.get(hotel.id.0)?.unwrap_or_default();
+        let issued_ms = self.app.now_ms();
         // Later, an earlier receipt may be gone, and its money would be stated again.
         let is_in_time = issued_ms < booking.created_ms + RECEIPT_MS_KEPT;
-        let has_room = list.ids.len() < RECEIPTS_PER_BOOKING_MAX;
-        let number = last.checked_add(1).filter(|_| is_in_time && has_room);
-        let number = number.ok_or_else(Problem::no_more_receipts)?;
+        let has_room = issued.correcting(None).len() < RECEIPTS_PER_BOOKING_MAX;
+        let id = next_id(transaction, hotel)?.filter(|_| is_in_time && has_room);
+        let id = id.ok_or_else(Problem::no_more_receipts)?;
         transaction.check_room::<Receipt>(RECEIPTS_MAX)?;
 
-        let id =
-            id_of(hotel.ix, number, (random::bits() as u64) << 16 | u64::from(hotel.id.group()));
-        let buyer = self.buyer(booking, buyer)?;
-        let (terms, seller) =
-            (&booking.terms, seller::current(hotel, transaction.get(hotel.id.0)?));
+        let buyer = self.buyer(booking, buyer, &replaced)?;
+        let terms = &booking.terms;
+        let seller = seller::current(hotel, transaction.get(hotel.id.0)?);
         let is_tax_invoice = seller.is_some()
             && terms.taxed_by(hotel).1.vat
-            && buyer.as_ref().is_some_and(|it| it.address.is_some());
+            && buyer.as_ref().is_some_and(|(buyer, _)| buyer.address.is_some());
+        let needs_baht = is_tax_invoice && terms.currency != Currency::THB;
+        let baht = needs_baht.then(|| self.in_baht(terms.currency, &parts)).transpose()?;
         let head = Head { hotel: hotel.draft.name.clone(), zone: hotel.draft.zone.clone(), seller };
-        let receipt = Receipt {
+        let record = Receipt {
             id,
             booking: booking.id,
             owner: booking.principal,
             issued_ms,
             letterhead: self.app.sealer().digest(&encode(&(hotel.id, &head))),
-            buyer: buyer.and_then(|it| self.app.seal_beside(booking, id, &encode(&it))),
+            buyer: buyer.and_then(|(buyer, key)| self.app.seal_like(key, id, &encode(&buyer))),
             is_tax_invoice,
             purpose,
             nights: (terms.check_in, terms.check_out),
             currency: terms.currency,
             items,
             parts,
-            replaces: replaced.iter().map(|it| number_of(it.id)).collect(),
+            replaces: Vec::new(),
             voided: None,
         };
-        for mut earlier in replaced {
-            earlier.voided = earlier.voided.map(|it| Voided { replaced_by: Some(number), ..it });
-            transaction.put(earlier.id, &earlier);
-        }
-        list.ids.push(id);
-        list.until_ms = receipt.expires_ms();
-        let until_ms = issued_ms + RECEIPT_MS_KEPT + LETTERHEAD_MS_LONGER;
-        transaction.put(receipt.letterhead, &Letterhead { head, until_ms });
-        transaction.put(hotel.id.0, &LastNumber(number));
-        transaction.put(booking.id.0, &list);
-        transaction.put(id, &receipt);
-        transaction.note(note(hotel, "receipt_issued", Some(ReceiptId(id))));
+        let supplement = Supplement { baht, ..Supplement::default() };
+        let receipt = issued.append(transaction, hotel, head, Document { record, supplement });
         transaction.answer(&receipt);
         Ok(())
     }
 
-    /// `None` if the guest is erased.
-    fn buyer(self, booking: &Booking, named: Option<&Buyer>) -> Result<Option<Buyer>, Problem> {
-        let buyer = match (self.app.personal_of(booking), named) {
-            (None, None) => return Ok(None),
-            (None, Some(_)) => return Err(Problem::buyer_erased()),
-            (Some(_), Some(named)) => named.clone(),
-            (Some(it), None) => {
-                Buyer { name: it.guest.name, address: None, tax_id: None, branch: None }
+    /// With a record whose key is to encrypt the buyer. `None` if the guest is erased.
+    fn buyer<'r>(
+        self,
+        booking: &'r Booking,
+        named: Option<&Buyer>,
+        replaced: &[&'r Receipt],
+    ) -> Result<Option<(Buyer, &'r Sealed)>, Problem> {
+        // Of several, the last tax invoice.
+        let earlier = replaced.iter().copied().max_by_key(|it| it.is_tax_invoice);
+        let earlier = earlier.and_then(|it| self.buyer_of(it).zip(it.buyer.as_ref()));
+        let guest: &Sealed = &booking.guest;
+        let (mut buyer, key) = match (named, earlier, self.app.personal_of(booking)) {
+            (Some(_), _, None) => return Err(Problem::buyer_erased()),
+            (Some(named), _, Some(_)) => (named.clone(), guest),
+            (None, Some(earlier), _) => earlier,
+            (None, None, Some(it)) => {
+                (Buyer { name: it.guest.name, address: None, tax_id: None, branch: None }, guest)
             }
+            (None, None, None) => return Ok(None),
         };
-        font::check("/buyer/name", &buyer.name)?;
-        font::check("/buyer/address", buyer.address.as_deref().unwrap_or_default())?;
-        Ok(Some(buyer))
+        if buyer.tax_id.is_some() && buyer.branch.is_none() {
+            buyer.branch = Some(HEAD_OFFICE.to_owned());
+        }
+        Ok(Some((buyer, key)))
+    }
+
+    /// By the current reference rates.
+    fn in_baht(self, currency: Currency, parts: &Parts) -> Result<Baht, Problem> {
+        // A node of an earlier build would show the tax invoice without them.
+        if !self.app.reader().knows_who_pays() {
+            return Err(Error::Unavailable(Unavailable::Upgrading).into());
+        }
+        let rates = self.app.fx_rates()?;
+        let conversion =
+            rates.conversion(currency, Currency::THB).ok_or_else(Problem::no_baht_rate)?;
+        Ok(Baht {
+            total: conversion.of(share::total(parts)).ok_or_else(Problem::no_baht_rate)?,
+            vat: conversion.of(share::vat(parts)).ok_or_else(Problem::no_baht_rate)?,
+            rate: conversion.rate(),
+            date: rates.date,
+            source: rates.source,
+        })
     }
 }
 
-/// For the audit trail.
-pub(crate) fn note(hotel: &Hotel, action: &str, receipt: Option<ReceiptId>) -> Note {
-    let note = Note::new(Topic::Partner, &hotel.partner, action).of(hotel.partner);
-    Note { hotel: Some(hotel.id), after: receipt.map(|id| id.to_string()), ..note }
+/// Stores a document that has become void, and voids its credit notes in the same way.
+fn write_void(
+    transaction: &mut Transaction<'_>,
+    hotel: &Hotel,
+    voided: &Receipt,
+) -> Result<(), Problem> {
+    let issued = Issued::read(transaction, voided.booking)?;
+    let notes = || issued.documents.iter().filter(|it| it.corrects().is_some());
+    let is_credit_note = notes().any(|it| it.record.id == voided.id);
+    // Each one may be issued again.
+    if is_credit_note && notes().filter(|it| !it.is_valid()).count() >= VOID_CREDIT_NOTES_MAX {
+        return Err(Problem::no_more_receipts());
+    }
+    let action = if is_credit_note { "credit_note_voided" } else { "receipt_voided" };
+    transaction.put(voided.id, voided);
+    transaction.note(note(hotel, action, Some(ReceiptId(voided.id))));
+    for own in issued.correcting(Some(voided.id)).into_iter().filter(|it| it.is_valid()) {
+        transaction.put(own.record.id, &Receipt { voided: voided.voided, ..own.record.clone() });
+        transaction.note(note(hotel, "credit_note_voided", Some(ReceiptId(own.record.id))));
+    }
+    Ok(())
 }

@@ -1,13 +1,15 @@
-//! Receipts: numbered records in the registry, and their forms for people (`docs/receipts.md`,
+//! Receipts and credit notes: numbered records in the registry, and their forms for people (`docs/receipts.md`,
 //! ADR 0050).
 //!
-//! **Invariant:** a hotel's receipts are numbered from 1 without a gap, and what one says never
+//! **Invariant:** a hotel's documents are numbered from 1 without a gap, and what one says never
 //! changes. It can only be voided, and lose its buyer when the guest is erased.
 
 pub mod baht;
+mod credit;
 mod font;
 mod html;
 mod issue;
+mod issued;
 pub mod limits;
 mod pdf;
 mod receipts;
@@ -15,6 +17,8 @@ mod seller;
 mod share;
 mod sheet;
 mod stored;
+mod worker;
 
 pub use self::receipts::Receipts;
 pub use self::sheet::Sheet;
+pub use self::worker::CreditNotes;

@@ -51,12 +51,14 @@ type Place = (usize, f32);
 struct Pen {
     file: File,
     at: Place,
+    /// Whether a text had letters that the font lacks.
+    has_transliterated: bool,
 }
 
 impl Sheet {
     /// With the glyphs that it uses embedded, and with text that can be copied.
     pub fn pdf(&self) -> Result<Vec<u8>, Problem> {
-        let mut pen = Pen { file: File::default(), at: (0, MARGIN) };
+        let mut pen = Pen { file: File::default(), at: (0, MARGIN), has_transliterated: false };
         pen.text(self.title, Style { size: 18.0, ..BOLD });
         pen.at.1 += GAP / 2.0;
         if let Some(warning) = &self.warning {
@@ -70,6 +72,9 @@ impl Sheet {
         pen.at.1 += GAP;
         self.set_amounts(&mut pen);
         pen.at.1 += 2.0 * GAP;
+        if pen.has_transliterated {
+            pen.text(self.legend, Style { size: 9.0, ..PLAIN });
+        }
         pen.text(self.closing, Style { size: 9.0, ..PLAIN });
         let pages = pen.file.pages();
         for page in (0..pages).filter(|_| pages > 1) {
@@ -107,8 +112,8 @@ impl Sheet {
                 pen.at.1 += GAP / 4.0;
             }
         }
-        if let Some(words) = &self.words {
-            pen.text(words, Style { is_flush_right: true, ..PLAIN });
+        for line in self.words.iter().chain(&self.remarks) {
+            pen.text(line, Style { is_flush_right: true, ..PLAIN });
         }
     }
 }
@@ -116,7 +121,9 @@ impl Sheet {
 impl Pen {
     fn text(&mut self, text: &str, style: Style) {
         let ((left, right), unit) = (style.between, style.size / UNITS as f32);
-        for line in style.face.lines(text, ((right - left) / unit) as i32) {
+        let printable = style.face.printable(text);
+        self.has_transliterated |= printable != text;
+        for line in style.face.lines(&printable, ((right - left) / unit) as i32) {
             self.make_room(LEADING * style.size);
             let x = if style.is_flush_right { right - line.width as f32 * unit } else { left };
             self.file.text((self.at.0, self.at.1 + ASCENT * style.size), x, &line, style);

@@ -5,19 +5,23 @@
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::ids_of;
 use holdfast_app::{App, instant};
+use holdfast_contract::fx::FxUsed;
 use holdfast_contract::money::Money;
 use holdfast_contract::page::{self, Page, Paging, cut};
 use holdfast_contract::problem::Problem;
 use holdfast_contract::receipt::{
-    ItemView, ListParams, ReceiptId, ReceiptView, SellerView, Status, VoidView,
+    BahtView, Buyer, CorrectedView, ItemView, Kind, ListParams, ReceiptId, ReceiptView, SellerView,
+    Status, VoidView,
 };
 use holdfast_contract::text::Text;
 use holdfast_engine::codec::decode;
 use holdfast_engine::ids::{BookingId, HotelId};
-use holdfast_engine::money::Currency;
+use holdfast_engine::money::{Amount, Currency, ratio};
 use holdfast_engine::zone::Zone;
 
-use crate::stored::{Item, Letterhead, OfBooking, Receipt, hotel_of, id_of, number_of};
+use crate::stored::{
+    Item, Letterhead, OfBooking, Parts, Receipt, Supplement, hotel_of, id_of, number_of,
+};
 use crate::{baht, share};
 
 /// The receipts that one principal may see. Each module adds its use cases.
@@ -90,6 +94,11 @@ impl Receipts<'_> {
         receipt.filter(may_see).ok_or_else(|| Problem::not_found("receipt"))
     }
 
+    /// `None` once the guest is erased.
+    pub(crate) fn buyer_of(self, receipt: &Receipt) -> Option<Buyer> {
+        decode(&self.app.open_beside(receipt.buyer.as_ref()?, receipt.id)?).ok()
+    }
+
     pub(crate) fn view(self, receipt: &Receipt) -> Result<ReceiptView, Problem> {
         let hotel = self.app.reader().hotel(hotel_of(receipt.id));
         let letterhead = self.app.row::<Letterhead>(receipt.letterhead)?;
@@ -102,24 +111,40 @@ impl Receipts<'_> {
             return Err(Problem::internal());
         };
         let zone = Zone::find(&head.zone).unwrap_or_else(|| hotel.zone.clone());
-        let money = |amount| Money::new(amount, receipt.currency);
-        let item = |Item { rooms, amount }: &Item| ItemView {
-            room_type_name: rooms.as_ref().map(|(_, name)| Text::from(name)),
-            rooms_booked: rooms.as_ref().map(|(rooms, _)| *rooms),
-            net: money(*amount),
+        let Supplement { credit, baht: in_baht, .. } =
+            self.app.row::<Supplement>(receipt.id)?.unwrap_or_default();
+        let signed =
+            |amount: Amount| if credit.is_some() { amount.saturating_neg() } else { amount };
+        let money = |amount: Amount| Money::new(signed(amount), receipt.currency);
+        let without_vat = |parts: &Parts| {
+            Money::new(share::total(parts).saturating_sub(share::vat(parts)), receipt.currency)
         };
-        let buyer = receipt.buyer.as_ref().and_then(|it| self.app.open_beside(it, receipt.id));
+        let (check_in, check_out) = receipt.nights;
+        let nights = check_out.0.saturating_sub(check_in.0);
+        let item = |Item { rooms, amount }: &Item| {
+            let count = rooms.as_ref().map(|(count, _)| *count);
+            let units = count.filter(|_| credit.is_none());
+            let units = units.map(|count| i64::from(count) * i64::from(nights));
+            ItemView {
+                room_type_name: rooms.as_ref().map(|(_, name)| Text::from(name)),
+                rooms_booked: count,
+                nights: count.and(Some(nights)),
+                unit_price: units.and_then(|units| ratio(*amount, 1, units)).map(money),
+                net: money(*amount),
+            }
+        };
         let ([room, service, vat, fee], total) = (receipt.parts, share::total(&receipt.parts));
         Ok(ReceiptView {
             id: ReceiptId(receipt.id).to_string(),
             number: number_of(receipt.id),
+            kind: if credit.is_some() { Kind::CreditNote } else { Kind::Receipt },
             status: if receipt.voided.is_some() { Status::Voided } else { Status::Issued },
             tax_invoice: receipt.is_tax_invoice,
             issued_at: instant::local(receipt.issued_ms, &zone),
             hotel_id: hotel.id.to_string(),
             hotel_name: Text::from(&head.hotel),
             seller: head.seller.as_ref().map(SellerView::from),
-            buyer: buyer.and_then(|plain| decode(&plain).ok()),
+            buyer: self.buyer_of(receipt),
             booking_id: receipt.booking.to_string(),
             booking_reference: receipt.booking.reference(),
             check_in: receipt.nights.0.to_string(),
@@ -133,6 +158,19 @@ impl Receipts<'_> {
             total: money(total),
             total_in_words: (receipt.currency == Currency::THB)
                 .then(|| baht::words(total.0.unsigned_abs())),
+            in_baht: in_baht.map(|it| BahtView {
+                fx: FxUsed { rate: it.rate, date: it.date.to_string(), source: it.source },
+                vat: Money::new(signed(it.vat), Currency::THB),
+                total: Money::new(signed(it.total), Currency::THB),
+            }),
+            corrects: credit.map(|it| CorrectedView {
+                id: ReceiptId(it.receipt).to_string(),
+                number: number_of(it.receipt),
+                issued_at: instant::local(it.receipt_issued_ms, &zone),
+                reason: it.reason,
+                value_before: without_vat(&it.before),
+                value_after: without_vat(&share::less(&it.before, &receipt.parts)),
+            }),
             replaces: receipt.replaces.clone(),
             voided: receipt.voided.map(|it| VoidView {
                 at: instant::local(it.at_ms, &zone),

@@ -9,7 +9,7 @@ use holdfast_contract::receipt::{HotelSellerView, Seller, SellerView};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
-use crate::issue::note;
+use crate::issued::note;
 use crate::stored::OfHotel;
 use crate::{Receipts, font};
 

@@ -1,16 +1,16 @@
-//! What a receipt says to people, in Thai or English. HTML and PDF only arrange it.
+//! What a receipt or a credit note says to people, in Thai or English. HTML and PDF only arrange it.
 //!
 //! Thai dates have the year of the Buddhist era. **Invariant:** every amount is the view's, or a sum
-//! of two of them.
+//! of two of them, without a credit note's minus sign.
 
 use holdfast_contract::language::{Language, buddhist_year};
 use holdfast_contract::money::Money;
-use holdfast_contract::receipt::{ItemView, Purpose, Reason, ReceiptView, VoidView};
+use holdfast_contract::receipt::{
+    BahtView, CreditReason, HEAD_OFFICE, ItemView, Purpose, Reason, ReceiptView, VoidView,
+};
 use holdfast_contract::text::Text;
 use holdfast_engine::money::{Amount, iso4217};
 use jiff::civil::Date;
-
-const HEAD_OFFICE: &str = "00000";
 
 /// A label, and its value.
 pub(crate) type Pair = (String, String);
@@ -33,6 +33,10 @@ pub struct Sheet {
     pub(crate) total: Pair,
     /// Always Thai.
     pub(crate) words: Option<String>,
+    /// Why a credit note was issued, and the amounts in baht.
+    pub(crate) remarks: Vec<String>,
+    /// For a PDF in which letters were replaced.
+    pub(crate) legend: &'static str,
     pub(crate) closing: &'static str,
 }
 
@@ -48,6 +52,10 @@ impl Sheet {
             pair("Check-in", "เช็กอิน", it.date(&view.check_in)),
             pair("Check-out", "เช็กเอาต์", it.date(&view.check_out)),
         ];
+        if let Some(receipt) = &view.corrects {
+            facts.push(pair("Corrects", "อ้างอิงเลขที่", number(receipt.number)));
+            facts.push(pair("Issued on", "ลงวันที่", it.date(&receipt.issued_at)));
+        }
         if !view.replaces.is_empty() {
             let numbers: Vec<_> = view.replaces.iter().copied().map(number).collect();
             facts.push(pair("Replaces", "ออกแทนเลขที่", numbers.join(", ")));
@@ -58,13 +66,34 @@ impl Sheet {
         if view.provincial_fee.amount != 0 {
             sums.push(sum("Provincial fee", "ค่าธรรมเนียมจังหวัด", &view.provincial_fee));
         }
-        sums.push(sum("Total before VAT", "รวมก่อนภาษีมูลค่าเพิ่ม", &before_vat));
+        let mut remarks = Vec::new();
+        if let Some(receipt) = &view.corrects {
+            sums.push(sum("Value stated so far", "มูลค่าตามเอกสารเดิม", &receipt.value_before));
+            sums.push(sum("Correct value", "มูลค่าที่ถูกต้อง", &receipt.value_after));
+            sums.push(sum("Difference before VAT", "ผลต่างก่อนภาษีมูลค่าเพิ่ม", &before_vat));
+            remarks.push(it.credit_reason(receipt.reason));
+        } else {
+            sums.push(sum("Total before VAT", "รวมก่อนภาษีมูลค่าเพิ่ม", &before_vat));
+        }
+        if let Some(baht) = &view.in_baht {
+            remarks.extend(it.in_baht(baht, &view.total.currency));
+        }
         sums.push(sum("VAT", "ภาษีมูลค่าเพิ่ม", &view.vat));
         let item = |item: &ItemView| (it.item(view.purpose, item), amount(&item.net));
         let currency = format!("{} ({})", it.say("Amount", "จำนวนเงิน"), view.total.currency);
+        let (party, total) = if view.is_credit_note() {
+            (it.say("Issued to", "ออกให้แก่"), sum("Total credited", "รวมเงินที่ลดหนี้", &view.total))
+        } else {
+            (
+                it.say("Received from", "ได้รับเงินจาก"),
+                sum("Total received", "รวมเงินที่ได้รับ", &view.total),
+            )
+        };
         Self {
             language: it.say("en", "th"),
-            title: if view.tax_invoice {
+            title: if view.is_credit_note() {
+                it.say("Credit note", "ใบลดหนี้")
+            } else if view.tax_invoice {
                 it.say("Receipt / Tax invoice", "ใบเสร็จรับเงิน / ใบกำกับภาษี")
             } else {
                 it.say("Receipt", "ใบเสร็จรับเงิน")
@@ -72,13 +101,19 @@ impl Sheet {
             number: number(view.number),
             warning: view.voided.as_ref().map(|voided| it.warning(voided)),
             seller: it.seller(view),
-            buyer: (it.say("Received from", "ได้รับเงินจาก").to_owned(), it.buyer(view)),
+            buyer: (party.to_owned(), it.buyer(view)),
             facts,
             columns: pair("Description", "รายการ", currency),
             items: view.lines.iter().map(item).collect(),
             sums,
-            total: sum("Total received", "รวมเงินที่ได้รับ", &view.total),
+            total,
             words: view.total_in_words.as_ref().map(|words| format!("({words})")),
+            remarks,
+            legend: it.say(
+                "Letters that this file cannot show are transliterated in [brackets]. The web page \
+                 of this document has the exact spelling.",
+                "อักษรที่ไฟล์นี้แสดงไม่ได้ถูกถอดเป็นอักษรละตินไว้ใน [วงเล็บ] ดูตัวสะกดที่ถูกต้องได้จากหน้าเว็บของเอกสารนี้",
+            ),
             closing: it.say(
                 "This document was made by a computer. Dates are those at the hotel.",
                 "เอกสารนี้จัดทำด้วยระบบคอมพิวเตอร์ วันที่เป็นไปตามเวลาของโรงแรม และใช้ปีพุทธศักราช",
@@ -137,7 +172,8 @@ impl Words {
     fn item(self, purpose: Purpose, item: &ItemView) -> String {
         let what = match (item.rooms_booked.zip(item.room_type_name.as_ref()), purpose) {
             (Some((rooms, name)), _) => {
-                format!("{}: {rooms} × {}", self.say("Accommodation", "ค่าห้องพัก"), self.text(name))
+                let label = self.say("Accommodation", "ค่าห้องพัก");
+                format!("{label}: {rooms} × {}{}", self.text(name), self.nights(item))
             }
             (_, Purpose::Cancellation) => self.say("Cancellation fee", "ค่าธรรมเนียมการยกเลิก").into(),
             (_, Purpose::NoShow) => self.say("No-show fee", "ค่าธรรมเนียมกรณีไม่เข้าพัก").into(),
@@ -147,6 +183,44 @@ impl Words {
             Purpose::PartOfStay => format!("{what} ({})", self.say("part payment", "ชำระบางส่วน")),
             _ => what,
         }
+    }
+
+    /// With the price of one room for one night.
+    fn nights(self, item: &ItemView) -> String {
+        let Some(nights) = item.nights else { return String::new() };
+        let unit = self.say(if nights == 1 { "night" } else { "nights" }, "คืน");
+        let price = item.unit_price.as_ref().map(|price| match self.0 {
+            Language::En => format!(", average {} per room and night", amount(price)),
+            Language::Th => format!(" เฉลี่ยห้องละ {} ต่อคืน", amount(price)),
+        });
+        format!("{}{nights} {unit}{}", self.say(", ", " จำนวน "), price.unwrap_or_default())
+    }
+
+    fn credit_reason(self, reason: CreditReason) -> String {
+        let why = match reason {
+            CreditReason::Refund => self.say("the money was refunded", "คืนเงินค่าบริการ"),
+            CreditReason::Chargeback => {
+                self.say("the bank has taken the money back", "ธนาคารเรียกเงินคืน")
+            }
+            CreditReason::NotReceived => {
+                self.say("more was stated than received", "ระบุยอดเงินสูงกว่าที่ได้รับจริง")
+            }
+        };
+        format!("{}: {why}", self.say("Reason", "เหตุผลที่ลดหนี้"))
+    }
+
+    fn in_baht(self, baht: &BahtView, currency: &str) -> [String; 4] {
+        let BahtView { fx, vat, total } = baht;
+        let before_vat = Money { amount: total.amount - vat.amount, ..total.clone() };
+        let line = |label: &str, money: &Money| format!("{label}: {} THB", amount(money));
+        let rate = self.say("Exchange rate", "อัตราแลกเปลี่ยน");
+        let date = self.date(&fx.date);
+        [
+            format!("{rate}: 1 {currency} = {} THB ({}, {date})", fx.rate, fx.source),
+            line(self.say("Before VAT", "ก่อนภาษีมูลค่าเพิ่ม"), &before_vat),
+            line(self.say("VAT", "ภาษีมูลค่าเพิ่ม"), vat),
+            line(self.say("Total", "รวมทั้งสิ้น"), total),
+        ]
     }
 
     fn warning(self, voided: &VoidView) -> String {
@@ -168,9 +242,10 @@ fn number(number: u32) -> String {
     format!("{number:06}")
 }
 
-/// Without its currency, which the column names.
+/// Without its sign, and without its currency, which the column names.
 fn amount(money: &Money) -> String {
-    let text = iso4217::find(&money.currency).map(|it| iso4217::text(Amount(money.amount), it));
-    let text = text.unwrap_or_else(|| money.amount.to_string());
+    let size = money.amount.saturating_abs();
+    let text = iso4217::find(&money.currency).map(|it| iso4217::text(Amount(size), it));
+    let text = text.unwrap_or_else(|| size.to_string());
     text.trim_end_matches(money.currency.as_str()).trim_end().to_owned()
 }

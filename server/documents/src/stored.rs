@@ -4,7 +4,7 @@
 
 use bincode::{Decode, Encode};
 use holdfast_app::registry::{Row, Table};
-use holdfast_contract::receipt::{Purpose, Reason, Seller};
+use holdfast_contract::receipt::{CreditReason, Purpose, Reason, Seller};
 use holdfast_engine::Principal;
 use holdfast_engine::booking::Sealed;
 use holdfast_engine::catalogue::Text;
@@ -17,7 +17,8 @@ use crate::limits::RECEIPT_MS_KEPT;
 /// Rooms, service charge, VAT and provincial fee, in minor units.
 pub type Parts = [Amount; 4];
 
-/// Stored by its id, which [`id_of`] makes.
+/// A receipt or, with a [`Credit`], a credit note. Its amounts are at least 0. Stored by its id, which
+/// [`id_of`] makes.
 #[derive(Debug, Clone, Encode, Decode)]
 pub struct Receipt {
     pub id: u128,
@@ -57,7 +58,36 @@ pub struct Voided {
     pub replaced_by: Option<u32>,
 }
 
-/// The ids of a booking's receipts, oldest first. Stored by the booking's id.
+/// What only some documents say. Stored by the id of its [`Receipt`], from rules 2 on.
+#[derive(Debug, Clone, Default, Encode, Decode)]
+pub struct Supplement {
+    pub credit: Option<Credit>,
+    pub baht: Option<Baht>,
+    pub until_ms: Option<LogTimeMs>,
+}
+
+/// What a credit note says about the receipt that it corrects.
+#[derive(Debug, Clone, Copy, Encode, Decode)]
+pub struct Credit {
+    pub receipt: u128,
+    pub receipt_issued_ms: LogTimeMs,
+    /// The receipt's parts, less its earlier credit notes.
+    pub before: Parts,
+    pub reason: CreditReason,
+}
+
+/// A document's amounts in satang, and their reference rate.
+#[derive(Debug, Clone, Encode, Decode)]
+pub struct Baht {
+    pub total: Amount,
+    pub vat: Amount,
+    /// Baht for one major unit, as a decimal.
+    pub rate: String,
+    pub date: Night,
+    pub source: String,
+}
+
+/// The ids of a booking's receipts and credit notes, oldest first. Stored by the booking's id.
 #[derive(Debug, Clone, Default, Encode, Decode)]
 pub struct OfBooking {
     pub ids: Vec<u128>,
@@ -110,6 +140,14 @@ impl Row for Receipt {
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         Some(self.issued_ms + RECEIPT_MS_KEPT)
+    }
+}
+
+impl Row for Supplement {
+    const TABLE: Table = Table::ReceiptSupplements;
+
+    fn expires_ms(&self) -> Option<LogTimeMs> {
+        self.until_ms
     }
 }
 
@@ -173,5 +211,17 @@ mod tests {
         assert_eq!(decode::<OfBooking>(&encode(&(vec![1u128], Some(2u64)))).unwrap().ids, [1]);
         let buyer: Buyer = decode(&encode(&("n", Some("a"), Some("t"), None::<String>))).unwrap();
         assert_eq!([buyer.address.unwrap(), buyer.tax_id.unwrap()], ["a", "t"]);
+    }
+
+    #[test]
+    fn stored_credit_notes_stay_readable() {
+        assert_eq!(Supplement::TABLE as u8, 58);
+        let credit = Some((1u128, 2u64, [3, 4, 5, 6].map(Amount), 1u32));
+        let baht = Some((Amount(7), Amount(8), "33.5", Night(9), "ECB"));
+        let stored: Supplement = decode(&encode(&(credit, baht, Some(10u64)))).unwrap();
+        let credit = stored.credit.unwrap();
+        assert_eq!((credit.receipt, credit.reason), (1, CreditReason::Chargeback));
+        let baht = stored.baht.unwrap();
+        assert_eq!((baht.total, baht.vat, baht.rate.as_str()), (Amount(7), Amount(8), "33.5"));
     }
 }

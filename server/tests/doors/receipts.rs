@@ -1,4 +1,4 @@
-//! The numbers of receipts on a cluster of real processes, while its leader is killed.
+//! The numbers of receipts and credit notes on a cluster of real processes, while its leader is killed.
 
 use std::collections::BTreeSet;
 
@@ -70,4 +70,47 @@ async fn receipts_are_numbered_without_a_gap_through_rivals_retries_and_a_killed
     for (node, text) in (1..=3).flat_map(|node| BUYER.map(|text| (node, text))) {
         assert!(!is_in_a_file(&nodes.data(node), text), "{text}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn each_refund_gets_one_credit_note_through_a_killed_leader() {
+    let mut nodes = Nodes::new(3);
+    (1..=3).for_each(|node| nodes.start(node));
+    nodes.all_ready().await;
+    let leader = nodes.leader().await;
+    let other = leader % 3 + 1;
+    let desk = nodes.client(other, "partner");
+    let hotel = Hotel::open(&desk, &nodes.client(other, "admin"), &[20], 5).await;
+    let mut bookings = Vec::new();
+    for at in 0..4 {
+        let booking = hotel.book(&desk, &at.to_string(), 0).await;
+        issue(&desk, &booking, &booking).await;
+        bookings.push(booking);
+    }
+
+    for (at, booking) in bookings.iter().enumerate() {
+        let path = format!("/v1/bookings/{booking}/refunds");
+        until("it is accepted", async || {
+            let reply =
+                desk.post(path.clone(), format!("refund-{at}"), &json!({"amount": 700})).await;
+            reply.is_ok_and(|it| it.is_success())
+        })
+        .await;
+        if at == 1 {
+            nodes.up.remove(&leader).unwrap().kill();
+        }
+    }
+    let mut all = Vec::new();
+    until("all are credited", async || {
+        let list = desk.get(format!("/v1/hotels/{}/receipts", hotel.id)).await.ok();
+        let list = list.and_then(|it| it.ok::<Value>().ok());
+        all = list.and_then(|it| it["items"].as_array().cloned()).unwrap_or_default();
+        all.len() >= 8
+    })
+    .await;
+    let numbers: Vec<_> = all.iter().map(|it| it["number"].as_u64().unwrap()).collect();
+    assert_eq!(numbers, Vec::from_iter(1..=8_u64));
+    let notes = all.iter().filter(|it| it["total"]["amount"] == -700);
+    let corrected: BTreeSet<_> = notes.map(|it| it["corrects"]["number"].as_u64()).collect();
+    assert_eq!(corrected, BTreeSet::from([1, 2, 3, 4].map(Some)));
 }

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use futures_util::future::{OptionFuture, join};
 use holdfast_audit::{Audit, Options as AuditOptions};
+use holdfast_documents::CreditNotes;
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
@@ -95,7 +96,8 @@ impl House {
         Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None).await
     }
 
-    /// With the sections `[payments]` and `[mail]`. Only this one captures, charges and refunds.
+    /// With the sections `[payments]` and `[mail]`. Only this one captures, charges, refunds and
+    /// issues credit notes.
     pub async fn open_paying(payments: Value, mail: Value) -> Self {
         let section: holdfast_payments::settings::File = serde_json::from_value(payments).unwrap();
         let (settings, mail) = (section.check().unwrap(), serde_json::from_value(mail).unwrap());
@@ -115,9 +117,10 @@ impl House {
         let data_dir = DataDir::open(dir.path()).unwrap();
         let time = Arc::new(DrivenTime::new(NOW_MS));
         let lapsed = Lapsed::default();
+        let credit_notes = CreditNotes::default();
         let options = Options {
             time: time.clone(),
-            follower: Some(worker.follower(lapsed.follower())),
+            follower: Some(credit_notes.follower(worker.follower(lapsed.follower()))),
             feed_bytes_max: Some(if sends { 16 << 20 } else { FEED_BYTES_DEFAULT }),
             ..Options::alone(data_dir.log_dir())
         };
@@ -163,7 +166,9 @@ impl House {
                 }));
                 let worker = pays.then(|| worker.run(state.app().clone(), stopping.clone()));
                 let worker = OptionFuture::from(worker);
-                tokio::join!(doors, outbox, worker, lapsed.run(state.app(), stopping));
+                let notes = pays.then(|| credit_notes.run(state.app().clone(), stopping.clone()));
+                let notes = Box::pin(OptionFuture::from(notes));
+                tokio::join!(doors, outbox, worker, notes, lapsed.run(state.app(), stopping));
             }
         });
         Self { state, time, client, stop, listener, dir: Some(dir) }

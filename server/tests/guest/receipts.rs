@@ -7,11 +7,11 @@ use holdfast_server::client::Request;
 use http::{Method, header};
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, Hotel, House};
+use crate::guest::house::{Answer, Caller, Hotel, House, booking as order};
 
 const PARTS: [&str; 4] = ["net", "service_charge", "vat", "provincial_fee"];
 
-fn company() -> Value {
+pub fn company() -> Value {
     json!({"buyer": {
         "name": "บริษัท ปู่ญี่ปุ่น <b> จำกัด", "address": "99 ถนนสีลม กรุงเทพฯ 10500",
         "tax_id": "0105500000003", "branch": "00002",
@@ -22,7 +22,7 @@ async fn put(house: &House, path: &str, body: &Value) -> Answer {
     house.admin().send(Request::new(Method::PUT, path).if_match("*").json(body)).await
 }
 
-async fn name_seller(house: &House, hotel: &Hotel, name: &str) -> Answer {
+pub async fn name_seller(house: &House, hotel: &Hotel, name: &str) -> Answer {
     let seller = json!({
         "name": {"th": "บริษัท ริมทะเล จำกัด", "en": name},
         "address": {"th": "1 ถนนทวีวงศ์ ภูเก็ต", "en": "1 Thawiwong Road, Phuket"},
@@ -31,9 +31,12 @@ async fn name_seller(house: &House, hotel: &Hotel, name: &str) -> Answer {
     put(house, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await
 }
 
+pub async fn open(deposit: Option<Value>) -> (House, Hotel) {
+    open_in(House::open().await, deposit).await
+}
+
 /// 1,234.56 a night before service charge and VAT; cancelling costs a tenth.
-async fn open(deposit: Option<Value>) -> (House, Hotel) {
-    let house = House::open().await;
+pub async fn open_in(house: House, deposit: Option<Value>) -> (House, Hotel) {
     let hotel = house.hotel("Sea", (1, 40), |_| {}).await;
     let kind = &hotel.kinds[0];
     let mut plan = json!({
@@ -53,27 +56,27 @@ async fn open(deposit: Option<Value>) -> (House, Hotel) {
 }
 
 /// The path of a booking of three nights.
-async fn book(house: &House, hotel: &Hotel, rooms: u32) -> String {
+pub async fn book(house: &House, hotel: &Hotel, rooms: u32) -> String {
     let (guest, key) = (house.guest("ann"), key());
     let booked = guest.books(&key, &hotel.hold("2027-02-01", "2027-02-04", rooms)).await;
     format!("/v1/bookings/{}", booked.id())
 }
 
-fn key() -> String {
+pub fn key() -> String {
     holdfast_server::random::bits().to_string()
 }
 
-async fn issue(caller: &Caller, booking: &str, body: &Value) -> Answer {
+pub async fn issue(caller: &Caller, booking: &str, body: &Value) -> Answer {
     caller.post(&format!("{booking}/receipts"), &key(), body).await
 }
 
-async fn void(caller: &Caller, receipt: &Answer, reason: &str) -> Answer {
+pub async fn void(caller: &Caller, receipt: &Answer, reason: &str) -> Answer {
     let path = format!("/v1/receipts/{}/void", receipt.id());
     caller.post(&path, &key(), &json!({"reason": reason})).await
 }
 
 /// Checks that they add up to the total, and the lines to the first.
-fn parts(receipt: &Answer) -> [i64; 4] {
+pub fn parts(receipt: &Answer) -> [i64; 4] {
     let amount = |money: &Value| money["amount"].as_i64().unwrap();
     let parts = PARTS.map(|name| amount(&receipt.body[name]));
     assert_eq!(parts.iter().sum::<i64>(), amount(&receipt.body["total"]));
@@ -83,7 +86,7 @@ fn parts(receipt: &Answer) -> [i64; 4] {
 }
 
 /// What pypdf reads: `pages`, `text` without spaces, embedded `fonts`, glyphs `outside` the margins.
-fn read_pdf(bytes: &[u8]) -> Value {
+pub fn read_pdf(bytes: &[u8]) -> Value {
     let mut command = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/receivers/run.sh"));
     let mut child =
         command.arg("pdf").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
@@ -101,6 +104,9 @@ async fn a_receipt_states_the_bookings_parts_to_the_satang_and_never_changes() {
     assert_eq!(receipt.body["total_in_words"], "แปดพันเจ็ดร้อยสิบแปดบาทสี่สิบหกสตางค์");
     assert!(receipt.body["number"] == 1 && receipt.body["tax_invoice"] == true);
     assert!(receipt.body["purpose"] == "stay" && receipt.body["buyer"] == company()["buyer"]);
+    assert!(receipt.body["kind"] == "receipt" && receipt.body["in_baht"].is_null());
+    let line = &receipt.body["lines"][0];
+    assert!(line["nights"] == 3 && line["unit_price"]["amount"] == 123_456);
     issue(&guest, &booking, &json!({})).await.refuses(409, "receipt.nothing_new");
     let path = receipt.header("location").unwrap();
     let pdf = async || house.guest("ann").get(&format!("{path}?format=pdf")).await.expect(200);
@@ -156,7 +162,7 @@ async fn refused_requests_take_no_number_and_a_booking_has_sixteen_receipts_at_m
     for (field, value, code) in [
         ("tax_id", "0105500000004", "field.invalid"),
         ("branch", "1", "field.invalid"),
-        ("name", "王伟", "text.forbidden_character"),
+        ("tax_id", "0-1055-00000-00-4", "field.invalid"),
         ("address", " ", "text.too_short"),
     ] {
         let mut body = company();
@@ -190,7 +196,8 @@ async fn html_and_pdf_say_what_the_receipt_says_in_both_languages() {
     let (booking, desk) = (book(&house, &hotel, 1).await, house.partner("chain"));
     let receipt = issue(&desk, &booking, &company()).await.expect(201);
     void(&desk, &receipt, "wrong_buyer").await.expect(200);
-    let both = ["3,703.68", "370.37", "285.18", "4,359.23", "000001", "0835500000007", "ปู่ญี่ปุ่น"];
+    let both =
+        ["3,703.68", "370.37", "285.18", "4,359.23", "000001", "1,234.56", "0835500000007", "ปู่ญี่ปุ่น"];
     for (language, texts) in [
         ("th", ["ใบเสร็จรับเงิน", "10/01/2570", "ยกเลิกแล้ว", "ห้าสิบเก้าบาทยี่สิบสามสตางค์"]),
         ("en", ["Tax invoice", "10 January 2027", "VOID", "Seaside Office Ltd"]),
@@ -211,6 +218,51 @@ async fn html_and_pdf_say_what_the_receipt_says_in_both_languages() {
         }
         assert!(!html.contains("<b>") && !printed.contains('\u{FFFD}'), "{printed}");
     }
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_replacement_keeps_its_buyer_and_a_tax_id_may_be_grouped() {
+    let (house, hotel) = open(None).await;
+    let text = json!({"th": "ก", "en": "A"});
+    let seller =
+        json!({"name": text, "address": text, "tax_id": "0 8355 00000 00 7", "branch": "00000"});
+    let named = put(&house, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await.expect(200);
+    assert_eq!(named.body["seller"]["tax_id"], "0835500000007");
+
+    let (booking, desk) = (book(&house, &hotel, 1).await, house.partner("chain"));
+    let body = json!({"buyer": {"name": "B", "address": "C", "tax_id": "0-1055-00000-00-3"}});
+    let first = issue(&house.guest("ann"), &booking, &body).await.expect(201);
+    let buyer = json!({"name": "B", "address": "C", "tax_id": "0105500000003", "branch": "00000"});
+    assert_eq!(first.body["buyer"], buyer);
+    void(&desk, &first, "wrong_seller").await.expect(200);
+    let second = issue(&desk, &booking, &json!({})).await.expect(201);
+    assert!(second.body["buyer"] == buyer && second.body["tax_invoice"] == true);
+    void(&desk, &second, "wrong_buyer").await.expect(200);
+    let third = issue(&desk, &booking, &company()).await.expect(201);
+    assert_eq!(third.body["buyer"], company()["buyer"]);
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_gets_a_receipt_in_any_script_and_the_pdf_says_what_it_has_transliterated() {
+    let (house, hotel) = open(None).await;
+    let guest = house.guest("ann");
+    let hold = guest.holds("k", &hotel.hold("2027-02-01", "2027-02-04", 1)).await;
+    let name = "Иван 王伟";
+    let mut body = order(&hold, "tok_ok");
+    body["guest"]["name"] = json!(name);
+    let booked = guest.post("/v1/bookings", "k", &body).await.expect(201);
+    let booking = format!("/v1/bookings/{}", booked.id());
+    let receipt = issue(&guest, &booking, &json!({})).await.expect(201);
+    assert_eq!(receipt.body["buyer"]["name"], name);
+
+    let path = format!("/v1/receipts/{}?lang=en", receipt.id());
+    let html = guest.get(&format!("{path}&format=html")).await.expect(200);
+    assert!(String::from_utf8_lossy(html.bytes()).contains(name));
+    let pdf = read_pdf(guest.get(&format!("{path}&format=pdf")).await.expect(200).bytes());
+    let printed = pdf["text"].as_str().unwrap();
+    assert!(printed.contains("[Ivan][WangWei]") && printed.contains("transliterated"), "{printed}");
     house.close().await;
 }
 

@@ -33,7 +33,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
     ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
     ("server/payments", &["engine", "replication", "app"]),
     ("server/privacy", &["engine", "app", "identity", "outbox"]),
-    ("server/documents", &["engine", "app", "contract"]),
+    ("server/documents", &["engine", "replication", "app", "contract"]),
     ("server/media", &["engine", "replication", "app", "contract", "objects"]),
     ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
     (
@@ -107,6 +107,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
             "app",
             "identity",
             "contract",
+            "documents",
             "ari",
             "objects",
             "oidc",

@@ -41,8 +41,8 @@ pub fn router() -> OpenApiRouter<AppState> {
 /// Issue a receipt
 ///
 /// For the money that the hotel has received for the booking and keeps, less what its valid receipts
-/// state. It gets the hotel's next number, and never changes. It replaces the booking's voided
-/// receipts; then only the hotel may ask for it.
+/// state after their credit notes. It gets the hotel's next number, and never changes. It replaces
+/// the booking's voided receipts and keeps their buyer; then only the hotel may ask for it.
 #[utoipa::path(post, path = "/v1/bookings/{id}/receipts", tag = "receipts",
     request_body = Option<ReceiptBody>,
     params(("id" = String, Path), ("Idempotency-Key" = String, Header)), security(("bearer" = [])),
@@ -64,7 +64,8 @@ pub async fn issue(
 
 /// List a booking's receipts
 ///
-/// Oldest first, voided ones included.
+/// Oldest first, with voided ones and credit notes. A credit note is issued by itself, a moment after
+/// money that a receipt states has gone back.
 #[utoipa::path(get, path = "/v1/bookings/{id}/receipts", tag = "receipts",
     params(("id" = String, Path), Paging), security(("bearer" = [])),
     responses((status = 200, body = Page<ReceiptView>), (status = "default", body = Document)))]
@@ -121,7 +122,8 @@ pub async fn read(
 /// Void a receipt
 ///
 /// It keeps its number and its content, and says that it is void. The booking's next receipt
-/// replaces it. No money moves. Voiding it again changes nothing.
+/// replaces it. Its credit notes become void with it. A credit note that is voided alone is issued
+/// again if the money is still gone. No money moves. Voiding it again changes nothing.
 #[utoipa::path(post, path = "/v1/receipts/{id}/void", tag = "receipts", request_body = VoidBody,
     params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
@@ -140,7 +142,7 @@ pub async fn void(
 
 /// List a hotel's receipts
 ///
-/// By number, voided ones included.
+/// By number, with voided ones and credit notes.
 #[utoipa::path(get, path = "/v1/hotels/{id}/receipts", tag = "receipts",
     params(("id" = String, Path), ListParams),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),

@@ -11,8 +11,13 @@ use crate::seal::GuestKey;
 impl App {
     /// `context` is the id of the record that will have it. `None` if the key was destroyed.
     pub fn seal_beside(&self, booking: &Booking, context: u128, plain: &[u8]) -> Option<Sealed> {
-        let Sealed { guest, key, .. } = *booking.guest;
-        Some(Sealed { guest, key, bytes: self.key_of(&booking.guest)?.seal(context, plain) })
+        self.seal_like(&booking.guest, context, plain)
+    }
+
+    /// The same with the key of `other`, for a copy that must be lost together with it.
+    pub fn seal_like(&self, other: &Sealed, context: u128, plain: &[u8]) -> Option<Sealed> {
+        let Sealed { guest, key, .. } = *other;
+        Some(Sealed { guest, key, bytes: self.key_of(other)?.seal(context, plain) })
     }
 
     /// `None` if the key was destroyed, or does not open it.

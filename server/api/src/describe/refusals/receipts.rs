@@ -7,8 +7,10 @@ pub fn codes(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("post", "/v1/bookings/{id}/receipts") => vec![
             &TEXT,
             &["field.required", "field.unexpected"],
-            &["receipt.limit", "receipt.nothing_new", "receipt.voided"],
+            &["receipt.limit", "receipt.no_rate", "receipt.nothing_new", "receipt.voided"],
+            &["engine.upgrading"],
         ],
+        ("post", "/v1/receipts/{id}/void") => vec![&["receipt.limit"]],
         ("put", "/v1/hotels/{id}/seller") => vec![&TEXT],
         _ => Vec::new(),
     }

@@ -2,6 +2,7 @@
 
 super::phrases! {
     "No further receipt" => "ออกใบเสร็จเพิ่มไม่ได้";
+    "No rate for a tax invoice" => "ไม่มีอัตราแลกเปลี่ยนสำหรับใบกำกับภาษี";
     "Receipt not found" => "ไม่พบใบเสร็จรับเงิน";
     "Nothing to issue a receipt for" => "ไม่มียอดเงินที่ต้องออกใบเสร็จ";
     "A receipt was voided" => "มีใบเสร็จที่ถูกยกเลิก";
@@ -11,6 +12,8 @@ super::phrases! {
         => "โรงแรมได้ยกเลิกใบเสร็จของการจองนี้ โปรดขอให้โรงแรมออกฉบับใหม่แทน";
     "This booking has too many receipts, or is too old for another one."
         => "การจองนี้มีใบเสร็จครบจำนวนสูงสุดแล้ว หรือเก่าเกินกว่าจะออกใบเสร็จได้";
+    "A tax invoice must show baht, and there is no exchange rate for this currency. Ask the marketplace to set one, or leave out the address for a plain receipt."
+        => "ใบกำกับภาษีต้องแสดงจำนวนเงินบาท แต่ยังไม่มีอัตราแลกเปลี่ยนของสกุลเงินนี้ โปรดขอให้ผู้ดูแลระบบกำหนดอัตรา หรือไม่ระบุที่อยู่เพื่อรับใบเสร็จธรรมดา";
     "must be left out, because the guest was erased" => "ต้องไม่ระบุ เนื่องจากข้อมูลของผู้เข้าพักถูกลบแล้ว";
     "must be sent in Thai or Latin letters, which a receipt can print"
         => "ต้องระบุเป็นอักษรไทยหรืออักษรละติน ซึ่งพิมพ์บนใบเสร็จได้";

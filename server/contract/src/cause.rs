@@ -1,16 +1,21 @@
 //! What requests say about who pays, and what a booking shows of it (docs/payments.md).
 
+use std::fmt;
+
 use holdfast_app::bookings::cause::{CauseDraft, Stated};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::cause::Initiator as EngineInitiator;
 use holdfast_engine::money::Amount;
-use serde::{Deserialize, Serialize};
+use serde::de::value::{F64Deserializer, MapAccessDeserializer};
+use serde::de::{MapAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use crate::check::Check;
-use crate::limits::{AMOUNT_MAX, REASON_CHARS_MAX};
+use crate::limits::{AMOUNT_MAX, REASON_CHARS_MAX, REASON_TEXT_BYTES_MAX};
 use crate::money::{Money, MoneyBody};
 use crate::problem::Problem;
+use crate::shape::Shaped;
 use crate::text::check_line;
 
 /// Whose wish a cancellation or a change is. Only the guest's own wish costs a fee.
@@ -43,7 +48,7 @@ impl From<EngineInitiator> for Initiator {
 }
 
 /// An amount in the booking's currency: its minor units, alone or with the currency.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, ToSchema)]
 #[serde(untagged)]
 pub enum Sum {
     Minor(u64),
@@ -51,22 +56,64 @@ pub enum Sum {
     Money(Money),
 }
 
+impl<'de> Deserialize<'de> for Sum {
+    fn deserialize<D: Deserializer<'de>>(reader: D) -> Result<Self, D::Error> {
+        reader.deserialize_any(SumVisitor)
+    }
+}
+
+/// Chooses the variant by the JSON type, so that errors describe the intended one.
+struct SumVisitor;
+
+impl<'de> Visitor<'de> for SumVisitor {
+    type Value = Sum;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a whole number of minor units, or an object with `amount` and `currency`")
+    }
+
+    fn visit_u64<E: serde::de::Error>(self, amount: u64) -> Result<Sum, E> {
+        Ok(Sum::Minor(amount))
+    }
+
+    /// `2.0` is a whole number here as everywhere.
+    fn visit_f64<E: serde::de::Error>(self, amount: f64) -> Result<Sum, E> {
+        u64::deserialize(Shaped(F64Deserializer::<E>::new(amount))).map(Sum::Minor)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, entries: A) -> Result<Sum, A::Error> {
+        Money::deserialize(MapAccessDeserializer::new(entries)).map(Sum::Money)
+    }
+}
+
 impl Sum {
     pub fn check(&self, pointer: &str, check: &mut Check) -> Stated {
-        let (amount, currency) = match self {
-            Self::Minor(amount) => (i64::try_from(*amount).unwrap_or(i64::MAX), None),
-            Self::Money(money) => (money.amount, Some(money.currency.to_string())),
-        };
-        Stated { amount: Amount(check.range(pointer, amount, 0..=AMOUNT_MAX)), currency }
+        match self {
+            Self::Minor(amount) => minor_units(*amount),
+            Self::Money(Money { amount, currency }) => Stated {
+                amount: Amount(check.range(pointer, *amount, 0..=AMOUNT_MAX)),
+                currency: Some(currency.to_string()),
+            },
+        }
     }
+}
+
+/// A number that is too large is more than any booking allows, and is refused for that.
+fn minor_units(amount: u64) -> Stated {
+    Amount(i64::try_from(amount).unwrap_or(i64::MAX)).into()
 }
 
 /// `None` if it is empty, as a form sends it. Line breaks become spaces.
 pub fn check_reason(pointer: &str, text: Option<&str>, check: &mut Check) -> Option<String> {
     let text = text?.lines().collect::<Vec<_>>().join(" ");
-    let text = check_line(pointer, &text, 0..=usize::MAX, check);
     if text.chars().count() > REASON_CHARS_MAX {
         let detail = format!("must have at most {REASON_CHARS_MAX} characters");
+        check.fault(pointer, "text.too_long", detail);
+        return None;
+    }
+    let text = check_line(pointer, &text, 0..=usize::MAX, check);
+    if text.len() > REASON_TEXT_BYTES_MAX {
+        let detail = format!("must have at most {REASON_TEXT_BYTES_MAX} bytes");
         check.fault(pointer, "text.too_long", detail);
     }
     Some(text).filter(|text| !text.is_empty())
@@ -87,11 +134,9 @@ pub struct CancelParams {
     pub initiated_by: Option<Initiator>,
     /// For hotels and admins: a lower fee than the policy's, in minor units; 0 waives it.
     #[serde(default)]
-    #[param(maximum = 9_007_199_254_740_991_i64)]
     pub fee: Option<u64>,
     /// The fee that you were shown, in minor units. If it is another now, nothing is cancelled.
     #[serde(default)]
-    #[param(maximum = 9_007_199_254_740_991_i64)]
     pub expected_fee: Option<u64>,
     /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
     /// leave personal data out.
@@ -104,8 +149,8 @@ impl CancelParams {
     pub fn check(&self) -> Result<CauseDraft, Problem> {
         Check::one(|check| CauseDraft {
             initiator: self.initiated_by.map(Into::into),
-            fee: self.fee.map(|fee| Sum::Minor(fee).check("?fee", check)),
-            expected_fee: self.expected_fee.map(|it| Sum::Minor(it).check("?expected_fee", check)),
+            fee: self.fee.map(minor_units),
+            expected_fee: self.expected_fee.map(minor_units),
             reason: check_reason("?reason", self.reason.as_deref(), check),
         })
     }

@@ -118,3 +118,6 @@ pub const WEBHOOK_TYPES_MAX: usize = 64;
 
 /// Characters of the reason for a cancellation, a change or a correction of a ledger.
 pub const REASON_CHARS_MAX: usize = 500;
+
+/// Bytes of such a reason. Encrypted, it still fits the engine's `REASON_BYTES_MAX`.
+pub const REASON_TEXT_BYTES_MAX: usize = 1_920;

@@ -55,7 +55,7 @@ pub async fn cancel(
     }
     let as_it_is = || Ok(Reply::ok(&view(&state, hotel, booking)).etag(booking.version));
     if params.dry_run {
-        let Some(cancelled) = caller.preview_cancellation(&found, &cause)? else {
+        let Some(cancelled) = caller.preview_cancellation(&found, &cause).map_err(problem)? else {
             return as_it_is();
         };
         let told = view(&state, hotel, &cancelled).cancellation;
@@ -63,8 +63,16 @@ pub async fn cancel(
         let view = BookingView { cancellation, ..view(&state, hotel, booking) };
         return Ok(Reply::ok(&view).etag(booking.version));
     }
-    match caller.cancel_booking(&found, version, &cause).await? {
+    match caller.cancel_booking(&found, version, &cause).await.map_err(problem)? {
         Cancelled::Before => as_it_is(),
         Cancelled::Now(done) => reply(&state, StatusCode::OK, &done),
     }
+}
+
+/// Here the fee is a parameter, and not a field of a body.
+fn problem(error: Error) -> Problem {
+    let problem = Problem::from(error);
+    let of_fee = problem.errors.iter().find(|field| field.pointer == "/fee");
+    let moved = of_fee.map(|field| Problem::field("?fee", &field.code, field.detail.as_str()));
+    moved.unwrap_or(problem)
 }

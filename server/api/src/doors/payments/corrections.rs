@@ -66,7 +66,7 @@ pub async fn write_off(
 /// listed as if the first had never been entered.
 #[utoipa::path(post, path = "/v1/bookings/{id}/payment/steps/{n}/reverse", tag = "partners",
     request_body = Option<ReversalBody>,
-    params(("id" = String, Path), 
+    params(("id" = String, Path),
         ("n" = u8, Path, description = "The step's `number`.", example = 1, maximum = 127),
         ("Idempotency-Key" = String, Header)),
     security(("bearer" = ["partner"]), ("bearer" = ["admin"])),

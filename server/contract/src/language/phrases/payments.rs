@@ -4,6 +4,8 @@ super::phrases! {
     "The amount is not open" => "ไม่มียอดค้างตามจำนวนนี้";
     "The hotel does not take this method" => "โรงแรมไม่รับวิธีชำระเงินนี้";
     "Invalid PromptPay id" => "หมายเลขพร้อมเพย์ไม่ถูกต้อง";
+    "a whole number of minor units, or an object with `amount` and `currency`"
+        => "จำนวนเต็มในหน่วยย่อยของสกุลเงิน หรือออบเจ็กต์ที่มี `amount` และ `currency`";
     "The fee is too high" => "ค่าธรรมเนียมสูงเกินไป";
     "The step cannot be reversed" => "กลับรายการนี้ไม่ได้";
     "The cluster is being upgraded" => "ระบบกำลังอัปเกรด";

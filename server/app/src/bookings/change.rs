@@ -74,7 +74,9 @@ pub struct Change<'a> {
 impl Change<'_> {
     /// Applies the change completely or not at all. A refusal because of the price has the new one.
     pub async fn submit(&self, key: Option<Idempotency>) -> Result<Done<Arc<Booking>>, Error> {
-        self.submit_one(key).await.map_err(|error| self.with_price(error))
+        let currency = self.found.booking.terms.currency;
+        let result = self.submit_one(key).await;
+        result.map_err(|error| self.with_price(with_fee(error, currency, || self.fee())))
     }
 
     async fn submit_one(&self, key: Option<Idempotency>) -> Result<Done<Arc<Booking>>, Error> {
@@ -94,11 +96,16 @@ impl Change<'_> {
         let (app, currency) = (self.by.app, self.found.booking.terms.currency);
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let act = Act::Modify(Box::new(self.modify().await?));
-        let fee = || self.changed(&cause).ok().map(|(_, fee)| fee);
-        let verb = app.verb((act, cause.clone()), fee(), currency)?;
+        let fee = self.changed(&cause).ok().map(|(_, fee)| fee);
+        let verb = app.verb((act, cause), fee, currency)?;
         self.keep_agreed().await?;
-        let applied = app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await;
-        changed(applied.map_err(|error| with_fee(error, currency, fee))?)
+        changed(app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?)
+    }
+
+    /// What the change would retain now; `None` if it would be refused.
+    fn fee(&self) -> Option<Fee> {
+        let cause = self.by.cause(self.found, &self.draft.cause).ok()?;
+        self.changed(&cause).ok().map(|(_, fee)| fee)
     }
 
     /// A hotel sets its own prices, so its change of a guest's stay must not reach the guest's card.
@@ -154,7 +161,10 @@ impl Change<'_> {
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let (booking, fee) = self.changed(&cause)?;
         check_fee(&cause, fee, booking.terms.currency)?;
-        Ok(booking)
+        // A dry run keeps the version, so its decision takes the place of the one that made it.
+        let version = booking.version;
+        let before = Booking { version: version.saturating_sub(1), ..booking };
+        Ok(Booking { version, ..cause.noted(&before, fee) })
     }
 
     /// The booking with its new terms, and what it then retains.

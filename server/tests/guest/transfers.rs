@@ -215,6 +215,24 @@ async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
     till.house.close().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn what_a_guest_owes_stays_listed_when_a_second_transfer_is_returned() {
+    let till = open(Some("+66812345678")).await;
+    let paid = ask(&till).await.expect(202);
+    for transaction in ["t1", "t2"] {
+        bank(&till, &paid.body, transaction, 300_000).await.expect(204);
+    }
+    till.leave_on(&paid.id(), 23).await;
+    let booking = till.house.state.reader().booking(paid.id().parse().unwrap()).unwrap();
+    let stored = || till.house.state.app().open_payment(&booking).unwrap().unwrap();
+    until("the row has the debt", async || stored().due().0 == 150_000).await;
+    till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
+    let listed = till.open_payments().await;
+    assert_eq!(listed[0]["status"], "due");
+    assert_eq!(listed[0]["due"]["amount"], 150_000);
+    till.house.close().await;
+}
+
 /// An account under the address that the bookings have.
 async fn verified_guest(till: &mut Till) -> Caller {
     let guest = till.house.register(GUEST).await.caller;

@@ -162,7 +162,7 @@ impl OnBehalfOf<'_> {
             // An archived booking cannot change any more, but its debt can end.
             let live = self.app.reader().booking(id);
             let (of_booking, unbooked) = Open::change(transaction, &known, |open| {
-                open.overpaid = live.as_deref().map_or(open.overpaid, plan::to_refund);
+                open.overpaid = live.as_deref().map_or(open.overpaid, |it| self.app.overpaid(it));
                 let amount = at_most(amount, open.to_refund(), open.currency)?;
                 let unbooked = amount.min(open.unbooked);
                 let of_booking = amount.saturating_sub(unbooked);

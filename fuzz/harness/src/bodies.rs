@@ -11,6 +11,7 @@ use holdfast_contract::account::{
 use holdfast_contract::api_key::ApiKeyBody;
 use holdfast_contract::block::{BlockBody, BlockPatch};
 use holdfast_contract::booking::BookingBody;
+use holdfast_contract::cause::NoShowBody;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::check::Check;
 use holdfast_contract::fx::{FxBody, ecb};
@@ -24,7 +25,7 @@ use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
 use holdfast_contract::organisation::{
     AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
 };
-use holdfast_contract::payment::{AmountBody, PaymentSettings};
+use holdfast_contract::payment::{AmountBody, CorrectionBody, PaymentSettings, ReversalBody};
 use holdfast_contract::photo::{PhotoBody, PhotoPatch};
 use holdfast_contract::problem::{Problem, codes};
 use holdfast_contract::promo::PromoBody;
@@ -85,6 +86,9 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         }
         b"ApiKeyBody" => _ = parse::<ApiKeyBody>(body)?.check()?,
         b"AmountBody" => _ = parse::<AmountBody>(body)?.check()?,
+        b"CorrectionBody" => _ = parse::<CorrectionBody>(body)?.check()?,
+        b"NoShowBody" => _ = parse::<NoShowBody>(body)?.check()?,
+        b"ReversalBody" => _ = parse::<ReversalBody>(body)?.check()?,
         b"PaymentSettings" => _ = parse::<PaymentSettings>(body)?.check()?,
         b"ApprovalBody" => _ = parse::<ApprovalBody>(body)?,
         b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,

@@ -6,6 +6,7 @@ use holdfast_contract::api_key::ApiKeyBody;
 use holdfast_contract::ari::DateOrder;
 use holdfast_contract::block::BlockBody;
 use holdfast_contract::booking::BookingBody;
+use holdfast_contract::cause::NoShowBody;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::digest::first_128;
 use holdfast_contract::hold::{ExtendBody, HoldBody};
@@ -14,7 +15,7 @@ use holdfast_contract::import::UploadBody;
 use holdfast_contract::language::Language;
 use holdfast_contract::moderation::ReturnBody;
 use holdfast_contract::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
-use holdfast_contract::payment::AmountBody;
+use holdfast_contract::payment::{AmountBody, CorrectionBody, ReversalBody};
 use holdfast_contract::photo::PhotoBody;
 use holdfast_contract::promo::PromoBody;
 use holdfast_contract::rate_plan::RatePlanBody;
@@ -36,9 +37,13 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
     ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
+    ("post /v1/bookings/{id}/no-show", 0x0a9a_4714_bdc5_9961),
     ("post /v1/bookings/{id}/payment/received", 0x7c8a_c4d7_1826_7449),
     ("post /v1/bookings/{id}/payment/refunded", 0x7c8a_c4d7_1826_7449),
+    ("post /v1/bookings/{id}/payment/steps/{n}/reverse", 0xcba5_252f_e929_eda3),
+    ("post /v1/bookings/{id}/payment/write-off", 0xc544_cf16_af22_b3f7),
     ("post /v1/bookings/{id}/receipts", 0xd954_0475_7afb_66e3),
+    ("post /v1/bookings/{id}/refunds", 0x4dd8_3ab5_b27e_31d6),
     ("post /v1/holds", 0x7b19_a10a_039e_47c6),
     ("post /v1/holds/{id}/extend", 0xe5dd_a423_dd03_6f77),
     ("post /v1/hotels", 0x070c_76b2_d35f_45d9),
@@ -85,6 +90,13 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         "post /v1/holds/{id}/extend" => bytes(&read::<ExtendBody>(example).check().unwrap()),
         "post /v1/bookings" => bytes(&read::<BookingBody>(example).check().unwrap().meaning()),
         "patch /v1/bookings/{id}" => bytes(&read::<ChangeBody>(example).check().unwrap().meaning()),
+        "post /v1/bookings/{id}/no-show" => bytes(&read::<NoShowBody>(example).check().unwrap()),
+        "post /v1/bookings/{id}/refunds" | "post /v1/bookings/{id}/payment/write-off" => {
+            bytes(&read::<CorrectionBody>(example).check().unwrap())
+        }
+        "post /v1/bookings/{id}/payment/steps/{n}/reverse" => {
+            bytes(&read::<ReversalBody>(example).check().unwrap())
+        }
         "post /v1/bookings/{id}/payment/received" | "post /v1/bookings/{id}/payment/refunded" => {
             bytes(&read::<AmountBody>(example).check().unwrap().meaning())
         }
@@ -123,6 +135,11 @@ fn takes_key(operation: &Value) -> bool {
     let parameters = operation["parameters"].as_array().into_iter().flatten();
     let mut names = parameters.filter_map(|parameter| parameter["name"].as_str());
     names.any(|name| name.eq_ignore_ascii_case(HEADER.as_str()))
+}
+
+#[test]
+fn a_no_show_without_options_means_what_it_did_without_a_body() {
+    assert_eq!(meaning("post /v1/bookings/{id}/no-show", &json!({})), Some(encode(&())));
 }
 
 #[test]

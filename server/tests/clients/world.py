@@ -84,6 +84,7 @@ AWAITED = [
     ("post", "/v1/bookings", {"payment": {"method": "promptpay"}}),
 ]
 TRANSFERRED = [*AWAITED, ("post", "/v1/bookings/{id}/payment/confirm", {})]
+OWING = [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(43)})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
 PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
 REGISTERED = [("post", "/v1/auth/register", {})]
@@ -105,7 +106,10 @@ BEFORE = {
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
     "post /v1/bookings/{id}/payment/confirm": AWAITED,
-    "post /v1/bookings/{id}/payment/received": [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(43)})],
+    "post /v1/bookings/{id}/payment/received": OWING,
+    "post /v1/bookings/{id}/payment/write-off": OWING,
+    "post /v1/bookings/{id}/payment/steps": [*OWING, ("post", "/v1/bookings/{id}/payment/received", {})],
+    "post /v1/bookings/{id}/refunds": TRANSFERRED,
     "post /v1/bookings/{id}/payment/refunded": [*TRANSFERRED, ("delete", "/v1/bookings/{id}", {})],
     "post /v1/bookings/{id}/receipts": BOOKED,
     "post /v1/bookings": HELD,
@@ -205,7 +209,7 @@ class World:
             return self.made["dlv"]
         if name == "token":
             return self.made["hfu"] if path == UPLOAD else self.mailed("hfi")
-        return {"code": self.code, "provider": "mock", "province": "TH-83", "source": self.code}[name]
+        return {"code": self.code, "n": 1, "provider": "mock", "province": "TH-83", "source": self.code}[name]
 
     def mailed(self, prefix):
         """The token of that kind in the mails to this world's user."""

@@ -50,7 +50,7 @@ fn calls(document: &Value) -> Vec<Call> {
     let each = paths.iter().flat_map(|(path, item)| {
         let path = path.replace("{id}", "x").replace("{code}", "X").replace("{source}", "x");
         let path = path.replace("{province}", "TH-10").replace("{token}", "x");
-        let path = path.replace("{delivery}", "x").replace("{provider}", "x");
+        let path = path.replace("{delivery}", "x").replace("{provider}", "x").replace("{n}", "0");
         assert!(!path.contains('{'), "{path}");
         item.as_object().unwrap().iter().map(move |(method, operation)| Call {
             method: method.to_ascii_uppercase().parse().unwrap(),

@@ -132,7 +132,9 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
     let guest = Who(Role::Guest, unique("guest"));
     let path = operation.split(' ').nth(1).unwrap();
     match path.split('/').nth(2).unwrap() {
-        _ if path.contains("/payment") => of_payments(world, operation, &guest).await,
+        _ if path.contains("/payment") || path.ends_with("/refunds") => {
+            of_payments(world, operation, &guest).await
+        }
         _ if path.contains("/receipts") || path.ends_with("/seller") => {
             of_receipts(world, operation, &guest).await
         }
@@ -228,7 +230,7 @@ async fn of_bookings(world: &World<'_>, operation: &str, guest: &Who) -> Case {
         }
         "POST /v1/bookings/{id}/no-show" => {
             let path = format!("/v1/bookings/{}/no-show", world.booking(guest, 0).await);
-            Case::new(operation, &partner(), path, 200).says(none())
+            Case::new(operation, &partner(), path, 200).says(none()).or(json!({"fee": 0}))
         }
         _ => unknown(operation),
     }

@@ -50,9 +50,11 @@ impl Told {
     /// refused.
     async fn is_kept(&self, house: &House, node: u64) {
         let Self { case, key, first } = self;
-        // A payment by hand is repeated with the booking as it is then, which it does not change.
-        let current = match case.path.split_once("/payment/") {
-            Some((booking, _)) => Some(house.send(node, &case.who, &Request::get(booking)).await),
+        // A payment by hand or a correction is repeated with the booking as it is then, which it
+        // does not change.
+        let of_payment = case.path.split_once("/payment/").map(|(booking, _)| booking);
+        let current = match of_payment.or(case.path.strip_suffix("/refunds")) {
+            Some(booking) => Some(house.send(node, &case.who, &Request::get(booking)).await),
             None => None,
         };
         let first = current.as_ref().unwrap_or(first);

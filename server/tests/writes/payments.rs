@@ -21,17 +21,23 @@ pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Cas
     order["payment"] = json!({"method": "promptpay"});
     let id = world.posts(guest, "/v1/bookings", &order).await.field("id").unwrap();
     let (booking, action) = (format!("/v1/bookings/{id}"), operation.rsplit('/').next().unwrap());
-    let case = Case::new(operation, &owner, format!("{booking}/payment/{action}"), 200);
+    // Step 0 is the transfer that the hotel confirms.
+    let path = operation.trim_start_matches("POST ").replace("{id}", &id).replace("{n}", "0");
+    let case = Case::new(operation, &owner, path, 200);
+    if action == "confirm" {
+        return case.says(json!({}));
+    }
+    world.posts(&owner, &format!("{booking}/payment/confirm"), &json!({})).await;
     let opens = match action {
-        "confirm" => return case.says(json!({})),
-        "received" => {
+        "reverse" => return case.says(json!({})).or(json!({"reason": "It never came."})),
+        "refunds" => return case.says(json!({"amount": 100})).or(json!({"amount": 200})),
+        "received" | "write-off" => {
             let longer = json!({"check_out": world.night(night + 3)});
             Request::new(Method::PATCH, &booking).if_match("*").json(&longer)
         }
         "refunded" => Request::delete(&booking),
         _ => unknown(operation),
     };
-    world.posts(&owner, &format!("{booking}/payment/confirm"), &json!({})).await;
     world.does(guest, opens).await;
     let amount = |satang| json!({"amount": {"amount": satang, "currency": "THB"}});
     case.says(amount(100)).or(amount(200))

@@ -82,6 +82,18 @@ fn of(method: &str, path: &str) -> Option<Value> {
         ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
             json!({"amount": {"amount": 10_000, "currency": "THB"}})
         }
+        ("post", "/v1/bookings/{id}/no-show") => {
+            json!({"fee": 0, "reason": "The flight was cancelled."})
+        }
+        ("post", "/v1/bookings/{id}/refunds") => {
+            json!({"amount": 10_000, "reason": "The pool was closed."})
+        }
+        ("post", "/v1/bookings/{id}/payment/write-off") => {
+            json!({"amount": 10_000, "reason": "The guest cannot be reached."})
+        }
+        ("post", "/v1/bookings/{id}/payment/steps/{n}/reverse") => {
+            json!({"reason": "The amount was mistyped."})
+        }
         ("put", "/v1/hotels/{id}/payment-settings") => {
             json!({"promptpay": "+66812345678", "balance_days": 7})
         }

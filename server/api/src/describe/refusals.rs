@@ -173,6 +173,8 @@ const BLOCK: [&str; 12] = [
 ];
 /// Errors in a guest's data.
 const GUEST: [&str; 3] = ["email.invalid", "field.required", "phone.invalid"];
+/// For requests that say who pays.
+const CAUSE: [&str; 3] = ["booking.state", "engine.upgrading", "payment.fee"];
 /// Errors in the body of a hold.
 const HOLD: [&str; 12] = [
     "auth.forbidden",
@@ -297,21 +299,23 @@ fn guests_own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
             &TEXT,
             &STAY,
             &DATES,
-            &[
-                "booking.state",
-                "list.length",
-                "list.too_long",
-                "rate_plan.not_found",
-                "room_type.not_found",
-            ],
+            &CAUSE,
+            &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
         ],
-        ("delete", "/v1/bookings/{id}") => vec![&["booking.state"]],
+        ("delete", "/v1/bookings/{id}") => vec![&CAUSE, &TEXT, &["price.changed"]],
+        ("post", "/v1/bookings/{id}/no-show") => vec![&CAUSE, &TEXT],
+        ("post", "/v1/bookings/{id}/refunds" | "/v1/bookings/{id}/payment/write-off") => {
+            vec![&TEXT, &["booking.state", "engine.upgrading", "payment.amount"]]
+        }
+        ("post", "/v1/bookings/{id}/payment/steps/{n}/reverse") => {
+            vec![&TEXT, &["booking.state", "engine.upgrading", "payment.not_reversible"]]
+        }
         ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
             vec![&["booking.state", "payment.amount"]]
         }
         ("put", "/v1/hotels/{id}/payment-settings") => vec![&["payment.payee_invalid"]],
         ("post", "/v1/payments/webhooks/{provider}") => vec![
-            &["booking.not_found", "booking.state", "request.body_timeout"],
+            &["booking.not_found", "booking.state", "engine.upgrading", "request.body_timeout"],
             &["payment.provider_unknown", "payment.signature", "payment.unknown"],
         ],
         ("post", "/v1/bookings/{id}/receipts") => Vec::new(),

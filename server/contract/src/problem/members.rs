@@ -14,6 +14,8 @@ pub struct Members {
     quote: Option<QuoteNow>,
     /// The current total, for `price.changed`.
     total: Option<Money>,
+    /// The current fee, for `price.changed` after `expected_fee`.
+    fee: Option<Money>,
     /// Stays that can be booked instead, nearest first.
     nearest: Option<Vec<NearestView>>,
     /// The existing booking, or the one that has the reference.

@@ -51,6 +51,10 @@ fn recording_of_e0886f9d() -> Recording {
         "/revpar/amount: 15631 became 15283",
         "/channels/room_revenue/amount: 4271481 became 4121481",
         "/channels/adr/amount: 203404 became 206074",
+        // A guest does not owe again what the bank has taken back.
+        "/balance/due/amount: 176250 became 0",
+        // A hotel's open payments also list what guests owe.
+        "/items: [{\"awaited\":{\"amount\":176250,",
     ];
     recording
 }

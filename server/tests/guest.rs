@@ -10,6 +10,7 @@ mod calendar;
 mod cancellations;
 mod cards;
 mod changes;
+mod corrections;
 mod credit_notes;
 mod currencies;
 mod deposits;
@@ -46,5 +47,6 @@ mod teams;
 mod today;
 mod transfers;
 mod webhooks;
+mod who_pays;
 
 use holdfast_testkit::described;

@@ -33,8 +33,10 @@ pub fn format(sh: &Shell) -> Result<()> {
 }
 
 pub fn clippy(sh: &Shell) -> Result<()> {
-    let targets = ["--all-targets", "--test", "simulation"];
-    Ok(linting(cmd!(sh, "cargo check --workspace {targets...} --locked --quiet")).run()?)
+    let check = || linting(cmd!(sh, "cargo check --workspace --locked --quiet"));
+    check().arg("--all-targets").run()?;
+    // Cargo leaves it out of all targets, even if it is named.
+    Ok(check().args(["--test", "simulation"]).run()?)
 }
 
 /// What `cargo clippy` sets. The documentation is built with it too, so that it reuses clippy's work.

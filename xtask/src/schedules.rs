@@ -16,6 +16,10 @@ const BUGS: [(&str, &str); 3] = [
     ("return_ticket_twice", "when nothing is under way"),
 ];
 
+/// Loom finds each bug in this test. In most others it would try every schedule in vain.
+const LOOM_FINDS: &str = "checked::schedules::every::the_last_room";
+const ALL: &str = "checked::schedules";
+
 /// The engine's source, built with the atomics of each checker and with those of the machine.
 pub struct Checkers {
     loom: PathBuf,
@@ -34,15 +38,19 @@ impl Checkers {
 
     pub fn check(&self, sh: &Shell) {
         independent_stage("schedules: loom and shuttle", || {
-            passes(schedules(sh, &self.loom))?;
-            passes(schedules(sh, &self.shuttle))
+            passes(schedules(sh, &self.loom, ALL))?;
+            passes(schedules(sh, &self.shuttle, ALL))
         });
         independent_stage("schedules: injected bugs", || {
-            let checkers =
-                [("loom", &self.loom), ("shuttle", &self.shuttle), ("threads", &self.threads)];
+            let checkers = [
+                ("loom", &self.loom, LOOM_FINDS),
+                ("shuttle", &self.shuttle, ALL),
+                ("threads", &self.threads, ALL),
+            ];
             for (bug, invariant) in BUGS {
-                for (checker, binary) in checkers {
-                    let (passed, output) = run(schedules(sh, binary).env("HOLDFAST_BUG", bug))?;
+                for (checker, binary, tests) in checkers {
+                    let (passed, output) =
+                        run(schedules(sh, binary, tests).env("HOLDFAST_BUG", bug))?;
                     let is_found = !passed && output.contains(invariant);
                     ensure!(is_found, "{output}\n{checker} does not find {bug} by `{invariant}`");
                     say(&format!("{checker} finds the bug {bug}"));
@@ -56,7 +64,7 @@ impl Checkers {
 /// Runs 10,000 schedules from a seed on.
 pub fn soak(sh: &Shell, seed: u64) -> Result<()> {
     say(&format!("HOLDFAST_SCHEDULES_SEED={seed}"));
-    let command = schedules(sh, &build(sh, "shuttle")?).env("HOLDFAST_SCHEDULES", "10000");
+    let command = schedules(sh, &build(sh, "shuttle")?, ALL).env("HOLDFAST_SCHEDULES", "10000");
     passes(command.env("HOLDFAST_SCHEDULES_SEED", seed.to_string()))
 }
 
@@ -64,8 +72,8 @@ fn build(sh: &Shell, checker: &str) -> Result<PathBuf> {
     cargo::test_binary(sh, "schedules", &["--features", &format!("holdfast-schedules/{checker}")])
 }
 
-fn schedules<'sh>(sh: &'sh Shell, binary: &Path) -> Cmd<'sh> {
-    cmd!(sh, "nice -n 19 {binary} checked::schedules --nocapture").env("RUST_BACKTRACE", "0")
+fn schedules<'sh>(sh: &'sh Shell, binary: &Path, tests: &str) -> Cmd<'sh> {
+    cmd!(sh, "nice -n 19 {binary} {tests} --nocapture").env("RUST_BACKTRACE", "0")
 }
 
 fn passes(command: Cmd<'_>) -> Result<()> {

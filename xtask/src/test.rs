@@ -75,16 +75,16 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
         beside(scope, sh, move |sh| checkers.check(sh));
         check::sources(sh)?;
         let binary = stage("building the tests", || {
-            cmd!(sh, "cargo build --workspace --locked --quiet --tests --test simulation").run()?;
+            cmd!(sh, "cargo build --workspace --locked --quiet --tests").run()?;
             cargo::debug_binary(sh)
         })?;
-        let simulator = Simulator::build(sh)?;
-        beside(scope, sh, move |sh| simulator.check(sh));
         installing.join().expect("it does not panic");
         beside(scope, sh, move |sh| {
             independent_stage("clients", || clients(sh, &binary, &[]));
             independent_stage("journeys", || browser::journeys(sh, &binary, &[""; 0]));
         });
+        let simulator = stage("building the simulation", || Simulator::build(sh))?;
+        beside(scope, sh, move |sh| simulator.check(sh));
         independent_stage("tests", || every_test(sh, options));
         independent_stage("tests of the next formats", || next_formats(sh));
         Ok(())

@@ -61,7 +61,10 @@ impl Account {
                     }
                     goodwill_unpaid = beyond(goodwill_unpaid, step.amount);
                 }
-                Kind::Dispute => add(&mut it.charged_back, step.amount),
+                Kind::Dispute => {
+                    add(&mut it.charged_back, step.amount);
+                    goodwill_unpaid = beyond(goodwill_unpaid, step.amount);
+                }
                 Kind::Goodwill => {
                     add(&mut it.goodwill, step.amount);
                     add(&mut goodwill_unpaid, step.amount);

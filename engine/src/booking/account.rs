@@ -50,7 +50,7 @@ impl Account {
         if pending == Pending::Counts && !payment.is_captured() {
             it.received = payment.authorised();
         }
-        for (_, step) in payment.entries() {
+        for (number, step) in payment.entries() {
             let has_moved = step.state == State::Done || pending == Pending::Counts;
             match step.kind {
                 Kind::Capture | Kind::Charge if has_moved => add(&mut it.received, step.amount),
@@ -67,7 +67,12 @@ impl Account {
                 }
                 Kind::Goodwill => {
                     add(&mut it.goodwill, step.amount);
+                    // The payment that it was given from may have been reversed since.
+                    let mut earlier = payment.steps().iter().take(number);
+                    let is_captured = earlier.any(|step| step.kind == Kind::Capture);
+                    let reserved = if is_captured { Amount::ZERO } else { payment.authorised() };
                     add(&mut goodwill_unpaid, step.amount);
+                    goodwill_unpaid = goodwill_unpaid.min(it.kept().max(reserved));
                 }
                 Kind::WriteOff => add(&mut forgiven, step.amount),
                 _ => {}

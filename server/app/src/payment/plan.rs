@@ -130,7 +130,12 @@ fn last_failure(payment: &Payment, kind: Kind) -> Option<(usize, &Step)> {
 
 /// Whether the provider has nothing to do before the date of a balance.
 fn is_idle(booking: &Booking) -> bool {
-    matches!(next(booking, Night(0)), Next::Wait(_) | Next::Nothing)
+    match next(booking, Night(0)) {
+        Next::Wait(_) | Next::Nothing => true,
+        // A balance that was declined includes what is missing of the deposit.
+        Next::Begin(_) => booking.balance_due_on().is_some() && is_declined(booking, true),
+        Next::Capture | Next::Finish(_) => false,
+    }
 }
 
 /// What the guest gets back and no provider will return, so that somebody must do it by hand.

@@ -27,6 +27,7 @@ mod journey;
 mod keeps;
 mod mail;
 mod money_mails;
+mod money;
 mod offers;
 mod oversight;
 mod overview;

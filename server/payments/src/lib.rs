@@ -5,7 +5,7 @@
 
 pub mod inbox;
 pub mod limits;
-mod reports;
+pub mod reports;
 pub mod settings;
 mod settle;
 mod signature;

@@ -105,6 +105,13 @@ impl House {
             .await
     }
 
+    /// The same with the test's own providers.
+    pub async fn open_paying_with(payments: Payments, mail: Value) -> Self {
+        let mail = serde_json::from_value(mail).unwrap();
+        let paying = holdfast_payments::Settings::default();
+        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying)).await
+    }
+
     async fn open_under(
         quota: Quota,
         payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,

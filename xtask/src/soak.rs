@@ -17,9 +17,10 @@ const LAST_RELEASE: &str = "e0886f9d";
 /// Runs for about so many minutes.
 type Part = fn(&Shell, u64) -> Result<()>;
 
-const PARTS: [(&str, Part); 9] = [
+const PARTS: [(&str, Part); 10] = [
     ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
     ("properties", properties),
+    ("money", money),
     ("schedules", |sh, minutes| repeat(minutes, || schedules::soak(sh, new_seed()))),
     ("faults", faults),
     ("upgrade", upgrade),
@@ -59,6 +60,15 @@ fn properties(sh: &Shell, minutes: u64) -> Result<()> {
         say(&format!("PROPTEST_RNG_SEED={seed}"));
         let tests = nextest(sh, "run", "binary(=engine) | binary(=fuzz)");
         Ok(tests.env("PROPTEST_RNG_SEED", seed).run()?)
+    })
+}
+
+fn money(sh: &Shell, minutes: u64) -> Result<()> {
+    repeat(minutes, || {
+        let tests = nextest(sh, "run", "test(/^guest::money::random/)")
+            .env("HOLDFAST_MONEY_SEED", new_seed().to_string())
+            .env("HOLDFAST_MONEY_SEQUENCES", "10");
+        Ok(tests.run()?)
     })
 }
 

@@ -161,6 +161,8 @@ pub fn is_reversible(booking: &Booking, number: usize) -> bool {
     let is_paid_out = || payment.entries().any(|(at, later)| at > number && later.kind.refunds());
     match step.kind {
         Kind::Goodwill => !is_paid_out(),
+        // A bank has reported this transfer.
+        Kind::Capture if !payment.provider_reference.is_empty() => false,
         kind if kind.takes() => !is_paid_out() || step.amount <= in_hand(payment),
         _ => true,
     }

@@ -120,7 +120,7 @@ impl Identity {
         for id in std::mem::take(&mut team.invitations) {
             match transaction.get::<Invitation>(id.0)? {
                 Some(open) if spellings.contains(&open.address) => {
-                    open.end(transaction, "replaced")
+                    open.end(transaction, "replaced");
                 }
                 Some(_) => team.invitations.push(id),
                 None => {}

@@ -8,7 +8,7 @@ use holdfast_app::principal::Principal;
 use holdfast_contract::booking::BookingView;
 use holdfast_contract::cause::Initiator;
 use holdfast_contract::payment::{PaymentStatus, PaymentStep, PaymentView};
-use holdfast_contract::receipt::ReceiptView;
+use holdfast_contract::receipt::{Kind, ReceiptView};
 use holdfast_engine::booking::{Settlement, Status};
 use holdfast_engine::money::Amount;
 
@@ -134,7 +134,9 @@ pub fn fee_changed(v: &Visit) -> Problem {
 
 /// The kind and the number of a receipt or a credit note.
 pub fn document_title(v: &Visit, document: &ReceiptView) -> String {
-    let is_credit_note = json!(document)["kind"] == "credit_note";
-    let title = if is_credit_note { v.t("Credit note no. {0}") } else { v.t("Receipt no. {0}") };
+    let title = match document.kind {
+        Kind::Receipt => v.t("Receipt no. {0}"),
+        Kind::CreditNote => v.t("Credit note no. {0}"),
+    };
     title.with(document.number)
 }

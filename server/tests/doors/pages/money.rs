@@ -114,6 +114,9 @@ async fn staff_lower_the_fee_of_a_cancellation_that_the_guest_wants() {
     let booking = stay.stored().await;
     assert_eq!(booking["cancellation"]["fee"]["amount"], 10_050);
     assert_eq!(booking["cancellation"]["initiated_by"], "guest");
+    let page = stay.page(stay.portal()).await;
+    let history = between(&page, "id=\"history\"", "</section>");
+    assert!(history.contains("Asked for by: The guest"), "{history}");
     assert!(stay.page(stay.own()).await.contains("of the fee was waived."));
     stay.house.server.shutdown().await;
 }
@@ -158,6 +161,11 @@ async fn staff_reverse_a_wrong_entry_refund_as_goodwill_and_write_off() {
         for text in ["(reversed)", "A typing error", "Building works", "Written off"] {
             assert!(page.contains(text), "no {text} in {page}");
         }
+    }
+    let page = stay.page(stay.portal()).await;
+    let history = between(&page, "id=\"history\"", "</section>");
+    for text in ["Reversal", "2,500", "Reason: A typing error", "Goodwill", "Written off"] {
+        assert!(history.contains(text), "no {text} in {history}");
     }
     stay.house.server.shutdown().await;
 }

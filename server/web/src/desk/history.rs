@@ -10,7 +10,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ApiKeyId, BookingId};
 use holdfast_replication::feed::What;
 
-use crate::ledger::step_name;
+use crate::ledger::{initiator_name, step_name};
 use crate::limits::BOOKING_HISTORY_ROWS_MAX;
 use crate::prelude::*;
 
@@ -18,6 +18,8 @@ pub struct Event {
     pub at: String,
     pub what: &'static str,
     pub by: String,
+    /// Who asked for it, the amount of an entry, and the reason that staff gave.
+    pub details: Vec<String>,
 }
 
 /// Newest first.
@@ -36,6 +38,7 @@ pub async fn of(
             what: what(v, &change.what)?,
             at: v.instant(instant::local(change.at_ms, &hotel.zone)),
             by: who(v, caller, &viewer.without_values(change)),
+            details: details(v, &change.what),
         })
     });
     Ok(events.collect())
@@ -47,6 +50,11 @@ fn what(v: &Visit, what: &What) -> Option<&'static str> {
         What::BookingConfirmed(_) => v.t("Booking made"),
         What::BookingChanged(_) => v.t("Booking changed"),
         What::BookingCancelled(_) => v.t("Booking cancelled"),
+        What::BookingCheckedIn(it)
+            if it.before.as_ref().is_some_and(|before| before.status == it.after.status) =>
+        {
+            v.t("Booking changed")
+        }
         What::BookingCheckedIn(_) => v.t("Guest checked in"),
         What::BookingCheckedOut(_) => v.t("Guest checked out"),
         What::BookingNoShow(_) => v.t("No-show reported"),
@@ -57,6 +65,24 @@ fn what(v: &Visit, what: &What) -> Option<&'static str> {
         What::PaymentNoted(_) => v.t("Transfer or refund noted"),
         _ => return None,
     })
+}
+
+fn details(v: &Visit, what: &What) -> Vec<String> {
+    let (first, reason) = match what {
+        What::BookingChanged(it) | What::BookingCheckedIn(it) | What::BookingCancelled(it) => {
+            let Some(decision) = &it.after.decision else { return Vec::new() };
+            let initiator = initiator_name(v, decision.initiator.into());
+            (Some(v.t("Asked for by: {0}").with(initiator)), decision.reason.as_ref())
+        }
+        What::BookingNoShow(it) => {
+            (None, it.after.decision.as_ref().and_then(|decision| decision.reason.as_ref()))
+        }
+        What::PaymentChanged(paid) => {
+            (Some(v.amount(paid.amount, paid.currency)), paid.reason.as_ref())
+        }
+        _ => (None, None),
+    };
+    first.into_iter().chain(reason.map(|reason| v.t("Reason: {0}").with(reason))).collect()
 }
 
 fn who(v: &Visit, caller: &Principal, record: &AuditRecord) -> String {

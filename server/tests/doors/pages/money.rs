@@ -177,3 +177,20 @@ async fn a_card_that_only_guarantees_a_stay_has_not_paid() {
     assert!(page.contains("Payment method") && !page.contains("Paid with"), "{page}");
     stay.house.server.shutdown().await;
 }
+
+#[tokio::test]
+async fn the_report_shows_a_fee_as_earned_and_not_as_room_revenue() {
+    let mut stay = Stay::book(1_000).await;
+    let fields = [("/initiated_by", "guest"), ("/fee", "100.50")];
+    assert_eq!(stay.act("cancel", &fields).await.status, 303);
+    assert_eq!(stay.stored().await["status"], "cancelled");
+    let night = stay.hotel.night(5);
+    let path = format!("/partner/hotels/{}/reports?from={night}&to={night}", stay.hotel.id);
+    let page = stay.page(path).await;
+    let table = between(&page, "<table id=\"earnings\">", "</table>");
+    for (line, has_fee) in [("Room revenue", false), ("Cancellation fees", true), ("Earned", true)]
+    {
+        assert_eq!(between(table, line, "</tr>").contains("100.50"), has_fee, "{line} in {table}");
+    }
+    stay.house.server.shutdown().await;
+}

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use holdfast_contract::limits::{PACE_DAYS_DEFAULT, REPORT_CHANNELS_MAX};
 use holdfast_engine::Night;
 use holdfast_engine::ids::RoomTypeIx;
-use holdfast_engine::report::{Cohort, Figures, Report, Sales};
+use holdfast_engine::report::{Cohort, Earnings, Figures, Report, Sales};
 
 /// 52 weeks, so that weekdays are compared with the same weekdays.
 const YEAR_DAYS: u16 = 364;
@@ -30,6 +30,8 @@ pub struct Sums {
     pub arrivals: Cohort,
     /// The arrivals that are not cancelled, by the classes of [`LEAD_DAYS`].
     pub lead: [u64; LEAD_DAYS.len()],
+    /// Of the arrivals, with all their nights.
+    pub earnings: Earnings,
     /// From last month on.
     pub months: Vec<Month>,
 }
@@ -65,6 +67,7 @@ impl Sums {
         sums.channels.sort_by_key(|(_, sales)| std::cmp::Reverse(sales.sold));
         sums.channels.truncate(REPORT_CHANNELS_MAX);
         sums.pace = pace_after(report, today.minus(PACE_DAYS_DEFAULT));
+        sums.earnings = report.earnings();
         sums.months = months(report, today);
         sums
     }

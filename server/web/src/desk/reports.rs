@@ -1,4 +1,5 @@
-//! A hotel's dashboard: occupancy, ADR, RevPAR, pace and lead time, as tables that a script draws.
+//! A hotel's dashboard: occupancy, ADR, RevPAR, pace, lead time and earnings, as tables. A script
+//! draws charts from them.
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/reports.md.
 
@@ -152,6 +153,44 @@ impl Page<'_> {
         let columns = vec![("sold", v.t("Sold")), ("adr", "ADR"), ("revenue", v.t("Room revenue"))];
         let (caption, corner) = (v.t("By channel"), v.t("Channel"));
         Table { id: "channels", caption, corner, columns, rows: rows.collect() }
+    }
+
+    fn earnings(&self) -> Table {
+        let (v, it) = (self.v, &self.sums.earnings);
+        let lines = [
+            (v.t("Room revenue"), it.room_revenue),
+            (v.t("Service charge and taxes"), it.service_and_taxes),
+            (v.t("Retained nights"), it.retained_nights),
+            (v.t("Cancellation fees"), it.cancellation_fees),
+            (v.t("No-show fees"), it.no_show_fees),
+            (v.t("Less goodwill"), it.account.goodwill),
+            (v.t("Less write-offs"), it.account.written_off),
+            (v.t("Earned"), it.account.earned()),
+        ];
+        self.amounts("earnings", v.t("Earnings"), &lines)
+    }
+
+    fn accounts(&self) -> Table {
+        let (v, it) = (self.v, &self.sums.earnings);
+        let lines = [
+            (v.t("Received"), it.account.received),
+            (v.t("Refunded"), it.account.refunded),
+            (v.t("Taken back by the bank"), it.account.charged_back),
+            (v.t("Owed to guests"), it.account.owed_to_guest),
+            (v.t("Owed by guests"), it.account.owed_by_guest),
+        ];
+        self.amounts("accounts", v.t("Where the money is"), &lines)
+    }
+
+    fn amounts(&self, id: &'static str, caption: &'static str, lines: &[(&str, Amount)]) -> Table {
+        let rows = lines.iter().map(|(name, it)| Row::new(*name, vec![self.money(Some(*it))]));
+        let (corner, columns) = (self.v.t("Item"), vec![("amount", self.v.t("Amount"))]);
+        Table { id, caption, corner, columns, rows: rows.collect() }
+    }
+
+    fn waived(&self) -> String {
+        let waived = self.money(Some(self.sums.earnings.waived_fees));
+        self.v.t("Fees of {0} were waived, and are in neither table.").with(waived.text)
     }
 
     fn pace(&self) -> Table {

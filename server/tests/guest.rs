@@ -47,6 +47,7 @@ mod stripe;
 mod teams;
 mod today;
 mod transfers;
+mod upgrading;
 mod webhooks;
 mod who_pays;
 

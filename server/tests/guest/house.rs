@@ -77,12 +77,12 @@ impl House {
 
     /// With payment providers that use this node's clock.
     pub async fn open_with(payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
-        Self::open_under(Quota::default(), payments, None, None).await
+        Self::open_under(Quota::default(), payments, None, None, true).await
     }
 
     /// With limits on what one guest may hold.
     pub async fn open_capped(quota: Quota) -> Self {
-        Self::open_under(quota, |_| Payments::mock(), None, None).await
+        Self::open_under(quota, |_| Payments::mock(), None, None, true).await
     }
 
     /// It sends webhooks, also to this machine, and keeps only a short change feed.
@@ -93,7 +93,14 @@ impl House {
     /// The same with a section `[mail]`.
     pub async fn open_mailing(section: Value) -> Self {
         let section = serde_json::from_value(section).unwrap();
-        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None).await
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, true).await
+    }
+
+    /// Like [`House::open_sending`], under the first rules until the test raises the versions or
+    /// moves the clock.
+    pub async fn open_upgrading() -> Self {
+        let section = serde_json::from_value(json!({})).unwrap();
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, false).await
     }
 
     /// With the sections `[payments]` and `[mail]`. Only this one captures, charges, refunds and
@@ -101,15 +108,21 @@ impl House {
     pub async fn open_paying(payments: Value, mail: Value) -> Self {
         let section: holdfast_payments::settings::File = serde_json::from_value(payments).unwrap();
         let (settings, mail) = (section.check().unwrap(), serde_json::from_value(mail).unwrap());
-        Self::open_under(Quota::default(), |_| settings.open(), Some(mail), Some(settings.clone()))
-            .await
+        Self::open_under(
+            Quota::default(),
+            |_| settings.open(),
+            Some(mail),
+            Some(settings.clone()),
+            true,
+        )
+        .await
     }
 
     /// The same with the test's own providers.
     pub async fn open_paying_with(payments: Payments, mail: Value) -> Self {
         let mail = serde_json::from_value(mail).unwrap();
         let paying = holdfast_payments::Settings::default();
-        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying)).await
+        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying), true).await
     }
 
     async fn open_under(
@@ -117,6 +130,7 @@ impl House {
         payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,
         mail: Option<holdfast_outbox::mail::settings::File>,
         paying: Option<holdfast_payments::Settings>,
+        is_upgraded: bool,
     ) -> Self {
         let (worker, pays) = (Worker::default(), paying.is_some());
         let sends = mail.is_some();
@@ -134,7 +148,9 @@ impl House {
         let node = Node::open(options).await.unwrap();
         let genesis = Genesis { horizon_nights: HORIZON_NIGHTS_DEFAULT, quota };
         node.submit(Command::plain(Verb::Genesis(genesis)), None).await.unwrap();
-        node.raise_versions().await;
+        if is_upgraded {
+            node.raise_versions().await;
+        }
         let cluster = data_dir.identity().cluster_id.clone();
         let config = Config {
             data_dir: dir.path().to_owned(),

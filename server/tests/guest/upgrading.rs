@@ -1,0 +1,44 @@
+//! What works, and what has to wait, while the log of a cluster still has the first rules.
+
+use holdfast_testkit::receiver::Receiver;
+use serde_json::json;
+
+use crate::guest::cards::amount;
+use crate::guest::house::House;
+use crate::guest::who_pays::{amounts, cancel};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_for_them() {
+    let house = House::open_upgrading().await;
+    let hotel = house.hotel("Patient", (1, 9), |_| {}).await;
+    assert!(!house.state.reader().knows_who_pays());
+    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let stay = hotel.hold("2027-01-12", "2027-01-14", 1);
+    let (own, id) = (guest.books("own", &stay).await.id(), guest.books("other", &stay).await.id());
+    let cancelled = cancel(&guest, &own, "expected_fee=150000").await.expect(200).body;
+    assert_eq!(amounts(&cancelled["cancellation"], ["fee", "refund"]), [150_000, 150_000]);
+
+    for query in ["reason=Flood", "initiated_by=guest&fee=50000"] {
+        cancel(&desk, &id, query).await.refuses(503, "engine.upgrading");
+    }
+    for (what, body) in [
+        ("refunds", amount(10_000)),
+        ("payment/write-off", amount(10_000)),
+        ("payment/steps/0/reverse", json!({"reason": "Mistyped"})),
+    ] {
+        let path = format!("/v1/bookings/{id}/{what}");
+        desk.post(&path, "k", &body).await.refuses(503, "engine.upgrading");
+    }
+    let receiver = Receiver::start().await;
+    let webhook = json!({"url": receiver.url, "types": ["payment.*"]});
+    desk.post("/v1/webhooks", "hook", &webhook).await.refuses(503, "engine.upgrading");
+    let unchanged = desk.get(&format!("/v1/bookings/{id}")).await.expect(200).body;
+    assert_eq!(unchanged["version"], 1);
+    assert_eq!(unchanged["payment"]["steps"], json!([]));
+
+    house.state.node().raise_versions().await;
+    let cancelled = cancel(&desk, &id, "reason=Flood").await.expect(200).body;
+    assert_eq!(amounts(&cancelled["cancellation"], ["fee", "refund"]), [0, 300_000]);
+    desk.post("/v1/webhooks", "hook", &webhook).await.expect(201);
+    house.close().await;
+}

@@ -1,6 +1,10 @@
 //! What guests and hotels are told about money, by mail and by event, and what they are spared.
 
+use holdfast_app::payment::Reported;
 use holdfast_app::registry::Table;
+use holdfast_engine::booking::ledger::{Kind, State};
+use holdfast_engine::money::Amount;
+use holdfast_payments::reports::reported;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::receiver::Receiver;
@@ -86,6 +90,13 @@ async fn events(till: &Till, types: &str) -> Vec<Value> {
     items.as_array().unwrap().iter().map(|item| item["data"].clone()).collect()
 }
 
+/// The provider reports this about 500 of the booking's capture.
+async fn provider_reports(till: &Till, id: &str, kind: Kind, state: State) {
+    let payment = till.read(id).await["payment"]["reference"].as_str().unwrap().to_owned();
+    let report = Reported { reference: "report".into(), payment, amount: Amount(50_000), state };
+    Box::pin(reported(till.house.state.app(), id.parse().unwrap(), kind, &report)).await.unwrap();
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotels_change_and_cancellation_say_who_and_why_and_their_refunds_need_no_mail() {
     let mut till = open().await;
@@ -127,6 +138,9 @@ async fn a_partial_capture_a_declined_charge_and_each_entry_by_hand_are_told_onc
     let declined = mail(&mut till, OWNER, "Payment failed").await;
     says(&declined, &open);
     says(&declined, &["Please collect"]);
+    until("it is listed", async || till.open_payments().await.len() == 1).await;
+    let row = till.open_payments().await.remove(0);
+    assert!(row["booking_id"] == *id && row["due"]["amount"] == 150_000, "{row}");
 
     till.report(&id, "payment/received", &amount(100_000)).await.expect(200);
     let why = json!({"reason": "Wrong booking"});
@@ -258,5 +272,40 @@ async fn a_dispute_is_mailed_to_both_and_reaches_only_the_webhook_that_names_pay
     for kind in ["booking.confirmed", "booking.cancelled"] {
         assert_eq!(bookings.next().await.answer(200).json()["type"], kind);
     }
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_chargeback_reaches_the_hotel_as_events_and_mails_and_is_written_off() {
+    let mut till = open().await;
+    let id = book(&mut till, 20, "tok_ok").await;
+    till.when(&id, "captured").await;
+    provider_reports(&till, &id, Kind::Dispute, State::Pending).await;
+    says(&mail(&mut till, OWNER, "Payment disputed").await, &["Amount: 500.00", "Please send"]);
+    provider_reports(&till, &id, Kind::Dispute, State::Done).await;
+    for to in [GUEST, OWNER] {
+        let told = mail(&mut till, to, "Payment charged back").await;
+        says(&told, &["Taken back by the bank: 500.00", "Written off: 500.00"]);
+    }
+    let told = events(&till, "payment.*").await;
+    let disputes = told.iter().filter(|it| it["kind"] == "dispute" && it["booking_id"] == *id);
+    let results: Vec<_> = disputes.map(|it| it["result"].as_str().unwrap()).collect();
+    assert_eq!(results, ["open", "lost"]);
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refund_at_the_provider_is_mailed_to_the_guest_once() {
+    let mut till = open().await;
+    let id = book(&mut till, 20, "tok_ok").await;
+    till.when(&id, "captured").await;
+    for _ in 0..2 {
+        provider_reports(&till, &id, Kind::ProviderRefund, State::Done).await;
+    }
+    let told = mail(&mut till, GUEST, "Refund made").await;
+    says(&told, &["Amount: 500.00", "Paid: 3,000.00", "Refunded: 500.00"]);
+    let [guest, owner] = subjects(&mut till).await;
+    assert_eq!(guest, ["Booking confirmed", "Refund made"]);
+    assert!(owner.is_empty(), "{owner:?}");
     till.house.close().await;
 }

@@ -291,6 +291,7 @@ async fn a_chargeback_reaches_the_hotel_as_events_and_mails_and_is_written_off()
     let disputes = told.iter().filter(|it| it["kind"] == "dispute" && it["booking_id"] == *id);
     let results: Vec<_> = disputes.map(|it| it["result"].as_str().unwrap()).collect();
     assert_eq!(results, ["open", "lost"]);
+    assert!(till.open_payments().await.is_empty(), "the guest does not owe it again");
     till.house.close().await;
 }
 

@@ -2,6 +2,7 @@
 
 use holdfast_server::client::{Client, Reply, Request};
 use holdfast_testkit::hotel::{Hotel, settled};
+use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
 use super::browser::{Browser, between};
@@ -191,6 +192,22 @@ async fn the_report_shows_a_fee_as_earned_and_not_as_room_revenue() {
     for (line, has_fee) in [("Room revenue", false), ("Cancellation fees", true), ("Earned", true)]
     {
         assert_eq!(between(table, line, "</tr>").contains("100.50"), has_fee, "{line} in {table}");
+    }
+    stay.house.server.shutdown().await;
+}
+
+#[tokio::test]
+async fn the_hotel_and_the_guest_find_a_receipt_and_its_credit_note_on_their_pages() {
+    let mut stay = Stay::book(1_000).await;
+    let path = format!("/v1/bookings/{}/receipts", stay.id);
+    assert_eq!(stay.partner.post(path, "receipt", &json!({})).await.unwrap().status, 201);
+    assert_eq!(stay.act("goodwill", &[("/amount", "50")]).await.status, 303);
+    for path in [stay.portal(), stay.own()] {
+        until("the credit note", async || {
+            let page = stay.page(path.clone()).await;
+            page.contains("Receipt no. 1") && page.contains("Credit note no. 2")
+        })
+        .await;
     }
     stay.house.server.shutdown().await;
 }

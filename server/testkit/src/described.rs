@@ -52,6 +52,11 @@ pub fn client(url: &str, limits: Limits) -> Client {
     Client::new(url, limits).unwrap().observed(Observer::new(see))
 }
 
+/// A client of an earlier release, whose replies lack what the description has gained since.
+pub(crate) fn client_of_a_release(url: &str, limits: Limits) -> Client {
+    Client::new(url, limits).unwrap()
+}
+
 fn see(request: &Request, reply: &Reply) {
     let headers = reply.headers.iter();
     let headers = headers.map(|(name, value)| (name.as_str(), value.to_str().unwrap_or_default()));

@@ -47,15 +47,15 @@ pub struct Line<'a> {
     pub rate_plan: Option<Word<'a>>,
     /// Only a check: the line is rejected if this is the name of another of your hotels.
     #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<String>, max_length = 65_536)]
     pub hotel_name: Option<Word<'a>>,
     /// Only a check: the line is rejected if this is the name of another room type of the hotel.
     #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<String>, max_length = 65_536)]
     pub room_type_name: Option<Word<'a>>,
     /// Only a check: the line is rejected if this is the name of another rate plan of the hotel.
     #[serde(default, borrow, skip_serializing_if = "Option::is_none")]
-    #[schema(value_type = Option<String>)]
+    #[schema(value_type = Option<String>, max_length = 65_536)]
     pub rate_plan_name: Option<Word<'a>>,
     #[schema(example = "2027-04-01", format = Date, value_type = String)]
     pub from: Word<'a>,

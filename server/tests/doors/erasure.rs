@@ -29,7 +29,8 @@ async fn book(client: &Client, hotel: &Hotel, (name, email): (&str, &str)) -> St
     let body = json!({
         "hold_id": client.send(&hold(hotel, 1)).await.unwrap().field("id").unwrap(),
         "guest": {"name": name, "email": email, "phone": "0066 812345699"},
-        "requests": "wheelchair", "payment": {"method": "mock", "token": "tok_ok"},
+        "requests": if name == NAME { "wheelchair" } else { "quiet" },
+        "payment": {"method": "mock", "token": "tok_ok"},
     });
     let booked: Value = client.post("/v1/bookings", key(), &body).await.unwrap().ok().unwrap();
     assert_eq!(booked["guest"]["phone_e164"], "+66812345699");

@@ -52,7 +52,7 @@ struct SpareHotel {
 #[derive(Deserialize)]
 pub struct Exchange {
     caller: Option<String>,
-    path: String,
+    pub path: String,
     body: Option<Value>,
     /// The idempotency key of an earlier request, which this one repeats.
     pub key: Option<String>,

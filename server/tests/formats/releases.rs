@@ -38,6 +38,10 @@ fn recording_of_8da6aff() -> Recording {
 /// The same for `e0886f9d`.
 fn recording_of_e0886f9d() -> Recording {
     let mut recording = Recording::of("e0886f9d");
+    // Partners now also get `payment.*`, which would move the end of this page.
+    for exchange in recording.exchanges.iter_mut().filter(|it| it.path == "/v1/events?limit=10") {
+        exchange.path += "&type=hotel.*,room_type.*,rate_plan.*,inventory.*,hold.*,booking.*";
+    }
     recording.intended_differences = vec![
         // In two hotels, a no-show that cost nothing counted as 1,500.00 of room revenue.
         "/basis/adr: \"room_revenue/(sold-complimentary)\" became",

@@ -20,7 +20,10 @@ use crate::guest::house::{Answer, Hotel, House, booking};
 const DEAD: &str = "/v1/admin/dead-letters";
 
 async fn open() -> (House, Smtp) {
-    let smtp = Smtp::start(&[]);
+    open_with(Smtp::start(&[])).await
+}
+
+async fn open_with(smtp: Smtp) -> (House, Smtp) {
     let section = json!({"from": "Holdfast <desk@example.com>", "smtp": format!("smtp://127.0.0.1:{}", smtp.port)});
     let house = House::open_mailing(section).await;
     let registry = house.state.reader().registry();
@@ -180,16 +183,17 @@ async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_mail_that_is_refused_or_put_off_for_three_days_is_a_dead_letter_until_it_is_retried() {
-    let (house, mut smtp) = open().await;
+    // Like Amazon SES, this server lacks SMTPUTF8.
+    let (house, mut smtp) = open_with(Smtp::start(&["ascii"])).await;
     let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
     let refused = book(&house, &hotel, "unknown@example.com", "en").await;
-    for address in ["never@example.com", "a,b@example.com", "a@example.com"] {
+    for address in ["never@example.com", "สมชาย@example.com", "a@example.com"] {
         book(&house, &hotel, address, "en").await;
     }
     smtp.mail("a@example.com", 1).await;
     let mut dead = dead_letters(&house, 2).await;
     dead.sort_by_key(|it| it["reason"].to_string());
-    assert_eq!([&dead[0]["reason"], &dead[0]["recipient"]], ["address", "a,b@example.com"]);
+    assert_eq!([&dead[0]["reason"], &dead[0]["recipient"]], ["address", "สมชาย@example.com"]);
     assert!(dead[1]["smtp_status"] == 550 && dead[1]["booking_id"] == refused.id());
     // Its first attempt is stored with or before that of a later mail.
     book(&house, &hotel, "b@example.com", "en").await;

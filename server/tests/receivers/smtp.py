@@ -1,6 +1,7 @@
 """A mail server that prints its port, and then each mail as others' libraries read it: one line of JSON each.
 
-usage: smtp.py [CERTIFICATE KEY MECHANISM]. With these it requires STARTTLS and a password. A line `down` or `up` on standard
+usage: smtp.py [ascii | CERTIFICATE KEY MECHANISM]. With `ascii` it lacks SMTPUTF8, and with the others it requires STARTTLS and a
+password. A line `down` or `up` on standard
 input makes it refuse connections or take them again. The first word of an address says what becomes of its mail:
 `unknown` is refused until `up`, `grey` is put off once, `never` always, and `cut` and `slow` get no answer at first.
 """
@@ -85,8 +86,8 @@ def sign_in(_server, _session, _envelope, _mechanism, given):
 
 
 async def main():
-    options = {"enable_SMTPUTF8": True, "hostname": "localhost"}
-    if len(sys.argv) > 1:
+    options = {"enable_SMTPUTF8": sys.argv[1:] != ["ascii"], "hostname": "localhost"}
+    if len(sys.argv) > 2:
         tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         tls.load_cert_chain(*sys.argv[1:3])
         options |= {"tls_context": tls, "require_starttls": True, "auth_required": True, "authenticator": sign_in}

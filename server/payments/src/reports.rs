@@ -36,7 +36,7 @@ pub async fn reported(
             if let Some(now) = app.reader().booking(id)
                 && let Some((number, step)) = news(&now.payment, kind, report)
             {
-                record(transaction, RecordStep::at(&now, number, step));
+                app.record_and_unlist(transaction, &now, RecordStep::at(&now, number, step))?;
             }
             Ok::<_, Error>(())
         });

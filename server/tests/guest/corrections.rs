@@ -208,3 +208,18 @@ async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
     wait_until_archived(&till.house, 1, &owed).await;
     till.house.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be_archived() {
+    let till = open_till().await;
+    let app = till.house.state.app();
+    for what in ["payment/received", "payment/write-off"] {
+        let order = till.order(20, json!({"method": "mock", "token": "tok_partial"})).await;
+        let id = till.send(&order).await.expect(201).id();
+        is_listed(&till, "due", [0, 150_000]).await;
+        let booking = app.reader().booking(id.parse().unwrap()).unwrap();
+        till.report(&id, what, &amount(150_000)).await.expect(200);
+        assert_eq!(app.open_payment(&booking).unwrap(), None, "{what}");
+    }
+    till.house.close().await;
+}

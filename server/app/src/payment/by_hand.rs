@@ -4,7 +4,7 @@
 //! refund or charge a card.
 
 use holdfast_engine::booking::Booking;
-use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::booking::ledger::{Kind, Ledger, State, Step};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{Along, Pay, RecordStep};
@@ -103,6 +103,28 @@ impl App {
         }
     }
 
+    /// Records a step. If it settles the booking, the hotel's list changes in the same entry, because
+    /// the next tick may archive the booking before the leader has looked at it.
+    pub fn record_and_unlist(
+        &self,
+        transaction: &mut Transaction<'_>,
+        booking: &Booking,
+        step: RecordStep,
+    ) -> Result<(), Error> {
+        let mut after = booking.clone();
+        let empty = || Box::new(Ledger::new(booking.payment.authorised(), None));
+        let steps = &mut after.payment.ledger.get_or_insert_with(empty).steps;
+        match steps.get_mut(usize::from(step.number)) {
+            Some(earlier) => earlier.clone_from(&step.step),
+            None => steps.push(step.step.clone()),
+        }
+        if !after.has_open_money() && self.open_payment(booking)?.is_some() {
+            Open::change(transaction, booking, |open| open.overpaid = Amount::ZERO)?;
+        }
+        record(transaction, step);
+        Ok(())
+    }
+
     pub fn open_payment(&self, booking: &Booking) -> Result<Option<Open>, Error> {
         self.row(Open::id(booking.terms.hotel, booking.id))
     }
@@ -143,7 +165,8 @@ impl OnBehalfOf<'_> {
             }
             let owed = booking.expected_account().owed_by_guest;
             let amount = at_most(amount, owed, booking.terms.currency)?;
-            record(transaction, RecordStep::next(&booking, by_hand(Kind::Charge, amount)));
+            let step = RecordStep::next(&booking, by_hand(Kind::Charge, amount));
+            self.app.record_and_unlist(transaction, &booking, step)?;
             transaction.answer(&());
             Ok(())
         });

@@ -9,7 +9,7 @@ use holdfast_engine::command::RecordStep;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Code, Idempotency};
 
-use super::by_hand::{at_most, record};
+use super::by_hand::at_most;
 use super::plan::{self, Standing};
 use crate::app::{Done, OnBehalfOf};
 use crate::bookings::cause::Stated;
@@ -91,7 +91,8 @@ impl OnBehalfOf<'_> {
             let booking = booking.filter(|it| it.payment.steps().len() < REFUND_STEPS_MAX);
             let booking = booking.ok_or_else(|| self.conflict())?;
             let reference = reason.unwrap_or_default().to_owned();
-            record(transaction, RecordStep::next(&booking, Step { reference, ..step(&booking)? }));
+            let step = RecordStep::next(&booking, Step { reference, ..step(&booking)? });
+            self.app.record_and_unlist(transaction, &booking, step)?;
             transaction.answer(&());
             Ok::<_, Error>(())
         });

@@ -27,7 +27,8 @@ pub async fn reported(
     for _ in 0..2 {
         let Some(booking) = app.reader().booking(id) else {
             let action = if kind == Kind::ProviderRefund { "refunded" } else { "disputed" };
-            return note_archived(app, id, action, report.amount).await;
+            let amount = |payment: &Payment| news(payment, kind, report).map(|_| report.amount);
+            return note_archived(app, id, action, amount).await;
         };
         if news(&booking.payment, kind, report).is_none() {
             break;
@@ -81,8 +82,7 @@ fn news(payment: &Payment, kind: Kind, report: &Reported) -> Option<(usize, Step
 pub async fn refund_failed(app: &App, id: BookingId, number: usize) -> Result<(), Error> {
     let recorded = app.transact(|transaction| {
         let Some(booking) = app.reader().booking(id) else { return Ok(false) };
-        let is_open = |it: &&Step| it.kind == Kind::Refund && it.state != State::Failed;
-        if let Some(step) = booking.payment.steps().get(number).filter(is_open) {
+        if let Some(step) = unfailed_refund(&booking.payment, number) {
             let failed = Step { state: State::Failed, ..step.clone() };
             record(transaction, RecordStep::at(&booking, number, failed));
         }
@@ -91,22 +91,28 @@ pub async fn refund_failed(app: &App, id: BookingId, number: usize) -> Result<()
     if recorded.await?.made {
         return Ok(());
     }
-    let booking = app.node().archived(id).await.or(Err(Error::Internal))?;
-    let amount = booking.and_then(|it| Some(it.payment.steps().get(number)?.amount));
-    note_archived(app, id, "refund_failed", amount.unwrap_or(Amount::ZERO)).await
+    let amount = |payment: &Payment| unfailed_refund(payment, number).map(|step| step.amount);
+    note_archived(app, id, "refund_failed", amount).await
+}
+
+fn unfailed_refund(payment: &Payment, number: usize) -> Option<&Step> {
+    let step = payment.steps().get(number);
+    step.filter(|step| step.kind == Kind::Refund && step.state != State::Failed)
 }
 
 /// An archived booking cannot change, so only the audit trail and the node's log learn of it.
+/// `amount` gives `None` if the ledger already has the report.
 async fn note_archived(
     app: &App,
     id: BookingId,
     action: &str,
-    amount: Amount,
+    amount: impl FnOnce(&Payment) -> Option<Amount>,
 ) -> Result<(), Error> {
     // Another deployment may use the same account.
     let Some(booking) = app.node().archived(id).await.or(Err(Error::Internal))? else {
         return Ok(());
     };
+    let Some(amount) = amount(&booking.payment) else { return Ok(()) };
     tracing::warn!(
         booking = %id, action,
         "the payment of an archived booking has changed at the provider: its ledger does not show \

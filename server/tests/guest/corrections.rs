@@ -1,5 +1,10 @@
 //! A booking's account: what is due after check-out, goodwill, write-offs and reversals.
 
+use holdfast_app::payment::Reported;
+use holdfast_engine::booking::ledger::{Kind, State};
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
+use holdfast_payments::reports::{refund_failed, reported};
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
@@ -221,5 +226,37 @@ async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be
         till.report(&id, what, &amount(150_000)).await.expect(200);
         assert_eq!(app.open_payment(&booking).unwrap(), None, "{what}");
     }
+    till.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_late_report_that_an_archived_ledger_already_has_asks_nobody_to_refund_again() {
+    let till = open_till().await;
+    let id = by_card(&till, 12).await;
+    cancel(&till.house.partner("chain"), &id, "reason=Overbooked").await.expect(200);
+    till.when(&id, "refunded").await;
+    let app = till.house.state.app();
+    let booking: BookingId = id.parse().unwrap();
+    let report = |reference: &str| Reported {
+        reference: reference.to_owned(),
+        payment: "first".to_owned(),
+        amount: Amount(300_000),
+        state: State::Done,
+    };
+    let (refund, dispute) = (report("refund"), report("dispute"));
+    // Our refund fails, and somebody makes it at the provider. The second round repeats both.
+    for hours in [40 * 24, 0] {
+        Box::pin(refund_failed(app, booking, 1)).await.unwrap();
+        Box::pin(reported(app, booking, Kind::ProviderRefund, &refund)).await.unwrap();
+        wait_until_archived(&till.house, hours, &id).await;
+    }
+    Box::pin(reported(app, booking, Kind::Dispute, &dispute)).await.unwrap();
+    let noted = async || {
+        let page = till.house.partner("chain").get("/v1/events?type=payment.noted").await;
+        let items = page.expect(200).body["items"].as_array().unwrap().clone();
+        items.iter().map(|item| item["data"]["action"].clone()).collect::<Vec<_>>()
+    };
+    until("the dispute is noted", async || noted().await.contains(&json!("disputed"))).await;
+    assert_eq!(noted().await, ["disputed"]);
     till.house.close().await;
 }

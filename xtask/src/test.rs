@@ -59,7 +59,6 @@ const OF_FORMATS: &str = "test(encoding) | (binary(=engine) & test(/^rules::/))"
 pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     // Everything is built once, so what a later build could reuse would only cost time.
     set_default(sh, "CARGO_INCREMENTAL", "0");
-    set_default(sh, "CARGO_PROFILE_DEV_CODEGEN_UNITS", "1");
     // A panic names its line without debug information too.
     set_default(sh, "CARGO_PROFILE_DEV_DEBUG", "false");
     // No stage keeps two processors busy all the time, so those that need no cargo run beside others.

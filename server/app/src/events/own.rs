@@ -28,7 +28,9 @@ impl Access {
     pub fn of(kind: Kind) -> Option<Self> {
         match kind.name().split('.').next()? {
             // How a guest's attempts to book go is not the hotel's business.
-            _ if matches!(kind, Kind::HoldPaying | Kind::HoldDeclined | Kind::PaymentLapsed) => None,
+            _ if matches!(kind, Kind::HoldPaying | Kind::HoldDeclined | Kind::PaymentLapsed) => {
+                None
+            }
             "hold" | "booking" | "payment" | "waitlist" | "block" => {
                 Some(Self::With(Scope::BookingsRead))
             }

@@ -2,6 +2,7 @@
 
 const WARN_MS = 120_000;
 const WATCH_MS = 2_000;
+const LEAVING_MS = 30_000;
 
 // The server says how much time is left, because this device's clock may be wrong. Only a page from
 // the history, whose number is old, has to trust the clock.
@@ -33,12 +34,22 @@ async function part(id, address, options) {
   return undefined;
 }
 
+// The page stays alive until the next one arrives. Loading it again meanwhile would cancel what the guest has asked for.
+let leftAt = -Infinity;
+addEventListener('beforeunload', () => { leftAt = performance.now(); });
+function reload(address) {
+  // A download, or a stopped request, leaves the page as it is.
+  const wait = leftAt + LEAVING_MS - performance.now();
+  if (wait > 0) setTimeout(reload, wait, address);
+  else location.replace(address);
+}
+
 // A part with `data-watch` is read again from that address until it has changed or is gone.
 async function watch(watched, pause) {
   if (!watched?.dataset.watch) return;
   await new Promise((go) => setTimeout(go, pause));
   const now = document.hidden ? undefined : await part(watched.id, watched.dataset.watch);
-  if (now === null) return location.replace(watched.dataset.watch);
+  if (now === null) return reload(watched.dataset.watch);
   if (!now || now.textContent === watched.textContent) return watch(watched, WATCH_MS);
   watched.replaceWith(now);
   return watch(now, WATCH_MS);
@@ -71,7 +82,7 @@ const isFromHistory = performance.getEntriesByType('navigation')[0]?.type === 'b
 addEventListener('pageshow', async ({ persisted }) => {
   if (!(persisted || isFromHistory) || !document.getElementById('booking')) return;
   const address = document.querySelector('#booking [name=_page]').value;
-  if ((await part('booking', address, { cache: 'no-store' })) === null) location.replace(address);
+  if ((await part('booking', address, { cache: 'no-store' })) === null) reload(address);
 });
 
 count(document.querySelector('.countdown'), isFromHistory);

@@ -204,7 +204,7 @@ async fn one_of(
         listen: listen.parse()?,
         voters: (1..).zip(voters.split(',').map(str::to_owned)).collect(),
         keys: Some(data_dir.with_file_name("keys")),
-        tls: None,
+        ..config::Cluster::default()
     };
     let (cluster, limits) = (Some(cluster), Shares::LOAD);
     let config = Config {

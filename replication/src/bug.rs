@@ -9,7 +9,9 @@ pub(crate) enum Bug {
     CutBeforeTheSnapshotIsDurable,
     FeedForgetsTheOpenBlock,
     FollowTheWall,
+    FoundWithoutEverySeed,
     RefuseFromAStaleLeader,
+    ReuseTheIdOfASlot,
 }
 
 impl Bug {
@@ -31,6 +33,8 @@ impl Bug {
             "cut_before_the_snapshot_is_durable" => Self::CutBeforeTheSnapshotIsDurable,
             "feed_forgets_the_open_block" => Self::FeedForgetsTheOpenBlock,
             "follow_the_wall" => Self::FollowTheWall,
+            "found_without_every_seed" => Self::FoundWithoutEverySeed,
+            "reuse_the_id_of_a_slot" => Self::ReuseTheIdOfASlot,
             "refuse_from_a_stale_leader" => Self::RefuseFromAStaleLeader,
             _ => return None,
         })

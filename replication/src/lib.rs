@@ -9,7 +9,8 @@
 //!
 //! ```text
 //! Node::open(Options).await -> Result<Node, OpenError>
-//!       returns once its log is applied and, for a standalone node, once it leads
+//!       returns once its log is applied and, for a standalone node, once it leads; with
+//!       autopilot, a new node first waits for its id
 //! Node: Clone                                        all clones are the same node
 //!   reader() -> &holdfast_engine::Reader
 //!   now_ms() -> u64                                  log time, never below applied log time
@@ -54,6 +55,7 @@ pub mod feed;
 #[cfg(test)]
 mod fixture;
 mod fresh;
+mod heartbeats;
 mod leadership;
 pub mod limits;
 mod log;
@@ -93,7 +95,7 @@ pub use node::{
     Verification, VersionStatus,
 };
 pub use observer::Observer;
-pub use options::{Cluster, OnProgress, Options, Progress};
+pub use options::{Autopilot, Cluster, Host, OnProgress, Options, Progress, Timers};
 pub use peer::tls::{TlsError, TlsFiles, node_name};
 pub use reads::{LeadershipError, ReadIndex};
 pub use snapshots::{SnapshotError, SnapshotStatus, SnapshotTaken};

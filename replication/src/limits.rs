@@ -163,11 +163,21 @@ pub const RECENT_COMMANDS_MAX: usize = 65_536;
 /// How long a command or a read waits for a leader, through an election or a transfer, before the
 /// answer is that there is none.
 pub const LEADER_WAIT_MAX: Duration = Duration::from_secs(3);
-/// How long a forwarded command waits for a leader that has been replaced, from when it was sent.
-/// Then its outcome is called unknown.
+/// How long a forwarded command waits at most for a leader that has been replaced, from when it was
+/// sent. Then its outcome is called unknown.
 pub const FORMER_LEADER_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest pause between two attempts to reach a leader, or a quorum that makes this node one.
 pub const LEADER_RETRY_EVERY: Duration = Duration::from_millis(50);
+/// The pause between a leader's heartbeats, unless `cluster.heartbeat_ms` is set.
+pub const HEARTBEAT_DEFAULT: Duration = Duration::from_millis(100);
+/// How long a voter stays with a silent leader, unless `cluster.election_timeout_ms` is set.
+pub const ELECTION_TIMEOUT_DEFAULT: Duration = Duration::from_millis(350);
+/// How long a leader whose connection has closed may take to answer on a new one.
+pub const LEADER_PROBE_WAIT_MAX: Duration = Duration::from_millis(100);
+/// The pause between the candidacies of two voters after their leader's process has ended.
+pub const CANDIDACY_STEP: Duration = Duration::from_millis(30);
+/// Closed connections that may wait to be looked into. Further ones are left to the timers.
+pub const CLOSED_QUEUED_MAX: usize = 16;
 /// Age of a member's last answer after which the leader calls it silent.
 pub const MEMBER_SILENT_AFTER: Duration = Duration::from_secs(1);
 /// Entries that a learner may lag behind when it is promoted.
@@ -200,6 +210,15 @@ pub const CLOCKS_WAIT_MAX: Duration = Duration::from_millis(250);
 pub const CLOCK_DISAGREE_MS_MAX: u64 = 5_000;
 /// How often a node without a log asks the others whether the cluster exists already.
 pub const JOIN_ASK_EVERY: Duration = Duration::from_millis(200);
+/// How long a node with autopilot waits for the answer to its application.
+pub const APPLICATION_WAIT_MAX: Duration = Duration::from_secs(2);
+/// How often autopilot looks at the members, and at this node's place among them.
+pub const AUTOPILOT_LOOK_EVERY: Duration = Duration::from_millis(500);
+/// How long a seed that refuses to found a cluster still answers, so that the others refuse too.
+pub const REFUSAL_LINGER: Duration = Duration::from_secs(2);
+/// Voters that a cluster may start with, and up to which autopilot promotes. More would make each
+/// write wait for more disks without adding useful safety.
+pub const VOTERS_MAX: usize = 9;
 
 /// How often a leader asks its members for their versions, while it has newer ones than the log
 /// names.

@@ -10,6 +10,9 @@ use std::time::Duration;
 /// Stands for any disk. Each disk gets a random id when its log is made.
 pub(crate) const ANY_DISK: u128 = 0;
 
+/// Stands for a node that has no id yet, and for whichever node answers at an address.
+pub(crate) const NO_ID: u64 = 0;
+
 /// What a membership entry says about a node.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Member {
@@ -48,6 +51,8 @@ pub enum Change {
     Remove { node: u64 },
     /// Transfers leadership to a voter, or to the most advanced one if none is named.
     Transfer { to: Option<u64> },
+    /// Puts the newest versions in force, even if members hold them back.
+    SwitchVersions,
 }
 
 /// Why a change was not made.

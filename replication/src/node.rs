@@ -6,7 +6,9 @@
 //! committed, and a standalone node leads. Its state follows from the log alone.
 
 mod assemble;
+pub(crate) mod autopilot;
 mod backup_log;
+mod failover;
 mod feed;
 mod forward;
 mod freshness;
@@ -103,7 +105,8 @@ struct Tasks {
 
 impl Node {
     /// Opens the log and applies it. When this returns, a standalone node leads; a node of a
-    /// cluster may still wait for the others, see [`Node::status`].
+    /// cluster may still wait for the others, see [`Node::status`]. With autopilot, a node without
+    /// a log first waits until the cluster has given it an id.
     pub async fn open(options: Options) -> Result<Self, OpenError> {
         start::open(options).await
     }

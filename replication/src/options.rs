@@ -1,19 +1,25 @@
 //! The options to open a node with. They are the operator's choice: what must be equal on all nodes
 //! is in the log, not here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::net::SocketAddr;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
+use futures_util::future::BoxFuture;
 use holdfast_engine::Able;
 use holdfast_engine::limits::ARCHIVE_DAYS_DEFAULT;
 
 use crate::GroupId;
 use crate::clock::{SystemTimeSource, TimeSource};
 use crate::disk::{OnDiskFailure, abort_process};
-use crate::limits::{DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, LOG_KEPT_ENTRIES_DEFAULT};
+use crate::limits::{
+    DISK_RESERVE_BYTES_DEFAULT, ELECTION_TIMEOUT_DEFAULT, FEED_BYTES_DEFAULT, HEARTBEAT_DEFAULT,
+    LOG_KEPT_ENTRIES_DEFAULT,
+};
 use crate::observer::Observer;
 use crate::peer::tls::TlsFiles;
 use crate::state_machine::Follower;
@@ -27,8 +33,9 @@ pub struct Progress {
     pub last: u64,
 }
 
-/// Called on the replaying thread, after a number of entries and at the end. `Break` ends the start
-/// with [`OpenError::Stopped`](crate::OpenError::Stopped).
+/// Called on the replaying thread, after a number of entries and at the end, and now and then while
+/// a new node waits for its id. `Break` ends the start with
+/// [`OpenError::Stopped`](crate::OpenError::Stopped).
 pub type OnProgress = Box<dyn FnMut(Progress) -> ControlFlow<()> + Send>;
 
 /// The cluster a node belongs to.
@@ -42,18 +49,75 @@ pub struct Cluster {
     pub listen: SocketAddr,
     /// `None`: plain connections, for nodes on one machine.
     pub tls: Option<TlsFiles>,
-    /// The first voters and their addresses, `host:port`. Used only if this node has no log.
+    /// The first voters and their addresses, `host:port`. Used only if this node has no log and
+    /// no autopilot.
     pub voters: BTreeMap<u64, String>,
+}
+
+/// Lets a node join its cluster by itself, and look after the members while it leads (ADR 0057).
+#[derive(Clone)]
+pub struct Autopilot {
+    /// The `host:port` at which the others reach this node. It is the node's slot: a new disk at a
+    /// voter's address replaces that voter.
+    pub address: String,
+    /// The addresses at which a new node asks. These nodes found the cluster, as its first voters.
+    pub seeds: BTreeSet<String>,
+    /// Whether this node should become a voter.
+    pub votes: bool,
+    /// How long a learner must keep up before it may vote. The leader's value counts.
+    pub stable_after: Duration,
+    /// How long a learner may be silent before it is removed. The leader's value counts.
+    pub remove_after: Duration,
+    pub host: Arc<dyn Host>,
+}
+
+/// What autopilot needs from the program that runs the node.
+pub trait Host: Send + Sync {
+    /// Stores the id that the cluster gave, durably. It is [`Options::node`] from the next start on.
+    fn store_id(&self, node: u64) -> io::Result<()>;
+
+    /// Why no empty cluster may be founded, if there is a reason.
+    fn objection_to_founding(&self) -> BoxFuture<'_, Option<String>>;
+}
+
+/// How soon voters give up a leader that is silent. Use the same values on all nodes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Timers {
+    /// The pause between a leader's heartbeats, and how long it waits for the answer to one.
+    pub heartbeat: Duration,
+    /// How long a voter stays with a silent leader. It calls an election after a random 50 to 100 %
+    /// more. It must be more than two heartbeats.
+    pub election_timeout: Duration,
+}
+
+impl Timers {
+    /// The shortest silence of a leader after which an election begins.
+    pub(crate) fn silence(self) -> Duration {
+        self.election_timeout * 3 / 2
+    }
+}
+
+impl Default for Timers {
+    fn default() -> Self {
+        Self { heartbeat: HEARTBEAT_DEFAULT, election_timeout: ELECTION_TIMEOUT_DEFAULT }
+    }
 }
 
 pub struct Options {
     /// The node's data directory; created if there is none.
     pub dir: PathBuf,
     pub group: GroupId,
-    /// This node's id, from 1 on. It must never be used again for another disk.
+    /// This node's id, from 1 on. It must never be used again for another disk. With autopilot, a
+    /// node without a log ignores it and gets an id from the cluster.
     pub node: u64,
     /// `None`: a standalone node.
     pub cluster: Option<Cluster>,
+    /// Only for a node of a cluster.
+    pub autopilot: Option<Autopilot>,
+    pub timers: Timers,
+    /// Whether newer versions wait for [`Change::SwitchVersions`](crate::Change::SwitchVersions).
+    /// One member that holds them is enough.
+    pub holds_versions: bool,
     pub time: Arc<dyn TimeSource>,
     pub on_progress: Option<OnProgress>,
     pub follower: Option<Follower>,
@@ -91,6 +155,9 @@ impl Options {
             group: GroupId(0),
             node: 1,
             cluster: None,
+            autopilot: None,
+            timers: Timers::default(),
+            holds_versions: false,
             time: Arc::new(SystemTimeSource::new()),
             on_progress: None,
             follower: None,

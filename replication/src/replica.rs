@@ -10,11 +10,14 @@ use openraft::async_runtime::WatchReceiver;
 use crate::GroupId;
 use crate::applied::AppliedLog;
 use crate::clock::{LogClock, TimeSource};
+use crate::heartbeats::Heartbeats;
 use crate::leadership::Leadership;
 use crate::member::Member;
 use crate::network::peers::Peers;
+use crate::options::{Autopilot, Timers};
 use crate::peer::hello::Identity;
 use crate::proposer::Queue;
+use crate::raft_types::StoredMembership;
 use crate::reads::ReadIndexes;
 use crate::runtime::watch;
 use crate::space::Space;
@@ -27,6 +30,11 @@ pub(crate) struct Replica {
     pub in_cluster: bool,
     /// The versions that this node supports.
     pub able: Able,
+    /// As in [`Options`](crate::Options).
+    pub holds_versions: bool,
+    pub autopilot: Option<Autopilot>,
+    pub timers: Timers,
+    pub heartbeats: Heartbeats,
     pub reader: Reader,
     pub raft: Raft,
     pub peers: Arc<Peers>,
@@ -46,9 +54,24 @@ impl Replica {
         matches!(*self.leadership.borrow(), Leadership::Leading(_))
     }
 
+    /// The newest members in this node's log, which may not be committed yet.
+    pub fn membership(&self) -> Arc<StoredMembership> {
+        self.raft.server_metrics().borrow_watched().membership_config.clone()
+    }
+
     /// A member of the group, as this node knows it.
     pub fn member(&self, node: u64) -> Option<Member> {
-        let metrics = self.raft.metrics();
-        metrics.borrow_watched().membership_config.membership().get_node(&node).cloned()
+        self.membership().membership().get_node(&node).cloned()
+    }
+
+    /// Whether autopilot has yet to make this node a voter.
+    pub fn awaits_vote(&self) -> bool {
+        // While voters change, the first set has those from before the change.
+        let votes = || {
+            let membership = self.membership();
+            let voters = membership.membership().get_joint_config().first();
+            voters.is_some_and(|voters| voters.contains(&self.me.node))
+        };
+        self.autopilot.as_ref().is_some_and(|autopilot| autopilot.votes && !votes())
     }
 }

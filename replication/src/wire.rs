@@ -52,7 +52,7 @@ pub const CODECS: &[(&str, Codec)] = &[
     ("changed", |body| again(members::read_changed(body), members::write_changed)),
     ("members", |body| again(members::read_members(body), |it| members::write_members(it))),
     // Only read: a node can write no versions but its own.
-    ("versions", |body| again(versions::read_versions(body), |_| Bytes::copy_from_slice(body))),
+    ("versions", |body| again(versions::read_versions(body), versions::write_versions)),
     ("offer", |body| {
         again(snapshots::read_offer(body), |it| snapshots::write_offer(&it.0, &it.1, &it.2))
     }),

@@ -81,7 +81,7 @@ pub struct Identity {
     pub format: u32,
     /// Names the deployment in tokens.
     pub cluster_id: String,
-    /// This node's number within the deployment.
+    /// This node's number within the deployment; 0 while it waits for one from autopilot.
     pub node_id: u64,
     /// Whether a log was ever created here: if so, a missing log is lost, not new.
     #[serde(default)]
@@ -175,14 +175,14 @@ impl DataDir {
         if self.identity.log_made && empty { Err(Error::LogLost { path }) } else { Ok(()) }
     }
 
-    /// Records that a log exists. Call it after the log was opened.
-    pub fn log_is_made(&mut self) -> Result<(), Error> {
+    /// Records that a log exists, and the id with which it was opened.
+    pub fn log_is_made(&mut self, node_id: u64) -> Result<(), Error> {
+        self.identity.node_id = node_id;
         if self.identity.log_made {
             return Ok(());
         }
         self.identity.log_made = true;
-        let text = serde_json::to_vec_pretty(&self.identity).unwrap_or_default();
-        replace(&self.root.join(IDENTITY), &text)
+        write_identity(&self.root, &self.identity)
     }
 
     /// The folder that the replication crate owns.
@@ -298,11 +298,20 @@ fn identity(root: &Path, cluster: Option<&Cluster>) -> Result<Identity, Error> {
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let made = cluster.map_or_else(alone, cluster::new_identity);
-            replace(&path, &serde_json::to_vec_pretty(&made).unwrap_or_default())?;
+            write_identity(root, &made)?;
             Ok(made)
         }
         Err(error) => Err(io_error("cannot read", &path)(error)),
     }
+}
+
+fn write_identity(root: &Path, identity: &Identity) -> Result<(), Error> {
+    replace(&root.join(IDENTITY), &serde_json::to_vec_pretty(identity).unwrap_or_default())
+}
+
+/// Stores the id that autopilot gave to a node without a log. The caller holds the lock.
+pub(crate) fn store_node_id(root: &Path, node_id: u64) -> Result<(), Error> {
+    write_identity(root, &Identity { node_id, ..identity(root, None)? })
 }
 
 fn alone() -> Identity {
@@ -420,7 +429,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let mut first = DataDir::open(dir.path()).unwrap();
         first.check_log().unwrap();
-        first.log_is_made().unwrap();
+        first.log_is_made(1).unwrap();
         assert!(matches!(first.check_log(), Err(Error::LogLost { .. })));
         fs::create_dir(first.log_dir()).unwrap();
         fs::write(first.log_dir().join("guard"), "x").unwrap();

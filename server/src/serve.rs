@@ -6,6 +6,7 @@
 //!
 //! **Invariant:** the log closes after the last listener.
 
+mod autopilot;
 mod public;
 mod recording;
 mod stop;
@@ -35,7 +36,9 @@ use holdfast_http::{listen, ops_thread, recorder, tls};
 use holdfast_objects::Place;
 use holdfast_payments::Worker;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
-use holdfast_replication::{Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options};
+use holdfast_replication::{
+    Change, Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options,
+};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
@@ -83,6 +86,8 @@ pub enum Error {
     Backup(String),
     #[error("cannot use media.store: {0:#}")]
     Media(anyhow::Error),
+    #[error("cannot find this node's address, so set cluster.address: {0}")]
+    Address(std::io::Error),
     #[error("the node refused its first command: {0}")]
     Genesis(String),
     #[error("cannot apply erasures.pending of the data directory ({0}); restore the backup again")]
@@ -158,7 +163,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let credit_notes = CreditNotes::default();
     let follower = credit_notes.follower(payments.follower(lapsed.follower()));
     let (observer, follower) = (Some(observer), Some(follower));
-    let options = Options { on_progress, observer, follower, ..options(&config, &data_dir) };
+    let autopilot = autopilot::options(&config, &data_dir, backup.as_ref().map(|it| it.0.clone()))?;
+    let options =
+        Options { autopilot, on_progress, observer, follower, ..options(&config, &data_dir) };
     let (http, node) = match config.http.port() {
         // No proxy knows this port, and the system might give it to another process.
         0 => (Ok(http), Node::open(options).await),
@@ -166,7 +173,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     };
     let node = node.map_err(Error::of_open)?;
     let ready = async {
-        data_dir.log_is_made()?;
+        data_dir.log_is_made(node.status().node)?;
         let http = http?;
         let audit = Audit::open(&node, &audit_options(&config, &data_dir))?;
         if config.cluster.is_none() {
@@ -186,7 +193,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let app = App::new(node, &secrets.deployment_key, config.payments.open());
     let settings = Settings { media, ..config.doors(http.connections_max()) };
     let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry, &DOORS);
-    recording.start(&state);
+    recording.start(&state, data_dir.identity());
     let config = Arc::new(config);
 
     let addresses = Addresses { http: http.address(), ops: ops.address() };
@@ -306,6 +313,8 @@ fn options(config: &Config, data_dir: &DataDir) -> Options {
     Options {
         node: data_dir.identity().node_id,
         cluster,
+        timers: config.cluster.as_ref().map(|cluster| cluster.timers).unwrap_or_default(),
+        holds_versions: config.cluster.as_ref().is_some_and(|cluster| cluster.hold_versions),
         accept_loss: config.accept_loss,
         accept_clock: config.accept_clock,
         archive_days: config.archive_after_days,
@@ -339,6 +348,10 @@ async fn configure(node: &Node, config: &Config) -> Result<(), Error> {
         .map_err(|error| Error::Genesis(error.to_string()))?;
     if let Some(refusal) = applied.outcome.refusal() {
         return Err(Error::Genesis(refusal.code.name().to_owned()));
+    }
+    if config.cluster.as_ref().is_some_and(|cluster| cluster.hold_versions) {
+        // A new cluster has no earlier build to go back to.
+        let _ = node.membership().change(Change::SwitchVersions).await;
     }
     node.raise_versions().await;
     Ok(())
@@ -384,7 +397,7 @@ impl Server {
                 if ended == Ended::Stopped {
                     stop::drain(&self.state, stop).await;
                 }
-                self.shutdown().await;
+                self.end(ended).await;
                 if ended == Ended::StartAgain && stop.received().now_or_never().is_some() {
                     tracing::info!("received a stop signal during shutdown: not restarting");
                     ended = Ended::Stopped;
@@ -401,6 +414,10 @@ impl Server {
 
     /// Stops accepting requests, finishes those in flight, and closes the log.
     pub async fn shutdown(self) {
+        self.end(Ended::Stopped).await;
+    }
+
+    async fn end(self, ended: Ended) {
         tracing::info!("stopping");
         self.state.readiness().set_stopping();
         // Do this while the listeners are still open, so that new requests are forwarded to the
@@ -418,6 +435,9 @@ impl Server {
                      been cut off. Report it"
                 );
             }
+        }
+        if ended == Ended::Stopped {
+            self.state.node().membership().leave().await;
         }
         self.recording.stop().await;
         self.state.node().shutdown().await;

@@ -24,8 +24,10 @@ use crate::leadership::Leadership;
 use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX};
 use crate::member::ANY_DISK;
 use crate::node::Questions;
+use crate::node::autopilot::Steward;
 use crate::node::members::Members;
 use crate::payload::Part;
+use crate::peer::Purpose;
 use crate::peer::listen::{Answers, Caller, Handler, Incoming};
 use crate::peer::message::{self, Request};
 use crate::proposer::{Item, Queue};
@@ -42,8 +44,11 @@ pub(crate) type InUse = mpsc::Sender<Infallible>;
 pub(crate) struct Group {
     pub replica: Arc<Replica>,
     pub members: Arc<Members>,
+    pub steward: Arc<Steward>,
     pub receiving: Receiving,
     pub questions: Questions,
+    /// Takes each node whose connection for heartbeats has closed.
+    pub closed: mpsc::Sender<u64>,
     pub in_use: InUse,
 }
 
@@ -75,13 +80,20 @@ impl Handler for Answering {
         let group = groups.iter().find(|group| group.replica.group == caller.group).cloned();
         Box::pin(async move {
             let group = group.ok_or_else(|| format!("group {} is not up here", caller.group.0))?;
-            group.answer(call).await
+            group.answer(caller, call).await
         })
+    }
+
+    fn closed(&self, node: u64, purpose: Purpose) {
+        for group in self.groups.load().iter().filter(|_| purpose == Purpose::Pulse) {
+            // If the queue is full, the timers notice a leader that is gone.
+            let _ = group.closed.try_send(node);
+        }
     }
 }
 
 impl Group {
-    async fn answer(&self, call: Incoming) -> Result<(), String> {
+    async fn answer(&self, caller: Caller, call: Incoming) -> Result<(), String> {
         let Incoming { mut requests, answers } = call;
         let Some(first) = requests.recv().await else { return Ok(()) };
         if first.first().is_some_and(|&method| method >= remote_call::FIRST_METHOD) {
@@ -95,7 +107,10 @@ impl Group {
         }
         let raft = &self.replica.raft;
         let body = match Request::read(&first, self.replica.group).map_err(unreadable)? {
-            Request::Append(first) => return self.append(first, requests, &answers).await,
+            Request::Append(first) => {
+                self.replica.heartbeats.note(caller.node, self.replica.time.elapsed());
+                return self.append(first, requests, &answers).await;
+            }
             Request::Vote(asked) => message::write_voted(&raft.vote(asked).await.map_err(text)?),
             Request::PreVote(asked) => {
                 message::write_voted(&raft.pre_vote(asked).await.map_err(text)?)
@@ -137,7 +152,8 @@ impl Group {
                 let taken = take(&self.replica.queue, &commands).await;
                 remote_call::write_forwarded(&taken.map(|(place, _)| place))
             }
-            RemoteCall::Versions => write_versions(&self.replica.able),
+            RemoteCall::Versions => write_versions(&self.replica.versions()),
+            RemoteCall::Apply(application) => self.steward.answer(&application).await.write(),
             RemoteCall::Question { topic, body } => {
                 self.questions.answer(topic, body).await.map_err(text)?
             }

@@ -81,10 +81,15 @@ impl Peers {
         if let Some(link) = links.get(&(to, purpose)).filter(|link| link.member() == member) {
             return link.clone();
         }
-        let target = Target { node: to, member: member.clone(), purpose };
-        let link = Link::new(self.me, target, self.dial.clone(), self.runtime.clone());
+        let link = self.new_link(to, member, purpose);
         links.insert((to, purpose), link.clone());
         link
+    }
+
+    /// A link that nothing else uses.
+    pub fn new_link(&self, to: u64, member: &Member, purpose: Purpose) -> Link {
+        let target = Target { node: to, member: member.clone(), purpose };
+        Link::new(self.me, target, self.dial.clone(), self.runtime.clone())
     }
 }
 

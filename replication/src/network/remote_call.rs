@@ -10,6 +10,7 @@
 //!   change     | see `members` |
 //!   versions   |                                 the versions that the node has, see `versions`
 //!   question   | topic u8 | length u32, bytes |  for the server; its bytes are the answer
+//!   apply      | see `application` |             a node with autopilot asks for its place
 //! answer
 //!   clock      | wall u64, ms |
 //!   standing   | has a log u8 |
@@ -22,6 +23,7 @@
 //! Little-endian. Methods have numbers from 16 on, because [`crate::peer::message`] uses
 //! the lower ones.
 
+pub(crate) mod application;
 pub(crate) mod members;
 pub(crate) mod versions;
 
@@ -29,6 +31,7 @@ use std::time::Duration;
 
 use bytes::{BufMut, Bytes};
 
+use self::application::Application;
 use crate::log::record::{Body, Damage};
 use crate::member::Change;
 use crate::reads::{LeadershipError, ReadIndex};
@@ -43,6 +46,7 @@ const MEMBERS: u8 = FIRST_METHOD + 4;
 const CHANGE: u8 = FIRST_METHOD + 5;
 const VERSIONS: u8 = FIRST_METHOD + 8;
 const QUESTION: u8 = FIRST_METHOD + 9;
+const APPLY: u8 = FIRST_METHOD + 10;
 
 /// A request of one node to another.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,6 +63,7 @@ pub(crate) enum RemoteCall {
         topic: u8,
         body: Bytes,
     },
+    Apply(Application),
 }
 
 /// Whether another node belongs to a cluster.
@@ -89,6 +94,10 @@ impl RemoteCall {
                 put_length(body.len(), &mut out);
                 out.put_slice(body);
             }
+            Self::Apply(application) => {
+                out.push(APPLY);
+                application.put(&mut out);
+            }
             Self::Change(change) => {
                 out.push(CHANGE);
                 members::put_change(change, &mut out);
@@ -118,6 +127,7 @@ impl RemoteCall {
                 let length = usize::try_from(body.u32()?).map_err(|_| Damage::Malformed)?;
                 Self::Question { topic, body: Bytes::copy_from_slice(body.take(length)?) }
             }
+            APPLY => Self::Apply(Application::get(&mut body)?),
             CHANGE => Self::Change(members::get_change(&mut body)?),
             FORWARD => {
                 let mut commands = Vec::new();

@@ -3,15 +3,19 @@
 //! The log and the state were recovered before.
 
 use std::convert::Infallible;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use holdfast_engine::Able;
 use openraft::{Config, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, mpsc};
 
+use super::autopilot::{Applicant, Steward};
 use super::backup_log::BackupLog;
+use super::failover::watch_leader;
 use super::feed::ChangeFeed;
 use super::forward::Forwarder;
 use super::freshness::Freshness;
@@ -25,20 +29,20 @@ use super::snapshots::SnapshotTaker;
 use super::submitter::Submitter;
 use super::tasks::Alarm;
 use super::verification::Verification;
-use super::versions::Raising;
 use super::{FatalError, Inner, Node, OpenError, Tasks};
 use crate::GroupId;
 use crate::applied::{AppliedLog, Recent};
 use crate::clock::{LogClock, TimeSource};
 use crate::fresh::Completeness;
+use crate::heartbeats::Heartbeats;
 use crate::leadership::Leadership;
-use crate::limits::FORWARDS_MAX;
-use crate::member::{ANY_DISK, Change};
+use crate::limits::{CLOSED_QUEUED_MAX, FORWARDS_MAX};
+use crate::member::{ANY_DISK, Change, NO_ID};
 use crate::network::Alone;
-use crate::network::answer::{Answering, Group, InUse};
+use crate::network::answer::{Answering, Group};
 use crate::network::peers::{Peers, Ways};
 use crate::network::receive::Receiving;
-use crate::options::Cluster;
+use crate::options::{Autopilot, Cluster, Timers};
 use crate::peer::hello::Identity;
 use crate::peer::link::Dial;
 use crate::peer::tcp::{Accept, Tcp, listen};
@@ -63,6 +67,9 @@ pub(super) struct Parts<'a> {
     pub archive_segment_bytes: usize,
     pub log_kept: u64,
     pub able: Able,
+    pub autopilot: Option<Autopilot>,
+    pub timers: Timers,
+    pub holds_versions: bool,
 }
 
 /// Connects the parts and starts their tasks.
@@ -74,10 +81,15 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
         node,
         disk: cluster.map_or(ANY_DISK, |cluster| cluster.disk),
     };
-    let listener = bind(cluster).await?;
-    let (dial, accept) = connections(cluster, node)?;
+    let listener = match cluster {
+        Some(cluster) => Some(bind(cluster.listen).await?),
+        None => None,
+    };
+    // Nodes without an id must be able to verify this one.
+    let certified = if parts.autopilot.is_some() { NO_ID } else { node };
+    let (dial, accept) = connections(cluster, certified)?;
     let peers = Peers::new(me, dial);
-    let config = Arc::new(config(group.0).map_err(OpenError::raft)?);
+    let config = Arc::new(config(group.0, parts.timers).map_err(OpenError::raft)?);
     let ways = Ways { peers: peers.clone(), group, snapshots: snapshots.clone() };
     let recent = machine.recent();
     let raft = Raft::new(node, config, ways, store.clone(), machine).await;
@@ -87,6 +99,10 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
         me,
         in_cluster: cluster.is_some(),
         able,
+        holds_versions: parts.holds_versions,
+        autopilot: parts.autopilot,
+        timers: parts.timers,
+        heartbeats: Heartbeats::default(),
         reader,
         raft: raft.map_err(OpenError::raft)?,
         peers,
@@ -116,9 +132,26 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
     let questions = Questions::new(members.clone());
     let (in_use, answered) = mpsc::channel(1);
     if let Some(listener) = listener {
-        let answering = answering(&alarm, &members, &snapshots, questions.clone(), in_use);
-        others.push(alarm.spawn("listener", listen(listener, accept, me, answering)));
+        let steward = Arc::new(Steward::new(members.clone()));
+        let (closed, closings) = mpsc::channel(CLOSED_QUEUED_MAX);
+        let answering = Arc::new(Answering::default());
+        answering.add(Arc::new(Group {
+            replica: replica.clone(),
+            members: members.clone(),
+            steward: steward.clone(),
+            receiving: receiving(&alarm, &snapshots),
+            questions: questions.clone(),
+            closed,
+            in_use,
+        }));
+        others.extend([
+            alarm.spawn("listener", listen(listener, accept, me, answering)),
+            alarm.spawn("watch of the leader", watch_leader(replica.clone(), closings)),
+            alarm.spawn("autopilot", steward.run()),
+        ]);
     }
+    let applicant = Arc::new(Applicant::new(replica.clone()));
+    others.push(alarm.spawn("application", applicant.clone().run(alarm.clone())));
     let forwarder = forwarder(members.clone(), recent);
     others.push(alarm.spawn("freshness", forwarder.clone().keep_confirming()));
     let proposes = RaftLog { replica: replica.clone(), archive: archive.clone(), archive_days };
@@ -127,7 +160,7 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
     let submitter = Submitter { replica: replica.clone(), forwarder: forwarder.clone() };
     let disk = log.reader(group);
     Ok(Node(Arc::new(Inner {
-        membership: Membership { members, forwarder: forwarder.clone() },
+        membership: Membership { members, forwarder: forwarder.clone(), applicant },
         freshness: Freshness { replica: replica.clone(), forwarder },
         snapshots,
         backup_log: BackupLog { replica: replica.clone(), store, keep: log_keep },
@@ -163,7 +196,7 @@ fn watch(
         alarm.spawn("read index", read_index),
         alarm.spawn("snapshots", snapshots.clone().keep_taking()),
         alarm.spawn("watch of the disk", watch_space(members.clone())),
-        alarm.spawn("versions", Raising { members: members.clone() }.run()),
+        alarm.spawn("versions", members.clone().keep_raising_versions()),
     ]
 }
 
@@ -191,26 +224,10 @@ fn propose(
     }
 }
 
-/// The handler of requests from other nodes.
-fn answering(
-    alarm: &Alarm,
-    members: &Arc<Members>,
-    snapshots: &SnapshotTaker,
-    questions: Questions,
-    in_use: InUse,
-) -> Arc<Answering> {
-    let answering = Arc::new(Answering::default());
+fn receiving(alarm: &Alarm, snapshots: &SnapshotTaker) -> Receiving {
     let alarm = alarm.clone();
     let staged = Box::new(move |index| alarm.raise(FatalError::SnapshotReceived { index }));
-    let (replica, snapshots) = (members.replica.clone(), snapshots.files.clone());
-    answering.add(Arc::new(Group {
-        replica: replica.clone(),
-        members: members.clone(),
-        receiving: Receiving { replica, snapshots, staged },
-        questions,
-        in_use,
-    }));
-    answering
+    Receiving { replica: snapshots.replica.clone(), snapshots: snapshots.files.clone(), staged }
 }
 
 fn forwarder(members: Arc<Members>, recent: Arc<Recent>) -> Arc<Forwarder> {
@@ -238,17 +255,14 @@ async fn watch_space(members: Arc<Members>) {
     space.watch(time, ran_low).await;
 }
 
-async fn bind(cluster: Option<&Cluster>) -> Result<Option<TcpListener>, OpenError> {
-    let Some(cluster) = cluster else { return Ok(None) };
-    let at = cluster.listen;
-    let bound = TcpListener::bind(at).await;
-    bound.map(Some).map_err(|cause| OpenError::Listen { at, cause })
+pub(super) async fn bind(at: SocketAddr) -> Result<TcpListener, OpenError> {
+    TcpListener::bind(at).await.map_err(|cause| OpenError::Listen { at, cause })
 }
 
 type Ends = (Arc<dyn Dial>, Arc<dyn Accept>);
 
 /// The two ends of this node's connections: to others, and from others.
-fn connections(cluster: Option<&Cluster>, node: u64) -> Result<Ends, OpenError> {
+pub(super) fn connections(cluster: Option<&Cluster>, node: u64) -> Result<Ends, OpenError> {
     Ok(match cluster {
         None => (Arc::new(Alone), Arc::new(Tcp)),
         Some(Cluster { tls: None, .. }) => (Arc::new(Tcp), Arc::new(Tcp)),
@@ -260,17 +274,18 @@ fn connections(cluster: Option<&Cluster>, node: u64) -> Result<Ends, OpenError> 
 }
 
 /// The settings of openraft. A standalone node has the same ones as a cluster.
-fn config(group: u16) -> Result<Config, openraft::ConfigError> {
+fn config(group: u16, timers: Timers) -> Result<Config, openraft::ConfigError> {
+    let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     let config = Config {
         cluster_name: format!("holdfast-{group}"),
-        heartbeat_interval: 100,
+        heartbeat_interval: millis(timers.heartbeat),
         // A follower waits for the lease to expire, which takes the longest timeout, and then for a
-        // random timeout. So an election begins 0.9 to 1.2 s after the last heartbeat.
-        election_timeout_min: 300,
-        election_timeout_max: 600,
+        // random timeout.
+        election_timeout_min: millis(timers.election_timeout / 2),
+        election_timeout_max: millis(timers.election_timeout),
         // At least twice the longest election timeout: an old leader must stop its heartbeats long
         // enough for a connected quorum to elect another.
-        quorum_loss_probe_interval: Some(1_500),
+        quorum_loss_probe_interval: Some(millis(timers.election_timeout * 5 / 2)),
         max_payload_entries: 1_024,
         // `snapshots::Taker` takes snapshots by bytes and time, and purges the log behind them.
         snapshot_policy: SnapshotPolicy::Never,

@@ -257,16 +257,23 @@ impl Forwarder {
     async fn ask(&self, leader: u64, asked: &RemoteCall) -> Result<Bytes, Reached> {
         let member = self.replica.member(leader).ok_or(Reached::No)?;
         let link = self.replica.peers.link(leader, &member, Purpose::Commands);
-        let call = link.call(self.replica.group).await.map_err(|_| Reached::No)?;
+        let call = tokio::select! {
+            biased;
+            call = link.call(self.replica.group) => call.map_err(|_| Reached::No)?,
+            () = self.another_leads(leader) => return Err(Reached::No),
+        };
         let transfers = matches!(asked, RemoteCall::Change(Change::Transfer { .. }));
         // Do not wait for a hanging or disconnected leader after another node leads. The old one
         // may have carried out the request; only the next leader can tell.
         let answer_by = self.replica.time.elapsed().saturating_add(FORMER_LEADER_WAIT_MAX);
         let replaced = async {
             self.another_leads(leader).await;
-            // After a transfer, the former leader still answers for the commands that it took.
+            // After a transfer, the former leader still answers for the commands that it took. One
+            // that was replaced because of its silence does not.
             if matches!(asked, RemoteCall::Forward(_)) {
-                let time = &self.replica.time;
+                let Replica { time, heartbeats, timers, .. } = &*self.replica;
+                let silent_at = heartbeats.last_of(leader).map(|at| at + timers.silence());
+                let answer_by = silent_at.map_or(answer_by, |at| at.min(answer_by));
                 time.sleep(answer_by.saturating_sub(time.elapsed())).await;
             }
         };

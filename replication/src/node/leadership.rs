@@ -4,6 +4,7 @@
 //! **Invariant**: no entry is stamped by a clock that was not compared with a quorum's.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::future::join_all;
 use openraft::async_runtime::WatchReceiver;
@@ -78,21 +79,29 @@ impl Replica {
     /// The wall clocks of at least a quorum of voters. Asks until enough of them answer; `None` if
     /// this node no longer leads. A single clock, or those of a minority, may be wrong by years.
     async fn clocks_of_quorum(&self, leader: Leader) -> Option<Vec<u64>> {
+        // The first attempt does not wait for a leader that was replaced because of its silence.
+        let is_silent =
+            |(_, at): &(u64, Duration)| self.time.elapsed() >= *at + self.timers.silence();
+        let mut left_out = self.heartbeats.latest().filter(is_silent).map(|(node, _)| node);
         loop {
-            let walls = self.ask_clocks(self.time.wall_clock_ms()).await;
+            let walls = self.ask_clocks(left_out).await;
             if 2 * walls.len() > self.other_voters().len() + 1 {
                 return Some(walls);
             }
             if self.elected() != Some(leader) {
                 return None;
             }
-            self.time.sleep(CLOCKS_WAIT_MAX).await;
+            if left_out.take().is_none() {
+                self.time.sleep(CLOCKS_WAIT_MAX).await;
+            }
         }
     }
 
-    /// The wall clocks of all voters that answer within [`CLOCKS_WAIT_MAX`], and of this node.
-    async fn ask_clocks(&self, own: u64) -> Vec<u64> {
-        let asked = join_all(self.other_voters().into_iter().map(|(id, member)| async move {
+    /// The wall clocks of the voters that answer within [`CLOCKS_WAIT_MAX`], and of this node.
+    async fn ask_clocks(&self, left_out: Option<u64>) -> Vec<u64> {
+        let own = self.time.wall_clock_ms();
+        let voters = self.other_voters().into_iter().filter(|(id, _)| Some(*id) != left_out);
+        let asked = join_all(voters.map(|(id, member)| async move {
             let link = self.peers.link(id, &member, Purpose::Pulse);
             let asked = async { link.call(self.group).await?.ask(RemoteCall::Clock.write()).await };
             tokio::select! {

@@ -41,6 +41,7 @@ impl Members {
                 Change::Promote { node } => self.promote(node).await,
                 Change::Remove { node } => self.remove(node).await,
                 Change::Transfer { to } => self.transfer_leadership(to).await,
+                Change::SwitchVersions => self.switch_versions().await,
             }
         };
         tokio::select! {
@@ -108,7 +109,7 @@ impl Members {
 
     /// The highest id that a member ever had. A leader has applied all earlier memberships; a
     /// member that is just being added is in the list.
-    async fn highest(&self) -> Result<u64, ChangeError> {
+    pub(super) async fn highest(&self) -> Result<u64, ChangeError> {
         let ever = self.replica.raft.with_state_machine(|machine| {
             let highest = machine.highest_member();
             Box::pin(async move { highest })
@@ -150,13 +151,7 @@ impl Members {
                 "node {node} leads; transfer leadership first (`holdfast admin leader transfer`)"
             ));
         }
-        let left: Vec<MemberStatus> =
-            self.list().into_iter().filter(|other| other.node != node).collect();
-        let left = left.iter().filter(|other| other.role != MemberRole::Learner);
-        let (voters, answer) = left.fold((0, 0), |(voters, answer), other| {
-            let answers = other.node == self.replica.me.node || !is_silent(other);
-            (voters + 1, answer + usize::from(answers))
-        });
+        let (voters, answer) = voters_besides(node, &self.list());
         if 2 * answer <= voters {
             return refused(format!(
                 "of the {voters} voters that would be left only {answer} answer: nothing could be \
@@ -206,7 +201,7 @@ impl Members {
         }
     }
 
-    async fn write(&self, change: ChangeMembers<u64, Member>, retain: bool) -> Made {
+    pub(super) async fn write(&self, change: ChangeMembers<u64, Member>, retain: bool) -> Made {
         let written = self.replica.raft.change_membership(change, retain).await;
         match written {
             Ok(_) => Ok(()),
@@ -235,6 +230,13 @@ fn refused(why: String) -> Made {
     Err(ChangeError::Refused(why))
 }
 
-fn is_silent(member: &MemberStatus) -> bool {
+pub(super) fn is_silent(member: &MemberStatus) -> bool {
     member.heard.is_none_or(|ago| ago > MEMBER_SILENT_AFTER)
+}
+
+/// How many voters there are besides `node`, and how many of them answer the leader.
+pub(super) fn voters_besides(node: u64, members: &[MemberStatus]) -> (usize, usize) {
+    let voters = members.iter().filter(|it| it.node != node && it.role != MemberRole::Learner);
+    let answers = |voter: &&MemberStatus| voter.role == MemberRole::Leader || !is_silent(voter);
+    (voters.clone().count(), voters.filter(answers).count())
 }

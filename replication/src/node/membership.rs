@@ -2,15 +2,18 @@
 
 use std::sync::Arc;
 
+use super::autopilot::Applicant;
 use super::forward::Forwarder;
-use super::members::Members;
-use crate::member::{Change, ChangeError, MemberStatus};
+use super::members::{Members, voters_besides};
+use crate::limits::PROMOTE_LAG_MAX;
+use crate::member::{Change, ChangeError, MemberRole, MemberStatus};
 
 /// The members of a node's group.
 #[derive(Clone)]
 pub struct Membership {
     pub(super) members: Arc<Members>,
     pub(super) forwarder: Arc<Forwarder>,
+    pub(super) applicant: Arc<Applicant>,
 }
 
 impl Membership {
@@ -26,6 +29,48 @@ impl Membership {
             return Err(ChangeError::Refused("this node runs alone: it has no `[cluster]`".into()));
         }
         self.forwarder.change(change).await
+    }
+
+    /// Whether the cluster can still write if a node stops now; `None` means this node. The error
+    /// says why it cannot, or why that is not known.
+    pub async fn safe_to_stop(&self, node: Option<u64>) -> Result<(), String> {
+        let replica = &self.members.replica;
+        let node = node.unwrap_or(replica.me.node);
+        self.forwarder.read_index().await.map_err(|error| error.to_string())?;
+        if replica.membership().membership().get_joint_config().len() > 1 {
+            return Err("the voters are just being changed".into());
+        }
+        let mut members = self.list().await;
+        let member = members.iter().find(|member| member.node == node);
+        if member.ok_or(format!("node {node} is no member"))?.role == MemberRole::Learner {
+            return Ok(());
+        }
+        // Writes would wait for a voter that lags, so it does not count.
+        let newest = members.iter().filter_map(|member| member.matched).max().unwrap_or(0);
+        let lags =
+            |it: &&mut MemberStatus| it.matched.is_none_or(|at| at + PROMOTE_LAG_MAX < newest);
+        members.iter_mut().filter(lags).for_each(|member| member.heard = None);
+        let (others, in_step) = voters_besides(node, &members);
+        if 2 * in_step > others + 1 {
+            return Ok(());
+        }
+        Err(format!(
+            "without node {node}, only {in_step} of {} voters answer and have the log: nothing could \
+             be written",
+            others + 1
+        ))
+    }
+
+    /// Call this before a stop, after the last request. With autopilot, a learner leaves the
+    /// members. It joins again under its id if it starts again.
+    pub async fn leave(&self) {
+        let Some(node) = self.applicant.withdraw() else { return };
+        match self.forwarder.change(Change::Remove { node }).await {
+            Ok(()) => tracing::info!("this learner has left the cluster"),
+            Err(error) => {
+                tracing::info!(%error, "this learner did not leave: the leader removes it later");
+            }
+        }
     }
 
     /// Call this before an orderly stop. If this node leads and another voter can take over, that

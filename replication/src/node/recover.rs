@@ -56,6 +56,7 @@ pub(super) struct Recovered {
     pub archive: Arc<Archive>,
     pub feed: Arc<Feed>,
     pub snapshots: Arc<Snapshots>,
+    pub on_progress: Option<OnProgress>,
 }
 
 /// The snapshot from which the archive can be rebuilt: its file and its last index.
@@ -116,7 +117,7 @@ impl Recovery {
         let machine = machine.with_observer(self.observer);
         #[rustfmt::skip]
         let recovered = Recovered {
-            log, store, fresh, machine, reader, archive, feed, snapshots,
+            log, store, fresh, machine, reader, archive, feed, snapshots, on_progress,
         };
         recovered.check_archive(&source, self.accept_loss)?;
         Ok(recovered)

@@ -9,13 +9,14 @@ use std::sync::Arc;
 
 use super::assemble::{Parts, assemble};
 use super::recover::Recovery;
-use super::{Node, join};
+use super::{Node, autopilot, join};
 use crate::applied::AppliedLog;
 use crate::archive::ArchiveError;
 use crate::leadership::Leadership;
 use crate::limits::{CLOCK_AHEAD_MS_MAX, LEADERSHIP_WAIT_MAX, RAFT_THREADS};
 use crate::log::LogError;
 use crate::member::Member;
+use crate::network::remote_call::versions::Has;
 use crate::options::{Cluster, Options};
 use crate::peer::tls::TlsError;
 use crate::runtime::{self, Handle};
@@ -67,7 +68,9 @@ pub enum OpenError {
     Tls(#[from] TlsError),
     #[error("this node cannot listen for others at {at}: {cause}")]
     Listen { at: SocketAddr, cause: io::Error },
-    #[error("asked to stop while the log was read")]
+    #[error("this node cannot join its cluster: {0}")]
+    Join(String),
+    #[error("asked to stop during the start")]
     Stopped,
     #[error("this node did not take leadership within {} s", LEADERSHIP_WAIT_MAX.as_secs())]
     NoLead,
@@ -114,7 +117,7 @@ fn spawn_opening(
 }
 
 async fn open_on(options: Options) -> Result<Node, OpenError> {
-    let Options { dir, group, node, cluster, time, accept_clock, .. } = options;
+    let Options { dir, group, mut node, cluster, autopilot, time, accept_clock, .. } = options;
     let applied = Arc::new(AppliedLog::new(time.clone()));
     let recovery = Recovery {
         dir: dir.clone(),
@@ -132,12 +135,20 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         feed_bytes_max: options.feed_bytes_max,
     };
     let recovered = runtime::spawn_blocking(move || recovery.run()).await;
-    let recovered = recovered.unwrap_or_else(|error| Err(OpenError::Raft(error.to_string())))?;
+    let mut recovered =
+        recovered.unwrap_or_else(|error| Err(OpenError::Raft(error.to_string())))?;
     let (last, wall) = (recovered.reader.log_time_ms().0, time.wall_clock_ms());
     if last > 0 && wall.saturating_sub(last) > CLOCK_AHEAD_MS_MAX && !accept_clock {
         return Err(OpenError::ClockAhead { days: (wall - last) / (24 * 3_600 * 1_000) });
     }
     let fresh = recovered.fresh;
+    let mut founders = None;
+    if fresh && let (Some(cluster), Some(autopilot)) = (&cluster, &autopilot) {
+        let versions = Has::new(&options.able, options.holds_versions);
+        let newcomer = autopilot::Newcomer { cluster, autopilot, group, time: &time, versions };
+        (node, founders) = newcomer.wait_for_id(&mut recovered.on_progress).await?;
+    }
+    let has_autopilot = autopilot.is_some();
     let parts = Parts {
         dir: dir.clone(),
         group,
@@ -150,9 +161,20 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         archive_segment_bytes: options.archive_segment_bytes,
         log_kept: options.log_kept,
         able: options.able,
+        autopilot,
+        timers: options.timers,
+        holds_versions: options.holds_versions,
     };
     let opened = assemble(parts, recovered).await?;
     match cluster {
+        Some(_) if has_autopilot => {
+            if let Some(founders) = founders
+                && let Err(error) = opened.0.replica.raft.initialize(founders).await
+            {
+                opened.shutdown().await;
+                return Err(OpenError::raft(error));
+            }
+        }
         Some(_) if !fresh => {}
         Some(Cluster { voters, .. }) => begin(&opened, voters),
         None => {

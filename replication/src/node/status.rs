@@ -66,6 +66,8 @@ pub struct Status {
 pub enum Stuck {
     #[error("the cluster has not begun, or has not added this node")]
     NotMember,
+    #[error("this node is to be a voter, and is not one yet")]
+    AwaitsVote,
     #[error("no node leads")]
     NoLeader,
     #[error("this node leads, and no quorum of the voters answers it")]
@@ -137,6 +139,9 @@ fn stuck(node: &Node, leader: Option<u64>) -> Option<Stuck> {
     }
     if applied.index().is_none() {
         return Some(Stuck::NotMember);
+    }
+    if node.0.replica.awaits_vote() {
+        return Some(Stuck::AwaitsVote);
     }
     if applied.quiet() <= NO_LEADER_AFTER {
         let age = node.freshness().age();

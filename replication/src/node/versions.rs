@@ -2,7 +2,7 @@
 //!
 //! The leader asks the members and logs the change; the engine knows what a version means. A
 //! member that does not answer prevents the change. A node that lacks a version in force cannot
-//! join. **Invariant**: before a version is put in force, every member, learners included, has
+//! join. If a member holds the change back, it waits for an operator. **Invariant**: before a version is put in force, every member, learners included, has
 //! said that it has it.
 
 use std::io;
@@ -11,25 +11,19 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use holdfast_engine::command::SetVersion;
 use holdfast_engine::{Able, Command, Reader, Verb, Versioned};
-use openraft::async_runtime::WatchReceiver;
 use tokio::sync::oneshot;
 
 use super::members::Members;
-use crate::leadership::Leadership;
 use crate::limits::{VERSIONS_ASK_EVERY, VERSIONS_WAIT_MAX};
-use crate::member::Member;
+use crate::member::ChangeError;
 use crate::network::remote_call::RemoteCall;
 use crate::network::remote_call::versions::{Has, read_versions};
 use crate::payload::Part;
 use crate::peer::Purpose;
 use crate::peer::link::Link;
 use crate::proposer::Item;
+use crate::replica::Replica;
 use crate::submit::SubmitError;
-
-/// Raises the versions of a group while this node leads it.
-pub(super) struct Raising {
-    pub members: Arc<Members>,
-}
 
 /// The answer of another member; `None` if it did not answer.
 type Said = (u64, Option<Has>);
@@ -39,24 +33,35 @@ impl super::Node {
     pub async fn raise_versions(&self) {
         let members = &self.0.membership.members;
         if self.leads() && members.wants_newer() {
-            Raising { members: Arc::clone(members) }.raise().await;
+            members.raise_versions(Holds::Respect).await;
         }
     }
 }
 
-impl Raising {
+/// What to do if members hold newer versions back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Holds {
+    Respect,
+    Overrule,
+}
+
+impl Replica {
+    pub(crate) fn versions(&self) -> Has {
+        Has::new(&self.able, self.holds_versions)
+    }
+}
+
+impl Members {
     /// Runs until the log names the newest versions that this node has, which only a
     /// restart can change.
-    pub async fn run(self) {
-        let members = &self.members;
-        let mut leadership = members.replica.leadership.clone();
+    pub(super) async fn keep_raising_versions(self: Arc<Self>) {
+        let mut leadership = self.replica.leadership.clone();
         let mut told = None;
-        while members.wants_newer() {
+        while self.wants_newer() {
             leadership.mark_unchanged();
-            let leads = matches!(*leadership.borrow(), Leadership::Leading(_));
             // Before its first command the log has nothing to which a version could apply.
-            if leads && members.replica.reader.settings().is_some() {
-                let held_back = self.raise().await;
+            if self.replica.leads() && self.replica.reader.settings().is_some() {
+                let held_back = self.raise_versions(Holds::Respect).await;
                 if let Some(why) = held_back.as_ref().filter(|why| told.as_ref() != Some(*why)) {
                     tracing::info!(why, "the log stays at its versions");
                 }
@@ -65,22 +70,39 @@ impl Raising {
             tokio::select! {
                 biased;
                 changed = leadership.changed() => if changed.is_err() { return },
-                () = members.replica.time.sleep(VERSIONS_ASK_EVERY) => {}
+                () = self.replica.time.sleep(VERSIONS_ASK_EVERY) => {}
             }
         }
     }
 
+    /// An operator's order to put the newest versions in force.
+    pub(super) async fn switch_versions(&self) -> Result<(), ChangeError> {
+        match self.raise_versions(Holds::Overrule).await {
+            Some(why) => Err(ChangeError::Refused(why)),
+            None if self.wants_newer() => {
+                Err(ChangeError::Unknown("the log did not take the change; try again".into()))
+            }
+            None => Ok(()),
+        }
+    }
+
     /// Puts in force what all members have. Returns what prevents the newest versions, if anything.
-    pub(super) async fn raise(&self) -> Option<String> {
-        let members = &self.members;
+    pub(super) async fn raise_versions(&self, holds: Holds) -> Option<String> {
         // No member may be added between the question and the change.
-        let _alone = members.changing.lock().await;
-        let said = members.ask_all().await;
+        let _alone = self.changing.lock().await;
+        let mut said = self.ask_all().await;
+        said.push((self.replica.me.node, Some(self.replica.versions())));
+        let holder = said.iter().find(|(_, has)| has.as_ref().is_some_and(Has::holds));
+        if let (Some((node, _)), Holds::Respect) = (holder, holds) {
+            return Some(format!(
+                "node {node} has cluster.hold_versions: run `holdfast admin version switch`"
+            ));
+        }
         let mut held_back = None;
         for of in Versioned::ALL {
-            let now = members.replica.reader.version(of);
+            let now = self.replica.reader.version(of);
             let newer =
-                members.replica.able.versions(of).into_iter().rev().filter(|newer| *newer > now);
+                self.replica.able.versions(of).into_iter().rev().filter(|newer| *newer > now);
             for version in newer {
                 let lacks = |(_, has): &&Said| has.as_ref().is_none_or(|has| !has.has(of, version));
                 match said.iter().find(lacks) {
@@ -104,10 +126,10 @@ impl Raising {
 
     async fn put_in_force(&self, of: Versioned, version: u32) {
         let command = Command::plain(Verb::SetVersion(SetVersion { of, version }));
-        let part = Part::new(command, self.members.replica.reader.encoding());
+        let part = Part::new(command, self.replica.reader.encoding());
         let (answer, pending) = oneshot::channel();
         let put = async {
-            self.members.replica.queue.push(Item::one(part, None, answer))?;
+            self.replica.queue.push(Item::one(part, None, answer))?;
             pending.await.unwrap_or(Err(SubmitError::ShuttingDown))
         };
         match put.await {
@@ -119,9 +141,7 @@ impl Raising {
             Err(error) => tracing::info!(%error, "a version was not put in force"),
         }
     }
-}
 
-impl Members {
     /// Whether this node has newer versions than the log names.
     fn wants_newer(&self) -> bool {
         Versioned::ALL
@@ -131,16 +151,9 @@ impl Members {
 
     /// The versions of every other member, learners included.
     async fn ask_all(&self) -> Vec<Said> {
-        let others: Vec<(u64, Member)> = {
-            let metrics = self.replica.raft.metrics();
-            let metrics = metrics.borrow_watched();
-            let nodes = metrics.membership_config.membership().nodes();
-            nodes
-                .filter(|(id, _)| **id != self.replica.me.node)
-                .map(|(id, at)| (*id, at.clone()))
-                .collect()
-        };
-        join_all(others.iter().map(|(id, member)| async move {
+        let membership = self.replica.membership();
+        let others = membership.membership().nodes().filter(|(id, _)| **id != self.replica.me.node);
+        join_all(others.map(|(id, member)| async move {
             let link = self.replica.peers.link(*id, member, Purpose::Pulse);
             (*id, self.ask(&link).await.ok())
         }))
@@ -163,25 +176,27 @@ impl Members {
     /// Why a new node could not apply this group's log, if that is so. Every build can apply a log
     /// that names only the base versions.
     pub(super) async fn objection(&self, node: u64, link: &Link) -> Option<String> {
-        let in_force = |of: &Versioned| (*of, self.replica.reader.version(*of));
-        let named: Vec<_> = Versioned::ALL.iter().map(in_force).collect();
-        if named.iter().all(|(of, version)| *version == of.base()) {
+        if Versioned::ALL.iter().all(|of| self.replica.reader.version(*of) == of.base()) {
             return None;
         }
-        let has = match self.ask(link).await {
-            Ok(has) => has,
-            Err(error) => {
-                return Some(format!(
-                    "node {node} does not say which versions it has ({error}): start a build on it that is \
-                     no older than the members'"
-                ));
-            }
-        };
-        let (of, version) = named.into_iter().find(|(of, version)| !has.has(*of, *version))?;
+        match self.ask(link).await {
+            Ok(has) => self.lack(&has).map(|lack| format!("node {node} {lack}")),
+            Err(error) => Some(format!(
+                "node {node} does not say which versions it has ({error}): start a build on it that is \
+                 no older than the members'"
+            )),
+        }
+    }
+
+    /// What a node with these versions lacks to apply this group's log, as the rest of a sentence.
+    pub(super) fn lack(&self, has: &Has) -> Option<String> {
+        let mut in_force =
+            Versioned::ALL.into_iter().map(|of| (of, self.replica.reader.version(of)));
+        let (of, version) = in_force.find(|(of, version)| !has.has(*of, *version))?;
         let newest = has.of(of).last().map_or("none".to_owned(), |newest| of.named(*newest));
         Some(format!(
-            "node {node} cannot apply this cluster's log: it has {newest}, and {} is in force. Start a \
-             build on it that is no older than the members'",
+            "cannot apply this cluster's log: it has {newest}, and {} is in force. Start a build on it \
+             that is no older than the members'",
             of.named(version)
         ))
     }

@@ -6,6 +6,8 @@
 //! refuse  | UTF-8 text |                               the reason for which it refuses and closes
 //! ```
 //!
+//! A node that has no id yet says 0 for it, and a caller that knows only an address says 0 for `to`.
+//!
 //! **Invariant**: a node accepts only callers of its own cluster that mean this node and, if they
 //! are members, have the disk with which they joined. So a wrong address, a second process with the
 //! same id, or a wiped machine is refused.
@@ -17,7 +19,7 @@ use bytes::{Buf, BufMut, Bytes, BytesMut};
 use super::Purpose;
 use super::frame::{Frame, Kind, malformed};
 use crate::GroupId;
-use crate::member::is_meant;
+use crate::member::{NO_ID, is_meant};
 
 const HELLO_BYTES: usize = 16 + 8 + 16 + 8 + 1;
 const WELCOME_BYTES: usize = 8 + 16;
@@ -74,13 +76,16 @@ impl Hello {
                 me.cluster, self.cluster, self.from
             ));
         }
-        if self.to != me.node {
+        if self.to != me.node && me.node == NO_ID {
+            return Some(format!("this is a new node that waits for an id, not node {}", self.to));
+        }
+        if self.to != me.node && self.to != NO_ID {
             return Some(format!(
                 "this is node {}, not node {}: check its address in the configuration of node {}",
                 me.node, self.to, self.from
             ));
         }
-        if self.from == me.node {
+        if self.from == me.node && self.from != NO_ID {
             return Some(format!("the caller says it is node {}, which is this one", self.from));
         }
         (!is_meant(meant, self.disk)).then(|| other_disk(self.from))
@@ -112,7 +117,7 @@ pub(crate) fn read_welcome(frame: &Frame, to: u64, meant: u128) -> io::Result<u1
         Kind::Welcome if frame.body.len() == WELCOME_BYTES => {
             let mut body = frame.body.clone();
             let (node, disk) = (body.get_u64_le(), body.get_u128_le());
-            if node != to {
+            if node != to && to != NO_ID {
                 return Err(malformed("another node answered"));
             }
             if !is_meant(meant, disk) {
@@ -153,6 +158,18 @@ mod tests {
         for meant in [ANY_DISK, 20] {
             assert_eq!(read_welcome(&welcome(ME), 2, meant).expect("welcome"), 20);
         }
+    }
+
+    #[test]
+    fn a_node_without_an_id_talks_to_whoever_answers_but_never_stands_in_for_a_member() {
+        let applying = Hello { from: NO_ID, to: NO_ID, ..hello() };
+        let new = Identity { node: NO_ID, ..ME };
+        for callee in [ME, new] {
+            assert_eq!(applying.objection(callee, ANY_DISK), None);
+            assert_eq!(read_welcome(&welcome(callee), NO_ID, ANY_DISK).expect("welcome"), 20);
+        }
+        assert!(hello().objection(new, ANY_DISK).expect("refused").contains("waits for an id"));
+        assert!(Hello { cluster: 8, ..applying }.objection(ME, ANY_DISK).is_some());
     }
 
     #[test]

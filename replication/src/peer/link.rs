@@ -24,7 +24,7 @@ use crate::clock;
 use crate::limits::{
     FRAMES_QUEUED_MAX, PEER_CONNECT_WAIT_MAX, PEER_RETRY_AFTER_MAX, PEER_RETRY_AFTER_MIN,
 };
-use crate::member::Member;
+use crate::member::{Member, NO_ID};
 use crate::runtime::{self, AbortHandle, Elapsed, Handle, Instant, timeout};
 
 /// A connected byte stream, plain or encrypted.
@@ -117,7 +117,10 @@ impl Link {
                 Ok(connection)
             }
             Err(error) => {
-                let why = format!("node {node} at {}: {error}", member.address);
+                let why = match *node {
+                    NO_ID => format!("the seed {member}: {error}"),
+                    _ => format!("node {node} at {member}: {error}"),
+                };
                 if state.failures == 0 {
                     tracing::warn!(
                         ?purpose,

@@ -40,6 +40,9 @@ pub(crate) trait Handler: Send + Sync + 'static {
     /// Answers the requests of one call, in order. The call ends with the future, and the caller
     /// gets its error.
     fn handle(&self, caller: Caller, call: Incoming) -> BoxFuture<'static, Result<(), String>>;
+
+    /// The caller's connection has ended.
+    fn closed(&self, _node: u64, _purpose: Purpose) {}
 }
 
 /// The answering end of a call.
@@ -99,9 +102,10 @@ pub(crate) async fn serve(
     // Contains all tasks of the connection, which end with it.
     let mut tasks = JoinSet::new();
     tasks.spawn(async move { write_all(queued, write).await.map(|()| None) });
-    let calls = Calls { hello, handler, queue, open: BTreeMap::new() };
+    let calls = Calls { hello, handler: handler.clone(), queue, open: BTreeMap::new() };
     let result = calls.dispatch(frames, &mut tasks).await;
     tasks.shutdown().await;
+    handler.closed(hello.from, hello.purpose);
     result
 }
 

@@ -19,6 +19,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use super::link::{Dial, Io};
 use super::listen::Accepted;
 use super::tcp::{Accept, connect};
+use crate::member::NO_ID;
 use crate::runtime::TcpStream;
 
 /// The certificates of a node, as paths of PEM files.
@@ -65,7 +66,12 @@ impl Tls {
             roots.add(certificate).map_err(|error| unusable(&files.authority, error))?;
         }
         if !chain.first().is_some_and(|own| is_for(own, node)) {
-            let cause = format!("it is not made out to {}, this node's name", node_name(node));
+            let cause = match node {
+                NO_ID => {
+                    "autopilot gives the ids, so it must be made out to *.holdfast.internal".into()
+                }
+                _ => format!("it is not made out to {}, this node's name", node_name(node)),
+            };
             return Err(TlsError::File { path: files.certificate.clone(), cause });
         }
         let (roots, provider) = (Arc::new(roots), Arc::new(ring::default_provider()));

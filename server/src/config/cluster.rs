@@ -4,16 +4,20 @@
 //! It rejects settings that cannot work before anything is opened. A node without this section is
 //! standalone.
 
+mod autopilot;
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use holdfast_replication::TlsFiles;
+use holdfast_replication::limits::VOTERS_MAX;
+use holdfast_replication::{Timers, TlsFiles};
 use serde::Deserialize;
 
-/// Most voters a cluster may start with. More voters would make each write wait for more disks
-/// without adding useful safety.
-const VOTERS_MAX: usize = 9;
+pub use self::autopilot::Autopilot;
+
 const LISTEN_DEFAULT: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 7400);
 
@@ -22,7 +26,7 @@ const LISTEN_DEFAULT: SocketAddr =
 pub struct Cluster {
     /// 128 random bits, chosen once for the cluster; nodes of another cluster are refused.
     pub id: u128,
-    /// This node's id, from 1; never reused for another disk.
+    /// This node's id, from 1; never reused for another disk. 0 if autopilot gives it.
     pub node: u64,
     /// Address for traffic between nodes. Default `127.0.0.1:7400`.
     pub listen: SocketAddr,
@@ -33,17 +37,48 @@ pub struct Cluster {
     pub keys: Option<PathBuf>,
     /// TLS between nodes; `None` is allowed only if all nodes run on one machine.
     pub tls: Option<TlsFiles>,
+    pub autopilot: Option<Autopilot>,
+    pub timers: Timers,
+    /// Whether newer formats and rules wait for `holdfast admin version switch`.
+    pub hold_versions: bool,
+}
+
+impl Default for Cluster {
+    fn default() -> Self {
+        Self {
+            id: 0,
+            node: 0,
+            listen: LISTEN_DEFAULT,
+            voters: BTreeMap::new(),
+            keys: None,
+            tls: None,
+            autopilot: None,
+            timers: Timers::default(),
+            hold_versions: false,
+        }
+    }
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct File {
     id: String,
-    node: u64,
+    node: Option<u64>,
     listen: Option<SocketAddr>,
-    voters: BTreeMap<String, String>,
+    voters: Option<BTreeMap<String, String>>,
     keys: Option<PathBuf>,
     tls: Option<FileTls>,
+    #[serde(default)]
+    autopilot: bool,
+    seeds: Option<Vec<String>>,
+    address: Option<String>,
+    role: Option<autopilot::Role>,
+    stable_after_ms: Option<u64>,
+    remove_after_ms: Option<u64>,
+    heartbeat_ms: Option<u64>,
+    election_timeout_ms: Option<u64>,
+    #[serde(default)]
+    hold_versions: bool,
 }
 
 #[derive(Debug, Deserialize)]
@@ -79,6 +114,10 @@ pub enum Error {
          add [cluster.tls] (`holdfast admin certs dev` creates trial certificates)"
     )]
     Plain { listen: SocketAddr },
+    #[error("{key} is missing; it is required unless cluster.autopilot is true")]
+    Missing { key: &'static str },
+    #[error("{key} {why}")]
+    Value { key: &'static str, why: String },
 }
 
 impl File {
@@ -86,13 +125,22 @@ impl File {
     pub fn check(self, beside: &Path) -> Result<Cluster, Error> {
         let id = u128::from_str_radix(&self.id, 16).ok().filter(|id| *id != 0);
         let id = id.filter(|_| self.id.len() == 32).ok_or(Error::Id)?;
-        let voters = voters(self.voters)?;
-        if self.node == 0 {
+        let voters = self.voters.clone().map(voters).transpose()?;
+        if self.node == Some(0) {
             return Err(Error::Node { found: "0".into() });
         }
         let listen = self.listen.unwrap_or(LISTEN_DEFAULT);
-        let joins = !voters.contains_key(&self.node);
-        if self.keys.is_none() && (voters.len() > 1 || joins) {
+        let autopilot = self.autopilot(listen, voters.as_ref())?;
+        let timers = self.timers()?;
+        let (node, voters) = match autopilot {
+            Some(_) => (0, BTreeMap::new()),
+            None => (
+                self.node.ok_or(Error::Missing { key: "cluster.node" })?,
+                voters.ok_or(Error::Missing { key: "cluster.voters" })?,
+            ),
+        };
+        let is_only_voter = voters.len() == 1 && voters.contains_key(&node);
+        if self.keys.is_none() && !is_only_voter {
             return Err(Error::Keys);
         }
         if self.tls.is_none() && !listen.ip().is_loopback() {
@@ -104,8 +152,35 @@ impl File {
             key: beside.join(tls.key),
         });
         let keys = self.keys.map(|keys| beside.join(keys));
-        Ok(Cluster { id, node: self.node, listen, voters, keys, tls })
+        let hold_versions = self.hold_versions;
+        Ok(Cluster { id, node, listen, voters, keys, tls, autopilot, timers, hold_versions })
     }
+
+    fn timers(&self) -> Result<Timers, Error> {
+        let usual = Timers::default();
+        let heartbeat = millis("cluster.heartbeat_ms", self.heartbeat_ms, 10..=500)?;
+        let heartbeat = heartbeat.unwrap_or(usual.heartbeat);
+        let key = "cluster.election_timeout_ms";
+        let election_timeout = millis(key, self.election_timeout_ms, 30..=10_000)?;
+        let election_timeout = election_timeout.unwrap_or(usual.election_timeout);
+        if election_timeout < 3 * heartbeat {
+            let why = format!("must be at least three heartbeats, which is {:?}", 3 * heartbeat);
+            return Err(Error::Value { key, why });
+        }
+        Ok(Timers { heartbeat, election_timeout })
+    }
+}
+
+fn millis(
+    key: &'static str,
+    found: Option<u64>,
+    allowed: RangeInclusive<u64>,
+) -> Result<Option<Duration>, Error> {
+    if let Some(found) = found.filter(|found| !allowed.contains(found)) {
+        let why = format!("must be {} to {}; found {found}", allowed.start(), allowed.end());
+        return Err(Error::Value { key, why });
+    }
+    Ok(found.map(Duration::from_millis))
 }
 
 /// Whether it is a host and a port.
@@ -175,6 +250,9 @@ mod tests {
             ("127.0.0.1:7403", "127.0.0.1:7401", "nodes 1 and 3 the same address"),
             ("keys = \"keys\"", "", "cluster.keys is missing"),
             ("node = 2", "node = 2\nlisten = \"0.0.0.0:7400\"", "add [cluster.tls]"),
+            ("node = 2", "", "cluster.node is missing"),
+            ("node = 2", "node = 2\nheartbeat_ms = 0", "must be 10 to 500; found 0"),
+            ("node = 2", "node = 2\nelection_timeout_ms = 250", "at least three heartbeats"),
         ] {
             let error = checked(&GOOD.replacen(old, new, 1)).unwrap_err().to_string();
             assert!(error.contains(says), "{new}: {error}");

@@ -1,7 +1,7 @@
 //! A data directory that belongs to one node of a cluster.
 //!
-//! **Invariant:** a directory never changes its cluster, its node or its disk id. A wiped directory
-//! gets a new disk id, so that the cluster notices that acknowledged entries are gone.
+//! **Invariant:** a directory never changes its cluster or its disk id, nor its node once it has a
+//! log. A wiped directory gets a new disk id, so that the cluster notices that acknowledged entries are gone.
 
 use std::fs;
 use std::path::Path;
@@ -62,7 +62,7 @@ pub(super) fn check(root: &Path, made: &Identity, asked: Option<&Cluster>) -> Re
         let (made, asked) = (made.cluster_id.clone(), hex_id(cluster.id));
         return Err(Error::OtherCluster { path: path(), made, asked });
     }
-    if made.node_id != cluster.node {
+    if made.node_id != cluster.node && cluster.autopilot.is_none() {
         let (made, asked) = (made.node_id, cluster.node);
         return Err(Error::OtherNode { path: path(), made, asked });
     }
@@ -81,7 +81,7 @@ mod tests {
             listen: ([127, 0, 0, 1], 7400).into(),
             voters: [(2, "127.0.0.1:7400".to_owned())].into(),
             keys: Some(keys.to_owned()),
-            tls: None,
+            ..Cluster::default()
         }
     }
 

@@ -30,18 +30,20 @@ impl Recording {
         config: &Config,
         data_dir: &DataDir,
     ) -> Result<(Self, Telemetry, Arc<dyn Observer>), export::Error> {
-        let Identity { cluster_id, node_id, .. } = data_dir.identity();
-        let exporter = config.traces.as_ref().map(|it| Exporter::new(it, cluster_id, *node_id));
-        let exporter = exporter.transpose()?;
+        let exporter = config.traces.as_ref().map(Exporter::new).transpose()?;
         let tracer = exporter.as_ref().map(Exporter::tracer);
         let observer = Arc::new(LogObserver::new(tracer.clone()));
         let recording = Self { exporter, stop: watch::Sender::new(()), tasks: JoinSet::new() };
         Ok((recording, Telemetry::new(data_dir.root(), tracer), observer))
     }
 
-    pub fn start(&mut self, state: &AppState) {
+    pub fn start(&mut self, state: &AppState, identity: &Identity) {
         if let Some(exporter) = self.exporter.take() {
-            self.tasks.spawn(exporter.run(self.stop.subscribe()));
+            self.tasks.spawn(exporter.run(
+                identity.cluster_id.clone(),
+                identity.node_id,
+                self.stop.subscribe(),
+            ));
         }
         let refusals = Arc::clone(&state.telemetry().refusals);
         self.tasks.spawn(refusals.keep_writing(state.node().clone(), self.stop.subscribe()));

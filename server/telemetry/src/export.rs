@@ -39,7 +39,7 @@ pub struct Exporter {
 
 impl Exporter {
     /// Does not connect yet. The metrics recorder must be installed before.
-    pub fn new(settings: &Traces, cluster: &str, node: u64) -> Result<Self, Error> {
+    pub fn new(settings: &Traces) -> Result<Self, Error> {
         // Fails if the process already has a provider, which is fine.
         let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
         let mut client = reqwest::Client::builder().timeout(EXPORT_WAIT_MAX);
@@ -47,23 +47,13 @@ impl Exporter {
             // Otherwise a machine without root certificates could not even speak plain HTTP.
             client = client.tls_certs_only([]);
         }
-        let mut otlp = SpanExporter::builder()
+        let otlp = SpanExporter::builder()
             .with_http()
             .with_http_client(client.build()?)
             .with_protocol(Protocol::HttpBinary)
             .with_endpoint(&settings.endpoint)
             .with_timeout(EXPORT_WAIT_MAX)
             .build()?;
-        let resource = Resource::builder_empty()
-            .with_service_name("holdfast")
-            .with_attributes([
-                KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
-                KeyValue::new("service.instance.id", format!("{cluster}-{node}")),
-                KeyValue::new("holdfast.node", node.cast_signed()),
-            ])
-            .with_detector(Box::new(TelemetryResourceDetector))
-            .with_detector(Box::new(EnvResourceDetector::new()));
-        otlp.set_resource(&resource.build());
         Ok(Self { tracer: Arc::new(Tracer::new(settings)), otlp, is_failing: false })
     }
 
@@ -72,7 +62,18 @@ impl Exporter {
     }
 
     /// Sends spans until `stop` changes or closes, and then those that are left.
-    pub async fn run(mut self, mut stop: watch::Receiver<()>) {
+    pub async fn run(mut self, cluster: String, node: u64, mut stop: watch::Receiver<()>) {
+        let resource = Resource::builder_empty()
+            .with_service_name("holdfast")
+            .with_attributes([
+                KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
+                KeyValue::new("service.instance.id", format!("{cluster}-{node}")),
+                KeyValue::new("holdfast.node", node.cast_signed()),
+            ])
+            .with_detector(Box::new(TelemetryResourceDetector))
+            .with_detector(Box::new(EnvResourceDetector::new()))
+            .build();
+        self.otlp.set_resource(&resource);
         let mut stopped = stop.clone();
         let mut sending = pin!(async {
             while timeout(EXPORT_EVERY, stop.changed()).await.is_err() {

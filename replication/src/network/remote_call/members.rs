@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! change   | kind u8 | node u64 | address |
-//! kind     | add 1 | promote 2 | remove 3 | transfer 4 |
+//! kind     | add 1 | promote 2 | remove 3 | transfer 4 | switch versions 5 |
 //! address  | n u16 | n bytes |
 //! changed  | 0  or  1, leader u64  or  2, text  or  3, text |
 //! members  | n u16 | per member: node u64 | role u8 | address | matched | heard |
@@ -22,6 +22,7 @@ const ADD: u8 = 1;
 const PROMOTE: u8 = 2;
 const REMOVE: u8 = 3;
 const LEAD: u8 = 4;
+const SWITCH: u8 = 5;
 
 pub(super) fn put_change(change: &Change, out: &mut Vec<u8>) {
     let (kind, node, address) = match change {
@@ -29,6 +30,7 @@ pub(super) fn put_change(change: &Change, out: &mut Vec<u8>) {
         Change::Promote { node } => (PROMOTE, *node, ""),
         Change::Remove { node } => (REMOVE, *node, ""),
         Change::Transfer { to } => (LEAD, to.unwrap_or(0), ""),
+        Change::SwitchVersions => (SWITCH, 0, ""),
     };
     out.push(kind);
     out.put_u64_le(node);
@@ -42,6 +44,7 @@ pub(super) fn get_change(body: &mut Body<'_>) -> Result<Change, Damage> {
         PROMOTE => Change::Promote { node },
         REMOVE => Change::Remove { node },
         LEAD => Change::Transfer { to: some_node(node) },
+        SWITCH => Change::SwitchVersions,
         _ => return Err(Damage::Malformed),
     })
 }
@@ -143,6 +146,7 @@ mod tests {
             Change::Remove { node: 1 },
             Change::Transfer { to: None },
             Change::Transfer { to: Some(2) },
+            Change::SwitchVersions,
         ] {
             let mut out = Vec::new();
             put_change(&change, &mut out);

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! versions | kinds u8 | per kind: kind u8 | n u16, n × version u32 |
-//! kind     | encoding 1 | zone rules 2 | rules 3 |
+//! kind     | encoding 1 | zone rules 2 | rules 3 | the node holds newer versions back 4, without versions |
 //! ```
 //!
 //! Little-endian. A reader ignores kinds that it does not know, because it never puts
@@ -24,11 +24,24 @@ const fn kind(of: Versioned) -> u8 {
     }
 }
 
+const HOLDS: u8 = 4;
+
 /// The versions of a node, by kind.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Has(Vec<(u8, Vec<u32>)>);
 
 impl Has {
+    pub fn new(able: &Able, holds: bool) -> Self {
+        let newest = |of| {
+            let mut versions = able.versions(of);
+            // Only the newest, if there are ever more than the limit.
+            versions.drain(..versions.len().saturating_sub(VERSIONS_NAMED_MAX));
+            (kind(of), versions)
+        };
+        let hold = holds.then_some((HOLDS, Vec::new()));
+        Self(Versioned::ALL.into_iter().map(newest).chain(hold).collect())
+    }
+
     pub fn has(&self, of: Versioned, version: u32) -> bool {
         self.of(of).contains(&version)
     }
@@ -38,25 +51,22 @@ impl Has {
         let found = self.0.iter().find(|(known, _)| *known == kind(of));
         found.map_or(&[], |(_, versions)| versions)
     }
-}
 
-pub(crate) fn write_versions(able: &Able) -> Bytes {
-    let mut out = Vec::with_capacity(64);
-    out.push(Versioned::ALL.len().try_into().unwrap_or(u8::MAX));
-    for of in Versioned::ALL {
-        let versions = able.versions(of);
-        // Only the newest, if there are ever more than the limit.
-        let said = versions.get(versions.len().saturating_sub(VERSIONS_NAMED_MAX)..);
-        let said = said.unwrap_or_default();
-        out.push(kind(of));
-        out.put_u16_le(u16::try_from(said.len()).unwrap_or(u16::MAX));
-        said.iter().for_each(|version| out.put_u32_le(*version));
+    /// Whether the node wants newer versions to wait for an operator.
+    pub fn holds(&self) -> bool {
+        self.0.iter().any(|(kind, _)| *kind == HOLDS)
     }
-    out.into()
-}
 
-pub(crate) fn read_versions(bytes: &[u8]) -> Result<Has, Damage> {
-    whole(bytes, |body: &mut Body<'_>| {
+    pub(super) fn put(&self, out: &mut Vec<u8>) {
+        out.push(self.0.len().try_into().unwrap_or(u8::MAX));
+        for (kind, versions) in &self.0 {
+            out.push(*kind);
+            out.put_u16_le(u16::try_from(versions.len()).unwrap_or(u16::MAX));
+            versions.iter().for_each(|version| out.put_u32_le(*version));
+        }
+    }
+
+    pub(super) fn get(body: &mut Body<'_>) -> Result<Self, Damage> {
         let mut kinds = Vec::new();
         for _ in 0..body.u8()? {
             let (kind, count) = (body.u8()?, body.u16()?);
@@ -66,8 +76,18 @@ pub(crate) fn read_versions(bytes: &[u8]) -> Result<Has, Damage> {
             let versions = (0..count).map(|_| body.u32()).collect::<Result<_, _>>()?;
             kinds.push((kind, versions));
         }
-        Ok(Has(kinds))
-    })
+        Ok(Self(kinds))
+    }
+}
+
+pub(crate) fn write_versions(has: &Has) -> Bytes {
+    let mut out = Vec::with_capacity(64);
+    has.put(&mut out);
+    out.into()
+}
+
+pub(crate) fn read_versions(bytes: &[u8]) -> Result<Has, Damage> {
+    whole(bytes, Has::get)
 }
 
 #[cfg(test)]
@@ -77,7 +97,7 @@ mod tests {
     #[test]
     fn versions_read_back_and_unknown_kinds_are_ignored() {
         let able = Able::default();
-        let mut bytes = write_versions(&able).to_vec();
+        let mut bytes = write_versions(&Has::new(&able, false)).to_vec();
         let has = read_versions(&bytes).expect("reads");
         for of in Versioned::ALL {
             assert_eq!(has.of(of), able.versions(of));
@@ -97,7 +117,7 @@ mod tests {
     /// Nodes of different builds exchange these bytes, so they must never change.
     #[test]
     fn the_encoding_of_versions_never_changes() {
-        let bytes = write_versions(&Able::default());
+        let bytes = write_versions(&Has::new(&Able::default(), false));
         let (encoding, zones) = ([1, 1, 0, 2, 0, 0, 0], [2, 1, 0, 0x6E, 0x17, 0x03, 0x00]);
         let usual = [&[3][..], &encoding, &zones, &[3, 2, 0, 1, 0, 0, 0, 2, 0, 0, 0]].concat();
         if holdfast_engine::trial::is_next_format() {

@@ -6,7 +6,7 @@ use holdfast_engine::{Able, Versioned};
 use super::cluster::Group;
 use super::*;
 use crate::member::{Change, ChangeError};
-use crate::node::versions::Raising;
+use crate::node::versions::Holds;
 
 /// Zone rules that the usual build does not have.
 const LATER: u32 = 209_902;
@@ -22,7 +22,7 @@ fn zones(node: &Node) -> u32 {
 
 /// Asks the members as a leader does regularly. Returns what prevents the newest versions.
 async fn raise(node: &Node) -> Option<String> {
-    Raising { members: node.0.membership.members.clone() }.raise().await
+    node.0.membership.members.raise_versions(Holds::Respect).await
 }
 
 /// Asks until nothing prevents the newest versions, and waits until all nodes have applied them.

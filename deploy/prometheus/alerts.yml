@@ -53,7 +53,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.instance }} saw more than six elections in 15 minutes."
-          guests: Each delays bookings by about a second.
+          guests: Each delays bookings by up to a second.
           action: Give the nodes more processor time or a better network.
 
       - alert: HoldfastServerErrors

@@ -112,9 +112,7 @@ impl Group {
                 return self.append(first, requests, &answers).await;
             }
             Request::Vote(asked) => message::write_voted(&raft.vote(asked).await.map_err(text)?),
-            Request::PreVote(asked) => {
-                message::write_voted(&raft.pre_vote(asked).await.map_err(text)?)
-            }
+            Request::PreVote(asked) => message::write_voted(&self.replica.pre_vote(asked).await?),
             Request::Transfer(asked) => {
                 let response = raft.handle_transfer_leader(asked).await.map_err(text)?;
                 message::write_transferred(&response)

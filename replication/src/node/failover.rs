@@ -9,14 +9,14 @@
 use std::sync::Arc;
 
 use openraft::async_runtime::WatchReceiver;
-use openraft::raft::TransferLeaderRequest;
+use openraft::raft::{TransferLeaderRequest, VoteRequest, VoteResponse};
 use tokio::sync::mpsc;
 
 use crate::limits::{CANDIDACY_STEP, LEADER_PROBE_WAIT_MAX};
 use crate::member::NO_ID;
 use crate::network::remote_call::RemoteCall;
 use crate::peer::Purpose;
-use crate::raft_types::Vote;
+use crate::raft_types::{TypeConfig, Vote};
 use crate::replica::Replica;
 use crate::runtime::timeout;
 
@@ -33,6 +33,26 @@ pub(super) async fn watch_leader(replica: Arc<Replica>, mut closed: mpsc::Receiv
 impl Replica {
     fn vote(&self) -> Vote {
         self.raft.server_metrics().borrow_watched().vote
+    }
+
+    /// Whether the leader that `vote` names has sent a heartbeat within its lease.
+    fn hears(&self, vote: Vote) -> bool {
+        let last = self.heartbeats.last_of(vote.leader_id.node_id).filter(|_| vote.committed);
+        last.is_some_and(|last| {
+            self.time.elapsed() < last.given_up_at(self.timers.election_timeout)
+        })
+    }
+
+    /// Answers a pre-vote. After a false alarm openraft has no lease with which to refuse it.
+    pub(crate) async fn pre_vote(
+        &self,
+        request: VoteRequest<TypeConfig>,
+    ) -> Result<VoteResponse<TypeConfig>, String> {
+        let vote = self.vote();
+        if self.hears(vote) {
+            return Ok(VoteResponse::new(vote, None, false));
+        }
+        self.raft.pre_vote(request).await.map_err(|error| error.to_string())
     }
 
     async fn reaches(&self, node: u64) -> bool {
@@ -57,7 +77,7 @@ impl Replica {
             return;
         }
         tracing::info!(leader, "the leader has closed its connection and does not answer");
-        let last_heard = self.heartbeats.last_of(leader);
+        self.heartbeats.note_gone(leader);
         // openraft ends a lease only for a transfer. This one names no successor.
         let transfer = TransferLeaderRequest::new(vote, NO_ID, None);
         let _ = self.raft.handle_transfer_leader(transfer).await;
@@ -65,7 +85,7 @@ impl Replica {
         // that was asked before it had given up the leader.
         for candidate in candidates.iter().chain(&candidates) {
             self.time.sleep(CANDIDACY_STEP).await;
-            if self.vote() != vote || self.heartbeats.last_of(leader) != last_heard {
+            if self.vote() != vote || self.hears(vote) {
                 return;
             }
             if *candidate == self.me.node {

@@ -272,7 +272,8 @@ impl Forwarder {
             // that was replaced because of its silence does not.
             if matches!(asked, RemoteCall::Forward(_)) {
                 let Replica { time, heartbeats, timers, .. } = &*self.replica;
-                let silent_at = heartbeats.last_of(leader).map(|at| at + timers.silence());
+                let silent_at =
+                    heartbeats.last_of(leader).map(|last| last.given_up_at(timers.silence()));
                 let answer_by = silent_at.map_or(answer_by, |at| at.min(answer_by));
                 time.sleep(answer_by.saturating_sub(time.elapsed())).await;
             }

@@ -4,7 +4,6 @@
 //! **Invariant**: no entry is stamped by a clock that was not compared with a quorum's.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures_util::future::join_all;
 use openraft::async_runtime::WatchReceiver;
@@ -80,9 +79,10 @@ impl Replica {
     /// this node no longer leads. A single clock, or those of a minority, may be wrong by years.
     async fn clocks_of_quorum(&self, leader: Leader) -> Option<Vec<u64>> {
         // The first attempt does not wait for a leader that was replaced because of its silence.
-        let is_silent =
-            |(_, at): &(u64, Duration)| self.time.elapsed() >= *at + self.timers.silence();
-        let mut left_out = self.heartbeats.latest().filter(is_silent).map(|(node, _)| node);
+        let now = self.time.elapsed();
+        let former = self.heartbeats.latest();
+        let silent = former.filter(|last| last.given_up_at(self.timers.silence()) <= now);
+        let mut left_out = silent.map(|last| last.leader);
         loop {
             let walls = self.ask_clocks(left_out).await;
             if 2 * walls.len() > self.other_voters().len() + 1 {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::contacts::Contacts;
+use crate::heartbeats::Heartbeat;
 use crate::limits::{AUTOPILOT_LOOK_EVERY, NO_LEADER_AFTER};
 use crate::member::{Member, NO_ID};
 use crate::network::remote_call::application::{Application, Verdict};
@@ -62,7 +63,7 @@ impl Applicant {
     /// A node that was removed may never get the entry that says so: for it, the log just ends.
     fn has_place(&self) -> bool {
         let replica = &self.replica;
-        let is_heard = |(_, at)| replica.time.elapsed() <= at + NO_LEADER_AFTER;
+        let is_heard = |last: Heartbeat| replica.time.elapsed() <= last.at + NO_LEADER_AFTER;
         let is_led = replica.leads() || replica.heartbeats.latest().is_some_and(is_heard);
         is_led && replica.member(replica.me.node).is_some() && !replica.awaits_vote()
     }

@@ -40,6 +40,11 @@ impl Group {
         self.tail.write().mark_written(index);
     }
 
+    /// As [`Tail::is_written`].
+    pub fn is_written(&self, index: u64) -> bool {
+        self.tail.read().is_written(index)
+    }
+
     pub fn last(&self) -> Option<LogId> {
         self.tail.read().last()
     }
@@ -149,8 +154,13 @@ impl RaftLogReader<TypeConfig> for LogStore {
         Ok(self.group.vote())
     }
 
+    /// Used to replicate entries. Returns none if the first one was purged: openraft purges without
+    /// waiting for a replication that it has closed, and would send the rest as if it began at
+    /// `start` (ADR 0001).
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
-        self.read(start..end, READ_BYTES_MAX)
+        let entries = self.read(start..end, READ_BYTES_MAX)?;
+        let begins_at_start = entries.first().is_some_and(|first| first.log_id.index == start);
+        Ok(if begins_at_start { entries } else { Vec::new() })
     }
 
     /// Used to apply entries. Reads in bounded steps, because after a restart the range may not

@@ -57,6 +57,11 @@ impl Tail {
         self.purged
     }
 
+    /// Whether the entry at `index` is synced, or was purged because a snapshot covers it.
+    pub fn is_written(&self, index: u64) -> bool {
+        index < self.written
+    }
+
     /// Adds an entry, which can be read from now on. Returns `false` if it would leave a gap.
     #[must_use]
     pub fn push(&mut self, entry: Entry) -> bool {

@@ -91,6 +91,30 @@ async fn a_purged_log_opens_and_goes_on_where_it_was_cut() {
 }
 
 #[tokio::test]
+async fn a_replication_that_a_purge_overtakes_gets_neither_a_gap_nor_an_error() {
+    for is_in_memory in [true, false] {
+        let dir = tempfile::tempdir().expect("a directory");
+        let (mut log, mut store) = open(dir.path()).expect("opened");
+        append(&mut store, (0..10).map(entry)).await;
+        if !is_in_memory {
+            drop((store, log));
+            (log, store) = open(dir.path()).expect("opened");
+        }
+        let mut reader = store.get_log_reader().await;
+        store.purge(id(6)).await.expect("purged");
+        for (start, end) in [(2, 5), (2, 10), (6, 10)] {
+            let entries = reader.limited_get_log_entries(start, end).await.expect("read");
+            assert!(entries.is_empty(), "{start}..{end} gave {:?}", indexes(&entries));
+        }
+        assert_eq!(indexes(&reader.limited_get_log_entries(7, 10).await.expect("read")), [7, 8, 9]);
+        // A read that chose its range before the purge, and reaches the disk after it.
+        let late = |range| log.reader(GROUP).read(range, usize::MAX, || store.group().purged());
+        assert!(late(2..5).expect("no damage").is_empty());
+        assert_eq!(indexes(&late(2..9).expect("no damage")), [7, 8]);
+    }
+}
+
+#[tokio::test]
 async fn groups_share_a_log_and_never_an_entry() {
     let dir = tempfile::tempdir().expect("a directory");
     let log = Log::open(options(dir.path())).expect("opened");

@@ -11,6 +11,7 @@ use tokio::sync::mpsc;
 
 use super::snapshots::{Standing, panicked, read_offer, write_standing};
 use crate::limits::SNAPSHOT_SILENCE_MAX;
+use crate::log::LogStore;
 use crate::peer::listen::Answers;
 use crate::raft_types::Vote;
 use crate::replica::Replica;
@@ -22,6 +23,7 @@ use crate::snapshots::incoming::{Later, Part};
 pub(crate) struct Receiving {
     pub replica: Arc<Replica>,
     pub snapshots: Arc<Snapshots>,
+    pub log: LogStore,
     /// Called with the index of a snapshot that is ready to be installed.
     pub staged: Box<dyn Fn(u64) + Send + Sync>,
 }
@@ -42,6 +44,10 @@ impl Receiving {
         } else {
             (self.replica.applied.index() >= Some(offer.last.index)).then_some(Standing::HasIt)
         };
+        // A committed entry may be applied here before this node's own disk has it (ADR 0001).
+        if standing == Some(Standing::HasIt) && !self.log.group().is_written(offer.last.index) {
+            return Err("the snapshot's last entry is applied, but not synced yet".to_owned());
+        }
         if let Some(standing) = standing {
             answers.send(write_standing(&mine, standing)).await;
             return Ok(());

@@ -11,7 +11,7 @@
 //! ```
 //!
 //! Little-endian. **Invariant**: a sender reports a snapshot as installed only if the other node
-//! has applied its last entry. Until then the transfer has failed and is tried again.
+//! has applied and synced its last entry. Until then the transfer has failed and is tried again.
 
 use std::io::{self, Cursor, Read, SeekFrom};
 use std::path::Path;
@@ -46,7 +46,7 @@ const LACKS: u8 = 3;
 pub(crate) enum Standing {
     /// It already has this many bytes of the file.
     From(u64),
-    /// It has applied the snapshot's last entry.
+    /// It has applied and synced the snapshot's last entry.
     HasIt,
     /// It has voted for a later leader.
     FollowsLater,

@@ -37,6 +37,7 @@ use crate::fresh::Completeness;
 use crate::heartbeats::Heartbeats;
 use crate::leadership::Leadership;
 use crate::limits::{CLOSED_QUEUED_MAX, FORWARDS_MAX};
+use crate::log::LogStore;
 use crate::member::{ANY_DISK, Change, NO_ID};
 use crate::network::Alone;
 use crate::network::answer::{Answering, Group};
@@ -139,7 +140,7 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
             replica: replica.clone(),
             members: members.clone(),
             steward: steward.clone(),
-            receiving: receiving(&alarm, &snapshots),
+            receiving: receiving(&alarm, &snapshots, store.clone()),
             questions: questions.clone(),
             closed,
             in_use,
@@ -224,10 +225,15 @@ fn propose(
     }
 }
 
-fn receiving(alarm: &Alarm, snapshots: &SnapshotTaker) -> Receiving {
+fn receiving(alarm: &Alarm, snapshots: &SnapshotTaker, log: LogStore) -> Receiving {
     let alarm = alarm.clone();
     let staged = Box::new(move |index| alarm.raise(FatalError::SnapshotReceived { index }));
-    Receiving { replica: snapshots.replica.clone(), snapshots: snapshots.files.clone(), staged }
+    Receiving {
+        replica: snapshots.replica.clone(),
+        snapshots: snapshots.files.clone(),
+        log,
+        staged,
+    }
 }
 
 fn forwarder(members: Arc<Members>, recent: Arc<Recent>) -> Arc<Forwarder> {

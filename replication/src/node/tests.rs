@@ -2,6 +2,7 @@
 
 mod cluster;
 mod feed;
+mod follower;
 mod snapshots;
 mod versions;
 

@@ -1,7 +1,7 @@
 //! Several nodes in this process, over loopback, on logs of their own.
 
 #[path = "../../../tests/ports.rs"]
-mod ports;
+pub(super) mod ports;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

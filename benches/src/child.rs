@@ -4,7 +4,7 @@
 //! process. Invariant: a child process ends when its value is dropped.
 
 use std::io::{BufRead, BufReader, Write};
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::process::{ChildStdout, Command, ExitCode, Stdio};
 use std::time::Duration;
@@ -140,6 +140,14 @@ impl Drop for Child {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
+}
+
+/// Addresses on loopback for children to listen at.
+pub fn free_addresses(count: usize) -> std::io::Result<Vec<SocketAddr>> {
+    // Bind all ports before releasing the first.
+    let bound = (0..count).map(|_| TcpListener::bind("127.0.0.1:0"));
+    let bound = bound.collect::<Result<Vec<_>, _>>()?;
+    bound.iter().map(TcpListener::local_addr).collect()
 }
 
 /// Runs the role for which this process was started; `false` if a person started it.

@@ -11,6 +11,8 @@ pub mod engine;
 pub mod engine_parts;
 pub mod explain;
 #[cfg(feature = "node")]
+pub mod failover;
+#[cfg(feature = "node")]
 pub mod feed;
 #[cfg(feature = "node")]
 pub mod http;

@@ -57,6 +57,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   durable   holds a second that are on disk before they are answered, in process
   feed      the same with and without the change feed, and how fast the feed is read
   cluster   holds a second with three nodes, how fast a follower catches up and a lead moves, in process
+  failover  how long writes pause when the leader of three processes is killed, frozen or cut off, beside etcd
   drill     a large cluster lost and restored from its backup: seconds of each step, and what is lost; four
             nodes' memory on one machine (20 GiB), so only where it is named
   replay    start-up time over a million log entries
@@ -98,6 +99,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "durable",
         "feed",
         "cluster",
+        "failover",
         "drill",
         "replay",
         "http-holds",
@@ -253,6 +255,7 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "durable" => runtime()?.block_on(figures::durable::run(scale, scratch))?,
         "feed" => runtime()?.block_on(figures::feed::run(scale, scratch))?,
         "cluster" => runtime()?.block_on(figures::cluster::run(scale, scratch))?,
+        "failover" => runtime()?.block_on(figures::failover::run(scale, scratch))?,
         "drill" => runtime()?.block_on(figures::drill::run(scale, scratch))?,
         "replay" => runtime()?.block_on(figures::replay::run(scale, scratch))?,
         "http-holds" => figures::http::holds::run(scale, scratch)?,

@@ -1,5 +1,6 @@
 //! Other databases doing the same work, each with a private instance.
 
+pub mod etcd;
 pub mod postgres;
 pub mod redis;
 

@@ -50,6 +50,7 @@ pub fn build(sh: &Shell) -> Result<()> {
 
 pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &PEERS)?;
+    install::unpacked(sh, "etcd-server", &["etcd"])?;
     // Memory is kept once it was touched. Otherwise every figure measures the hypervisor.
     sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
     if let Ok(built_from) = sh.read_file(dist_dir(sh).join("sources"))

@@ -1,7 +1,7 @@
 //! Searches per second that additional nodes provide: a leader alone, with a follower, and with a
 //! learner too; each node has the same small share of a processor.
 
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use holdfast_server::data_dir::peek_signing;
 
 use super::durable::tomorrow;
 use super::{Scale, search};
-use crate::child::Child;
+use crate::child::{Child, free_addresses};
 use crate::cpu_share::CpuShare;
 use crate::guests::{Guest, Place, Searches, holder};
 use crate::http_load::{Done, Maker, Pace, load};
@@ -92,22 +92,22 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
 impl Cluster {
     /// With three `voters`, or with two and a learner.
     pub fn start(dir: &Path, voters: usize) -> anyhow::Result<Self> {
+        let at = free_addresses(3)?;
+        Self::start_at(dir, &at, &at[..voters])
+    }
+
+    /// The nodes listen `at` these addresses, and reach the voters at those of `voters`.
+    pub fn start_at(dir: &Path, at: &[SocketAddr], voters: &[SocketAddr]) -> anyhow::Result<Self> {
         let keys = dir.join("keys");
         std::fs::create_dir(&keys)?;
         for name in ["signing.key", "deployment.key"] {
             std::fs::write(keys.join(name), "5a".repeat(32))?;
         }
-        let ports: Vec<TcpListener> =
-            (0..3).map(|_| TcpListener::bind("127.0.0.1:0")).collect::<Result<_, _>>()?;
-        let at: Vec<SocketAddr> =
-            ports.iter().map(TcpListener::local_addr).collect::<Result<_, _>>()?;
-        drop(ports);
-        let voters = at[..voters].to_vec();
         let data = |node: usize| dir.join(format!("node-{node}"));
         // The first one starts last: it needs the second one's vote, and copies its data to the third.
-        let second = Child::node(&data(2), (2, at[1]), &voters, None)?;
-        let third = Child::node(&data(3), (3, at[2]), &voters, None)?;
-        let first = Child::node(&data(1), (1, at[0]), &voters, Some((3, at[2])))?;
+        let second = Child::node(&data(2), (2, at[1]), voters, None)?;
+        let third = Child::node(&data(3), (3, at[2]), voters, None)?;
+        let first = Child::node(&data(1), (1, at[0]), voters, Some((3, at[2])))?;
         let (identity, seed) = peek_signing(&data(1))?;
         let guest = Guest::New(Arc::new(Tokens::new(Keys::new(&identity.cluster_id, &seed))));
         let world = search::world(tomorrow(LogTimeMs(clock::wall_clock_ms())));

@@ -8,6 +8,7 @@
 mod archived;
 mod clocks;
 mod disks;
+mod elections;
 mod guests;
 mod ledger;
 mod members;

@@ -17,12 +17,13 @@ const LAST_RELEASE: &str = "e0886f9d";
 /// Runs for about so many minutes.
 type Part = fn(&Shell, u64) -> Result<()>;
 
-const PARTS: [(&str, Part); 10] = [
+const PARTS: [(&str, Part); 11] = [
     ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
     ("properties", properties),
     ("money", money),
     ("schedules", |sh, minutes| repeat(minutes, || schedules::soak(sh, new_seed()))),
     ("faults", faults),
+    ("elections", elections),
     ("upgrade", upgrade),
     ("demand", |sh, _| demand(sh)),
     ("doors", doors),
@@ -76,6 +77,13 @@ fn faults(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)")
         .env("HOLDFAST_CRASH_ROUNDS", "20");
     repeat(minutes, || Ok(tests.run()?))
+}
+
+fn elections(sh: &Shell, minutes: u64) -> Result<()> {
+    let tests = nextest(sh, "run", "test(/^faults::elections::/)")
+        .args(["--run-ignored=only", "--no-capture"])
+        .env("HOLDFAST_ELECTIONS_MINUTES", minutes.to_string());
+    Ok(tests.run()?)
 }
 
 fn demand(sh: &Shell) -> Result<()> {

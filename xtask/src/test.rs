@@ -25,7 +25,7 @@ struct Need {
     otherwise: &'static str,
 }
 
-const NEEDS: [Need; 5] = [
+const NEEDS: [Need; 6] = [
     Need {
         test: "published_demand",
         probe: "test -f \"$HOLDFAST_DEMAND_CSV\"",
@@ -40,6 +40,11 @@ const NEEDS: [Need; 5] = [
         test: "a_cable_that_is_pulled",
         probe: "ip netns add holdfast-probe-$$ && ip netns delete holdfast-probe-$$",
         otherwise: "no network namespace can be made",
+    },
+    Need {
+        test: "stalling_disks_cause_no_election",
+        probe: "test -n \"$HOLDFAST_ELECTIONS_MINUTES\"",
+        otherwise: "it belongs to `./dev soak elections`",
     },
     Need {
         test: "systemd_accepts",

@@ -3,6 +3,7 @@
 //! this crate's own source, compiled with `--cfg holdfast_sim`. See docs/simulation.md. No product
 //! contains it.
 
+mod autopilot;
 mod clients;
 mod cluster;
 mod dice;

@@ -1,5 +1,7 @@
 //! The machines of a simulation, each with a disk, clocks, and at times a running process. This
 //! file starts, stops and crashes them. A process runs the product's own node.
+//!
+//! Traces and failures call a node by the number of its machine. Without autopilot, that is its id.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,18 +9,20 @@ use std::sync::atomic::AtomicU64;
 
 use parking_lot::Mutex;
 
+use super::autopilot;
 use super::disk::{dir_of, disk_of};
-use super::invariants::{converges, cut_stands, nothing_lost};
+use super::invariants::{converges, cut_stands, nothing_lost, one_disk};
 use super::net::address_of;
 use super::runtime::{self, Life, watch};
 use super::time::MachineTime;
 use super::world::{Counts, How, world};
 use crate::GroupId;
 use crate::disk::DiskFailure;
+use crate::member::NO_ID;
 use crate::node::{FatalError, Node, OpenError};
 use crate::options::{Cluster as Config, Options};
 
-/// Machines that begin the cluster.
+/// Machines that begin the cluster. With autopilot, they are the seeds.
 pub(crate) const FIRST_VOTERS: [u64; 3] = [1, 2, 3];
 const CLUSTER: u128 = 7;
 
@@ -99,13 +103,14 @@ impl Cluster {
         self.machines.lock().get(&id).is_some_and(|machine| machine.life.is_some())
     }
 
-    /// Removes the machine for good.
+    /// Removes the machine. Its disk stays as it is.
     pub fn retire(&self, id: u64) {
         self.crash(id, true);
         self.machines.lock().remove(&id);
     }
 
     /// Starts the process on a machine that is down. Returns when it is up, or has failed to start.
+    /// With autopilot, an empty node is not up before it has an id, which may take for ever.
     pub async fn start(&self, id: u64) {
         let begun = {
             let mut machines = self.machines.lock();
@@ -132,6 +137,8 @@ impl Cluster {
         }
         match opened {
             Ok(Ok(node)) => {
+                let (runs_as, disk) = (node.status().node, disk_of(&dir_of(id)).id);
+                one_disk::check(&mut world().witness.lock(), runs_as, disk);
                 let process = Process { life: life.clone(), node, over };
                 watch_end(&process);
                 if let Some(machine) = self.machines.lock().get_mut(&id) {
@@ -196,14 +203,18 @@ impl Cluster {
         is_it.is_some_and(|now| now.number == life) && self.crash(id, power)
     }
 
-    /// Stops the process in order. `false` if it did not run, or ended in another way.
-    pub async fn stop(&self, id: u64) -> bool {
+    /// Stops the process in order. `false` if it did not run, or ended in another way. With
+    /// `leaves`, a learner with autopilot leaves the members first.
+    pub async fn stop(&self, id: u64, leaves: bool) -> bool {
         let Some(process) = self.process(id) else { return false };
         let node = process.node.clone();
         world().note(format_args!("node {id} stops"));
         process.life.note_stopping();
         let handing_over = async move {
             node.membership().transfer_leadership().await;
+            if leaves {
+                node.membership().leave().await;
+            }
             node.shutdown().await;
         };
         process.run(handing_over).await;
@@ -214,17 +225,19 @@ impl Cluster {
 fn options(life: &Arc<Life>, time: Arc<MachineTime>) -> Options {
     let id = life.node;
     let voters = FIRST_VOTERS.map(|id| (id, address_of(id).to_string())).into();
-    let disk = u128::from(id) << 64;
-    let cluster = Config { id: CLUSTER, disk, listen: address_of(id), tls: None, voters };
+    let disk = disk_of(&dir_of(id));
+    let cluster = Config { id: CLUSTER, disk: disk.id, listen: address_of(id), tls: None, voters };
+    let node = if world().has_autopilot() { disk.node_id().unwrap_or(NO_ID) } else { id };
     let failing = life.clone();
     let failure = move |failure: &DiskFailure| {
         world().note(format_args!("node {id}: {failure}"));
         failing.end_by_itself(How::Fails);
     };
     Options {
-        node: id,
+        node,
         group: GroupId(0),
         cluster: Some(cluster),
+        autopilot: autopilot::settings(disk),
         time,
         own_threads: false,
         disk_reserve: 0,

@@ -19,12 +19,17 @@ use super::runtime::Life;
 use super::world::{Counts, How, world};
 
 pub(crate) struct Disk {
+    /// The number of its machine.
     pub node: u64,
+    /// No other disk has it.
+    pub id: u128,
     state: Mutex<State>,
 }
 
 struct State {
     dice: Dice,
+    /// The id that autopilot has stored.
+    node_id: Option<u64>,
     stores: BTreeMap<PathBuf, Arc<Mutex<Store>>>,
     files: BTreeMap<PathBuf, Vec<u8>>,
     tree: Tree,
@@ -74,9 +79,17 @@ pub(crate) fn disk_of(path: &Path) -> Arc<Disk> {
     let mut disks = world.disks.lock();
     let disk = disks.entry(root.clone()).or_insert_with(|| {
         let node = root.file_name().and_then(|name| name.to_str()?.parse().ok()).unwrap_or(0);
-        Arc::new(Disk::new(node, world.seed))
+        Arc::new(Disk::new(node, u128::from(node) << 64, world.seed))
     });
     disk.clone()
+}
+
+/// Gives a machine that is down another disk, which is empty.
+pub(crate) fn wipe(node: u64) {
+    let (world, dir) = (world(), dir_of(node));
+    let id = disk_of(&dir).id + 1;
+    world.note(format_args!("node {node} gets the empty disk {id:x}"));
+    world.disks.lock().insert(dir, Arc::new(Disk::new(node, id, world.seed)));
 }
 
 /// The data directory of a simulated node.
@@ -85,11 +98,12 @@ pub(crate) fn dir_of(node: u64) -> PathBuf {
 }
 
 impl Disk {
-    fn new(node: u64, seed: u64) -> Self {
+    fn new(node: u64, id: u128, seed: u64) -> Self {
         let mut dice = Dice::new(seed, 100 + node);
         let sync_us_max = dice.of(&[200, 1_000, 5_000, 20_000]);
         let state = State {
             dice,
+            node_id: None,
             stores: BTreeMap::new(),
             files: BTreeMap::new(),
             tree: Tree::default(),
@@ -101,7 +115,15 @@ impl Disk {
             trap: None,
             lays_traps: true,
         };
-        Self { node, state: Mutex::new(state) }
+        Self { node, id, state: Mutex::new(state) }
+    }
+
+    pub fn node_id(&self) -> Option<u64> {
+        self.state.lock().node_id
+    }
+
+    pub fn set_node_id(&self, id: u64) {
+        self.state.lock().node_id = Some(id);
     }
 
     pub fn store(&self, path: &Path) -> Option<Arc<Mutex<Store>>> {

@@ -1,4 +1,4 @@
-//! Changes of members: machines join as learners, become voters, and are removed.
+//! Changes of members by hand: machines join as learners, become voters, and are removed.
 //!
 //! **Invariant**: a removed machine never comes back under its id.
 

@@ -1,6 +1,8 @@
 //! The nemesis chooses the faults, and when they begin and end. Any number of machines may be down,
-//! and any connections cut. But no disk loses what was synced, and only one wall clock at a time is
-//! far from the truth, because a median of three tolerates only one.
+//! and any connections cut. But no disk loses what was synced unless `slots` wipes it, and only one
+//! wall clock at a time is far from the truth, because a median of three tolerates only one.
+
+mod slots;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,6 +25,8 @@ const TRAPS: [(Option<Step>, u64); 4] = [
     (Some(Step::SyncNames), 3),
     (Some(Step::Cut), 2),
 ];
+/// The weight of [`Fault::Members`] with autopilot, where it stands for several faults.
+const SLOTS_WEIGHT: u64 = 20;
 const YEARS_10_MS: i64 = 10 * 365 * 24 * 3_600 * 1_000;
 /// How far correct wall clocks may be from the true time, in milliseconds.
 pub(crate) const WALL_OFF_MS_MAX: u64 = 800;
@@ -79,7 +83,11 @@ impl Nemesis {
     pub fn new(cluster: Arc<Cluster>) -> Self {
         let mut dice = Dice::new(world().seed, 3);
         // Leaves some faults out, so that the others happen more often.
-        let weights = FAULTS.map(|(_, weight)| if dice.one_in(4) { 0 } else { weight });
+        let weights = FAULTS.map(|(fault, weight)| match fault {
+            Fault::Members if world().has_autopilot() => SLOTS_WEIGHT,
+            _ if dice.one_in(4) => 0,
+            _ => weight,
+        });
         let members = Members::new(cluster.clone());
         Self { cluster, dice, members, weights, liar: None }
     }
@@ -120,7 +128,7 @@ impl Nemesis {
                 Counts::add(&counts.stops);
                 let (cluster, pause) = (self.cluster.clone(), self.millis(50, 3_000));
                 runtime::spawn(async move {
-                    cluster.stop(one).await;
+                    cluster.stop(one, true).await;
                     runtime::sleep(pause).await;
                     cluster.start(one).await;
                 });
@@ -133,16 +141,7 @@ impl Nemesis {
                 }
             }
             Fault::CutOff | Fault::CutOneWay | Fault::Split => {
-                Counts::add(&counts.partitions);
-                self.partition(fault, one);
-                let lasts = self.millis(200, 6_000);
-                runtime::sleep(lasts).await;
-                if self.dice.one_in(4) {
-                    // Some connections do not survive such a long stall.
-                    world().net.reset_some(3);
-                }
-                world().net.heal();
-                world().note(format_args!("healed"));
+                self.partition_for_a_while(fault, one).await;
             }
             Fault::Reset => {
                 Counts::add(&counts.resets);
@@ -173,6 +172,7 @@ impl Nemesis {
                 let to = self.dice.of(&[None, None, Some(one)]);
                 self.change(Change::Transfer { to });
             }
+            Fault::Members if world().has_autopilot() => self.change_slot().await,
             Fault::Members => {
                 let dice = &mut self.dice;
                 self.members.step(dice).await;
@@ -186,11 +186,29 @@ impl Nemesis {
         }
         let counts = &world().counts;
         Counts::add(if power { &counts.power_losses } else { &counts.crashes });
-        let (cluster, pause) = (self.cluster.clone(), self.millis(50, 5_000));
+        let pause = self.millis(50, 5_000);
+        self.start_after(id, pause);
+    }
+
+    fn start_after(&self, id: u64, pause: Duration) {
+        let cluster = self.cluster.clone();
         runtime::spawn(async move {
             runtime::sleep(pause).await;
             cluster.start(id).await;
         });
+    }
+
+    async fn partition_for_a_while(&mut self, fault: Fault, one: u64) {
+        Counts::add(&world().counts.partitions);
+        self.partition(fault, one);
+        let lasts = self.millis(200, 6_000);
+        runtime::sleep(lasts).await;
+        if self.dice.one_in(4) {
+            // Some connections do not survive such a long stall.
+            world().net.reset_some(3);
+        }
+        world().net.heal();
+        world().note(format_args!("healed"));
     }
 
     fn partition(&mut self, fault: Fault, one: u64) {
@@ -314,7 +332,7 @@ pub(crate) async fn supervise(cluster: Arc<Cluster>) {
 /// process.
 async fn start_again(cluster: Arc<Cluster>, node: u64, life: u64) {
     let is_it = cluster.process(node).is_some_and(|process| process.life.number == life);
-    if is_it && cluster.stop(node).await {
+    if is_it && cluster.stop(node, false).await {
         cluster.start(node).await;
     }
 }

@@ -9,6 +9,7 @@ use crate::clock::{SystemTimeSource, TimeSource};
 /// How one seed ended.
 pub(crate) struct Told {
     pub seed: u64,
+    pub has_autopilot: bool,
     pub simulated: Duration,
     pub trace: (u64, u64),
     pub broken: Vec<String>,
@@ -32,6 +33,15 @@ impl Told {
             ("clock jumps", &counts.clock_steps),
             ("transfers", &counts.transfers),
             ("member changes", &counts.member_changes),
+            ("seeds with autopilot", &counts.autopilots),
+            ("voters wiped", &counts.wipes),
+            ("voters replaced", &counts.voters_replaced),
+            ("voters added", &counts.voters_added),
+            ("machines arrived", &counts.arrivals),
+            ("learners stopped", &counts.learners_stopped),
+            ("learners vanished", &counts.learners_vanished),
+            ("learners removed", &counts.learners_removed),
+            ("admitted again", &counts.readmitted),
             ("elections", &counts.elections),
             ("commands acknowledged", &counts.acknowledged),
             ("refused at the door", &counts.refused_at_the_door),
@@ -51,7 +61,8 @@ impl Told {
         let counts = all.map(|(name, count)| (name, Counts::get(count))).to_vec();
         let (trace, broken) = (world.trace(), world.broken());
         let agreed_ms = Counts::get(&world.counts.agreed_ms);
-        Self { seed: world.seed, simulated, trace, broken, entries, counts, agreed_ms }
+        let (seed, has_autopilot) = (world.seed, world.has_autopilot());
+        Self { seed, has_autopilot, simulated, trace, broken, entries, counts, agreed_ms }
     }
 }
 
@@ -110,7 +121,8 @@ impl Report {
             }
         }
         let Told { seed, trace: (hash, events), broken, .. } = told;
-        println!("seed {seed}: trace {hash:016x} of {events} events");
+        let with = if told.has_autopilot { ", with autopilot" } else { "" };
+        println!("seed {seed}: trace {hash:016x} of {events} events{with}");
         if broken.is_empty() {
             return;
         }

@@ -13,7 +13,7 @@ use super::cluster::{Cluster, FIRST_VOTERS};
 use super::dice::Dice;
 use super::feed_reader::{self, FeedReader};
 use super::hotel;
-use super::invariants::{converges, digests_equal, expiry_on_time, nothing_lost};
+use super::invariants::{converges, digests_equal, expiry_on_time, nothing_lost, slots_filled};
 use super::members::Members;
 use super::nemesis::{Nemesis, WALL_OFF_MS_MAX, supervise};
 use super::report::Told;
@@ -48,16 +48,22 @@ pub(crate) fn run(seed: u64) -> Told {
 
 async fn live() {
     let mut dice = Dice::new(world().seed, 5);
-    let cluster = Cluster::new();
+    let (cluster, has_autopilot) = (Cluster::new(), world().has_autopilot());
     for id in FIRST_VOTERS {
         let drift_ppm = i64::try_from(dice.below(400)).unwrap_or(0) - 200;
         let off_ms = i64::try_from(dice.below(2 * WALL_OFF_MS_MAX)).unwrap_or(0);
         let off_ms = off_ms - i64::try_from(WALL_OFF_MS_MAX).unwrap_or(0);
         cluster.add_machine(id, MachineTime::new(drift_ppm, off_ms));
-        let cluster = cluster.clone();
-        runtime::spawn(async move { cluster.start(id).await });
+        if !has_autopilot {
+            let cluster = cluster.clone();
+            runtime::spawn(async move { cluster.start(id).await });
+        }
     }
     runtime::spawn(supervise(cluster.clone()));
+    let mut nemesis = Nemesis::new(cluster.clone());
+    if has_autopilot {
+        nemesis.begin_with_autopilot().await;
+    }
     if !found(&cluster, dice.of(&[3, 4, 6])).await {
         return converges::failed("no cluster was begun");
     }
@@ -67,8 +73,8 @@ async fn live() {
         (1..=CLIENTS).map(|number| runtime::spawn(clients.client(number).run())).collect();
     runtime::spawn(snapshots::keep_taking(cluster.clone()));
     runtime::spawn(FeedReader::new(cluster.clone()).run(stopped.clone()));
-    let mut nemesis = Nemesis::new(cluster.clone());
-    let faults = Duration::from_secs(dice.between(10, 35));
+    // With autopilot, the faults during the founding take the rest of the time.
+    let faults = Duration::from_secs(dice.between(10, if has_autopilot { 28 } else { 35 }));
     nemesis.run(faults).await;
     nemesis.end().await;
     stop.send_replace(true);
@@ -114,9 +120,11 @@ async fn found(cluster: &Cluster, rooms: u16) -> bool {
     true
 }
 
-/// Waits until all machines run and have applied everything that was applied anywhere.
+/// Waits until all machines run and have applied everything that was applied anywhere. With
+/// autopilot, they must also be the members.
 async fn agreed(cluster: &Cluster, members: &Members) -> bool {
     let until = Instant::now() + converges::WITHIN;
+    let has_autopilot = world().has_autopilot();
     loop {
         let up = cluster.processes();
         let goal = world().witness.lock().end().saturating_sub(1);
@@ -127,7 +135,12 @@ async fn agreed(cluster: &Cluster, members: &Members) -> bool {
                 let node = process.node.clone();
                 let confirmed =
                     process.run(async move { node.freshness().confirm_leadership().await });
-                matches!(confirmed.await, Some(Ok(_))) && members.settle().await
+                let is_confirmed = matches!(confirmed.await, Some(Ok(_)));
+                if has_autopilot {
+                    is_confirmed && slots_filled::lack(cluster).is_none()
+                } else {
+                    is_confirmed && members.settle().await
+                }
             }
             None => false,
         };
@@ -146,6 +159,9 @@ async fn agreed(cluster: &Cluster, members: &Members) -> bool {
             }
         }
         if Instant::now() > until {
+            if has_autopilot {
+                slots_filled::check(cluster);
+            }
             return false;
         }
         runtime::sleep(LOOK_EVERY).await;

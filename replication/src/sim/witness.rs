@@ -13,11 +13,11 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::hotel;
 use super::invariants::{
     clock_steady, digests_equal, expiry_on_time, feed_complete, never_oversold, nothing_doubled,
-    one_log, snapshots_true,
+    one_cluster, one_disk, one_log, roles_kept, snapshots_true, voters_kept,
 };
 use super::runtime::Life;
 use super::world::{Counts, world};
-use crate::raft_types::{Entry, EntryPayload, LogId};
+use crate::raft_types::{Entry, EntryPayload, LogId, Membership};
 
 /// How many entries apart the digests are that it compares.
 const DIGEST_EVERY: u64 = 16;
@@ -48,6 +48,10 @@ pub(crate) struct Witness {
     ids: PublicIds,
     /// What the change feed must contain.
     pub changes: Vec<feed_complete::Seen>,
+    /// The last membership that was committed.
+    pub members: Option<Membership>,
+    /// The disk with which each id was first seen.
+    pub disks: BTreeMap<u64, u128>,
 }
 
 impl Witness {
@@ -64,6 +68,8 @@ impl Witness {
             effects: BTreeMap::new(),
             told: BTreeMap::new(),
             marked: BTreeMap::new(),
+            members: None,
+            disks: BTreeMap::new(),
         }
     }
 
@@ -88,6 +94,9 @@ impl Witness {
         }
         let Some(account) = self.account(index) else { return };
         if account.sum != sum {
+            if index == 0 {
+                one_cluster::founded_again(seen.node);
+            }
             one_log::differs(self, seen.node, index, seen.entry);
             return;
         }
@@ -113,7 +122,11 @@ impl Witness {
                 self.note_changes(index, &batch.commands, &events);
                 self.standing.check(&self.reader, index, batch, &events);
             }
-            _ => self.writer.skip(index),
+            EntryPayload::Membership(members) => {
+                self.note_members(index, members);
+                self.writer.skip(index);
+            }
+            EntryPayload::Blank => self.writer.skip(index),
         }
         self.verifier.after(&self.writer, &events);
         nothing_doubled::check_effects(self, index, &events);
@@ -128,6 +141,28 @@ impl Witness {
             free: hotel::cells(&self.reader).iter().map(|cell| cell.free()).collect(),
             digest,
         });
+    }
+
+    fn note_members(&mut self, index: u64, members: &Membership) {
+        let world = world();
+        let before = self.members.replace(members.clone());
+        if world.has_autopilot() {
+            roles_kept::check(index, members);
+            if let Some(before) = before {
+                voters_kept::check(index, &before, members);
+                for _ in before.learner_ids().filter(|id| members.get_node(id).is_none()) {
+                    Counts::add(&world.counts.learners_removed);
+                }
+                let is_back =
+                    |id: &u64| before.get_node(id).is_none() && self.disks.contains_key(id);
+                for _ in members.learner_ids().filter(is_back) {
+                    Counts::add(&world.counts.readmitted);
+                }
+            }
+        }
+        for (id, member) in members.nodes() {
+            one_disk::check(self, *id, member.disk);
+        }
     }
 
     /// Records the changes of an entry that the feed must have.

@@ -34,6 +34,15 @@ pub(crate) struct Counts {
     pub clock_steps: AtomicU64,
     pub transfers: AtomicU64,
     pub member_changes: AtomicU64,
+    pub autopilots: AtomicU64,
+    pub wipes: AtomicU64,
+    pub voters_replaced: AtomicU64,
+    pub voters_added: AtomicU64,
+    pub arrivals: AtomicU64,
+    pub learners_stopped: AtomicU64,
+    pub learners_vanished: AtomicU64,
+    pub learners_removed: AtomicU64,
+    pub readmitted: AtomicU64,
     pub elections: AtomicU64,
     pub acknowledged: AtomicU64,
     pub refused_at_the_door: AtomicU64,
@@ -155,6 +164,11 @@ impl World {
     /// Entries that nodes of this world keep in the log before the older snapshot.
     pub fn log_kept(&self) -> u64 {
         Dice::new(self.seed, 6).of(&[0, 0, 8, 64])
+    }
+
+    /// Whether the nodes of this world have autopilot. Otherwise members are changed by hand.
+    pub fn has_autopilot(&self) -> bool {
+        Dice::new(self.seed, 10).one_in(2)
     }
 
     /// A hash of the trace, and the number of its events.

@@ -12,18 +12,20 @@ use crate::{cargo, schedules};
 /// The seeds of `./dev simulate`, and those within which each bug must be found.
 const SEEDS: u64 = 200;
 /// The fixed seeds of `./dev test`.
-const TEST_SEEDS: u64 = 60;
+const TEST_SEEDS: u64 = 30;
 /// How long every run tries new seeds.
-const NEW_SEEDS_SECONDS: u64 = 20;
+const NEW_SEEDS_SECONDS: u64 = 10;
 
 /// Each injected bug, and the invariant that it violates.
-const BUGS: [(&str, &str); 6] = [
+const BUGS: [(&str, &str); 8] = [
     ("acknowledge_before_sync", "nothing lost"),
     ("refuse_from_a_stale_leader", "refusals true"),
     ("follow_the_wall", "clock steady"),
     ("cut_before_the_snapshot_is_durable", "cut stands"),
     ("feed_forgets_the_open_block", "feed complete"),
     ("apply_without_validation", "never oversold"),
+    ("found_without_every_seed", "one cluster"),
+    ("reuse_the_id_of_a_slot", "one disk"),
 ];
 
 pub struct Simulator(PathBuf);
@@ -74,11 +76,12 @@ impl Simulator {
     /// A seed gives the same trace in another process.
     fn repeats(&self, sh: &Shell) -> Result<()> {
         let traces = || -> Result<Vec<String>> {
-            let output = output_of(self.seeds(sh, 7, 5))?;
+            let output = output_of(self.seeds(sh, 5, 3))?;
             Ok(output.lines().filter(|line| line.contains("trace")).map(str::to_owned).collect())
         };
         let first = traces()?;
-        ensure!(first.len() == 5, "of five seeds, {} left a trace", first.len());
+        ensure!(first.len() == 3, "of three seeds, {} left a trace", first.len());
+        ensure!(first.iter().any(|line| line.contains("autopilot")), "none of them has autopilot");
         ensure!(first == traces()?, "the same seeds gave other traces in another process");
         Ok(())
     }

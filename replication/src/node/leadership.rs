@@ -3,6 +3,7 @@
 //!
 //! **Invariant**: no entry is stamped by a clock that was not compared with a quorum's.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use futures_util::future::join_all;
@@ -85,8 +86,12 @@ impl Replica {
         let mut left_out = silent.map(|last| last.leader);
         loop {
             let walls = self.ask_clocks(left_out).await;
-            if 2 * walls.len() > self.other_voters().len() + 1 {
-                return Some(walls);
+            // While voters change, a quorum is a majority of the old ones and of the new ones.
+            let has_majority = |voters: &BTreeSet<u64>| {
+                2 * voters.iter().filter(|id| walls.contains_key(id)).count() > voters.len()
+            };
+            if self.membership().membership().get_joint_config().iter().all(has_majority) {
+                return Some(walls.into_values().collect());
             }
             if self.elected() != Some(leader) {
                 return None;
@@ -98,15 +103,15 @@ impl Replica {
     }
 
     /// The wall clocks of the voters that answer within [`CLOCKS_WAIT_MAX`], and of this node.
-    async fn ask_clocks(&self, left_out: Option<u64>) -> Vec<u64> {
-        let own = self.time.wall_clock_ms();
+    async fn ask_clocks(&self, left_out: Option<u64>) -> BTreeMap<u64, u64> {
+        let own = (self.me.node, self.time.wall_clock_ms());
         let voters = self.other_voters().into_iter().filter(|(id, _)| Some(*id) != left_out);
         let asked = join_all(voters.map(|(id, member)| async move {
             let link = self.peers.link(id, &member, Purpose::Pulse);
             let asked = async { link.call(self.group).await?.ask(RemoteCall::Clock.write()).await };
             tokio::select! {
                 biased;
-                answer = asked => remote_call::read_clock(&answer.ok()?).ok(),
+                answer = asked => Some((id, remote_call::read_clock(&answer.ok()?).ok()?)),
                 () = self.time.sleep(CLOCKS_WAIT_MAX) => None,
             }
         }));

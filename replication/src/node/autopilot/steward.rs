@@ -48,11 +48,11 @@ impl Steward {
         if matches!(replica.raft.is_initialized().await, Ok(false)) {
             return autopilot.empty(replica.me.disk);
         }
-        // The first voters need their ids to elect the first leader.
+        // A first voter may be needed to elect a leader. No other disk can get a voter's id.
         let newest = replica.membership();
         if application.node == NO_ID
-            && newest.log_id().is_some_and(|entry| entry.index == 0)
             && let Some((node, _)) = with_disk(&newest, application.member.disk)
+            && newest.membership().voter_ids().any(|id| id == node)
         {
             return Verdict::Member(node);
         }
@@ -84,13 +84,14 @@ impl Steward {
         if application.node == NO_ID {
             return Ok(Verdict::Member(node));
         }
-        if application.node != node {
+        let is_learner = membership.membership().learner_ids().any(|id| id == node);
+        if application.node != node && !is_learner {
             return Ok(Verdict::Refused(format!("its disk is node {node} now: start it again")));
         }
-        if *member != application.member {
-            return Err(format!("node {node} is a member at another address, {member}"));
+        if (application.node, &application.member) != (node, member) {
+            return Err(format!("this disk is a member as node {node} at {member}"));
         }
-        if application.votes && membership.membership().learner_ids().any(|id| id == node) {
+        if application.votes && is_learner {
             self.promote(autopilot, node, member).await?;
         }
         Ok(Verdict::Member(node))

@@ -1,8 +1,9 @@
 // Countdowns, more time without losing what was typed, and parts of a page that follow a payment.
 
+import { unlessLeaving } from 'asset:leaving.js';
+
 const WARN_MS = 120_000;
 const WATCH_MS = 2_000;
-const LEAVING_MS = 30_000;
 
 // The server says how much time is left, because this device's clock may be wrong. Only a page from
 // the history, whose number is old, has to trust the clock.
@@ -34,15 +35,7 @@ async function part(id, address, options) {
   return undefined;
 }
 
-// The page stays alive until the next one arrives. Loading it again meanwhile would cancel what the guest has asked for.
-let leftAt = -Infinity;
-addEventListener('beforeunload', () => { leftAt = performance.now(); });
-function reload(address) {
-  // A download, or a stopped request, leaves the page as it is.
-  const wait = leftAt + LEAVING_MS - performance.now();
-  if (wait > 0) setTimeout(reload, wait, address);
-  else location.replace(address);
-}
+const reload = (address) => unlessLeaving(() => location.replace(address));
 
 // A part with `data-watch` is read again from that address until it has changed or is gone.
 async function watch(watched, pause) {

@@ -1,5 +1,7 @@
 // Follows a running import, and shows its result when it has ended.
 
+import { unlessLeaving } from 'asset:leaving.js';
+
 const EVERY_MS = 1000;
 
 async function look() {
@@ -7,7 +9,7 @@ async function look() {
   if (reply?.ok) {
     const page = new DOMParser().parseFromString(await reply.text(), 'text/html');
     const running = page.getElementById('running');
-    if (!running) return location.reload();
+    if (!running) return unlessLeaving(() => location.reload());
     document.getElementById('running').replaceWith(running);
   }
   setTimeout(look, EVERY_MS);

@@ -292,6 +292,7 @@ async function health({ page, main, press, sees, check, api, owner, hotel, node,
   assert.deepEqual(await dead(), []);
 
   // Paused, it asks for nothing. Afterwards, it says that the node is gone.
+  await page.waitForLoadState('load');
   await press('Pause updates');
   await page.evaluate(() => addEventListener('htmx:beforeSend', () => (window.hasAsked = true)));
   await poll();

@@ -34,6 +34,7 @@ function wish({ day }, hotel, { room = hotel.rooms[0], plan = room.plans[0], fro
 
 /** Posts fields as a form of the search or hotel page does, with the token of a form on this page. */
 async function post(page, action, fields) {
+  await page.waitForLoadState('load');
   const loaded = page.waitForEvent('load');
   await page.evaluate(([action, fields]) => {
     const form = document.querySelector('[name=_token]').form;
@@ -43,6 +44,40 @@ async function post(page, action, fields) {
     Object.assign(form, { action }).submit();
   }, [action, fields]);
   await loaded;
+}
+
+/** Ends a transfer. The page's poll learns of that before the reply arrives, and must not load the page again. */
+async function turnBack({ press, field, until, assert }, page) {
+  await page.waitForLoadState('load');
+  const { pathname } = new URL(page.url());
+  const [polls, loads] = [[], []];
+  await page.route((url) => url.pathname === pathname, (route) => {
+    if (!route.request().isNavigationRequest()) return polls.push(route);
+    loads.push(route.request().url());
+    return route.continue();
+  });
+  await until('the page polls', () => polls.length);
+  // A page that is being left answers no question, so it tells when it has acted on the poll's reply.
+  await page.evaluate(() => {
+    const { parseFromString } = DOMParser.prototype;
+    DOMParser.prototype.parseFromString = function (...given) {
+      setTimeout(() => console.info('polled'));
+      return parseFromString.apply(this, given);
+    };
+  });
+  const posts = [];
+  await page.route('**/abandon', (route) => posts.push(route));
+  const answerLate = async () => {
+    const posted = await until('the form is sent', () => posts[0]);
+    const response = await posted.fetch({ maxRedirects: 0 });
+    await Promise.all([page.waitForEvent('console', (message) => message.text() === 'polled'), polls[0].continue()]);
+    await posted.fulfill({ response });
+  };
+  await Promise.all([press(page, 'Pay in another way'), answerLate()]);
+  assert.deepEqual(loads, [], 'the poll has loaded the page again');
+  await field(page, 'PromptPay (scan a QR code)').waitFor();
+  await page.waitForLoadState('load');
+  await page.unrouteAll();
 }
 
 async function bookChangeCancel(tools, nok, page) {
@@ -145,7 +180,7 @@ async function bookChangeCancel(tools, nok, page) {
     await field(page, 'PromptPay (scan a QR code)').check();
     await pay(page).click();
     await page.getByAltText(t('PromptPay QR code')).waitFor();
-    if (turnsBack) await press(page, 'Pay in another way');
+    if (turnsBack) await turnBack(tools, page);
   }
   await check(page, 'promptpay');
   const paid = idOf(page);

@@ -77,6 +77,7 @@ export default async function ({ open, check, t, api, demo, assert }) {
   });
   await press(page, 'Save');
   assert.deepEqual(await faults(page), ['/cancellation/1/value', '/cancellation/1/until_days']);
+  await page.waitForLoadState('load');
   await type(page, { '/cancellation/0/until_days': '7', '/cancellation/1/value': '50', price: '1234.56' });
   for (const amount of ['4,359.23', '1,453.08', '2,179.62']) await page.locator('#example').getByText(amount).first().waitFor();
   await check(page, 'rate-plan');

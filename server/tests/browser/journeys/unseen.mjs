@@ -174,6 +174,7 @@ async function file({ api, portal, owner, hotel, home, day, field, press, sees, 
   await api.ari(owner, [{ room_type: room.id, from: day(90), to: day(90), closed: true }]);
   await press(portal, 'Import the file');
   await until('the import', async () => !(await stored(81)).closed);
+  await portal.locator('#running').waitFor({ state: 'detached' });
 }
 
 // One form, as the back button brings it, and one name for different files.

@@ -12,14 +12,20 @@ use crate::stages::{independent_stage, stage};
 
 pub const PACKAGES: [Package; 4] = [
     install::NODE,
-    ("chromium", "test -x \"${CHROMIUM:-/usr/bin/chromium}\""),
+    ("chromium-headless-shell", "test -x \"${CHROMIUM:-/usr/bin/chromium-headless-shell}\""),
     // For Thai that the pages' own font does not set, such as in the browser's controls.
     ("fontconfig", "command -v fc-list"),
     ("fonts-noto-core", "fc-list :lang=th | grep -q ."),
 ];
 
+/// The whole browser, for the options that `all` gives.
+const CHROMIUM: Package = ("chromium", "test -x \"${CHROMIUM:-/usr/bin/chromium}\"");
+
 pub fn journeys(sh: &Shell, binary: &Path, options: &[impl AsRef<OsStr>]) -> Result<()> {
     install::packages(sh, &PACKAGES)?;
+    if options.iter().any(|it| matches!(it.as_ref().to_str(), Some("--matrix" | "--measure"))) {
+        install::packages(sh, &[CHROMIUM])?;
+    }
     let harness = crate::root().join("server/tests/browser/run.sh");
     Ok(sh.cmd(harness).arg(binary).args(options).run()?)
 }

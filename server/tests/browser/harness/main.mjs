@@ -19,7 +19,8 @@ Runs each journey once, on a new demo: in turn in Thai on a phone and in English
   --size SIZE       narrow (320 px), phone (390), desktop (1280) or wide (2560)
   --dark            in dark mode
   --both            each journey in Thai on a phone, and in English on a desktop
-  --matrix          each journey in both languages at both sizes, then narrow, and wide in dark mode
+  --matrix          each journey in both languages at both sizes, then narrow, and wide in dark mode;
+                    in the whole Chromium, not in its headless shell
   --shots DIR       save a screenshot at every check; with --small, of the window only and as WebP
   --hotels N        the size of the demo
   --look WHO:PATH   no journey: check this page (may be repeated). WHO is guest, partner, admin or
@@ -87,7 +88,7 @@ async function serve() {
 }
 
 async function journeys() {
-  const browser = await launch();
+  const browser = await launch({ whole: options.matrix });
   const { shots, small, dark, hotels } = options;
   let failed = 0;
   for (const [at, name] of (options.look ? ['look'] : (options.only ?? known)).entries()) {

@@ -23,8 +23,10 @@ export const SIZES = {
 const { chromium } = require('playwright-core');
 const LAUNCH = { executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', handleSIGINT: false, handleSIGTERM: false };
 
-export function launch() {
-  return chromium.launch(LAUNCH);
+/** Unless it is `whole`, this is Chromium's headless shell: the same engine, without the cost of windows and toolbars. */
+export function launch({ whole }) {
+  const shell = { executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell', args: ['--disable-gpu'] };
+  return chromium.launch(whole ? LAUNCH : { ...LAUNCH, ...shell });
 }
 
 /** A browser that another tool can drive through `port`; its tabs have the cookies of `context`. */

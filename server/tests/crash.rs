@@ -2,13 +2,14 @@
 //! the server at a random moment, and after a restart every earlier answer is compared with the
 //! state.
 //!
-//! `HOLDFAST_CRASH_ROUNDS` sets the number of rounds (default 6). `HOLDFAST_CRASH_SEED` repeats
-//! the random choices of a run.
+//! `HOLDFAST_CRASH_ROUNDS` sets the number of rounds (3, or 6 at full size). `HOLDFAST_CRASH_SEED`
+//! repeats the random choices of a run.
 
 mod damage;
 mod load;
 mod writer;
 
+use holdfast_testkit::soak::sized;
 use holdfast_testkit::{hotel, server};
 use std::collections::HashMap;
 use std::io::Write;
@@ -27,8 +28,6 @@ use writer::Written;
 
 /// Connections that book.
 const CONNECTIONS: usize = 8;
-/// In each round, the server is killed after at most this many answers.
-const ANSWERS_MAX: u64 = 600;
 const NIGHTS: usize = 25;
 /// One room type that never fills up, one that fills up over time, one that is always contended,
 /// and one whose allotment a bulk stream keeps changing.
@@ -53,7 +52,9 @@ fn say(text: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_acknowledged_is_lost_and_nothing_is_done_twice() {
-    let rounds = from_environment("HOLDFAST_CRASH_ROUNDS").unwrap_or(6);
+    let rounds = from_environment("HOLDFAST_CRASH_ROUNDS").unwrap_or_else(|| sized(3, 6));
+    // In each round, the server is killed after at most this many answers.
+    let answers_max: u64 = sized(250, 600);
     let seed = from_environment("HOLDFAST_CRASH_SEED")
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     say(&format!("crash: {rounds} rounds, HOLDFAST_CRASH_SEED={seed}"));
@@ -69,7 +70,7 @@ async fn nothing_acknowledged_is_lost_and_nothing_is_done_twice() {
     for round in 0..rounds {
         let plan = Round {
             number: round,
-            cut: dice.random_range(1..=ANSWERS_MAX),
+            cut: dice.random_range(1..=answers_max),
             seed: dice.random(),
             last_seq,
         };

@@ -2,9 +2,9 @@
 //! linearizability.
 //!
 //! The histories are short, with concurrent requests on a few cells; some are abandoned, some
-//! repeated. `HOLDFAST_HISTORIES` sets how many there are (default 200), `HOLDFAST_KILL_HISTORIES`
-//! how many run on three nodes with failures (default 8). `HOLDFAST_HISTORY_SEED` repeats the
-//! random choices of a run.
+//! repeated. `HOLDFAST_HISTORIES` sets how many there are (100, or 200 at full size),
+//! `HOLDFAST_KILL_HISTORIES` how many run on three nodes with failures (5, or 8).
+//! `HOLDFAST_HISTORY_SEED` repeats the random choices of a run.
 
 mod doors;
 mod failures;
@@ -19,6 +19,7 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits};
 use holdfast_server::config::{Config, Shares};
 use holdfast_server::serve::{self, Server};
+use holdfast_testkit::soak::sized;
 use holdfast_testkit::{history, spec};
 use hotel::Hotel;
 use rand::rngs::StdRng;
@@ -128,7 +129,7 @@ async fn ask(doors: &Doors<'_>, seed: u64) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
 async fn every_history_of_the_whole_stack_is_linearizable() {
-    let histories = from_environment("HOLDFAST_HISTORIES").unwrap_or(200);
+    let histories = from_environment("HOLDFAST_HISTORIES").unwrap_or_else(|| sized(100, 200));
     let seed = from_environment("HOLDFAST_HISTORY_SEED")
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     let mut dice = StdRng::seed_from_u64(seed);

@@ -4,6 +4,7 @@
 //! An ignored test replays the published booking demand file, which `HOLDFAST_DEMAND_CSV` names.
 
 use holdfast_testkit::server;
+use holdfast_testkit::soak::sized;
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -17,15 +18,18 @@ use server::{Server, binary};
 const HEADER: &str = "hotel,is_canceled,lead_time,arrival_date_year,arrival_date_month,\
     arrival_date_day_of_month,stays_in_weekend_nights,stays_in_week_nights,adults,children,babies,\
     reserved_room_type,assigned_room_type,adr,reservation_status,reservation_status_date";
+
 /// Rows of the generated demand.
-const ROWS: usize = 1_500;
+fn rows() -> usize {
+    sized(400, 1_500)
+}
 
 /// Generates a demand for three room types over two months, with rows of every kind.
 fn made_up_demand(folder: &Path) -> PathBuf {
     let mut dice = StdRng::seed_from_u64(20_161_122);
     let first = jiff::civil::date(2016, 5, 1);
     let mut text = format!("{HEADER}\n");
-    for row in 0..ROWS {
+    for row in 0..rows() {
         let arrival = first.saturating_add(jiff::Span::new().days(dice.random_range(0..60)));
         let lead: i64 = dice.random_range(0..120);
         let nights = if row % 50 == 0 { 0 } else { dice.random_range(1..9) };
@@ -123,7 +127,7 @@ fn the_books_match_with_enough_rooms_and_with_too_few() {
     let server = Server::start(&folder.path().join("data"));
     let run = run(&server, made_up_demand(folder.path()));
     let [roomy, _] = replay_with_enough_rooms_and_with_half(&run);
-    assert_eq!(number(&roomy["rows"]), ROWS as u64);
+    assert_eq!(number(&roomy["rows"]), rows() as u64);
     let reasons: Vec<_> =
         roomy["set_aside"].as_array().unwrap().iter().map(|aside| &aside["reason"]).collect();
     assert_eq!(reasons, ["zero_nights", "too_many_people"]);

@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::cargo;
+use crate::soak::FULL_SIZE;
 use crate::stages::{independent_stage, say};
 
 /// Each injected bug, and words of the invariant that it violates. A failure without these words is
@@ -39,7 +40,9 @@ impl Checkers {
     pub fn check(&self, sh: &Shell) {
         independent_stage("schedules: loom and shuttle", || {
             passes(schedules(sh, &self.loom, ALL))?;
-            passes(schedules(sh, &self.shuttle, ALL))
+            // Of each scheduler, unless the caller asks for another number.
+            let count = sh.var("HOLDFAST_SCHEDULES").unwrap_or_else(|_| "200".to_owned());
+            passes(schedules(sh, &self.shuttle, ALL).env("HOLDFAST_SCHEDULES", count))
         });
         independent_stage("schedules: injected bugs", || {
             let checkers = [
@@ -49,8 +52,8 @@ impl Checkers {
             ];
             for (bug, invariant) in BUGS {
                 for (checker, binary, tests) in checkers {
-                    let (passed, output) =
-                        run(schedules(sh, binary, tests).env("HOLDFAST_BUG", bug))?;
+                    let search = schedules(sh, binary, tests).env(FULL_SIZE, "1");
+                    let (passed, output) = run(search.env("HOLDFAST_BUG", bug))?;
                     let is_found = !passed && output.contains(invariant);
                     ensure!(is_found, "{output}\n{checker} does not find {bug} by `{invariant}`");
                     say(&format!("{checker} finds the bug {bug}"));
@@ -59,6 +62,11 @@ impl Checkers {
             Ok(())
         });
     }
+}
+
+/// Runs loom with all the preemptions that its tests name.
+pub fn every(sh: &Shell) -> Result<()> {
+    passes(schedules(sh, &build(sh, "loom")?, ALL).env(FULL_SIZE, "1"))
 }
 
 /// Runs 10,000 schedules from a seed on.

@@ -14,10 +14,14 @@ use crate::{cargo, install, schedules};
 /// The last release, from which a cluster must upgrade node by node.
 const LAST_RELEASE: &str = "e0886f9d";
 
+/// The variable with which long tests run at their full size.
+pub const FULL_SIZE: &str = "HOLDFAST_TEST_SOAK";
+
 /// Runs for about so many minutes.
 type Part = fn(&Shell, u64) -> Result<()>;
 
-const PARTS: [(&str, Part); 11] = [
+const PARTS: [(&str, Part); 12] = [
+    ("full", |sh, _| full(sh)),
     ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
     ("properties", properties),
     ("money", money),
@@ -55,6 +59,13 @@ fn repeat(minutes: u64, work: impl Fn() -> Result<()>) -> Result<()> {
     Ok(())
 }
 
+/// Every test that may have a short form, once at its full size. The proxies have their own part.
+fn full(sh: &Shell) -> Result<()> {
+    independent_stage("loom with all its preemptions", || schedules::every(sh));
+    let tests = nextest(sh, "run", "binary(=server) - test(/^deploy::proxies::behind/)");
+    Ok(tests.env(FULL_SIZE, "1").run()?)
+}
+
 fn properties(sh: &Shell, minutes: u64) -> Result<()> {
     repeat(minutes, || {
         let seed = new_seed().to_string();
@@ -75,6 +86,7 @@ fn money(sh: &Shell, minutes: u64) -> Result<()> {
 
 fn faults(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)")
+        .env(FULL_SIZE, "1")
         .env("HOLDFAST_CRASH_ROUNDS", "20");
     repeat(minutes, || Ok(tests.run()?))
 }
@@ -96,7 +108,8 @@ fn demand(sh: &Shell) -> Result<()> {
 fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^faults::upgrade::/)")
         .args(["--run-ignored=only", "--no-capture"])
-        .env("HOLDFAST_RELEASED_BUILD", released_binary(sh)?);
+        .env("HOLDFAST_RELEASED_BUILD", released_binary(sh)?)
+        .env(FULL_SIZE, "1");
     repeat(minutes, || Ok(tests.run()?))
 }
 
@@ -138,6 +151,6 @@ fn proxies(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^deploy::proxies::behind/)")
         .arg("--no-capture")
         .env("HOLDFAST_TEST_BUILD", cargo::given_binary_or(sh, &named, cargo::release_binary)?)
-        .env("HOLDFAST_TEST_SOAK", "1");
+        .env(FULL_SIZE, "1");
     repeat(minutes, || Ok(tests.run()?))
 }

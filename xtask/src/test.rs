@@ -156,14 +156,14 @@ pub fn demand(sh: &Shell) -> PathBuf {
     crate::root().join(sh.var_os("HOLDFAST_DEMAND_CSV").unwrap_or_else(|| DEMAND.into()))
 }
 
-/// Every tenth row of it. All rows take a quarter of an hour, and `./dev soak demand` has them.
+/// Every twentieth row of it. All rows take a quarter of an hour, and `./dev soak demand` has them.
 fn sample_of_demand(sh: &Shell) -> Result<PathBuf> {
     let (whole, sample) = (demand(sh), cargo::target_dir(sh).join("tmp/demand.csv"));
     if !whole.is_file() {
         return Ok(whole);
     }
     let rows = cmd!(sh, "gzip --decompress --stdout --force {whole}").read()?;
-    sh.write_file(&sample, rows.split_inclusive('\n').step_by(10).collect::<String>())?;
+    sh.write_file(&sample, rows.split_inclusive('\n').step_by(20).collect::<String>())?;
     Ok(sample)
 }
 

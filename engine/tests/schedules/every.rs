@@ -2,7 +2,8 @@
 //! loom.
 //!
 //! Few threads, few nights, one or two rooms. Reader and writer are the real ones. Each test limits
-//! the number of preemptions, so that it takes seconds.
+//! the number of preemptions, so that it takes seconds. Without `HOLDFAST_TEST_SOAK`, the limits
+//! above two are lower.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -40,7 +41,9 @@ fn explore_bare(
 ) {
     let mut model = loom::model::Builder::new();
     model.max_branches = 100_000;
-    model.preemption_bound = Some(preemptions);
+    let is_full = std::env::var_os("HOLDFAST_TEST_SOAK").is_some();
+    let short = preemptions.saturating_sub(2).max(2);
+    model.preemption_bound = Some(if is_full { preemptions } else { short });
     // Do not try other schedules while the world is built.
     model.expect_explicit_explore = true;
     let schedules = Arc::new(AtomicUsize::new(0));

@@ -15,6 +15,8 @@ pub struct Beat(watch::Sender<Done>);
 #[derive(Clone, Copy)]
 struct Done {
     writes: usize,
+    /// The highest number of writes that somebody has waited for.
+    wanted: usize,
     /// The time of the last write, or the start of the measurement.
     last: Option<Instant>,
     longest: Duration,
@@ -29,7 +31,7 @@ impl Default for Beat {
 impl Beat {
     /// The first pause starts with the first write.
     pub fn new() -> Self {
-        Self(watch::Sender::new(Done { writes: 0, last: None, longest: Duration::ZERO }))
+        Self(watch::Sender::new(Done { writes: 0, wanted: 0, last: None, longest: Duration::ZERO }))
     }
 
     /// Records an acknowledged write.
@@ -53,8 +55,16 @@ impl Beat {
     pub async fn some(&self, count: usize) {
         let mut done = self.0.subscribe();
         let wanted = done.borrow().writes + count;
+        self.0.send_modify(|done| done.wanted = done.wanted.max(wanted));
         let enough = done.wait_for(|done| done.writes >= wanted);
         tokio::time::timeout(PATIENCE, enough).await.expect("writes go on").unwrap();
+    }
+
+    /// Lets a writer pause for this long, or until somebody waits for writes.
+    pub async fn rest(&self, longest: Duration) {
+        let mut done = self.0.subscribe();
+        let wanted = done.wait_for(|done| done.writes < done.wanted);
+        let _ = tokio::time::timeout(longest, wanted).await;
     }
 
     pub fn longest(&self) -> Duration {

@@ -14,6 +14,7 @@ pub mod receiver;
 mod remembered;
 pub mod server;
 pub mod smtp;
+pub mod soak;
 pub mod spec;
 pub mod stripe;
 

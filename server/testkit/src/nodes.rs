@@ -21,6 +21,8 @@ use crate::server::{Ended, LOAD, Server, binary};
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(20);
+/// The longest one, after a look that was costly itself, as one that starts processes is.
+const LOOK_MAX: Duration = Duration::from_millis(100);
 
 pub struct Nodes {
     dir: tempfile::TempDir,
@@ -276,9 +278,14 @@ impl Nodes {
 /// Polls until `state` holds.
 pub async fn until(what: &str, mut state: impl AsyncFnMut() -> bool) {
     let give_up = clock::instant() + PATIENCE;
-    while !state().await {
-        assert!(clock::instant() < give_up, "never: {what}");
-        tokio::time::sleep(LOOK).await;
+    loop {
+        let began = clock::instant();
+        if state().await {
+            return;
+        }
+        let now = clock::instant();
+        assert!(now < give_up, "never: {what}");
+        tokio::time::sleep(now.duration_since(began).clamp(LOOK, LOOK_MAX)).await;
     }
 }
 

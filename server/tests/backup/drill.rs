@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_server::client::{Client, Request};
 use holdfast_server::clock;
+use holdfast_testkit::soak::sized;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
@@ -25,6 +26,8 @@ const LOST_HERE_MAX: Duration = Duration::from_secs(20);
 
 /// How long a guest waits after a booking that failed.
 const REST: Duration = Duration::from_millis(20);
+/// How long a guest waits after every booking, in the short form of the test.
+const PACE: Duration = Duration::from_millis(200);
 
 /// Acknowledged bookings: the time of the answer, and the booking's id.
 type Record = Arc<Mutex<Vec<(Instant, String)>>>;
@@ -51,6 +54,7 @@ fn guests(nodes: &Nodes, hotel: &Arc<Hotel>, record: &Record) -> JoinSet<()> {
                     // The node is down. Pause, so that the other processes get CPU time.
                     None => tokio::time::sleep(REST).await,
                 }
+                tokio::time::sleep(sized(PACE, Duration::ZERO)).await;
             }
         });
     }

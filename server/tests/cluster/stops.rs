@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use holdfast_testkit::soak::sized;
 use serde_json::Value;
 
 use super::nodes::Nodes;
@@ -40,7 +41,7 @@ fn is_quiet(ended: &Ended) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_orderly_stop_logs_an_error() {
     let mut nodes = three().await;
-    for round in 0..3 {
+    for round in 0..sized(1, 3) {
         // Stop a follower and then the leader while the others accept writes; each one is
         // restarted.
         let follower = nodes.follower().await;

@@ -1,4 +1,4 @@
-//! Guests who search, hold, book and cancel without a pause, and never repeat a request.
+//! Guests who search, hold, book and cancel, and never repeat a request.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +20,8 @@ pub struct Seen {
 }
 
 pub struct Guests {
+    /// The pause between two visits of a guest, which is none at first.
+    pub rest: Duration,
     tasks: JoinSet<()>,
     seen: watch::Sender<Seen>,
     hotel: Arc<Hotel>,
@@ -34,14 +36,17 @@ struct Guest {
 impl Guests {
     pub fn of(hotel: &Hotel) -> Self {
         let seen = watch::Sender::default();
-        Self { tasks: JoinSet::new(), seen, hotel: Arc::new(hotel.clone()) }
+        Self { rest: Duration::ZERO, tasks: JoinSet::new(), seen, hotel: Arc::new(hotel.clone()) }
     }
 
     pub fn book_through(&mut self, client: &Client) {
-        let guest = self.guest(client);
+        let (guest, rest) = (self.guest(client), self.rest);
         self.tasks.spawn(async move {
             while !guest.seen.borrow().is_over {
                 guest.visit().await;
+                if !rest.is_zero() {
+                    tokio::time::sleep(rest).await;
+                }
             }
         });
     }

@@ -7,9 +7,11 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
+use holdfast_testkit::soak::sized;
 use holdfast_tools::client::{Client, Request};
 use http::HeaderName;
 use serde_json::Value;
@@ -85,9 +87,9 @@ async fn behind(proxy: fn(&Nodes, SocketAddr, &Path) -> Running) {
 }
 
 async fn restarts(nodes: &mut Nodes, client: &Client, hotel: &Hotel) {
-    let is_soak = std::env::var_os("HOLDFAST_TEST_SOAK").is_some();
-    let (restarts, at_once, between) = if is_soak { (6, 16, 2_000) } else { (2, 3, 30) };
+    let (restarts, at_once, between) = sized((2, 3, 30), (6, 16, 2_000));
     let mut guests = Guests::of(hotel);
+    guests.rest = sized(Duration::from_millis(100), Duration::ZERO);
     (0..at_once).for_each(|_| guests.book_through(client));
     let mut waiting = Vec::new();
     for restart in 0..restarts {

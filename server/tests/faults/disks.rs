@@ -48,7 +48,7 @@ async fn slow_and_failing_disks_lose_nothing() {
         for whose in ["follower's", "leader's"] {
             let leader = trial.nodes.leader().await;
             let node = if whose == "leader's" { leader } else { trial.nodes.follower().await };
-            trial.begin_fault();
+            trial.begin_fault_under_load().await;
             orders.syncs_fail(node);
             let server = trial.nodes.up.remove(&node).unwrap();
             let ended = tokio::task::spawn_blocking(|| server.ended(END_MAX));
@@ -97,8 +97,8 @@ impl Small {
     fn fill_but(&self, left: u64) {
         let mut ballast = File::options().create(true).append(true).open(self.ballast()).unwrap();
         let block = vec![1; 1 << 20];
-        while self.free_mib() > left {
-            if ballast.write_all(&block).is_err() {
+        while let missing @ 1.. = self.free_mib().saturating_sub(left) {
+            if (0..missing).any(|_| ballast.write_all(&block).is_err()) {
                 return;
             }
         }

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use holdfast_server::client::{Client, Reply, Request};
 use holdfast_server::clock;
+use holdfast_testkit::soak::sized;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use serde_json::json;
@@ -25,6 +26,8 @@ const PATIENCE: Duration = Duration::from_secs(60);
 const GUESTS: usize = 2;
 /// Pause between two stories, because the guests share the machine with the nodes.
 const REST: Duration = Duration::from_millis(5);
+/// A further pause in the short form of a test, unless the test waits for writes.
+const IDLE: Duration = Duration::from_millis(400);
 
 pub struct Guests {
     tasks: JoinSet<()>,
@@ -73,6 +76,7 @@ impl Guest {
             }
             self.story(number).await;
             tokio::time::sleep(REST).await;
+            self.ledger.beat.rest(sized(IDLE, Duration::ZERO)).await;
         }
     }
 

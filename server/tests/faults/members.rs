@@ -17,7 +17,7 @@ async fn nodes_are_replaced_under_new_ids_while_guests_book() {
         // First replace a running node, then one whose disk is lost.
         for lost in [false, true] {
             let old = trial.nodes.follower().await;
-            trial.begin_fault();
+            trial.begin_fault_under_load().await;
             if lost {
                 trial.nodes.up.remove(&old).unwrap().kill();
             }

@@ -55,7 +55,7 @@ async fn a_network_partition_loses_nothing() {
             let leader = trial.nodes.leader().await;
             let others: Vec<u64> =
                 trial.nodes.up.keys().copied().filter(|node| *node != leader).collect();
-            trial.begin_fault();
+            trial.begin_fault_under_load().await;
             for (from, to) in (cut.ways)(leader, &others) {
                 relays.cut(from, to);
             }
@@ -77,7 +77,7 @@ async fn a_cable_that_is_pulled_loses_nothing() {
     trial.open().await;
     for _ in 0..rounds() {
         let leader = trial.nodes.leader().await;
-        trial.begin_fault();
+        trial.begin_fault_under_load().await;
         spaces.cable(leader, false);
         trial.writes_continue("leader's cable pulled").await;
         spaces.cable(leader, true);
@@ -85,7 +85,7 @@ async fn a_cable_that_is_pulled_loses_nothing() {
 
         let leader = trial.nodes.leader().await;
         let others: Vec<u64> = (1..=3).filter(|node| *node != leader).collect();
-        trial.begin_fault();
+        trial.begin_fault_under_load().await;
         for other in &others {
             spaces.way(leader, *other, false);
         }

@@ -20,14 +20,14 @@ async fn nodes_that_are_killed_or_stopped_lose_nothing() {
     trial.open().await;
     for _ in 0..rounds() {
         let leader = trial.nodes.leader().await;
-        trial.begin_fault();
+        trial.begin_fault_under_load().await;
         trial.nodes.up.remove(&leader).unwrap().kill();
         trial.writes_continue("leader killed").await;
         trial.nodes.start(leader);
         trial.nodes.all_ready().await;
 
         let follower = trial.nodes.follower().await;
-        trial.begin_fault();
+        trial.begin_fault_under_load().await;
         trial.nodes.up.remove(&follower).unwrap().kill();
         trial.writes_continue("follower killed").await;
         trial.nodes.start(follower);
@@ -115,7 +115,7 @@ async fn a_leader_that_was_frozen_neither_refuses_nor_acknowledges_from_its_old_
         trial.nodes.all_ready().await;
 
         let follower = trial.nodes.follower().await;
-        trial.begin_fault();
+        trial.begin_fault_under_load().await;
         trial.nodes.up[&follower].signal("STOP");
         trial.writes_continue("follower frozen").await;
         trial.nodes.up[&follower].signal("CONT");

@@ -85,6 +85,12 @@ impl Trial {
         self.ledger.beat.begin();
     }
 
+    /// [`Trial::begin_fault`] once all guests are busy, so that a sudden fault meets their requests.
+    pub async fn begin_fault_under_load(&self) {
+        self.ledger.beat.some(ENOUGH_WRITES / 2).await;
+        self.begin_fault();
+    }
+
     /// Waits until writes continue; returns the longest pause since [`Trial::begin_fault`].
     pub async fn writes_continue(&self, fault: &str) -> Duration {
         self.ledger.beat.some(ENOUGH_WRITES).await;

@@ -4,10 +4,13 @@
 //!
 //! A request without an answer stays in flight in the history, or is repeated with its key.
 
+use std::future::poll_fn;
 use std::process::Child;
+use std::task::Poll;
 use std::time::Duration;
 
 use holdfast_server::client::{Client, Limits};
+use holdfast_testkit::soak::sized;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
@@ -53,6 +56,8 @@ const STILL_FOR: usize = 5;
 const ON_FOR: usize = 2;
 /// After this many requests the follower just runs; each client has some left.
 const LAGS_UNTIL: usize = 22;
+/// How often the requests are counted while all clients wait.
+const LOOK: Duration = Duration::from_millis(1);
 
 async fn open(mut nodes: Nodes) -> (Nodes, Hotel) {
     for node in 1..=3 {
@@ -84,9 +89,9 @@ async fn fail(
     (history, after): (&History, usize),
 ) -> Option<Child> {
     let asked = async |count: usize| {
-        while history.requests() < count {
-            tokio::task::yield_now().await;
-        }
+        // The clients run in this task, so it looks whenever one of them does, and by the timer.
+        let look = || if history.requests() < count { Poll::Pending } else { Poll::Ready(()) };
+        while tokio::time::timeout(LOOK, poll_fn(|_| look())).await.is_err() {}
     };
     asked(after).await;
     match failure {
@@ -108,7 +113,8 @@ async fn fail(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
 async fn histories_of_three_nodes_whose_leader_fails_are_linearizable() {
-    let histories = from_environment("HOLDFAST_KILL_HISTORIES").unwrap_or(8);
+    // Five have every kind of failure.
+    let histories = from_environment("HOLDFAST_KILL_HISTORIES").unwrap_or_else(|| sized(5, 8));
     let seed = from_environment("HOLDFAST_HISTORY_SEED")
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     let mut dice = StdRng::seed_from_u64(seed);

@@ -20,6 +20,7 @@ use holdfast_engine::stay::StayRequest;
 use holdfast_engine::{Command, Verb};
 use holdfast_testkit::postgres::{Postgres, installed};
 use holdfast_testkit::server::{LOAD, Server, binary};
+use holdfast_testkit::soak::sized;
 
 use super::rig::Rig;
 use crate::world::ADMIN;
@@ -243,13 +244,14 @@ fn compare_with_pandas(file: Option<OsString>) {
             .args(["--admin", &server.token("admin", "me")])
             .args(["--psql".into(), installed().unwrap().join("psql")])
             .args(["--holdfast".as_ref(), binary(), "--data-dir".as_ref(), &data])
+            .args(["--stays", sized("1500", "5000")])
             .args(file)
             .status();
     assert!(status.unwrap().success(), "see its output");
 }
 
 #[test]
-fn both_equal_pandas_for_five_thousand_generated_stays() {
+fn both_equal_pandas_for_generated_stays() {
     compare_with_pandas(None);
 }
 

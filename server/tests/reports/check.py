@@ -70,7 +70,7 @@ def same(what, found, expected, key, columns):
 
 def main(args):
     today = pd.Timestamp.now("Asia/Bangkok").tz_localize(None).normalize()
-    stays = demand.stays(args.file or demand.generated(5_000), today + pd.Timedelta(days=2))
+    stays = demand.stays(args.file or demand.generated(args.stays), today + pd.Timedelta(days=2))
     calendar, partner = demand.calendar(stays), Client(args.url, args.partner)
     hotel = Hotel(partner, Client(args.url, args.admin), calendar)
     refused = hotel.book_all(stays)
@@ -161,5 +161,6 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     for flag in ["url", "postgres", "partner", "admin", "psql", "holdfast", "data-dir"]:
         parser.add_argument(f"--{flag}", required=True)
-    parser.add_argument("file", nargs="?", help="default: 5,000 generated stays")
+    parser.add_argument("--stays", type=int, default=5_000, help="how many to generate without a file")
+    parser.add_argument("file", nargs="?", help="default: generated stays")
     main(parser.parse_args())

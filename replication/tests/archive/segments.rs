@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use holdfast_replication::{
-    Change, Cluster, DrivenTime, FatalError, Node, Options, verify_snapshot_file,
+    Change, Cluster, DrivenTime, FatalError, Node, Options, Timers, verify_snapshot_file,
 };
 use holdfast_snapshot::{ArchiveSegment, read_meta};
 
@@ -104,7 +104,8 @@ async fn a_follower_is_sent_only_the_segments_that_it_lacks() {
             Cluster { id: 7, disk: node.into(), listen: addresses[at], tls: None, voters };
         let (cluster, time, rest) =
             (Some(cluster), Arc::clone(&time), options(dirs[at].path(), 0).0);
-        Node::open(Options { node, cluster, time, log_kept: 0, ..rest }).await.unwrap()
+        let timers = Timers { election_timeout: Duration::from_millis(600), ..Timers::default() };
+        Node::open(Options { node, cluster, time, timers, log_kept: 0, ..rest }).await.unwrap()
     };
     let leader = open(0).await;
     book_all(&leader).await;

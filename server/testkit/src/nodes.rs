@@ -17,6 +17,8 @@ use serde_json::Value;
 use crate::described;
 use crate::server::{Ended, LOAD, Server, binary};
 
+/// Longer than the default, because tests share the machine with other work.
+pub const ELECTION_TIMEOUT: Duration = Duration::from_millis(600);
 /// How long to wait for a state before the test fails.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The polling interval.
@@ -93,6 +95,11 @@ impl Nodes {
     }
 
     pub fn try_start(&self, node: u64) -> Result<Server, Ended> {
+        self.spawn(node).serving()
+    }
+
+    /// Starts a node without waiting for it: with autopilot, it may need other nodes to start.
+    pub fn spawn(&self, node: u64) -> Server {
         self.bear_load(node);
         let program = self.programs.get(&node).map_or(binary(), PathBuf::as_path);
         let mut command = match self.spaces.get(&node) {
@@ -107,8 +114,19 @@ impl Nodes {
         let ops = self.ops.get(&node).unwrap_or(&SocketAddr::new(door.ip(), 0)).to_string();
         command.args(["serve", "--http", &door.to_string(), "--ops", &ops, "--config"]);
         command.arg(self.file(node));
+        if self.takes_election_timeout(node) {
+            let millis = ELECTION_TIMEOUT.as_millis().to_string();
+            command.env("HOLDFAST_CLUSTER_ELECTION_TIMEOUT_MS", millis);
+        }
         command.envs(self.environment.get(&node).into_iter().flatten().cloned());
-        Server::run(command, &self.data(node))
+        Server::spawn(command, &self.data(node))
+    }
+
+    /// A test may have chosen its own timeout, and a released program refuses the setting.
+    fn takes_election_timeout(&self, node: u64) -> bool {
+        let text = std::fs::read_to_string(self.file(node)).unwrap();
+        let is_unset = text.contains("[cluster]") && !text.contains("election_timeout_ms");
+        is_unset && !self.programs.contains_key(&node)
     }
 
     /// Raises the limits, because a few test clients send more than as many people would.

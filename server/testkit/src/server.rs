@@ -22,6 +22,8 @@ const START_MAX: Duration = Duration::from_secs(120);
 const STOP_MAX: Duration = Duration::from_secs(60);
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(20);
+/// The file in which a server names its listeners once it serves.
+const ADDRESSES: &str = "addresses.json";
 
 /// Limits for load tests with few clients: active, but far away.
 pub const LOAD: &str = include_str!("../load.toml");
@@ -80,10 +82,14 @@ impl Server {
     }
 
     /// Runs a command that becomes the server on `data_dir`.
-    pub fn run(mut command: Command, data_dir: &Path) -> Result<Self, Ended> {
-        let addresses = data_dir.join("addresses.json");
+    pub fn run(command: Command, data_dir: &Path) -> Result<Self, Ended> {
+        Self::spawn(command, data_dir).serving()
+    }
+
+    /// The same without waiting. It has no URL before [`Self::serving`].
+    pub fn spawn(mut command: Command, data_dir: &Path) -> Self {
         // A killed server leaves a file with addresses that nothing listens on.
-        let _ = std::fs::remove_file(&addresses);
+        let _ = std::fs::remove_file(data_dir.join(ADDRESSES));
         let mut child = command
             .arg("--data-dir")
             .arg(data_dir)
@@ -95,19 +101,24 @@ impl Server {
         let lines = lines_of(&mut child);
         let (data_dir, said) = (data_dir.to_owned(), Vec::new());
         let http = SocketAddr::from(([127, 0, 0, 1], 0));
-        let mut server = Self { child, data_dir, lines, said, http };
+        Self { child, data_dir, lines, said, http }
+    }
+
+    /// Waits until it serves; returns output and exit code if it ends.
+    pub fn serving(mut self) -> Result<Self, Ended> {
+        let addresses = self.data_dir.join(ADDRESSES);
         let give_up = clock::instant() + START_MAX;
         loop {
-            let ended = server.listen() == Output::Ended;
+            let ended = self.listen() == Output::Ended;
             if let Some(found) = read_addresses(&addresses) {
-                server.http = found.http;
-                return Ok(server);
+                self.http = found.http;
+                return Ok(self);
             }
             if ended {
-                let code = server.child.wait().unwrap().code();
-                return Err(Ended { code, said: server.said() });
+                let code = self.child.wait().unwrap().code();
+                return Err(Ended { code, said: self.said() });
             }
-            assert!(clock::instant() < give_up, "the server does not start:\n{}", server.said());
+            assert!(clock::instant() < give_up, "the server does not start:\n{}", self.said());
         }
     }
 

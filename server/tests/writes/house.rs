@@ -12,7 +12,7 @@ use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
-use holdfast_replication::{Cluster, DrivenTime, Node, Options};
+use holdfast_replication::{Cluster, DrivenTime, Node, Options, Timers};
 use holdfast_server::App;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits, Reply, Request};
@@ -22,7 +22,7 @@ use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::state::AppState;
 use holdfast_telemetry::Telemetry;
-use holdfast_testkit::nodes::free_ports;
+use holdfast_testkit::nodes::{ELECTION_TIMEOUT, free_ports};
 use tempfile::TempDir;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -102,6 +102,7 @@ impl House {
             cluster,
             follower: Some(gate.follower()),
             disk_reserve: 0,
+            timers: Timers { election_timeout: ELECTION_TIMEOUT, ..Timers::default() },
             ..Options::alone(data.log_dir())
         };
         if let Some(time) = &self.time {

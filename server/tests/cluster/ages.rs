@@ -60,7 +60,8 @@ async fn a_nodes_state_is_never_older_than_reported_or_requested() {
     }
 
     // A node without a quorum reports a growing age, and refuses reads that need a fresher state.
-    for other in [leader, *nodes.up.keys().find(|id| ![leader, follower].contains(*id)).unwrap()] {
+    // The leader is killed last, or the other two would replace it at once.
+    for other in [*nodes.up.keys().find(|id| ![leader, follower].contains(*id)).unwrap(), leader] {
         nodes.up.remove(&other).unwrap().kill();
     }
     until("a node alone says so", async || nodes.readyz(follower).await.0 == 503).await;

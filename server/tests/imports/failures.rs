@@ -91,7 +91,7 @@ async fn a_job_goes_on_without_the_leader_that_received_it() {
     let mut partner = Partner::open(&nodes.up[&leader]).await;
     let job = partner.begin(&long_file(&partner, "")).await;
     advances(&partner, &job).await;
-    nodes.up.remove(&leader).unwrap().kill();
+    let receiver = nodes.up.remove(&leader).unwrap();
     // Whichever leads next needs a chunk of the other.
     for (node, number) in nodes.up.keys().zip(["0001", "0002"]) {
         let mut files = std::fs::read_dir(nodes.data(*node).join("imports")).unwrap();
@@ -99,6 +99,7 @@ async fn a_job_goes_on_without_the_leader_that_received_it() {
         assert!(chunk.exists());
         std::fs::write(chunk, "damaged").unwrap();
     }
+    receiver.kill();
     for server in nodes.up.values() {
         partner.turn_to(server);
         is_exact(&partner, &job).await;

@@ -181,8 +181,9 @@ async fn any_node_answers_not_found_once_a_leader_has_confirmed_it() {
         assert_eq!((refused.status, refused.code()), (404, "hold.not_found".into()));
     }
     let third = *house.nodes.keys().find(|node| ![leader, other].contains(node)).unwrap();
-    house.stop(leader).await;
+    // The leader stops last, or the other two would replace it at once.
     house.stop(third).await;
+    house.stop(leader).await;
     // No leader can confirm that the hold does not exist. Errors in the request itself are reported
     // as before.
     let refused = house.send(other, &guest, &nothing()).await;

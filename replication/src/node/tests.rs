@@ -1,5 +1,6 @@
 //! Tests of a node with a real log on disk, on a clock that the test drives.
 
+mod autopilot;
 mod cluster;
 mod feed;
 mod follower;

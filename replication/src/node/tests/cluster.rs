@@ -9,8 +9,30 @@ use std::net::SocketAddr;
 use super::*;
 use crate::leadership::Leadership;
 use crate::member::{Change, ChangeError, MemberRole};
-use crate::options::Cluster;
+use crate::options::{Cluster, Timers};
 use crate::reads::LeadershipError;
+
+/// Longer than the default, because tests share the machine with other work.
+const ELECTION_TIMEOUT: Duration = Duration::from_millis(600);
+/// How long to wait for a state before the test fails.
+const PATIENCE: Duration = Duration::from_secs(60);
+/// The polling interval.
+const LOOK: Duration = Duration::from_millis(20);
+
+/// Polls until `state` holds.
+pub(super) async fn until(what: &str, mut state: impl AsyncFnMut() -> bool) {
+    let holds = async {
+        while !state().await {
+            tokio::time::sleep(LOOK).await;
+        }
+    };
+    assert!(tokio::time::timeout(PATIENCE, holds).await.is_ok(), "never: {what}");
+}
+
+/// No timer calls an election while a test waits, so node 1 leads from the start until it stops.
+pub(super) fn without_timeouts(options: Options) -> Options {
+    Options { timers: Timers { election_timeout: 10 * PATIENCE, ..options.timers }, ..options }
+}
 
 pub(super) struct Group {
     pub dirs: BTreeMap<u64, TempDir>,
@@ -28,13 +50,16 @@ impl Group {
 
     pub async fn begin_with(with: fn(Options) -> Options) -> Self {
         let dirs = (1..=4).map(|id| (id, directory())).collect();
-        let addresses: BTreeMap<u64, String> =
-            (1..=4).map(|id| (id, ports::free_address().to_string())).collect();
+        // Autopilot numbers its seeds in the order of their addresses.
+        let mut addresses = [(); 4].map(|()| ports::free_address().to_string());
+        addresses.sort();
+        let addresses: BTreeMap<u64, String> = (1..).zip(addresses).collect();
         let voters = addresses.range(..=3).map(|(id, at)| (*id, at.clone())).collect();
         let mut group = Self { dirs, addresses, voters, nodes: BTreeMap::new(), with };
-        for id in 1..=3 {
-            group.start(id).await;
-        }
+        // With autopilot, no seed opens without the others.
+        let opening = (1..=3).map(|id| Node::open(group.options(id)));
+        let opened = futures_util::future::try_join_all(opening).await.expect("opened");
+        group.nodes = (1..).zip(opened).collect();
         for command in small_hotel() {
             group.write(1, command).await;
         }
@@ -53,7 +78,8 @@ impl Group {
         let cluster = Cluster { id: 7, disk, listen, tls: None, voters: self.voters.clone() };
         let dir = self.dirs[&id].path();
         let options = Options { node: id, cluster: Some(cluster), ..Options::alone(dir) };
-        (self.with)(Options { own_threads: false, disk_reserve: 0, ..options })
+        let timers = Timers { election_timeout: ELECTION_TIMEOUT, ..options.timers };
+        (self.with)(Options { timers, own_threads: false, disk_reserve: 0, ..options })
     }
 
     /// Waits until one of the running nodes leads, and returns it.
@@ -182,6 +208,60 @@ async fn the_others_go_on_without_the_leader_and_it_catches_up_when_it_is_back()
     group.applied_everywhere(last).await;
     assert!((10..22).all(|number| knows_partner(group.nodes[&first].reader(), number)));
     group.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_whose_connections_close_is_replaced_without_an_election_timeout() {
+    let mut group = Group::begin_with(without_timeouts).await;
+    let first = group.leader().await;
+    let written = group.write(first, add_partner(10)).await;
+    group.applied_everywhere(written).await;
+    group.nodes.remove(&first).expect("it led").shutdown().await;
+    until("another node leads", async || group.nodes.values().any(Node::leads)).await;
+    let written = group.write(group.follower().await, add_partner(11)).await;
+    group.applied_everywhere(written).await;
+    assert!(group.nodes.values().all(|node| knows_partner(node.reader(), 10)));
+    group.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_is_safe_to_stop_only_if_the_others_can_write_without_it() {
+    let mut group = Group::begin().await;
+    group.start(4).await;
+    group.change(1, Change::AddLearner { node: 4, address: group.addresses[&4].clone() }).await;
+    for node in group.nodes.values() {
+        until("it is safe", async || node.membership().safe_to_stop(None).await.is_ok()).await;
+    }
+
+    group.nodes.remove(&3).expect("it ran").shutdown().await;
+    let lacks_quorum = |node: u64| {
+        Err(format!(
+            "without node {node}, only 1 of 3 voters answer and have the log: nothing could be \
+             written"
+        ))
+    };
+    for (node, expected) in [
+        (1, lacks_quorum(1)),
+        (2, lacks_quorum(2)),
+        (3, Ok(())),
+        (4, Ok(())),
+        (5, Err("node 5 is no member".to_owned())),
+    ] {
+        until(&format!("node {node}: {expected:?}"), async || {
+            group.nodes[&2].membership().safe_to_stop(Some(node)).await == expected
+        })
+        .await;
+    }
+    group.stop().await;
+}
+
+#[tokio::test]
+async fn the_only_voter_is_never_safe_to_stop() {
+    let dir = directory();
+    let node = Node::open(options(&dir)).await.expect("opened");
+    let why = node.membership().safe_to_stop(None).await.expect_err("nothing else writes");
+    assert!(why.contains("only 0 of 1 voters"), "{why}");
+    node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

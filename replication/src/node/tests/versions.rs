@@ -3,10 +3,11 @@
 use holdfast_engine::zone::{Edition, Editions, TRIAL};
 use holdfast_engine::{Able, Versioned};
 
-use super::cluster::Group;
+use super::cluster::{Group, until, without_timeouts};
 use super::*;
 use crate::member::{Change, ChangeError};
 use crate::node::versions::Holds;
+use crate::peer::Purpose;
 
 /// Zone rules that the usual build does not have.
 const LATER: u32 = 209_902;
@@ -94,6 +95,42 @@ async fn a_version_is_in_force_once_the_last_member_has_it_and_never_before() {
         let zones = status.iter().find(|status| status.of == Versioned::Zones).expect("told");
         assert_eq!((zones.in_force, zones.newest), (LATER, LATER));
     }
+    group.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_follower_holds_newer_versions_back_until_an_operator_switches() {
+    let mut group = Group::begin_with(|options| {
+        let options = Options { holds_versions: options.node == 2, ..without_timeouts(options) };
+        if options.node == 3 { options } else { later(options) }
+    })
+    .await;
+    let switch =
+        async |group: &Group| group.nodes[&2].membership().change(Change::SwitchVersions).await;
+    let lacks = Err(ChangeError::Refused("node 3 does not have zone rules 2099b".into()));
+    until("the switch is refused", async || switch(&group).await == lacks).await;
+
+    group.with = |options| later(without_timeouts(options));
+    restart(&mut group, 3).await;
+    let leader = &group.nodes[&1];
+    until("the upgraded node is asked", async || {
+        let member = leader.0.replica.member(3).expect("a member");
+        let link = leader.0.replica.peers.link(3, &member, Purpose::Pulse);
+        link.disk_now().await.is_ok()
+    })
+    .await;
+    until("the follower is the reason", async || {
+        raise(leader).await.expect("held back").contains("node 2 has cluster.hold_versions")
+    })
+    .await;
+    let written = group.write(1, add_partner(10)).await;
+    group.applied_everywhere(written).await;
+    assert!(group.nodes.values().all(|node| zones(node) == Versioned::Zones.base()));
+
+    until("the switch is made", async || switch(&group).await.is_ok()).await;
+    let written = group.write(1, add_partner(11)).await;
+    group.applied_everywhere(written).await;
+    assert!(group.nodes.values().all(|node| zones(node) == LATER));
     group.stop().await;
 }
 

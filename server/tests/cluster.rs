@@ -4,6 +4,7 @@
 //! longest pauses between acknowledged writes.
 
 mod ages;
+mod autopilot;
 mod frozen;
 mod stops;
 mod tour;

@@ -22,7 +22,7 @@ mod operators;
 mod order;
 mod pages;
 mod payments;
-mod photos;
+pub mod photos;
 mod pricing;
 mod privacy;
 mod problems;

@@ -18,7 +18,7 @@ mod processes;
 pub mod relay;
 mod snapshots;
 mod spaces;
-mod trial;
+pub mod trial;
 mod upgrade;
 
 use holdfast_testkit::{beat, described, hotel, nodes, server};

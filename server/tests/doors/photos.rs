@@ -1,6 +1,6 @@
 //! Photos on one node: from an upload to the pages that show it, and the files that are served.
 
-mod files;
+pub mod files;
 mod stores;
 
 use bytes::Bytes;
@@ -53,7 +53,7 @@ async fn settled(partner: &Client, opened: &Reply) -> Value {
     read(partner, &path).await
 }
 
-async fn upload(partner: &Client, hotel: &str, file: &[u8], more: Value) -> Value {
+pub async fn upload(partner: &Client, hotel: &str, file: &[u8], more: Value) -> Value {
     let opened = announce(partner, hotel, file.len(), more).await;
     let sent = put(&opened, file).await;
     assert!(sent.is_success(), "{}", shown(&sent));
@@ -61,7 +61,7 @@ async fn upload(partner: &Client, hotel: &str, file: &[u8], more: Value) -> Valu
 }
 
 /// The URL of the smallest JPEG.
-fn url_of(photo: &Value) -> &str {
+pub fn url_of(photo: &Value) -> &str {
     photo["sizes"][0]["url"].as_str().unwrap_or_else(|| panic!("{photo}"))
 }
 

@@ -49,6 +49,11 @@ impl Trial {
         for node in 1..=voters {
             nodes.start(node);
         }
+        Self::of_running(nodes).await
+    }
+
+    /// Opens a hotel in a cluster whose nodes were started.
+    pub async fn of_running(nodes: Nodes) -> Self {
         nodes.all_ready().await;
         let (partner, admin) = (nodes.client(1, "partner"), nodes.client(1, "admin"));
         let hotel = Hotel::open(&partner, &admin, &ROOMS, NIGHTS).await;

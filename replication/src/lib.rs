@@ -96,7 +96,8 @@ pub use node::{
 };
 pub use observer::Observer;
 pub use options::{Autopilot, Cluster, Host, OnProgress, Options, Progress, Timers};
-pub use peer::tls::{TlsError, TlsFiles, node_name};
+pub use peer::pem::{Pem, PemError};
+pub use peer::tls::{TlsError, TlsFiles, WILDCARD_NAME, node_name};
 pub use reads::{LeadershipError, ReadIndex};
 pub use snapshots::{SnapshotError, SnapshotStatus, SnapshotTaken};
 pub use snapshots::{SnapshotInFile, verify_snapshot_file};

@@ -281,6 +281,8 @@ pub enum Error {
     Filter { filter: String, message: String },
     #[error("http and ops both use {address}; give them different ports")]
     SameAddress { address: SocketAddr },
+    #[error("ops.tls.address is {address}, which http or ops uses; give it another port")]
+    OpsTlsAddress { address: SocketAddr },
     #[error(transparent)]
     Transport(#[from] transport::Error),
     #[error(transparent)]
@@ -356,7 +358,7 @@ impl Config {
         }
         if let Some(ops) = file.ops {
             take(&mut self.ops, ops.address);
-            self.transport.ops_hosts = ops.check()?;
+            self.transport = ops.check(self.transport.clone(), self.ops, beside)?;
         }
         self.limits = file.limits.over(self.limits);
         self.oidc = file.identity.check()?;
@@ -402,14 +404,24 @@ impl Config {
         if self.audit_max_mib < AUDIT_BYTES_MIN / MIB {
             return Err(Error::AuditMax { found: self.audit_max_mib });
         }
-        let (http, ops) = (self.http.ip(), self.ops.ip());
-        let overlap = http == ops || http.is_unspecified() || ops.is_unspecified();
-        if overlap && self.http.port() == self.ops.port() && self.http.port() != 0 {
+        if collide(self.http, self.ops) {
             return Err(Error::SameAddress { address: self.http });
+        }
+        if let Some(address) = self.transport.ops_tls.as_ref().map(|tls| tls.address)
+            && (collide(address, self.http) || collide(address, self.ops))
+        {
+            return Err(Error::OpsTlsAddress { address });
         }
         check_filter(&self.log_filter)
             .map_err(|message| Error::Filter { filter: self.log_filter.clone(), message })
     }
+}
+
+/// Whether two listeners would need the same port.
+fn collide(one: SocketAddr, other: SocketAddr) -> bool {
+    let overlap =
+        one.ip() == other.ip() || one.ip().is_unspecified() || other.ip().is_unspecified();
+    overlap && one.port() == other.port() && one.port() != 0
 }
 
 /// `tracing` takes a misspelt level for the name of a module, and then logs nothing at all.

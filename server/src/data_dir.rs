@@ -7,6 +7,7 @@
 
 mod cluster;
 pub mod restored;
+mod shared_keys;
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::net::SocketAddr;
@@ -15,11 +16,13 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use holdfast_app::random;
+use holdfast_http::limits::OPERATOR_TOKEN_CHARS_MIN;
 use holdfast_http::state::Secrets;
 use holdfast_identity::rotation::CURRENT_KEY_FILE;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
+pub use self::shared_keys::SharedKeys;
 use crate::config::Cluster;
 
 /// Why a data directory cannot be used.
@@ -70,7 +73,7 @@ pub enum Error {
         "{own} differs from the cluster's key ({given}): nodes with different keys refuse each \
          other's tokens"
     )]
-    OtherKeys { own: PathBuf, given: PathBuf },
+    OtherKeys { own: PathBuf, given: String },
 }
 
 /// The identity of this node.
@@ -96,6 +99,9 @@ pub struct Identity {
 pub struct Addresses {
     pub http: SocketAddr,
     pub ops: SocketAddr,
+    /// The operations listener with TLS, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ops_tls: Option<SocketAddr>,
 }
 
 /// A data directory that this process has locked.
@@ -159,6 +165,15 @@ impl DataDir {
 
     pub fn secrets(&self) -> &Secrets {
         &self.secrets
+    }
+
+    /// Replaces the operator's token, also for the commands that read it from this directory.
+    pub fn set_operator_token(&mut self, token: &str) -> Result<(), Error> {
+        if self.secrets.operator_token.as_str() != token {
+            replace(&self.root.join(OPERATOR), token.as_bytes())?;
+            self.secrets.operator_token = Zeroizing::new(token.to_owned());
+        }
+        Ok(())
     }
 
     /// Identifies this disk to the other nodes; 0 on a standalone node.
@@ -335,9 +350,12 @@ fn key(root: &Path, name: &str, known: bool) -> Result<Zeroizing<[u8; 32]>, Erro
     }
     let mut seed = Zeroizing::new([0u8; 32]);
     random::fill(seed.as_mut());
-    let text = Zeroizing::new(hex(seed.as_ref()));
-    replace(&path, text.as_bytes())?;
+    write_key(&path, &seed)?;
     Ok(seed)
+}
+
+fn write_key(path: &Path, key: &[u8; 32]) -> Result<(), Error> {
+    replace(path, Zeroizing::new(hex(key)).as_bytes())
 }
 
 fn read_key(path: &Path) -> Result<Zeroizing<[u8; 32]>, Error> {
@@ -352,8 +370,13 @@ fn read_key(path: &Path) -> Result<Zeroizing<[u8; 32]>, Error> {
 fn operator_token(root: &Path) -> Result<Zeroizing<String>, Error> {
     let path = root.join(OPERATOR);
     match fs::read_to_string(&path) {
-        Ok(text) if text.trim().len() >= 32 => Ok(Zeroizing::new(text.trim().to_owned())),
-        Ok(_) => Err(Error::Damaged { path, why: "shorter than 32 characters".to_owned() }),
+        Ok(text) if text.trim().len() >= OPERATOR_TOKEN_CHARS_MIN => {
+            Ok(Zeroizing::new(text.trim().to_owned()))
+        }
+        Ok(_) => Err(Error::Damaged {
+            path,
+            why: format!("shorter than {OPERATOR_TOKEN_CHARS_MIN} characters"),
+        }),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let mut bytes = Zeroizing::new([0u8; 32]);
             random::fill(bytes.as_mut());
@@ -379,7 +402,8 @@ fn hex(bytes: &[u8]) -> String {
     })
 }
 
-fn unhex(text: &str) -> Option<[u8; 32]> {
+/// Reads a key of 64 hexadecimal digits.
+pub(crate) fn unhex(text: &str) -> Option<[u8; 32]> {
     if text.len() != 64 || !text.is_ascii() {
         return None;
     }

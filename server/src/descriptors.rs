@@ -33,9 +33,9 @@ pub struct TooFew {
 }
 
 /// Raises the limit as far as allowed and shares it out. `peers`: connections from other nodes;
-/// `of_threads`: descriptors that the threads of the doors keep open.
-pub fn take(peers: usize, of_threads: usize) -> Result<Budget, TooFew> {
-    share_out(raise(), peers + of_threads).map(|budget| Budget { peers, ..budget })
+/// `others`: descriptors of the threads of the doors, and of the operations listener with TLS.
+pub fn take(peers: usize, others: usize) -> Result<Budget, TooFew> {
+    share_out(raise(), peers + others).map(|budget| Budget { peers, ..budget })
 }
 
 /// Raises the soft limit to the hard one; returns the limit in force.

@@ -17,10 +17,10 @@ pub const CONNECTIONS_MIN: usize = 64;
 /// process itself.
 pub const DESCRIPTORS_RESERVED: usize = 320;
 
-/// How often the node checks whether the public listener's certificate files have changed.
+/// How often the node checks whether the HTTP listeners' certificate files have changed.
 pub const TLS_LOOK_EVERY: Duration = Duration::from_secs(5);
 
-/// Connections open at once on the operations listener.
+/// Connections open at once on the operations listener, and as many on the one with TLS.
 pub const OPS_CONNECTIONS_MAX: usize = 64;
 
 /// The size of a configuration file, and of a file with a secret.

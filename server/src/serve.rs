@@ -44,7 +44,7 @@ use tokio::task::JoinHandle;
 
 use crate::config::{Config, MIB};
 use crate::data_dir::{Addresses, DataDir};
-use crate::limits::TLS_LOOK_EVERY;
+use crate::limits::{OPS_CONNECTIONS_MAX, TLS_LOOK_EVERY};
 use crate::{config, data_dir, descriptors};
 
 use self::public::Public;
@@ -145,6 +145,9 @@ pub enum Ended {
 pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
     recorder::metrics();
     let mut data_dir = DataDir::open_in(&config.data_dir, config.cluster.as_ref())?;
+    if let Some(token) = &config.transport.ops_token {
+        data_dir.set_operator_token(token.trim())?;
+    }
     if config.accept_loss && config.cluster.is_some() {
         return Err(Error::LossInCluster);
     }
@@ -157,6 +160,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let tls = config.transport.tls.clone().map(Tls::read).transpose()?;
     let (http, ops, outbound) = listeners(&config).await?;
     let http = http.over(tls.clone());
+    let (ops_with_tls, tls_of_ops) = ops_with_tls(&config).await?.unzip();
     let lanes = Lanes::open().map_err(Error::Threads)?;
     let (lapsed, payments) = (Lapsed::default(), Worker::default());
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
@@ -196,7 +200,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     recording.start(&state, data_dir.identity());
     let config = Arc::new(config);
 
-    let addresses = Addresses { http: http.address(), ops: ops.address() };
+    let ops_tls = ops_with_tls.as_ref().map(Listener::address);
+    let addresses = Addresses { http: http.address(), ops: ops.address(), ops_tls };
     let (stop, stopping) = watch::channel(false);
     let (fail, failed) = watch::channel(None);
     let bulk = state.lanes().bulk().handle();
@@ -230,13 +235,15 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     if let Some(mirror) = state.mirror() {
         listeners.push(bulk.spawn(mirror.clone().run(stopping.clone())));
     }
-    if let Some(tls) = tls {
-        listeners.push(tokio::spawn(tls.watch(TLS_LOOK_EVERY, stopping.clone())));
+    let certificates: Vec<_> = tls.into_iter().chain(tls_of_ops).collect();
+    if !certificates.is_empty() {
+        listeners.push(tokio::spawn(Tls::watch(certificates, TLS_LOOK_EVERY, stopping.clone())));
     }
     if let Some(issuer) = state.outside_issuer() {
         listeners.push(tokio::spawn(Arc::clone(issuer).run(stopping.clone())));
     }
-    let of_ops = ops_thread::spawn(ops, ops::router(state.clone()), stopping.clone());
+    let all_ops = [ops].into_iter().chain(ops_with_tls).collect();
+    let of_ops = ops_thread::spawn(all_ops, ops::router(state.clone()), stopping.clone());
     let (of_ops, ops_failed) = match of_ops {
         Ok(listener) => (Some(listener), None),
         Err(error) => (None, Some(error)),
@@ -256,7 +263,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         return Err(error);
     }
     let tls = server.config.transport.tls.is_some();
-    tracing::info!(http = %addresses.http, tls, ops = %addresses.ops, "serving");
+    let ops_tls = ops_tls.map(tracing::field::display);
+    tracing::info!(http = %addresses.http, tls, ops = %addresses.ops, ops_tls, "serving");
     Ok(server)
 }
 
@@ -265,7 +273,8 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
 async fn listeners(config: &Config) -> Result<(Listener, Listener, usize), Error> {
     let peers = if config.cluster.is_some() { PEER_CONNECTIONS_MAX } else { 0 };
     let threads = DoorThreads::start().map_err(Error::Threads)?;
-    let budget = descriptors::take(peers, threads.descriptors())?;
+    let of_ops_tls = if config.transport.ops_tls.is_some() { OPS_CONNECTIONS_MAX } else { 0 };
+    let budget = descriptors::take(peers, threads.descriptors() + of_ops_tls)?;
     tracing::info!(
         descriptors = budget.descriptors,
         public = budget.public,
@@ -283,6 +292,15 @@ async fn listeners(config: &Config) -> Result<(Listener, Listener, usize), Error
         .paced(transport.pace);
     let ops = Listener::bind(config.ops, budget.ops).await?;
     Ok((http, ops.named("ops").paced(transport.pace), budget.outbound))
+}
+
+/// Opens the second operations listener, if `[ops.tls]` asks for it.
+async fn ops_with_tls(config: &Config) -> Result<Option<(Listener, Arc<Tls>)>, Error> {
+    let Some(settings) = &config.transport.ops_tls else { return Ok(None) };
+    let tls = Tls::read(settings.files.clone())?;
+    let listener = Listener::bind(settings.address, OPS_CONNECTIONS_MAX).await?;
+    let listener = listener.named("ops_tls").paced(config.transport.pace);
+    Ok(Some((listener.over(Some(tls.clone())), tls)))
 }
 
 fn place_of_media(config: &Config) -> Result<Option<Place>, Error> {

@@ -177,6 +177,9 @@ pub const FRESH_WAIT: Duration = Duration::from_secs(2);
 /// Highest `http.drain_ms`: how long a node keeps accepting requests after a stop signal.
 pub const DRAIN_MS_MAX: u64 = 60_000;
 
+/// The fewest characters of the operator's token.
+pub const OPERATOR_TOKEN_CHARS_MIN: usize = 32;
+
 /// How long requests in flight may continue after that.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 

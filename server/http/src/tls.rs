@@ -1,41 +1,47 @@
-//! TLS of the public listener; the certificate is reloaded when its files change.
+//! TLS of an HTTP listener; the certificate is reloaded when its files change.
 //!
 //! It owns the reading of the files and the choice of protocol (ALPN: HTTP/2, then HTTP/1.1).
 //! **Invariant:** invalid files never replace a working certificate: the old one stays in use, and
 //! an alarm reports it.
 
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use blake3::Hash;
+use holdfast_replication::{Pem, PemError};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 /// Supported protocols, the preferred one first.
 const PROTOCOLS: [&[u8]; 2] = [b"h2", b"http/1.1"];
 
-/// The PEM files of the certificate and its key.
+/// The certificate and its key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Files {
+    /// The section of the configuration that has them, for errors.
+    pub section: &'static str,
     /// The certificate, and its chain up to the authority.
-    pub certificate: PathBuf,
-    pub key: PathBuf,
+    pub certificate: Pem,
+    pub key: Pem,
+}
+
+impl Files {
+    fn unusable(&self, cause: PemError) -> Error {
+        Error::Pem { section: self.section, cause }
+    }
 }
 
 /// Why a certificate cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("http.tls: {}: {cause}", path.display())]
-    File { path: PathBuf, cause: String },
-    #[error("http.tls: the certificate does not match the key: {0}")]
-    Config(String),
+    #[error("{section}: {cause}")]
+    Pem { section: &'static str, cause: PemError },
+    #[error("{section}: the certificate does not match the key: {cause}")]
+    Config { section: &'static str, cause: String },
 }
 
 /// The certificate in use.
@@ -67,19 +73,19 @@ impl Tls {
         TlsAcceptor::from(self.shown.load_full())
     }
 
-    /// Checks the files at this interval until `stop` turns true.
-    pub async fn watch(self: Arc<Self>, every: Duration, mut stop: watch::Receiver<bool>) {
+    /// Checks the files of all listeners at this interval until `stop` turns true.
+    pub async fn watch(all: Vec<Arc<Self>>, every: Duration, mut stop: watch::Receiver<bool>) {
         let mut tick = tokio::time::interval(every);
         loop {
             tokio::select! {
                 _ = tick.tick() => {}
                 _ = stop.wait_for(|stop| *stop) => return,
             }
-            let tls = self.clone();
+            let all = all.clone();
+            let look = move || all.iter().map(|tls| tls.look()).collect::<Vec<_>>();
             // Reading files blocks.
-            let looked = tokio::task::spawn_blocking(move || tls.look()).await;
-            if let Ok(found) = looked {
-                let failing = f64::from(u8::from(found == Look::Unusable));
+            if let Ok(found) = tokio::task::spawn_blocking(look).await {
+                let failing = f64::from(u8::from(found.contains(&Look::Unusable)));
                 metrics::gauge!("holdfast_tls_reload_failing").set(failing);
             }
         }
@@ -101,7 +107,7 @@ impl Tls {
             Ok(config) => {
                 self.shown.store(config);
                 *known = (hash, None);
-                tracing::info!(certificate = %self.files.certificate.display(), "loaded a new certificate");
+                tracing::info!(certificate = %self.files.certificate, "loaded a new certificate");
                 Look::Changed
             }
             Err(error) => {
@@ -127,7 +133,7 @@ struct Bytes {
 
 impl Bytes {
     fn read(files: &Files) -> Result<Self, Error> {
-        let read = |path: &Path| std::fs::read(path).map_err(|cause| unusable(path, cause));
+        let read = |pem: &Pem| pem.read().map_err(|cause| files.unusable(cause));
         Ok(Self { certificate: read(&files.certificate)?, key: read(&files.key)?.into() })
     }
 
@@ -139,16 +145,13 @@ impl Bytes {
     }
 
     fn config(&self, files: &Files) -> Result<Arc<ServerConfig>, Error> {
-        let wrong = |cause: String| unusable(&files.certificate, cause);
-        let chain: Vec<_> = CertificateDer::pem_slice_iter(&self.certificate)
-            .collect::<Result<_, _>>()
-            .map_err(|error| wrong(error.to_string()))?;
-        if chain.is_empty() {
-            return Err(wrong("it contains no certificate".to_owned()));
-        }
-        let key = PrivateKeyDer::from_pem_slice(&self.key);
-        let key = key.map_err(|error| unusable(&files.key, error))?;
-        let fit = |error: tokio_rustls::rustls::Error| Error::Config(error.to_string());
+        let chain = files.certificate.certificates(&self.certificate);
+        let chain = chain.map_err(|cause| files.unusable(cause))?;
+        let key = files.key.private_key(&self.key).map_err(|cause| files.unusable(cause))?;
+        let fit = |error: tokio_rustls::rustls::Error| Error::Config {
+            section: files.section,
+            cause: error.to_string(),
+        };
         let mut config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(fit)?
@@ -160,17 +163,13 @@ impl Bytes {
     }
 }
 
-fn unusable(path: &Path, cause: impl ToString) -> Error {
-    Error::File { path: path.to_owned(), cause: cause.to_string() }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn write(files: &Files, certificate: &str, key: &str) {
-        std::fs::write(&files.certificate, certificate).unwrap();
-        std::fs::write(&files.key, key).unwrap();
+        std::fs::write(files.certificate.to_string(), certificate).unwrap();
+        std::fs::write(files.key.to_string(), key).unwrap();
     }
 
     fn made() -> (String, String) {
@@ -179,7 +178,8 @@ mod tests {
     }
 
     fn files(dir: &tempfile::TempDir) -> Files {
-        Files { certificate: dir.path().join("a.pem"), key: dir.path().join("a.key") }
+        let file = |name: &str| Pem::File(dir.path().join(name));
+        Files { section: "http.tls", certificate: file("a.pem"), key: file("a.key") }
     }
 
     #[test]
@@ -197,7 +197,7 @@ mod tests {
             assert_eq!(tls.look(), Look::Unusable);
             assert!(Arc::ptr_eq(&first, &tls.shown.load_full()));
         }
-        std::fs::remove_file(&files.key).unwrap();
+        std::fs::remove_file(files.key.to_string()).unwrap();
         assert_eq!(tls.look(), Look::Unusable);
         write(&files, &other, &other_key);
         assert_eq!(tls.look(), Look::Changed);

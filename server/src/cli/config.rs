@@ -1,6 +1,5 @@
 //! `holdfast config`: shows the configuration that a node would use, and the documented defaults.
 
-use std::fs::File;
 use std::path::PathBuf;
 
 use anyhow::Context;
@@ -47,9 +46,8 @@ fn check(file: Option<PathBuf>, flags: &Flags) -> anyhow::Result<Vec<Setting>> {
     memory::bytes_of(config.memory_reserve_mib)?;
     if let Some(cluster) = config.cluster {
         cluster.keys.as_deref().map(deployment_key).transpose().context("cluster.keys")?;
-        for file in cluster.tls.into_iter().flat_map(|it| [it.authority, it.certificate, it.key]) {
-            File::open(&file)
-                .with_context(|| format!("cluster.tls: cannot read {}", file.display()))?;
+        if let Some(tls) = &cluster.tls {
+            tls.check(cluster.node).context("cluster.tls")?;
         }
     }
     Ok(layers.effective())

@@ -5,6 +5,7 @@
 //! standalone.
 
 mod autopilot;
+mod credentials;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -12,11 +13,14 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use holdfast_http::settings::SecretText;
 use holdfast_replication::limits::VOTERS_MAX;
-use holdfast_replication::{Timers, TlsFiles};
+use holdfast_replication::{PemError, Timers, TlsFiles};
 use serde::Deserialize;
 
 pub use self::autopilot::Autopilot;
+use self::credentials::FileTls;
+use crate::data_dir::SharedKeys;
 
 const LISTEN_DEFAULT: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 7400);
@@ -35,6 +39,8 @@ pub struct Cluster {
     pub voters: BTreeMap<u64, String>,
     /// Directory with the keys that all nodes share; copied when the data directory is created.
     pub keys: Option<PathBuf>,
+    /// The same keys, if the configuration has them as values instead.
+    pub key_values: Option<SharedKeys>,
     /// TLS between nodes; `None` is allowed only if all nodes run on one machine.
     pub tls: Option<TlsFiles>,
     pub autopilot: Option<Autopilot>,
@@ -51,6 +57,7 @@ impl Default for Cluster {
             listen: LISTEN_DEFAULT,
             voters: BTreeMap::new(),
             keys: None,
+            key_values: None,
             tls: None,
             autopilot: None,
             timers: Timers::default(),
@@ -67,6 +74,8 @@ pub(super) struct File {
     listen: Option<SocketAddr>,
     voters: Option<BTreeMap<String, String>>,
     keys: Option<PathBuf>,
+    signing_key: Option<SecretText>,
+    deployment_key: Option<SecretText>,
     tls: Option<FileTls>,
     #[serde(default)]
     autopilot: bool,
@@ -79,14 +88,6 @@ pub(super) struct File {
     election_timeout_ms: Option<u64>,
     #[serde(default)]
     hold_versions: bool,
-}
-
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileTls {
-    authority: PathBuf,
-    certificate: PathBuf,
-    key: PathBuf,
 }
 
 /// Why a `[cluster]` section cannot be used.
@@ -106,7 +107,8 @@ pub enum Error {
     SameAddress { one: u64, other: u64, address: String },
     #[error(
         "cluster.keys is missing: all nodes share the keys that sign tokens and encrypt guests' \
-         data (`holdfast admin cluster new` creates them)"
+         data (`holdfast admin cluster new` creates them). As values, they are \
+         cluster.signing_key and cluster.deployment_key"
     )]
     Keys,
     #[error(
@@ -118,6 +120,8 @@ pub enum Error {
     Missing { key: &'static str },
     #[error("{key} {why}")]
     Value { key: &'static str, why: String },
+    #[error(transparent)]
+    Pem(#[from] PemError),
 }
 
 impl File {
@@ -140,20 +144,28 @@ impl File {
             ),
         };
         let is_only_voter = voters.len() == 1 && voters.contains_key(&node);
-        if self.keys.is_none() && !is_only_voter {
+        let key_values = self.key_values()?;
+        if self.keys.is_none() && key_values.is_none() && !is_only_voter {
             return Err(Error::Keys);
         }
         if self.tls.is_none() && !listen.ip().is_loopback() {
             return Err(Error::Plain { listen });
         }
-        let tls = self.tls.map(|tls| TlsFiles {
-            authority: beside.join(tls.authority),
-            certificate: beside.join(tls.certificate),
-            key: beside.join(tls.key),
-        });
+        let tls = self.tls.map(|tls| tls.check(beside)).transpose()?;
         let keys = self.keys.map(|keys| beside.join(keys));
         let hold_versions = self.hold_versions;
-        Ok(Cluster { id, node, listen, voters, keys, tls, autopilot, timers, hold_versions })
+        Ok(Cluster {
+            id,
+            node,
+            listen,
+            voters,
+            keys,
+            key_values,
+            tls,
+            autopilot,
+            timers,
+            hold_versions,
+        })
     }
 
     fn timers(&self) -> Result<Timers, Error> {

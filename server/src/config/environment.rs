@@ -60,7 +60,9 @@ impl Layers {
 fn meant(name: &str, text: &str) -> Option<String> {
     // Kubernetes sets these for a service with a name such as `holdfast-ops`.
     let is_of_service = name.contains("_SERVICE_") || name.contains("_PORT_");
-    if name == FILE || is_of_service || text.starts_with("tcp://") {
+    // A client's token, not `ops.token`.
+    let is_of_client = name == "HOLDFAST_TOKEN_FILE";
+    if name == FILE || is_of_client || is_of_service || text.starts_with("tcp://") {
         return None;
     }
     let known = || reference::spellings().map(|(key, _)| variable(&key)).chain([FILE.to_owned()]);

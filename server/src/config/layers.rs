@@ -144,6 +144,12 @@ impl Layers {
                  credentials belong"
             )));
         }
+        // It would be taken for a path, and printed.
+        if !is_secret && value.as_str().is_some_and(|text| text.contains("-----BEGIN ")) {
+            return Err(source.refuses(format!(
+                "`{name}` must not contain PEM; that belongs in a key that ends in `_pem`"
+            )));
+        }
         match self.given.insert(&key.name, Given { spelling, value, source: source.clone() }) {
             Some(other) if discriminant(&other.source) == discriminant(&source) => {
                 let other = other.spelling;

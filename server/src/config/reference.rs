@@ -43,7 +43,10 @@ impl Key {
     fn spellings(&self) -> impl Iterator<Item = String> {
         let other = match self.kind {
             Kind::Secret => Some(format!("{}_file", self.name)),
-            _ => self.name.strip_suffix(".address").map(str::to_owned),
+            _ => {
+                let section = self.name.strip_suffix(".address");
+                section.filter(|it| matches!(*it, "http" | "ops")).map(str::to_owned)
+            }
         };
         [self.name.clone()].into_iter().chain(other)
     }

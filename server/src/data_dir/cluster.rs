@@ -3,28 +3,28 @@
 //! **Invariant:** a directory never changes its cluster or its disk id, nor its node once it has a
 //! log. A wiped directory gets a new disk id, so that the cluster notices that acknowledged entries are gone.
 
-use std::fs;
 use std::path::Path;
 
 use holdfast_app::random;
 
-use super::{
-    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, SIGNING, hex_id, io_error, read_key, replace,
-};
+use super::{DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, SIGNING, hex_id, read_key, write_key};
 use crate::config::Cluster;
 
 /// Copies the shared keys into a new directory; in an existing one, checks that they are the same.
 pub(super) fn take_keys(root: &Path, cluster: &Cluster) -> Result<(), Error> {
-    let Some(shared) = &cluster.keys else { return Ok(()) };
-    for name in [SIGNING, DEPLOYMENT] {
+    let Some(shared) = cluster.shared_keys()? else { return Ok(()) };
+    for (name, setting, key) in [
+        (SIGNING, "cluster.signing_key", &shared.signing),
+        (DEPLOYMENT, "cluster.deployment_key", &shared.deployment),
+    ] {
         let own = root.join(name);
-        let file = own.file_name().unwrap_or_default();
-        let given = shared.join(file);
-        let key = read_key(&given)?;
         if !own.exists() && !root.join(IDENTITY).exists() {
-            let text = fs::read(&given).map_err(io_error("cannot read", &given))?;
-            replace(&own, &text)?;
-        } else if *read_key(&own)? != *key {
+            write_key(&own, key)?;
+        } else if read_key(&own)? != *key {
+            let given = match &cluster.keys {
+                Some(dir) => dir.join(own.file_name().unwrap_or_default()).display().to_string(),
+                None => setting.to_owned(),
+            };
             return Err(Error::OtherKeys { own, given });
         }
     }
@@ -71,7 +71,9 @@ pub(super) fn check(root: &Path, made: &Identity, asked: Option<&Cluster>) -> Re
 
 #[cfg(test)]
 mod tests {
-    use super::super::DataDir;
+    use std::fs;
+
+    use super::super::{DataDir, SharedKeys};
     use super::*;
 
     fn cluster(keys: &Path) -> Cluster {
@@ -115,6 +117,26 @@ mod tests {
         assert!(refused(Some(&other)).contains("belongs to node 2, not node 3"));
         let other = Cluster { keys: Some(others.path().to_owned()), ..asked };
         assert!(refused(Some(&other)).contains("differs from the cluster's key"));
+    }
+
+    #[test]
+    fn keys_may_move_between_a_directory_and_values_but_not_change() {
+        let (dir, shared, others) = (tempfile::tempdir().unwrap(), keys('a'), keys('b'));
+        let as_values = |keys: &Path| Cluster {
+            keys: None,
+            key_values: Some(SharedKeys::read(keys).unwrap()),
+            ..cluster(keys)
+        };
+        for asked in [as_values(shared.path()), cluster(shared.path()), as_values(shared.path())] {
+            let opened = DataDir::open_in(dir.path(), Some(&asked)).unwrap();
+            assert_eq!(*opened.secrets().deployment_key, [0xaa; 32]);
+        }
+        let refused = DataDir::open_in(dir.path(), Some(&as_values(others.path())));
+        let refused = refused.err().unwrap().to_string();
+        assert!(
+            refused.contains("differs from the cluster's key (cluster.signing_key)"),
+            "{refused}"
+        );
     }
 
     #[test]

@@ -69,8 +69,13 @@ fn value(key: &Key) -> toml::Value {
     }
 }
 
+/// The keys whose value in the reference works. The others exclude paths: see `secrets.rs`.
+fn usable_keys() -> impl Iterator<Item = &'static Key> {
+    KEYS.iter().filter(|key| !key.value.as_str().is_some_and(|text| text.ends_with('…')))
+}
+
 fn file_of(wanted: impl Fn(&Key) -> bool) -> String {
-    let keys = KEYS.iter().filter(|key| wanted(key) || value(key) != key.value);
+    let keys = usable_keys().filter(|key| wanted(key) || value(key) != key.value);
     keys.map(|key| format!("{} = {}\n", key.name, value(key))).collect()
 }
 
@@ -104,7 +109,7 @@ fn every_key_that_the_node_reads_is_in_the_reference() {
 
 #[test]
 fn every_key_can_be_set_in_the_environment() {
-    let variables = KEYS.iter().map(|key| match value(key) {
+    let variables = usable_keys().map(|key| match value(key) {
         toml::Value::String(text) => format!("{}={text}\n", variable(&key.name)),
         other => format!("{}={other}\n", variable(&key.name)),
     });
@@ -120,6 +125,7 @@ fn flags_override_the_environment_which_overrides_the_file() {
     let variables = "HOLDFAST_OPS=127.0.0.1:3\nHOLDFAST_HORIZON_NIGHTS=50\nHOLDFAST_HTTP_ADDRESS=\n\
         HOLDFAST_OPS_HOSTS=a, b\nHOLDFAST_CLUSTER_ID=11111111111111111111111111111111\n\
         HOLDFAST_CLUSTER_NODE=1\nHOLDFAST_CLUSTER_VOTERS=1=a:1\n\
+        HOLDFAST_CLUSTER=x\nHOLDFAST_TOKEN_FILE=x\n\
         HOLDFAST_URL=x\nHOLDFAST_OPS_PORT=tcp://10.0.0.1:9090\nHOLDFAST_OPS_SERVICE_HOST=10.0.0.1";
     let setup = Setup::new();
     let settings = setup.settings(file, variables, &["--horizon", "60"]);
@@ -130,6 +136,7 @@ fn flags_override_the_environment_which_overrides_the_file() {
         ("ops.hosts", json!([["a", "b"], "environment"])),
         ("cluster.voters", json!([{"1": "a:1"}, "environment"])),
         ("cluster.listen", json!(["127.0.0.1:7400", "default"])),
+        ("cluster.address", Value::Null),
         ("backup.keep", Value::Null),
     ] {
         assert_eq!(settings[key], expected, "{key}");

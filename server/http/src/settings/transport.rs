@@ -7,17 +7,22 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_replication::{Pem, PemError};
 use serde::Deserialize;
 
+use super::SecretText;
 use crate::address::{Networks, parse_networks};
 use crate::browser::Origins;
 use crate::head::host_name;
-use crate::limits::{DRAIN_MS_MAX, REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
+use crate::limits::{DRAIN_MS_MAX, OPERATOR_TOKEN_CHARS_MIN, REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
 use crate::pace::Pace;
 use crate::tls;
 use crate::tls::{Files, Tls};
 
-/// The settings of `[http]` and `[ops]` except addresses.
+/// The port of the operations listener with TLS, unless `ops.tls.address` names one.
+const OPS_TLS_PORT: u16 = 9443;
+
+/// The settings of `[http]` and `[ops]` except their own addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Transport {
     /// Proxies that may report client addresses. Default: none. In a file: `trusted_proxies` under
@@ -36,6 +41,17 @@ pub struct Transport {
     /// Host names that the operations listener accepts, besides addresses and loopback names. In a
     /// file: `hosts` under `[ops]`.
     pub ops_hosts: Vec<String>,
+    /// The operator's token; `None`: each node makes its own. In a file: `token` under `[ops]`.
+    pub ops_token: Option<SecretText>,
+    /// `None`: there is only the plain operations listener. In a file: `[ops.tls]`.
+    pub ops_tls: Option<OpsTls>,
+}
+
+/// A second operations listener, which accepts only TLS.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OpsTls {
+    pub address: SocketAddr,
+    pub files: Files,
 }
 
 /// Why `[http]` or `[ops]` cannot be used.
@@ -53,6 +69,13 @@ pub enum Error {
     Origin { found: String },
     #[error(transparent)]
     Tls(#[from] tls::Error),
+    #[error(transparent)]
+    Pem(#[from] PemError),
+    #[error(
+        "ops.token must be at least {OPERATOR_TOKEN_CHARS_MIN} ASCII letters, digits or \
+         punctuation marks, without spaces"
+    )]
+    Token,
     #[error("http.drain_ms is {found}; it must be 0 to {DRAIN_MS_MAX} milliseconds")]
     Drain { found: u64 },
     #[error("ops.hosts contains `{found}`; each must be a host name without a port")]
@@ -79,8 +102,20 @@ pub struct Http {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FileTls {
-    certificate: PathBuf,
-    key: PathBuf,
+    certificate: Option<PathBuf>,
+    key: Option<PathBuf>,
+    certificate_pem: Option<SecretText>,
+    key_pem: Option<SecretText>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct FileOpsTls {
+    address: Option<SocketAddr>,
+    certificate: Option<PathBuf>,
+    key: Option<PathBuf>,
+    certificate_pem: Option<SecretText>,
+    key_pem: Option<SecretText>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -100,6 +135,8 @@ pub struct Ops {
     pub address: Option<SocketAddr>,
     #[serde(default)]
     hosts: Vec<String>,
+    token: Option<SecretText>,
+    tls: Option<FileOpsTls>,
 }
 
 impl Http {
@@ -110,18 +147,25 @@ impl Http {
         let (pace, trusted_proxies) = (self.timeouts.check()?, Arc::new(trusted_proxies));
         let origins = Origins::parse(&self.cors_origins);
         let origins = origins.map_err(|found| Error::Origin { found })?;
-        let tls = self.tls.map(|given| Files {
-            certificate: beside.join(given.certificate),
-            key: beside.join(given.key),
-        });
-        if let Some(files) = &tls {
-            Tls::read(files.clone())?;
-        }
+        let tls = self.tls.map(|tls| tls.check("http.tls", beside)).transpose()?;
         if self.drain_ms > DRAIN_MS_MAX {
             return Err(Error::Drain { found: self.drain_ms });
         }
         let drain = Duration::from_millis(self.drain_ms);
-        Ok(Transport { trusted_proxies, pace, drain, tls, origins, ops_hosts: Vec::new() })
+        Ok(Transport { trusted_proxies, pace, drain, tls, origins, ..Transport::default() })
+    }
+}
+
+impl FileTls {
+    fn check(self, section: &'static str, beside: &Path) -> Result<Files, Error> {
+        let pem = |name: &str, path: Option<PathBuf>, text: Option<SecretText>| {
+            Pem::configured(&format!("{section}.{name}"), path.as_deref(), text.as_deref(), beside)
+        };
+        let certificate = pem("certificate", self.certificate, self.certificate_pem)?;
+        let key = pem("key", self.key, self.key_pem)?;
+        let files = Files { section, certificate, key };
+        Tls::read(files.clone())?;
+        Ok(files)
     }
 }
 
@@ -153,9 +197,35 @@ fn millis(time: Duration) -> u64 {
 }
 
 impl Ops {
-    pub fn check(self) -> Result<Vec<String>, Error> {
+    /// Adds this section to `transport`. `plain` is the address of the listener without TLS.
+    pub fn check(
+        self,
+        transport: Transport,
+        plain: SocketAddr,
+        beside: &Path,
+    ) -> Result<Transport, Error> {
         let name = |found: String| host_name(&found).ok_or(Error::Host { found });
-        self.hosts.into_iter().map(name).collect()
+        let ops_hosts = self.hosts.into_iter().map(name).collect::<Result<_, _>>()?;
+        if self.token.as_deref().is_some_and(|token| !is_token(token.trim())) {
+            return Err(Error::Token);
+        }
+        let ops_tls = self.tls.map(|tls| tls.check(plain, beside)).transpose()?;
+        Ok(Transport { ops_hosts, ops_token: self.token, ops_tls, ..transport })
+    }
+}
+
+fn is_token(text: &str) -> bool {
+    text.len() >= OPERATOR_TOKEN_CHARS_MIN && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+impl FileOpsTls {
+    fn check(self, plain: SocketAddr, beside: &Path) -> Result<OpsTls, Error> {
+        let Self { address, certificate, key, certificate_pem, key_pem } = self;
+        let files = FileTls { certificate, key, certificate_pem, key_pem };
+        Ok(OpsTls {
+            address: address.unwrap_or(SocketAddr::new(plain.ip(), OPS_TLS_PORT)),
+            files: files.check("ops.tls", beside)?,
+        })
     }
 }
 
@@ -201,18 +271,42 @@ mod tests {
         let made = rcgen::generate_simple_self_signed(vec!["a.example".to_owned()]).unwrap();
         std::fs::write(beside.path().join("a.pem"), made.cert.pem()).unwrap();
         std::fs::write(beside.path().join("a.key"), made.signing_key.serialize_pem()).unwrap();
-        assert_eq!(checked(tls).unwrap().tls.unwrap().key, beside.path().join("a.key"));
-        assert!(http("[http.tls]\ncertificate = \"a.pem\"").is_err());
+        assert_eq!(checked(tls).unwrap().tls.unwrap().key, Pem::File(beside.path().join("a.key")));
+        let missing = checked("[http.tls]\ncertificate = \"a.pem\"").unwrap_err().to_string();
+        assert!(missing.starts_with("http.tls.key is missing"), "{missing}");
         assert!(checked("[http]\ncors_origins = [\"https://app.example\"]").is_ok());
         assert!(checked("[http]\ncors_origins = [\"*\"]").is_err());
     }
 
+    fn ops(text: &str) -> Result<Transport, Error> {
+        let ops: Ops = toml::from_str(text).unwrap();
+        ops.check(Transport::default(), ([10, 0, 0, 1], 9090).into(), Path::new(""))
+    }
+
+    #[test]
+    fn the_operators_token_is_long_enough_and_fits_into_a_header() {
+        let shortest = "x".repeat(OPERATOR_TOKEN_CHARS_MIN);
+        let given = ops(&format!("token = \"{shortest}\\n\"")).unwrap();
+        assert!(!format!("{given:?}").contains(&shortest));
+        for wrong in [shortest[1..].to_owned(), format!("{shortest} x"), format!("{shortest}é")] {
+            assert!(matches!(ops(&format!("token = '{wrong}'")), Err(Error::Token)), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn the_operations_listener_with_tls_is_beside_the_plain_one_by_default() {
+        let made = rcgen::generate_simple_self_signed(vec!["a.example".to_owned()]).unwrap();
+        let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
+        let tls = format!("[tls]\ncertificate_pem = {certificate:?}\nkey_pem = {key:?}\n");
+        let address = |text: &str| ops(text).unwrap().ops_tls.unwrap().address.to_string();
+        assert_eq!(address(&tls), "10.0.0.1:9443");
+        assert_eq!(address(&format!("{tls}address = '0.0.0.0:1'")), "0.0.0.0:1");
+    }
+
     #[test]
     fn the_operations_listener_may_have_host_names() {
-        let hosts = |list: &str| {
-            let ops: Ops = toml::from_str(&format!("hosts = {list}")).unwrap();
-            ops.check()
-        };
+        let hosts =
+            |list: &str| ops(&format!("hosts = {list}")).map(|transport| transport.ops_hosts);
         assert_eq!(hosts("[\"Ops.Example\"]").unwrap(), ["ops.example"]);
         for wrong in ["[\"ops.example:9090\"]", "[\"\"]", "[\"a b\"]"] {
             assert!(hosts(wrong).is_err(), "{wrong}");

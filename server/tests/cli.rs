@@ -3,6 +3,7 @@
 mod config;
 mod examples;
 mod operating;
+mod secrets;
 mod verify;
 
 use holdfast_testkit::{described, hotel};

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 use holdfast_app::random;
-use holdfast_replication::node_name;
+use holdfast_replication::{WILDCARD_NAME, node_name};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
 
 use crate::cli::output;
@@ -34,9 +34,17 @@ pub enum CertsCall {
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
         /// Ids of the nodes
-        #[arg(long, value_name = "ID,…", value_delimiter = ',', required = true)]
+        #[arg(
+            long,
+            value_name = "ID,…",
+            value_delimiter = ',',
+            required_unless_present = "wildcard"
+        )]
         #[arg(value_parser = clap::value_parser!(u64).range(1..))]
         nodes: Vec<u64>,
+        /// Create wildcard.pem and wildcard.key, which serve every node; autopilot needs them
+        #[arg(long)]
+        wildcard: bool,
     },
 }
 
@@ -54,13 +62,16 @@ pub enum Call {
         /// Do nothing if the directory has the configuration of these nodes already
         #[arg(long)]
         if_missing: bool,
+        /// Let the cluster give the ids: the nodes are its seeds, and share one certificate
+        #[arg(long)]
+        autopilot: bool,
     },
     /// Create a certificate and a configuration file for a node that joins a trial cluster
     Extend {
         /// The directory of the files
         #[arg(long, value_name = "DIR")]
         dir: PathBuf,
-        /// The new node's id; it must never have been used
+        /// The new node's id; it must never have been used. With autopilot, it only names its files
         #[arg(long, value_name = "ID", value_parser = clap::value_parser!(u64).range(1..=NODE_MAX))]
         node: u64,
         /// The new node's address for traffic between nodes
@@ -82,39 +93,55 @@ pub struct Created {
 
 #[derive(Debug, serde::Serialize)]
 struct NodeFiles {
-    node: u64,
+    /// `None`: any node.
+    node: Option<u64>,
     certificate: PathBuf,
     key: PathBuf,
     config: Option<PathBuf>,
 }
 
+impl NodeFiles {
+    /// The paths of a node's certificate and key in `dir`, or those of the wildcard.
+    fn in_dir(dir: &Path, node: Option<u64>) -> Self {
+        let path = |kind: &str| dir.join(format!("{}.{kind}", file_stem(node)));
+        Self { node, certificate: path("pem"), key: path("key"), config: None }
+    }
+}
+
+fn file_stem(node: Option<u64>) -> String {
+    node.map_or_else(|| "wildcard".to_owned(), |node| format!("node-{node}"))
+}
+
 impl Created {
     pub fn show(&self, json: bool) -> anyhow::Result<()> {
-        let line = |NodeFiles { node, certificate, key, config }: &NodeFiles| match config {
-            Some(config) => format!("holdfast serve --config {}", config.display()),
-            None => format!("node {node}: {}, {}", certificate.display(), key.display()),
+        let line = |NodeFiles { node, certificate, key, config }: &NodeFiles| match (config, node) {
+            (Some(config), _) => format!("holdfast serve --config {}", config.display()),
+            (None, Some(node)) => {
+                format!("node {node}: {}, {}", certificate.display(), key.display())
+            }
+            (None, None) => format!("every node: {}, {}", certificate.display(), key.display()),
         };
         output::show(self, json, |it| it.nodes.iter().map(line).collect::<Vec<_>>().join("\n"))
     }
 }
 
 pub fn certs(call: CertsCall) -> anyhow::Result<Created> {
-    let CertsCall::Dev { dir, nodes } = call;
+    let CertsCall::Dev { dir, nodes, wildcard } = call;
     let authority = Authority::of(&dir)?;
-    let nodes: anyhow::Result<_> =
-        nodes.iter().map(|node| authority.certify(&dir, *node)).collect();
+    let holders = nodes.into_iter().map(Some).chain(wildcard.then_some(None));
+    let nodes: anyhow::Result<_> = holders.map(|node| authority.certify(&dir, node)).collect();
     Ok(Created { authority: dir.join("authority.pem"), nodes: nodes? })
 }
 
 pub fn run(call: Call) -> anyhow::Result<Created> {
     match call {
         // The last node's configuration is written last.
-        Call::New { dir, nodes, if_missing: true }
+        Call::New { dir, nodes, if_missing: true, .. }
             if dir.join(format!("node-{}.toml", nodes.len())).exists() =>
         {
             Ok(Created { authority: dir.join("certs/authority.pem"), nodes: Vec::new() })
         }
-        Call::New { dir, nodes, .. } => new(&dir, &nodes),
+        Call::New { dir, nodes, autopilot, .. } => new(&dir, &nodes, autopilot),
         Call::Extend { dir, node, address } => add(&dir, &first_node(&dir)?, &[(node, &address)]),
     }
 }
@@ -122,30 +149,47 @@ pub fn run(call: Call) -> anyhow::Result<Created> {
 /// What all nodes of one cluster share.
 struct Shared {
     id: String,
-    /// The lines of `[cluster.voters]`.
-    voters: String,
+    first_members: FirstMembers,
 }
 
-fn new(dir: &Path, nodes: &[String]) -> anyhow::Result<Created> {
+enum FirstMembers {
+    /// The lines of `[cluster.voters]`.
+    Voters(String),
+    /// The value of `cluster.seeds`, with autopilot.
+    Seeds(toml::Value),
+}
+
+fn new(dir: &Path, addresses: &[String], autopilot: bool) -> anyhow::Result<Created> {
     for name in ["signing.key", "deployment.key"] {
         let mut key = [0; 32];
         random::fill(&mut key);
         let text: String = key.iter().map(|byte| format!("{byte:02x}")).collect();
         write(&dir.join("keys").join(name), &text)?;
     }
-    let nodes: Vec<(u64, &str)> = (1..).zip(nodes.iter().map(String::as_str)).collect();
+    let nodes: Vec<(u64, &str)> = (1..).zip(addresses.iter().map(String::as_str)).collect();
     let voter = |(node, address): &(u64, &str)| format!("{node} = \"{address}\"\n");
-    let voters = nodes.iter().map(voter).collect();
-    let shared = Shared { id: format!("{:032x}", random::bits()), voters };
+    let first_members = if autopilot {
+        certs(CertsCall::Dev { dir: dir.join("certs"), nodes: Vec::new(), wildcard: true })?;
+        FirstMembers::Seeds(addresses.to_vec().into())
+    } else {
+        FirstMembers::Voters(nodes.iter().map(voter).collect())
+    };
+    let shared = Shared { id: format!("{:032x}", random::bits()), first_members };
     add(dir, &shared, &nodes)
 }
 
-/// Creates the certificate and the configuration of each node, given with its address.
+/// Creates the configuration of each node, given with its address, and its certificate unless the
+/// wildcard serves it.
 fn add(dir: &Path, shared: &Shared, nodes: &[(u64, &str)]) -> anyhow::Result<Created> {
-    let ids = nodes.iter().map(|(node, _)| *node).collect();
-    let mut created = certs(CertsCall::Dev { dir: dir.join("certs"), nodes: ids })?;
-    for (files, (node, address)) in created.nodes.iter_mut().zip(nodes) {
-        files.config = Some(configure(dir, shared, *node, address)?);
+    let certs = dir.join("certs");
+    let mut created = Created { authority: certs.join("authority.pem"), nodes: Vec::new() };
+    for &(node, address) in nodes {
+        let files = match shared.first_members {
+            FirstMembers::Voters(_) => Authority::of(&certs)?.certify(&certs, Some(node))?,
+            FirstMembers::Seeds(_) => NodeFiles::in_dir(&certs, None),
+        };
+        let config = Some(configure(dir, shared, node, address)?);
+        created.nodes.push(NodeFiles { node: Some(node), config, ..files });
     }
     Ok(created)
 }
@@ -159,16 +203,33 @@ fn first_node(dir: &Path) -> anyhow::Result<Shared> {
     let cluster = file.get("cluster").and_then(toml::Value::as_table);
     let id = cluster.and_then(|cluster| cluster.get("id")).and_then(toml::Value::as_str);
     let voters = cluster.and_then(|cluster| cluster.get("voters"));
-    let (Some(id), Some(voters)) = (id, voters.and_then(toml::Value::as_table)) else {
+    let seeds = cluster.and_then(|cluster| cluster.get("seeds"));
+    let first_members = match voters.and_then(toml::Value::as_table) {
+        Some(voters) => Some(FirstMembers::Voters(voters.to_string())),
+        None => seeds.cloned().map(FirstMembers::Seeds),
+    };
+    let (Some(id), Some(first_members)) = (id, first_members) else {
         bail!("{} has no complete [cluster] section", path.display());
     };
-    Ok(Shared { id: id.to_owned(), voters: voters.to_string() })
+    Ok(Shared { id: id.to_owned(), first_members })
 }
 
 fn configure(dir: &Path, shared: &Shared, node: u64, address: &str) -> anyhow::Result<PathBuf> {
     let path = dir.join(format!("node-{node}.toml"));
     let data = std::path::absolute(dir)?.join(format!("node-{node}"));
-    let (id, voters) = (&shared.id, &shared.voters);
+    let id = &shared.id;
+    let (place, certificate, voters) = match &shared.first_members {
+        FirstMembers::Voters(voters) => (
+            format!("node = {node}"),
+            file_stem(Some(node)),
+            format!("\n[cluster.voters]\n{voters}"),
+        ),
+        FirstMembers::Seeds(seeds) => (
+            format!("autopilot = true\nseeds = {seeds}\naddress = \"{address}\""),
+            file_stem(None),
+            String::new(),
+        ),
+    };
     let (http, ops) = (HTTP_FIRST + node - 1, OPS_FIRST + node - 1);
     // A host name, such as a container's, may stand for another address at every start.
     let listen = match (address.parse::<SocketAddr>(), address.rsplit_once(':')) {
@@ -183,16 +244,14 @@ ops = "127.0.0.1:{ops}"
 
 [cluster]
 id = "{id}"
-node = {node}
+{place}
 listen = "{listen}"
 keys = "keys"
 
 [cluster.tls]
 authority = "certs/authority.pem"
-certificate = "certs/node-{node}.pem"
-key = "certs/node-{node}.key"
-
-[cluster.voters]
+certificate = "certs/{certificate}.pem"
+key = "certs/{certificate}.key"
 {voters}"#
     );
     write(&path, &text)?;
@@ -220,15 +279,16 @@ impl Authority {
         Ok(Self(Issuer::new(params, key)))
     }
 
-    fn certify(&self, dir: &Path, node: u64) -> anyhow::Result<NodeFiles> {
-        let name = node_name(node);
+    /// Creates the certificate of a node, or the wildcard.
+    fn certify(&self, dir: &Path, node: Option<u64>) -> anyhow::Result<NodeFiles> {
+        let name = node.map_or_else(|| WILDCARD_NAME.to_owned(), node_name);
         let key = KeyPair::generate()?;
         let mut params = CertificateParams::new(vec![name.clone()])?;
         params.distinguished_name.push(DnType::CommonName, name);
-        let path = |kind| dir.join(format!("node-{node}.{kind}"));
-        write(&path("key"), &key.serialize_pem())?;
-        write(&path("pem"), &params.signed_by(&key, &self.0)?.pem())?;
-        Ok(NodeFiles { node, certificate: path("pem"), key: path("key"), config: None })
+        let files = NodeFiles::in_dir(dir, node);
+        write(&files.key, &key.serialize_pem())?;
+        write(&files.certificate, &params.signed_by(&key, &self.0)?.pem())?;
+        Ok(files)
     }
 }
 
@@ -252,7 +312,7 @@ mod tests {
     fn the_files_of_a_new_cluster_and_of_a_joining_node_are_valid() {
         let dir = tempfile::tempdir().unwrap();
         let nodes = ["127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"].map(str::to_owned);
-        new(dir.path(), &nodes).unwrap();
+        new(dir.path(), &nodes, false).unwrap();
         let joins =
             Call::Extend { dir: dir.path().into(), node: 4, address: "127.0.0.1:7404".into() };
         run(joins).unwrap();
@@ -267,7 +327,25 @@ mod tests {
             assert_eq!(cluster.voters, first.voters);
             assert_eq!(cluster.listen.port(), 7_400 + u16::try_from(node).unwrap());
         }
-        let again = new(dir.path(), &nodes).unwrap_err().to_string();
+        let again = new(dir.path(), &nodes, false).unwrap_err().to_string();
         assert!(again.contains("cannot create"), "{again}");
+    }
+
+    #[test]
+    fn with_autopilot_the_first_nodes_are_seeds_and_all_share_the_wildcard() {
+        let dir = tempfile::tempdir().unwrap();
+        let addresses = ["a:7400", "b:7400", "127.0.0.1:7403"].map(str::to_owned);
+        new(dir.path(), &addresses[..2], true).unwrap();
+        let joins = Call::Extend { dir: dir.path().into(), node: 3, address: addresses[2].clone() };
+        run(joins).unwrap();
+        for (node, address) in (1..).zip(&addresses) {
+            let file = dir.path().join(format!("node-{node}.toml"));
+            let cluster = Config::load(Some(&file), &Flags::default()).unwrap().cluster.unwrap();
+            cluster.tls.unwrap().check(cluster.node).unwrap();
+            let autopilot = cluster.autopilot.unwrap();
+            assert_eq!(autopilot.address.as_ref(), Some(address));
+            assert!(autopilot.seeds.iter().eq(&addresses[..2]));
+            assert_eq!(autopilot.votes, node <= 2);
+        }
     }
 }

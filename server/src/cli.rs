@@ -64,7 +64,7 @@ enum Subcommands {
     /// Check a configuration, or print the documented defaults
     #[command(subcommand)]
     Config(config::Call),
-    /// Manage the node that runs on a data directory
+    /// Manage a node: the one that runs on a data directory, or the one at a URL
     Admin(admin::Args),
     /// Print a script that completes these commands in a shell
     Completions {
@@ -136,7 +136,7 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         Subcommands::Probe(args) => on_runtime(probe::run(args)).map(|()| true),
         Subcommands::Health(args) => on_runtime(health::run(args)).map(|()| true),
         Subcommands::Token(args) => token::run(&args).map(|()| true),
-        Subcommands::Config(call) => config::run(call).map(|()| true),
+        Subcommands::Config(call) => config::run(call),
         Subcommands::Admin(args) => on_runtime(admin::run(args)),
         Subcommands::Completions { shell } => manual::completions(shell).map(|()| true),
         Subcommands::Man { dir } => manual::man(&dir).map(|()| true),

@@ -7,6 +7,7 @@ pub mod cluster;
 pub mod environment;
 mod layers;
 mod media;
+pub mod production;
 pub mod reference;
 mod sections;
 

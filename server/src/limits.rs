@@ -41,6 +41,9 @@ pub const PROGRESS_LINE_EVERY: Duration = Duration::from_secs(5);
 /// How long `admin backup` and `admin snapshot` wait for the node to write one.
 pub const BACKUP_CALL_MAX: Duration = Duration::from_secs(6 * 60 * 60);
 
+/// The pause between two questions of `admin member safe-to-stop --wait`.
+pub const SAFE_TO_STOP_ASK_EVERY: Duration = Duration::from_millis(250);
+
 /// The largest share of a machine's memory that a node may reserve at startup, in per cent.
 pub const MEMORY_RESERVE_PERCENT_MAX: u64 = 80;
 

@@ -4,6 +4,8 @@ mod config;
 mod examples;
 mod operating;
 mod secrets;
+mod production;
+mod remote;
 mod verify;
 
 use holdfast_testkit::{described, hotel};

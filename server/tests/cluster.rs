@@ -6,6 +6,7 @@
 mod ages;
 mod autopilot;
 mod frozen;
+mod rollout;
 mod stops;
 mod tour;
 mod writes;

@@ -86,6 +86,8 @@ const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/members/{node}", Method::DELETE, &[]),
     ("/v1/ops/members/{node}/promote", Method::POST, &[]),
     ("/v1/ops/leader", Method::POST, &[]),
+    ("/v1/ops/safe-to-stop", Method::GET, &["node"]),
+    ("/v1/ops/versions/switch", Method::POST, &[]),
     ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
     ("/v1/ops/snapshot", Method::POST, &[]),
     ("/v1/ops/digest", Method::GET, &[]),
@@ -118,6 +120,8 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/members/{node}", delete(members::remove))
         .route("/v1/ops/members/{node}/promote", post(members::promote))
         .route("/v1/ops/leader", post(members::transfer))
+        .route("/v1/ops/safe-to-stop", get(members::safe_to_stop))
+        .route("/v1/ops/versions/switch", post(members::switch_versions))
         .route("/v1/ops/verify", post(verify::verify))
         .route("/v1/ops/snapshot", post(snapshot::take))
         .route("/v1/ops/digest", get(verify::digest))
@@ -215,7 +219,7 @@ fn show_status(state: &AppState) {
     impossible.absolute(status.invariant_refusals);
 }
 
-/// Someone who can read the data directory.
+/// Someone who has the operator token.
 struct Operator;
 
 impl FromRequestParts<AppState> for Operator {
@@ -230,7 +234,8 @@ impl FromRequestParts<AppState> for Operator {
             Some(digest) if digest == known => Ok(Self),
             _ => Err(Problem::unauthorized(
                 "auth.invalid",
-                "This operation requires the operator token from the data directory.",
+                "This operation requires the operator token: `ops.token`, or the one in the data \
+                 directory.",
             )),
         }
     }

@@ -1,4 +1,4 @@
-//! `holdfast admin …`: operator requests to the node that runs on a data directory.
+//! `holdfast admin …`: operator requests to a node, and work on its files.
 
 mod audit;
 mod backup;
@@ -11,23 +11,22 @@ mod log;
 mod members;
 mod mirror;
 mod node;
+mod safe_to_stop;
 mod snapshot;
 mod status;
+mod target;
 mod time;
 mod verify;
+mod version;
 mod watch;
 
-use std::path::PathBuf;
-
-use self::node::client;
+use self::target::Target;
 use crate::cli::output;
-use crate::config::environment;
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The node's data directory [default: $HOLDFAST_DATA_DIR, that of $HOLDFAST_CONFIG, or data]
-    #[arg(long, value_name = "DIR", global = true)]
-    data_dir: Option<PathBuf>,
+    #[command(flatten)]
+    target: Target,
     /// Print JSON instead of a table
     #[arg(long, global = true)]
     json: bool,
@@ -70,6 +69,9 @@ enum Call {
     /// Transfer leadership
     #[command(subcommand)]
     Leader(members::LeaderCall),
+    /// Put newer versions of the log in force after an upgrade
+    #[command(subcommand)]
+    Version(version::Call),
     #[command(flatten)]
     Identity(identity::Call),
     /// Create certificates for traffic between nodes
@@ -86,26 +88,30 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
     output::with_verdict(json, answer(args).await)
 }
 
-async fn answer(Args { data_dir: given, json, call }: Args) -> anyhow::Result<bool> {
-    let data_dir = environment::data_dir(given.clone())?;
+async fn answer(Args { target, json, call }: Args) -> anyhow::Result<bool> {
+    target.check()?;
+    if matches!(call, Call::Restore(_) | Call::Certs(_) | Call::Cluster(_)) {
+        target.refuse_url()?;
+    }
     match call {
-        Call::Verify(args) => return verify::verify(&data_dir, args, json).await,
-        Call::Snapshot(args) => snapshot::run(&data_dir, args, json).await?,
-        Call::Backup(args) => return backup::run(&data_dir, args, json).await,
-        Call::Restore(args) => backup::restore(given, args, json).await?,
-        Call::Inspect(args) => return inspect::run(&client(&data_dir)?, args, json).await,
-        Call::Mirror(call) => return mirror::run(&data_dir, call, json).await,
-        Call::Digest => verify::digest(&data_dir, json).await?,
-        Call::Audit(args) => audit::run(&client(&data_dir)?, &args, json).await?,
-        Call::Feed(call) => feed::run(&client(&data_dir)?, call, json).await?,
-        Call::Member(call) => members::run(&client(&data_dir)?, call, json).await?,
-        Call::Leader(call) => members::transfer(&client(&data_dir)?, call, json).await?,
-        Call::Identity(call) => identity::run(&client(&data_dir)?, call, json).await?,
+        Call::Verify(args) => return verify::verify(&target, args, json).await,
+        Call::Snapshot(args) => snapshot::run(&target, args, json).await?,
+        Call::Backup(args) => return backup::run(&target, args, json).await,
+        Call::Restore(args) => backup::restore(target.data_dir, args, json).await?,
+        Call::Inspect(args) => return inspect::run(&target.client()?, args, json).await,
+        Call::Mirror(call) => return mirror::run(&target, call, json).await,
+        Call::Digest => verify::digest(&target, json).await?,
+        Call::Audit(args) => audit::run(&target.client()?, &args, json).await?,
+        Call::Feed(call) => feed::run(&target.client()?, call, json).await?,
+        Call::Member(call) => return members::run(&target, call, json).await,
+        Call::Leader(call) => members::transfer(&target.client()?, call, json).await?,
+        Call::Version(call) => version::run(&target.client()?, call, json).await?,
+        Call::Identity(call) => identity::run(&target.client()?, call, json).await?,
         Call::Certs(call) => cluster::certs(call)?.show(json)?,
         Call::Cluster(call) => cluster::run(call)?.show(json)?,
-        Call::Status(watch) => status::run(&data_dir, &watch, json).await?,
-        Call::Log(args) => log::run(&client(&data_dir)?, args, json).await?,
-        Call::Hotel(call) => hotel::run(&client(&data_dir)?, call, json).await?,
+        Call::Status(watch) => status::run(&target, &watch, json).await?,
+        Call::Log(args) => log::run(&target.client()?, args, json).await?,
+        Call::Hotel(call) => hotel::run(&target.client()?, call, json).await?,
     }
     Ok(true)
 }

@@ -6,6 +6,7 @@ use anyhow::Context;
 use serde_json::json;
 
 use super::output::{self, say};
+use crate::config::production::{self, Finding, Level};
 use crate::config::{Flags, Layers, Setting, environment, reference};
 use crate::data_dir::restored::deployment_key;
 use crate::memory;
@@ -18,6 +19,9 @@ pub enum Call {
         file: Option<PathBuf>,
         #[command(flatten)]
         flags: Flags,
+        /// List what is unsafe with real guests, instead of the values; exit code 1 if anything is
+        #[arg(long)]
+        production: bool,
         /// Print JSON instead of TOML
         #[arg(long)]
         json: bool,
@@ -26,9 +30,40 @@ pub enum Call {
     Reference,
 }
 
-pub fn run(call: Call) -> anyhow::Result<()> {
-    let Call::Check { file, flags, json } = call else { return say(reference::TEXT.trim_end()) };
-    let settings = output::with_verdict(json, check(file, &flags))?;
+/// `false` if the configuration is valid, but unsafe for production.
+pub fn run(call: Call) -> anyhow::Result<bool> {
+    let Call::Check { file, flags, production, json } = call else {
+        return say(reference::TEXT.trim_end()).map(|()| true);
+    };
+    let layers = output::with_verdict(json, check(file, &flags))?;
+    if production {
+        return show_findings(&production::review(&layers)?, json);
+    }
+    show_settings(layers.effective(), json).map(|()| true)
+}
+
+/// `false` if one of them is unsafe.
+fn show_findings(findings: &[Finding], json: bool) -> anyhow::Result<bool> {
+    let wrong = findings.iter().filter(|finding| finding.level == Level::Unsafe);
+    let wrong: Vec<String> = wrong.map(Finding::to_string).collect();
+    let is_safe = wrong.is_empty();
+    if json {
+        output::json(&json!({"ok": is_safe, "wrong": wrong, "findings": findings}))?;
+        return Ok(is_safe);
+    }
+    for Finding { level, key, harm, remedy } in findings {
+        let level = if *level == Level::Unsafe { "unsafe" } else { "note" };
+        say(format!("{level}: {key}\n  {harm}\n  {remedy}"))?;
+    }
+    say(if is_safe {
+        "The configuration is valid, and nothing unsafe was found."
+    } else {
+        "The configuration is valid, but unsafe for production."
+    })?;
+    Ok(is_safe)
+}
+
+fn show_settings(settings: Vec<Setting>, json: bool) -> anyhow::Result<()> {
     if json {
         return output::json(&json!({"ok": true, "settings": settings}));
     }
@@ -39,7 +74,7 @@ pub fn run(call: Call) -> anyhow::Result<()> {
 }
 
 /// Also checks what a start needs of this machine.
-fn check(file: Option<PathBuf>, flags: &Flags) -> anyhow::Result<Vec<Setting>> {
+fn check(file: Option<PathBuf>, flags: &Flags) -> anyhow::Result<Layers> {
     let layers = Layers::of_file(environment::file(file).as_deref())?;
     let layers = layers.with_environment()?.with_flags(flags)?;
     let config = layers.check()?;
@@ -50,5 +85,5 @@ fn check(file: Option<PathBuf>, flags: &Flags) -> anyhow::Result<Vec<Setting>> {
             tls.check(cluster.node).context("cluster.tls")?;
         }
     }
-    Ok(layers.effective())
+    Ok(layers)
 }

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::cli::hotel::Hotel;
 use crate::cli::operating::{hold, post};
-use crate::cli::{HOLDFAST, Node, holdfast, text};
+use crate::cli::{HOLDFAST, Node, holdfast, production, text};
 
 const DEMAND: &str = "hotel,is_canceled,lead_time,arrival_date_year,arrival_date_month,\
     arrival_date_day_of_month,stays_in_weekend_nights,stays_in_week_nights,adults,children,babies,\
@@ -122,6 +122,8 @@ impl Stage {
         symlink(nodes.data(1), dir.path().join("data")).unwrap();
         symlink(nodes.data(1).join("keys"), dir.path().join("saved-keys")).unwrap();
         std::fs::write(dir.path().join("hotel_bookings.csv"), DEMAND).unwrap();
+        let production = production::safe_configuration(nodes.file(1).parent().unwrap());
+        std::fs::write(dir.path().join("production.toml"), production).unwrap();
         let partner = nodes.client_as(1, "partner", "inn");
         let hotel = Hotel::open(&partner, &nodes.client(1, "admin"), &[1], 5).await;
         let booking = hotel.book(&partner, "one", 0).await;

@@ -128,9 +128,11 @@ impl Client {
         Ok(Self { pool, slots, base: base.into(), bearer: None, limits, observer: None })
     }
 
-    /// The same server and connections, with another `token`.
+    /// The same server and connections, with another `token`. What an editor adds around it in a
+    /// file is ignored: a byte order mark, and the end of the line.
     pub fn with_token(&self, token: &str) -> Result<Self, Error> {
-        let mut bearer = HeaderValue::try_from(format!("Bearer {}", token.trim()))
+        let token = token.trim_start_matches('\u{feff}').trim();
+        let mut bearer = HeaderValue::try_from(format!("Bearer {token}"))
             .map_err(|error| Error::Header(error.to_string()))?;
         bearer.set_sensitive(true);
         Ok(Self { bearer: Some(bearer), ..self.clone() })

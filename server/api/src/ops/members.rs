@@ -1,15 +1,18 @@
 //! `/v1/ops/members` and `/v1/ops/leader`: list and change the members and the leader, on any node.
-//! Also as metrics.
+//! Also as metrics. `/v1/ops/safe-to-stop` and `/v1/ops/versions/switch` serve a rolling upgrade.
 
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_contract::problem::Problem;
 use holdfast_http::body::Json as Given;
 use holdfast_http::envelope::millis_up;
+use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus, Membership};
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
+
+use super::VersionInForce;
 
 /// A member of the cluster, as shown by `holdfast admin member list`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +46,28 @@ pub struct NewMember {
 #[serde(deny_unknown_fields)]
 pub struct Transfer {
     pub to: Option<u64>,
+}
+
+/// The node that is to stop; default: this one.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Stopping {
+    node: Option<u64>,
+}
+
+/// Whether the cluster can still write if a node stops now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SafeToStop {
+    pub ok: bool,
+    pub node: u64,
+    /// Why it cannot, or why that is not known; empty if it can.
+    pub wrong: Vec<String>,
+}
+
+/// The versions after a switch.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Versions {
+    pub items: Vec<VersionInForce>,
 }
 
 impl From<MemberStatus> for Member {
@@ -97,11 +122,41 @@ pub(super) async fn transfer(
     change(&state, Change::Transfer { to: asked.to }).await
 }
 
+pub(super) async fn safe_to_stop(
+    State(state): State<AppState>,
+    Query(asked): Query<Stopping>,
+) -> Json<SafeToStop> {
+    let node = asked.node.unwrap_or_else(|| state.node().status().node);
+    let why = state.node().membership().safe_to_stop(Some(node)).await.err();
+    Json(SafeToStop { ok: why.is_none(), node, wrong: why.into_iter().collect() })
+}
+
+pub(super) async fn switch_versions(
+    State(state): State<AppState>,
+) -> Result<Json<Versions>, Problem> {
+    make(&state, Change::SwitchVersions).await?;
+    // A follower applies the switch a moment after the leader.
+    if let Err(error) = state.node().freshness().read_index().await {
+        return Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1));
+    }
+    let versions = state.node().status().versions;
+    // The leader knows only the versions of its own build.
+    if versions.iter().any(|version| version.in_force != version.newest) {
+        let why = "the leader does not have this node's newest versions: upgrade it first";
+        return Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", why));
+    }
+    Ok(Json(Versions { items: versions.iter().map(VersionInForce::from).collect() }))
+}
+
 async fn change(state: &AppState, change: Change) -> Result<Json<Members>, Problem> {
+    make(state, change).await?;
+    Ok(Json(listed(state.node().membership()).await))
+}
+
+async fn make(state: &AppState, change: Change) -> Result<(), Problem> {
     tracing::info!(?change, "an operator is changing the cluster");
-    let membership = state.node().membership();
-    match membership.change(change).await {
-        Ok(()) => Ok(Json(listed(membership).await)),
+    match state.node().membership().change(change).await {
+        Ok(()) => Ok(()),
         Err(ChangeError::Refused(why)) => {
             Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", why))
         }

@@ -5,7 +5,7 @@
 
 mod check;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::ensure;
 use holdfast_api::ops::backup::{Asked as Wanted, BackedUp};
@@ -16,6 +16,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_objects::Place;
 use holdfast_tools::client::Request;
 
+use super::target::Target;
 use super::{node, time};
 use crate::cli::output;
 use crate::cli::progress::Progress;
@@ -78,23 +79,31 @@ pub struct RestoreArgs {
 }
 
 /// `false` if the command found damage.
-pub async fn run(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<bool> {
+pub async fn run(target: &Target, args: Args, json: bool) -> anyhow::Result<bool> {
     ensure!(args.call.is_none() || args.to.is_none(), "--to is for writing a backup: leave it out");
+    if args.call.is_some() {
+        target.refuse_url()?;
+    }
     match args.call {
-        None => write(data_dir, args.to, json).await.map(|()| true),
+        None => write(target, args.to, json).await.map(|()| true),
         Some(Call::List(source)) => check::list(&source, json).await,
         Some(Call::Verify(args)) => check::verify(&args, json).await,
     }
 }
 
-async fn write(data_dir: &Path, mut to: Option<String>, json: bool) -> anyhow::Result<()> {
+async fn write(target: &Target, mut to: Option<String>, json: bool) -> anyhow::Result<()> {
     // The node has another working directory.
     if let Some(dir) = to.as_mut().filter(|to| !to.contains("://")) {
+        let is_clear = dir.starts_with('/') || !target.is_remote();
+        ensure!(
+            is_clear,
+            "with --url, --to must be a URL or an absolute path on the node's machine"
+        );
         *dir = std::path::absolute(&dir)?.display().to_string();
     }
     let request = Request::post("/v1/ops/backup").json(&serde_json::to_value(Wanted { to })?);
     let progress = Progress::start("writing a backup", None);
-    let written = node::ask_patiently(data_dir, request, |written| {
+    let written = node::ask_patiently(target, request, |written| {
         let (step, bytes) = match written.snapshot_bytes {
             0 => ("copying to the backup", written.backup_bytes),
             bytes => ("writing a snapshot", bytes),

@@ -6,14 +6,18 @@ use http::Method;
 use serde::Serialize;
 
 use super::node::ask;
+use super::safe_to_stop;
+use super::target::Target;
 use crate::cli::output;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Call {
     /// List the members with role, address and log position
     List,
+    /// Ask whether the cluster can still write if a node stops now; exit code 1 if it cannot
+    SafeToStop(safe_to_stop::Args),
     /// Add a running node that has no log yet as a learner, which receives the log but does not
-    /// vote
+    /// vote; with autopilot, nodes join by themselves
     Add {
         /// The new node's id; it must never have been used
         node: u64,
@@ -22,12 +26,12 @@ pub enum Call {
     },
     /// Make a learner that has caught up a voter
     Promote {
-        /// The node's id
+        /// The node's id, as `member list` shows it
         node: u64,
     },
     /// Remove a voter or a learner
     Remove {
-        /// The node's id
+        /// The node's id, as `member list` shows it
         node: u64,
     },
 }
@@ -42,14 +46,16 @@ pub enum LeaderCall {
     },
 }
 
-pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> {
+/// `false` if the command ran and its answer is no.
+pub async fn run(target: &Target, call: Call, json: bool) -> anyhow::Result<bool> {
     let request = match call {
+        Call::SafeToStop(args) => return safe_to_stop::run(target, args, json).await,
         Call::List => Request::get("/v1/ops/members"),
         Call::Add { node, address } => post("/v1/ops/members", &NewMember { node, address })?,
         Call::Promote { node } => Request::post(format!("/v1/ops/members/{node}/promote")),
         Call::Remove { node } => Request::new(Method::DELETE, format!("/v1/ops/members/{node}")),
     };
-    output::show(&ask(client, request).await?, json, table)
+    output::show(&ask(&target.client()?, request).await?, json, table).map(|()| true)
 }
 
 pub async fn transfer(client: &Client, call: LeaderCall, json: bool) -> anyhow::Result<()> {
@@ -63,7 +69,10 @@ fn post(path: &str, body: &impl Serialize) -> anyhow::Result<Request> {
 }
 
 fn table(members: &Members) -> String {
-    let rows = members.items.iter().map(|member| {
+    // Voters first: a replaced one has a higher id than the learners that joined before it.
+    let mut members: Vec<_> = members.items.iter().collect();
+    members.sort_by_key(|member| member.role == "learner");
+    let rows = members.into_iter().map(|member| {
         let known = |value: Option<u64>, unit: &str| {
             value.map_or_else(|| "-".to_owned(), |value| format!("{value}{unit}"))
         };

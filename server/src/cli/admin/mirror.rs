@@ -1,13 +1,12 @@
 //! `holdfast admin mirror`: the copy in PostgreSQL, from any node.
 
-use std::path::Path;
-
 use holdfast_mirror::{Status, Verified};
 use holdfast_tools::client::Request;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::node;
+use super::target::Target;
 use super::watch::Watch;
 use crate::cli::output;
 use crate::cli::progress::Progress;
@@ -22,20 +21,20 @@ pub enum Call {
     Verify,
 }
 
-pub async fn run(data_dir: &Path, call: Call, json: bool) -> anyhow::Result<bool> {
+pub async fn run(target: &Target, call: Call, json: bool) -> anyhow::Result<bool> {
     match call {
         Call::Status(watch) => {
-            let read = async || node::get(&node::client(data_dir)?, "mirror", &()).await;
+            let read = async || node::get(&target.client()?, "mirror", &()).await;
             watch.show(json, read, status).await?;
         }
         Call::Resync => {
-            let done = wait_for(data_dir, "resync", "resynchronising the mirror").await?;
+            let done = wait_for(target, "resync", "resynchronising the mirror").await?;
             output::show(&done, json, |it| {
                 format!("{}\nthe mirror is resynchronised", status(it))
             })?;
         }
         Call::Verify => {
-            let verified = wait_for(data_dir, "verify", "comparing the mirror").await?;
+            let verified = wait_for(target, "verify", "comparing the mirror").await?;
             output::show(&verified, json, verdict)?;
             return Ok(verified.ok);
         }
@@ -44,12 +43,12 @@ pub async fn run(data_dir: &Path, call: Call, json: bool) -> anyhow::Result<bool
 }
 
 async fn wait_for<T: DeserializeOwned>(
-    data_dir: &Path,
+    target: &Target,
     call: &str,
     step: &str,
 ) -> anyhow::Result<T> {
     let _progress = Progress::start(step, None);
-    node::ask_patiently(data_dir, Request::post(format!("/v1/ops/mirror/{call}")), drop).await
+    node::ask_patiently(target, Request::post(format!("/v1/ops/mirror/{call}")), drop).await
 }
 
 fn status(status: &Status) -> String {

@@ -1,6 +1,4 @@
-//! Requests to the operations listener of the node that runs on a data directory.
-
-use std::path::Path;
+//! Requests to the operations listener of a node.
 
 use holdfast_api::ops::progress::Written;
 use holdfast_tools::client::{Client, Limits, Request};
@@ -8,17 +6,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::data_dir;
+use super::target::Target;
 use crate::limits::{BACKUP_CALL_MAX, PROGRESS_DRAW_EVERY};
-
-pub fn client(data_dir: &Path) -> anyhow::Result<Client> {
-    client_with(data_dir, Limits::default())
-}
-
-fn client_with(data_dir: &Path, limits: Limits) -> anyhow::Result<Client> {
-    let (addresses, token) = data_dir::peek_operator(data_dir)?;
-    Ok(Client::new(&format!("http://{}", addresses.ops), limits)?.with_token(&token)?)
-}
 
 pub async fn ask<T: DeserializeOwned>(client: &Client, request: Request) -> anyhow::Result<T> {
     Ok(client.send(&request).await?.ok()?)
@@ -52,11 +41,11 @@ pub async fn all(client: &Client, list: &str, mut query: Value) -> anyhow::Resul
 
 /// Makes a request that may take hours, and reports what the node has written meanwhile.
 pub async fn ask_patiently<T: DeserializeOwned>(
-    data_dir: &Path,
+    target: &Target,
     request: Request,
     report: impl Fn(Written),
 ) -> anyhow::Result<T> {
-    let client = client_with(data_dir, Limits { request: BACKUP_CALL_MAX, ..Limits::default() })?;
+    let client = target.client_with(Limits { request: BACKUP_CALL_MAX, ..Limits::default() })?;
     let look = async || {
         tokio::time::sleep(PROGRESS_DRAW_EVERY).await;
         get(&client, "progress", &()).await

@@ -12,6 +12,7 @@ use holdfast_tools::client::Request;
 use serde_json::json;
 
 use super::node;
+use super::target::Target;
 use crate::cli::output;
 use crate::cli::progress::Progress;
 
@@ -30,14 +31,15 @@ enum Call {
     },
 }
 
-pub async fn run(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<()> {
+pub async fn run(target: &Target, args: Args, json: bool) -> anyhow::Result<()> {
     if let Some(Call::Verify { file }) = args.call {
+        target.refuse_url()?;
         return tokio::task::block_in_place(|| verify(&file, json));
     }
     let progress = Progress::start("writing a snapshot", None);
     let request = Request::post("/v1/ops/snapshot");
     let taken =
-        node::ask_patiently(data_dir, request, |it| progress.set_bytes(it.snapshot_bytes)).await?;
+        node::ask_patiently(target, request, |it| progress.set_bytes(it.snapshot_bytes)).await?;
     drop(progress);
     output::show(&taken, json, |Taken { index, bytes, seconds }| {
         format!("snapshot up to entry {index}: {bytes} bytes in {seconds:.3} s")

@@ -1,17 +1,16 @@
 //! `holdfast admin status`: what one node is doing.
 
-use std::path::Path;
-
 use comfy_table::{Cell, Color};
 use holdfast_api::ops::{NodeStatus, VersionInForce};
 
 use super::node;
+use super::target::Target;
 use super::watch::Watch;
 use crate::cli::output;
 
-pub async fn run(data_dir: &Path, watch: &Watch, json: bool) -> anyhow::Result<()> {
+pub async fn run(target: &Target, watch: &Watch, json: bool) -> anyhow::Result<()> {
     // A new client each time, because a restarted node may have another port.
-    watch.show(json, async || node::get(&node::client(data_dir)?, "status", &()).await, table).await
+    watch.show(json, async || node::get(&target.client()?, "status", &()).await, table).await
 }
 
 fn table(status: &NodeStatus) -> String {
@@ -35,13 +34,15 @@ fn table(status: &NodeStatus) -> String {
     ] {
         rows.push([name.into(), value.into()]);
     }
-    for VersionInForce { of, in_force, newest } in &status.versions {
-        let value = if in_force == newest {
-            in_force.clone()
-        } else {
-            format!("{in_force}; this node supports {newest} and waits for the other members")
-        };
-        rows.push([of.into(), value.into()]);
-    }
+    rows.extend(status.versions.iter().map(|version| version_row(version).map(Cell::new)));
     output::table(&[], rows)
+}
+
+/// The version in force, and the newer one that waits, if there is one.
+pub fn version_row(VersionInForce { of, in_force, newest }: &VersionInForce) -> [String; 2] {
+    if in_force == newest {
+        return [of.clone(), in_force.clone()];
+    }
+    let waits = "waits for the other members, or for `holdfast admin version switch`";
+    [of.clone(), format!("{in_force}; this node supports {newest}, which {waits}")]
 }

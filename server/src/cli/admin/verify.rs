@@ -4,7 +4,6 @@
 //! **Invariant:** a log is read directly only while this process holds the directory's lock.
 
 use std::io::IsTerminal;
-use std::path::Path;
 
 use holdfast_contract::verified::{DigestAt, Line, Report};
 use holdfast_replication::verify::{Scope, verify_stopped};
@@ -12,6 +11,7 @@ use holdfast_replication::{GroupId, Progress};
 use holdfast_tools::client::{Client, Request};
 use indicatif::{ProgressBar, ProgressStyle};
 
+use super::target::Target;
 use crate::cli::output;
 use crate::data_dir;
 
@@ -29,10 +29,15 @@ pub struct Args {
 }
 
 /// `false` if the verification found a problem.
-pub async fn verify(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<bool> {
-    let report = match data_dir::hold_stopped(data_dir)? {
+pub async fn verify(target: &Target, args: Args, json: bool) -> anyhow::Result<bool> {
+    let held = match target.is_remote() {
+        true => None,
+        false => data_dir::hold_stopped(&target.directory()?)?,
+    };
+    let report = match held {
         Some(held) => {
             if args.compare {
+                let data_dir = target.directory()?;
                 anyhow::bail!("no node runs on {}: nothing to compare with", data_dir.display());
             }
             let scope = Scope { from: args.from, full: args.full };
@@ -47,7 +52,7 @@ pub async fn verify(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<b
             })
             .await??
         }
-        None => ask(&super::client(data_dir)?, args).await?,
+        None => ask(&target.client()?, args).await?,
     };
     let last = report.last_index.unwrap_or(0);
     anyhow::ensure!(
@@ -60,8 +65,8 @@ pub async fn verify(data_dir: &Path, args: Args, json: bool) -> anyhow::Result<b
     Ok(report.found == 0)
 }
 
-pub async fn digest(data_dir: &Path, json: bool) -> anyhow::Result<()> {
-    let client = super::client(data_dir)?;
+pub async fn digest(target: &Target, json: bool) -> anyhow::Result<()> {
+    let client = target.client()?;
     let digest: DigestAt = client.send(&Request::get("/v1/ops/digest")).await?.ok()?;
     output::show(&digest, json, |DigestAt { index, parts }| {
         let parts = parts.iter().map(|(part, value)| [part.clone(), value.clone()]);

@@ -53,7 +53,7 @@ async fn token_key_and_body_arrive_and_the_reply_comes_back() {
         (StatusCode::CREATED, axum::Json(said))
     });
     let url = serve(Router::new().route("/v1/echo", echo)).await;
-    let client = Client::new(&url, limits()).unwrap().with_token("secret\n").unwrap();
+    let client = Client::new(&url, limits()).unwrap().with_token("\u{feff}secret\r\n").unwrap();
     let reply = client.post("/v1/echo", "k1", &json!({"a": 1})).await.unwrap();
     assert_eq!(reply.status, 201);
     assert_eq!(reply.json::<[String; 4]>().unwrap(), ["Bearer secret", "k1", "7", r#"{"a":1}"#]);

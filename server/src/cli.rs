@@ -190,8 +190,7 @@ async fn serve_until_stopped(config: Config) -> anyhow::Result<Ended> {
 /// Starts a server; `None` if a stop signal arrived first.
 async fn start(config: Config, stop: &mut StopSignal) -> Result<Option<Server>, serve::Error> {
     let asked_to_stop = Arc::new(AtomicBool::new(false));
-    let starting = serve::start(config, Some(replay_progress(asked_to_stop.clone())));
-    tokio::pin!(starting);
+    let mut starting = Box::pin(serve::start(config, Some(replay_progress(asked_to_stop.clone()))));
     tokio::select! {
         started = &mut starting => return started.map(Some),
         () = stop.received() => tracing::info!("received a stop signal during startup"),

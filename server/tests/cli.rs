@@ -3,9 +3,9 @@
 mod config;
 mod examples;
 mod operating;
-mod secrets;
 mod production;
 mod remote;
+mod secrets;
 mod verify;
 
 use holdfast_testkit::{described, hotel};

@@ -81,9 +81,10 @@ impl Replica {
         // openraft ends a lease only for a transfer. This one names no successor.
         let transfer = TransferLeaderRequest::new(vote, NO_ID, None);
         let _ = self.raft.handle_transfer_leader(transfer).await;
-        // Voters take turns, so that they do not split the vote. The second round is for a voter
-        // that was asked before it had given up the leader.
-        for candidate in candidates.iter().chain(&candidates) {
+        // Voters take turns, so that they do not split the vote, and go on because a voter may be
+        // asked before it has given up the leader. In the end, the timers take over.
+        let until = self.time.elapsed() + self.timers.election_timeout;
+        for candidate in candidates.iter().cycle().take_while(|_| self.time.elapsed() < until) {
             self.time.sleep(CANDIDACY_STEP).await;
             if self.vote() != vote || self.hears(vote) {
                 return;

@@ -36,7 +36,14 @@ impl Membership {
     pub async fn safe_to_stop(&self, node: Option<u64>) -> Result<(), String> {
         let replica = &self.members.replica;
         let node = node.unwrap_or(replica.me.node);
+        if !replica.in_cluster {
+            return Err("this node runs alone".into());
+        }
+        // Only answers from now on count: a voter may have stopped a moment ago.
+        let asked = replica.time.elapsed();
         self.forwarder.read_index().await.map_err(|error| error.to_string())?;
+        replica.time.sleep(replica.timers.election_timeout).await;
+        let waited = replica.time.elapsed().saturating_sub(asked);
         if replica.membership().membership().get_joint_config().len() > 1 {
             return Err("the voters are just being changed".into());
         }
@@ -47,9 +54,10 @@ impl Membership {
         }
         // Writes would wait for a voter that lags, so it does not count.
         let newest = members.iter().filter_map(|member| member.matched).max().unwrap_or(0);
-        let lags =
-            |it: &&mut MemberStatus| it.matched.is_none_or(|at| at + PROMOTE_LAG_MAX < newest);
-        members.iter_mut().filter(lags).for_each(|member| member.heard = None);
+        for member in &mut members {
+            let keeps_up = member.matched.is_some_and(|at| at + PROMOTE_LAG_MAX >= newest);
+            member.heard = member.heard.filter(|ago| keeps_up && *ago < waited);
+        }
         let (others, in_step) = voters_besides(node, &members);
         if 2 * in_step > others + 1 {
             return Ok(());

@@ -146,7 +146,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
     if fresh && let (Some(cluster), Some(autopilot)) = (&cluster, &autopilot) {
         let versions = Has::new(&options.able, options.holds_versions);
         let newcomer = autopilot::Newcomer { cluster, autopilot, group, time: &time, versions };
-        (node, founders) = newcomer.wait_for_id(&mut recovered.on_progress).await?;
+        (node, founders) = Box::pin(newcomer.wait_for_id(&mut recovered.on_progress)).await?;
     }
     let has_autopilot = autopilot.is_some();
     let parts = Parts {

@@ -25,7 +25,7 @@ use crate::proposer::Item;
 use crate::replica::Replica;
 use crate::submit::SubmitError;
 
-/// The answer of another member; `None` if it did not answer.
+/// The answer of a member; `None` if it did not answer.
 type Said = (u64, Option<Has>);
 
 impl super::Node {
@@ -75,23 +75,31 @@ impl Members {
         }
     }
 
-    /// An operator's order to put the newest versions in force.
+    /// An operator's order to put the newest versions that any member has in force: all, or none.
     pub(super) async fn switch_versions(&self) -> Result<(), ChangeError> {
-        match self.raise_versions(Holds::Overrule).await {
-            Some(why) => Err(ChangeError::Refused(why)),
-            None if self.wants_newer() => {
-                Err(ChangeError::Unknown("the log did not take the change; try again".into()))
+        let said = self.ask_all().await;
+        let known = || said.iter().filter_map(|(_, has)| has.as_ref());
+        for of in Versioned::ALL {
+            let newest = known().flat_map(|has| has.of(of)).copied().max();
+            let newer = newest.filter(|newest| *newest > self.replica.reader.version(of));
+            if let Some(why) = newer.and_then(|version| who_lacks(&said, of, version)) {
+                return Err(ChangeError::Refused(why));
             }
-            None => Ok(()),
         }
+        let held_back = self.raise_versions(Holds::Overrule).await;
+        if self.wants_newer() {
+            return Err(ChangeError::Unknown(
+                held_back.unwrap_or("the log did not take it".into()),
+            ));
+        }
+        Ok(())
     }
 
     /// Puts in force what all members have. Returns what prevents the newest versions, if anything.
     pub(super) async fn raise_versions(&self, holds: Holds) -> Option<String> {
         // No member may be added between the question and the change.
         let _alone = self.changing.lock().await;
-        let mut said = self.ask_all().await;
-        said.push((self.replica.me.node, Some(self.replica.versions())));
+        let said = self.ask_all().await;
         let holder = said.iter().find(|(_, has)| has.as_ref().is_some_and(Has::holds));
         if let (Some((node, _)), Holds::Respect) = (holder, holds) {
             return Some(format!(
@@ -104,21 +112,11 @@ impl Members {
             let newer =
                 self.replica.able.versions(of).into_iter().rev().filter(|newer| *newer > now);
             for version in newer {
-                let lacks = |(_, has): &&Said| has.as_ref().is_none_or(|has| !has.has(of, version));
-                match said.iter().find(lacks) {
-                    None => {
-                        self.put_in_force(of, version).await;
-                        break;
-                    }
-                    Some((node, Some(_))) => {
-                        let why = format!("node {node} does not have {}", of.named(version));
-                        held_back.get_or_insert(why);
-                    }
-                    Some((node, None)) => {
-                        let why = format!("node {node} does not say which versions it has");
-                        held_back.get_or_insert(why);
-                    }
-                }
+                let Some(why) = who_lacks(&said, of, version) else {
+                    self.put_in_force(of, version).await;
+                    break;
+                };
+                held_back.get_or_insert(why);
             }
         }
         held_back
@@ -149,15 +147,17 @@ impl Members {
             .any(|of| self.replica.able.newest(*of) > self.replica.reader.version(*of))
     }
 
-    /// The versions of every other member, learners included.
+    /// The versions of every member, learners included.
     async fn ask_all(&self) -> Vec<Said> {
         let membership = self.replica.membership();
         let others = membership.membership().nodes().filter(|(id, _)| **id != self.replica.me.node);
-        join_all(others.map(|(id, member)| async move {
+        let mut said = join_all(others.map(|(id, member)| async move {
             let link = self.replica.peers.link(*id, member, Purpose::Pulse);
             (*id, self.ask(&link).await.ok())
         }))
-        .await
+        .await;
+        said.push((self.replica.me.node, Some(self.replica.versions())));
+        said
     }
 
     async fn ask(&self, link: &Link) -> io::Result<Has> {
@@ -200,6 +200,15 @@ impl Members {
             of.named(version)
         ))
     }
+}
+
+/// Names a member that is not known to have a version.
+fn who_lacks(said: &[Said], of: Versioned, version: u32) -> Option<String> {
+    said.iter().find_map(|(node, has)| match has {
+        Some(has) if has.has(of, version) => None,
+        Some(_) => Some(format!("node {node} does not have {}", of.named(version))),
+        None => Some(format!("node {node} does not say which versions it has")),
+    })
 }
 
 /// A version as an operator sees it.

@@ -91,7 +91,7 @@ impl Newcomer<'_> {
                         *verdict = Verdict::Wait(format!("{seed} has other cluster.seeds"));
                     }
                     Verdict::Empty { disk, .. } => {
-                        empty.push(Member { disk: *disk, ..seed.clone() })
+                        empty.push(Member { disk: *disk, ..seed.clone() });
                     }
                     Verdict::AskLeader(..) | Verdict::Wait(_) => {}
                 }

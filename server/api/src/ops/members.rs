@@ -140,11 +140,6 @@ pub(super) async fn switch_versions(
         return Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1));
     }
     let versions = state.node().status().versions;
-    // The leader knows only the versions of its own build.
-    if versions.iter().any(|version| version.in_force != version.newest) {
-        let why = "the leader does not have this node's newest versions: upgrade it first";
-        return Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", why));
-    }
     Ok(Json(Versions { items: versions.iter().map(VersionInForce::from).collect() }))
 }
 

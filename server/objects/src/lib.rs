@@ -6,8 +6,10 @@
 
 pub mod limits;
 pub mod presign;
+pub mod private;
 
 use std::fmt;
+use std::io::{self, Read, Write};
 use std::path::Path as FilePath;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -16,7 +18,7 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use futures_util::TryStreamExt;
 use futures_util::stream::BoxStream;
-use holdfast_snapshot::backup::{HEAD_BYTES, Hash, Hashing, SegmentHead};
+use holdfast_snapshot::backup::{HEAD_BYTES, Hash, Hashing, MANIFESTS, SegmentHead};
 pub use object_store::Error as StoreError;
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
@@ -26,6 +28,7 @@ use object_store::{
     Attribute, Attributes, ObjectStore, ObjectStoreExt, PutMode, PutPayload, WriteMultipart,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::task::spawn_blocking;
 
 use crate::limits::{BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX};
 
@@ -34,6 +37,8 @@ use crate::limits::{BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX};
 pub struct Place {
     store: Arc<dyn ObjectStore>,
     signer: Option<Arc<dyn Signer>>,
+    /// The same store, if it is a directory.
+    directory: Option<Arc<LocalFileSystem>>,
     prefix: Path,
     shown: String,
     /// Relaxed everywhere: it is only shown.
@@ -60,7 +65,7 @@ pub struct Listed {
 
 impl Place {
     /// Opens `s3://bucket/prefix`, `file:///directory` or a directory. `make` creates a missing
-    /// directory.
+    /// directory, and closes one to other users that is empty or has a backup.
     pub fn open(at: &str, make: bool) -> anyhow::Result<Self> {
         if let Some(rest) = at.strip_prefix("s3://") {
             let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
@@ -74,13 +79,19 @@ impl Place {
             );
         }
         if make {
-            std::fs::create_dir_all(directory)
+            let root = FilePath::new(directory);
+            private::create_folder(root)
                 .with_context(|| format!("cannot create the directory {directory}"))?;
+            let is_empty = std::fs::read_dir(root).is_ok_and(|mut inside| inside.next().is_none());
+            if is_empty || root.join(MANIFESTS).is_dir() {
+                private::tighten(root);
+            }
         }
         let store = LocalFileSystem::new_with_prefix(directory)
             .with_context(|| format!("there is no backup at {at}"))?
             .with_fsync(true);
-        Ok(Self::of(Arc::new(store), "", at))
+        let store = Arc::new(store);
+        Ok(Self { directory: Some(store.clone()), ..Self::of(store, "", at) })
     }
 
     /// A place in a store that is already open.
@@ -88,6 +99,7 @@ impl Place {
         Self {
             store,
             signer: None,
+            directory: None,
             prefix: Path::from(prefix),
             shown: shown.to_owned(),
             transferred: Arc::default(),
@@ -127,6 +139,13 @@ impl Place {
     /// Writes an object unless its name is taken.
     pub async fn put_once(&self, name: &str, bytes: Vec<u8>) -> Result<Written, StoreError> {
         self.count(&bytes);
+        if let Some(directory) = &self.directory {
+            let path = directory.path_to_filesystem(&self.path(name))?;
+            let write = move || private::write_once(&path, |file| file.write_all(&bytes));
+            let written = spawn_blocking(write).await.map_err(io::Error::other).flatten();
+            return written
+                .map_err(|error| StoreError::Generic { store: "directory", source: error.into() });
+        }
         let (path, payload) = (self.path(name), PutPayload::from(Bytes::from(bytes)));
         match self.store.put_opts(&path, payload.clone(), PutMode::Create.into()).await {
             Ok(_) => Ok(Written::Now),
@@ -165,6 +184,11 @@ impl Place {
     /// Uploads a file in parts; returns its length and hash. The object appears complete or not at
     /// all.
     pub async fn put_file(&self, name: &str, from: std::fs::File) -> anyhow::Result<(u64, Hash)> {
+        if let Some(directory) = &self.directory {
+            let path = directory.path_to_filesystem(&self.path(name))?;
+            let place = self.clone();
+            return spawn_blocking(move || copy(&place, from, &path)).await?;
+        }
         let upload = self.store.put_multipart(&self.path(name)).await?;
         let mut writer = WriteMultipart::new_with_chunk_size(upload, BACKUP_PART_BYTES);
         let sent = send(self, tokio::fs::File::from_std(from), &mut writer).await;
@@ -246,6 +270,30 @@ impl Place {
 fn below(prefix: &Path, location: &Path) -> String {
     let rest = location.as_ref().strip_prefix(prefix.as_ref()).unwrap_or(location.as_ref());
     rest.trim_start_matches('/').to_owned()
+}
+
+/// [`Place::put_file`] for a directory. Blocks.
+fn copy(place: &Place, mut from: std::fs::File, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
+    let mut bytes = 0;
+    let mut hash = Hashing::default();
+    let mut part = vec![0; BACKUP_PART_BYTES];
+    let written = private::write_once(to, |file| {
+        loop {
+            let read = from.read(&mut part)?;
+            if read == 0 {
+                return Ok(());
+            }
+            let read = part.get(..read).unwrap_or_default();
+            hash.update(read);
+            bytes += read.len() as u64;
+            file.write_all(read)?;
+            place.count(read);
+        }
+    });
+    if written? == Written::Before {
+        bail!("{} exists already", to.display());
+    }
+    Ok((bytes, hash.hash()))
 }
 
 async fn send(

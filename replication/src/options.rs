@@ -78,6 +78,11 @@ pub trait Host: Send + Sync {
 
     /// Why no empty cluster may be founded, if there is a reason.
     fn objection_to_founding(&self) -> BoxFuture<'_, Option<String>>;
+
+    /// Whether this node has the data that voters keep outside the log. It asks to vote only then.
+    fn may_vote(&self) -> bool {
+        true
+    }
 }
 
 /// How soon voters give up a leader that is silent. Use the same values on all nodes.

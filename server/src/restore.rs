@@ -4,6 +4,7 @@
 //! restored nodes form a new cluster; its nodes and those of the original cluster refuse each
 //! other.
 
+pub mod if_empty;
 pub mod trial;
 
 use std::collections::BTreeMap;
@@ -18,11 +19,12 @@ use holdfast_replication::backup::{Home, Rebuild, StoredEntry};
 use holdfast_snapshot::backup::{Hash, Manifest, Segment};
 
 use crate::config::Cluster;
-use crate::data_dir::restored::{Restored, Role, deployment_key};
+use crate::data_dir::SharedKeys;
+use crate::data_dir::restored::{Restored, Role};
 use crate::limits::BACKUP_SEGMENTS_AHEAD;
 use holdfast_backup::plan::{At, Plan};
 use holdfast_backup::survey::Survey;
-use holdfast_backup::{audit, erasures, plan};
+use holdfast_backup::{audit, erasures, files, plan};
 use holdfast_objects::Place;
 
 /// What to restore, and where.
@@ -32,7 +34,7 @@ pub struct Asked {
     pub at: At,
     pub nodes: Vec<NewNode>,
     /// Keys of the original cluster.
-    pub keys: PathBuf,
+    pub keys: SharedKeys,
     pub erasures: erasures::Sources,
 }
 
@@ -45,7 +47,7 @@ pub struct NewNode {
 }
 
 /// The result of a restore.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Made {
     /// The last restored entry.
     pub index: u64,
@@ -57,11 +59,15 @@ pub struct Made {
     pub bytes: u64,
     /// All erasures that were found. The nodes apply those that the restored state lacks.
     pub erasures: usize,
+    /// Files of photos and imports.
+    pub files: u64,
+    /// Photos and chunks of imports that the backup should have, but which are missing or damaged.
+    pub files_lost: u64,
 }
 
 /// Restores the backup; `tell` receives progress messages.
 pub async fn restore(asked: &Asked, tell: impl Fn(&str)) -> anyhow::Result<Made> {
-    let given = Hash(seal::key_name(&*deployment_key(&asked.keys)?));
+    let given = Hash(seal::key_name(&asked.keys.deployment));
     restore_with(asked, Some(given), tell).await
 }
 
@@ -79,11 +85,7 @@ async fn restore_with(
     for plan in &plans {
         let Manifest { index, keys, .. } = plan.base;
         if keys != Hash::NONE && given.is_some_and(|given| keys != given) {
-            bail!(
-                "the keys in {} do not belong to this backup: guests' data could never be \
-                 decrypted",
-                asked.keys.display()
-            );
+            bail!("the keys do not belong to this backup: guests' data could never be decrypted");
         }
         tell(&format!("fetching the snapshot at entry {index}"));
         let mut making = Making::begin(asked, survey.group)?;
@@ -99,6 +101,12 @@ async fn restore_with(
         tell("fetching the audit trail");
         let log_dirs: Vec<_> = making.nodes.iter().map(|(node, _)| node.log_dir()).collect();
         audit::restore(&asked.from, index, &log_dirs, &tell).await?;
+        tell("fetching photos and the files of imports");
+        let roots: Vec<_> = making.nodes.iter().map(|(node, _)| node.root()).collect();
+        let fetched =
+            Box::pin(files::restore(&asked.from, making.made.index, &roots, &tell)).await?;
+        making.made.files = fetched.files;
+        making.made.files_lost = fetched.lost;
         return making.finish(asked, &erased);
     }
     bail!("{} cannot be restored: {}", asked.at, failed.join("; "))
@@ -130,6 +138,11 @@ fn check_nodes(nodes: &[NewNode], survey: &Survey) -> anyhow::Result<()> {
          cluster.id, so that nodes of the two can never connect",
         survey.cluster
     );
+    if let Some(autopilot) = of_clusters.iter().find_map(|cluster| cluster.autopilot.as_ref()) {
+        ensure!(nodes.len() == 1, "with cluster.autopilot, restore one node: the others join it");
+        ensure!(autopilot.votes, "restore a node whose cluster.role is voter: the others join it");
+        return Ok(());
+    }
     let is_alike = |other: &&Cluster| other.id == first.id && other.voters == first.voters;
     ensure!(
         of_clusters.len() == nodes.len() && of_clusters.iter().all(is_alike),
@@ -164,16 +177,18 @@ impl Making {
             let role = match cluster {
                 None => Role::Alone,
                 Some(cluster) => {
-                    let address = cluster.voters.get(&cluster.node).cloned().unwrap_or_default();
-                    voters.insert(cluster.node, (address, restored.disk()));
+                    let (node, address) = match &cluster.autopilot {
+                        Some(autopilot) => (1, autopilot.address.as_ref()),
+                        None => (cluster.node, cluster.voters.get(&cluster.node)),
+                    };
+                    voters.insert(node, (address.cloned().unwrap_or_default(), restored.disk()));
                     of = cluster.id;
-                    Role::Voter { cluster: cluster.id, node: cluster.node }
+                    Role::Voter { cluster: cluster.id, node }
                 }
             };
             nodes.push((restored, role));
         }
-        let made =
-            Made { index: 0, log_time_ms: 0, snapshot_index: 0, entries: 0, bytes: 0, erasures: 0 };
+        let made = Made::default();
         let group = GroupId(group);
         Ok(Self { group, nodes, rebuilds: Vec::new(), voters, cluster: of, made })
     }
@@ -273,10 +288,13 @@ impl Making {
     }
 }
 
-/// The directory of the original cluster's keys, from the flag or the configuration.
-pub fn keys_of(said: Option<&Path>, nodes: &[NewNode]) -> anyhow::Result<PathBuf> {
-    let configured = || nodes.iter().find_map(|node| node.cluster.as_ref()?.keys.clone());
-    said.map(Path::to_owned).or_else(configured).context(
+/// The original cluster's keys, from the flag's directory or the configuration.
+pub fn keys_of(said: Option<&Path>, nodes: &[NewNode]) -> anyhow::Result<SharedKeys> {
+    if let Some(dir) = said {
+        return Ok(SharedKeys::read(dir)?);
+    }
+    let cluster = nodes.iter().find_map(|node| node.cluster.as_ref());
+    cluster.map(Cluster::shared_keys).transpose()?.flatten().context(
         "a backup contains no keys: give those of the original cluster with --keys DIR \
          (signing.key and deployment.key)",
     )

@@ -167,7 +167,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let credit_notes = CreditNotes::default();
     let follower = credit_notes.follower(payments.follower(lapsed.follower()));
     let (observer, follower) = (Some(observer), Some(follower));
-    let autopilot = autopilot::options(&config, &data_dir, backup.as_ref().map(|it| it.0.clone()))?;
+    let copies = autopilot::Copies::default();
+    let place = backup.as_ref().map(|it| it.0.clone());
+    let autopilot = autopilot::options(&config, &data_dir, place, copies.clone())?;
     let options =
         Options { autopilot, on_progress, observer, follower, ..options(&config, &data_dir) };
     let (http, node) = match config.http.port() {
@@ -198,6 +200,9 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let settings = Settings { media, ..config.doors(http.connections_max()) };
     let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry, &DOORS);
     recording.start(&state, data_dir.identity());
+    if let Some(backup) = &config.backup {
+        state.imports().keep_for_backup(backup.every);
+    }
     let config = Arc::new(config);
 
     let ops_tls = ops_with_tls.as_ref().map(Listener::address);
@@ -209,6 +214,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
         tokio::spawn(state.audit().clone().run(stopping.clone())),
         bulk.spawn(state.imports().clone().run(stopping.clone())),
         bulk.spawn(state.media().clone().run(stopping.clone())),
+        tokio::spawn(copies.wait(state.clone(), stopping.clone())),
         bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
         bulk.spawn(credit_notes.run(state.app().clone(), stopping.clone())),
         bulk.spawn(state.mailer().clone().run(stopping.clone())),

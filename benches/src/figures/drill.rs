@@ -19,7 +19,7 @@ use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::client::{Client, Limits, Request};
 use holdfast_server::config::{Backup, Config, Flags};
-use holdfast_server::data_dir::peek_operator;
+use holdfast_server::data_dir::{SharedKeys, peek_operator};
 use holdfast_server::seal::key_name;
 use holdfast_snapshot::backup::{Hash, Manifest};
 use tokio::sync::watch;
@@ -162,6 +162,7 @@ impl Lost {
             place: Place::open(&place(&self.dir), true)?,
             node: self.node.clone(),
             audit: None,
+            files: Vec::new(),
             cluster: CLUSTERS[0],
             keys: Hash(key_name(&[KEY; KEY_BYTES])),
         };
@@ -255,7 +256,8 @@ async fn restored(dir: &Path) -> anyhow::Result<(Made, Vec<PathBuf>)> {
         let Config { data_dir, cluster, .. } = Config::load(Some(file), &Flags::default())?;
         nodes.push(NewNode { data_dir, cluster });
     }
-    let (from, keys) = (Place::open(&place(dir), false)?, dir.join("keys"));
+    let from = Place::open(&place(dir), false)?;
+    let keys = SharedKeys::read(&dir.join("keys"))?;
     let made =
         restore(&Asked { from, at: At::Latest, nodes, keys, erasures: Default::default() }, |_| {})
             .await?;

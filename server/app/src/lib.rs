@@ -34,6 +34,7 @@ pub mod registry;
 pub mod seal;
 pub mod search;
 pub mod stages;
+mod voters;
 pub mod waitlist;
 pub mod waits;
 

@@ -132,5 +132,8 @@ pub const PARTNERS_PENDING_MAX: usize = 1_000;
 /// Requests that an organisation may send to change something before it is approved.
 pub const PENDING_WRITES_MAX: u32 = 300;
 
+/// How often a node checks whether the voters have changed, and then fetches the files that it lacks.
+pub const VOTERS_LOOK_EVERY: Duration = Duration::from_millis(250);
+
 /// Stages that are noted for one sampled request. Later ones count as part of the last.
 pub const STAGE_MARKS_MAX: usize = 32;

@@ -5,6 +5,8 @@
 //! winner's segment. **Invariant**: a segment follows the one before it, or says that it starts a new
 //! chain.
 
+use std::sync::Arc;
+
 use anyhow::Context;
 use holdfast_app::{clock, random};
 use holdfast_audit::Audit;
@@ -15,7 +17,10 @@ use holdfast_snapshot::backup::{
     segment_name, snapshot_name,
 };
 
+use holdfast_objects::on_disks::OnDisks;
 use holdfast_objects::{Place, StoreError, Written};
+
+use crate::files::Copier;
 
 /// Why a backup could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -28,6 +33,8 @@ pub enum Error {
     Snapshot(#[from] SnapshotError),
     #[error("cannot upload the snapshot to the backup: {0:#}")]
     Upload(anyhow::Error),
+    #[error("cannot read a photo or an imported file for the backup: {0}")]
+    Files(String),
     #[error(
         "this place holds the backup of cluster {theirs:032x}, not of {ours:032x}: use a separate \
          place for each cluster"
@@ -74,6 +81,8 @@ pub struct Source {
     pub node: Node,
     /// `None` for a node that keeps no audit trail.
     pub audit: Option<Audit>,
+    /// The owners of the files that lie on the nodes' disks.
+    pub files: Vec<Arc<dyn OnDisks>>,
     /// Identifies the deployment; a standalone node has one too.
     pub cluster: u128,
     /// Identifies the key that decrypts guests' data.
@@ -200,9 +209,22 @@ impl Archiver {
         }
     }
 
-    /// Writes all missing applied entries and a current snapshot. A new chain uses the snapshot it
-    /// starts with.
+    /// Writes all missing applied entries, a current snapshot, and the files that they need.
     pub async fn whole(&mut self) -> Result<(Done, Manifest), Error> {
+        // Refuse another cluster's place, or another history, before writing anything.
+        self.source.newest_snapshot().await?;
+        self.look().await?;
+        let mut copier = Copier::new(self.source.clone());
+        // Before the log too, because a job deletes its file when it ends. The log is written even
+        // if this fails, and the second round reports it.
+        let _ = Box::pin(copier.round(|| true)).await;
+        let written = Box::pin(self.log_and_snapshot()).await?;
+        Box::pin(copier.round(|| true)).await?;
+        Ok(written)
+    }
+
+    /// A new chain uses the snapshot it starts with.
+    async fn log_and_snapshot(&mut self) -> Result<(Done, Manifest), Error> {
         let before = self.round().await?;
         let Some(snapshot) = self.begun_with.take() else {
             let snapshot = self.source.snapshot().await?;
@@ -293,6 +315,7 @@ impl Source {
         let (meta, file) = open().context("cannot read the snapshot").map_err(Error::Upload)?;
         if let Some(audit) = &self.audit {
             crate::audit::write(audit, &self.place, meta.index).await?;
+            crate::audit::write_list(&self.place, meta.index).await?;
         }
         crate::snapshot::upload_segments(self, &meta.segments).await.map_err(Error::Upload)?;
         let name = snapshot_name(meta.index, random::bits() as u64);

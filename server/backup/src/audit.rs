@@ -1,17 +1,21 @@
 //! The audit trail in a backup: its segments up to the newest snapshot. The log gives the rest.
 //!
 //! **Invariant**: they are written before the snapshot's manifest, and expire by their own age, not
-//! with snapshots.
+//! with snapshots. A list in another folder says which there were, so that their loss shows.
 
 use std::path::PathBuf;
 
 use anyhow::ensure;
+use holdfast_app::clock;
 use holdfast_audit::limits::AUDIT_KEPT_MS;
 use holdfast_audit::{Audit, Segment, Span};
-use holdfast_objects::{Place, StoreError};
+use holdfast_objects::{Listed, Place, StoreError};
 use tokio::task::block_in_place;
 
+use crate::sealed;
+
 const FOLDER: &str = "audit";
+const LISTS: &str = "audit-lists";
 
 /// Uploads what the place lacks, up to and including entry `through`.
 pub(crate) async fn write(audit: &Audit, place: &Place, through: u64) -> Result<(), StoreError> {
@@ -37,6 +41,34 @@ pub(crate) async fn write(audit: &Audit, place: &Place, through: u64) -> Result<
         }
     }
     Ok(())
+}
+
+/// Records which segments the place has at the snapshot of entry `index`, instead of earlier lists.
+pub(crate) async fn write_list(place: &Place, index: u64) -> Result<(), StoreError> {
+    let mut body = Vec::new();
+    for listed in place.list(FOLDER, None).await? {
+        sealed::put_bytes(&mut body, listed.name.as_bytes());
+        body.extend(listed.written_ms.to_le_bytes());
+    }
+    let name = format!("{LISTS}/{index:020}.hflist");
+    place.put_once(&name, sealed::seal(&name, &body)).await?;
+    for listed in place.list(LISTS, None).await? {
+        if listed.name < name {
+            place.remove(&listed.name).await?;
+        }
+    }
+    Ok(())
+}
+
+/// The spans of a list that have not expired since it was written.
+fn spans_of_list(mut body: &[u8], now_ms: u64) -> Option<Vec<Span>> {
+    let mut listed = Vec::new();
+    while !body.is_empty() {
+        let name = str::from_utf8(sealed::take_bytes(&mut body)?).ok()?.to_owned();
+        listed.push(Listed { name, bytes: 0, written_ms: sealed::take_u64(&mut body)? });
+    }
+    let kept = listed.iter().skip(expired(&listed, now_ms));
+    Some(kept.filter_map(|it| Span::of_name(&it.name)).collect())
 }
 
 /// Copies the audit trail up to and including entry `through` to the log directories of new nodes.
@@ -79,11 +111,25 @@ pub async fn restore(
 
 /// Reads every segment; returns the problems as text.
 pub(crate) async fn verify(place: &Place) -> Result<Vec<String>, StoreError> {
+    let mut wrong = Vec::new();
+    let mut expected = Vec::new();
+    // Earlier builds wrote no list.
+    if let Some(list) = place.list(LISTS, None).await?.pop() {
+        let object = place.get(&list.name).await?;
+        let body = sealed::open(&list.name, &object);
+        match body.and_then(|body| spans_of_list(body, clock::wall_clock_ms())) {
+            Some(spans) => expected = spans,
+            None => wrong.push(format!("{} is damaged", list.name)),
+        }
+    }
     let segments = segments(place).await?;
-    let spans = segments.iter().map(|(span, _)| *span);
-    let whole = spans.clone().reduce(|all, next| Span { last: all.last.max(next.last), ..all });
-    let gaps = whole.map(|whole| whole.without(spans)).unwrap_or_default();
-    let mut wrong: Vec<_> = gaps.iter().map(|gap| format!("the audit trail lacks {gap}")).collect();
+    let present: Vec<Span> = segments.iter().map(|(span, _)| *span).collect();
+    let whole = expected.iter().chain(&present).copied().reduce(|all, next| Span {
+        after: all.after.min(next.after),
+        last: all.last.max(next.last),
+    });
+    let gaps = whole.map(|whole| whole.without(present)).unwrap_or_default();
+    wrong.extend(gaps.iter().map(|gap| format!("the audit trail lacks {gap}")));
     for (span, name) in segments {
         let bytes = place.get(&name).await?;
         if let Err(error) = block_in_place(|| check(span, &bytes)) {
@@ -96,13 +142,18 @@ pub(crate) async fn verify(place: &Place) -> Result<Vec<String>, StoreError> {
 /// Removes expired segments; returns how many.
 pub(crate) async fn sweep(place: &Place, now_ms: u64) -> Result<u64, StoreError> {
     let listed = place.list(FOLDER, None).await?;
-    // Those before an expired one have older changes, whenever they were written.
-    let last = listed.iter().rposition(|it| now_ms.saturating_sub(it.written_ms) > AUDIT_KEPT_MS);
-    let expired = last.map_or(0, |last| last + 1);
+    let expired = expired(&listed, now_ms);
     for listed in listed.iter().take(expired) {
         place.remove(&listed.name).await?;
     }
     Ok(expired as u64)
+}
+
+/// How many of the first segments have expired.
+fn expired(listed: &[Listed], now_ms: u64) -> usize {
+    // Those before an expired one have older changes, whenever they were written.
+    let last = listed.iter().rposition(|it| now_ms.saturating_sub(it.written_ms) > AUDIT_KEPT_MS);
+    last.map_or(0, |last| last + 1)
 }
 
 /// Sorted by their beginning. Those of two nodes that wrote at the same time may overlap.
@@ -115,4 +166,19 @@ fn check(span: Span, bytes: &[u8]) -> anyhow::Result<Segment> {
     let segment = Segment::of_bytes(bytes)?;
     ensure!(segment.span() == span, "it contains another segment");
     Ok(segment)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_listed_segment_is_expected_until_it_expires() {
+        let span = Span::through(7);
+        let mut body = Vec::new();
+        sealed::put_bytes(&mut body, format!("{FOLDER}/{span}.hfaudit").as_bytes());
+        body.extend(5_u64.to_le_bytes());
+        assert_eq!(spans_of_list(&body, 5 + AUDIT_KEPT_MS), Some(vec![span]));
+        assert_eq!(spans_of_list(&body, 6 + AUDIT_KEPT_MS), Some(Vec::new()));
+    }
 }

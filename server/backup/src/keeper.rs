@@ -16,7 +16,10 @@ use tokio::time::{sleep, timeout};
 
 use super::archiver::{Archiver, Done, Error, Source, Tip};
 use super::retention;
-use crate::limits::{BACKUP_LAST_ROUND_MAX, BACKUP_RETRY_AFTER, BACKUP_SWEEP_EVERY};
+use crate::files::Copier;
+use crate::limits::{
+    BACKUP_FILES_LOOK_EVERY, BACKUP_LAST_ROUND_MAX, BACKUP_RETRY_AFTER, BACKUP_SWEEP_EVERY,
+};
 use crate::settings::Backup;
 
 /// The state of the backup, for metrics and operators.
@@ -36,6 +39,8 @@ pub struct Report {
     pub holes: u64,
     /// Why the last attempt failed; `None` after a success.
     pub failing: Option<String>,
+    /// The same for photos and the files of imports.
+    pub files_failing: Option<String>,
 }
 
 impl Told {
@@ -45,6 +50,21 @@ impl Told {
 
     fn change(&self, change: impl FnOnce(&mut Report)) {
         change(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner));
+    }
+
+    fn copied_files(&self, copied: Result<(), Error>) {
+        let why = copied.err().map(|error| error.to_string());
+        if let Some(why) = &why {
+            tracing::error!(
+                %why,
+                "cannot back up photos and the files of imports: the newest would be lost if all \
+                 nodes were lost. Guests are not affected. Check the place, and the members"
+            );
+        }
+        self.change(|report| {
+            report.failures += u64::from(why.is_some());
+            report.files_failing = why;
+        });
     }
 
     fn reached(&self, tip: Option<Tip>) {
@@ -75,7 +95,17 @@ impl Keeper {
     }
 
     /// Runs until the server stops; a node that still leads then writes a last round.
-    pub async fn run(mut self, mut stopping: watch::Receiver<bool>) {
+    pub async fn run(self, stopping: watch::Receiver<bool>) {
+        let source = self.archiver.source().clone();
+        // A task of its own, so that the log never waits for files.
+        let files = keep_files(source, self.settings.every, self.told.clone(), stopping.clone());
+        let files = tokio::spawn(files);
+        Box::pin(self.keep_log(stopping)).await;
+        // The panic hook has logged the cause of an error.
+        let _ = files.await;
+    }
+
+    async fn keep_log(mut self, mut stopping: watch::Receiver<bool>) {
         let mut next = clock::instant();
         loop {
             tokio::select! {
@@ -187,5 +217,47 @@ impl Keeper {
             report.failures += 1;
             report.failing = Some(why);
         });
+    }
+}
+
+/// Copies photos and the files of imports while this node leads, until the server stops.
+async fn keep_files(
+    source: Source,
+    every: Duration,
+    told: Arc<Told>,
+    mut stopping: watch::Receiver<bool>,
+) {
+    let node = source.node.clone();
+    let mut copier = Copier::new(source);
+    // The backup of the log has then found that the place is this cluster's.
+    let may_write = || {
+        let report = told.report();
+        node.leads() && report.last_index.is_some() && report.failing.is_none()
+    };
+    loop {
+        let begun = clock::instant();
+        let mut pause = every.min(BACKUP_FILES_LOOK_EVERY);
+        if may_write() {
+            let copied = tokio::select! {
+                biased;
+                _ = stopping.wait_for(|stop| *stop) => break,
+                copied = Box::pin(copier.round(|| node.leads())) => copied,
+            };
+            pause = if copied.is_ok() { every } else { every.min(BACKUP_RETRY_AFTER) };
+            told.copied_files(copied);
+        } else if !node.leads() {
+            copier.forget();
+            told.copied_files(Ok(()));
+        }
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => break,
+            () = sleep(pause.saturating_sub(begun.elapsed())) => {}
+        }
+    }
+    if may_write()
+        && let Ok(copied) = timeout(BACKUP_LAST_ROUND_MAX, Box::pin(copier.round(|| true))).await
+    {
+        told.copied_files(copied);
     }
 }

@@ -1,4 +1,4 @@
-//! Backup and restore: the log and snapshots of a cluster, kept in an object store or a directory.
+//! Backup and restore: a cluster's log, snapshots and files, in an object store or a directory.
 //!
 //! It owns when and where objects are written, read and removed (docs/backup-format.md defines
 //! their bytes), and the planning of restores. A backup never contains keys, so guests' data stays
@@ -10,10 +10,12 @@
 pub mod archiver;
 pub mod audit;
 pub mod erasures;
+pub mod files;
 pub mod keeper;
 pub mod limits;
 pub mod plan;
 pub mod retention;
+mod sealed;
 pub mod settings;
 pub mod snapshot;
 pub mod survey;

@@ -16,3 +16,9 @@ pub const BACKUP_STRAY_AFTER: Duration = Duration::from_secs(2 * 24 * 60 * 60);
 
 /// How long a stopping node may take to back up its last entries.
 pub const BACKUP_LAST_ROUND_MAX: Duration = Duration::from_secs(10);
+
+/// Photos and chunks of imports that are copied to a backup before it looks for newer ones.
+pub const BACKUP_BUNDLES_PER_STEP: usize = 256;
+
+/// How often a node that does not back up photos and imported files checks whether it should.
+pub const BACKUP_FILES_LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -22,6 +22,8 @@ pub struct Verified {
     pub snapshots: u64,
     /// Entries that were replayed.
     pub entries: u64,
+    /// Intact files of photos and imports.
+    pub files: u64,
     /// The last entry, and the digest of the state after it.
     pub last: Option<(u64, Digest)>,
     /// All problems, as text.
@@ -76,8 +78,12 @@ pub async fn verify(
     tell("reading the audit trail");
     wrong.extend(crate::audit::verify(place).await?);
     wrong.extend(crate::erasures::read(&[place]).await?.1);
+    tell("reading photos and the files of imports");
+    let oldest = survey.snapshots.first().map_or(0, |snapshot| snapshot.index);
+    let (files, of_files) = Box::pin(crate::files::verify(place, oldest)).await?;
+    wrong.extend(of_files);
     let last = state.replay.and_then(|replay| replay.last().map(|last| (last, replay.digest())));
-    Ok(Verified { survey, snapshots, entries: state.entries, last, wrong })
+    Ok(Verified { survey, snapshots, entries: state.entries, files, last, wrong })
 }
 
 async fn fetch(place: &Place, scratch: &Path, manifest: &Manifest) -> anyhow::Result<Replay> {

@@ -288,6 +288,7 @@ impl AppState {
             place,
             node: self.node().clone(),
             audit: Some(self.audit().clone()),
+            files: vec![self.media().clone(), self.imports().clone()],
             cluster,
             keys,
         }

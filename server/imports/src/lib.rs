@@ -5,6 +5,7 @@
 //! progress that covers them, so each is applied once, whoever continues the job.
 
 mod accept;
+mod backup;
 mod files;
 mod job;
 #[cfg(test)]
@@ -19,7 +20,7 @@ mod sweep;
 mod uploads;
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use holdfast_app::{App, clock};
 use holdfast_objects::Place;
@@ -40,6 +41,10 @@ pub struct Imports {
     sending: Transfers,
     /// When this process started, by the wall clock.
     started_ms: u64,
+    /// How long the file of a job that has ended stays for the backup, in milliseconds.
+    backup_grace_ms: OnceLock<u64>,
+    /// Whether this node has fetched, since its start, what it lacked and could get.
+    has_copies: watch::Sender<bool>,
 }
 
 impl Imports {
@@ -52,6 +57,8 @@ impl Imports {
             receiving: Transfers::default(),
             sending: Transfers::default(),
             started_ms: clock::wall_clock_ms(),
+            backup_grace_ms: OnceLock::new(),
+            has_copies: watch::Sender::new(false),
         }
     }
 

@@ -63,3 +63,9 @@ pub const ENDED_BYTES_MAX: u64 = 2 * 1024 * 1024 * 1024;
 pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
 /// Age at which a file without a record is deleted, in milliseconds; a younger one may be arriving.
 pub const ORPHAN_MS_KEPT: u64 = 60 * 60 * 1_000;
+/// The pause after a sweep of chunks has failed.
+pub const SWEEP_RETRY_AFTER: Duration = Duration::from_secs(10);
+/// Chunks that cannot be fetched, one after another, before a node pauses its sweep.
+pub const CHUNK_FETCH_FAILURES_MAX: usize = 4;
+/// How long the file of an ended job stays beyond two rounds of the backup, in milliseconds.
+pub const BACKUP_GRACE_EXTRA_MS: u64 = 60 * 1_000;

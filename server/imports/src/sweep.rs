@@ -11,13 +11,12 @@ use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::PartnerId;
 use holdfast_objects::Place;
-use tokio::time::sleep;
 
-use crate::files::{self, File, Files, in_time};
+use crate::files::{self, Chunk, File, Files, in_time};
 use crate::job::{Job, Page};
 use crate::limits::{
-    ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX, ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX,
-    ORPHAN_MS_KEPT, SWEEP_EVERY,
+    CHUNK_FETCH_FAILURES_MAX, ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX,
+    ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX, ORPHAN_MS_KEPT, SWEEP_EVERY, SWEEP_RETRY_AFTER,
 };
 use crate::queue::Queue;
 use crate::{Imports, uploads};
@@ -32,22 +31,40 @@ struct Ended {
 }
 
 impl Imports {
+    /// Returns once this node has copies of the files and reports that the members which answer have.
+    pub async fn wait_for_copies(&self) {
+        if matches!(self.files, Files::Disks(_)) {
+            // The sender lives as long as `self`.
+            let _ = self.has_copies.subscribe().wait_for(|has| *has).await;
+        }
+    }
+
     pub(crate) async fn keep_sweeping(&self) {
         self.app.node().freshness().caught_up().await;
         let long_ago_ms = || clock::wall_clock_ms().saturating_sub(ORPHAN_MS_KEPT);
         // Without other nodes, no request outlives a restart.
         let mut over_ms =
             if self.app.node().in_cluster() { long_ago_ms() } else { self.started_ms };
+        let mut has_failed = false;
         loop {
+            let voters = self.app.node().questions().voters();
+            let mut fetched = 0;
             // The cause was logged where it was found, and the next sweep tries again.
-            let _ = self.sweep(over_ms).await;
-            sleep(SWEEP_EVERY).await;
+            let is_done = Box::pin(self.sweep(over_ms, &mut fetched)).await.is_ok();
+            // Only a member that does not answer may have the rest, and it may never come back.
+            if is_done || (has_failed && fetched == 0) {
+                self.has_copies.send_replace(true);
+            }
+            has_failed = !is_done;
+            let pause = if is_done { SWEEP_EVERY } else { SWEEP_RETRY_AFTER };
+            self.app.pause_while_voters_are(&voters, pause).await;
             over_ms = long_ago_ms();
         }
     }
 
-    /// Requests that have `begun_before_ms` are over. An id starts with that time.
-    async fn sweep(&self, begun_before_ms: u64) -> Result<(), Problem> {
+    /// Requests that have `begun_before_ms` are over. An id starts with that time. Counts the
+    /// chunks that it has `fetched`.
+    async fn sweep(&self, begun_before_ms: u64, fetched: &mut u64) -> Result<(), Problem> {
         let leads = self.app.node().leads();
         if leads {
             self.forget_old().await?;
@@ -61,24 +78,43 @@ impl Imports {
         if !listed.is_empty() {
             self.catch_up().await?;
         }
-        let (queue, ended) = (Queue::of(&self.app)?, self.ended());
-        let needed = queue.files().map(|it| it.1).chain(ended.iter().map(|job| job.report));
-        let mut lacking: HashSet<_> = needed.flat_map(File::chunks).collect();
-        let ended: HashSet<_> = ended.iter().map(|job| job.id).collect();
+        let ended: HashSet<_> = self.ended().iter().map(|job| job.id).collect();
+        let needed = self.needed(&Queue::of(&self.app)?);
+        let mut lacking: HashSet<_> = needed.into_iter().flat_map(File::chunks).collect();
         for chunk in listed {
             let is_old = (chunk.file >> 80) < u128::from(begun_before_ms);
             if !lacking.remove(&chunk) && (ended.contains(&chunk.file) || is_old) {
                 self.files.remove(chunk).await?;
             }
         }
-        if let Files::Disks(disks) = &self.files {
-            for chunk in lacking {
-                if let Err(error @ files::Error::Unavailable(_)) = disks.read(chunk).await {
-                    return Err(error.into());
+        match &self.files {
+            Files::Store(_) => Ok(()),
+            Files::Disks(_) => self.fetch(Vec::from_iter(lacking), fetched).await,
+        }
+    }
+
+    /// The newest first, because those that a restore has lost are the oldest.
+    async fn fetch(&self, mut lacking: Vec<Chunk>, fetched: &mut u64) -> Result<(), Problem> {
+        lacking.sort_unstable_by_key(|chunk| Reverse(chunk.file));
+        let mut unavailable = None;
+        let mut failures = 0;
+        for chunk in lacking {
+            match self.files.read(chunk).await {
+                Ok(_) => {
+                    *fetched += 1;
+                    failures = 0;
+                }
+                Err(files::Error::Lost) => {}
+                Err(error) => {
+                    unavailable = Some(error);
+                    failures += 1;
                 }
             }
+            if failures == CHUNK_FETCH_FAILURES_MAX {
+                break;
+            }
         }
-        Ok(())
+        unavailable.map_or(Ok(()), |error| Err(error.into()))
     }
 
     /// An upload has its record before it has a URL, so its age does not matter.

@@ -5,6 +5,7 @@
 //! is ready only after its files are durable.
 
 mod album;
+mod backup;
 pub mod drawing;
 mod files;
 mod illustrate;
@@ -66,6 +67,8 @@ pub struct Media {
     seats: Seats,
     decoding: Turn,
     drawing: Turn,
+    /// Whether this node has fetched, since its start, what it lacked and could get.
+    has_copies: watch::Sender<bool>,
 }
 
 impl Media {
@@ -84,6 +87,7 @@ impl Media {
             seats: Seats::default(),
             decoding: Turn::new(runtime.clone()),
             drawing: Turn::new(runtime),
+            has_copies: watch::Sender::new(false),
         }
     }
 

@@ -41,6 +41,11 @@ pub const PHOTO_SWEEP_EVERY: Duration = Duration::from_secs(60 * 60);
 pub const PHOTO_RETRY_AFTER: Duration = Duration::from_secs(10);
 /// Age at which a file without a record is deleted, in milliseconds; a younger one may get one.
 pub const STRAY_MS_KEPT: u64 = 60 * 60 * 1_000;
+/// Age up to which a backup looks for a photo in every round, in milliseconds. It finds older ones
+/// once an hour.
+pub const PHOTO_RECENT_MS: u64 = 3 * 60 * 60 * 1_000;
+/// Photos that cannot be fetched, one after another, before a node pauses its sweep.
+pub const PHOTO_FETCH_FAILURES_MAX: usize = 4;
 
 /// Different illustrations of one motif in one setting.
 pub const DRAWING_VARIANTS: u8 = 64;

@@ -5,6 +5,7 @@
 //! are never printed.
 
 pub mod limits;
+pub mod on_disks;
 pub mod presign;
 pub mod private;
 

@@ -1,21 +1,27 @@
 //! Creates a data directory from a backup under a temporary name and renames it once it is
 //! complete.
 //!
-//! **Invariant:** existing files are never touched, and a directory with its final name can be
+//! **Invariant:** a directory that has data is never touched, and one with its final name can be
 //! started.
 
-use std::fs;
+use std::fs::{self, File};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use holdfast_app::erasure::{List, PENDING_FILE};
 use holdfast_app::random;
 use holdfast_snapshot::MACHINE;
+use zeroize::Zeroizing;
 
 use super::{
-    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOG, SIGNING, hex_id, io_error, read_key,
-    replace,
+    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOCK, LOG, SIGNING, SharedKeys, hex, hex_id,
+    io_error, lock, read_key, replace,
 };
+
+/// The extension of a directory under construction.
+const RESTORING: &str = "restoring";
+/// All that a start leaves in a directory if autopilot gives it no id.
+const UNUSED: [&str; 5] = ["keys", "refusals", IDENTITY, LOCK, LOG];
 
 /// A directory under construction; removed if dropped before [`Restored::finish`].
 #[derive(Debug)]
@@ -24,6 +30,10 @@ pub struct Restored {
     beside: PathBuf,
     disk: u128,
     finished: bool,
+    /// Keeps nodes out of a directory of that name that was never used.
+    unused: Option<File>,
+    /// Tells this directory from one that a killed restore has left.
+    _lock: File,
 }
 
 /// The identity of a restored node.
@@ -38,20 +48,27 @@ pub enum Role {
 }
 
 impl Restored {
-    /// Starts beside `name`, which must be absent or empty.
+    /// Starts beside `name`, which must be absent, empty, or never used.
     pub fn begin(name: &Path) -> Result<Self, Error> {
         let name = std::path::absolute(name).map_err(io_error("cannot find", name))?;
+        let mut unused = None;
         if fs::read_dir(&name).is_ok_and(|mut inside| inside.next().is_some()) {
-            return Err(Error::NotEmpty { path: name });
+            unused = Some(lock_unused(&name)?);
         }
-        let beside = name.with_extension("restoring");
+        let beside = name.with_extension(RESTORING);
         if beside.exists() {
             return Err(Error::NotEmpty { path: beside });
         }
         let mut folders = fs::DirBuilder::new();
         folders.recursive(true).mode(0o700);
         folders.create(beside.join("keys")).map_err(io_error("cannot create", &beside))?;
-        Ok(Self { name, beside, disk: random::bits(), finished: false })
+        let held = lock(&beside)?;
+        Ok(Self { name, beside, disk: random::bits(), finished: false, unused, _lock: held })
+    }
+
+    /// The data directory, under its temporary name.
+    pub fn root(&self) -> PathBuf {
+        self.beside.clone()
     }
 
     /// The folder that the replication crate owns.
@@ -73,12 +90,9 @@ impl Restored {
     }
 
     /// Adds keys and identity, then renames the directory to its final name.
-    pub fn finish(mut self, role: Role, keys: &Path) -> Result<(), Error> {
-        for name in [SIGNING, DEPLOYMENT] {
-            let own = self.beside.join(name);
-            let given = keys.join(own.file_name().unwrap_or_default());
-            read_key(&given)?;
-            replace(&own, &fs::read(&given).map_err(io_error("cannot read", &given))?)?;
+    pub fn finish(mut self, role: Role, keys: &SharedKeys) -> Result<(), Error> {
+        for (name, key) in [(SIGNING, &keys.signing), (DEPLOYMENT, &keys.deployment)] {
+            replace(&self.beside.join(name), Zeroizing::new(hex(key.as_slice())).as_bytes())?;
         }
         let (cluster_id, node_id, disk_id) = match role {
             Role::Alone => (hex_id(random::bits()), 1, None),
@@ -87,11 +101,22 @@ impl Restored {
         let identity = Identity { format: FORMAT, cluster_id, node_id, log_made: true, disk_id };
         let text = serde_json::to_vec_pretty(&identity).unwrap_or_default();
         replace(&self.beside.join(IDENTITY), &text)?;
+        self.remove_unused()?;
         // Renaming replaces an empty directory of that name.
         let fail = io_error("cannot rename the restored directory to", &self.name);
         MACHINE.rename_synced(&self.beside, &self.name).map_err(fail)?;
         self.finished = true;
         Ok(())
+    }
+
+    /// Moves it away first, so that a crash leaves no half of it.
+    fn remove_unused(&self) -> Result<(), Error> {
+        if self.unused.is_none() {
+            return Ok(());
+        }
+        let away = self.beside.join("unused");
+        let removed = fs::rename(&self.name, &away).and_then(|()| fs::remove_dir_all(&away));
+        removed.map_err(io_error("cannot remove", &self.name))
     }
 }
 
@@ -104,8 +129,112 @@ impl Drop for Restored {
     }
 }
 
+/// Whether a node has used this directory. A damaged one counts as used.
+pub fn is_used(root: &Path) -> bool {
+    root.join(IDENTITY).exists() && unused_identity(root).is_none()
+}
+
+/// Removes the directory that a killed restore has left beside `root`.
+pub fn remove_leftover(root: &Path) -> Result<(), Error> {
+    let root = std::path::absolute(root).map_err(io_error("cannot find", root))?;
+    let beside = root.with_extension(RESTORING);
+    if !beside.exists() {
+        return Ok(());
+    }
+    let _held = lock(&beside)?;
+    fs::remove_dir_all(&beside).map_err(io_error("cannot remove", &beside))
+}
+
+/// Removes a directory that was never used, if it was made for another cluster than `cluster`.
+pub fn remove_unused_of_other(root: &Path, cluster: u128) -> Result<(), Error> {
+    if unused_identity(root).is_some_and(|identity| identity.cluster_id != hex_id(cluster)) {
+        Restored::begin(root)?.remove_unused()?;
+    }
+    Ok(())
+}
+
+/// The identity of a directory whose node never got an id, and so has no entries and no vote.
+fn unused_identity(root: &Path) -> Option<Identity> {
+    let identity: Identity = serde_json::from_slice(&fs::read(root.join(IDENTITY)).ok()?).ok()?;
+    let mut inside = fs::read_dir(root).ok()?;
+    let has_no_more =
+        inside.all(|entry| entry.is_ok_and(|it| UNUSED.iter().any(|name| it.file_name() == *name)));
+    // Every node that has opened its log has an audit trail, even if its identity was replaced.
+    let has_run = identity.log_made || root.join(LOG).join("audit").exists();
+    let is_unused = identity.format == FORMAT && identity.node_id == 0 && !has_run && has_no_more;
+    is_unused.then_some(identity)
+}
+
+fn lock_unused(root: &Path) -> Result<File, Error> {
+    let not_empty = || Error::NotEmpty { path: root.to_owned() };
+    // Before the lock, which creates a file, and after it, when no node can change the directory.
+    unused_identity(root).ok_or_else(not_empty)?;
+    let held = lock(root)?;
+    unused_identity(root).ok_or_else(not_empty)?;
+    Ok(held)
+}
+
 /// Reads the key that decrypts guests' data from a directory of keys.
-pub fn deployment_key(keys: &Path) -> Result<zeroize::Zeroizing<[u8; 32]>, Error> {
+pub fn deployment_key(keys: &Path) -> Result<Zeroizing<[u8; 32]>, Error> {
     let given = keys.join(Path::new(DEPLOYMENT).file_name().unwrap_or_default());
     read_key(&given)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{DataDir, store_node_id};
+    use super::*;
+    use crate::config::Cluster;
+
+    /// Leaves a directory as a start does that autopilot has refused.
+    fn refused_start(root: &Path) -> DataDir {
+        let dir = DataDir::open_in(root, Some(&Cluster { id: 7, ..Cluster::default() })).unwrap();
+        fs::create_dir(dir.log_dir()).unwrap();
+        dir
+    }
+
+    #[test]
+    fn a_directory_is_replaced_only_if_its_node_never_got_an_id_and_does_not_run() {
+        let volume = tempfile::tempdir().unwrap();
+        let root = volume.path().join("data");
+        let running = refused_start(&root);
+        assert!(matches!(Restored::begin(&root), Err(Error::Locked { .. })));
+        drop(running);
+        for sign_of_use in ["photos", "log/audit"] {
+            fs::create_dir(root.join(sign_of_use)).unwrap();
+            assert!(is_used(&root));
+            assert!(matches!(Restored::begin(&root), Err(Error::NotEmpty { .. })));
+            fs::remove_dir(root.join(sign_of_use)).unwrap();
+        }
+        assert!(!is_used(&root));
+        let keys =
+            SharedKeys { signing: Zeroizing::new([1; 32]), deployment: Zeroizing::new([2; 32]) };
+        let role = Role::Voter { cluster: 8, node: 1 };
+        Restored::begin(&root).unwrap().finish(role, &keys).unwrap();
+        assert!(is_used(&root));
+        assert_eq!(*deployment_key(&root.join("keys")).unwrap(), [2; 32]);
+        assert_eq!(fs::read_dir(volume.path()).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn only_an_unused_directory_of_another_cluster_is_removed() {
+        for (node, cluster, stays) in [(0, 8, false), (0, 7, true), (2, 8, true)] {
+            let volume = tempfile::tempdir().unwrap();
+            let root = volume.path().join("data");
+            drop(refused_start(&root));
+            store_node_id(&root, node).unwrap();
+            remove_unused_of_other(&root, cluster).unwrap();
+            assert_eq!(fs::read_dir(volume.path()).unwrap().count(), usize::from(stays));
+        }
+    }
+
+    #[test]
+    fn the_leftover_of_a_killed_restore_is_removed_but_not_a_running_one() {
+        let volume = tempfile::tempdir().unwrap();
+        let root = volume.path().join("data");
+        fs::create_dir_all(volume.path().join("data.restoring/log")).unwrap();
+        remove_leftover(&root).unwrap();
+        let _running = Restored::begin(&root).unwrap();
+        assert!(matches!(remove_leftover(&root), Err(Error::Locked { .. })));
+    }
 }

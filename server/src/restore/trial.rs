@@ -14,7 +14,7 @@ use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Node, Options};
 
 use super::{Asked, NewNode, restore, restore_with};
-use crate::data_dir::DataDir;
+use crate::data_dir::{DataDir, SharedKeys};
 
 #[derive(Debug)]
 pub struct Trial<'a> {
@@ -64,12 +64,12 @@ impl Trial<'_> {
             erasures: Sources::default(),
         };
         let made = if let Some(keys) = self.keys {
-            restore(&asked(keys.to_owned()), tell).await?
+            restore(&asked(SharedKeys::read(keys)?), tell).await?
         } else {
             // Nothing is decrypted, so the keys of any new data directory will do.
             let other = self.scratch.join("other");
             DataDir::open_in(&other, None)?;
-            restore_with(&asked(other.join("keys")), None, tell).await?
+            restore_with(&asked(SharedKeys::read(&other.join("keys"))?), None, tell).await?
         };
         Ok(made.index)
     }

@@ -1,24 +1,48 @@
-//! What autopilot needs from the server: this node's address, a place for its id, and whether a
-//! backup forbids an empty start.
+//! What autopilot needs from the server: this node's address, a place for its id, whether a
+//! backup forbids an empty start, and whether the node has the files that a voter keeps.
 
 use std::io;
 use std::net::{SocketAddr, ToSocketAddrs, UdpSocket};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::future::BoxFuture;
+use holdfast_http::state::AppState;
 use holdfast_objects::Place;
 use holdfast_replication::{Autopilot, Host};
 use holdfast_snapshot::backup::MANIFESTS;
+use tokio::sync::watch;
 
 use super::Error;
 use crate::config::Config;
 use crate::data_dir::{self, DataDir};
 
+/// Whether this node has copied the photos and import files of the other members. A voter without
+/// them would let the next voter be replaced, and with it their last copy.
+#[derive(Clone, Default)]
+pub(super) struct Copies(Arc<AtomicBool>);
+
+impl Copies {
+    pub async fn wait(self, state: AppState, mut stopping: watch::Receiver<bool>) {
+        let copied = async {
+            state.media().wait_for_copies().await;
+            state.imports().wait_for_copies().await;
+        };
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            // Relaxed, here and below: an independent flag.
+            () = copied => self.0.store(true, Ordering::Relaxed),
+        }
+    }
+}
+
 pub(super) fn options(
     config: &Config,
     data_dir: &DataDir,
     backup: Option<Place>,
+    copies: Copies,
 ) -> Result<Option<Autopilot>, Error> {
     let Some(cluster) = &config.cluster else { return Ok(None) };
     let Some(settings) = &cluster.autopilot else { return Ok(None) };
@@ -32,7 +56,7 @@ pub(super) fn options(
         votes: settings.votes,
         stable_after: settings.stable_after,
         remove_after: settings.remove_after,
-        host: Arc::new(Machine { data_dir: data_dir.root().to_owned(), backup }),
+        host: Arc::new(Machine { data_dir: data_dir.root().to_owned(), backup, copies }),
     }))
 }
 
@@ -53,11 +77,16 @@ fn address_towards<'a>(
 struct Machine {
     data_dir: PathBuf,
     backup: Option<Place>,
+    copies: Copies,
 }
 
 impl Host for Machine {
     fn store_id(&self, node: u64) -> io::Result<()> {
         data_dir::store_node_id(&self.data_dir, node).map_err(io::Error::other)
+    }
+
+    fn may_vote(&self) -> bool {
+        self.copies.0.load(Ordering::Relaxed)
     }
 
     fn objection_to_founding(&self) -> BoxFuture<'_, Option<String>> {
@@ -66,9 +95,10 @@ impl Host for Machine {
                 Ok(snapshots) if snapshots.is_empty() => None,
                 Ok(_) => Some(
                     "every seed is empty, but backup.to has a backup, so no empty cluster is founded. \
-                     Restore it on the first seed with `holdfast admin backup restore`, and the other \
-                     nodes join that one: docs/backup.md has the steps. To start with nothing instead, \
-                     give backup.to another place"
+                     To restore it, give all nodes a new cluster.id and a new backup.to, and run \
+                     `holdfast admin backup restore --from OLD_PLACE --if-empty` on each before it \
+                     starts: docs/operations.md has the steps under \"Restore\". To start with \
+                     nothing instead, only give backup.to another place"
                         .into(),
                 ),
                 Err(error) => Some(format!(

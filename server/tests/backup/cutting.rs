@@ -16,6 +16,7 @@ use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::backup::survey::Survey;
 use holdfast_server::backup::verify::verify;
 use holdfast_server::config::Backup;
+use holdfast_server::data_dir::SharedKeys;
 use holdfast_snapshot::backup::{Hash, Start};
 use tempfile::TempDir;
 use tokio::sync::watch;
@@ -94,7 +95,7 @@ async fn restored(dir: &TempDir, at: At, point: &Point) -> Made {
         from: place(dir),
         at,
         nodes,
-        keys: dir.path().join("keys"),
+        keys: SharedKeys::read(&dir.path().join("keys")).unwrap(),
         erasures: Default::default(),
     };
     let made = restore(&asked, |_| {}).await.unwrap();
@@ -117,6 +118,7 @@ async fn purged_entries_are_in_the_backup_and_a_restore_has_every_booking() {
         place: place(&dir),
         node: node.clone(),
         audit: None,
+        files: Vec::new(),
         cluster: CLUSTER,
         keys: making::keys(),
     };

@@ -13,6 +13,7 @@ use holdfast_server::backup::archiver::{Archiver, Source};
 use holdfast_server::backup::place::Place;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
+use holdfast_server::data_dir::SharedKeys;
 use holdfast_server::seal::key_name;
 use holdfast_snapshot::backup::{Hash, Segment, Start};
 use tempfile::TempDir;
@@ -68,6 +69,7 @@ impl Making {
             place: self.place(),
             node: self.node.clone(),
             audit: None,
+            files: Vec::new(),
             cluster: CLUSTER,
             keys: keys(),
         }
@@ -131,7 +133,13 @@ impl Making {
 
     pub fn asked(&self, at: At, data_dir: &Path) -> Asked {
         let nodes = vec![NewNode { data_dir: data_dir.to_owned(), cluster: None }];
-        Asked { from: self.place(), at, nodes, keys: self.keys(), erasures: Default::default() }
+        Asked {
+            from: self.place(),
+            at,
+            nodes,
+            keys: SharedKeys::read(&self.keys()).unwrap(),
+            erasures: Default::default(),
+        }
     }
 
     /// The reason why a restore is refused. It must leave no files behind.

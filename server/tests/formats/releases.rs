@@ -125,6 +125,8 @@ async fn restores_whole(release: &str, mut recording: Recording) {
     let keys = dir.path().join("data/keys").display().to_string();
     let restored = dir.path().join("restored");
     admin(&restored, &["restore", "--from", &backup, "--at", "latest", "--keys", &keys]);
+    let verified = admin(&restored, &["backup", "verify", "--from", &backup]);
+    assert!(verified["ok"] == true && verified["files"] == 0, "{verified}");
     recording.exchanges.retain(|exchange| !exchange.not_in_backup);
     opens_whole(&restored, &recording).await;
 }

@@ -140,7 +140,7 @@ async fn bookings_pass_a_running_job_and_a_suspension_ends_it() {
 }
 
 #[tokio::test]
-async fn after_a_restore_a_job_without_its_file_fails_and_says_how_far_it_came() {
+async fn after_a_restore_a_job_goes_on_or_without_its_file_says_how_far_it_came() {
     let (dir, server, mut partner) = alone().await;
     let other = tempfile::tempdir().unwrap();
     let (backup, keys) = (other.path().join("backup"), dir.path().join("keys"));
@@ -151,6 +151,18 @@ async fn after_a_restore_a_job_without_its_file_fails_and_says_how_far_it_came()
     admin(dir.path(), &["backup", "--to", backup]);
     server.kill();
 
+    let whole = other.path().join("whole");
+    admin(&whole, &["restore", "--from", backup, "--at", "latest", "--keys", keys]);
+    let server = Server::start(&whole);
+    partner.turn_to(&server);
+    let lines = |job: &Value| job["counts"]["lines"].as_u64();
+    let before = lines(&partner.job_once(&job, |_| true).await);
+    let later = partner.job_once(&job, |job| lines(job) > before || job["status"] != "running");
+    assert_ne!(later.await["status"], "failed");
+    assert_eq!(partner.report(&earlier).await.len(), 1);
+    server.kill();
+
+    std::fs::remove_dir_all(Path::new(backup).join("files")).unwrap();
     let data = other.path().join("data");
     admin(&data, &["restore", "--from", backup, "--at", "latest", "--keys", keys]);
     let server = Server::start(&data);
@@ -158,4 +170,19 @@ async fn after_a_restore_a_job_without_its_file_fails_and_says_how_far_it_came()
     has_failed(&partner, &job, "import.file_lost").await;
     let report = Request::get(earlier["report"]["url"].as_str().unwrap());
     refused(&partner.send(&report).await, 410, "import.file_lost");
+}
+
+#[tokio::test]
+async fn the_continuous_backup_gets_the_file_of_a_job_that_ends_between_two_rounds() {
+    let dir = tempfile::tempdir().unwrap();
+    let backup = dir.path().join("backup");
+    let mut command = Command::new(binary());
+    command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]);
+    command.env("HOLDFAST_BACKUP_TO", format!("file://{}", backup.display()));
+    command.env("HOLDFAST_BACKUP_EVERY", "1s");
+    let server = Server::run(command, &dir.path().join("data")).unwrap();
+    let partner = Partner::open(&server).await;
+    partner.import(&partner.file("", CSV, partner.deltas([(0, "x")]))).await;
+    let copied = || std::fs::read_dir(backup.join("files")).map_or(0, Iterator::count);
+    until("the backup has the file and its report", async || copied() == 2).await;
 }

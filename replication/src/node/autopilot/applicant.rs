@@ -39,7 +39,7 @@ impl Applicant {
     pub async fn run(self: Arc<Self>, alarm: Alarm) {
         let replica = &self.replica;
         let Some(autopilot) = &replica.autopilot else { return };
-        let application = Application {
+        let mut application = Application {
             node: replica.me.node,
             member: Member { address: autopilot.address.clone(), disk: replica.me.disk },
             votes: autopilot.votes,
@@ -48,6 +48,7 @@ impl Applicant {
         let mut contacts = Contacts::new(replica.peers.clone(), replica.group);
         while !self.has_withdrawn.load(Ordering::Relaxed) {
             if !self.has_place() {
+                application.votes = autopilot.votes && autopilot.host.may_vote();
                 let verdicts = contacts.ask(&self.others(autopilot), &application).await;
                 contacts.tell(&verdicts);
                 for verdict in verdicts {

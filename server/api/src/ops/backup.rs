@@ -111,7 +111,8 @@ pub(super) fn show(state: &AppState) {
     if let Some(written_ms) = report.snapshot_ms {
         metrics::gauge!("holdfast_backup_snapshot_age_seconds").set(age(written_ms));
     }
-    metrics::gauge!("holdfast_backup_failing").set(f64::from(u8::from(report.failing.is_some())));
+    let is_failing = report.failing.is_some() || report.files_failing.is_some();
+    metrics::gauge!("holdfast_backup_failing").set(f64::from(u8::from(is_failing)));
     metrics::counter!("holdfast_backup_failures_total").absolute(report.failures);
     metrics::counter!("holdfast_backup_holes_total").absolute(report.holes);
     metrics::counter!("holdfast_backup_bytes_total").absolute(report.bytes);

@@ -216,7 +216,10 @@ impl<'a> Run<'a> {
         });
         ended.await?;
         metrics::counter!("holdfast_imports_total", "result" => result).increment(1);
-        files.discard(self.job.file).await;
+        // With a backup, a sweep deletes it later.
+        if self.imports.backup_grace_ms.get().is_none() {
+            files.discard(self.job.file).await;
+        }
         Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! `holdfast admin backup …` and `holdfast admin restore`.
 //!
 //! The running node writes a backup; listing, verifying and restoring need no node. **Invariant:**
-//! a restore never writes into a directory that is not empty.
+//! a restore never writes into a directory that has data.
 
 mod check;
 
@@ -21,7 +21,7 @@ use super::{node, time};
 use crate::cli::output;
 use crate::cli::progress::Progress;
 use crate::config::{Config, Flags, environment};
-use crate::restore::{self, Asked, Made, NewNode, keys_of};
+use crate::restore::{self, Asked, Made, NewNode, if_empty, keys_of};
 use crate::serve::StopSignal;
 
 #[derive(Debug, clap::Args)]
@@ -40,6 +40,13 @@ enum Call {
     List(Source),
     /// Read and replay a whole backup, restore it to a scratch directory, and start a node on that
     Verify(check::Args),
+    /// The same as `holdfast admin restore`
+    Restore {
+        #[arg(from_global)]
+        data_dir: Option<PathBuf>,
+        #[command(flatten)]
+        args: RestoreArgs,
+    },
 }
 
 #[derive(Debug, clap::Args)]
@@ -60,14 +67,14 @@ pub struct RestoreArgs {
     #[command(flatten)]
     source: Source,
     /// `latest`, a log index, a time such as 2026-11-22T10:00:00Z, or an age such as 10m
-    #[arg(long, value_name = "POINT", value_parser = time::point)]
+    #[arg(long, value_name = "POINT", value_parser = time::point, default_value = "latest")]
     at: At,
     /// Directory with signing.key and deployment.key of the original cluster [default: the keys in
     /// the configuration]
     #[arg(long, value_name = "DIR")]
     keys: Option<PathBuf>,
     /// Configuration file of a voter of the new cluster; repeat it for each voter. Without it, a
-    /// single node is restored to --data-dir
+    /// single node is restored to --data-dir; without --keys too, as the environment configures it
     #[arg(long, value_name = "FILE")]
     config: Vec<PathBuf>,
     /// A later backup of the same deployment, whose erasures are applied too; may be repeated
@@ -76,6 +83,10 @@ pub struct RestoreArgs {
     /// Restore even if the list of erasures is damaged, so that erased people may come back
     #[arg(long)]
     accept_lost_erasures: bool,
+    /// Do nothing if the node has data, or if it is not the first seed of a cluster with autopilot;
+    /// every node can run this before each start
+    #[arg(long)]
+    if_empty: bool,
 }
 
 /// `false` if the command found damage.
@@ -88,6 +99,9 @@ pub async fn run(target: &Target, args: Args, json: bool) -> anyhow::Result<bool
         None => write(target, args.to, json).await.map(|()| true),
         Some(Call::List(source)) => check::list(&source, json).await,
         Some(Call::Verify(args)) => check::verify(&args, json).await,
+        Some(Call::Restore { data_dir, args }) => {
+            Box::pin(restore(data_dir, args, json)).await.map(|()| true)
+        }
     }
 }
 
@@ -133,15 +147,31 @@ pub async fn restore(
         "--data-dir names one node: set data_dir in each --config file"
     );
     let flags = Flags { data_dir, ..Flags::default() };
-    let mut nodes = Vec::new();
+    ensure!(
+        !args.if_empty || args.config.len() < 2,
+        "--if-empty is for one node: give one --config"
+    );
+    let mut configs = Vec::new();
     // The environment describes one node, not several.
     let load = if args.config.len() == 1 { Config::of_process } else { Config::load };
     for file in &args.config {
         let config = load(Some(file), &flags)?;
         let names_cluster = config.cluster.is_some() || args.config.len() == 1;
         ensure!(names_cluster, "{} has no [cluster] section", file.display());
-        nodes.push(NewNode { data_dir: config.data_dir, cluster: config.cluster });
+        configs.push(config);
     }
+    if configs.is_empty() && (args.if_empty || args.keys.is_none()) {
+        configs.push(Config::of_process(environment::file(None).as_deref(), &flags)?);
+    }
+    if args.if_empty
+        && let Some(config) = configs.first()
+        && let Some(why) = if_empty::reason_to_skip(config).await?
+    {
+        let answer = serde_json::json!({"skipped": why});
+        return output::show(&answer, json, |_| format!("nothing was restored: {why}"));
+    }
+    let node = |config: Config| NewNode { data_dir: config.data_dir, cluster: config.cluster };
+    let mut nodes: Vec<NewNode> = configs.into_iter().map(node).collect();
     if nodes.is_empty() {
         nodes.push(NewNode { data_dir: environment::data_dir(flags.data_dir)?, cluster: None });
     }
@@ -153,19 +183,37 @@ pub async fn restore(
     };
     let asked = Asked { from: args.source.open()?, at: args.at, nodes, keys, erasures };
     let progress = Progress::start("listing the backup", Some(asked.from.clone()));
-    let made = unless_stopped(restore::restore(&asked, |step| progress.step(step))).await?;
+    let made =
+        unless_stopped(Box::pin(restore::restore(&asked, |step| progress.step(step)))).await?;
     drop(progress);
     output::show(
         &made,
         json,
-        |Made { index, log_time_ms, snapshot_index, entries, bytes, erasures }| {
+        |Made {
+             index,
+             log_time_ms,
+             snapshot_index,
+             entries,
+             bytes,
+             erasures,
+             files,
+             files_lost,
+         }| {
             let dirs = asked.nodes.iter().map(|node| format!("\n  {}", node.data_dir.display()));
             let (at, dirs) = (utc(*log_time_ms), dirs.collect::<String>());
             let erased = (*erasures > 0).then(|| format!(", {erasures} erasures to keep"));
             let erased = erased.unwrap_or_default();
+            let files = match (*files, *files_lost) {
+                (0, 0) => "the backup has no photos or files of imports for this point".to_owned(),
+                (files, 0) => format!("{files} files of photos and imports"),
+                (files, lost) => format!(
+                    "{files} files of photos and imports; {lost} photos or chunks are missing or \
+                     damaged, and `holdfast admin backup verify` names them"
+                ),
+            };
             format!(
                 "restored up to entry {index} ({at}): snapshot at {snapshot_index} and {entries} \
-             entries, {bytes} bytes read{erased}{dirs}"
+             entries, {bytes} bytes read{erased}{dirs}\n{files}"
             )
         },
     )

@@ -1,6 +1,7 @@
 //! Where the files of photos lie: on the disks of three real processes, or in moto's S3.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use holdfast_server::client::Limits;
@@ -43,6 +44,74 @@ async fn a_photo_outlives_its_node_and_every_node_gets_an_intact_copy() {
     assert_eq!(pixels(&guest, url_of(&photo)).await.dimensions(), (50, 30));
     assert_eq!(guest.get(url_of(&first)).await.unwrap().body, intact);
     assert_eq!(fs::read(file(&first)).unwrap(), intact, "the damaged copy is replaced");
+}
+
+/// Runs `holdfast admin backup …` with these variables; returns what it says.
+fn backup(words: &[&str], variables: &[(String, String)]) -> String {
+    let mut command = Command::new(binary());
+    command.args(["admin", "backup"]).args(words).envs(variables.iter().cloned());
+    let done = command.output().unwrap();
+    assert!(done.status.success(), "{done:?}");
+    String::from_utf8(done.stdout).unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_photo_outlives_the_loss_of_everything_and_then_of_each_voter() {
+    let dir = tempfile::tempdir().unwrap();
+    let [data, old, new] =
+        ["data", "old", "new"].map(|name| dir.path().join(name).display().to_string());
+    let server = Server::start(Path::new(&data));
+    let partner = server.client("partner", "chain", Limits::default());
+    let hotel = create(&partner, "/v1/hotels", &hotel_body()).await;
+    let photo = upload(&partner, &hotel, &jpeg(40, 30), json!({})).await;
+    backup(&["--to", &old, "--data-dir", &data], &[]);
+    server.kill();
+
+    let mut nodes = Nodes::new(3);
+    for name in ["keys/signing.key", "keys/deployment.key"] {
+        fs::copy(Path::new(&data).join(name), nodes.file(1).with_file_name(name)).unwrap();
+    }
+    for node in 1..=3 {
+        // Its certificate names one id, and autopilot gives others.
+        let text = fs::read_to_string(nodes.file(node)).unwrap();
+        let [tls, voters] = ["[cluster.tls]", "[cluster.voters]"].map(|it| text.find(it).unwrap());
+        fs::write(nodes.file(node), [&text[..tls], &text[voters..]].concat()).unwrap();
+        let variables = [
+            ("HOLDFAST_CONFIG", nodes.file(node).display().to_string()),
+            ("HOLDFAST_CLUSTER_AUTOPILOT", "true".to_owned()),
+            ("HOLDFAST_CLUSTER_STABLE_AFTER_MS", "0".to_owned()),
+            ("HOLDFAST_BACKUP_TO", format!("file://{new}")),
+        ];
+        let variables = variables.map(|(name, value)| (name.to_owned(), value));
+        nodes.environment.insert(node, variables.to_vec());
+    }
+    let restores = |nodes: &Nodes, node: u64| {
+        let said = backup(&["restore", "--from", &old, "--if-empty"], &nodes.environment[&node]);
+        said.contains("restored up to")
+    };
+    let (mut order, others): (Vec<u64>, Vec<u64>) = (1..=3).partition(|it| restores(&nodes, *it));
+    assert_eq!(order.len(), 1, "only the first seed restores");
+    assert!(!restores(&nodes, order[0]), "it has data now");
+    order.extend(others);
+    for &node in &order {
+        nodes.start(node);
+        nodes.ready(node).await;
+    }
+    until("the new backup has begun", async || Path::new(&new).join("log").exists()).await;
+
+    let name = url_of(&photo).rsplit('/').next().unwrap();
+    for &node in &order {
+        // The last change of the voters has then reached every node.
+        nodes.digests_agree().await;
+        nodes.up.remove(&node).unwrap().kill();
+        fs::remove_dir_all(nodes.data(node)).unwrap();
+        assert!(!restores(&nodes, node), "a node of a cluster that has run joins it");
+        nodes.start(node);
+        nodes.ready(node).await;
+        assert!(nodes.data(node).join("photos/files").join(name).exists(), "a voter has a copy");
+    }
+    let guest = nodes.anonymous(order[0], Limits::default());
+    assert_eq!(pixels(&guest, url_of(&photo)).await.dimensions(), (40, 30));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -7,7 +7,7 @@ super::codes! {
         "The files of all partners together have reached their limit."
         "Wait for the time in `Retry-After`.";
     ["import.file_lost", 410] "The file is gone"
-        "There is no intact copy of the file or the report. Backups contain neither."
+        "There is no intact copy of the file or the report."
         "If the import failed, import the lines after the first `counts.lines` as a new file.";
     ["import.not_found", 404] "Import not found"
         "Your organisation has no import with this id."

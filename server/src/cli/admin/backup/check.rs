@@ -48,13 +48,14 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
     let proved = unless_stopped(Box::pin(prove(&place, args.keys.as_deref(), &scratch))).await;
     // The directory holds only files that this command wrote.
     let _ = fs::remove_dir_all(&scratch);
-    let (Verified { survey, snapshots, entries, last, wrong }, proof) = proved?;
+    let (Verified { survey, snapshots, entries, files, last, wrong }, proof) = proved?;
     let (is_good, survey) = (wrong.is_empty(), Survey { wrong, ..survey });
     let digest = json!(last.map(|(_, digest)| parts(&digest)));
     if json {
         let mut report = summary(&survey);
         report["snapshots_loaded"] = snapshots.into();
         report["entries_replayed"] = entries.into();
+        report["files"] = files.into();
         report["restored"] = json!(proof);
         report["digest"] = digest;
         return output::json(&report).map(|()| is_good);
@@ -65,6 +66,12 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
             if keys_checked { "deployment.key fits" } else { "use --keys to check the keys too" };
         say(format!("restored up to entry {index}, and started with {hotels} hotels; {keys}"))?;
     }
+    say(match files {
+        0 => "the backup has no photos or files of imports: there were none, they lie in a \
+              bucket, or an earlier version wrote it"
+            .to_owned(),
+        files => format!("{files} files of photos and imports are intact"),
+    })?;
     let verdict = if is_good { "no damage found" } else { "do not rely on this backup" };
     say(format!("{verdict}: {snapshots} snapshots loaded, {entries} entries replayed"))?;
     Ok(is_good)

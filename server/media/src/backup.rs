@@ -1,0 +1,38 @@
+//! The photos on the nodes' disks, as a backup sees them: one bundle with the sizes of each.
+
+use futures_util::future::BoxFuture;
+use holdfast_app::clock;
+use holdfast_app::registry::ids_of;
+use holdfast_objects::on_disks::{Bundle, BundleId, OnDisks, PHOTOS, Scope};
+
+use crate::Media;
+use crate::album::Stored;
+use crate::files::{Error, Files};
+use crate::limits::PHOTO_RECENT_MS;
+
+impl OnDisks for Media {
+    fn bundles(&self, scope: Scope) -> Vec<BundleId> {
+        if matches!(self.files, Files::Store(_)) {
+            return Vec::new();
+        }
+        // An id begins with the time at which it was made.
+        let since_ms = clock::wall_clock_ms().saturating_sub(PHOTO_RECENT_MS);
+        let after = (scope == Scope::Recent).then_some(u128::from(since_ms) << 80);
+        ids_of::<Stored>(self.app.reader(), after).map(|id| BundleId { id, part: 0 }).collect()
+    }
+
+    fn read_bundle(&self, bundle: BundleId) -> BoxFuture<'_, Result<Bundle, String>> {
+        Box::pin(async move {
+            let stored = self.app.row::<Stored>(bundle.id).ok().flatten();
+            let mut files = Bundle::new();
+            for (name, digest) in stored.map(|it| it.digests).unwrap_or_default() {
+                match self.files.read(&name, digest).await {
+                    Ok(content) => files.push((format!("{PHOTOS}/{name}"), content)),
+                    Err(Error::Lost) => {}
+                    Err(Error::Unavailable(why)) => return Err(why),
+                }
+            }
+            Ok(files)
+        })
+    }
+}

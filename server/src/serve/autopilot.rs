@@ -96,7 +96,7 @@ impl Host for Machine {
                 Ok(_) => Some(
                     "every seed is empty, but backup.to has a backup, so no empty cluster is founded. \
                      To restore it, give all nodes a new cluster.id and a new backup.to, and run \
-                     `holdfast admin backup restore --from OLD_PLACE --if-empty` on each before it \
+                     `holdfast admin restore --from OLD_PLACE --if-empty` on each before it \
                      starts: docs/operations.md has the steps under \"Restore\". To start with \
                      nothing instead, only give backup.to another place"
                         .into(),

@@ -257,7 +257,7 @@ async fn seeds_that_lost_all_disks_refuse_to_start_empty_and_are_restored_from_t
     for server in SEEDS.map(|seed| nodes.spawn(seed)) {
         let ended = server.serving().err().expect("an empty start is refused");
         assert_eq!(ended.code, Some(1), "{}", ended.said);
-        for words in ["backup.to has a backup", "holdfast admin backup restore"] {
+        for words in ["backup.to has a backup", "holdfast admin restore"] {
             assert!(ended.said.contains(words), "{}", ended.said);
         }
     }
@@ -268,7 +268,7 @@ async fn seeds_that_lost_all_disks_refuse_to_start_empty_and_are_restored_from_t
         let text = fs::read_to_string(nodes.file(seed)).unwrap();
         fs::write(nodes.file(seed), text.replace(old_place, new_place)).unwrap();
         let mut restore = Command::new(binary());
-        restore.args(["admin", "backup", "restore", "--from", old_place, "--if-empty"]);
+        restore.args(["admin", "restore", "--from", old_place, "--if-empty"]);
         let done = restore.env("HOLDFAST_CONFIG", nodes.file(seed)).output().unwrap();
         assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
     }

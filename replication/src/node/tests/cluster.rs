@@ -260,7 +260,7 @@ async fn the_only_voter_is_never_safe_to_stop() {
     let dir = directory();
     let node = Node::open(options(&dir)).await.expect("opened");
     let why = node.membership().safe_to_stop(None).await.expect_err("nothing else writes");
-    assert!(why.contains("only 0 of 1 voters"), "{why}");
+    assert!(why.contains("runs alone"), "{why}");
     node.shutdown().await;
 }
 

@@ -40,13 +40,6 @@ enum Call {
     List(Source),
     /// Read and replay a whole backup, restore it to a scratch directory, and start a node on that
     Verify(check::Args),
-    /// The same as `holdfast admin restore`
-    Restore {
-        #[arg(from_global)]
-        data_dir: Option<PathBuf>,
-        #[command(flatten)]
-        args: RestoreArgs,
-    },
 }
 
 #[derive(Debug, clap::Args)]
@@ -99,9 +92,6 @@ pub async fn run(target: &Target, args: Args, json: bool) -> anyhow::Result<bool
         None => write(target, args.to, json).await.map(|()| true),
         Some(Call::List(source)) => check::list(&source, json).await,
         Some(Call::Verify(args)) => check::verify(&args, json).await,
-        Some(Call::Restore { data_dir, args }) => {
-            Box::pin(restore(data_dir, args, json)).await.map(|()| true)
-        }
     }
 }
 

@@ -121,14 +121,14 @@ async fn a_restore_brings_back_the_audit_up_to_its_point() {
     assert_eq!(restored("latest", "latest").await, trails[1]);
 
     // The loss of the folder, of its oldest segment or of its newest is reported.
-    let segments = std::fs::read_dir(path("backup/audit")).unwrap();
+    let segments = fs::read_dir(path("backup/audit")).unwrap();
     let segments = segments.map(|segment| segment.unwrap().path());
     for lost in segments.chain([path("backup/audit")]).collect::<Vec<_>>() {
-        std::fs::rename(&lost, path("lost")).unwrap();
+        fs::rename(&lost, path("lost")).unwrap();
         let verified = admin_command(&path("data"), &["backup", "verify", "--from", &place]);
         let said = String::from_utf8_lossy(&verified.stdout);
         assert!(!verified.status.success() && said.contains("the audit trail lacks"), "{said}");
-        std::fs::rename(path("lost"), &lost).unwrap();
+        fs::rename(path("lost"), &lost).unwrap();
     }
 
     // Damage is reported, and does not prevent a restore.

@@ -46,10 +46,10 @@ async fn a_photo_outlives_its_node_and_every_node_gets_an_intact_copy() {
     assert_eq!(fs::read(file(&first)).unwrap(), intact, "the damaged copy is replaced");
 }
 
-/// Runs `holdfast admin backup …` with these variables; returns what it says.
-fn backup(words: &[&str], variables: &[(String, String)]) -> String {
+/// Runs `holdfast admin …` with these variables; returns what it says.
+fn admin(words: &[&str], variables: &[(String, String)]) -> String {
     let mut command = Command::new(binary());
-    command.args(["admin", "backup"]).args(words).envs(variables.iter().cloned());
+    command.arg("admin").args(words).envs(variables.iter().cloned());
     let done = command.output().unwrap();
     assert!(done.status.success(), "{done:?}");
     String::from_utf8(done.stdout).unwrap()
@@ -64,7 +64,7 @@ async fn a_photo_outlives_the_loss_of_everything_and_then_of_each_voter() {
     let partner = server.client("partner", "chain", Limits::default());
     let hotel = create(&partner, "/v1/hotels", &hotel_body()).await;
     let photo = upload(&partner, &hotel, &jpeg(40, 30), json!({})).await;
-    backup(&["--to", &old, "--data-dir", &data], &[]);
+    admin(&["backup", "--to", &old, "--data-dir", &data], &[]);
     server.kill();
 
     let mut nodes = Nodes::new(3);
@@ -86,7 +86,7 @@ async fn a_photo_outlives_the_loss_of_everything_and_then_of_each_voter() {
         nodes.environment.insert(node, variables.to_vec());
     }
     let restores = |nodes: &Nodes, node: u64| {
-        let said = backup(&["restore", "--from", &old, "--if-empty"], &nodes.environment[&node]);
+        let said = admin(&["restore", "--from", &old, "--if-empty"], &nodes.environment[&node]);
         said.contains("restored up to")
     };
     let (mut order, others): (Vec<u64>, Vec<u64>) = (1..=3).partition(|it| restores(&nodes, *it));

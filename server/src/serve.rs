@@ -51,6 +51,8 @@ use self::public::Public;
 use self::recording::Recording;
 pub use self::stop::StopSignal;
 
+const STARTING: &str = "this node reads its log, or waits for its id; its output says which";
+
 /// Why the server did not start.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -170,14 +172,27 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     let copies = autopilot::Copies::default();
     let place = backup.as_ref().map(|it| it.0.clone());
     let autopilot = autopilot::options(&config, &data_dir, place, copies.clone())?;
+    let ops_tls = ops_with_tls.as_ref().map(Listener::address);
+    let addresses = Addresses { http: http.address(), ops: ops.address(), ops_tls };
+    // It may have to wait for other nodes, which may be started only once this one is alive.
+    let answers_probes = autopilot.is_some();
+    if answers_probes {
+        data_dir.publish(addresses)?;
+    }
     let options =
         Options { autopilot, on_progress, observer, follower, ..options(&config, &data_dir) };
+    let opening = Box::pin(async {
+        match answers_probes {
+            true => ops.starting_during(STARTING, Node::open(options)).await,
+            false => Node::open(options).await,
+        }
+    });
     let (http, node) = match config.http.port() {
         // No proxy knows this port, and the system might give it to another process.
-        0 => (Ok(http), Node::open(options).await),
-        _ => http.closed_during(Box::pin(Node::open(options))).await,
+        0 => (Ok(http), opening.await),
+        _ => http.closed_during(opening).await,
     };
-    let node = node.map_err(Error::of_open)?;
+    let node = node.map_err(Error::of_open).inspect_err(|_| data_dir.withdraw())?;
     let ready = async {
         data_dir.log_is_made(node.status().node)?;
         let http = http?;
@@ -205,8 +220,6 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     }
     let config = Arc::new(config);
 
-    let ops_tls = ops_with_tls.as_ref().map(Listener::address);
-    let addresses = Addresses { http: http.address(), ops: ops.address(), ops_tls };
     let (stop, stopping) = watch::channel(false);
     let (fail, failed) = watch::channel(None);
     let bulk = state.lanes().bulk().handle();

@@ -7,7 +7,10 @@ use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
+use axum::Router;
+use axum::routing::get;
+use futures_util::future::{BoxFuture, join};
+use http::StatusCode;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 
@@ -71,6 +74,40 @@ impl Listener {
             Ok(socket) => (Ok(Self { socket, ..self }), done),
             Err(source) => (Err(Error { address: self.address, source }), done),
         }
+    }
+
+    /// Until `work` is done, answers that the process lives but is not ready, for this reason.
+    pub async fn starting_during<T>(
+        &self,
+        reason: &'static str,
+        work: impl Future<Output = T>,
+    ) -> T {
+        let Ok(socket) = self.socket.try_clone() else { return work.await };
+        let Self { address, name, connections_max, per_address, pace, .. } = *self;
+        let (trusted, tls) = (self.trusted.clone(), self.tls.clone());
+        let threads = DoorThreads::default();
+        let meanwhile = Self {
+            socket,
+            address,
+            name,
+            connections_max,
+            per_address,
+            trusted,
+            pace,
+            tls,
+            threads,
+        };
+        let routes =
+            Router::new().route("/healthz", get(async || "ok\n")).fallback(async move || {
+                (StatusCode::SERVICE_UNAVAILABLE, format!("starting: {reason}\n"))
+            });
+        let (stop, stopping) = watch::channel(false);
+        let work = async {
+            let done = work.await;
+            stop.send_replace(true);
+            done
+        };
+        join(work, meanwhile.run(routes, stopping)).await.0
     }
 
     /// The bound address, with the actual port.

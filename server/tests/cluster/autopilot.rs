@@ -255,7 +255,7 @@ async fn seeds_that_lost_all_disks_refuse_to_start_empty_and_are_restored_from_t
         wipe(&mut nodes, seed);
     }
     for server in SEEDS.map(|seed| nodes.spawn(seed)) {
-        let ended = server.serving().err().expect("an empty start is refused");
+        let ended = server.ended(Duration::from_secs(120));
         assert_eq!(ended.code, Some(1), "{}", ended.said);
         for words in ["backup.to has a backup", "holdfast admin restore"] {
             assert!(ended.said.contains(words), "{}", ended.said);
@@ -297,11 +297,13 @@ async fn a_cluster_switches_autopilot_on_node_by_node_and_then_replaces_a_wiped_
 }
 
 #[tokio::test]
-async fn a_node_that_waits_for_its_id_stops_in_order() {
+async fn a_node_that_waits_for_its_id_answers_probes_and_stops_in_order() {
     let nodes = Nodes::new(3);
     with_seeds(&nodes, &[1]);
     let mut server = nodes.spawn(1);
     until("it waits for the other seeds", async || server.said().contains(WAITS)).await;
+    let (status, text) = nodes.readyz(1).await;
+    assert!(status == 503 && text.contains("waits for its id"), "{status} {text}");
     assert_eq!(server.stop(), Some(0));
 }
 
@@ -310,7 +312,7 @@ fn a_seed_whose_address_is_not_the_one_in_the_seeds_says_what_to_set() {
     let nodes = Nodes::new(3);
     with_seeds(&nodes, &[1]);
     set(&nodes, 1, "address", "node.test.invalid:7400");
-    let ended = nodes.try_start(1).err().expect("it is refused");
+    let ended = nodes.spawn(1).ended(Duration::from_secs(120));
     assert_eq!(ended.code, Some(1), "{}", ended.said);
     let advice = format!("Set cluster.address to {}", address(&nodes, 1));
     assert!(ended.said.contains(&advice), "{}", ended.said);

@@ -51,7 +51,7 @@ use self::public::Public;
 use self::recording::Recording;
 pub use self::stop::StopSignal;
 
-const STARTING: &str = "this node reads its log, or waits for its id; its output says which";
+const STARTING: &str = "starting: this node reads its log, or waits for its id\n";
 
 /// Why the server did not start.
 #[derive(Debug, thiserror::Error)]

@@ -23,7 +23,7 @@ use crate::replica::Replica;
 /// The members of a group, and the changes that its leader can make.
 pub(crate) struct Members {
     pub replica: Arc<Replica>,
-    /// Held while a member is added, and while versions are put in force.
+    /// Held while the members are changed, and while versions are put in force.
     pub changing: tokio::sync::Mutex<()>,
 }
 
@@ -119,6 +119,7 @@ impl Members {
     }
 
     async fn promote(&self, node: u64) -> Made {
+        let _alone = self.changing.lock().await;
         let Some(learner) = self.get(node) else {
             return refused(format!("node {node} is no member; add it first"));
         };
@@ -140,6 +141,7 @@ impl Members {
     }
 
     async fn remove(&self, node: u64) -> Made {
+        let _alone = self.changing.lock().await;
         let Some(member) = self.get(node) else {
             return refused(format!("node {node} is no member"));
         };

@@ -76,12 +76,8 @@ impl Listener {
         }
     }
 
-    /// Until `work` is done, answers that the process lives but is not ready, for this reason.
-    pub async fn starting_during<T>(
-        &self,
-        reason: &'static str,
-        work: impl Future<Output = T>,
-    ) -> T {
+    /// Until `work` is done, answers that the process lives but is not ready, with this text.
+    pub async fn starting_during<T>(&self, text: &'static str, work: impl Future<Output = T>) -> T {
         let Ok(socket) = self.socket.try_clone() else { return work.await };
         let Self { address, name, connections_max, per_address, pace, .. } = *self;
         let (trusted, tls) = (self.trusted.clone(), self.tls.clone());
@@ -97,10 +93,9 @@ impl Listener {
             tls,
             threads,
         };
-        let routes =
-            Router::new().route("/healthz", get(async || "ok\n")).fallback(async move || {
-                (StatusCode::SERVICE_UNAVAILABLE, format!("starting: {reason}\n"))
-            });
+        let routes = Router::new()
+            .route("/healthz", get(async || "ok\n"))
+            .fallback(async move || (StatusCode::SERVICE_UNAVAILABLE, text));
         let (stop, stopping) = watch::channel(false);
         let work = async {
             let done = work.await;

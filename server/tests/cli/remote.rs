@@ -51,7 +51,11 @@ fn commands_reach_a_node_by_its_url_on_loopback() {
     let variables = [("HOLDFAST_ADMIN_URL", &url), ("HOLDFAST_OPS_TOKEN", &token)];
     assert!(answer(admin(desk, "status").envs(variables)).contains("serving"));
     is_refused(desk, &format!("member safe-to-stop {flags}"), "node 1 is not safe to stop");
-    is_refused(desk, &format!("member safe-to-stop --node 7 {flags}"), "node 7 is no member");
+    is_refused(
+        desk,
+        &format!("member safe-to-stop --node 7 {flags}"),
+        "node 7 is not safe to stop",
+    );
 
     std::fs::write(desk.join("wrong"), TOKEN).unwrap();
     std::fs::write(desk.join("empty"), "\n").unwrap();

@@ -2,7 +2,7 @@
 
 use futures_util::future::BoxFuture;
 
-use super::cluster::{Group, until};
+use super::cluster::{Group, until, without_timeouts};
 use super::*;
 use crate::member::{Member, MemberRole, MemberStatus};
 use crate::network::remote_call::RemoteCall;
@@ -85,5 +85,22 @@ async fn a_voter_at_a_new_address_waits_for_a_voter_that_is_down_and_does_not_re
     group.start(down).await;
     until("the new node is ready", async || group.nodes[&4].status().stuck.is_none()).await;
     assert_eq!(voters(&group).await, [1, 2, 3, 4]);
+    group.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn learners_that_stop_together_all_leave() {
+    let mut group = Group::begin_with(|options| {
+        let mut options = with_autopilot(without_timeouts(options));
+        options.autopilot.as_mut().expect("it is set").votes = options.node <= 3;
+        options
+    })
+    .await;
+    group.start(4).await;
+    group.start(5).await;
+    group.applied_everywhere(group.write(1, add_partner(10)).await).await;
+    assert_eq!(members_at_the_leader(&group).await.len(), 5);
+    tokio::join!(group.nodes[&4].membership().leave(), group.nodes[&5].membership().leave());
+    assert_eq!(members_at_the_leader(&group).await.len(), 3);
     group.stop().await;
 }

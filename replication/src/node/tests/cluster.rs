@@ -49,9 +49,9 @@ impl Group {
     }
 
     pub async fn begin_with(with: fn(Options) -> Options) -> Self {
-        let dirs = (1..=4).map(|id| (id, directory())).collect();
+        let dirs = (1..=5).map(|id| (id, directory())).collect();
         // Autopilot numbers its seeds in the order of their addresses.
-        let mut addresses = [(); 4].map(|()| ports::free_address().to_string());
+        let mut addresses = [(); 5].map(|()| ports::free_address().to_string());
         addresses.sort();
         let addresses: BTreeMap<u64, String> = (1..).zip(addresses).collect();
         let voters = addresses.range(..=3).map(|(id, at)| (*id, at.clone())).collect();

@@ -166,7 +166,7 @@ pub fn python_program(sh: &Shell, program: &str, requirement: &str) -> Result<()
 
 pub fn cargo_tool(sh: &Shell, tool: &CargoTool) -> Result<()> {
     let CargoTool { name, version, conda, wheel_sha256 } = tool;
-    if let Some(installed) = conda.and_then(|version| from_conda(sh, name, version)) {
+    if let Some(installed) = conda.and_then(|version| from_conda(sh, name, version, name)) {
         return put_on_path(sh, &installed);
     }
     let home = cache().join(format!("{name}-{version}"));
@@ -183,10 +183,18 @@ pub fn cargo_tool(sh: &Shell, tool: &CargoTool) -> Result<()> {
     put_on_path(sh, &installed)
 }
 
+/// Whether this machine has helm now: conda-forge's build, or else its own.
+pub fn helm(sh: &Shell) -> Result<bool> {
+    if let Some(installed) = from_conda(sh, "kubernetes-helm", "4.2.0", "helm") {
+        put_on_path(sh, &installed)?;
+    }
+    Ok(succeeds(sh, "command -v helm"))
+}
+
 /// `None` without micromamba, or if conda-forge has no build for this machine.
-fn from_conda(sh: &Shell, name: &str, version: &str) -> Option<PathBuf> {
+fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
     let home = cache().join(format!("conda-{name}-{version}"));
-    let installed = home.join("bin").join(name);
+    let installed = home.join("bin").join(program);
     if !installed.exists() {
         let create = cmd!(sh, "micromamba create -y -q -p {home} -c conda-forge {name}={version}");
         create.quiet().ignore_stdout().run().ok()?;

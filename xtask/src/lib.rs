@@ -17,6 +17,7 @@ mod check;
 mod deploy;
 mod fuzz;
 mod install;
+mod kube;
 mod package;
 mod quick;
 mod release;
@@ -68,6 +69,7 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "release" => |sh, _| release::build(sh),
         "bench" => release::bench,
         "image" => deploy::image,
+        "kube" => kube::run,
         "load" => deploy::load,
         _ => bail!("no such command: {name}\n\n{USAGE}"),
     };

@@ -114,7 +114,7 @@ fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {
 }
 
 /// The binary of the last release: the one that is named, or one that is built from the history.
-fn released_binary(sh: &Shell) -> Result<PathBuf> {
+pub fn released_binary(sh: &Shell) -> Result<PathBuf> {
     if let Some(named) = sh.var_os("HOLDFAST_RELEASED_BUILD") {
         return Ok(crate::root().join(named));
     }

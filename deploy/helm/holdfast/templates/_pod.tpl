@@ -51,7 +51,7 @@ spec:
   {{- if and .Values.restore.from (eq .role "voter") }}
   initContainers:
     - name: restore
-      args: [admin, backup, restore, --if-empty, --from, {{ quote .Values.restore.from }}]
+      args: [admin, restore, --if-empty, --from, {{ quote .Values.restore.from }}]
       {{- include "holdfast.container" . | nindent 6 }}
   {{- end }}
   containers:

@@ -76,7 +76,7 @@ class Ledger:
         self.call(self.token("admin", "admin"), "POST", f"/v1/admin/hotels/{self.hotel}/approve", {})
         line = {"seq": 1, "room_type": self.room, "rate_plan": self.plan, "allotment": ROOMS, "price": 150000}
         lines = json.dumps(line | {"from": self.night(0), "to": self.night(NIGHTS)}) + "\n"
-        _, reply = self.send(partner, "POST", "/v1/ari", lines.encode(), "application/x-ndjson")
+        _, reply = self.send(partner, "POST", f"/v1/ari?source={self.hotel}", lines.encode(), "application/x-ndjson")
         expect(b'"applied":1' in reply, f"the rooms are not on sale: {reply!r}")
         self.photo = self.add_photo(partner)
 

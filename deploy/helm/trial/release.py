@@ -144,6 +144,9 @@ class Release:
             shutil.rmtree(self.get("pv", volume)["spec"]["local"]["path"])
         self.kubectl("delete", "pv", *volumes)
 
+    def delete_pods(self) -> None:
+        self.kubectl("delete", "pod", "--grace-period=1", "-l", "app.kubernetes.io/instance=holdfast")
+
     def describe(self) -> None:
         """Prints what helps to understand a failure."""
         commands = [["get", "pods,pvc", "-o", "wide"], ["events", "--types=Warning"]]

@@ -83,10 +83,21 @@ class Trial:
         self.ledger.address = self.release.address()
         with self.under_load():
             self.expect_voters(5)
+
+    def shrink_to_three_voters(self) -> None:
+        with self.under_load():
+            self.release.roll_out({"voters.replicas": "3"})
+            wait_until("two voters have stopped", lambda: len(self.release.pods("voter")) == 3)
+            for node, pod in self.release.members().items():
+                if pod not in VOTERS:
+                    self.release.admin("member", "remove", str(node))
+            self.expect_voters(3)
         self.uninstall()
 
     def uninstall(self) -> None:
         self.release.helm("uninstall", "holdfast")
+        # Otherwise the last voters would wait for the others to come back.
+        self.release.delete_pods()
         wait_until("the pods are gone", lambda: not self.release.pods("voter"))
 
     def install_last_release(self) -> None:
@@ -184,7 +195,8 @@ class Trial:
 
     def lose_everything(self) -> None:
         def refuses(pod: str) -> bool:
-            return "no empty cluster is founded" in self.release.kubectl("logs", pod)
+            # The status of a pod has the last lines of a container that has failed.
+            return "has a backup, so no empty cluster is founded" in str(self.release.get("pod", pod)["status"])
 
         with self.ledger.guests_booking():
             time.sleep(LOSS_SECONDS)
@@ -197,7 +209,7 @@ class Trial:
     def restore(self) -> None:
         new_cluster = {"clusterId": "f" + secrets.token_hex(16)[1:], "backup.to": f"{BACKUPS}/second"}
         self.release.apply({"restore.from": f"{BACKUPS}/first", **new_cluster})
-        self.release.kubectl("delete", "pod", "--grace-period=1", "-l", "app.kubernetes.io/instance=holdfast")
+        self.release.delete_pods()
         self.release.wait_for_voters()
         self.expect_voters(3)
         lost = self.ledger.check(may_lose_since=self.lost_at - LOSS_SECONDS)
@@ -217,6 +229,7 @@ STEPS: list[tuple[str, Callable[[Trial], None]]] = [
     ("install with defaults", Trial.install_with_defaults),
     ("grow from 3 voters to 5", Trial.grow_to_five_voters),
     ("uninstall, and install on the same volumes", Trial.uninstall_and_install_again),
+    ("shrink from 5 voters to 3, with `member remove`", Trial.shrink_to_three_voters),
     ("install the last release", Trial.install_last_release),
     ("upgrade it, with the switch held", Trial.upgrade_with_the_switch_held),
     ("release the switch", Trial.switch_versions),

@@ -61,7 +61,7 @@ spec:
         - {name: http, containerPort: 8080}
         - {name: ops, containerPort: 9090}
         - {name: cluster, containerPort: 7400}
-      # A node does not answer while it waits for its id or replays its log. It gets a day for that.
+      # The release e0886f9d does not answer while it replays its log. It gets a day for that.
       startupProbe:
         httpGet: {path: /healthz, port: ops}
         periodSeconds: 2
@@ -71,7 +71,7 @@ spec:
         httpGet: {path: /readyz, port: ops}
         periodSeconds: 2
         timeoutSeconds: 2
-      # A running node is also silent while it installs a snapshot.
+      # A node that fails exits by itself, so this only ends one that has hung for five minutes.
       livenessProbe:
         httpGet: {path: /healthz, port: ops}
         periodSeconds: 10

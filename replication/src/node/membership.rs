@@ -72,7 +72,7 @@ impl Membership {
     /// Call this before a stop, after the last request. With autopilot, a learner leaves the
     /// members. It joins again under its id if it starts again.
     pub async fn leave(&self) {
-        let Some(node) = self.applicant.withdraw() else { return };
+        let Some(node) = self.applicant.withdraw().await else { return };
         match self.forwarder.change(Change::Remove { node }).await {
             Ok(()) => tracing::info!("this learner has left the cluster"),
             Err(error) => {

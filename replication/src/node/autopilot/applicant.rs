@@ -4,7 +4,6 @@
 //! it never brings its log into another cluster that was founded at the same addresses.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::contacts::Contacts;
 use crate::heartbeats::Heartbeat;
@@ -18,22 +17,26 @@ use crate::replica::Replica;
 
 pub(in crate::node) struct Applicant {
     replica: Arc<Replica>,
-    has_withdrawn: AtomicBool,
+    /// Locked while an application is under way.
+    has_withdrawn: tokio::sync::Mutex<bool>,
 }
 
 impl Applicant {
     pub fn new(replica: Arc<Replica>) -> Self {
-        Self { replica, has_withdrawn: AtomicBool::new(false) }
+        Self { replica, has_withdrawn: tokio::sync::Mutex::new(false) }
     }
 
-    /// Stops applying. Returns this node's id if it is a learner that should leave.
-    pub fn withdraw(&self) -> Option<u64> {
-        // Relaxed, here and below: an independent flag.
-        self.has_withdrawn.store(true, Ordering::Relaxed);
+    /// If this node is a learner that should leave, stops applying and returns its id.
+    pub async fn withdraw(&self) -> Option<u64> {
         let Replica { autopilot, me, .. } = &*self.replica;
-        let membership = self.replica.membership();
-        let is_learner = membership.membership().learner_ids().any(|id| id == me.node);
-        (is_learner && !autopilot.as_ref()?.votes).then_some(me.node)
+        let is_learner =
+            self.replica.membership().membership().learner_ids().any(|id| id == me.node);
+        if autopilot.as_ref()?.votes || !is_learner {
+            return None;
+        }
+        // An application that arrived after the removal would undo it.
+        *self.has_withdrawn.lock().await = true;
+        Some(me.node)
     }
 
     pub async fn run(self: Arc<Self>, alarm: Alarm) {
@@ -46,8 +49,12 @@ impl Applicant {
             versions: replica.versions(),
         };
         let mut contacts = Contacts::new(replica.peers.clone(), replica.group);
-        while !self.has_withdrawn.load(Ordering::Relaxed) {
+        loop {
             if !self.has_place() {
+                let has_withdrawn = self.has_withdrawn.lock().await;
+                if *has_withdrawn {
+                    return;
+                }
                 application.votes = autopilot.votes && autopilot.host.may_vote();
                 let verdicts = contacts.ask(&self.others(autopilot), &application).await;
                 contacts.tell(&verdicts);

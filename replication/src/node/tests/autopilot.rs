@@ -2,7 +2,7 @@
 
 use futures_util::future::BoxFuture;
 
-use super::cluster::{Group, until, without_timeouts};
+use super::cluster::{Group, until};
 use super::*;
 use crate::member::{Member, MemberRole, MemberStatus};
 use crate::network::remote_call::RemoteCall;
@@ -91,7 +91,7 @@ async fn a_voter_at_a_new_address_waits_for_a_voter_that_is_down_and_does_not_re
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn learners_that_stop_together_all_leave() {
     let mut group = Group::begin_with(|options| {
-        let mut options = with_autopilot(without_timeouts(options));
+        let mut options = with_autopilot(options);
         options.autopilot.as_mut().expect("it is set").votes = options.node <= 3;
         options
     })

@@ -25,4 +25,8 @@ if [[ " $* " == *' --measure '* ]]; then
     HOLDFAST_LIGHTHOUSE_TOOLS=$(installed lighthouse "$here/lighthouse")
     export HOLDFAST_LIGHTHOUSE_TOOLS
 fi
+# Chromium fails requests when an address of the machine changes, and a test of faults changes some where it may.
+if [[ " $* " != *' --serve '* ]] && unshare --net ip link set lo up 2>/dev/null; then
+    exec unshare --net sh -c 'ip link set lo up && exec node "$@"' sh "$here/harness/main.mjs" "$@"
+fi
 exec node "$here/harness/main.mjs" "$@"

@@ -4,6 +4,7 @@
 //! environment (`AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`, `AWS_REGION`, `AWS_ENDPOINT`, …) and
 //! are never printed.
 
+pub mod aws;
 pub mod limits;
 pub mod on_disks;
 pub mod presign;

@@ -30,7 +30,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
         "server/mirror",
         &["engine", "replication", "app", "audit", "contract", "identity", "imports"],
     ),
-    ("server/outbox", &["engine", "replication", "app", "contract", "identity"]),
+    ("server/outbox", &["engine", "replication", "app", "contract", "identity", "objects"]),
     ("server/payments", &["engine", "replication", "app"]),
     ("server/privacy", &["engine", "app", "identity", "outbox"]),
     ("server/documents", &["engine", "replication", "app", "contract"]),

@@ -80,9 +80,9 @@ impl Members {
         let said = self.ask_all().await;
         let known = || said.iter().filter_map(|(_, has)| has.as_ref());
         for of in Versioned::ALL {
+            // Also if none is newer: a silent member may be the only one that was upgraded.
             let newest = known().flat_map(|has| has.of(of)).copied().max();
-            let newer = newest.filter(|newest| *newest > self.replica.reader.version(of));
-            if let Some(why) = newer.and_then(|version| who_lacks(&said, of, version)) {
+            if let Some(why) = newest.and_then(|version| who_lacks(&said, of, version)) {
                 return Err(ChangeError::Refused(why));
             }
         }

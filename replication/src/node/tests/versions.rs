@@ -135,6 +135,20 @@ async fn one_follower_holds_newer_versions_back_until_an_operator_switches() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_switch_is_refused_while_a_member_is_silent_even_if_no_other_has_newer_versions() {
+    let mut group = Group::begin_with(without_timeouts).await;
+    group.nodes.remove(&3).expect("it ran").shutdown().await;
+    let silent = Err(ChangeError::Refused("node 3 does not say which versions it has".into()));
+    until("the switch is refused", async || {
+        let switched = group.nodes[&1].membership().change(Change::SwitchVersions).await;
+        assert!(switched.is_err());
+        switched == silent
+    })
+    .await;
+    group.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_without_the_versions_in_force_cannot_join() {
     let mut group = Group::begin_with(later).await;
     raised_everywhere(&group).await;

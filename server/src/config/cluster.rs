@@ -6,6 +6,7 @@
 
 mod autopilot;
 mod credentials;
+mod shared_secret;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -136,6 +136,7 @@ fn wrong_values_are_refused_by_the_name_of_their_key() {
         ("cluster.signing_key", "", "cluster.signing_key is missing"),
         ("cluster.deployment_key", "beef", "cluster.deployment_key must be 64 hexadecimal"),
         ("cluster.tls.key", "a.key", "cluster.tls.key and cluster.tls.key_pem are both set"),
+        ("cluster.tls.secret", "beef", "cluster.tls.secret replaces the other keys"),
         ("cluster.tls.authority_pem", "", "cluster.tls.authority is missing"),
         ("cluster.tls.key_pem", &private_key[..80], "cluster.tls.key_pem: it holds no complete"),
         ("cluster.tls.certificate_pem", of_one_node.as_str(), "made out to *.holdfast.internal"),

@@ -74,6 +74,12 @@ fn prepare(nodes: &Nodes, slots: &[u64]) {
 /// Configures the slots as a new deployment does: with seeds, and without ids.
 fn with_seeds(nodes: &Nodes, slots: &[u64]) {
     prepare(nodes, slots);
+    // As half-way through a rotation: the slots sign with different secrets, and trust both.
+    let mut secrets = ["1a", "2b"].map(|byte| byte.repeat(32));
+    for &slot in slots {
+        set(nodes, slot, "tls", Table::from_iter([("secret".into(), secrets.join(",").into())]));
+        secrets.reverse();
+    }
     let seeds = SEEDS.map(|seed| address(nodes, seed));
     for &slot in slots {
         edit(nodes, slot, |cluster| {

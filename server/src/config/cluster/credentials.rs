@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use holdfast_http::settings::SecretText;
-use holdfast_replication::{Pem, PemError, TlsFiles};
+use holdfast_replication::{Pem, TlsFiles};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
-use super::{Cluster, Error, File};
+use super::{Cluster, Error, File, shared_secret};
 use crate::data_dir::{self, SharedKeys};
 
 #[derive(Debug, Deserialize)]
@@ -19,10 +19,20 @@ pub(super) struct FileTls {
     authority_pem: Option<SecretText>,
     certificate_pem: Option<SecretText>,
     key_pem: Option<SecretText>,
+    secret: Option<SecretText>,
 }
 
 impl FileTls {
-    pub(super) fn check(self, beside: &Path) -> Result<TlsFiles, PemError> {
+    pub(super) fn check(self, beside: &Path) -> Result<TlsFiles, Error> {
+        if let Some(secret) = &self.secret {
+            let paths = [&self.authority, &self.certificate, &self.key].map(Option::is_some);
+            let values = [&self.authority_pem, &self.certificate_pem, &self.key_pem];
+            if paths.contains(&true) || values.map(Option::is_some).contains(&true) {
+                let why = "replaces the other keys of [cluster.tls]; give it, or them".to_owned();
+                return Err(Error::Value { key: shared_secret::KEY, why });
+            }
+            return shared_secret::certificates(secret);
+        }
         let pem = |key: &str, path: Option<PathBuf>, text: Option<SecretText>| {
             Pem::configured(key, path.as_deref(), text.as_deref(), beside)
         };

@@ -91,6 +91,9 @@ struct Serve {
     /// Start once although the machine's clock is far ahead of the log's last entry
     #[arg(long)]
     accept_clock: bool,
+    /// Load the demo's data with this many hotels, unless there are other hotels; on one node only
+    #[arg(long, value_name = "HOTELS", value_parser = demo::hotels())]
+    demo: Option<u64>,
 }
 
 /// Parses the command line and runs it.
@@ -125,7 +128,7 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
             config.accept_loss = args.accept_loss;
             config.accept_clock = args.accept_clock;
             telemetry::start_logs(config.log_format, &config.log_filter);
-            match on_runtime(serve_until_stopped(config))? {
+            match on_runtime(serve_until_stopped(config, args.demo))? {
                 Ended::Stopped => Ok(true),
                 Ended::StartAgain => Err(start_again()),
             }
@@ -133,7 +136,9 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
         Subcommands::Demo(args) => on_runtime(demo::run(args)).map(|()| true),
         Subcommands::Replay(args) => on_runtime(replay::run(args)),
         Subcommands::Ari(command) => on_runtime(ari::run(command)),
-        Subcommands::Probe(args) => on_runtime(probe::run(args)).map(|()| true),
+        Subcommands::Probe(args) => {
+            on_runtime(probe::run(args, token::of_variables)).map(|()| true)
+        }
         Subcommands::Health(args) => on_runtime(health::run(args)).map(|()| true),
         Subcommands::Token(args) => token::run(&args).map(|()| true),
         Subcommands::Config(call) => config::run(call),
@@ -166,7 +171,11 @@ fn start_again() -> anyhow::Error {
     }
 }
 
-async fn serve_until_stopped(config: Config) -> anyhow::Result<Ended> {
+async fn serve_until_stopped(config: Config, demo_hotels: Option<u64>) -> anyhow::Result<Ended> {
+    anyhow::ensure!(
+        demo_hotels.is_none() || config.transport.tls.is_none(),
+        "--demo needs a listener without TLS: remove [http.tls] until the data is loaded"
+    );
     let mut stop = StopSignal::listen()?;
     tracing::info!(data_dir = %config.data_dir.display(), "starting");
     // Background threads touch the reserved memory during the replay; a failure is only logged.
@@ -181,9 +190,12 @@ async fn serve_until_stopped(config: Config) -> anyhow::Result<Ended> {
             );
         }
     }));
-    match start(config, &mut stop).await? {
-        Some(server) => server.run(&mut stop).await,
-        None => Ok(Ended::Stopped),
+    let Some(server) = start(config, &mut stop).await? else { return Ok(Ended::Stopped) };
+    let Some(hotels) = demo_hotels else { return server.run(&mut stop).await };
+    let loader = demo::background::Loader::new(&server, hotels);
+    tokio::select! {
+        ended = Box::pin(server.run(&mut stop)) => ended,
+        never = Box::pin(loader.run()) => match never {},
     }
 }
 

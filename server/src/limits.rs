@@ -29,6 +29,9 @@ pub const CONFIG_FILE_BYTES_MAX: u64 = 1024 * 1024;
 /// How often a starting node checks whether the cluster's settings are in its log.
 pub const SETTLE_LOOK_EVERY: Duration = Duration::from_millis(250);
 
+/// The pause after which `serve --demo` continues a load that has failed.
+pub const DEMO_RETRY_EVERY: Duration = Duration::from_secs(10);
+
 /// Segments of a backed-up log that a restore fetches in advance.
 pub const BACKUP_SEGMENTS_AHEAD: usize = 4;
 

@@ -7,6 +7,7 @@ mod install;
 mod monitoring;
 mod probe;
 mod proxies;
+mod staging;
 mod stops;
 
 use std::fs;

@@ -4,11 +4,15 @@
 //! start on the same directory keeps the loaded data.
 
 mod accounts;
+pub mod background;
 mod greeting;
 mod illustrations;
 
+use std::net::SocketAddr;
+use std::path::Path;
 use std::sync::Arc;
 
+use clap::builder::RangedU64ValueParser;
 use holdfast_engine::zone::{DEFAULT as ZONE, Zone};
 use holdfast_http::auth::Role;
 use holdfast_http::settings::Shares;
@@ -27,6 +31,7 @@ use crate::config::{Config, Flags, LOG_FILTER_DEFAULT};
 use crate::serve::{Server, StopSignal};
 use crate::telemetry;
 
+const SEED_DEFAULT: u64 = 1;
 /// Partners that own the demo's hotels.
 const PARTNERS: usize = 4;
 /// The subjects, and so the names, of the organisations of the showcase.
@@ -47,15 +52,19 @@ pub struct Args {
     #[command(flatten)]
     flags: Flags,
     /// Number of hotels, 10 to 50000
-    #[arg(long, value_name = "N", default_value_t = HOTELS_DEFAULT as u64,
-        value_parser = clap::value_parser!(u64).range(HOTELS_MIN as u64..=HOTELS_MAX as u64))]
+    #[arg(long, value_name = "N", default_value_t = HOTELS_DEFAULT as u64, value_parser = hotels())]
     hotels: u64,
     /// The same seed creates the same data
-    #[arg(long, default_value_t = 1)]
+    #[arg(long, default_value_t = SEED_DEFAULT)]
     seed: u64,
     /// Give the three accounts new passwords, and sign them out
     #[arg(long)]
     new_passwords: bool,
+}
+
+/// Accepts a number of hotels.
+pub fn hotels() -> RangedU64ValueParser<u64> {
+    RangedU64ValueParser::new().range(HOTELS_MIN as u64..=HOTELS_MAX as u64)
 }
 
 pub async fn run(args: Args) -> anyhow::Result<()> {
@@ -96,34 +105,54 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
     server.run(&mut stop).await.map(drop)
 }
 
-/// Loads what is missing.
+/// Loads what is missing, and provides the accounts.
 async fn fill(args: &Args, server: &Server) -> anyhow::Result<(Arc<Demo>, Accounts)> {
     let state = server.state();
-    let horizon = state.reader().settings().map_or(NIGHTS_DEFAULT, |made| made.horizon_nights);
-    let settings = Settings {
-        seed: args.seed,
-        hotels: usize::try_from(args.hotels)?,
-        today: today(state)?,
-        nights: NIGHTS_DEFAULT.min(horizon.saturating_sub(HORIZON_SPARE)),
-    };
-    let demo = Arc::new(Demo::new(settings.keep(&server.config().data_dir)?));
-    let doors = doors(server)?;
-    load::load(Arc::clone(&demo), &doors, false).await?;
-    let showcase = Showcase::new(today(state)?, settings.nights);
-    load::load_showcase(&showcase, &cast(state, doors.admin)?).await?;
-    illustrations::add(state, &demo).await?;
+    let plan = Plan { seed: args.seed, hotels: args.hotels, visitors: VISITORS };
+    let demo = load_missing(state, server.http(), &server.config().data_dir, plan).await?;
     // Last, so that nothing slow lies between making a password and printing it.
     let accounts = accounts::provide(server, args.new_passwords).await?;
     state.readiness().set_loaded();
     Ok((demo, accounts))
 }
 
-fn cast(state: &AppState, admin: Client) -> anyhow::Result<Cast> {
+/// What to load.
+#[derive(Clone, Copy)]
+struct Plan {
+    seed: u64,
+    hotels: u64,
+    /// Without any, the showcase has no bookings.
+    visitors: usize,
+}
+
+async fn load_missing(
+    state: &AppState,
+    http: SocketAddr,
+    data_dir: &Path,
+    plan: Plan,
+) -> anyhow::Result<Arc<Demo>> {
+    let horizon = state.reader().settings().map_or(NIGHTS_DEFAULT, |made| made.horizon_nights);
+    let settings = Settings {
+        seed: plan.seed,
+        hotels: usize::try_from(plan.hotels)?,
+        today: today(state)?,
+        nights: NIGHTS_DEFAULT.min(horizon.saturating_sub(HORIZON_SPARE)),
+    };
+    let demo = Arc::new(Demo::new(settings.keep(data_dir)?));
+    let doors = doors(state, http)?;
+    load::load(Arc::clone(&demo), &doors, false).await?;
+    let showcase = Showcase::new(today(state)?, settings.nights);
+    load::load_showcase(&showcase, &cast(state, doors.admin, plan.visitors)?).await?;
+    illustrations::add(state, &demo).await?;
+    Ok(demo)
+}
+
+fn cast(state: &AppState, admin: Client, visitors: usize) -> anyhow::Result<Cast> {
     let acting = |role, subject: &str| -> anyhow::Result<Client> {
         Ok(admin.with_token(&state.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
     };
     let guests =
-        (1..=VISITORS).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
+        (1..=visitors).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
     Ok(Cast {
         owner: acting(Role::Partner, OWNER)?,
         applicant: acting(Role::Partner, APPLICANT)?,
@@ -132,9 +161,9 @@ fn cast(state: &AppState, admin: Client) -> anyhow::Result<Cast> {
     })
 }
 
-fn doors(server: &Server) -> anyhow::Result<Doors> {
-    let client = Client::new(&format!("http://{}", server.http()), Limits::default())?;
-    let keys = server.state().keys();
+fn doors(state: &AppState, http: SocketAddr) -> anyhow::Result<Doors> {
+    let client = Client::new(&format!("http://{http}"), Limits::default())?;
+    let keys = state.keys();
     let partners = (1..=PARTNERS).map(|number| -> anyhow::Result<Client> {
         Ok(client.with_token(&keys.mint(Role::Partner, &partner(number), LOADING_TOKEN_S)?)?)
     });

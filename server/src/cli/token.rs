@@ -1,11 +1,14 @@
-//! `holdfast token`: prints a token and nothing else.
+//! `holdfast token`, which prints a token and nothing else, and the tokens of the probe.
 
 use std::path::PathBuf;
 
+use anyhow::Context;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use holdfast_http::auth::keys::{MintError, is_subject};
 use holdfast_http::auth::{Keys, Role};
 use holdfast_identity::limits::TOKEN_TTL_S_MAX;
+use holdfast_tools::limits::PROBE_TOKEN_TTL_S;
+use zeroize::Zeroizing;
 
 use crate::config::environment;
 use crate::data_dir;
@@ -41,4 +44,17 @@ pub fn run(args: &Args) -> anyhow::Result<()> {
     let (identity, seed) = data_dir::peek_signing(&environment::data_dir(args.data_dir.clone())?)?;
     let keys = Keys::new(&identity.cluster_id, &seed);
     super::output::say(keys.mint(args.role, &args.sub, args.ttl_s)?)
+}
+
+/// A short-lived token, signed with the key that the nodes have in the same variables.
+pub fn of_variables(role: Role, subject: &str) -> anyhow::Result<String> {
+    let variable = |name: &str| std::env::var(name).ok().map(Zeroizing::new);
+    let id = variable("HOLDFAST_CLUSTER_ID")
+        .filter(|text| text.trim().len() == 32)
+        .and_then(|text| u128::from_str_radix(text.trim(), 16).ok())
+        .context("--own-tokens needs HOLDFAST_CLUSTER_ID, with 32 hexadecimal digits")?;
+    let seed = variable("HOLDFAST_CLUSTER_SIGNING_KEY")
+        .and_then(|text| data_dir::unhex(text.trim()).map(Zeroizing::new))
+        .context("--own-tokens needs HOLDFAST_CLUSTER_SIGNING_KEY, with 64 hexadecimal digits")?;
+    Ok(Keys::new(&format!("{id:032x}"), &seed).mint(role, subject, PROBE_TOKEN_TTL_S)?)
 }

@@ -16,7 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use http::header::{AUTHORIZATION, HeaderValue};
+use http::header::{AUTHORIZATION, HeaderValue, USER_AGENT};
 use http::uri::Scheme;
 use http::{HeaderName, Uri};
 use http_body_util::{BodyExt, Limited};
@@ -180,6 +180,8 @@ impl Client {
         let mut outgoing = http::Request::new(body);
         *outgoing.method_mut() = request.method.clone();
         *outgoing.uri_mut() = uri;
+        // Firewalls refuse a request without one.
+        outgoing.headers_mut().insert(USER_AGENT, HeaderValue::from_static("holdfast"));
         for (name, value) in &request.headers {
             let value = HeaderValue::try_from(value.as_str())
                 .map_err(|_| Error::Header(format!("{name}: {value}")))?;

@@ -23,5 +23,8 @@ pub const HEALTH_WAIT_MAX: Duration = Duration::from_secs(4);
 /// How long a step of the probe may take, and a request for its metrics.
 pub const PROBE_STEP_MAX: Duration = Duration::from_secs(10);
 
+/// How long a token lasts that the probe signs for one round, in seconds.
+pub const PROBE_TOKEN_TTL_S: u64 = 300;
+
 /// Connections that the probe serves its metrics on at once.
 pub const PROBE_CONNECTIONS_MAX: usize = 16;

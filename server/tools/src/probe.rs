@@ -14,6 +14,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow};
+use holdfast_app::principal::Role;
 use holdfast_app::{clock, random};
 use serde_json::Value;
 use tokio::net::TcpListener;
@@ -27,6 +28,12 @@ use crate::client::{Client, Error, Reply, Request};
 use crate::limits::PROBE_STEP_MAX;
 use crate::server::Server;
 
+/// The subject of the tokens that the probe signs, and so the name of its organisation.
+const SUBJECT: &str = "probe";
+
+/// Makes a token for a role and a subject.
+pub type Sign = fn(Role, &str) -> anyhow::Result<String>;
+
 #[derive(Debug, clap::Args)]
 pub struct Args {
     #[command(flatten)]
@@ -34,6 +41,13 @@ pub struct Args {
     /// Create the test hotel unless it exists, print its id for an admin to approve, and exit
     #[arg(long, conflicts_with = "listen")]
     create: bool,
+    /// Sign short-lived tokens with $HOLDFAST_CLUSTER_ID and $HOLDFAST_CLUSTER_SIGNING_KEY, and
+    /// create and approve the test hotel if necessary
+    #[arg(long, conflicts_with_all = ["create", "token", "token_file"])]
+    own_tokens: bool,
+    /// Print a line of JSON for each round
+    #[arg(long, conflicts_with = "create")]
+    json: bool,
     /// Keep probing until stopped, and serve the metrics at this address
     #[arg(long, value_name = "ADDRESS")]
     listen: Option<SocketAddr>,
@@ -44,16 +58,23 @@ pub struct Args {
 }
 
 /// Without `--listen`, runs one round, prints its metrics, and fails if the round did.
-pub async fn run(args: Args) -> anyhow::Result<()> {
-    let client = args.server.client()?;
+pub async fn run(args: Args, sign: Sign) -> anyhow::Result<()> {
+    let client = if args.own_tokens {
+        args.server.anonymous()?.with_token(&sign(Role::Partner, SUBJECT)?)?
+    } else {
+        args.server.client()?
+    };
     if args.create {
         let id = hotel::create(&client).await.context("cannot create the test hotel")?;
         return Ok(writeln!(std::io::stdout(), "{id}")?);
     }
-    let mut probe = Probe { client, tally: Tally::default() };
+    let sign = args.own_tokens.then_some(sign);
+    let mut probe = Probe { client, sign, json: args.json, tally: Tally::default() };
     let Some(address) = args.listen else {
         let result = probe.round().await;
-        write!(std::io::stdout(), "{}", probe.tally)?;
+        if !args.json {
+            write!(std::io::stdout(), "{}", probe.tally)?;
+        }
         return result;
     };
     // The first process of a container ignores signals that it has no handler for.
@@ -72,6 +93,9 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
 
 struct Probe {
     client: Client,
+    /// With `--own-tokens`.
+    sign: Option<Sign>,
+    json: bool,
     tally: Tally,
 }
 
@@ -81,7 +105,9 @@ impl Probe {
         rounds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             rounds.tick().await;
-            if let Err(error) = self.round().await {
+            if let Err(error) = self.round().await
+                && !self.json
+            {
                 // The metrics matter even if nobody reads the log.
                 let _ = writeln!(std::io::stderr(), "holdfast: {error:#}");
             }
@@ -93,12 +119,30 @@ impl Probe {
         self.tally.begin();
         let result = self.steps().await;
         self.tally.end(result.is_ok());
+        if self.json {
+            // The metrics matter even if nobody reads the log.
+            let _ = writeln!(std::io::stdout(), "{}", self.tally.line(result.as_ref().err()));
+        }
         result
     }
 
     async fn steps(&mut self) -> anyhow::Result<()> {
-        let Self { client, tally } = self;
-        let stay = step(tally, "prepare", Stay::prepare(client)).await?;
+        let mut admin = None;
+        if let Some(sign) = self.sign {
+            self.client = self.client.with_token(&sign(Role::Partner, SUBJECT)?)?;
+            // The hotel is missing at first, and may be after a restore.
+            if !self.tally.has_just_succeeded() {
+                admin = Some(self.client.with_token(&sign(Role::Admin, SUBJECT)?)?);
+            }
+        }
+        let (client, tally) = (&self.client, &mut self.tally);
+        let prepare = Box::pin(async {
+            if let Some(admin) = &admin {
+                hotel::set_up(client, admin).await?;
+            }
+            Stay::prepare(client).await
+        });
+        let stay = step(tally, "prepare", prepare).await?;
         step(tally, "search", stay.search(client)).await?;
         let hold = step(tally, "hold", post(client, "/v1/holds", &stay.hold())).await?;
         let release = Request::delete(format!("/v1/holds/{hold}"));

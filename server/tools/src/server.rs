@@ -24,16 +24,23 @@ pub struct Server {
 
 impl Server {
     pub fn client(&self) -> anyhow::Result<Client> {
-        let or_variable =
-            |flag: &Option<String>, name| flag.clone().or_else(|| std::env::var(name).ok());
         let token = match &self.token_file {
             Some(file) => std::fs::read_to_string(file)
                 .with_context(|| format!("cannot read {}", file.display()))?,
-            None => or_variable(&self.token, "HOLDFAST_TOKEN")
+            None => or_variable(self.token.as_deref(), "HOLDFAST_TOKEN")
                 .context("no token: use --token-file or --token, or set HOLDFAST_TOKEN")?,
         };
-        let url = or_variable(&self.url, "HOLDFAST_URL");
-        let url = url.as_deref().unwrap_or("http://127.0.0.1:8080");
-        Ok(Client::trusting(url, Limits::default(), self.ca_file.as_deref())?.with_token(&token)?)
+        Ok(self.anonymous()?.with_token(&token)?)
     }
+
+    /// A client without a token.
+    pub fn anonymous(&self) -> anyhow::Result<Client> {
+        let url = or_variable(self.url.as_deref(), "HOLDFAST_URL");
+        let url = url.as_deref().unwrap_or("http://127.0.0.1:8080");
+        Ok(Client::trusting(url, Limits::default(), self.ca_file.as_deref())?)
+    }
+}
+
+fn or_variable(flag: Option<&str>, name: &str) -> Option<String> {
+    flag.map(str::to_owned).or_else(|| std::env::var(name).ok())
 }

@@ -73,6 +73,16 @@ pub async fn create(client: &Client) -> anyhow::Result<String> {
     Ok(id)
 }
 
+/// Creates the hotel and approves it. One that an admin has suspended stays so.
+pub async fn set_up(partner: &Client, admin: &Client) -> anyhow::Result<()> {
+    let id = create(partner).await?;
+    let hotel: Hotel = send(partner, fresh(format!("/v1/hotels/{id}"))).await?.json()?;
+    if hotel.status == "pending" {
+        post(admin, &format!("/v1/admin/hotels/{id}/approve"), &json!({})).await?;
+    }
+    Ok(())
+}
+
 async fn find(client: &Client) -> anyhow::Result<Option<String>> {
     let reply = send(client, fresh("/v1/hotels?limit=200".into())).await?;
     let is_ours = |it: &&Value| it["property_type"] == PROPERTY_TYPE && it["name"]["en"] == NAME;

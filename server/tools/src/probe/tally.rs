@@ -1,7 +1,9 @@
-//! The probe's results, in Prometheus's text format.
+//! The probe's results, in Prometheus's text format or as a line of JSON.
 
 use std::fmt;
 use std::time::Duration;
+
+use serde_json::{Value, json};
 
 #[derive(Debug, Default)]
 pub struct Tally {
@@ -26,6 +28,22 @@ impl Tally {
         self.success = Some(success);
         self.succeeded += u64::from(success);
         self.failed += u64::from(!success);
+    }
+
+    pub fn has_just_succeeded(&self) -> bool {
+        self.success == Some(true)
+    }
+
+    /// The last round. Its results are numbers, so that a service for logs can make metrics of them.
+    pub fn line(&self, error: Option<&anyhow::Error>) -> Value {
+        let mut line = json!({"event": "probe", "success": u8::from(error.is_none())});
+        for (step, took) in &self.steps {
+            line[format!("{step}_ms")] = json!(took.as_micros() as f64 / 1_000.0);
+        }
+        if let Some(error) = error {
+            line["error"] = json!(format!("{error:#}"));
+        }
+        line
     }
 }
 

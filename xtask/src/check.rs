@@ -4,7 +4,7 @@ use anyhow::Result;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::stages::{independent_stage, skip, stage};
-use crate::{install, kube, scripts, test, tidy};
+use crate::{cloud, install, kube, scripts, test, tidy};
 
 pub fn all(sh: &Shell) -> Result<()> {
     stage("format", || format(sh))?;
@@ -26,6 +26,7 @@ pub fn sources(sh: &Shell) -> Result<()> {
         Ok(cmd!(sh, "hadolint deploy/docker/Dockerfile").run()?)
     });
     kube::check_chart(sh)?;
+    cloud::check_quickly(sh);
     dependencies(sh)
 }
 

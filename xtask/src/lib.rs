@@ -14,6 +14,7 @@ use xshell::{Shell, cmd};
 mod browser;
 mod cargo;
 mod check;
+mod cloud;
 mod deploy;
 mod fuzz;
 mod install;
@@ -70,6 +71,7 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "bench" => release::bench,
         "image" => deploy::image,
         "kube" => kube::run,
+        "cloud" => cloud::run,
         "load" => deploy::load,
         _ => bail!("no such command: {name}\n\n{USAGE}"),
     };

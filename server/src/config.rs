@@ -383,7 +383,7 @@ impl Config {
         self.pages = file.pages.check()?;
         self.media_url = file.media.public_url()?;
         self.media_store = file.media.check()?;
-        self.mirror = file.mirror.check()?;
+        self.mirror = file.mirror.check(beside)?;
         self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;

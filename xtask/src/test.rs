@@ -113,6 +113,7 @@ pub fn install_tools(sh: &Shell) -> Result<()> {
     install::unpacked(sh, "prometheus", &["prometheus", "promtool"])?;
     install::unpacked(sh, "nginx", &["nginx"])?;
     install::unpacked(sh, "haproxy", &["haproxy"])?;
+    install::unpacked(sh, "pgbouncer", &["pgbouncer"])?;
     for folder in ["issuers", "reports", "receivers"] {
         let script = crate::root().join("server/tests").join(folder).join("run.sh");
         cmd!(sh, "{script}").quiet().run()?;

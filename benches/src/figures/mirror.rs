@@ -47,8 +47,9 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let (dir, postgres) = (tempfile::tempdir_in(scratch)?, Postgres::start_in(scratch, SETTINGS));
     tokio::runtime::Runtime::new()?.block_on(async {
         let source = Source::open(dir.path(), scale.of(200) as u32).await?;
-        let settings =
-            File { url: Some(postgres.url()), schema: None }.check()?.context("no URL")?;
+        let settings = File { url: Some(postgres.url()), ..File::default() }
+            .check(dir.path())?
+            .context("no URL")?;
         let mirror = Mirror::new(source.node.clone(), settings, "benches", &NO_DOORS);
         let (client, connection) = tokio_postgres::connect(&postgres.url(), NoTls).await?;
         tokio::spawn(connection);

@@ -3,21 +3,16 @@
 //! Transactions are plain statements, because a connection is dropped after any error.
 //! **Invariant:** dropping it closes the socket, which rolls back and releases the lock.
 
+mod connect;
 mod lock;
 mod past;
 mod write;
 
-use std::sync::Arc;
-
 use tokio::task::JoinSet;
 use tokio_postgres::Client;
-use tokio_postgres::config::SslMode;
-use tokio_postgres_rustls::MakeRustlsConnect;
-use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use crate::error::within;
-use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX, SILENCE_MAX};
+use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX};
 use crate::rows::Days;
 use crate::{Error, Mirror};
 
@@ -27,6 +22,8 @@ const APPLICATION: &str = "holdfast node ";
 pub struct Database {
     pub client: Client,
     pub schema: String,
+    /// The id of the server's process that has this session's settings.
+    backend: String,
     /// The days that are known to have partitions.
     partitioned: Days,
     /// How many bytes the lock's holder had copied, and since when.
@@ -36,27 +33,14 @@ pub struct Database {
 
 impl Database {
     pub async fn connect(mirror: &Mirror) -> Result<Self, Error> {
-        let mut config = mirror.settings.database.clone();
-        config.application_name(format!("{APPLICATION}{}", mirror.node.status().node));
-        config.connect_timeout(SILENCE_MAX).tcp_user_timeout(QUERY_WAIT_MAX * 3);
-        config.keepalives_idle(SILENCE_MAX).keepalives_interval(LOOK_EVERY);
-        let mut roots = RootCertStore::empty();
-        if config.get_ssl_mode() == SslMode::Require {
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        } else {
-            config.ssl_mode(SslMode::Disable);
-        }
-        let tls = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
-        let tls = tls.with_safe_default_protocol_versions()?.with_root_certificates(roots);
-        let tls = MakeRustlsConnect::new(tls.with_no_client_auth());
-        within(QUERY_WAIT_MAX * config.get_hosts().len() as u32, async {
-            let (client, connection) = config.connect(tls).await?;
-            let mut socket = JoinSet::new();
-            // The client reports that the connection has ended.
-            socket.spawn(async { drop(connection.await) });
+        let hosts = mirror.settings.database.get_hosts().len();
+        within(QUERY_WAIT_MAX * hosts as u32, async {
+            let (client, socket) = connect::open(mirror).await?;
             let schema = mirror.settings.schema.clone();
-            client.batch_execute(&session(&schema)).await?;
-            Ok(Self { client, schema, partitioned: Days::new(), copied: None, _socket: socket })
+            let start = format!("{}; {}", connect::BACKEND, session(&schema));
+            let backend = connect::first_value(&client, &start).await?;
+            let partitioned = Days::new();
+            Ok(Self { client, schema, backend, partitioned, copied: None, _socket: socket })
         })
         .await
     }

@@ -3,13 +3,38 @@
 use std::time::Duration;
 
 use holdfast_replication::feed::{ChangeError, FeedError};
-use holdfast_replication::{ArchiveError, ScanError, SnapshotError, SubmitError};
+use holdfast_replication::{ArchiveError, PemError, ScanError, SnapshotError, SubmitError};
 use tokio_postgres::error::SqlState;
+
+use crate::limits::STALL_MAX;
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("PostgreSQL: {}", causes(.0))]
     Postgres(#[from] tokio_postgres::Error),
+    #[error("PostgreSQL: {}; and without TLS: {}", causes(.0), causes(.1))]
+    BothAttempts(tokio_postgres::Error, tokio_postgres::Error),
+    #[error(
+        "PostgreSQL: {}; name the authority of the server's certificate with sslrootcert in \
+         mirror.url, or with mirror.authority_pem",
+        causes(.0)
+    )]
+    Untrusted(tokio_postgres::Error),
+    #[error("the authority of the server's certificate cannot be used: {0}")]
+    Authority(#[from] PemError),
+    #[error(
+        "mirror.url leads to a pooler in transaction mode, which shares the runner's session with \
+         other clients; connect to PostgreSQL directly, or set PgBouncer's pool_mode to session"
+    )]
+    Pooled,
+    #[error("the database is read-only, perhaps a standby; mirror.url must lead to the primary")]
+    ReadOnly,
+    #[error(
+        "PostgreSQL's process {process} holds the mirror's lock, but has committed nothing for \
+         {} s or more; see in pg_stat_activity what it waits for",
+        STALL_MAX.as_secs()
+    )]
+    NoProgress { process: i32 },
     #[error("PostgreSQL did not finish within {} s; check its load and its locks", .0.as_secs())]
     Slow(Duration),
     #[error("TLS cannot be set up: {0}")]
@@ -63,6 +88,22 @@ pub enum Error {
 }
 
 impl Error {
+    pub(crate) fn of_connecting(error: tokio_postgres::Error) -> Self {
+        if causes(&error).contains("UnknownIssuer") { Self::Untrusted(error) } else { error.into() }
+    }
+
+    /// The first attempt asked for TLS, and the second did not.
+    pub(crate) fn of_both_attempts(
+        first: tokio_postgres::Error,
+        second: tokio_postgres::Error,
+    ) -> Self {
+        if causes(&first) == causes(&second) {
+            first.into()
+        } else {
+            Self::BothAttempts(first, second)
+        }
+    }
+
     pub(crate) fn is(&self, code: &SqlState) -> bool {
         matches!(self, Self::Postgres(error) if error.code() == Some(code))
     }

@@ -17,6 +17,7 @@ pub mod settings;
 mod snapshot;
 mod status;
 mod table;
+mod tls;
 mod verify;
 
 use std::sync::atomic::AtomicBool;
@@ -48,6 +49,8 @@ pub struct Mirror {
     failure: watch::Sender<Option<String>>,
     /// The tables may have rows that the log does not explain.
     is_suspect: AtomicBool,
+    /// This node's last probe found a pooler in transaction mode.
+    is_pooled: AtomicBool,
     verifying: tokio::sync::Mutex<()>,
 }
 
@@ -67,6 +70,7 @@ impl Mirror {
             doors,
             running: Mutex::default(),
             failure: watch::Sender::default(),
+            is_pooled: AtomicBool::new(false),
             verifying: tokio::sync::Mutex::default(),
         })
     }

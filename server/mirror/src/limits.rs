@@ -19,6 +19,8 @@ pub const FEED_SHORT_MS: u64 = 24 * 60 * 60 * 1_000;
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// A runner that sends nothing for this long, or hears of no leader, is replaced.
 pub const SILENCE_MAX: Duration = Duration::from_secs(5);
+/// A holder of the lock that commits nothing for this long is reported as failing.
+pub const STALL_MAX: Duration = Duration::from_secs(15);
 /// How often the runner confirms its position to the feed.
 pub const CONFIRM_EVERY: Duration = Duration::from_secs(2);
 /// The pause after a failure. It doubles with each further one.
@@ -30,6 +32,8 @@ pub const RESYNC_RETRY_MAX: Duration = Duration::from_secs(300);
 
 /// How long connecting to one host, or a small query, may take.
 pub const QUERY_WAIT_MAX: Duration = Duration::from_secs(10);
+/// How long a node waits for the second connection with which it looks for a pooler.
+pub const POOLER_PROBE_WAIT_MAX: Duration = Duration::from_secs(2);
 /// How long writing one batch may take.
 pub const BATCH_WAIT_MAX: Duration = Duration::from_secs(300);
 /// How long a migration, a resynchronisation or a verification may take.

@@ -3,6 +3,8 @@
 //! **Invariant:** a transaction commits only if deployment, term and position are still those
 //! that its runner last saw.
 
+use std::time::Duration;
+
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_replication::feed::Position;
@@ -14,7 +16,8 @@ use crate::Error;
 use crate::database::Database;
 
 const COLUMNS: &str = "*, (extract(epoch FROM changed_at) * 1000)::int8 AS changed_ms,
-    (first_night - '1970-01-01')::int8 AS first_day";
+    (first_night - '1970-01-01')::int8 AS first_day,
+    greatest(extract(epoch FROM clock_timestamp() - written_at), 0)::int8 AS silent_s";
 
 /// What the tables contain. The comments on the columns explain the fields.
 #[derive(Debug, Clone, Copy, Default)]
@@ -34,6 +37,8 @@ pub struct Stored {
     term: i64,
     pub resyncs_asked: i64,
     pub progress: Progress,
+    /// The time since the last commit, by the database's clock.
+    pub silence: Duration,
 }
 
 impl Database {
@@ -107,6 +112,7 @@ impl Stored {
             term: row.try_get("term")?,
             resyncs_asked: row.try_get("resyncs_asked")?,
             progress,
+            silence: Duration::from_secs(number("silent_s")?),
         })
     }
 

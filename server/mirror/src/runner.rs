@@ -67,13 +67,20 @@ impl Mirror {
     }
 
     async fn take_over(self: &Arc<Self>, back_off: &mut BackOff) -> Result<Infallible, Error> {
-        let mut database = Database::connect(self).await?;
+        let connected = self.connect_unpooled().await;
+        // Relaxed: it guards no other data.
+        self.is_pooled.store(matches!(connected, Err(Error::Pooled)), Ordering::Relaxed);
+        let mut database = connected?;
         while !within(QUERY_WAIT_MAX, self.try_lock(&mut database)).await? {
-            self.failure.send_replace(None);
+            match within(QUERY_WAIT_MAX, self.stall(&database)).await? {
+                Some(error) => self.report(&error),
+                None => drop(self.failure.send_replace(None)),
+            }
             sleep(LOOK_EVERY).await;
         }
         let stored = within(RESYNC_WAIT_MAX, async {
             database.migrate().await?;
+            database.serve_analysts(&self.settings).await?;
             database.create_temporary("stage_").await?;
             database.claim(&self.cluster_id).await
         })
@@ -84,8 +91,16 @@ impl Mirror {
         Runner { mirror: self, database, stored, back_off }.run().await
     }
 
+    async fn connect_unpooled(&self) -> Result<Database, Error> {
+        let database = Database::connect(self).await?;
+        within(QUERY_WAIT_MAX, database.check_not_pooled(self)).await?;
+        Ok(database)
+    }
+
     async fn try_lock(&self, database: &mut Database) -> Result<bool, Error> {
         self.check_in_touch()?;
+        database.check_same_session().await?;
+        database.check_writable().await?;
         self.own_position(database).await?;
         Ok(self.may_migrate() && database.try_lock().await?)
     }
@@ -102,6 +117,11 @@ impl Mirror {
             self.is_suspect.store(true, Ordering::Relaxed);
         }
         metrics::counter!("holdfast_mirror_failures_total").increment(1);
+        self.report(error);
+    }
+
+    /// Shows it in the status, and logs it once.
+    fn report(&self, error: &Error) {
         let text = Some(error.to_string());
         if self.failure.send_replace(text.clone()) != text {
             tracing::warn!(

@@ -1,14 +1,15 @@
-//! Brings the schema to this build's version, and gives the reporting role its rights.
+//! Brings the schema to this build's version, and gives the reporting roles their rights.
 //!
 //! **Invariant:** nothing is written to a schema that a later build has migrated.
 
+use postgres_protocol::password::scram_sha_256;
 use refinery::error::Kind;
 use refinery::{Migration, Runner};
 use tokio_postgres::error::SqlState;
 
 use crate::database::Database;
 use crate::rows::{HISTORY, STATE};
-use crate::{Error, Mirror};
+use crate::{Error, Mirror, Settings};
 
 const MIGRATIONS: &[(&str, &str)] = &[
     ("V1__tables", include_str!("../migrations/V1__tables.sql")),
@@ -52,6 +53,48 @@ impl Database {
             self.check_types(table).await?;
         }
         self.grant().await
+    }
+
+    /// Makes the views without sealed columns, and the analysts' role. They are no migration, so a
+    /// build that does not know them can still write the schema, and dropped ones come back.
+    pub async fn serve_analysts(&self, settings: &Settings) -> Result<(), Error> {
+        // A name has at most 63 bytes.
+        let views = format!("{:.56}_report", self.schema);
+        let tables = STATE.map(|table| table.name).join(",");
+        let make = include_str!("views.sql").replace("VIEWS", &views).replace("TABLES", &tables);
+        if let Some(error) = self.refusal_of(&make).await? {
+            tracing::warn!(
+                %error, schema = %views,
+                "the views without sealed columns cannot be made: analysts must name the columns \
+                 that they read. Guests are not affected. Let the mirror's user create or own this \
+                 schema, then restart this node"
+            );
+        }
+        let Some(password) = &settings.report_password else { return Ok(()) };
+        // The server may log the statement. A verifier hides the password, and needs no escaping.
+        let make = format!(
+            "{} ALTER ROLE holdfast_analyst LOGIN PASSWORD '{}'",
+            include_str!("analyst.sql").replace("VIEWS", &views),
+            scram_sha_256(password.0.as_bytes()),
+        );
+        if let Some(error) = self.refusal_of(&make).await? {
+            tracing::warn!(
+                %error,
+                "the role holdfast_analyst cannot be set up: mirror.report_password has no effect. \
+                 Guests are not affected. Give the mirror's user CREATEROLE, and ADMIN OPTION on \
+                 holdfast_report and holdfast_analyst, then restart this node"
+            );
+        }
+        Ok(())
+    }
+
+    /// Runs statements that the mirror can do without. Returns the server's refusal, if any.
+    async fn refusal_of(&self, sql: &str) -> Result<Option<Error>, Error> {
+        match self.client.batch_execute(sql).await {
+            Ok(()) => Ok(None),
+            Err(error) if error.code().is_some() => Ok(Some(error.into())),
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// Not a migration, because the role may be created later, and a restore may lose its rights.

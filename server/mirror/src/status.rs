@@ -3,6 +3,8 @@
 //! Nodes learn of each other through the database. Without it, the lag is counted from the position
 //! that was last confirmed to the feed.
 
+use std::sync::atomic::Ordering;
+
 use holdfast_app::clock;
 use holdfast_replication::feed::Position;
 use serde::{Deserialize, Serialize};
@@ -10,7 +12,9 @@ use tokio::time::sleep;
 
 use crate::database::Database;
 use crate::error::within;
-use crate::limits::{BATCH_PAUSE, LOOK_EVERY, QUERY_WAIT_MAX, RESYNC_WAIT_MAX, RUNNER_WAIT_MAX};
+use crate::limits::{
+    BATCH_PAUSE, LOOK_EVERY, QUERY_WAIT_MAX, RESYNC_WAIT_MAX, RUNNER_WAIT_MAX, STALL_MAX,
+};
 use crate::position::Stored;
 use crate::{Error, Mirror, READER};
 
@@ -28,22 +32,23 @@ pub struct Status {
     pub lag_changes: u64,
     /// The age of the oldest of them.
     pub lag_seconds: f64,
-    /// Why this node cannot reach or write the mirror.
+    /// Why this node cannot reach or write the mirror, or why nothing arrives.
     pub error: Option<String>,
 }
 
 impl Mirror {
     pub async fn status(&self) -> Result<Status, Error> {
         let read = within(QUERY_WAIT_MAX, async {
-            let database = Database::connect(self).await?;
-            Ok((self.own_position(&database).await?, database.runner().await?))
+            let database = self.connect_for_operator().await?;
+            let stored = self.own_position(&database).await?;
+            Ok((stored, database.runner().await?, self.stall(&database).await?))
         });
         let (is_due, position, runner, error) = match read.await {
-            Ok((stored, runner)) => (
+            Ok((stored, runner, stall)) => (
                 stored.as_ref().is_none_or(Stored::awaits_resync),
                 stored.map(|it| it.progress.position),
                 runner,
-                self.failure.borrow().clone(),
+                self.failure.borrow().clone().or_else(|| stall.map(|it| it.to_string())),
             ),
             Err(error) => (false, self.confirmed(), None, Some(error.to_string())),
         };
@@ -72,7 +77,7 @@ impl Mirror {
     /// Asks the runner for a resynchronisation, and waits for it. It goes on if the caller leaves.
     pub async fn resync(&self) -> Result<Status, Error> {
         within(RESYNC_WAIT_MAX, async {
-            let database = Database::connect(self).await?;
+            let database = self.connect_for_operator().await?;
             if database.stored().await?.is_none() {
                 self.wait_until(&database, |_| true).await?;
             }
@@ -104,6 +109,27 @@ impl Mirror {
             }
         }
         Ok(())
+    }
+
+    /// Through a pooler in transaction mode, a lock that nobody uses would pass for a runner.
+    pub(crate) async fn connect_for_operator(&self) -> Result<Database, Error> {
+        // Relaxed: it guards no other data.
+        if self.is_pooled.load(Ordering::Relaxed) {
+            return Err(Error::Pooled);
+        }
+        Database::connect(self).await
+    }
+
+    /// Finds a holder of the lock that does not write. A runner commits every second, even without
+    /// changes, unless it migrates or resynchronises.
+    pub(crate) async fn stall(&self, database: &Database) -> Result<Option<Error>, Error> {
+        let Some(stored) = database.stored().await? else { return Ok(None) };
+        let is_resyncing = stored.progress.resyncs_done < stored.resyncs_asked
+            || (stored.awaits_resync() && self.may_migrate());
+        if is_resyncing || stored.silence < STALL_MAX {
+            return Ok(None);
+        }
+        Ok(database.holding_process().await?.map(|process| Error::NoProgress { process }))
     }
 
     /// Refuses the schema of another deployment.

@@ -55,7 +55,7 @@ impl Mirror {
     pub async fn verify(self: &Arc<Self>) -> Result<Verified, Error> {
         let _alone = self.verifying.try_lock().map_err(|_| Error::Verifying)?;
         within(RESYNC_WAIT_MAX, async {
-            let database = Database::connect(self).await?;
+            let database = self.connect_for_operator().await?;
             database.create_temporary("stage_").await?;
             database.create_temporary("moved_").await?;
             // First the backlog, so that few rows change between the snapshot and the look.

@@ -47,6 +47,7 @@ pub fn review(layers: &Layers) -> Result<Vec<Finding>, Error> {
     review.public_listener(&config);
     review.operations_listener(&config);
     review.limits(&config);
+    review.mirror(&config);
     review.outgoing(&config);
     review.findings.sort_by_key(|finding| finding.level);
     Ok(review.findings)
@@ -223,6 +224,18 @@ impl Review {
                     "Set a number above 0, or remove the key to use the default.",
                 );
             }
+        }
+    }
+
+    fn mirror(&mut self, config: &Config) {
+        if config.mirror.as_ref().is_some_and(holdfast_mirror::Settings::is_remote_and_unverified) {
+            self.note(
+                "mirror.url",
+                "The database's identity is not checked, so whoever can intercept the connection \
+                 can read the bookings.",
+                "Add sslmode=verify-full, with sslrootcert or mirror.authority_pem for a private \
+                 authority.",
+            );
         }
     }
 

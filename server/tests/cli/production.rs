@@ -68,6 +68,20 @@ fn the_defaults_are_unsafe_for_production() {
 }
 
 #[test]
+fn a_mirror_on_another_machine_without_verified_tls_is_noted() {
+    let dir = tempfile::tempdir().unwrap();
+    for (url, is_noted) in [
+        ("postgres://db.test/holdfast", true),
+        ("postgres://localhost,db.test/holdfast?sslmode=disable", true),
+        ("postgres://db.test/holdfast?sslmode=verify-full", false),
+        ("host=/run/postgresql,127.0.0.1", false),
+    ] {
+        let said = text(&check(dir.path(), &format!("mirror.url = '{url}'"), &[]).stdout);
+        assert_eq!(said.contains("note: mirror.url\n"), is_noted, "{url}: {said}");
+    }
+}
+
+#[test]
 fn a_usual_set_up_passes_and_each_unsafe_value_fails_with_its_key() {
     let dir = tempfile::tempdir().unwrap();
     let dir = dir.path();

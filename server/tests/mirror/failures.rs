@@ -2,7 +2,7 @@
 
 use holdfast_testkit::nodes::until;
 
-use super::rig::{DISCONNECT, Rig};
+use super::rig::{DISCONNECT, Rig, section};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_change_arrives_once_whatever_interrupts_a_transaction() {
@@ -48,6 +48,35 @@ async fn the_mirror_waits_for_connections_and_for_disk_space() {
     rig.open_gate();
     rig.is_equal().await;
     until("it follows", async || rig.mirror.status().await.unwrap().state == "following").await;
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_runner_that_commits_nothing_and_a_read_only_database_are_not_following() {
+    let mut rig = Rig::empty(23).await;
+    rig.found().await;
+    rig.resume();
+    rig.sees("SELECT schema_version > 0 FROM mirror_position").await;
+    // The runner waits before it locks the row, so the test can still make its last commit old.
+    rig.sql(
+        "CREATE TABLE gate (); GRANT ALL ON gate TO holdfast; INSERT INTO gate DEFAULT VALUES;
+         CREATE FUNCTION gate() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+             WHILE current_user = 'holdfast' AND EXISTS (TABLE gate) LOOP
+                 PERFORM pg_sleep(0.05); END LOOP; RETURN NULL; END $$;
+         CREATE TRIGGER gate BEFORE UPDATE ON mirror_position EXECUTE FUNCTION gate()",
+    );
+    rig.is_stalled().await;
+    rig.sql("UPDATE mirror_position SET written_at = now() - interval '1 minute'");
+    let observer = rig.observer(section(&rig.postgres.url()));
+    let status = observer.status().await.unwrap();
+    assert_eq!(status.state, "failing");
+    assert!(status.error.unwrap().contains("has committed nothing"));
+    rig.open_gate();
+    until("it follows", async || observer.status().await.unwrap().state == "following").await;
+
+    rig.sql("ALTER ROLE holdfast SET default_transaction_read_only = on");
+    rig.sql(DISCONNECT);
+    rig.fails_with("the database is read-only").await;
     rig.stop().await;
 }
 

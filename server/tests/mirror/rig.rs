@@ -54,7 +54,7 @@ impl Rig {
         let (dir, postgres) = (tempfile::tempdir().unwrap(), Postgres::start());
         let time = Arc::new(DrivenTime::new(START.0));
         let node = open(&dir.path().join("node"), &time).await;
-        let mirror = mirror(&node, &postgres, "ours");
+        let mirror = mirror(&node, &postgres, section(&postgres.url()), "ours");
         let (traffic, random) = (Traffic::default(), StdRng::seed_from_u64(seed));
         Self { running: JoinSet::new(), mirror, node, postgres, time, traffic, random, dir }
     }
@@ -75,7 +75,20 @@ impl Rig {
     }
 
     pub fn resume_as(&mut self, cluster_id: &str) {
-        self.mirror = mirror(&self.node, &self.postgres, cluster_id);
+        self.run(section(&self.postgres.url()), cluster_id);
+    }
+
+    pub fn resume_with(&mut self, section: File) {
+        self.run(section, "ours");
+    }
+
+    /// One that does not run, for its status.
+    pub fn observer(&self, section: File) -> Arc<Mirror> {
+        mirror(&self.node, &self.postgres, section, "ours")
+    }
+
+    fn run(&mut self, section: File, cluster_id: &str) {
+        self.mirror = mirror(&self.node, &self.postgres, section, cluster_id);
         let mirror = self.mirror.clone();
         self.running.spawn(async move { mirror.run(watch::Sender::new(false).subscribe()).await });
     }
@@ -225,7 +238,11 @@ async fn open(dir: &Path, time: &Arc<DrivenTime>) -> Node {
     Node::open(options).await.unwrap()
 }
 
-fn mirror(node: &Node, postgres: &Postgres, cluster_id: &str) -> Arc<Mirror> {
-    let settings = File { url: Some(postgres.url()), schema: None }.check().unwrap().unwrap();
+pub fn section(url: &str) -> File {
+    File { url: Some(url.to_owned()), ..File::default() }
+}
+
+fn mirror(node: &Node, postgres: &Postgres, section: File, cluster_id: &str) -> Arc<Mirror> {
+    let settings = section.check(postgres.dir()).unwrap().unwrap();
     Mirror::new(node.clone(), settings, cluster_id, &DOORS)
 }

@@ -1,5 +1,7 @@
 //! The schema's comments, partitions, rights and types, and schemas of other builds.
 
+use std::path::Path;
+
 use holdfast_mirror::settings::{Error, File};
 
 use super::rig::{DISCONNECT, Rig};
@@ -97,14 +99,15 @@ async fn nothing_is_migrated_while_the_log_has_the_rules_of_an_earlier_build() {
 #[test]
 fn settings_are_checked_and_never_show_the_password() {
     let check = |url: &str, schema: &str| {
-        File { url: Some(url.into()), schema: Some(schema.into()) }.check()
+        File { url: Some(url.into()), schema: Some(schema.into()), ..File::default() }
+            .check(Path::new(""))
     };
     let url = "postgres://pim:papaya@db/holdfast?sslmode=verify-full";
     assert!(!format!("{:?}", check(url, &"a".repeat(63)).unwrap()).contains("papaya"));
     for schema in ["", "1a", "A", "a\"b", "pg_a", &"a".repeat(64)] {
         assert_eq!(check(url, schema), Err(Error::Schema(schema.into())));
     }
-    for url in ["", "mysql://pim:papaya@db", "postgres://db?papaya=1"] {
+    for url in ["", "mysql://pim:papaya@db", "mysql://pim:papaya@db?a=1", "postgres://db?papaya"] {
         assert_eq!(check(url, "a"), Err(Error::Url));
     }
 }

@@ -41,6 +41,13 @@ impl Database {
         Ok(self.copied.is_some_and(|(_, since)| clock::timer() < since + SILENCE_MAX))
     }
 
+    /// The id of the server's process that holds the lock, whoever its client is.
+    pub async fn holding_process(&self) -> Result<Option<i32>, Error> {
+        let query = format!("SELECT pid {}", holder());
+        let row = self.client.query_opt(&query, &[&self.schema]).await?;
+        Ok(row.and_then(|row| row.try_get(0).ok()))
+    }
+
     /// The node that holds the lock.
     pub async fn runner(&self) -> Result<Option<u64>, Error> {
         let query = format!("SELECT application_name {}", holder());

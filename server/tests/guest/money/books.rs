@@ -145,8 +145,9 @@ fn plain_text(mail: &str) -> String {
 
 /// It follows the node until the set is shut down.
 pub fn start_mirror(run: &Run, postgres: &Postgres, schema: &str) -> JoinSet<()> {
-    let section = File { url: Some(postgres.url()), schema: Some(schema.to_owned()) };
-    let settings = section.check().unwrap().unwrap();
+    let section =
+        File { url: Some(postgres.url()), schema: Some(schema.to_owned()), ..File::default() };
+    let settings = section.check(postgres.dir()).unwrap().unwrap();
     let mirror = Mirror::new(run.house.state.node().clone(), settings, schema, &DOORS);
     let mut running = JoinSet::new();
     running.spawn(async move { mirror.run(watch::Sender::new(false).subscribe()).await });

@@ -12,8 +12,6 @@ use rustix::thread::gettid;
 use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::task::JoinSet;
 
-use crate::limits::READS_NICE;
-
 /// The lowest priority.
 const NICE_MAX: i32 = 19;
 
@@ -24,10 +22,14 @@ pub struct Background {
 }
 
 impl Background {
-    /// Fails if the system cannot create more threads.
-    pub fn start(name: &str) -> io::Result<Self> {
+    /// `nice` is how much lower their priority is. Fails if the system cannot create more threads.
+    pub fn start(name: &str, nice: i32) -> io::Result<Self> {
         let mut builder = Builder::new_multi_thread();
-        let runtime = builder.thread_name(name).on_thread_start(step_back).enable_all().build()?;
+        let runtime = builder
+            .thread_name(name)
+            .on_thread_start(move || step_back(nice))
+            .enable_all()
+            .build()?;
         Ok(Self { handle: runtime.handle().clone(), runtime: Some(runtime) })
     }
 
@@ -56,10 +58,10 @@ impl Drop for Background {
     }
 }
 
-fn step_back() {
+fn step_back(nice: i32) {
     // On Linux, priority is per thread.
     let thread = Some(gettid());
-    let behind = |now: i32| setpriority_process(thread, (now + READS_NICE).min(NICE_MAX));
+    let behind = |now: i32| setpriority_process(thread, (now + nice).min(NICE_MAX));
     if let Err(error) = getpriority_process(thread).and_then(behind) {
         tracing::warn!(
             %error,

@@ -5,6 +5,9 @@
 //! once, on low-priority threads; the others queue, and bookings overtake them. A request that only
 //! waits (for its body, for a payment provider) occupies no place. **Invariant:** a class never
 //! takes places of another, and a shed request has changed nothing.
+//!
+//! A low priority yields to other programs too. Reads that wait for those keep the lane crowded, so
+//! all later ones would follow them. They therefore step back only while this node itself is busy.
 
 mod class;
 mod shedding;
@@ -15,12 +18,12 @@ use std::num::NonZero;
 use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use holdfast_app::waits;
+use holdfast_app::{clock, waits};
 use holdfast_contract::problem::Problem;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -30,7 +33,10 @@ use tokio::time::timeout;
 pub use self::class::Class;
 pub(crate) use self::shedding::Shedding;
 use crate::background::Background;
-use crate::limits::{LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_PER_PROCESSOR};
+use crate::limits::{
+    BUSY_LOOK_EVERY, BUSY_PERCENT, LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_NICE,
+    READS_PER_PROCESSOR,
+};
 
 /// The lanes of a node.
 pub struct Lanes {
@@ -40,6 +46,10 @@ pub struct Lanes {
     /// For requests on the shared runtime.
     shared: Shedding,
     readers: Background,
+    /// Of normal priority, instead of `readers` while the node is not busy.
+    prompt_readers: Background,
+    /// Whether this process used much of the processors lately. Relaxed: it publishes nothing.
+    is_busy: AtomicBool,
     bulk: Background,
 }
 
@@ -84,8 +94,10 @@ impl Lanes {
             holds: lane(holds),
             bookings: lane(bookings),
             shared: Shedding::default(),
-            readers: Background::start("holdfast-read")?,
-            bulk: Background::start("holdfast-bulk")?,
+            readers: Background::start("holdfast-read", READS_NICE)?,
+            prompt_readers: Background::start("holdfast-read", 0)?,
+            is_busy: AtomicBool::new(true),
+            bulk: Background::start("holdfast-bulk", READS_NICE)?,
         })
     }
 
@@ -107,7 +119,8 @@ impl Lanes {
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
         let threads =
             if class == Class::Read && (waited || lane.is_crowded() || lane.has_others().await) {
-                Some(self.readers.handle().clone())
+                let is_busy = self.is_busy.load(Ordering::Relaxed);
+                Some(if is_busy { &self.readers } else { &self.prompt_readers }.handle().clone())
             } else {
                 None
             };
@@ -119,9 +132,22 @@ impl Lanes {
         &self.readers
     }
 
-    /// Measures the lag of the shared runtime while it is polled there.
+    /// Measures the lag of the shared runtime while it is polled there, and the use of processors.
     pub async fn watch(&self) {
-        self.shared.watch().await;
+        let processors = processors();
+        let watch_use = async {
+            loop {
+                let (begun, used) = (clock::timer(), clock::cpu());
+                tokio::time::sleep(BUSY_LOOK_EVERY).await;
+                let offered = (clock::timer() - begun) * processors as u32;
+                self.saw_use(clock::cpu().saturating_sub(used), offered);
+            }
+        };
+        tokio::join!(self.shared.watch(), watch_use);
+    }
+
+    fn saw_use(&self, used: Duration, offered: Duration) {
+        self.is_busy.store(used * 100 >= offered * BUSY_PERCENT, Ordering::Relaxed);
     }
 }
 
@@ -215,8 +241,7 @@ fn shed(class: Class) -> Problem {
 mod tests {
     use super::*;
     use crate::limits::{
-        LAG_BOOKINGS_MAX, LAG_HOLDS_MAX, LAG_LOOKS, LAG_READS_MAX, READS_NICE, SHED_LESS, SHED_MAX,
-        SHED_MORE,
+        LAG_BOOKINGS_MAX, LAG_HOLDS_MAX, LAG_LOOKS, LAG_READS_MAX, SHED_LESS, SHED_MAX, SHED_MORE,
     };
     use http::Method;
     use rustix::process::getpriority_process;
@@ -322,10 +347,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn queued_reads_yield_to_other_work() {
+    async fn queued_reads_yield_to_other_work_while_the_node_itself_is_busy() {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         let priority = || getpriority_process(Some(gettid())).unwrap();
-        for (class, nice) in [(Class::Booking, 0), (Class::Hold, 0), (Class::Read, READS_NICE)] {
+        for (class, percent, nice) in [
+            (Class::Booking, 100, 0),
+            (Class::Hold, 100, 0),
+            (Class::Read, BUSY_PERCENT, READS_NICE),
+            (Class::Read, BUSY_PERCENT - 1, 0),
+        ] {
+            lanes.saw_use(Duration::from_millis(percent.into()), Duration::from_millis(100));
             let first = lanes.enter(class).await.ok().unwrap();
             let mut second = Box::pin(lanes.enter(class));
             assert!(second.as_mut().now_or_never().is_none());

@@ -263,6 +263,12 @@ pub const READS_PER_PROCESSOR: usize = 32;
 /// The `nice` value of the threads that run reads and bulk work.
 pub const READS_NICE: i32 = 10;
 
+/// Share of all processors, in percent, that the node must use before queued reads get that priority.
+pub const BUSY_PERCENT: u32 = 50;
+
+/// How often a node measures that share.
+pub const BUSY_LOOK_EVERY: Duration = Duration::from_millis(100);
+
 /// Requests of each other class (holds and changes; bookings) that run at once, without those that
 /// wait for a body or a payment. There is no limit per caller, because the log accepts at most half
 /// as many writes from one caller at once.

@@ -26,6 +26,8 @@ THRESHOLDS = {
 }
 # Bangkok, Phuket, Chiang Mai, the east coast, the whole country.
 AREAS = ["100.3,13.5,100.9,14", "98,7,99,8.5", "98,18,100,20", "100.7,12,102.6,13.4", "97,5,106,21"]
+# SES takes mail for this address without delivering it, and counts no bounce.
+MAILBOX = "success@simulator.amazonses.com"
 
 numbers = itertools.count()
 # By phase: the name, milliseconds and error of each request.
@@ -35,6 +37,7 @@ samples = defaultdict(list)
 @events.init_command_line_parser.add_listener
 def add_flags(parser):
     parser.add_argument("--tokens", required=True, help="a file with one guest token per line")
+    parser.add_argument("--remote", action="store_true", help="judge by the required bounds alone")
 
 
 class Bursts(LoadTestShape):
@@ -52,6 +55,7 @@ class Bursts(LoadTestShape):
 
 class Guest(FastHttpUser):
     network_timeout = connection_timeout = 10
+    insecure = False
 
     def on_start(self):
         tokens = Path(self.environment.parsed_options.tokens).read_text().split()
@@ -70,7 +74,7 @@ class Guest(FastHttpUser):
     def act(self):
         turn = next(self.turns) % 10
         if not self.found or turn in (1, 3, 5, 7, 8, 9):
-            self.search()
+            self.search(choose=not self.found or turn == 9)
         elif turn:
             self.look(turn)
         elif self.booking_id:
@@ -81,11 +85,11 @@ class Guest(FastHttpUser):
         else:
             self.hold()
 
-    def search(self):
+    def search(self, choose):
         first = date.today() + timedelta(random.randint(3, 120))
         stay = str(first), str(first + timedelta(random.randint(1, 4)))
         query = f"bbox={random.choice(AREAS)}&check_in={stay[0]}&check_out={stay[1]}&adults=2"
-        if items := self.call("search", "GET", f"/v1/search?{query}").get("items"):
+        if items := self.call("search", "GET", f"/v1/search?{query}", read=choose).get("items"):
             self.found, self.stay = random.choice(items), stay
 
     def look(self, turn):
@@ -94,7 +98,8 @@ class Guest(FastHttpUser):
             4: ("offers", "/offers?check_in={}&check_out={}&adults=2"),
             6: ("calendar", "/calendar?from={}&to={}&adults=2"),
         }[turn]
-        self.call(name, "GET", f"/v1/hotels/{self.found['hotel']['id']}{rest.format(*self.stay)}")
+        path = f"/v1/hotels/{self.found['hotel']['id']}{rest.format(*self.stay)}"
+        self.call(name, "GET", path, read=False)
 
     def hold(self):
         line = {key: self.found["offer"][key] for key in ("room_type_id", "rate_plan_id")}
@@ -110,21 +115,24 @@ class Guest(FastHttpUser):
     def book(self):
         body = {
             "hold_id": self.hold_id,
-            "guest": {"name": "Load Test", "email": "load@test.invalid"},
+            "guest": {"name": "Load Test", "email": MAILBOX},
             "payment": {"method": "mock", "token": "tok_ok"},
         }
         self.booking_id = self.call("booking", "POST", "/v1/bookings", body).get("id")
         self.hold_id = None
 
-    def call(self, name, method, path, body=None):
-        """The body of a successful reply; otherwise empty."""
+    def call(self, name, method, path, body=None, read=True):
+        """The body of a successful reply, if it is to be read; otherwise empty.
+
+        Parsing every reply would keep Locust so busy that it measured its own queue.
+        """
         headers = {"Authorization": f"Bearer {self.token}"}
         if body:
             headers["Idempotency-Key"] = str(uuid.uuid4())
         options = {"name": name, "headers": headers, "json": body, "catch_response": True}
         with self.client.request(method, path, **options) as reply:
             if reply.status_code in (200, 201):
-                return reply.json()
+                return reply.json() if read else {}
             # Another guest took the last room: a correct answer.
             if reply.status_code == 409 and reply.json()["code"] == "inventory.insufficient":
                 reply.success()
@@ -155,6 +163,7 @@ def judge(environment, **_):
         }
         for figure, value in figures.items():
             unit, required, own = THRESHOLDS[figure]
+            own = required if environment.parsed_options.remote else own
             verdict = "ok" if value < own else "MISSED our own" if value < required else "MISSED both"
             failed |= value >= own
             where, what = f"{phase} {rate}/s", f"{figure}, {unit}"

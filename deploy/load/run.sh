@@ -1,8 +1,24 @@
 #!/usr/bin/env bash
-# Starts a demo on free ports and runs the Locust scenario against it; for `./dev load`.
-# usage: run.sh BINARY
+# Runs the Locust scenario against a demo on free ports, or against URL; for `./dev load`.
+# usage: run.sh BINARY [URL]
 set -euo pipefail
 holdfast=$1 work=$(mktemp -d)
+
+# usage: load URL TOKEN_FLAG [LOCUST_FLAG]
+load() {
+    for guest in {1..400}; do
+        "$holdfast" token "$2" --role guest --sub "load-$guest" --ttl-s 900
+    done >"$work/tokens"
+    echo 'load: running for two minutes' >&2
+    PYTHONDONTWRITEBYTECODE=1 locust --locustfile "$(dirname "$0")/locustfile.py" --headless \
+        --only-summary --loglevel ERROR --host "$1" --tokens "$work/tokens" "${@:3}" </dev/null
+}
+
+if (($# > 1)); then
+    trap 'rm -rf "$work"' EXIT
+    load "${2%/}" --from-variables --remote
+    exit
+fi
 
 "$holdfast" demo --data-dir "$work/data" --http 127.0.0.1:0 --ops 127.0.0.1:0 >/dev/null &
 demo=$!
@@ -17,9 +33,4 @@ until { curl -sf -m 5 "$(url ops)/readyz"; } >/dev/null 2>&1; do
     fi
     sleep 1
 done
-for guest in {1..400}; do
-    "$holdfast" token --data-dir "$work/data" --role guest --sub "load-$guest"
-done >"$work/tokens"
-echo 'load: running for two minutes' >&2
-PYTHONDONTWRITEBYTECODE=1 locust --locustfile "$(dirname "$0")/locustfile.py" --headless \
-    --only-summary --loglevel ERROR --host "$(url http)" --tokens "$work/tokens" </dev/null
+load "$(url http)" --data-dir="$work/data"

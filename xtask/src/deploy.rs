@@ -39,9 +39,15 @@ pub fn image(sh: &Shell, arguments: &[String]) -> Result<()> {
 }
 
 pub fn load(sh: &Shell, arguments: &[String]) -> Result<()> {
-    let binary = cargo::given_binary_or(sh, arguments, cargo::release_binary)?;
+    let (url, binary) = match arguments {
+        // The binary only signs the guests' tokens.
+        [flag, url, rest @ ..] if flag == "--url" => {
+            (Some(url), cargo::given_binary_or(sh, rest, cargo::demo_binary)?)
+        }
+        _ => (None, cargo::given_binary_or(sh, arguments, cargo::release_binary)?),
+    };
     install::packages(sh, &[CURL, JQ])?;
     install::python_program(sh, "locust", "locust==2.48.0")?;
     let script = crate::root().join("deploy/load/run.sh");
-    stage("load", || Ok(cmd!(sh, "{script} {binary}").run()?))
+    stage("load", || Ok(cmd!(sh, "{script} {binary} {url...}").run()?))
 }

@@ -18,6 +18,9 @@ pub struct Args {
     /// The node's data directory [default: $HOLDFAST_DATA_DIR, that of $HOLDFAST_CONFIG, or data]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
+    /// Sign without a data directory, with $HOLDFAST_CLUSTER_ID and $HOLDFAST_CLUSTER_SIGNING_KEY
+    #[arg(long, conflicts_with = "data_dir")]
+    from_variables: bool,
     /// What the token may do
     #[arg(long, value_parser = role())]
     role: Role,
@@ -41,20 +44,31 @@ fn subject(text: &str) -> Result<String, MintError> {
 }
 
 pub fn run(args: &Args) -> anyhow::Result<()> {
-    let (identity, seed) = data_dir::peek_signing(&environment::data_dir(args.data_dir.clone())?)?;
-    let keys = Keys::new(&identity.cluster_id, &seed);
+    let keys = if args.from_variables {
+        keys_of_variables()?
+    } else {
+        let (identity, seed) =
+            data_dir::peek_signing(&environment::data_dir(args.data_dir.clone())?)?;
+        Keys::new(&identity.cluster_id, &seed)
+    };
     super::output::say(keys.mint(args.role, &args.sub, args.ttl_s)?)
 }
 
 /// A short-lived token, signed with the key that the nodes have in the same variables.
 pub fn of_variables(role: Role, subject: &str) -> anyhow::Result<String> {
+    Ok(keys_of_variables()?.mint(role, subject, PROBE_TOKEN_TTL_S)?)
+}
+
+fn keys_of_variables() -> anyhow::Result<Keys> {
     let variable = |name: &str| std::env::var(name).ok().map(Zeroizing::new);
     let id = variable("HOLDFAST_CLUSTER_ID")
         .filter(|text| text.trim().len() == 32)
         .and_then(|text| u128::from_str_radix(text.trim(), 16).ok())
-        .context("--own-tokens needs HOLDFAST_CLUSTER_ID, with 32 hexadecimal digits")?;
+        .context("signing a token needs HOLDFAST_CLUSTER_ID, with 32 hexadecimal digits")?;
     let seed = variable("HOLDFAST_CLUSTER_SIGNING_KEY")
         .and_then(|text| data_dir::unhex(text.trim()).map(Zeroizing::new))
-        .context("--own-tokens needs HOLDFAST_CLUSTER_SIGNING_KEY, with 64 hexadecimal digits")?;
-    Ok(Keys::new(&format!("{id:032x}"), &seed).mint(role, subject, PROBE_TOKEN_TTL_S)?)
+        .context(
+            "signing a token needs HOLDFAST_CLUSTER_SIGNING_KEY, with 64 hexadecimal digits",
+        )?;
+    Ok(Keys::new(&format!("{id:032x}"), &seed))
 }

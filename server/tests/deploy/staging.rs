@@ -63,6 +63,13 @@ async fn a_cluster_with_an_external_issuer_gets_the_demo_and_a_probe_without_an_
         let line = probe(&server);
         assert!(line["success"] == 1 && line["release_ms"].is_number(), "{line}");
     }
+    let minted =
+        with_keys(&["token", "--from-variables", "--role", "partner", "--sub", "load"]).output();
+    let token = String::from_utf8(minted.unwrap().stdout).unwrap();
+    let mut command = Command::new(binary());
+    let refusal = command.args(["probe", "--url", &server.url(), "--token", token.trim()]).output();
+    let refusal = String::from_utf8(refusal.unwrap().stderr).unwrap();
+    assert!(refusal.contains("--create"), "it is accepted, and has no test hotel: {refusal}");
     let live = hotels(&server, "live").await;
     assert_eq!(live.len(), 12);
 

@@ -89,7 +89,7 @@ pub struct UploadView {
     pub object: String,
     /// The request that sends the file.
     pub upload: UploadTarget,
-    /// Until when the file can be sent and imported.
+    /// Until when the file can surely be sent and imported. Begin to send it at once.
     pub expires_at: String,
 }
 

@@ -207,7 +207,7 @@ pub struct PhotoUpload {
     pub id: String,
     /// The request that sends the file.
     pub upload: UploadTarget,
-    /// Until when the file is taken.
+    /// Until when the file is surely taken. Begin to send it at once.
     pub expires_at: String,
 }
 

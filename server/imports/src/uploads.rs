@@ -4,8 +4,6 @@
 //! **Invariant:** an object is found only through its record, which names its partner and its
 //! size. No client ever chooses a name in the store.
 
-use std::time::Duration;
-
 use futures_util::{StreamExt, TryStreamExt, stream};
 use holdfast_app::principal::Principal;
 use holdfast_app::{Done, instant};
@@ -51,12 +49,15 @@ impl Imports {
             })
         });
         let done: Done<(Upload, String)> = opened.await?.answer()?;
-        let (Upload { id, expires_ms, .. }, own_url) = done.made.clone();
+        let (Upload { id, bytes, mut expires_ms, .. }, own_url) = done.made.clone();
         let url = match &self.files {
             Files::Disks(_) => own_url + &self.tokens.sign(id.0),
             Files::Store(place) => {
-                let valid = Duration::from_millis(expires_ms.since(self.app.now_ms()));
-                in_time(place.presign(&name(id), valid)).await?
+                let now_ms = self.app.now_ms();
+                let valid_ms = expires_ms.since(now_ms);
+                let presigned = in_time(place.presign(&name(id), bytes, valid_ms)).await?;
+                expires_ms = expires_ms.min(now_ms + presigned.valid_ms);
+                presigned.url
             }
         };
         let (upload, expires_at) = (UploadTarget::put(url, asked), instant::utc(expires_ms));

@@ -3,8 +3,6 @@
 //! **Invariant:** expiry and length are checked here, whatever the store has let through, and an
 //! upload settles its photo once.
 
-use std::time::Duration;
-
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
 use holdfast_app::principal::Principal;
@@ -57,12 +55,15 @@ impl Media {
             Ok::<_, Problem>(())
         });
         let done: Done<(u128, LogTimeMs, String)> = added.await?.answer()?;
-        let (id, until_ms, own_url) = done.made.clone();
+        let (id, mut until_ms, own_url) = done.made.clone();
         let url = match &self.inbox {
             None => own_url + &self.tokens.sign(id),
             Some(inbox) => {
-                let valid = Duration::from_secs(until_ms.since(now_ms).div_ceil(1_000).max(1));
-                in_time(inbox.presign(&format!("{FOLDER}/{}", PhotoId(id)), valid)).await?
+                let name = format!("{FOLDER}/{}", PhotoId(id));
+                let valid_ms = until_ms.since(now_ms);
+                let presigned = in_time(inbox.presign(&name, photo.bytes, valid_ms)).await?;
+                until_ms = until_ms.min(now_ms + presigned.valid_ms);
+                presigned.url
             }
         };
         let (id, upload) = (PhotoId(id).to_string(), UploadTarget::of_type(url, photo.media_type));

@@ -5,10 +5,15 @@
 //! are never printed.
 
 pub mod aws;
+mod download;
 pub mod limits;
 pub mod on_disks;
 pub mod presign;
 pub mod private;
+mod requests;
+mod signature;
+#[cfg(test)]
+mod tests;
 
 use std::fmt;
 use std::io::{self, Read, Write};
@@ -22,23 +27,29 @@ use futures_util::TryStreamExt;
 use futures_util::stream::BoxStream;
 use holdfast_snapshot::backup::{HEAD_BYTES, Hash, Hashing, MANIFESTS, SegmentHead};
 pub use object_store::Error as StoreError;
-use object_store::aws::AmazonS3Builder;
+use object_store::aws::{AmazonS3, AmazonS3Builder};
+use object_store::client::{HttpConnector, ReqwestConnector};
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
-use object_store::signer::Signer;
 use object_store::{
     Attribute, Attributes, ObjectStore, ObjectStoreExt, PutMode, PutPayload, WriteMultipart,
 };
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::spawn_blocking;
+use tokio::time::sleep;
 
-use crate::limits::{BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX};
+use crate::limits::{
+    BACKUP_PART_BYTES, BACKUP_PARTS_AHEAD_MAX, STORE_CONFLICT_PAUSE_FIRST, STORE_CONFLICTS_MAX,
+    STORE_PARTS_MAX,
+};
+use crate::requests::{Bounded, lacks_conditional_writes};
 
 /// The place of one backup, or of uploaded files. Clones refer to the same place.
 #[derive(Clone)]
 pub struct Place {
     store: Arc<dyn ObjectStore>,
-    signer: Option<Arc<dyn Signer>>,
+    /// The same store, if it is S3.
+    signer: Option<Arc<AmazonS3>>,
     /// The same store, if it is a directory.
     directory: Option<Arc<LocalFileSystem>>,
     prefix: Path,
@@ -69,9 +80,8 @@ impl Place {
     /// Opens `s3://bucket/prefix`, `file:///directory` or a directory. `make` creates a missing
     /// directory, and closes one to other users that is empty or has a backup.
     pub fn open(at: &str, make: bool) -> anyhow::Result<Self> {
-        if let Some(rest) = at.strip_prefix("s3://") {
-            let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
-            return Self::s3(at, bucket, prefix);
+        if at.starts_with("s3://") {
+            return Self::s3(at, AmazonS3Builder::from_env(), ReqwestConnector::default());
         }
         let directory = at.strip_prefix("file://").unwrap_or(at);
         if directory.contains("://") {
@@ -108,10 +118,13 @@ impl Place {
         }
     }
 
-    fn s3(at: &str, bucket: &str, prefix: &str) -> anyhow::Result<Self> {
+    fn s3(at: &str, settings: AmazonS3Builder, http: impl HttpConnector) -> anyhow::Result<Self> {
+        let rest = at.trim_start_matches("s3://");
+        let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
         // Fails if the process already has a provider, which is fine.
         let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
-        let store = AmazonS3Builder::from_env()
+        let store = settings
+            .with_http_connector(Bounded(http))
             .with_bucket_name(bucket)
             .build()
             .with_context(|| format!("cannot use the object store of {at}"))?;
@@ -149,23 +162,31 @@ impl Place {
                 .map_err(|error| StoreError::Generic { store: "directory", source: error.into() });
         }
         let (path, payload) = (self.path(name), PutPayload::from(Bytes::from(bytes)));
-        match self.store.put_opts(&path, payload.clone(), PutMode::Create.into()).await {
-            Ok(_) => Ok(Written::Now),
-            Err(StoreError::AlreadyExists { .. } | StoreError::Precondition { .. }) => {
-                Ok(Written::Before)
+        let mut conflicts = 0;
+        loop {
+            let create = self.store.put_opts(&path, payload.clone(), PutMode::Create.into());
+            let Err(error) = create.await else { return Ok(Written::Now) };
+            let is_conflict =
+                matches!(error, StoreError::AlreadyExists { .. } | StoreError::Precondition { .. });
+            if !is_conflict && !lacks_conditional_writes(&error) {
+                return Err(error);
             }
-            // The store has no conditional write, so check first. Two nodes that write at the same
-            // time write the same log.
-            Err(StoreError::NotSupported { .. } | StoreError::NotImplemented { .. }) => {
-                match self.store.head(&path).await {
-                    Ok(_) => Ok(Written::Before),
-                    Err(StoreError::NotFound { .. }) => {
-                        self.store.put(&path, payload).await.map(|_| Written::Now)
-                    }
-                    Err(error) => Err(error),
-                }
+            // The library also says `AlreadyExists` for S3's 409, after which there may be no object.
+            match self.store.head(&path).await {
+                Ok(_) => return Ok(Written::Before),
+                Err(StoreError::NotFound { .. }) => {}
+                Err(error) => return Err(error),
             }
-            Err(error) => Err(error),
+            if !is_conflict {
+                // Two nodes that write at the same time write the same log.
+                return self.store.put(&path, payload).await.map(|_| Written::Now);
+            }
+            if conflicts == STORE_CONFLICTS_MAX {
+                let source = format!("every write of {path} conflicted with another operation");
+                return Err(StoreError::Generic { store: "S3", source: source.into() });
+            }
+            sleep(STORE_CONFLICT_PAUSE_FIRST * 2u32.pow(conflicts)).await;
+            conflicts += 1;
         }
     }
 
@@ -191,8 +212,10 @@ impl Place {
             let place = self.clone();
             return spawn_blocking(move || copy(&place, from, &path)).await?;
         }
+        let length = usize::try_from(from.metadata()?.len())?;
+        let part_bytes = BACKUP_PART_BYTES.max(length.div_ceil(STORE_PARTS_MAX));
         let upload = self.store.put_multipart(&self.path(name)).await?;
-        let mut writer = WriteMultipart::new_with_chunk_size(upload, BACKUP_PART_BYTES);
+        let mut writer = WriteMultipart::new_with_chunk_size(upload, part_bytes);
         let sent = send(self, tokio::fs::File::from_std(from), &mut writer).await;
         match sent {
             Ok(sent) => {
@@ -208,7 +231,7 @@ impl Place {
     }
 
     pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
-        self.store.get(&self.path(name)).await?.bytes().await.inspect(|bytes| self.count(bytes))
+        self.download(name).await?.bytes().await.inspect(|bytes| self.count(bytes))
     }
 
     /// The bytes of an object, piece by piece.
@@ -216,7 +239,7 @@ impl Place {
         &self,
         name: &str,
     ) -> Result<BoxStream<'static, Result<Bytes, StoreError>>, StoreError> {
-        Ok(self.store.get(&self.path(name)).await?.into_stream())
+        Ok(self.download(name).await?.into_stream())
     }
 
     /// The header of a log segment, and its hash.
@@ -228,7 +251,7 @@ impl Place {
     /// Downloads an object to a file; returns its length and hash.
     pub async fn get_file(&self, name: &str, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
         let mut file = tokio::fs::File::create(to).await?;
-        let mut parts = self.store.get(&self.path(name)).await?.into_stream();
+        let mut parts = self.stream(name).await?;
         let (mut bytes, mut hash) = (0, Hashing::default());
         while let Some(part) = parts.try_next().await? {
             hash.update(&part);

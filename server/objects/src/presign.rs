@@ -5,19 +5,42 @@
 
 use std::time::Duration;
 
-use object_store::signer::Method;
+use object_store::signer::{Method, Signer};
 
-use crate::{Place, StoreError};
+use crate::limits::PRESIGNED_TEMPORARY_MS_MAX;
+use crate::{Place, StoreError, signature};
 
 const CONTEXT: &str = "holdfast upload tokens 1";
 const PREFIX: &str = "hfu_";
 
+pub struct Presigned {
+    pub url: String,
+    /// How long it surely works; at most as long as was asked.
+    pub valid_ms: u64,
+}
+
 impl Place {
-    /// The URL for a `PUT`; a directory has none. The signature does not cover the size.
-    pub async fn presign(&self, name: &str, valid: Duration) -> Result<String, StoreError> {
-        let unsupported = || StoreError::NotSupported { source: "a directory has no URL".into() };
-        let signer = self.signer.as_ref().ok_or_else(unsupported)?;
-        Ok(signer.signed_url(Method::PUT, &self.path(name), valid).await?.into())
+    /// The URL for a `PUT` of exactly `bytes`; a directory has none.
+    pub async fn presign(
+        &self,
+        name: &str,
+        bytes: u64,
+        valid_ms: u64,
+    ) -> Result<Presigned, StoreError> {
+        let unsupported = |why: &str| StoreError::NotSupported { source: why.into() };
+        let signer = self.signer.as_ref().ok_or_else(|| unsupported("a directory has no URL"))?;
+        // S3 counts from the start of the second in which the URL is signed.
+        let valid = Duration::from_secs(valid_ms.div_ceil(1_000) + 1);
+        let url = signer.signed_url(Method::PUT, &self.path(name), valid).await?;
+        let credential = signer.credentials().get_credential().await?;
+        let url = signature::with_length(&url, &credential, bytes);
+        let url = url.ok_or_else(|| unsupported("the URL has no signature"))?;
+        // A URL ends with its credentials. The library does not say when that is, but it renews
+        // temporary ones as soon as they have five minutes left.
+        let is_temporary = credential.token.is_some();
+        let valid_ms =
+            if is_temporary { valid_ms.min(PRESIGNED_TEMPORARY_MS_MAX) } else { valid_ms };
+        Ok(Presigned { url, valid_ms })
     }
 }
 

@@ -201,6 +201,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_mails_paused{instance="good"}', values: '0x75 1x15'}
+      - {series: 'holdfast_mails_paused{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastMailPaused", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_audit_missing_spans{instance="good"}', values: '0x90'}
       - {series: 'holdfast_audit_missing_spans{instance="bad"}', values: '1x90'}
     promql_expr_test:

@@ -185,6 +185,15 @@ groups:
           guests: Guests are not affected; states in the gap cannot be restored.
           action: Find out why the backup was behind.
 
+      - alert: HoldfastMailPaused
+        expr: holdfast_mails_paused == 1
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "No mail has gone out for a quarter of an hour."
+          guests: Guests get no confirmations, and cannot reset their passwords.
+          action: Read the reason in the leader's log, and check the mail server, its account and `[mail]`.
+
       - alert: HoldfastAuditIncomplete
         expr: holdfast_audit_missing_spans > 0
         for: 30m

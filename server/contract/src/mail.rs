@@ -6,7 +6,7 @@ use utoipa::ToSchema;
 /// A mail that is no longer tried.
 #[derive(Debug, Serialize, ToSchema)]
 pub struct DeadLetterView {
-    /// The part of its `Message-ID` before the `@`.
+    /// The part of its `Message-ID` before the `@`, unless the server replaces that header.
     pub id: String,
     /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `booking_no_show`,
     /// `payment`, `pre_arrival`, `waitlist_offer` or `price_fall`.
@@ -16,7 +16,7 @@ pub struct DeadLetterView {
     pub recipient: Option<String>,
     /// `refused` by the server, `interrupted` for three days, an unusable `address`, or `unreadable`.
     pub reason: &'static str,
-    /// The server's last status, if it refused.
+    /// The server's last status, if it refused; 554 for a refusal by SES's API.
     pub smtp_status: Option<u16>,
     /// How often it was tried.
     pub attempts: u32,

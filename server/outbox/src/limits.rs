@@ -100,6 +100,11 @@ pub const MAIL_PAUSE_FIRST_MS: u64 = 1_000;
 pub const MAIL_PAUSE_MAX_MS: u64 = 15 * 60 * 1_000;
 /// The longest pause of all mails while the server cannot be used, in milliseconds.
 pub const SMTP_PAUSE_MAX_MS: u64 = 30 * 1_000;
+/// The time between two mails after the server has throttled or refused the account. It doubles
+/// with each further refusal, and shrinks while mails are taken.
+pub const MAIL_GAP_FIRST: Duration = Duration::from_millis(80);
+/// The longest such time.
+pub const MAIL_GAP_MAX: Duration = Duration::from_millis(1_280);
 /// How long a mail may be put off before it becomes a dead letter, in milliseconds.
 pub const MAIL_PATIENCE_MS: u64 = 3 * 24 * 60 * 60 * 1_000;
 /// How often the leader looks for mails to send, at most.

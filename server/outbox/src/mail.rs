@@ -12,11 +12,14 @@ mod erasure;
 mod layouts;
 mod letter;
 mod notes;
+mod pace;
 mod page;
 mod payments;
 mod price_fall;
 mod queue;
+mod refusal;
 mod sender;
+mod ses;
 pub mod settings;
 mod smtp;
 mod stays;
@@ -32,6 +35,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 pub use self::queue::Queue;
+use self::ses::Ses;
 pub use self::settings::Settings;
 use crate::limits::{MAILS_LOOK_EVERY, PROGRESS_CONFIRM_EVERY};
 use crate::tls::Tls;
@@ -44,6 +48,7 @@ pub struct Mailer {
     settings: Option<Settings>,
     data_dir: PathBuf,
     tls: Tls,
+    ses: Ses,
 }
 
 impl Mailer {
@@ -54,13 +59,21 @@ impl Mailer {
         settings: Option<Settings>,
         data_dir: &Path,
     ) -> Self {
-        Self { app, identity, settings, data_dir: data_dir.to_owned(), tls: Tls::default() }
+        Self {
+            app,
+            identity,
+            settings,
+            data_dir: data_dir.to_owned(),
+            tls: Tls::default(),
+            ses: Ses::default(),
+        }
     }
 
     /// Queues and sends while this node leads.
     pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
         let work = async {
             loop {
+                metrics::gauge!("holdfast_mails_paused").set(0.0);
                 self.until_leads(true).await;
                 // A restored queue may have mails to people who were erased since.
                 while holdfast_app::erasure::are_pending(&self.data_dir) {

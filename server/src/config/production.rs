@@ -251,7 +251,7 @@ impl Review {
             self.fail(
                 "mail.smtp",
                 "No mail is sent: guests get no confirmations, and cannot reset their passwords.",
-                "Set mail.from and mail.smtp.",
+                "Set mail.from, and mail.smtp or mail.ses.",
             );
         }
     }

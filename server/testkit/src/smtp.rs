@@ -30,7 +30,7 @@ impl Smtp {
         Self { child, lines, said: Vec::new(), port }
     }
 
-    /// `down` or `up`.
+    /// `down`, `throttled`, `denied` or `up`.
     pub async fn set(&mut self, mode: &str) {
         let before = self.with("mode", mode).len();
         writeln!(self.child.stdin.as_mut().unwrap(), "{mode}").unwrap();

@@ -118,7 +118,11 @@ fn a_usual_set_up_passes_and_each_unsafe_value_fails_with_its_key() {
     ] {
         assert_eq!(unsafe_keys(dir, &safe.replace(old, new)), [key]);
     }
-    for (old, new) in [("0.0.0.0:9090", "10.0.0.1:9090"), ("s3://bucket", "file:///mnt")] {
+    for (old, new) in [
+        ("0.0.0.0:9090", "10.0.0.1:9090"),
+        ("s3://bucket", "file:///mnt"),
+        ("mail.smtp = 'smtp://mail.test'", "mail.ses = true"),
+    ] {
         assert!(unsafe_keys(dir, &safe.replace(old, new)).is_empty(), "{new}");
     }
 }

@@ -1,8 +1,14 @@
 //! Mail from the real binary: STARTTLS and passwords, and the loss of the node that sends.
 
-use holdfast_server::client::Request;
+use std::process::Command;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use holdfast_server::client::{Limits, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
+use holdfast_testkit::receiver::Receiver;
+use holdfast_testkit::server::{Server, binary};
 use holdfast_testkit::smtp::Smtp;
 use serde_json::json;
 
@@ -112,4 +118,35 @@ async fn mails_lead_to_the_pages_at_their_configured_address() {
         assert!(mail["text"].as_str().unwrap().contains(&link), "{mail}");
         assert!(mail["html"].as_str().unwrap().contains(&format!("href=\"{link}")), "{mail}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn ses_gets_the_raw_mail_and_after_throttling_gets_it_again() {
+    let dir = Dir::new();
+    let mut ses = Receiver::start().await;
+    let mut command = Command::new(binary());
+    command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]).env_clear().envs([
+        ("HOLDFAST_MAIL_FROM", "Desk <desk@example.com>"),
+        ("HOLDFAST_MAIL_SES", "true"),
+        ("AWS_ACCESS_KEY_ID", "test"),
+        ("AWS_SECRET_ACCESS_KEY", "test"),
+        ("AWS_REGION", "ap-southeast-1"),
+        ("AWS_ENDPOINT_URL_SESV2", ses.url.trim_end_matches("/in")),
+    ]);
+    let data = dir.path().join("data");
+    let mut server = Server::run(command, &data).unwrap();
+    let guest = server.client("guest", "guest", Limits::default());
+    assert_eq!(guest.send(&register("a@example.com")).await.unwrap().status, 201);
+
+    ses.next().await.answer(429);
+    until("the warning", async || server.said().contains("the account cannot send")).await;
+    let call = ses.next().await.answer(200);
+    assert_eq!(call.target, "/v2/email/outbound-emails");
+    assert!(call.headers["authorization"].contains("/ap-southeast-1/ses/aws4_request"));
+    let input = call.json();
+    assert_eq!(input["Destination"]["ToAddresses"], json!(["a@example.com"]));
+    let raw = STANDARD.decode(input["Content"]["Raw"]["Data"].as_str().unwrap()).unwrap();
+    assert!(String::from_utf8(raw).unwrap().contains("From: Desk <desk@example.com>\r\n"));
+    let sent = "holdfast_mails_total{result=\"sent\"} 1\n";
+    until("it is counted", async || scrape(&data).await.contains(sent)).await;
 }

@@ -182,6 +182,38 @@ async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refusal_of_the_account_makes_no_dead_letter() {
+    let (house, mut smtp) = open().await;
+    let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
+    smtp.set("throttled").await;
+    let addresses = ["a", "b", "c"].map(|name| format!("{name}@example.com"));
+    for address in &addresses {
+        book(&house, &hotel, address, "en").await;
+    }
+    for (status, next) in [("454", "denied"), ("554", "up")] {
+        for _ in 0..2 {
+            let before = smtp.with("account", status).len();
+            until("it is tried again", async || {
+                house.wait(200);
+                smtp.with("account", status).len() > before
+            })
+            .await;
+        }
+        smtp.set(next).await;
+    }
+    until("all are sent", async || {
+        house.wait(30);
+        waiting(&house) == 0
+    })
+    .await;
+    dead_letters(&house, 0).await;
+    for address in &addresses {
+        smtp.mail(address, 1).await;
+    }
+    house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_mail_that_is_refused_or_put_off_for_three_days_is_a_dead_letter_until_it_is_retried() {
     // Like Amazon SES, this server lacks SMTPUTF8.
     let (house, mut smtp) = open_with(Smtp::start(&["ascii"])).await;

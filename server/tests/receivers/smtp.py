@@ -4,6 +4,7 @@ usage: smtp.py [ascii | CERTIFICATE KEY MECHANISM]. With `ascii` it lacks SMTPUT
 password. A line `down` or `up` on standard
 input makes it refuse connections or take them again. The first word of an address says what becomes of its mail:
 `unknown` is refused until `up`, `grey` is put off once, `never` always, and `cut` and `slow` get no answer at first.
+After a line `throttled` or `denied`, it refuses every mail as Amazon SES refuses an account.
 """
 
 import asyncio
@@ -24,6 +25,10 @@ logging.getLogger("mail.log").setLevel(logging.ERROR)
 
 state = {"mode": None}
 tries = collections.Counter()
+OF_ACCOUNT = {
+    "throttled": "454 Throttling failure: Maximum sending rate exceeded.",
+    "denied": "554 Access denied: User `mailer' is not authorized to perform `ses:SendRawEmail'",
+}
 
 
 def say(**what):
@@ -51,6 +56,9 @@ class Handler:
         return "250 OK"
 
     async def handle_DATA(self, server, session, envelope):
+        if refusal := OF_ACCOUNT.get(state["mode"]):
+            say(account=refusal[:3])
+            return refusal
         [to] = envelope.rcpt_tos
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
         files = [part.get_content() for part in mail.iter_attachments()]

@@ -112,6 +112,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Log entries that share one sync"),
     ("holdfast_log_sync_seconds", Histogram(SECONDS), "seconds",
         "Time to write and sync one batch of log entries"),
+    ("holdfast_mails_paused", Gauge, "boolean",
+        "1 while all mails wait because the server or its account cannot be used"),
     ("holdfast_mails_total", Counter, "mails",
         "Attempts to send a mail, by `result`: sent, deferred, unsure (it may arrive twice), dead \
          or obsolete"),

@@ -35,6 +35,8 @@ pub struct Page {
 pub struct Link {
     label: &'static str,
     address: String,
+    /// Whether the reader can stop such mails there.
+    unsubscribes: bool,
 }
 
 pub struct Section {
@@ -113,10 +115,15 @@ impl Page {
                 (label, format!("{path}?token={}", self.code))
             }
         };
-        Some(Link { label: self.words.say(english, thai), address: format!("{site}{path}") })
+        Some(Link {
+            label: self.words.say(english, thai),
+            address: format!("{site}{path}"),
+            unsubscribes: matches!(content, Content::PriceFall { .. }),
+        })
     }
 
-    /// Every attempt has the same `Message-ID`, by which mail programs drop a repetition.
+    /// Every attempt has the same `Message-ID`, by which mail programs drop a repetition. Amazon
+    /// SES replaces it.
     pub fn message(
         &self,
         from: &Mailbox,
@@ -128,7 +135,7 @@ impl Page {
         let header = |name, value: &str| {
             HeaderValue::new(HeaderName::new_from_ascii_str(name), value.to_owned())
         };
-        let head = Message::builder()
+        let mut head = Message::builder()
             .envelope(envelope.or(Err(Fault::Address))?)
             .from(from.clone())
             .to(to.into())
@@ -137,6 +144,9 @@ impl Page {
             .message_id(Some(format!("<{id:032x}@{}>", from.email.domain())))
             .raw_header(header("Content-Language", self.words.tag()))
             .raw_header(header("Auto-Submitted", "auto-generated"));
+        if let Some(link) = link.filter(|link| link.unsubscribes) {
+            head = head.raw_header(header("List-Unsubscribe", &format!("<{}>", link.address)));
+        }
         let text = Text { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let html = Html { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let mut body = MultiPart::alternative_plain_html(text, html);
@@ -148,5 +158,36 @@ impl Page {
             body = MultiPart::mixed().multipart(body).singlepart(file);
         }
         head.multipart(body).or(Err(Fault::Unreadable))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_contract::language::Language;
+    use holdfast_engine::ids::{BookingId, UserId};
+
+    use super::*;
+
+    #[test]
+    fn only_a_mail_about_prices_says_where_to_unsubscribe() {
+        let page = Page {
+            to: "ann@example.com".into(),
+            words: Words(Language::En),
+            subject: String::new(),
+            text: String::new(),
+            code: String::new(),
+            sections: Vec::new(),
+            closing: String::new(),
+            calendar: None,
+        };
+        let from: Mailbox = "desk@example.com".parse().unwrap();
+        let header = |content: Content| {
+            let link = page.link("https://example.com", &content);
+            let message = page.message(&from, (1, LogTimeMs(0)), link.as_ref()).unwrap();
+            message.headers().get_raw("List-Unsubscribe").map(str::to_owned)
+        };
+        let fall = Content::PriceFall { user: UserId(1), falls: Vec::new() };
+        assert_eq!(header(fall).unwrap(), "<https://example.com/saved-searches>");
+        assert_eq!(header(Content::Arrival(BookingId(1))), None);
     }
 }

@@ -1,7 +1,9 @@
 //! The leader's passes over the queue: word what is due, send it, and store what became of it.
 //!
-//! A server that cannot be used pauses all mails and costs none of them an attempt.
+//! A server or an account that cannot be used pauses all mails and costs none of them an attempt.
 //! **Invariant:** a mail is sent twice only if the server's answer, or this node, was lost.
+
+use std::time::Duration;
 
 use futures_util::future::join_all;
 use holdfast_app::outbound::{Breaker, Retries, Service, TimedOut};
@@ -13,12 +15,13 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use super::letter::{Dead, Fault, Letter};
+use super::pace::Pace;
+use super::settings::Transport;
 use super::smtp::{self, Session, Stage};
 use super::{Mailer, Settings};
 use crate::limits::{
     DEAD_LETTERS_MAX, MAIL_PATIENCE_MS, MAIL_PAUSE_FIRST_MS, MAIL_PAUSE_MAX_MS, MAIL_TIMEOUT,
-    MAILS_AT_ONCE, MAILS_LOOK_EVERY, MAILS_PER_LOOK, SMTP_CONNECTIONS_MAX, SMTP_PAUSE_MAX_MS,
-    TURN_TIME_MAX,
+    MAILS_AT_ONCE, MAILS_LOOK_EVERY, MAILS_PER_LOOK, SMTP_CONNECTIONS_MAX, TURN_TIME_MAX,
 };
 
 const SERVER: Service = Service { name: "mail", timeout: MAIL_TIMEOUT };
@@ -27,7 +30,6 @@ const OF_A_MAIL: Retries = Retries {
     pause_max_ms: MAIL_PAUSE_MAX_MS,
     patience_ms: MAIL_PATIENCE_MS,
 };
-const OF_THE_SERVER: Retries = Retries { pause_max_ms: SMTP_PAUSE_MAX_MS, ..OF_A_MAIL };
 
 /// What became of a mail.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,28 +53,16 @@ impl Mailer {
     }
 
     pub(super) async fn keep_sending(&self, settings: &Settings) {
-        let mut breaker: Option<Breaker> = None;
+        let mut pace = Pace::default();
         loop {
             let waiting = self.app.reader().registry().count(Table::Letters as u8);
             metrics::gauge!("holdfast_mails_waiting").set(waiting as f64);
-            if waiting > 0 && breaker.is_none_or(|it| it.retry_ms <= self.app.now_ms()) {
-                match (self.pass(settings).await, breaker) {
-                    (Ok(()), None) => {}
-                    (Ok(()), Some(_)) => {
-                        breaker = None;
-                        tracing::info!("mails are being sent again");
-                    }
-                    (Err(error), before) => {
-                        breaker =
-                            Some(Breaker::failed(before, OF_THE_SERVER, self.app.now_ms(), 0));
-                        if before.is_none() {
-                            tracing::warn!(
-                                %error,
-                                "mails cannot be sent, and wait: guests get them late. Check the \
-                                 mail server and [mail]; the node keeps trying"
-                            );
-                        }
-                    }
+            let is_paused = waiting > 0 && pace.is_paused();
+            metrics::gauge!("holdfast_mails_paused").set(f64::from(u8::from(is_paused)));
+            if waiting > 0 && pace.is_due(self.app.now_ms()) {
+                match self.pass(settings, &mut pace).await {
+                    Ok(()) => pace.resume(),
+                    Err(error) => pace.pause(&error, self.app.now_ms()),
                 }
             }
             let looks = u32::try_from(1 + waiting / MAILS_PER_LOOK).unwrap_or(1);
@@ -81,7 +71,7 @@ impl Mailer {
     }
 
     /// Tries each mail that is due, oldest first.
-    async fn pass(&self, settings: &Settings) -> Result<(), smtp::Error> {
+    async fn pass(&self, settings: &Settings, pace: &mut Pace) -> Result<(), smtp::Error> {
         let mut sessions: [Option<Session>; SMTP_CONNECTIONS_MAX] = Default::default();
         let mut after = None;
         loop {
@@ -92,15 +82,22 @@ impl Mailer {
             let is_due = |it: &&Queued| it.1.breaker.is_none_or(|it| it.retry_ms <= now);
             let mut due: Vec<&Queued> = some.iter().filter(is_due).collect();
             while !due.is_empty() {
-                let lanes = due.chunks(due.len().div_ceil(sessions.len())).zip(&mut sessions);
-                let lanes = lanes.map(|(lane, session)| self.send_some(settings, lane, session));
+                let gap = pace.gap;
+                let lanes = due.chunks(due.len().div_ceil(pace.connections())).zip(&mut sessions);
+                let lanes =
+                    lanes.map(|(lane, session)| self.send_some(settings, lane, session, gap));
                 let (fates, errors): (Vec<_>, Vec<_>) = join_all(lanes).await.into_iter().unzip();
                 let fates = fates.concat();
                 self.store(&fates).await;
+                if fates.iter().any(|(_, fate)| *fate == Fate::Sent) {
+                    pace.resume();
+                    pace.speed_up();
+                }
                 // A server may take fewer connections than are offered.
-                if let Some(error) =
-                    errors.into_iter().flatten().next().filter(|_| fates.is_empty())
-                {
+                let ends_pass = |error: &smtp::Error| {
+                    fates.is_empty() || matches!(error, smtp::Error::Account(_))
+                };
+                if let Some(error) = errors.into_iter().flatten().find(ends_pass) {
                     return Err(error);
                 }
                 due.retain(|(id, _)| fates.iter().all(|((done, _), _)| done != id));
@@ -117,6 +114,7 @@ impl Mailer {
         settings: &Settings,
         lane: &[&'q Queued],
         session: &mut Option<Session>,
+        gap: Duration,
     ) -> (Vec<(&'q Queued, Fate)>, Option<smtp::Error>) {
         let (mut fates, end) = (Vec::new(), clock::timer() + TURN_TIME_MAX);
         for &queued in lane {
@@ -135,6 +133,9 @@ impl Mailer {
                 Ok(fate) => fates.push((queued, fate)),
                 Err(error) => return (fates, Some(error)),
             }
+            if !gap.is_zero() {
+                sleep(gap).await;
+            }
             if clock::timer() >= end {
                 break;
             }
@@ -150,10 +151,16 @@ impl Mailer {
     ) -> Result<Fate, smtp::Error> {
         let mut stage = Stage::Server;
         let call = async {
-            let Some(server) = &settings.server else {
-                let path = self.data_dir.join(&settings.dir).join(format!("{id:032x}.eml"));
-                let bytes = self.file_of(id, message);
-                return Ok(private_file::aside(move || private_file::replace(&path, &bytes)).await?);
+            let server = match &settings.transport {
+                Transport::Smtp(server) => server,
+                Transport::Ses => return self.ses.send(message, &mut stage).await,
+                Transport::Files => {
+                    let path = self.data_dir.join(&settings.dir).join(format!("{id:032x}.eml"));
+                    let bytes = self.file_of(id, message);
+                    return Ok(
+                        private_file::aside(move || private_file::replace(&path, &bytes)).await?
+                    );
+                }
             };
             // After a failure it is dropped, whatever state it is in.
             let mut open = match session.take() {
@@ -166,7 +173,9 @@ impl Mailer {
         Ok(match (sent, stage) {
             (Ok(()), _) => Fate::Sent,
             (Err(smtp::Error::Address), _) => Fate::Dead(Fault::Address),
-            (Err(error), Stage::Server) => return Err(error),
+            (Err(error @ smtp::Error::Account(_)), _) | (Err(error), Stage::Server) => {
+                return Err(error);
+            }
             (Err(smtp::Error::Status(status @ 500..)), _) => Fate::Dead(Fault::Refused(status)),
             (Err(smtp::Error::Status(status)), _) => Fate::Deferred(Fault::Refused(status)),
             (Err(_), Stage::Mail) => Fate::Deferred(Fault::Interrupted),

@@ -15,8 +15,7 @@ use serde::Deserialize;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
     pub(super) from: Mailbox,
-    /// `None`: mails are files in `dir`.
-    pub(super) server: Option<Server>,
+    pub(super) transport: Transport,
     /// Relative to the data directory.
     pub(super) dir: PathBuf,
     /// The scheme and host of the pages, to which mails link; `None` for no links.
@@ -35,8 +34,16 @@ impl Settings {
 
     /// Where mails are written, relative to the data directory; `None` if they go to a server.
     pub fn directory(&self) -> Option<&Path> {
-        self.server.is_none().then_some(self.dir.as_path())
+        (self.transport == Transport::Files).then_some(self.dir.as_path())
     }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Transport {
+    /// Mails are files in `dir`.
+    Files,
+    Smtp(Server),
+    Ses,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +69,8 @@ pub struct File {
     from: Option<String>,
     smtp: Option<String>,
     password: Option<String>,
+    #[serde(default)]
+    ses: bool,
     dir: Option<PathBuf>,
 }
 
@@ -73,17 +82,26 @@ pub enum Error {
     Smtp,
     #[error("mail.password and a user in mail.smtp must be given together")]
     Password,
+    #[error("mail.ses and mail.smtp exclude each other: remove one")]
+    TwoTransports,
 }
 
 impl File {
     /// `None` without a sender's address.
     pub fn check(self) -> Result<Option<Settings>, Error> {
         let Some(from) = self.from else {
-            return if self.smtp.is_some() { Err(Error::From) } else { Ok(None) };
+            return if self.smtp.is_some() || self.ses { Err(Error::From) } else { Ok(None) };
+        };
+        let from = sender(&from).ok_or(Error::From)?;
+        let transport = match (self.smtp, self.ses) {
+            (Some(_), true) => return Err(Error::TwoTransports),
+            (Some(url), false) => Transport::Smtp(server(&url, self.password)?),
+            (None, true) => Transport::Ses,
+            (None, false) => Transport::Files,
         };
         Ok(Some(Settings {
-            from: sender(&from).ok_or(Error::From)?,
-            server: self.smtp.map(|url| server(&url, self.password)).transpose()?,
+            from,
+            transport,
             dir: self.dir.unwrap_or_else(|| "outbox".into()),
             site: None,
             queues_account_mails: true,
@@ -138,6 +156,15 @@ mod tests {
         assert_eq!(from.name.as_deref(), Some("Desk"));
         assert_eq!(sender("desk@example,com"), None);
         assert_eq!(sender("สมชาย@example.com"), None);
+    }
+
+    #[test]
+    fn ses_needs_a_sender_and_excludes_smtp() {
+        let ses = || File { from: Some("a@example.com".into()), ses: true, ..File::default() };
+        assert_eq!(ses().check().unwrap().unwrap().directory(), None);
+        assert_eq!(File { from: None, ..ses() }.check(), Err(Error::From));
+        let both = File { smtp: Some("smtp://127.0.0.1".into()), ..ses() };
+        assert_eq!(both.check(), Err(Error::TwoTransports));
     }
 
     #[test]

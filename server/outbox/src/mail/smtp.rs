@@ -15,6 +15,7 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWrite
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
+use super::refusal;
 use super::settings::{Security, Server};
 use crate::limits::{ANSWER_BODY_WAIT_MAX, SMTP_REPLY_BYTES_MAX};
 use crate::tls::Tls;
@@ -31,6 +32,9 @@ pub enum Error {
     Lacks(&'static str),
     #[error("the server cannot take this address")]
     Address,
+    /// The server takes no mail of this sender for now, whichever was tried.
+    #[error("the account cannot send: {0}")]
+    Account(String),
 }
 
 /// What a failure is about.
@@ -50,6 +54,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> Socket for S {}
 pub struct Session {
     socket: BufReader<Box<dyn Socket>>,
     offers: ServerInfo,
+    /// The address in the last `MAIL FROM`.
+    sender: String,
 }
 
 impl Session {
@@ -85,6 +91,7 @@ impl Session {
         if needs.is_some() && !self.offers.supports_feature(Extension::SmtpUtfEight) {
             return Err(Error::Address);
         }
+        self.sender = envelope.from().map(ToString::to_string).unwrap_or_default();
         self.command(Mail::new(envelope.from().cloned(), Vec::from_iter(needs)), 2).await?;
         *stage = Stage::Mail;
         for to in envelope.to() {
@@ -101,7 +108,11 @@ impl Session {
     }
 
     fn over(socket: impl Socket + 'static) -> Self {
-        Self { socket: BufReader::new(Box::new(socket)), offers: ServerInfo::default() }
+        Self {
+            socket: BufReader::new(Box::new(socket)),
+            offers: ServerInfo::default(),
+            sender: String::new(),
+        }
     }
 
     async fn greet(&mut self, name: &str) -> Result<(), Error> {
@@ -146,7 +157,11 @@ impl Session {
         }
         let reply: Response = String::from_utf8_lossy(&text).parse().or(Err(Error::Protocol))?;
         let status = u16::from(reply.code());
-        if status / 100 == class { Ok(reply) } else { Err(Error::Status(status)) }
+        if status / 100 == class {
+            return Ok(reply);
+        }
+        let why = refusal::of_account(reply.first_line().unwrap_or_default(), &self.sender);
+        Err(why.map_or(Error::Status(status), |why| Error::Account(why.to_owned())))
     }
 }
 

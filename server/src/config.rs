@@ -288,6 +288,8 @@ pub enum Error {
     Transport(#[from] transport::Error),
     #[error(transparent)]
     Identity(#[from] oidc::Error),
+    #[error("identity.client_id needs pages.url, to which the issuer sends people back")]
+    ClientWithoutUrl,
     #[error(transparent)]
     Telemetry(#[from] telemetry::Error),
     #[error(transparent)]
@@ -330,8 +332,9 @@ impl Config {
     /// The settings of the HTTP listeners, without the object store, which must be opened.
     pub fn doors(&self, connections_max: usize) -> Settings {
         let mut mail = self.mail.clone();
-        // With an external issuer, nobody can sign in on the pages.
-        if let Some(mail) = mail.as_mut().filter(|_| self.oidc.is_none()) {
+        // A link is of use only to somebody who can sign in on the pages.
+        let can_sign_in = self.oidc.as_ref().is_none_or(|oidc| oidc.client.is_some());
+        if let Some(mail) = mail.as_mut().filter(|_| can_sign_in) {
             mail.site = self.pages.as_ref().and_then(|pages| pages.url.clone());
         }
         Settings {
@@ -404,6 +407,11 @@ impl Config {
         }
         if self.audit_max_mib < AUDIT_BYTES_MIN / MIB {
             return Err(Error::AuditMax { found: self.audit_max_mib });
+        }
+        if self.oidc.as_ref().is_some_and(|oidc| oidc.client.is_some())
+            && self.pages.as_ref().is_some_and(|pages| pages.url.is_none())
+        {
+            return Err(Error::ClientWithoutUrl);
         }
         if collide(self.http, self.ops) {
             return Err(Error::SameAddress { address: self.http });

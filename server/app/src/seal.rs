@@ -21,6 +21,8 @@ use crate::{email, random};
 const VERSION: u8 = 1;
 /// Separates the key for guests' digests from every other use of the deployment's key.
 const DIGEST_CONTEXT: &str = "holdfast 2026 guest digest";
+/// Separates the key for what browsers keep from every other use of the deployment's key.
+const BROWSER_CONTEXT: &str = "holdfast 2026 browser";
 const ID_BYTES: usize = 16;
 const NONCE_BYTES: usize = 24;
 const HEADER_BYTES: usize = 1 + ID_BYTES + NONCE_BYTES;
@@ -54,13 +56,16 @@ pub struct GuestKey {
 /// Creates, wraps and unwraps guests' keys.
 pub struct Sealer {
     deployment: XChaCha20Poly1305,
+    browser: XChaCha20Poly1305,
     digest_key: Zeroizing<[u8; 32]>,
 }
 
 impl Sealer {
     pub fn new(deployment_key: &[u8; 32]) -> Self {
+        let browser_key = Zeroizing::new(blake3::derive_key(BROWSER_CONTEXT, deployment_key));
         Self {
             deployment: XChaCha20Poly1305::new(Key::from_slice(deployment_key)),
+            browser: XChaCha20Poly1305::new(Key::from_slice(browser_key.as_slice())),
             digest_key: Zeroizing::new(blake3::derive_key(DIGEST_CONTEXT, deployment_key)),
         }
     }
@@ -80,6 +85,19 @@ impl Sealer {
     pub fn digest(&self, bytes: &[u8]) -> u128 {
         let digest = blake3::keyed_hash(&self.digest_key, bytes);
         digest.as_bytes().iter().take(16).fold(0, |id, byte| (id << 8) | u128::from(*byte))
+    }
+
+    /// Encrypts what a browser carries from one node to any other, and may neither read nor change.
+    pub fn seal_for_browser(&self, context: &str, plain: &[u8]) -> Vec<u8> {
+        encrypt(&self.browser, [0; ID_BYTES], plain, context.as_bytes())
+    }
+
+    pub fn open_from_browser(
+        &self,
+        context: &str,
+        sealed: &[u8],
+    ) -> Result<Zeroizing<Vec<u8>>, Error> {
+        Ok(decrypt(&self.browser, sealed, context.as_bytes())?.1)
     }
 
     /// A new key for `guest` and its wrapped form, which only works for this guest.

@@ -44,6 +44,26 @@ impl Claims {
         Ok(Principal { role, user, org, subject, expires_s, credential: Credential::Token })
     }
 
+    /// Checks that an ID token is from the issuer, for this client, and not expired.
+    pub fn check_id_token(
+        &self,
+        settings: &Settings,
+        client_id: &str,
+        now_s: u64,
+    ) -> Result<(), Refused> {
+        if *self.get("iss") != settings.issuer {
+            return Err(Refused::Issuer);
+        }
+        if !self.lists("aud", client_id) {
+            return Err(Refused::Audience);
+        }
+        let expires_s = self.time("exp")?.ok_or(Refused::Invalid)?;
+        if now_s >= expires_s.saturating_add(settings.leeway_s.into()) {
+            return Err(Refused::Expired);
+        }
+        Ok(())
+    }
+
     /// Checks that the token is from the issuer, and meant for this deployment.
     fn check_purpose(&self, settings: &Settings) -> Result<(), Refused> {
         if *self.get("iss") != settings.issuer {
@@ -82,7 +102,8 @@ impl Claims {
         }
     }
 
-    fn name(&self, claim: &str) -> Option<&str> {
+    /// A claim that is a short text on one line.
+    pub fn name(&self, claim: &str) -> Option<&str> {
         let name = self.get(claim).as_str()?;
         let fits = (1..=CLAIM_BYTES_MAX).contains(&name.len());
         (fits && !name.contains(char::is_control)).then_some(name)

@@ -5,7 +5,7 @@
 use anyhow::{Context, ensure};
 use holdfast_app::outbound::Service;
 use reqwest::redirect::Policy;
-use reqwest::{Client, Url};
+use reqwest::{Client, Response, Url};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tokio::task::spawn_blocking;
@@ -14,7 +14,7 @@ use crate::keys::KeySet;
 use crate::limits::{DOCUMENT_BYTES_MAX, FETCH_TIMEOUT};
 use crate::settings::{Settings, Source, trusted};
 
-const ISSUER: Service = Service { name: "issuer", timeout: FETCH_TIMEOUT };
+pub const ISSUER: Service = Service { name: "issuer", timeout: FETCH_TIMEOUT };
 
 /// OpenID Connect Discovery 1.0, section 3.
 #[derive(Deserialize)]
@@ -46,13 +46,21 @@ pub async fn keys(settings: &Settings) -> anyhow::Result<KeySet> {
 async fn discover(url: &Url, configured: &str) -> anyhow::Result<Url> {
     let Discovery { issuer, jwks_uri } = document(url).await?;
     ensure!(issuer == configured, "it names the issuer {issuer:?}, not {configured:?}");
-    let keys = trusted(&jwks_uri).filter(|keys| ["https", url.scheme()].contains(&keys.scheme()));
-    keys.context("its jwks_uri is not an https URL")
+    trusted_from(url, &jwks_uri).context("its jwks_uri is not an https URL")
 }
 
-async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
-    let mut response = client(url).await?.get(url.clone()).send().await?;
+/// A URL that the document at `source` names, if it is at least as safe.
+pub fn trusted_from(source: &Url, named: &str) -> Option<Url> {
+    trusted(named).filter(|url| ["https", source.scheme()].contains(&url.scheme()))
+}
+
+pub async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
+    let response = client(url).await?.get(url.clone()).send().await?;
     ensure!(response.status().is_success(), "the answer is {}", response.status());
+    json(response).await
+}
+
+pub async fn json<T: DeserializeOwned>(mut response: Response) -> anyhow::Result<T> {
     let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await? {
         body.extend_from_slice(&chunk);
@@ -61,8 +69,8 @@ async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
     Ok(serde_json::from_slice(&body)?)
 }
 
-/// A new client each time: fetches are rare, and changed root certificates need no restart.
-async fn client(url: &Url) -> anyhow::Result<Client> {
+/// A new client each time: calls are rare, and changed root certificates need no restart.
+pub async fn client(url: &Url) -> anyhow::Result<Client> {
     // Fails if the process already has a provider, which is fine.
     let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
     let mut builder = Client::builder()

@@ -11,15 +11,17 @@ use holdfast_app::principal::Principal;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
+use crate::claims::Claims;
 use crate::keys::KeySet;
 use crate::limits::FETCH_TIMEOUT;
-use crate::{Refused, Settings, Token, fetch};
+use crate::{Refused, Settings, Token, endpoints, fetch};
 
 /// Verifies tokens. It has keys only once [`Issuer::run`] runs.
 pub struct Issuer {
     settings: Settings,
     known: ArcSwap<Known>,
     phase: watch::Sender<Phase>,
+    endpoints: endpoints::Cache,
 }
 
 /// What the fetches so far have found.
@@ -43,7 +45,20 @@ enum Phase {
 
 impl Issuer {
     pub fn new(settings: Settings) -> Self {
-        Self { settings, known: ArcSwap::default(), phase: watch::Sender::new(Phase::Fetching) }
+        Self {
+            settings,
+            known: ArcSwap::default(),
+            phase: watch::Sender::new(Phase::Fetching),
+            endpoints: endpoints::Cache::default(),
+        }
+    }
+
+    pub(crate) fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    pub(crate) fn endpoints(&self) -> &endpoints::Cache {
+        &self.endpoints
     }
 
     /// Changes whenever the keys do. A token that was verified before must be verified again.
@@ -74,6 +89,14 @@ impl Issuer {
         let fetched = timeout(FETCH_TIMEOUT, self.until(|phase| *phase != Phase::Fetching)).await;
         fetched.map_err(|_elapsed| Refused::Unavailable)?;
         self.verify(token)
+    }
+
+    /// The claims of a token that the issuer has signed, whatever it is meant for.
+    pub(crate) async fn claims(&self, token: &Token<'_>) -> Result<Claims, Refused> {
+        if self.verify_or_fetch(token).await == Err(Refused::Unavailable) {
+            return Err(Refused::Unavailable);
+        }
+        token.verify(&self.known.load().keys, &self.settings.algorithms)
     }
 
     /// Keeps the keys current, until the future is dropped.

@@ -31,3 +31,9 @@ pub const LEEWAY_S_DEFAULT: u32 = 30;
 
 /// Largest leeway for the issuer's clock, in seconds.
 pub const LEEWAY_S_MAX: u32 = 300;
+
+/// Seconds that a person may take to sign in or register at the issuer.
+pub const SIGN_IN_S_MAX: u64 = 3_600;
+
+/// Longest address that a sign-in at the issuer leads back to, in bytes; otherwise it leads home.
+pub const RETURN_PATH_BYTES_MAX: usize = 1_024;

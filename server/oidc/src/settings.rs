@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** keys are fetched over HTTPS, or from this machine.
 
+use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -35,6 +36,30 @@ pub struct Settings {
     pub refresh: Duration,
     /// The time without a fetch after one that failed or that a token caused.
     pub pause: Duration,
+    /// `None`: nobody can sign in on the pages.
+    pub client: Option<Client>,
+}
+
+/// The pages, as the issuer knows them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Client {
+    pub id: String,
+    /// `None` for a public client.
+    pub secret: Option<Secret>,
+    pub scopes: Vec<String>,
+    /// The document that names the issuer's endpoints.
+    pub discovery: Url,
+}
+
+/// A text that is never printed.
+#[derive(Clone, PartialEq, Eq, Deserialize)]
+#[serde(transparent)]
+pub struct Secret(pub(crate) String);
+
+impl fmt::Debug for Secret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("<redacted>")
+    }
 }
 
 /// Where the keys are.
@@ -95,6 +120,9 @@ pub struct File {
     organisation_claim: Option<String>,
     leeway_s: Option<u32>,
     refresh_s: Option<u32>,
+    client_id: Option<String>,
+    client_secret: Option<Secret>,
+    scopes: Option<Vec<String>>,
 }
 
 #[derive(Debug, Default, PartialEq, Eq, Deserialize)]
@@ -125,6 +153,14 @@ pub enum Error {
     Leeway(u32),
     #[error("identity.refresh_s is {0}; it must be {FETCH_PAUSE_S} to {REFRESH_S_MAX}")]
     Refresh(u32),
+    #[error(
+        "identity.client_id is not in identity.audience, so its tokens would be refused; add it there"
+    )]
+    ClientAudience,
+    #[error("identity.{0} needs identity.client_id")]
+    NoClient(&'static str),
+    #[error("identity.scopes must be single words, and one of them \"openid\"")]
+    Scopes,
 }
 
 impl File {
@@ -155,6 +191,18 @@ impl File {
         if !(FETCH_PAUSE_S..=REFRESH_S_MAX).contains(&refresh_s) {
             return Err(Error::Refresh(refresh_s));
         }
+        let client = match self.client_id {
+            Some(id) if !audiences.contains(&id) => return Err(Error::ClientAudience),
+            Some(id) => Some(Client {
+                id,
+                secret: self.client_secret.filter(|secret| !secret.0.is_empty()),
+                scopes: scopes(self.scopes)?,
+                discovery: discovery(&issuer)?,
+            }),
+            None if self.client_secret.is_some() => return Err(Error::NoClient("client_secret")),
+            None if self.scopes.is_some() => return Err(Error::NoClient("scopes")),
+            None => None,
+        };
         let audience_claim = self.audience_claim.unwrap_or_else(|| "aud".to_owned());
         let of_cognito = || (audience_claim == "client_id").then(|| "access".to_owned());
         Ok(Some(Settings {
@@ -171,6 +219,7 @@ impl File {
             leeway_s,
             refresh: Duration::from_secs(refresh_s.into()),
             pause: Duration::from_secs(FETCH_PAUSE_S.into()),
+            client,
         }))
     }
 }
@@ -180,8 +229,22 @@ impl Source {
         if let Some(url) = jwks_url {
             return trusted(url).map(Self::KeySet).ok_or(Error::Url("jwks_url"));
         }
-        let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-        trusted(&url).map(Self::Discovery).ok_or(Error::Url("issuer"))
+        discovery(issuer).map(Self::Discovery)
+    }
+}
+
+fn discovery(issuer: &str) -> Result<Url, Error> {
+    let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
+    trusted(&url).ok_or(Error::Url("issuer"))
+}
+
+fn scopes(given: Option<Vec<String>>) -> Result<Vec<String>, Error> {
+    let scopes = given.unwrap_or_else(|| ["openid", "email", "profile"].map(str::to_owned).into());
+    let are_words = scopes.iter().all(|it| !it.is_empty() && !it.contains(char::is_whitespace));
+    if are_words && scopes.iter().any(|it| it == "openid") {
+        Ok(scopes)
+    } else {
+        Err(Error::Scopes)
     }
 }
 
@@ -223,6 +286,7 @@ pub(crate) mod tests {
             ("jwks_url", json!("https://id.test/keys"), json!("https://a:b@id.test/keys")),
             ("audience", json!(["a", "b"]), json!([])),
             ("audience", json!("a"), json!("")),
+            ("client_id", json!("app"), json!("other")),
             ("algorithms", json!(["ES256"]), json!([])),
             ("leeway_s", json!(LEEWAY_S_MAX), json!(LEEWAY_S_MAX + 1)),
             ("refresh_s", json!(FETCH_PAUSE_S), json!(FETCH_PAUSE_S - 1)),
@@ -232,6 +296,23 @@ pub(crate) mod tests {
             let error = checked(&json!({name: bad})).unwrap_err().to_string();
             assert!(error.contains(name), "{error}");
         }
+    }
+
+    #[test]
+    fn a_client_has_an_id_the_scope_openid_and_a_secret_that_is_not_printed() {
+        for (changes, named) in [
+            (json!({"client_secret": "hush"}), "client_secret needs"),
+            (json!({"scopes": ["openid"]}), "scopes needs"),
+            (json!({"client_id": "app", "scopes": ["email"]}), "scopes must"),
+            (json!({"client_id": "app", "scopes": ["openid", "a b"]}), "scopes must"),
+        ] {
+            assert!(checked(&changes).unwrap_err().to_string().contains(named), "{changes}");
+        }
+        let changes =
+            json!({"client_id": "app", "client_secret": "hush", "jwks_url": "https://k.test"});
+        let client = checked(&changes).unwrap().unwrap().client.unwrap();
+        assert_eq!(client.discovery.host_str(), Some("id.test"));
+        assert!(client.secret.is_some() && !format!("{client:?}").contains("hush"));
     }
 
     #[test]

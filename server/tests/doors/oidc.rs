@@ -2,6 +2,7 @@
 
 mod issuer;
 mod others;
+mod pages;
 
 use std::time::Duration;
 

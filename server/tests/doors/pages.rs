@@ -1,6 +1,6 @@
 //! What keeps the pages safe, seen over HTTP. `server/tests/browser` uses them as people do.
 
-mod browser;
+pub mod browser;
 mod cards;
 mod money;
 mod sessions;

@@ -15,7 +15,13 @@ pub enum Cookie {
     Written,
     /// The id of the hold that this browser has seen last.
     Held,
+    /// The parts of an encrypted session of the external issuer.
+    Tokens1,
+    Tokens2,
+    Tokens3,
 }
+
+pub const TOKEN_PARTS: [Cookie; 3] = [Cookie::Tokens1, Cookie::Tokens2, Cookie::Tokens3];
 
 /// The cookies of one site.
 #[derive(Debug, Clone, Copy)]
@@ -33,6 +39,9 @@ impl Cookie {
             Self::Notice => "notice",
             Self::Written => "written",
             Self::Held => "held",
+            Self::Tokens1 => "tokens1",
+            Self::Tokens2 => "tokens2",
+            Self::Tokens3 => "tokens3",
         }
     }
 }
@@ -58,6 +67,13 @@ impl Jar {
         if let Ok(line) = HeaderValue::try_from(line) {
             reply.append(header::SET_COOKIE, line);
         }
+    }
+
+    /// Whether a reply sets or removes the cookie.
+    pub fn is_set(self, reply: &HeaderMap, cookie: Cookie) -> bool {
+        let start = format!("{}{}=", self.prefix(), cookie.name());
+        let lines = reply.get_all(header::SET_COOKIE);
+        lines.iter().any(|line| line.as_bytes().starts_with(start.as_bytes()))
     }
 
     pub fn remove(self, reply: &mut HeaderMap, cookie: Cookie) {

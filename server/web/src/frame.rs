@@ -44,10 +44,13 @@ pub struct Frame {
 pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Next) -> Response {
     let is_action = request.method() == Method::POST;
     let user = Box::pin(frame.current_user(request.headers(), is_action)).await;
-    let known = user.as_ref().ok().cloned().flatten();
     let has_ended =
         matches!(user, Ok(None)) && frame.jar.get(request.headers(), Cookie::Session).is_some();
-    let visit = Visit::new(&frame, request.uri(), request.headers(), known);
+    let outside = Box::pin(frame.resume_issuer_session(request.headers())).await;
+    let user = user.map(|own| own.or_else(|| outside.user.clone()));
+    let known = user.as_ref().ok().cloned().flatten();
+    let visit =
+        Visit::new(&frame, request.uri(), request.headers(), known, outside.session.clone());
     let admitted = user.and_then(|user| {
         user.map_or(Ok(()), |user| within_rate(&request, &user.principal, &frame.state))
     });
@@ -68,6 +71,7 @@ pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Nex
     if has_ended && !is_action {
         frame.jar.remove(response.headers_mut(), Cookie::Session);
     }
+    frame.update_issuer_session(&outside, response.headers_mut());
     frame.finish(&visit, &mut response);
     response
 }
@@ -83,7 +87,9 @@ impl Frame {
 
     /// The page for a problem outside the pages, such as an unknown path or overload.
     pub fn refusal(self: &Arc<Self>, uri: &Uri, headers: &HeaderMap, problem: Problem) -> Response {
-        let visit = Visit::new(self, uri, headers, self.user(headers).ok().flatten());
+        let outside = self.issuer_session(headers);
+        let user = self.user(headers).ok().flatten().or(outside.user);
+        let visit = Visit::new(self, uri, headers, user, outside.session);
         let mut response = visit.refusal(problem);
         self.finish(&visit, &mut response);
         response
@@ -123,7 +129,12 @@ impl Frame {
             return Ok(None);
         };
         let resumed = self.state.identity().resume(token)?;
-        Ok(resumed.map(|(principal, account)| User { principal: Arc::new(principal), account }))
+        Ok(resumed.map(|(principal, account)| User {
+            principal: Arc::new(principal),
+            is_verified: account.user.is_verified,
+            name: account.profile.name,
+            email: account.profile.email,
+        }))
     }
 
     async fn act(&self, visit: &Visit, request: Request, next: Next) -> Response {

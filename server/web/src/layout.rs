@@ -99,8 +99,11 @@ impl Visit {
 
     /// Whether the user is an owner of their organisation.
     pub fn is_owner(&self) -> bool {
-        let credential = self.user.as_ref().map(|user| &user.principal.credential);
-        matches!(credential, Some(Credential::Session { is_owner: true, .. }))
+        self.user.as_ref().is_some_and(|user| match user.principal.credential {
+            Credential::Session { is_owner, .. } => is_owner,
+            Credential::Token => user.principal.role == Role::Partner,
+            Credential::ApiKey(_) => false,
+        })
     }
 
     pub(crate) fn main_links(&self) -> Vec<Link> {
@@ -184,7 +187,9 @@ impl Visit {
         all: impl IntoIterator<Item = (&'static str, &'static str)>,
     ) -> Vec<Link> {
         let link = |(path, label)| Link { href: [base, path].concat(), label, is_current: false };
-        let mut links: Vec<Link> = all.into_iter().map(link).collect();
+        // An external issuer has the users.
+        let offered = all.into_iter().filter(|(path, _)| *path != "/users" || !self.uses_issuer());
+        let mut links: Vec<Link> = offered.map(link).collect();
         let above = links.iter_mut().filter(|link| self.path().starts_with(&link.href));
         if let Some(link) = above.max_by_key(|link| link.href.len()) {
             link.is_current = true;

@@ -15,6 +15,7 @@ mod find;
 pub mod form;
 mod frame;
 mod grid;
+mod issuer_session;
 pub mod layout;
 mod ledger;
 pub mod limits;

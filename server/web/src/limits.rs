@@ -14,6 +14,10 @@ pub const WRITE_S_REMEMBERED: u64 = 60;
 pub const HOLD_S_REMEMBERED: u64 = 86_400;
 /// How long a browser keeps its language, and the secret of its forms, in seconds.
 pub const COOKIE_S_KEPT: u64 = 365 * 86_400;
+/// How long a browser keeps a session of an external issuer after its last renewal, in seconds.
+pub const ISSUER_SESSION_S_KEPT: u64 = 30 * 86_400;
+/// Bytes in each of the three cookies of such a session. Browsers take 4,096 with the name.
+pub const COOKIE_PART_BYTES_MAX: usize = 3_000;
 /// Adults in a search on the pages.
 pub const SEARCH_ADULTS_MAX: u16 = 20;
 /// Children in a search on the pages.

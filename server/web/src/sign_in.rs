@@ -1,11 +1,15 @@
 //! Signing in, registering and signing out.
 
+mod issuer;
+
 use holdfast_app::principal::Role;
 use holdfast_contract::account::{RegisterBody, check_email};
 use holdfast_contract::check::Check;
 use holdfast_http::pages::ClientNetwork;
 use holdfast_identity::Password;
 use holdfast_identity::sessions::SignedIn;
+use holdfast_oidc::sign_in::CALLBACK_PATH;
+use http::HeaderMap;
 
 use crate::prelude::*;
 use crate::visit::{encoded, local_path};
@@ -21,12 +25,16 @@ struct Page<'a> {
 
 pub fn router() -> Router {
     Router::new()
-        .route("/login", get(|v| page(v, false)).post(sign_in))
-        .route("/register", get(|v| page(v, true)).post(register))
+        .route("/login", get(|v, headers| page(v, headers, false)).post(sign_in))
+        .route("/register", get(|v, headers| page(v, headers, true)).post(register))
+        .route(CALLBACK_PATH, get(issuer::callback))
         .route("/logout", post(sign_out))
 }
 
-async fn page(v: Visit, is_new: bool) -> Answer {
+async fn page(v: Visit, headers: HeaderMap, is_new: bool) -> Answer {
+    if let Some(outside) = v.frame.issuer() {
+        return Box::pin(issuer::begin(&v, outside, &headers, is_new)).await;
+    }
     v.may_anyone("post /v1/auth/token").await?;
     let next = v.param("next").unwrap_or_default();
     v.render(&Page { v: &v, is_new, next: local_path(&next).unwrap_or_default() })
@@ -66,6 +74,9 @@ async fn register(v: Visit, ClientNetwork(from): ClientNetwork, form: Form) -> A
 }
 
 async fn sign_out(v: Visit) -> Answer {
+    if let Some(outside) = v.frame.issuer() {
+        return Box::pin(issuer::sign_out(&v, outside)).await;
+    }
     if let Some(user) = &v.user
         && let Some(session) = user.principal.session()
     {
@@ -76,18 +87,22 @@ async fn sign_out(v: Visit) -> Answer {
 }
 
 fn next<'f>(form: &'f Form, session: &SignedIn) -> &'f str {
-    local_path(form.text("next")).unwrap_or(match session.account.user.standing.role() {
+    local_path(form.text("next")).unwrap_or(home(session.account.user.standing.role()))
+}
+
+fn home(role: Role) -> &'static str {
+    match role {
         Role::Guest => "/",
         Role::Partner => "/partner",
         Role::Admin => "/admin",
-    })
+    }
 }
 
 impl Visit {
     /// The page to sign in, which then leads back here.
     pub(crate) fn sign_in_address(&self) -> String {
         match self.path() {
-            "/" => "/login".to_owned(),
+            "/" | CALLBACK_PATH => "/login".to_owned(),
             "/login" | "/register" => self.here().replacen("/register", "/login", 1),
             _ => format!("/login?next={}", encoded(&self.here())),
         }

@@ -18,7 +18,8 @@ use holdfast_http::pages::{Rendered, parse_query};
 use holdfast_http::state::AppState;
 use holdfast_identity::limits::SESSION_IDLE_MS_MAX;
 use holdfast_identity::sessions::SignedIn;
-use holdfast_identity::users::Account;
+use holdfast_oidc::limits::FETCH_PAUSE_S;
+use holdfast_oidc::sign_in::Session;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
 use parking_lot::Mutex;
@@ -55,6 +56,8 @@ pub struct Visiting {
     /// The hold that this browser has seen last. It may be over, or another user's.
     pub(crate) last_hold: Option<HoldId>,
     pub(crate) frame: Arc<Frame>,
+    /// The session at the external issuer. Without a user, it cannot be renewed at the moment.
+    pub(crate) issuer_session: Option<Arc<Session>>,
     /// What the tokens of forms are bound to.
     pub(crate) secret: String,
     /// To be set with the reply.
@@ -66,7 +69,11 @@ pub struct Visiting {
 #[derive(Clone)]
 pub struct User {
     pub principal: Arc<Principal>,
-    pub account: Account,
+    pub name: Option<String>,
+    /// Empty if an external issuer has not told it.
+    pub email: String,
+    /// Whether the user has proved that address to this site.
+    pub is_verified: bool,
 }
 
 /// Why a page is shown again.
@@ -112,6 +119,7 @@ impl Visit {
         uri: &Uri,
         headers: &HeaderMap,
         user: Option<User>,
+        issuer_session: Option<Arc<Session>>,
     ) -> Self {
         let (cookie, mut cookies) = (|it| frame.jar.get(headers, it), Vec::new());
         let mut query = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
@@ -119,6 +127,7 @@ impl Visit {
         cookies.extend(asked.map(|it| (Cookie::Language, it.one_of("th", "en").to_owned())));
         let language = asked.or_else(|| Language::named(cookie(Cookie::Language)?));
         let secret = cookie(if user.is_some() { Cookie::Session } else { Cookie::Browser });
+        let secret = issuer_session.as_ref().map(|session| session.id.as_str()).or(secret);
         let secret = secret.filter(|it| !it.is_empty()).map_or_else(
             || {
                 let secret = format!("{:032x}", random::bits());
@@ -148,6 +157,7 @@ impl Visit {
             pairs: pairs_of(uri),
             last_hold: cookie(Cookie::Held).and_then(|id| id.parse().ok()),
             frame: Arc::clone(frame),
+            issuer_session,
             secret,
             cookies,
             failure: None,
@@ -180,7 +190,10 @@ impl Visit {
         operation: &str,
         caller: Option<Arc<Principal>>,
     ) -> Result<Arc<Principal>, Problem> {
-        let caller = caller.ok_or_else(|| Problem::unauthorized("auth.missing", ""))?;
+        let caller = caller.ok_or_else(|| match self.issuer_session {
+            Some(_) => Problem::unavailable(OWN, self.issuer_is_down(), FETCH_PAUSE_S),
+            None => Problem::unauthorized("auth.missing", ""),
+        })?;
         self.frame.rules.admit(operation, Some(&caller), &self.state).await?;
         Ok(caller)
     }
@@ -258,10 +271,24 @@ impl Visit {
 
     /// The same, and that page shows `notice` once. It travels in a cookie: keep it short.
     pub fn done(&self, path: impl Display, notice: impl Display) -> Answer {
-        let (mut response, notice) = (self.see(path)?, notice.to_string());
-        let signed = signed_notice(&self.state, &notice);
-        self.frame.jar.set(response.headers_mut(), Cookie::Notice, &signed, NOTICE_S_KEPT);
-        Ok(response)
+        Ok(self.with_notice(self.see(path)?, &notice.to_string()))
+    }
+
+    pub(crate) fn with_notice(&self, mut reply: Response, notice: &str) -> Response {
+        let signed = signed_notice(&self.state, notice);
+        self.frame.jar.set(reply.headers_mut(), Cookie::Notice, &signed, NOTICE_S_KEPT);
+        reply
+    }
+
+    /// Whether this browser has a session that it can end.
+    pub fn can_sign_out(&self) -> bool {
+        self.user.is_some() || self.issuer_session.is_some()
+    }
+
+    /// This visit after signing out, at the home page.
+    pub(crate) fn as_nobody(&self) -> Self {
+        let uri = Uri::from_static("/");
+        Self(Arc::new(Visiting { user: None, issuer_session: None, uri, ..Visiting::clone(self) }))
     }
 
     /// Makes a reply begin a session in this browser.

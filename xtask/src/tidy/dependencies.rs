@@ -92,6 +92,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
             "identity",
             "imports",
             "media",
+            "oidc",
             "replication",
         ],
     ),

@@ -29,6 +29,10 @@ impl OutsideIssuer {
         Self { issuer: Issuer::new(settings), cache: TokenCache::new() }
     }
 
+    pub fn issuer(&self) -> &Issuer {
+        &self.issuer
+    }
+
     /// Keeps the issuer's keys current until the node stops.
     pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
         tokio::select! {
@@ -39,7 +43,7 @@ impl OutsideIssuer {
     }
 
     /// The principal of a bearer token; `None` if it is not for the issuer to judge.
-    pub(super) fn verify(&self, bearer: &str) -> Option<Result<Arc<Principal>, Problem>> {
+    pub fn verify(&self, bearer: &str) -> Option<Result<Arc<Principal>, Problem>> {
         // Read first: if the keys change meanwhile, the new entry is never found.
         let generation = self.issuer.generation().to_le_bytes();
         let digest = blake3::Hasher::new().update(&generation).update(bearer.as_bytes()).finalize();

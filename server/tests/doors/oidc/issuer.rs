@@ -9,7 +9,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING as ES256, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 
 pub const DISCOVERY: &str = "/.well-known/openid-configuration";
@@ -21,8 +21,8 @@ pub struct Issuer {
     paths: Arc<Paths>,
 }
 
-/// The answer and the number of requests, by path.
-type Paths = Mutex<HashMap<String, (Answer, usize)>>;
+/// The answer, the number of requests and the body of the last, by path.
+type Paths = Mutex<HashMap<String, (Answer, usize, String)>>;
 
 #[derive(Clone, Default)]
 pub enum Answer {
@@ -68,6 +68,10 @@ impl Issuer {
         self.paths.lock().unwrap()[path].1
     }
 
+    pub fn last_body(&self, path: &str) -> String {
+        self.paths.lock().unwrap()[path].2.clone()
+    }
+
     /// The claims of a guest.
     pub fn claims(&self) -> Value {
         json!({
@@ -84,8 +88,16 @@ impl Issuer {
 async fn serve(mut stream: TcpStream, paths: Arc<Paths>) -> Option<()> {
     let mut lines = BufReader::new(&mut stream).lines();
     let path = lines.next_line().await.ok()??.split(' ').nth(1)?.to_owned();
-    while !lines.next_line().await.ok()??.is_empty() {}
-    let answer = paths.lock().unwrap().get_mut(&path).map(|(answer, requests)| {
+    let mut length = 0;
+    while let Some((name, value)) = lines.next_line().await.ok()??.split_once(':') {
+        if name.eq_ignore_ascii_case("content-length") {
+            length = value.trim().parse().ok()?;
+        }
+    }
+    let mut sent = vec![0; length];
+    lines.into_inner().read_exact(&mut sent).await.ok()?;
+    let answer = paths.lock().unwrap().get_mut(&path).map(|(answer, requests, body)| {
+        *body = String::from_utf8_lossy(&sent).into_owned();
         *requests += 1;
         answer.clone()
     })?;

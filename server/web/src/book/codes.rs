@@ -107,7 +107,7 @@ impl Page<'_> {
     }
 
     fn may_resend(&self) -> bool {
-        let is_unverified = self.v.user.as_ref().is_some_and(|it| !it.account.user.is_verified);
+        let is_unverified = self.v.user.as_ref().is_some_and(|it| !it.is_verified);
         is_unverified && matches!(self.task, Task::Verify)
     }
 

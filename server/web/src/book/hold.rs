@@ -103,15 +103,15 @@ pub async fn page(v: Visit, Id(id): Id<HoldId>) -> Answer {
             v.see(format!("/bookings/{}?new=1", BookingId(payment.intent)))
         }
         Status::Active => {
-            let profile = v.user.as_ref().map(|user| &user.account.profile);
+            let user = v.user.as_ref();
             let mut reply = v.render(&Page {
                 v: &v,
                 hold: &hold,
                 summary,
                 countdown: Countdown::to(&v, held.expires_ms),
                 ways,
-                name: profile.and_then(|it| it.name.as_deref()).unwrap_or_default(),
-                email: profile.map_or("", |it| &it.email),
+                name: user.and_then(|it| it.name.as_deref()).unwrap_or_default(),
+                email: user.map_or("", |it| &it.email),
             })?;
             v.frame.jar.set(reply.headers_mut(), Cookie::Held, &id.to_string(), HOLD_S_REMEMBERED);
             Ok(reply)

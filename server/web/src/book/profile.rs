@@ -19,6 +19,15 @@ struct Page<'a> {
     sessions: Vec<SessionView>,
 }
 
+/// For a user of the external issuer.
+#[derive(Template)]
+#[template(path = "book/issuer_profile.html")]
+struct IssuerPage<'a> {
+    v: &'a Visit,
+    name: &'a str,
+    email: &'a str,
+}
+
 #[derive(Template)]
 #[template(path = "book/erase.html")]
 struct ErasePage<'a> {
@@ -36,6 +45,10 @@ pub fn router() -> Router {
 
 async fn page(v: Visit) -> Answer {
     let caller = v.may("get /v1/me").await?;
+    if let Some(user) = v.user.as_ref().filter(|_| v.uses_issuer()) {
+        let name = user.name.as_deref().unwrap_or_default();
+        return v.render(&IssuerPage { v: &v, name, email: &user.email });
+    }
     let user = UserView::of(&v.state.identity().account(caller.user)?);
     let sessions = v.state.identity().sessions(caller.user)?;
     let sessions =
@@ -83,6 +96,9 @@ async fn export(v: Visit) -> Answer {
 
 async fn erase_page(v: Visit) -> Answer {
     v.may("get /v1/me").await?;
+    if v.uses_issuer() {
+        return v.see("/profile");
+    }
     v.render(&ErasePage { v: &v })
 }
 

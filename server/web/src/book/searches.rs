@@ -54,7 +54,7 @@ pub async fn list(v: Visit) -> Answer {
     let caller = v.may_as_guest("get /v1/me/saved-searches").await?;
     let saved = saved_searches_of(v.state.app(), caller.user)?;
     let items = saved.iter().rev().map(|it| Item::of(&v, it)).collect::<Result<_, _>>()?;
-    let is_verified = v.user.as_ref().is_some_and(|user| user.account.user.is_verified);
+    let is_verified = v.user.as_ref().is_some_and(|user| user.is_verified);
     v.render(&Page { v: &v, items, is_verified })
 }
 

@@ -27,6 +27,9 @@ pub fn router() -> Router {
 
 async fn page(v: Visit) -> Answer {
     let caller = v.may("get /v1/partner/users").await?;
+    if v.uses_issuer() {
+        return v.see("/partner");
+    }
     let org = caller.org.ok_or_else(no_page)?;
     let filter = Filter { partner: Some(org), ..Filter::default() };
     let members = accounts::page(&v.state, &filter, &v.query(&["cursor"])?)?.map(MemberView::of);

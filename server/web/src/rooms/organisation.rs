@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use holdfast_app::partners::{Organisation, Status};
+use holdfast_app::partners::Status;
 use holdfast_app::principal::Role;
 use holdfast_contract::organisation::PartnerBody;
 use holdfast_contract::page::{Page, Paging, of_positions};
@@ -22,7 +22,8 @@ struct Founding<'a> {
 struct Hotels<'a> {
     v: &'a Visit,
     say: Labels<'a>,
-    organisation: Organisation,
+    name: String,
+    status: Status,
     hotels: Page<Arc<Hotel>>,
 }
 
@@ -36,13 +37,19 @@ async fn page(v: Visit) -> Answer {
         Some(Role::Admin) => return v.see("/admin/hotels"),
         Some(Role::Partner) => {}
     }
-    let org = v.may("get /v1/hotels").await?.org.ok_or_else(|| Problem::not_found("partner"))?;
+    let caller = v.may("get /v1/hotels").await?;
+    let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
     let (reader, paging) = (v.state.reader(), v.query::<Paging>(&["cursor"])?);
     let own = reader.hotels_of(org);
     let hotels =
         of_positions(&paging, own.iter().filter_map(|ix| Some((ix.0, reader.hotel(*ix)?))))?;
-    let organisation = v.state.app().organisation(org)?;
-    v.render(&Hotels { v: &v, say: Labels(&v), organisation, hotels })
+    // An external issuer's organisation is stored with its first write, and may have only its
+    // user's id for a name.
+    let name = reader.partner(org).map(|partner| partner.name.clone());
+    let name = name.filter(|name| *name != caller.user.to_string());
+    let name = name.unwrap_or_else(|| v.t("Hotels").to_owned());
+    let status = v.state.app().partner_status(org);
+    v.render(&Hotels { v: &v, say: Labels(&v), name, status, hotels })
 }
 
 async fn found(v: Visit, form: Form) -> Answer {

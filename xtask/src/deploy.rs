@@ -3,9 +3,9 @@
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
-use crate::cargo;
 use crate::install::{self, CURL, JQ, Package};
 use crate::stages::stage;
+use crate::{cargo, drill};
 
 const CONTAINER_TOOLS: [Package; 10] = [
     ("buildah", "command -v buildah"),
@@ -30,6 +30,7 @@ pub fn image(sh: &Shell, arguments: &[String]) -> Result<()> {
     let binary = cargo::given_binary_or(sh, arguments, |_| Ok("".into()))?;
     install::packages(sh, &CONTAINER_TOOLS)?;
     install::python_program(sh, "podman-compose", "podman-compose==1.6.0")?;
+    drill::install_servers(sh)?;
     let step = &crate::root().join("deploy/trial/step.sh");
     let week = cargo::target_dir(sh).join("operations.md");
     stage("stand-ins for a registry's images", || Ok(cmd!(sh, "{step} stand_ins").run()?))?;

@@ -192,7 +192,7 @@ pub fn helm(sh: &Shell) -> Result<bool> {
 }
 
 /// `None` without micromamba, or if conda-forge has no build for this machine.
-fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
+pub fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
     let home = cache().join(format!("conda-{name}-{version}"));
     let installed = home.join("bin").join(program);
     if !installed.exists() {

@@ -16,6 +16,7 @@ mod cargo;
 mod check;
 mod cloud;
 mod deploy;
+mod drill;
 mod fuzz;
 mod install;
 mod kube;
@@ -69,6 +70,7 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "shots" => browser::shots,
         "release" => |sh, _| release::build(sh),
         "bench" => release::bench,
+        "drill" => drill::run,
         "image" => deploy::image,
         "kube" => kube::run,
         "cloud" => cloud::run,

@@ -20,7 +20,8 @@ pub fn install_servers(sh: &Shell) -> Result<()> {
 }
 
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
-    install::packages(sh, &[install::POSTGRES, install::PYTHON])?;
+    install::packages(sh, &[install::CURL, install::POSTGRES, install::PYTHON])?;
+    install::unpacked(sh, "haproxy", &["haproxy"])?;
     install_servers(sh)?;
     let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
     let script = crate::root().join("deploy/drill/run.sh");

@@ -15,6 +15,7 @@ mod browser;
 mod cargo;
 mod check;
 mod cloud;
+mod delivery;
 mod deploy;
 mod drill;
 mod fuzz;
@@ -58,6 +59,10 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "check" => |sh, _| check::all(sh),
         "fix" => |sh, _| check::fix(sh),
         "package" => package::run,
+        "publish" => delivery::publish,
+        "deploy" => delivery::deploy,
+        "preview" => delivery::preview,
+        "workflows" => delivery::workflows,
         "schedules" => |sh, _| schedules::Checkers::build(sh).map(|built| built.check(sh)),
         "simulations" => |sh, _| simulation::Simulator::build(sh).map(|built| built.check(sh)),
         "simulate" => simulation::simulate,

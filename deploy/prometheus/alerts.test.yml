@@ -219,6 +219,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_events_publish_lag_seconds{instance="good"}', values: '2x90'}
+      - {series: 'holdfast_events_publish_lag_seconds{instance="bad"}', values: '0+60x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastEventsLate", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_feed_reader_lag_entries{instance="good"}', values: '50x90'}
       - {series: 'holdfast_feed_reader_lag_entries{instance="bad"}', values: '200000x90'}
       - {series: 'holdfast_leads{instance="good"}', values: '1x90'}

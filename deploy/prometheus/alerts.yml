@@ -203,6 +203,15 @@ groups:
           guests: Guests are not affected.
           action: Start the other members, or remove dead ones.
 
+      - alert: HoldfastEventsLate
+        expr: holdfast_events_publish_lag_seconds > 300
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Events cannot be published to {{ $labels.target }}."
+          guests: Guests are not affected; the consumers of events get them late.
+          action: Read the cause in the leader's log, and check `[events]` and the node's permissions.
+
       - alert: HoldfastFeedReaderBehind
         expr: holdfast_feed_reader_lag_entries > 100000 and on (instance) holdfast_leads == 1
         for: 15m

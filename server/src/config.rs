@@ -8,6 +8,7 @@ pub mod environment;
 mod layers;
 mod media;
 pub mod production;
+mod queues;
 pub mod reference;
 mod sections;
 
@@ -37,6 +38,7 @@ pub use holdfast_backup::settings::Backup;
 pub use holdfast_http::settings::{Shares, Transport};
 pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
+pub use queues::Events;
 use sections::{
     FileArchive, FileLog, FilePrivacy, FileQuota, FileSize, FileSnapshots, FileWebhooks,
 };
@@ -106,6 +108,10 @@ pub struct Config {
     /// `s3://bucket/prefix` for uploaded files; `None`: the nodes' disks. In a file: `[media]`.
     pub media_store: Option<String>,
     pub media_url: Option<String>,
+    /// Where events are published. In a file: `[events]`.
+    pub events: Events,
+    /// The queue that reports files in the inbox. In a file: `queue` under `[imports]`.
+    pub imports_queue: Option<String>,
     /// `None`: there is no mirror. In a file: `[mirror]`.
     pub mirror: Option<holdfast_mirror::Settings>,
     /// `None`: no mail is sent. In a file: `[mail]`.
@@ -162,6 +168,8 @@ impl Default for Config {
             backup: None,
             media_store: None,
             media_url: None,
+            events: Events::default(),
+            imports_queue: None,
             mirror: None,
             mail: None,
             payments: holdfast_payments::Settings::default(),
@@ -208,6 +216,10 @@ struct File {
     identity: oidc::File,
     #[serde(default)]
     media: media::File,
+    #[serde(default)]
+    events: Events,
+    #[serde(default)]
+    imports: queues::FileImports,
     #[serde(default)]
     mirror: holdfast_mirror::settings::File,
     #[serde(default)]
@@ -305,6 +317,8 @@ pub enum Error {
     #[error(transparent)]
     Media(#[from] media::Error),
     #[error(transparent)]
+    Queues(#[from] queues::Error),
+    #[error(transparent)]
     Mirror(#[from] holdfast_mirror::settings::Error),
 }
 
@@ -387,6 +401,8 @@ impl Config {
         self.media_url = file.media.public_url()?;
         self.media_store = file.media.check()?;
         self.mirror = file.mirror.check(beside)?;
+        self.events = file.events.check()?;
+        self.imports_queue = file.imports.check(self.media_store.is_some(), &self.events)?;
         self.traces = file.telemetry.check()?;
         self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
         self.backup = file.backup.map(backup::File::check).transpose()?;

@@ -8,6 +8,7 @@
 
 mod autopilot;
 mod public;
+mod queues;
 mod recording;
 mod stop;
 
@@ -48,6 +49,7 @@ use crate::limits::{OPS_CONNECTIONS_MAX, TLS_LOOK_EVERY};
 use crate::{config, data_dir, descriptors};
 
 use self::public::Public;
+use self::queues::Queues;
 use self::recording::Recording;
 pub use self::stop::StopSignal;
 
@@ -88,6 +90,8 @@ pub enum Error {
     Backup(String),
     #[error("cannot use media.store: {0:#}")]
     Media(anyhow::Error),
+    #[error("cannot use {0:#}")]
+    Queues(anyhow::Error),
     #[error("cannot find this node's address, so set cluster.address: {0}")]
     Address(std::io::Error),
     #[error("the node refused its first command: {0}")]
@@ -158,6 +162,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     }
     let backup = place_of_backup(&config)?;
     let media = place_of_media(&config)?;
+    let queues = Queues::open(&config, media.as_ref()).map_err(Error::Queues)?;
     // Bind the ports before the replay, so that a port in use is reported at once.
     let tls = config.transport.tls.clone().map(Tls::read).transpose()?;
     let (http, ops, outbound) = listeners(&config).await?;
@@ -248,6 +253,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
             async move { state.identity().keep_up(stopping).await }
         }),
     ];
+    listeners.extend(queues.spawn(&state, &stopping));
     if config.settles_payments {
         listeners.push(bulk.spawn(payments.run(state.app().clone(), stopping.clone())));
     }

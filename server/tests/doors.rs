@@ -27,6 +27,7 @@ mod pricing;
 mod privacy;
 mod problems;
 mod promos;
+mod queues;
 mod read_back;
 mod receipts;
 mod refusals;

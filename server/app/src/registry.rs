@@ -38,6 +38,7 @@ pub enum Table {
     ImportOutcomes = 16,
     ImportErrors = 17,
     ImportQueue = 18,
+    ImportedObjects = 61,
     Webhooks = 19,
     WebhookLists = 20,
     WebhookProgress = 21,

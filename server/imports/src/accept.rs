@@ -9,7 +9,7 @@ use futures_util::stream::BoxStream;
 use holdfast_app::idempotency::Begun;
 use holdfast_app::origin::{self, Origin};
 use holdfast_app::principal::Principal;
-use holdfast_app::{Applied, Done};
+use holdfast_app::{Applied, Done, Error};
 use holdfast_contract::import::{Fault, FileType};
 use holdfast_contract::language::Language;
 use holdfast_contract::limits::IMPORT_BYTES_MAX;
@@ -21,8 +21,9 @@ use tokio::time::timeout;
 
 use crate::Imports;
 use crate::files::File;
+use crate::inbox::Imported;
 use crate::job::{Job, Progress, Reading};
-use crate::limits::RECEIVE_TIMEOUT;
+use crate::limits::{INBOX_MS_KEPT, RECEIVE_TIMEOUT};
 use crate::queue::{FILES, Queue, Transfer, share_of};
 use crate::stored::Json;
 
@@ -75,17 +76,21 @@ impl Imports {
         source: Source<'_>,
     ) -> Result<Done<ImportId>, Problem> {
         let applied = match source {
-            Source::Sent(file_type, content) => self.accept_sent(&order, file_type, content).await,
+            Source::Sent(file_type, content) => {
+                self.accept_sent(&order, file_type, content, None).await
+            }
             Source::Uploaded(id) => self.accept_uploaded(&order, id).await,
         };
         Ok(applied?.answer()?)
     }
 
-    async fn accept_sent(
+    /// An `object` of the inbox gets only one job.
+    pub(crate) async fn accept_sent(
         &self,
         order: &Order<'_>,
         file_type: FileType,
         content: Content<'_>,
+        object: Option<u128>,
     ) -> Result<Applied, Problem> {
         let share = share_of(&self.app, order.hotel.partner);
         // Spares the sender a useless upload. A repeated request needs no room.
@@ -96,7 +101,8 @@ impl Imports {
         let key = order.key(&(Json(file_type), received.hash));
         let queued = match self.app.begin(key) {
             Ok(Begun::First(_claim)) => {
-                self.enqueue(order, key, self.job(order, file_type, received.file), None).await
+                let job = self.job(order, file_type, received.file);
+                self.enqueue(order, key, job, None, object).await
             }
             Ok(Begun::Stored(applied)) => Ok(applied),
             Err(error) => Err(error.into()),
@@ -121,7 +127,7 @@ impl Imports {
         let received = self.receive(share, content, Some(upload.bytes)).await?;
         let job = self.job(order, upload.file_type.0, received.file);
         // A dry run leaves the upload for the real one.
-        let queued = self.enqueue(order, key, job, (!order.dry_run).then_some(id)).await;
+        let queued = self.enqueue(order, key, job, (!order.dry_run).then_some(id), None).await;
         if queued.is_ok() && !order.dry_run {
             self.discard_upload(&upload).await;
         }
@@ -154,9 +160,16 @@ impl Imports {
         key: Idempotency,
         job: Job,
         used: Option<UploadId>,
+        object: Option<u128>,
     ) -> Result<Applied, Problem> {
         let queued = self.app.attempt(Some(key), |transaction| {
             transaction.by_caller(order.principal)?;
+            if let Some(object) = object {
+                if transaction.get::<Imported>(object)?.is_some() {
+                    return Err(Problem::from(Error::VersionMismatch));
+                }
+                transaction.put(object, &Imported(job.created_ms + INBOX_MS_KEPT));
+            }
             transaction.put(job.file.id, &job);
             transaction.answer(&ImportId(job.file.id));
             Queue::change(transaction, &self.app, |queue| {

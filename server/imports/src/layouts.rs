@@ -4,6 +4,7 @@ use holdfast_app::registry::Row;
 use holdfast_engine::Principal;
 use holdfast_engine::codec::{Encode, decode, encode};
 
+use crate::inbox::Imported;
 use crate::job::{Job, Page};
 use crate::queue::Queue;
 
@@ -15,6 +16,12 @@ const ERROR: &str = r#"{"line":2,"code":"a","pointer":"","detail":"b"}"#;
 fn read<R: Row>(table: u8, fields: impl Encode) -> R {
     assert_eq!(R::TABLE as u8, table);
     decode(&encode(&fields)).unwrap()
+}
+
+#[test]
+fn a_stored_mark_of_an_imported_object_stays_readable() {
+    let Imported(expires_ms) = read(61, 7u64);
+    assert_eq!(expires_ms.0, 7);
 }
 
 #[test]

@@ -7,6 +7,7 @@
 mod accept;
 mod backup;
 mod files;
+mod inbox;
 mod job;
 #[cfg(test)]
 mod layouts;
@@ -29,6 +30,7 @@ use tokio::sync::watch;
 
 pub use self::accept::{Content, Order, Source, meaning};
 use self::files::Files;
+pub use self::inbox::Inbox;
 pub use self::job::{Job, Reading};
 use self::queue::Transfers;
 

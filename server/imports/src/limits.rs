@@ -24,6 +24,21 @@ pub const KEPT_PER_PARTNER_MAX: usize = 2;
 /// How long a presigned upload can be sent and imported, in milliseconds.
 pub const UPLOAD_MS_KEPT: u64 = 60 * 60 * 1_000;
 
+/// How long a poll of the inbox's queue waits for a message, in seconds; SQS allows no more.
+pub const INBOX_POLL_S: u64 = 20;
+/// Timeout of one call to that queue.
+pub const INBOX_CALL_TIMEOUT: Duration = Duration::from_secs(30);
+/// The pause after the first failed call, in milliseconds; it doubles with each further one.
+pub const INBOX_PAUSE_FIRST_MS: u64 = 100;
+/// The longest pause between such calls, in milliseconds.
+pub const INBOX_PAUSE_MAX_MS: u64 = 30 * 1_000;
+/// How long a file in the inbox waits when there is no room or no storage for it, in seconds.
+pub const INBOX_DELAY_S: u64 = 30;
+/// How often it waits like that before it is left for the dead-letter queue: for a day.
+pub const INBOX_DELAYS_MAX: u64 = 2_880;
+/// How long an imported version is remembered, in milliseconds; SQS keeps a message for 14 days.
+pub const INBOX_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
+
 /// Jobs that take turns; at most one of each partner.
 pub const JOBS_RUNNING_MAX: usize = 4;
 /// Lines in one command of a job.

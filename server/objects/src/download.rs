@@ -8,6 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{StreamExt, TryStreamExt};
+use object_store::path::Path;
 use object_store::{GetOptions, GetRange, GetResult, GetResultPayload, ObjectMeta, ObjectStore};
 use tokio::time::timeout;
 
@@ -18,17 +19,29 @@ use crate::{Place, StoreError};
 struct Transfer {
     store: Arc<dyn ObjectStore>,
     object: ObjectMeta,
+    /// Only if the caller named one, because reading by version needs a permission of its own.
+    version: Option<String>,
     pieces: BoxStream<'static, Result<Bytes, StoreError>>,
     received: u64,
 }
 
 impl Place {
     pub(crate) async fn download(&self, name: &str) -> Result<GetResult, StoreError> {
-        let mut found = self.store.get_opts(&self.path(name), options()).await?;
+        self.download_with(&self.path(name), options()).await
+    }
+
+    pub(crate) async fn download_with(
+        &self,
+        path: &Path,
+        options: GetOptions,
+    ) -> Result<GetResult, StoreError> {
+        let version = options.version.clone();
+        let mut found = self.store.get_opts(path, options).await?;
         found.payload = match found.payload {
             GetResultPayload::Stream(pieces) => {
                 let store = self.store.clone();
-                let transfer = Transfer { store, object: found.meta.clone(), pieces, received: 0 };
+                let transfer =
+                    Transfer { store, object: found.meta.clone(), version, pieces, received: 0 };
                 GetResultPayload::Stream(stream::try_unfold(transfer, Transfer::advance).boxed())
             }
             file => file,
@@ -62,6 +75,7 @@ impl Transfer {
             resumptions += 1;
             let rest = options()
                 .with_range(Some(GetRange::Offset(self.received)))
+                .with_version(self.version.clone())
                 .with_if_match(self.object.e_tag.clone());
             let found = self.store.get_opts(&self.object.location, rest).await?;
             self.pieces = found.into_stream();
@@ -69,7 +83,7 @@ impl Transfer {
     }
 }
 
-fn options() -> GetOptions {
+pub(crate) fn options() -> GetOptions {
     let mut options = GetOptions::default();
     options.extensions.insert(Download);
     options

@@ -14,6 +14,7 @@ mod requests;
 mod signature;
 #[cfg(test)]
 mod tests;
+mod versions;
 
 use std::fmt;
 use std::io::{self, Read, Write};

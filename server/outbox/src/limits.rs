@@ -70,6 +70,21 @@ pub const PROGRESS_AT_ONCE: usize = 128;
 /// Age up to which undelivered events are put into snapshots, in milliseconds.
 pub const BACKLOG_CARRIED_MS: u64 = 5 * 60 * 1_000;
 
+/// Events in one call to SQS or EventBridge; neither takes more.
+pub const PUBLISH_BATCH_EVENTS_MAX: usize = 10;
+/// Their bytes; a larger event is dropped. Emulators and older queues take no more than 256 KiB.
+pub const PUBLISH_BATCH_BYTES_MAX: usize = 250 * 1024;
+/// Timeout of one such call.
+pub const PUBLISH_TIMEOUT: Duration = Duration::from_secs(10);
+/// The pause after the first failed call, in milliseconds; it doubles with each further one.
+pub const PUBLISH_PAUSE_FIRST_MS: u64 = 100;
+/// The longest pause between such calls, in milliseconds.
+pub const PUBLISH_PAUSE_MAX_MS: u64 = 30 * 1_000;
+/// How often the leader looks for events to publish.
+pub const PUBLISH_LOOK_EVERY: Duration = Duration::from_millis(100);
+/// How often it stores how far it has published. The next leader repeats the rest.
+pub const PUBLISH_CONFIRM_EVERY: Duration = Duration::from_secs(1);
+
 /// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.
 pub const MAILS_WAITING_MAX: usize = 1_000_000;
 /// Changes of one booking that are mailed, because a guest can name any address.

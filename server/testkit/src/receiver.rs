@@ -23,7 +23,7 @@ pub struct Receiver {
 /// A request that waits for its answer.
 pub struct Call {
     pub message: Message,
-    status: oneshot::Sender<u16>,
+    status: oneshot::Sender<(u16, String)>,
 }
 
 #[derive(Debug, Clone)]
@@ -60,8 +60,13 @@ impl Receiver {
 
 impl Call {
     pub fn answer(self, status: u16) -> Message {
+        self.reply(status, String::new())
+    }
+
+    /// Answers with a body.
+    pub fn reply(self, status: u16, body: String) -> Message {
         // The sender may have gone.
-        let _ = self.status.send(status);
+        let _ = self.status.send((status, body));
         self.message
     }
 }
@@ -89,8 +94,10 @@ async fn serve(mut stream: BufReader<TcpStream>, tell: mpsc::UnboundedSender<Cal
         let message = Message { target, headers, body: String::from_utf8(body).unwrap() };
         let (status, answered) = oneshot::channel();
         tell.send(Call { message, status }).ok()?;
-        let status = answered.await.ok()?;
-        let head = format!("HTTP/1.1 {status} \r\nlocation: /moved\r\ncontent-length: 0\r\n\r\n");
-        stream.write_all(head.as_bytes()).await.ok()?;
+        let (status, body) = answered.await.ok()?;
+        let length = body.len();
+        let head =
+            format!("HTTP/1.1 {status} \r\nlocation: /moved\r\ncontent-length: {length}\r\n\r\n");
+        stream.write_all((head + &body).as_bytes()).await.ok()?;
     }
 }

@@ -64,6 +64,7 @@ impl Setup {
 fn value(key: &Key) -> toml::Value {
     match key.name.as_str() {
         "identity.mode" => "oidc".into(),
+        "media.store" => "s3://bucket/prefix".into(),
         "payments.providers" => vec!["mock", "stripe", "promptpay"].into(),
         _ => key.value.clone(),
     }
@@ -183,6 +184,10 @@ fn a_refusal_says_where_the_mistake_is_and_what_was_meant() {
             &format!("{cluster}tls = {{ authority = \"a\", certificate = \"b\", key = \"c\" }}"),
             "cluster.tls: cannot read",
         ),
+        ("events.sqs = 'events'", "events.sqs is `events`; it must be like https://sqs."),
+        ("events.eventbridge = 'arn:aws:sqs:a:1:b'", "the name or the ARN of an event bus"),
+        ("imports.queue = 'http://q/1/a'", "imports.queue needs a bucket"),
+        ("media.store = 's3://b'\nimports.queue = 'http://q/1/a.fifo'", "use a standard queue"),
         ("http = \"here\"", "`http.address` must be an IP address and a port"),
         ("\n[feed", "node.toml:2:6"),
         ("backup.to = \"s3://me:pass@b\"", "`backup.to` must not contain a password"),

@@ -118,6 +118,7 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
             "http",
             "api",
             "tools",
+            "imports",
             "mirror",
             "outbox",
             "payments",

@@ -149,6 +149,11 @@ pub enum Ended {
 /// answers operators at once, and guests when the cluster has started and the node has its
 /// settings.
 pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
+    // Boxed, so that the callers' futures stay small.
+    Box::pin(start_parts(config, on_progress)).await
+}
+
+async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
     recorder::metrics();
     let mut data_dir = DataDir::open_in(&config.data_dir, config.cluster.as_ref())?;
     if let Some(token) = &config.transport.ops_token {

@@ -13,6 +13,9 @@ pub struct Args {
     /// The node's data directory [default: as for `holdfast serve`]
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
+    /// Only ask whether the process is alive, for a supervisor that ends it otherwise
+    #[arg(long)]
+    live: bool,
 }
 
 pub async fn run(args: Args) -> anyhow::Result<()> {
@@ -23,5 +26,5 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
             format!("http://{}", addresses.ops)
         }
     };
-    holdfast_tools::health::run(&url).await
+    holdfast_tools::health::run(&url, args.live).await
 }

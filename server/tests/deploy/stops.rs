@@ -45,6 +45,7 @@ async fn a_stopping_node_is_not_ready_but_serves_until_a_second_signal() {
     nodes.up[&node].signal("TERM");
     let stopping = (1, String::new(), "holdfast: the node is not ready: stopping\n".into());
     until("it says that it stops", async || health(&ops) == stopping).await;
+    assert_eq!(holdfast(&["health", "--live", "--url", &ops]), (0, "ok\n".into(), String::new()));
     until("another node leads", async || nodes.leader_of(node).is_some_and(|it| it != node)).await;
     hotel.book(&nodes.client(node, "partner"), "late", 1).await;
 

@@ -1,0 +1,21 @@
+variable "domain" {
+  description = "The site's name, for which `account` has made a hosted zone."
+  type        = string
+}
+
+variable "image" {
+  description = "The image, best with its digest."
+  type        = string
+}
+
+variable "options" {
+  description = "Optional settings, which docs/aws.md lists. Keep them in terraform.tfvars."
+  type        = any
+  default     = {}
+}
+
+variable "protect" {
+  description = "Set it to false, and apply, before you destroy production."
+  type        = bool
+  default     = true
+}

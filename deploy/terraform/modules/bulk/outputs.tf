@@ -1,0 +1,3 @@
+output "voter_group" {
+  value = aws_lb_target_group.this.arn
+}

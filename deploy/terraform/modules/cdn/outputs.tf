@@ -1,0 +1,3 @@
+output "arn" {
+  value = aws_cloudfront_distribution.this.arn
+}

@@ -27,7 +27,8 @@ ephemeral "random_password" "this" {
 }
 
 # The node signs in with a password, not with IAM. Performance Insights would watch a single writer.
-#trivy:ignore:AVD-AWS-0176 trivy:ignore:AVD-AWS-0133
+# Only production is protected against deletion.
+#trivy:ignore:AVD-AWS-0176 trivy:ignore:AVD-AWS-0133 trivy:ignore:AVD-AWS-0177
 resource "aws_db_instance" "this" {
   identifier             = var.name
   engine                 = "postgres"

@@ -38,7 +38,6 @@ mkdir -p /var/lib/holdfast
 echo "$device /var/lib/holdfast xfs noatime,nodev,nosuid,nofail,x-systemd.growfs 0 0" >>/etc/fstab
 systemctl daemon-reload
 systemctl start var-lib-holdfast.mount
-xfs_growfs /var/lib/holdfast
 install -d -m 700 -o 65532 -g 65532 /var/lib/holdfast
 
 retry aws route53 change-resource-record-sets --hosted-zone-id "$ZONE" --change-batch "{\"Changes\": [{

@@ -149,7 +149,7 @@ module "nodes" {
 module "monitoring" {
   source       = "../monitoring"
   name         = local.name
-  region       = local.account.region
+  account      = local.account
   key_arn      = local.key_arn
   alarm_emails = var.options.alarm_emails
   log_groups   = module.nodes.log_groups

@@ -47,7 +47,7 @@ locals {
     },
     {
       title   = "Work that waits"
-      metrics = [for metric in ["holdfast_mails_waiting", "holdfast_payments_failing", "holdfast_feed_reader_lag_entries"] : [var.name, metric, { stat = "Maximum" }]]
+      metrics = [for metric in ["holdfast_mails_paused", "holdfast_payments_failing", "holdfast_feed_reader_lag_entries"] : [var.name, metric, { stat = "Maximum" }]]
     },
   ]
 }
@@ -60,7 +60,7 @@ resource "aws_cloudwatch_dashboard" "this" {
       type       = "metric"
       width      = 8
       height     = 6
-      properties = merge({ region = var.region, period = 60 }, chart)
+      properties = merge({ region = var.account.region, period = 60 }, chart)
     }]
   })
 }

@@ -5,6 +5,21 @@ resource "aws_sns_topic" "this" {
   kms_master_key_id = var.key_arn
 }
 
+resource "aws_sns_topic_policy" "alarms" {
+  arn = aws_sns_topic.this.arn
+
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [{
+      Effect    = "Allow"
+      Principal = { Service = "cloudwatch.amazonaws.com" }
+      Action    = "sns:Publish"
+      Resource  = aws_sns_topic.this.arn
+      Condition = { StringEquals = { "aws:SourceAccount" = var.account.id } }
+    }]
+  })
+}
+
 resource "aws_sns_topic_subscription" "mail" {
   for_each  = var.alarm_emails
   topic_arn = aws_sns_topic.this.arn
@@ -38,7 +53,7 @@ locals {
     backup-old   = { metric = "holdfast_backup_age_seconds", statistic = "Minimum", above = 60, minutes = 3, required = true }
     disk-low     = { metric = "holdfast_disk_free_bytes", statistic = "Minimum", below = 4 * pow(2, 30), minutes = 5 }
     mirror-down  = { metric = "holdfast_mirror_failing", statistic = "Maximum", above = 0, minutes = 10 }
-    mail-waits   = { metric = "holdfast_mails_waiting", statistic = "Maximum", above = 0, minutes = 30 }
+    mail-paused  = { metric = "holdfast_mails_paused", statistic = "Maximum", above = 0, minutes = 15 }
     money-waits  = { metric = "holdfast_payments_failing", statistic = "Maximum", above = 0, minutes = 15 }
     feed-behind  = { metric = "holdfast_feed_reader_lag_entries", statistic = "Maximum", above = 10000, minutes = 15 }
     inconsistent = { metric = "holdfast_invariant_refusals_total", statistic = "Maximum", above = 0, minutes = 1 }

@@ -2,8 +2,8 @@ variable "name" {
   type = string
 }
 
-variable "region" {
-  type = string
+variable "account" {
+  type = object({ id = string, region = string })
 }
 
 variable "key_arn" {

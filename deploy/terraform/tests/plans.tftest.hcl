@@ -126,7 +126,8 @@ run "readiness_routes_and_never_ends_a_task" {
     demo_hotels      = 200
     restore          = { from = "s3://backups/generation-1", at = "latest" }
     settings         = { HOLDFAST_CLUSTER_ID = "1", HOLDFAST_PAGES_URL = "https://hotels.example.com" }
-    secrets          = { HOLDFAST_OPS_TOKEN = "token", HOLDFAST_CLUSTER_SIGNING_KEY = "key" }
+    secrets          = { HOLDFAST_OPS_TOKEN = "token" }
+    probe_key        = "key"
     access           = { buckets = { backups = "backups", files = "files" }, imports_queue = "queue", bus = "bus", sender = "a@example.com" }
     group_dimensions = { blue = "blue", green = "green" }
 

@@ -131,6 +131,7 @@ module "nodes" {
   collector_image  = var.options.collector_image
   settings         = local.settings
   secrets          = local.secrets
+  probe_key        = coalesce(var.options.probe_key, module.secrets.arns.signing-key)
   metrics          = module.monitoring.node_metrics
   demo_hotels      = var.demo_hotels
   restore          = local.restore

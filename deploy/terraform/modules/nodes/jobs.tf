@@ -30,7 +30,7 @@ resource "aws_ecs_task_definition" "probe" {
     command           = ["probe", "--own-tokens", "--json", "--listen", "127.0.0.1:9091"]
     memoryReservation = 64
     logConfiguration  = local.logs.probe
-    secrets           = [{ name = "HOLDFAST_CLUSTER_SIGNING_KEY", valueFrom = var.secrets.HOLDFAST_CLUSTER_SIGNING_KEY }]
+    secrets           = [{ name = "HOLDFAST_CLUSTER_SIGNING_KEY", valueFrom = var.probe_key }]
 
     environment = [
       { name = "HOLDFAST_CLUSTER_ID", value = var.settings.HOLDFAST_CLUSTER_ID },

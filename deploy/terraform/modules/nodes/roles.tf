@@ -56,7 +56,7 @@ module "execution_role" {
       Resource = try("arn:aws:ecr:${local.repository.region}:${local.repository.account}:repository/${local.repository.name}", "arn:aws:ecr:*:${var.account.id}:repository/holdfast")
     },
     { Action = ["logs:CreateLogStream", "logs:PutLogEvents"], Resource = [for group in keys(local.logs) : "${aws_cloudwatch_log_group.this[group].arn}:*"] },
-    { Action = "secretsmanager:GetSecretValue", Resource = values(var.secrets) },
+    { Action = "secretsmanager:GetSecretValue", Resource = distinct(concat(values(var.secrets), [var.probe_key])) },
     {
       Action    = "kms:Decrypt"
       Resource  = var.key_arn

@@ -49,6 +49,11 @@ variable "secrets" {
   type        = map(string)
 }
 
+variable "probe_key" {
+  description = "The ARN of the secret with the key that signs tokens at present."
+  type        = string
+}
+
 variable "access" {
   description = "What the nodes may use."
   type        = object({ buckets = map(string), imports_queue = string, bus = string, sender = string })

@@ -61,13 +61,13 @@ locals {
   state        = "arn:aws:s3:::${module.state.name}"
   pull         = ["ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer"]
 
-  push = [
+  push = { for name, repository in aws_ecr_repository.this : name => [
     { Action = "ecr:GetAuthorizationToken", Resource = "*" },
     {
       Action   = concat(local.pull, ["ecr:DescribeImages", "ecr:InitiateLayerUpload", "ecr:UploadLayerPart", "ecr:CompleteLayerUpload", "ecr:PutImage"])
-      Resource = aws_ecr_repository.this.arn
+      Resource = repository.arn
     },
-  ]
+  ] }
 
   terraform = { for name in keys(local.domains) : name => [
     { Action = "s3:ListBucket", Resource = local.state },
@@ -117,7 +117,7 @@ locals {
     },
     { Action = ["ssm:GetParameter", "ssm:GetParameters"], Resource = "arn:aws:ssm:*::parameter/aws/service/*" },
     { Action = "ecr:GetAuthorizationToken", Resource = "*" },
-    { Action = concat(local.pull, ["ecr:DescribeImages"]), Resource = aws_ecr_repository.this.arn },
+    { Action = concat(local.pull, ["ecr:DescribeImages"]), Resource = aws_ecr_repository.this["release"].arn },
     {
       Action    = ["iam:CreateRole", "iam:PutRolePolicy", "iam:AttachRolePolicy"]
       Resource  = "${local.iam}:role/holdfast-${name}-*"
@@ -133,7 +133,7 @@ locals {
   ]) }
 
   # A pull request's code runs with this role, so it can change only what is named as a preview.
-  preview = concat(local.terraform.preview, local.push, [
+  preview = concat(local.terraform.preview, local.push.preview, [
     {
       Resource = "*"
       Action = [
@@ -152,5 +152,5 @@ locals {
     { Action = "route53:ChangeResourceRecordSets", Resource = aws_route53_zone.this["preview"].arn },
   ])
 
-  permissions = merge(local.deploy, { release = local.push, preview = local.preview })
+  permissions = merge(local.deploy, { release = local.push.release, preview = local.preview })
 }

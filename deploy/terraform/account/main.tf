@@ -14,10 +14,12 @@ module "state" {
   deleted_days = 90
 }
 
+# Previews have their own, so that a pull request cannot take a release's tag.
 # An image holds no secret, so ECR's own key is enough.
 #trivy:ignore:AVD-AWS-0033
 resource "aws_ecr_repository" "this" {
-  name                 = "holdfast"
+  for_each             = { release = "holdfast", preview = "holdfast-preview" }
+  name                 = each.value
   image_tag_mutability = "IMMUTABLE"
 
   image_scanning_configuration {
@@ -25,14 +27,13 @@ resource "aws_ecr_repository" "this" {
   }
 }
 
-# Releases and their signatures stay.
 resource "aws_ecr_lifecycle_policy" "previews" {
-  repository = aws_ecr_repository.this.name
+  repository = aws_ecr_repository.this["preview"].name
 
   policy = jsonencode({
     rules = [{
       rulePriority = 1
-      selection    = { tagStatus = "tagged", tagPrefixList = ["pr-"], countType = "sinceImagePushed", countUnit = "days", countNumber = 30 }
+      selection    = { tagStatus = "any", countType = "sinceImagePushed", countUnit = "days", countNumber = 30 }
       action       = { type = "expire" }
     }]
   })

@@ -12,7 +12,11 @@ output "state_bucket" {
 }
 
 output "repository" {
-  value = aws_ecr_repository.this.repository_url
+  value = aws_ecr_repository.this["release"].repository_url
+}
+
+output "preview_repository" {
+  value = aws_ecr_repository.this["preview"].repository_url
 }
 
 output "roles" {

@@ -58,7 +58,7 @@ module "execution_role" {
 
   allow = [
     { Action = "ecr:GetAuthorizationToken", Resource = "*" },
-    { Action = local.pull, Resource = aws_ecr_repository.this.arn },
+    { Action = local.pull, Resource = aws_ecr_repository.this["preview"].arn },
     { Action = ["logs:CreateLogStream", "logs:PutLogEvents"], Resource = "${aws_cloudwatch_log_group.previews.arn}:*" },
   ]
 }

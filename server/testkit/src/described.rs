@@ -52,8 +52,9 @@ pub fn client(url: &str, limits: Limits) -> Client {
     Client::new(url, limits).unwrap().observed(Observer::new(see))
 }
 
-/// A client of an earlier release, whose replies lack what the description has gained since.
-pub(crate) fn client_of_a_release(url: &str, limits: Limits) -> Client {
+/// A client of another program, or of an earlier release, whose replies lack what the description has
+/// gained since.
+pub fn unchecked_client(url: &str, limits: Limits) -> Client {
     Client::new(url, limits).unwrap()
 }
 

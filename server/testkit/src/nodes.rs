@@ -183,7 +183,7 @@ impl Nodes {
     /// an older build may give them.
     pub fn anonymous(&self, node: u64, limits: Limits) -> Client {
         if self.has_older_build {
-            described::client_of_a_release(&self.url(node), limits)
+            described::unchecked_client(&self.url(node), limits)
         } else {
             described::client(&self.url(node), limits)
         }

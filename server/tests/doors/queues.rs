@@ -118,6 +118,7 @@ async fn a_queue_gets_each_event_in_order_until_it_has_accepted_it() {
     assert_eq!(last["Entries"][0]["MessageBody"], entries[1]["MessageBody"]);
     let end = events[2]["position"].as_str();
     until("all are confirmed", async || confirmed(&house).as_deref() >= end).await;
+    house.server.shutdown().await;
 }
 
 #[tokio::test]
@@ -140,6 +141,7 @@ async fn events_wait_for_a_bus_that_is_missing_or_refuses_them() {
     bus.answer("DescribeEventBus", 200, json!({})).await;
     let second = bus.answer("PutEvents", 200, json!({"Entries": [{"EventId": "c"}]})).await;
     assert_eq!(second["Entries"], json!([entry]));
+    house.server.shutdown().await;
 }
 
 /// A node with an inbox, whose bucket is a directory.
@@ -212,6 +214,7 @@ async fn each_version_of_a_file_in_the_inbox_is_imported_once() {
         job["status"] == "done" && job["counts"]["lines"] == 1
     })
     .await;
+    bucket.house.server.shutdown().await;
 }
 
 #[tokio::test]
@@ -236,6 +239,7 @@ async fn a_message_that_cannot_work_starts_nothing_and_stays_in_the_queue() {
     bucket.sqs.deliver(&json!({"Records": [good]})).await;
     bucket.sqs.next("ReceiveMessage").await;
     assert!(bucket.jobs().is_empty());
+    bucket.house.server.shutdown().await;
 }
 
 #[tokio::test]
@@ -262,4 +266,5 @@ async fn a_file_without_room_waits_in_a_new_message_for_a_bounded_time() {
     bucket.sqs.deliver(&again).await;
     bucket.sqs.next("ReceiveMessage").await;
     assert!(bucket.jobs().is_empty());
+    bucket.house.server.shutdown().await;
 }

@@ -4,9 +4,10 @@ use std::collections::HashMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use holdfast_server::client::{Client, Limits, Reply, Request};
+use holdfast_server::client::{Limits, Reply, Request};
 use holdfast_server::config::{Config, Flags};
 use holdfast_server::serve;
+use holdfast_testkit::described::unchecked_client;
 use holdfast_testkit::outside::Running;
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -146,7 +147,7 @@ async fn a_guest_signs_in_at_another_provider_and_comes_back_to_their_page() {
     let (url, _) = leaves_for(&browser.get(&login).await);
     let person = Request::post(url.strip_prefix(issuer.as_str()).unwrap())
         .bytes("application/x-www-form-urlencoded", "sub=nok%40example.com");
-    let back = Client::new(issuer, Limits::default()).unwrap().send(&person).await.unwrap();
+    let back = unchecked_client(issuer, Limits::default()).send(&person).await.unwrap();
     let callback = back.header("location").unwrap().strip_prefix(SITE).unwrap();
     assert_eq!(browser.get(callback).await.header("location"), Some("/profile"));
     says(&browser.get("/profile").await, 200, "nok@example.com");

@@ -6,7 +6,7 @@
 
 use holdfast_contract::account::{
     ForgotBody, PasswordBody, ProfileBody, RefreshBody, RegisterBody, ResetBody, SignInBody,
-    SignOutBody, VerifyBody, check_email, check_name, check_password,
+    SignOutBody, UnsubscribeBody, VerifyBody, check_email, check_name, check_password,
 };
 use holdfast_contract::api_key::ApiKeyBody;
 use holdfast_contract::block::{BlockBody, BlockPatch};
@@ -120,6 +120,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"TaxesBody" => _ = parse::<TaxesBody>(body)?.check()?,
         b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
         b"UploadBody" => _ = parse::<UploadBody>(body)?.check()?,
+        b"UnsubscribeBody" => _ = parse::<UnsubscribeBody>(body)?,
         b"VerifyBody" => _ = parse::<VerifyBody>(body)?,
         b"ReceiptBody" => _ = parse::<ReceiptBody>(body)?.check()?,
         b"SellerBody" => _ = parse::<SellerBody>(body)?.check()?,

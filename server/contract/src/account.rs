@@ -88,6 +88,13 @@ pub struct VerifyBody {
     pub token: String,
 }
 
+/// The wish to get no more mails about prices.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct UnsubscribeBody {
+    pub token: String,
+}
+
 /// Changes of your profile; what is left out stays.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

@@ -3,6 +3,7 @@
 //! All of one user are one record. **Invariant:** names and queries are stored only encrypted, and
 //! a search's watch is written and removed in one transaction with the search.
 
+mod unsubscribe;
 mod watch;
 
 use holdfast_app::error::Thing;
@@ -15,6 +16,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{SavedSearchId, UserId};
 
+pub use self::unsubscribe::unsubscribe_token;
 pub use self::watch::{Pause, Price, Reach, Shelf, Spot, Watch};
 use crate::error::check_room;
 use crate::limits::{PRICE_WATCHES_MAX, SAVED_SEARCHES_PER_USER_MAX, SAVING_USERS_MAX};

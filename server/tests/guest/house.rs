@@ -77,12 +77,12 @@ impl House {
 
     /// With payment providers that use this node's clock.
     pub async fn open_with(payments: impl FnOnce(&Arc<DrivenTime>) -> Payments) -> Self {
-        Self::open_under(Quota::default(), payments, None, None, true).await
+        Self::open_under(Quota::default(), payments, None, None, true, None).await
     }
 
     /// With limits on what one guest may hold.
     pub async fn open_capped(quota: Quota) -> Self {
-        Self::open_under(quota, |_| Payments::mock(), None, None, true).await
+        Self::open_under(quota, |_| Payments::mock(), None, None, true, None).await
     }
 
     /// It sends webhooks, also to this machine, and keeps only a short change feed.
@@ -93,14 +93,22 @@ impl House {
     /// The same with a section `[mail]`.
     pub async fn open_mailing(section: Value) -> Self {
         let section = serde_json::from_value(section).unwrap();
-        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, true).await
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, true, None)
+            .await
+    }
+
+    /// The same with pages, which the mails name by `site`.
+    pub async fn open_with_pages(section: Value, site: &str) -> Self {
+        let mail = Some(serde_json::from_value(section).unwrap());
+        Self::open_under(Quota::default(), |_| Payments::mock(), mail, None, true, Some(site)).await
     }
 
     /// Like [`House::open_sending`], under the first rules until the test raises the versions or
     /// moves the clock.
     pub async fn open_upgrading() -> Self {
         let section = serde_json::from_value(json!({})).unwrap();
-        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, false).await
+        Self::open_under(Quota::default(), |_| Payments::mock(), Some(section), None, false, None)
+            .await
     }
 
     /// With the sections `[payments]` and `[mail]`. Only this one captures, charges, refunds and
@@ -114,6 +122,7 @@ impl House {
             Some(mail),
             Some(settings.clone()),
             true,
+            None,
         )
         .await
     }
@@ -122,7 +131,7 @@ impl House {
     pub async fn open_paying_with(payments: Payments, mail: Value) -> Self {
         let mail = serde_json::from_value(mail).unwrap();
         let paying = holdfast_payments::Settings::default();
-        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying), true).await
+        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying), true, None).await
     }
 
     async fn open_under(
@@ -131,6 +140,7 @@ impl House {
         mail: Option<holdfast_outbox::mail::settings::File>,
         paying: Option<holdfast_payments::Settings>,
         is_upgraded: bool,
+        site: Option<&str>,
     ) -> Self {
         let (worker, pays) = (Worker::default(), paying.is_some());
         let sends = mail.is_some();
@@ -152,11 +162,16 @@ impl House {
             node.raise_versions().await;
         }
         let cluster = data_dir.identity().cluster_id.clone();
+        let mut mail = mail.and_then(|section| section.check().unwrap());
+        if let Some(mail) = &mut mail {
+            mail.site = site.map(str::to_owned);
+        }
+        let pages = site.map(|url| holdfast_web::Settings { url: Some(url.to_owned()) });
         let config = Config {
             data_dir: dir.path().to_owned(),
             limits: Shares::LOAD,
             webhooks_allow_private: sends,
-            mail: mail.and_then(|section| section.check().unwrap()),
+            mail,
             payments: paying.unwrap_or_default(),
             ..Config::default()
         };
@@ -182,7 +197,10 @@ impl House {
         let listener = tokio::spawn({
             let state = state.clone();
             async move {
-                let doors = listener.run(holdfast_api::router(state.clone()), stopping.clone());
+                let routes = holdfast_api::with_pages(state.clone(), &|rules| {
+                    pages.clone().map(|settings| holdfast_web::site(state.clone(), rules, settings))
+                });
+                let doors = listener.run(routes, stopping.clone());
                 let outbox = OptionFuture::from(sends.then(|| {
                     let mail = state.mailer().clone().run(stopping.clone());
                     join(mail, state.webhooks().clone().run(64, stopping.clone()))

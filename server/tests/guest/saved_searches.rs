@@ -4,6 +4,7 @@ use holdfast_app::registry::Table;
 use holdfast_identity::limits::SAVED_SEARCHES_PER_USER_MAX;
 use holdfast_identity::saved_searches::{remove_saved_searches, saved_searches_of};
 use holdfast_outbox::limits::PRICE_MAIL_PAUSE_MS;
+use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;
 use serde_json::{Value, json};
@@ -12,6 +13,7 @@ use crate::guest::house::{Caller, Hotel, House};
 use crate::guest::people::{Device, PASSWORD};
 
 const SAVED: &str = "/v1/me/saved-searches";
+const SITE: &str = "https://hotels.example.com";
 
 /// A search for the night of 1 February.
 fn body(name: &str, mut search: Value) -> Value {
@@ -54,7 +56,8 @@ impl Market {
     async fn open() -> Self {
         let smtp = Smtp::start(&[]);
         let url = format!("smtp://127.0.0.1:{}", smtp.port);
-        let house = House::open_mailing(json!({"from": "desk@example.com", "smtp": url})).await;
+        let house =
+            House::open_with_pages(json!({"from": "desk@example.com", "smtp": url}), SITE).await;
         let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
         let north = |body: &mut Value| {
             for (name, value) in
@@ -187,6 +190,54 @@ async fn a_fall_is_mailed_once_a_day_and_only_to_verified_users_who_still_want_i
     market.settle().await;
     let mails = ["ann", "unverified", "quiet"].map(|it| market.mails(&format!("{it}@example.com")));
     assert_eq!(mails, [2, 0, 0], "back at the price that was mailed");
+    market.house.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_click_stops_the_mails_and_keeps_the_searches() {
+    let mut market = Market::open().await;
+    let ann = market.user("ann@example.com", "en").await.caller;
+    let bob = market.user("bob@example.com", "en").await.caller;
+    let first = save(&ann, "Phuket", phuket()).await;
+    save(&ann, "Again", phuket()).await;
+    save(&bob, "Phuket", phuket()).await;
+    market.house.price(&market.hotel, 140_000).await;
+    let mail = market.smtp.mail("ann@example.com", 2).await;
+    market.smtp.mail("bob@example.com", 2).await;
+    assert_eq!(mail["unsubscribe"][1], "List-Unsubscribe=One-Click");
+    let link = mail["unsubscribe"][0].as_str().unwrap().trim_matches([' ', '<', '>']);
+    assert!(["text", "html"].iter().all(|it| mail[*it].as_str().unwrap().contains(link)), "{mail}");
+
+    let (nobody, path) = (market.house.nobody(), link.strip_prefix(SITE).unwrap());
+    let click = |path: &str| {
+        Request::post(path).bytes("application/x-www-form-urlencoded", "List-Unsubscribe=One-Click")
+    };
+    let page = nobody.get(&format!("{path}&lang=th")).await.expect(200);
+    assert!(String::from_utf8_lossy(page.bytes()).contains("ยกเลิกการรับอีเมล</button>"));
+    let mut forged = path.to_owned();
+    let at = path.len() - 30;
+    forged.replace_range(at..=at, if &path[at..=at] == "A" { "B" } else { "A" });
+    nobody.send(click(&forged)).await.expect(422);
+    let token = json!({"token": forged.split_once('=').unwrap().1});
+    nobody.auth("email/unsubscribe", token).await.refuses(422, "token.invalid");
+    assert_eq!(count(&market.house, Table::PriceWatches), 3);
+
+    let parts = "--b\r\nContent-Disposition: form-data; name=\"List-Unsubscribe\"\r\n\r\n\
+                 One-Click\r\n--b--\r\n";
+    nobody
+        .send(Request::post(path).bytes("multipart/form-data; boundary=b", parts))
+        .await
+        .expect(200);
+    let kept = ann.get(SAVED).await.body["items"].clone();
+    assert_eq!([&kept[0]["notify"], &kept[1]["notify"]], [&json!(false); 2]);
+    ann.delete(&format!("{SAVED}/{first}")).await.expect(204);
+    nobody.send(click(path)).await.expect(200);
+
+    market.house.wait(PRICE_MAIL_PAUSE_MS / 1_000);
+    market.house.price(&market.hotel, 130_000).await;
+    market.smtp.mail("bob@example.com", 3).await;
+    market.settle().await;
+    assert_eq!(market.mails("ann@example.com"), 1);
     market.house.close().await;
 }
 

@@ -67,6 +67,7 @@ class Handler:
             tries=tries[to],
             id=mail["Message-ID"],
             subject=mail["Subject"],
+            unsubscribe=[mail["List-Unsubscribe"], mail["List-Unsubscribe-Post"]],
             text=mail.get_body(["plain"]).get_content(),
             html=mail.get_body(["html"]).get_content(),
             stays=stays(files[0]) if files else None,

@@ -1,5 +1,6 @@
 //! The requests of `cases` about accounts, organisations and moderation.
 
+use holdfast_identity::saved_searches::unsubscribe_token;
 use holdfast_server::auth::Role;
 use holdfast_server::client::Request;
 use holdfast_testkit::outbox;
@@ -63,6 +64,12 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
             own(204).says(json!({"token": world.mailed(&email, "hfp_"), "password": PASSWORD}))
         }
         "email/verify" => own(204).says(json!({"token": world.mailed(&email, "hfv_")})),
+        "email/unsubscribe" => {
+            world.posts(&user, "/v1/me/saved-searches", &saved("One")).await;
+            let id = tokens["user"]["id"].as_str().unwrap().parse().unwrap();
+            let token = unsubscribe_token(world.house.nodes[&world.node].state.sealer(), id);
+            own(204).says(json!({"token": token}))
+        }
         "email/resend" => own(202),
         "invitations/{token}/accept" => {
             let (stranger, (_, path)) =

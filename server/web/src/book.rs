@@ -14,6 +14,7 @@ pub mod receipts;
 mod reserve;
 mod searches;
 mod summary;
+pub mod unsubscribe;
 mod waitlist;
 mod wish;
 
@@ -39,6 +40,7 @@ pub fn router() -> Router {
         .route("/waitlist/{id}/leave", post(waitlist::leave))
         .route("/saved-searches", get(searches::list).post(searches::save))
         .route("/saved-searches/{id}/delete", post(searches::delete))
+        .route(unsubscribe::PATH, get(unsubscribe::page).post(unsubscribe::stop))
         .merge(profile::router())
         .merge(codes::router())
 }

@@ -2,7 +2,7 @@
 //! shown.
 //!
 //! **Invariant:** an action runs only with a token that was made for this browser, and in a cluster
-//! only on a state that a leader has confirmed.
+//! only on a state that a leader has confirmed. Unsubscribing takes a mail's token instead.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
@@ -21,6 +21,7 @@ use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
 use tower::ServiceExt;
 
 use crate::Settings;
+use crate::book::unsubscribe;
 use crate::cookies::{Cookie, Jar};
 use crate::limits::{COOKIE_S_KEPT, WRITE_S_REMEMBERED};
 use crate::prelude::*;
@@ -56,7 +57,9 @@ pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Nex
     });
     let mut response = match admitted {
         Err(problem) => visit.refusal(problem),
-        Ok(()) if is_action => Box::pin(frame.act(&visit, request, next)).await,
+        Ok(()) if is_action && visit.path() != unsubscribe::PATH => {
+            Box::pin(frame.act(&visit, request, next)).await
+        }
         Ok(()) => {
             let mut request = request;
             request.extensions_mut().insert(visit.clone());

@@ -1,7 +1,8 @@
 //! Pages for guests, partners and admins, rendered on the server (`docs/pages.md`, ADR 0051).
 //!
 //! A page calls use cases and shows the contract's views; it never calls the API. **Invariant:**
-//! every page works without JavaScript, and every action is a POST with a token of its browser.
+//! every page works without JavaScript, and every action is a POST with a token of its browser
+//! or, to unsubscribe, of a mail.
 
 mod admin;
 pub mod assets;

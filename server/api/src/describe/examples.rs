@@ -126,6 +126,7 @@ fn of_accounts(path: &str) -> Option<Value> {
         "/v1/auth/password/forgot" => json!({"email": email}),
         "/v1/auth/password/reset" => json!({"token": secret("hfp"), "password": password}),
         "/v1/auth/email/verify" => json!({"token": secret("hfv")}),
+        "/v1/auth/email/unsubscribe" => json!({"token": format!("hfn_{}", "A".repeat(98))}),
         "/v1/auth/invitations/{token}/accept" => json!({"password": password}),
         "/v1/admin/hotels/{id}/approve" => json!({}),
         "/v1/me" => json!({"language": "th"}),

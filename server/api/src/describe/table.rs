@@ -259,6 +259,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("PasswordBody.old", "The current password.", PASSWORD),
     ("PasswordBody.new", "The new password.", PASSWORD),
     ("ResetBody.token", "The token from the mail.", Pattern("^hfp_[0-9a-f]{80}$")),
+    ("UnsubscribeBody.token", "The token from the mail's link.", Pattern("^hfn_[0-9A-Za-z_-]{98}$")),
     ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
     ("object", "The upload's id.", Id("upl")),
     ("ImportView.failure", "Why it failed.", Plain),

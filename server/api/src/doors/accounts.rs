@@ -2,8 +2,8 @@
 
 use axum::extract::State;
 use holdfast_contract::account::{
-    ForgotBody, PasswordBody, ProfileBody, ResetBody, UserView, UsersQuery, VerifyBody,
-    check_email, check_password,
+    ForgotBody, PasswordBody, ProfileBody, ResetBody, UnsubscribeBody, UserView, UsersQuery,
+    VerifyBody, check_email, check_password,
 };
 use holdfast_contract::check::Check;
 use holdfast_contract::page::{Page, Paging, encode_cursor};
@@ -31,6 +31,7 @@ pub fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(forgot))
         .routes(routes!(reset))
         .routes(routes!(verify))
+        .routes(routes!(unsubscribe))
         .routes(routes!(resend))
         .routes(routes!(list))
 }
@@ -122,6 +123,20 @@ pub async fn verify(
     Json(body): Json<VerifyBody>,
 ) -> Result<Reply, Problem> {
     Ok(Reply::no_content(&state.identity().verify_email(&body.token).await?))
+}
+
+/// Stop the mails about prices
+///
+/// Turns `notify` off in all saved searches of the user who got the token, and keeps the searches.
+/// The token does not expire, and can be used again.
+#[utoipa::path(post, path = "/v1/auth/email/unsubscribe", tag = "identity",
+    request_body = UnsubscribeBody,
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn unsubscribe(
+    State(state): State<AppState>,
+    Json(body): Json<UnsubscribeBody>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.identity().unsubscribe(&body.token).await?))
 }
 
 /// Ask for another verification mail

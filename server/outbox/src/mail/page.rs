@@ -7,7 +7,9 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template;
 use holdfast_app::email::with_ascii_domain;
+use holdfast_app::seal::Sealer;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_identity::saved_searches::unsubscribe_token;
 use holdfast_identity::{Purpose, Written};
 use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
@@ -35,8 +37,8 @@ pub struct Page {
 pub struct Link {
     label: &'static str,
     address: String,
-    /// Whether the reader can stop such mails there.
-    unsubscribes: bool,
+    /// Where the reader can stop such mails, without signing in.
+    unsubscribe: Option<String>,
 }
 
 pub struct Section {
@@ -88,7 +90,7 @@ impl Mailer {
 
 impl Page {
     /// The link for a mail with this content, to the pages at `site`.
-    pub fn link(&self, site: &str, content: &Content) -> Option<Link> {
+    pub fn link(&self, site: &str, content: &Content, sealer: &Sealer) -> Option<Link> {
         let booking = |id| (("See the booking", "ดูการจอง"), format!("/bookings/{id}"));
         let ((english, thai), path) = match *content {
             Content::Booking { owner: Some(_), .. }
@@ -118,7 +120,12 @@ impl Page {
         Some(Link {
             label: self.words.say(english, thai),
             address: format!("{site}{path}"),
-            unsubscribes: matches!(content, Content::PriceFall { .. }),
+            unsubscribe: match *content {
+                Content::PriceFall { user, .. } => {
+                    Some(format!("{site}/unsubscribe?token={}", unsubscribe_token(sealer, user)))
+                }
+                _ => None,
+            },
         })
     }
 
@@ -144,8 +151,13 @@ impl Page {
             .message_id(Some(format!("<{id:032x}@{}>", from.email.domain())))
             .raw_header(header("Content-Language", self.words.tag()))
             .raw_header(header("Auto-Submitted", "auto-generated"));
-        if let Some(link) = link.filter(|link| link.unsubscribes) {
-            head = head.raw_header(header("List-Unsubscribe", &format!("<{}>", link.address)));
+        if let Some(address) = link.and_then(|link| link.unsubscribe.as_ref()) {
+            head = head.raw_header(header("List-Unsubscribe", &format!("<{address}>")));
+            // RFC 8058 allows one click only over HTTPS.
+            if address.starts_with("https:") {
+                head =
+                    head.raw_header(header("List-Unsubscribe-Post", "List-Unsubscribe=One-Click"));
+            }
         }
         let text = Text { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let html = Html { page: self, link }.render().or(Err(Fault::Unreadable))?;
@@ -181,13 +193,15 @@ mod tests {
             calendar: None,
         };
         let from: Mailbox = "desk@example.com".parse().unwrap();
-        let header = |content: Content| {
-            let link = page.link("https://example.com", &content);
+        let headers = |site: &str, content: &Content| {
+            let link = page.link(site, content, &Sealer::new(&[1; 32]));
             let message = page.message(&from, (1, LogTimeMs(0)), link.as_ref()).unwrap();
-            message.headers().get_raw("List-Unsubscribe").map(str::to_owned)
+            ["List-Unsubscribe", "List-Unsubscribe-Post"]
+                .map(|name| message.headers().get_raw(name).is_some())
         };
         let fall = Content::PriceFall { user: UserId(1), falls: Vec::new() };
-        assert_eq!(header(fall).unwrap(), "<https://example.com/saved-searches>");
-        assert_eq!(header(Content::Arrival(BookingId(1))), None);
+        assert_eq!(headers("https://example.com", &fall), [true, true]);
+        assert_eq!(headers("http://example.com", &fall), [true, false]);
+        assert_eq!(headers("https://example.com", &Content::Arrival(BookingId(1))), [false, false]);
     }
 }

@@ -121,7 +121,10 @@ impl Mailer {
             let (id, letter) = queued;
             let message = self.page(*id, &letter.content).and_then(|page| {
                 let Some(page) = page else { return Ok(None) };
-                let link = settings.site.as_ref().and_then(|site| page.link(site, &letter.content));
+                let link = settings
+                    .site
+                    .as_ref()
+                    .and_then(|site| page.link(site, &letter.content, self.app.sealer()));
                 page.message(&settings.from, (*id, letter.queued_ms), link.as_ref()).map(Some)
             });
             let fate = match message {

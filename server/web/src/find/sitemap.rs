@@ -13,13 +13,14 @@ use crate::limits::SITEMAP_HOTELS_MAX;
 use crate::prelude::*;
 
 /// Private pages, and addresses of which there is no end.
-const NOT_CRAWLED: [&str; 14] = [
+const NOT_CRAWLED: [&str; 15] = [
     "/admin",
     "/partner",
     "/holds",
     "/bookings",
     "/waitlist",
     "/saved-searches",
+    "/unsubscribe",
     "/profile",
     "/v1/",
     "/search/suggestions",

@@ -38,6 +38,7 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         (_, "/v1/auth/password/forgot") => vec![&["email.invalid"]],
         (_, "/v1/auth/password/reset") => vec![&TEXT, &["auth.disabled", "token.invalid"]],
         (_, "/v1/auth/email/verify") => vec![&["auth.disabled", "token.invalid"]],
+        (_, "/v1/auth/email/unsubscribe") => vec![&["token.invalid"]],
         (_, "/v1/auth/email/resend") => vec![&["auth.too_often", "user.not_found"]],
         (_, "/v1/auth/invitations/{token}/accept") => vec![
             &PASSWORD,

@@ -1,7 +1,7 @@
 //! What the mail about lower prices says, in Thai and English.
 //!
 //! **Invariant:** its prices are those that the searches find when it is sent. A search that has
-//! been deleted, or whose price is up again, is left out.
+//! been deleted, whose mails were stopped, or whose price is up again, is left out.
 
 use holdfast_contract::money::Money;
 use holdfast_engine::ids::{SavedSearchId, UserId};
@@ -25,7 +25,7 @@ impl Mailer {
         let Some(profile) = account.map(|account| account.profile) else { return Ok(None) };
         let words = Words::from(profile.language);
         let told = falls.iter().filter_map(|&(id, before)| {
-            let search = searches.iter().find(|search| search.id == id)?;
+            let search = searches.iter().find(|search| search.id == id && search.draft.notify)?;
             let (name, fall) = (&search.draft.name, self.fall(search, before)?);
             Some((name, self.about_fall(words, name, &fall, before)))
         });
@@ -43,8 +43,8 @@ impl Mailer {
              และอาจเปลี่ยนแปลงได้จนกว่าคุณจะกันห้อง",
         );
         let closing = words.say(
-            "You get at most one such mail a day. To stop them, delete the saved search.",
-            "คุณจะได้รับอีเมลลักษณะนี้ไม่เกินวันละหนึ่งฉบับ หากไม่ต้องการรับ โปรดลบการค้นหาที่บันทึกไว้",
+            "You get at most one such mail a day. To stop them for one search, delete it.",
+            "คุณจะได้รับอีเมลลักษณะนี้ไม่เกินวันละหนึ่งฉบับ หากไม่ต้องการรับสำหรับการค้นหาใด โปรดลบการค้นหานั้น",
         );
         Ok(Some(Page {
             to: profile.email,

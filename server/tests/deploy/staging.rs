@@ -1,6 +1,6 @@
 //! A cluster that nobody sets up: `serve --demo`, and a probe that signs its own tokens.
 
-use std::process::Command;
+use std::process::{Command, Output};
 
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{free_ports, until};
@@ -15,10 +15,23 @@ fn with_keys(words: &[&str]) -> Command {
     command
 }
 
+/// Runs a probe until no request of it is shed, as some are for a while after the demo's load.
+async fn round(command: &mut Command) -> Output {
+    let mut served = None;
+    until("the node sheds nothing", async || {
+        let done = command.output().unwrap();
+        let is_shed = String::from_utf8_lossy(&done.stderr).contains("engine.busy");
+        served = Some(done);
+        !is_shed
+    })
+    .await;
+    served.unwrap()
+}
+
 /// The line of one round.
-fn probe(server: &Server) -> Value {
+async fn probe(server: &Server) -> Value {
     let mut command = with_keys(&["probe", "--own-tokens", "--json", "--url", &server.url()]);
-    let done = command.output().unwrap();
+    let done = round(&mut command).await;
     let line: Value = serde_json::from_slice(&done.stdout).unwrap();
     assert_eq!(done.status.success(), line["success"] == 1, "{line}");
     line
@@ -60,15 +73,15 @@ async fn a_cluster_with_an_external_issuer_gets_the_demo_and_a_probe_without_an_
     assert_eq!(bookings["items"], json!([]), "their mails would bounce");
 
     for _ in 0..2 {
-        let line = probe(&server);
+        let line = probe(&server).await;
         assert!(line["success"] == 1 && line["release_ms"].is_number(), "{line}");
     }
     let minted =
         with_keys(&["token", "--from-variables", "--role", "partner", "--sub", "load"]).output();
     let token = String::from_utf8(minted.unwrap().stdout).unwrap();
     let mut command = Command::new(binary());
-    let refusal = command.args(["probe", "--url", &server.url(), "--token", token.trim()]).output();
-    let refusal = String::from_utf8(refusal.unwrap().stderr).unwrap();
+    command.args(["probe", "--url", &server.url(), "--token", token.trim()]);
+    let refusal = String::from_utf8(round(&mut command).await.stderr).unwrap();
     assert!(refusal.contains("--create"), "it is accepted, and has no test hotel: {refusal}");
     let live = hotels(&server, "live").await;
     assert_eq!(live.len(), 12);
@@ -77,7 +90,7 @@ async fn a_cluster_with_an_external_issuer_gets_the_demo_and_a_probe_without_an_
     let path = format!("/v1/admin/hotels/{}/suspend", test_hotel["id"].as_str().unwrap());
     let admin = server.client("admin", "admin", Limits::default());
     admin.post(path, "pause", &json!({})).await.unwrap().ok::<Value>().unwrap();
-    let line = probe(&server);
+    let line = probe(&server).await;
     assert!(line["error"].as_str().unwrap().contains("is suspended"), "{line}");
 }
 

@@ -33,7 +33,11 @@ impl Browser {
     pub async fn send(&mut self, request: Request) -> Reply {
         let cookies = self.cookies.iter().map(|(name, value)| format!("{name}={value}"));
         let request = request.header(header::COOKIE, cookies.collect::<Vec<_>>().join("; "));
-        let reply = self.client.send(&request.header(header::ACCEPT, "text/html")).await.unwrap();
+        let request = request.header(header::ACCEPT, "text/html");
+        let mut reply = self.client.send(&request).await.unwrap();
+        while is_shed(&reply) {
+            reply = self.client.send(&request).await.unwrap();
+        }
         for line in cookies_of(&reply) {
             let (name, value) = line.split(';').next().unwrap().split_once('=').unwrap();
             if line.contains("Max-Age=0;") {
@@ -72,6 +76,12 @@ impl Browser {
         assert_eq!(reply.status, 200, "{}", shown(&reply));
         shown(&reply).contains("action=\"/logout\"")
     }
+}
+
+/// A busy machine makes the node shed requests, which have then changed nothing.
+fn is_shed(reply: &Reply) -> bool {
+    let details = ["more to do than it gets done", "โหนดนี้มีงานมากเกินกว่าจะรับได้"];
+    reply.status == 503 && details.iter().any(|detail| shown(reply).contains(detail))
 }
 
 pub fn form(action: &str, token: &str, fields: &[(&str, &str)]) -> Request {

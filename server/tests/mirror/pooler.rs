@@ -3,6 +3,7 @@
 use std::fs;
 use std::net::TcpStream;
 use std::os::unix::fs::MetadataExt;
+use std::path::PathBuf;
 use std::process::{Child, Command};
 
 use holdfast_testkit::nodes::{free_ports, until};
@@ -14,6 +15,7 @@ use super::rig::{Rig, section};
 struct PgBouncer {
     process: Child,
     port: u16,
+    log: PathBuf,
 }
 
 impl PgBouncer {
@@ -34,11 +36,17 @@ impl PgBouncer {
         if file.metadata().unwrap().uid() == 0 {
             command.args(["-u", "nobody"]);
         }
-        let process = command.arg("-q").arg(file).spawn();
+        let log = postgres.dir().join("pgbouncer.log");
+        let process = command.arg(file).stderr(fs::File::create(&log).unwrap()).spawn();
         let process = process.expect("PgBouncer is not installed; `./dev test` installs it");
-        let pooler = Self { process, port };
+        let pooler = Self { process, port, log };
         until("PgBouncer listens", async || TcpStream::connect(("127.0.0.1", port)).is_ok()).await;
         pooler
+    }
+
+    /// How many clients have connected so far.
+    fn clients(&self) -> usize {
+        fs::read_to_string(&self.log).unwrap().matches("login attempt").count()
     }
 
     fn url(&self, database: &str) -> String {
@@ -60,6 +68,9 @@ async fn transaction_mode_is_named_and_session_mode_works() {
     rig.found().await;
     let pooler = PgBouncer::start(&rig.postgres).await;
     rig.resume_with(section(&pooler.url("by_transaction")));
+    // Until the runner has a verdict, a status uses the pool too, and may hide it from the check.
+    // An attempt connects at most twice.
+    until("the runner tries again", async || pooler.clients() > 2).await;
     until("the status names the pooler", async || {
         let status = rig.mirror.status().await.unwrap();
         status.state == "failing" && status.error.unwrap().contains("a pooler in transaction mode")

@@ -44,7 +44,7 @@ fn address(nodes: &Nodes, slot: u64) -> String {
     settings(nodes, slot)["cluster"]["listen"].as_str().unwrap().to_owned()
 }
 
-/// Gives the slots one wildcard certificate and short waits. Autopilot stays off.
+/// Gives the slots one wildcard certificate and a short wait for a vote. Autopilot stays off.
 fn prepare(nodes: &Nodes, slots: &[u64]) {
     let mut authority = CertificateParams::new(Vec::new()).unwrap();
     authority.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -67,7 +67,6 @@ fn prepare(nodes: &Nodes, slots: &[u64]) {
     for &slot in slots {
         set(nodes, slot, "tls", tls.clone());
         set(nodes, slot, "stable_after_ms", 200_i64);
-        set(nodes, slot, "remove_after_ms", 2_000_i64);
     }
 }
 
@@ -212,6 +211,10 @@ async fn a_learner_joins_leaves_comes_back_and_is_removed_when_it_is_silent() {
     let mut nodes = Nodes::new(3);
     let own_address = nodes.extend(LEARNER);
     with_seeds(&nodes, &[1, 2, 3, LEARNER]);
+    // Only here: a newcomer that is removed before it has heard its id gets the next one.
+    for seed in SEEDS {
+        set(&nodes, seed, "remove_after_ms", 5_000_i64);
+    }
     set(&nodes, LEARNER, "role", "learner");
     // It has to find its address by itself.
     set(&nodes, LEARNER, "listen", own_address.replace("127.0.0.1", "0.0.0.0"));

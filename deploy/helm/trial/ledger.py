@@ -1,4 +1,4 @@
-"""Guests who book through the Service, and a ledger of what they were told.
+"""Guests who book through a balancer, and a ledger of what they were told.
 
 The ledger knows the product only by its API. Guests ask for more rooms than each night has, so
 the last room of a night is contested all the time. Every hold is booked at once. So if a night
@@ -19,10 +19,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import Any
+from typing import Any, Protocol
 from urllib.parse import quote, urlsplit
 
-from release import Failure, Release, expect, wait_until
+from release import Failure, expect, wait_until
 
 GUESTS = 4
 PAUSE_SECONDS = 0.4
@@ -33,6 +33,14 @@ ATTEMPTS_PER_NIGHT = 20
 RETRY_SECONDS = 60
 RETRIED_CONFLICTS = {"idempotency.in_progress", "hold.confirming"}
 NAME = {"th": "บ้านริมเล", "en": "Baan Rim Lay"}
+
+
+class Deployment(Protocol):
+    def address(self) -> str:
+        """The balancer's host, and its port unless that is 80."""
+
+    def holdfast(self, *arguments: str) -> str:
+        """Runs a command beside a node."""
 
 
 @dataclass(frozen=True)
@@ -53,7 +61,7 @@ class Tally:
 
 
 class Ledger:
-    def __init__(self, release: Release) -> None:
+    def __init__(self, release: Deployment) -> None:
         """Opens a hotel with one room type and one photo."""
         self.release = release
         self.address = release.address()

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # One step of `./dev image`. Images, containers and volumes are kept apart from this machine's own,
 # because the stand-ins have the names of real images. A step that fails ends with 1.
-# usage: step.sh stand_ins | build [BINARY] | alone | week TRANSCRIPT
+# stand_ins needs ministack on the PATH, and the programs that WEED and MAILPIT name.
+# usage: step.sh stand_ins | build [BINARY] | alone | files | week TRANSCRIPT
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -77,6 +78,15 @@ stand_ins() {
     fi
     stand_in postgres
     stand_in prometheus
+    stand_in seaweedfs -v "$WEED:/program:ro"
+    stand_in mailpit -v "$MAILPIT:/program:ro"
+    if ! podman image exists "$(named ministack)"; then
+        # The pip of this machine knows the way to the index. 3.11 is the Python of the stand-in.
+        "$(dirname "$(realpath "$(command -v ministack)")")/pip" install -q --disable-pip-version-check \
+            --python-version 3.11 --only-binary :all: --target "$work/packages" \
+            "ministack==$(named ministack | cut -d : -f 2)"
+        stand_in ministack -v "$work/packages:/packages:ro"
+    fi
 }
 
 build() {
@@ -115,6 +125,12 @@ steady_network() {
     ip link set "$(podman network inspect -f '{{.NetworkInterface}}' holdfast_default)" \
         address 02:00:00:00:74:00
 } >/dev/null
+
+files() {
+    steady_network
+    export -f soon
+    deploy/trial/files.sh
+}
 
 # Runs the `console` blocks of a section of the manual, and writes the manual with today's output.
 week() {

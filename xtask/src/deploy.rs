@@ -36,6 +36,7 @@ pub fn image(sh: &Shell, arguments: &[String]) -> Result<()> {
     stage("stand-ins for a registry's images", || Ok(cmd!(sh, "{step} stand_ins").run()?))?;
     stage("building the image", || Ok(cmd!(sh, "{step} build {binary}").run()?))?;
     stage("one container", || Ok(cmd!(sh, "{step} alone").run()?))?;
+    stage("an earlier release's volumes", || Ok(cmd!(sh, "{step} files").run()?))?;
     stage("an operator's week", || Ok(cmd!(sh, "{step} week {week}").run()?))
 }
 

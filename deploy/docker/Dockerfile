@@ -45,6 +45,10 @@ RUN /holdfast --version \
     && echo 'holdfast:x:65532:' >etc/group \
     && install -d -m 1777 tmp \
     && install -d -m 700 -o 65532 -g 65532 etc/holdfast var/lib/holdfast var/backups/holdfast
+# Scanners and SBOM tools know the libraries only by these records.
+RUN install -D -m 644 -t etc /etc/os-release /etc/debian_version \
+    && install -d var/lib/dpkg \
+    && dpkg-query --status ca-certificates libc6 libgcc-s1 libstdc++6 >var/lib/dpkg/status
 
 FROM scratch
 LABEL org.opencontainers.image.title="Holdfast" org.opencontainers.image.licenses="Apache-2.0"

@@ -1,4 +1,4 @@
-//! `./dev deploy`, `preview`, `publish` and `workflows`: what GitHub Actions calls.
+//! `./dev deploy`, `preview`, `gate`, `publish` and `workflows`: what GitHub Actions calls.
 //!
 //! The programs are in `deploy/delivery`, and `docs/delivery.md` describes them.
 
@@ -9,22 +9,26 @@ use crate::stages::{independent_stage, stage};
 use crate::{cargo, install};
 
 pub fn deploy(sh: &Shell, arguments: &[String]) -> Result<()> {
-    python(sh, "deploy.py", arguments)
+    python(sh, "deploy", arguments)
 }
 
 pub fn preview(sh: &Shell, arguments: &[String]) -> Result<()> {
-    python(sh, "preview.py", arguments)
+    python(sh, "preview", arguments)
+}
+
+pub fn gate(sh: &Shell, arguments: &[String]) -> Result<()> {
+    python(sh, "gate", arguments)
 }
 
 pub fn publish(sh: &Shell, arguments: &[String]) -> Result<()> {
-    python(sh, "publish.py", arguments)
+    python(sh, "publish", arguments)
 }
 
 /// Lints the workflows, and tests the programs that they call on real nodes.
 pub fn workflows(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &[("shellcheck", "command -v shellcheck")])?;
     install::python_program(sh, "zizmor", "zizmor==1.32.0")?;
-    independent_stage("actionlint and zizmor", || python(sh, "lint.py", &[]));
+    independent_stage("actionlint and zizmor", || python(sh, "lint", &[]));
     let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
     sh.set_var("HOLDFAST_TEST_BUILD", binary);
     stage("rollouts, previews and signatures", || python(sh, "tests", &[]))

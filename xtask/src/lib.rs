@@ -62,6 +62,7 @@ pub fn run(arguments: &[String]) -> Result<()> {
         "publish" => delivery::publish,
         "deploy" => delivery::deploy,
         "preview" => delivery::preview,
+        "gate" => delivery::gate,
         "workflows" => delivery::workflows,
         "schedules" => |sh, _| schedules::Checkers::build(sh).map(|built| built.check(sh)),
         "simulations" => |sh, _| simulation::Simulator::build(sh).map(|built| built.check(sh)),

@@ -1,0 +1,1 @@
+"""The programs behind `./dev publish`, `deploy`, `preview`, `gate` and `workflows`."""

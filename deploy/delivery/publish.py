@@ -1,0 +1,145 @@
+"""Builds, scans, pushes, signs and releases the image and the packages."""
+
+import argparse
+import base64
+import hashlib
+import json
+import os
+import tempfile
+import tomllib
+from pathlib import Path
+from typing import Any
+
+from .command import ROOT, Failure, aws, finish, read, run, set_output, setting
+from .terraform import check_image
+
+VERSION = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["package"]["version"]
+TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
+ARCHIVE = TARGET / "image.tar"
+PACKAGES = TARGET / "package"
+SUMS = PACKAGES / "SHA256SUMS"
+CRATES_SBOM = PACKAGES / f"holdfast-{VERSION}.cdx.json"
+IMAGE_SBOM = PACKAGES / f"holdfast-{VERSION}-image.cdx.json"
+LOCAL_IMAGE = "localhost/holdfast"
+
+
+def release_notes(tag: str) -> str:
+    """Also checks that the sources are what the tag says."""
+    if tag != f"v{VERSION}":
+        raise Failure(f"the tag is {tag}, but Cargo.toml has the version {VERSION}")
+    _, heading, rest = (ROOT / "CHANGELOG.md").read_text().partition(f"\n## {VERSION}\n")
+    if not heading:
+        raise Failure(f"CHANGELOG.md has no section {VERSION}")
+    return rest.split("\n## ")[0].strip()
+
+
+def build(tag: str | None) -> None:
+    """The packages get the image's binary, which runs on Debian 12 wherever it was built."""
+    if tag:
+        release_notes(tag)
+    commit = f"HOLDFAST_COMMIT={read('git', 'rev-parse', '--short=8', 'HEAD')}"
+    # With its provenance, the image would be an index of two manifests.
+    options = ("--provenance=false", "--build-arg", commit, "-t", LOCAL_IMAGE)
+    run("docker", "build", *options, "-f", ROOT / "deploy/docker/Dockerfile", ROOT)
+    TARGET.mkdir(exist_ok=True)
+    run("docker", "save", "-o", ARCHIVE, LOCAL_IMAGE)
+    with tempfile.TemporaryDirectory() as work:
+        container = read("docker", "create", LOCAL_IMAGE)
+        try:
+            run("docker", "cp", f"{container}:/usr/bin/holdfast", f"{work}/holdfast")
+        finally:
+            read("docker", "rm", "--volumes", container)
+        run(str(ROOT / "dev"), "package", f"{work}/holdfast")
+    describe_image()
+    scan()
+
+
+def describe_image() -> None:
+    run("syft", "scan", f"docker-archive:{ARCHIVE}", "--quiet", "-o", f"cyclonedx-json={IMAGE_SBOM}")
+    if "pkg:deb/debian/libc6@" not in IMAGE_SBOM.read_text():
+        raise Failure("the image does not name its libraries, so a scan would find nothing in it")
+    files = sorted(file for file in PACKAGES.iterdir() if not file.name.startswith(SUMS.name))
+    SUMS.write_text("".join(f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in files))
+
+
+def scan() -> None:
+    """What has no fix yet does not stop a release, because no change of ours could mend it."""
+    gate = ("--severity=HIGH,CRITICAL", "--ignore-unfixed", "--exit-code=1")
+    quiet = ("--no-progress", "--skip-version-check", "--disable-telemetry")
+    run("trivy", "image", "--input", ARCHIVE, *gate, *quiet)
+    run("trivy", "sbom", CRATES_SBOM, *gate, *quiet)
+
+
+def log_in(registry: str) -> None:
+    token = aws("ecr").get_authorization_token()["authorizationData"][0]["authorizationToken"]
+    user, password = base64.b64decode(token).decode().split(":", 1)
+    run("docker", "login", "--username", user, "--password-stdin", registry, stdin=password)
+
+
+def pushed_image(repository: str, tag: str) -> Any:
+    found = aws("ecr").batch_get_image(repositoryName=repository.partition("/")[2], imageIds=[{"imageTag": tag}])
+    return next(iter(found["images"]), None)
+
+
+def archived_configuration() -> str:
+    """The digest of the image's configuration, which covers its layers."""
+    manifest = json.loads(read("tar", "-xOf", ARCHIVE, "manifest.json"))
+    return f"sha256:{Path(manifest[0]['Config']).stem}"
+
+
+def push(tag: str) -> None:
+    """Tags cannot be changed, so a second run finds the image of the first."""
+    repository = setting("HOLDFAST_REPOSITORY")
+    configuration = archived_configuration()
+    log_in(repository.partition("/")[0])
+    if not pushed_image(repository, tag):
+        run("docker", "load", "-i", ARCHIVE)
+        run("docker", "tag", LOCAL_IMAGE, f"{repository}:{tag}")
+        run("docker", "push", f"{repository}:{tag}")
+    pushed = pushed_image(repository, tag)
+    # A pull request may push too. What it has left under a release's tag must not be signed.
+    if not pushed or json.loads(pushed["imageManifest"]).get("config", {}).get("digest") != configuration:
+        raise Failure(f"{repository}:{tag} is not the image of this build: delete it there, or use another tag")
+    set_output("image", f"{repository}@{pushed['imageId']['imageDigest']}")
+
+
+def sign(image: str | None, key: str | None) -> None:
+    """Without a key, Sigstore certifies the workflow's identity, and records that in its public log."""
+    if image:
+        check_image(image)
+    signer = ("--yes", "--key", key, "--use-signing-config=false", "--tlog-upload=false") if key else ("--yes",)
+    run("sh", "-c", 'cd "$0" && sha256sum --check --quiet SHA256SUMS', PACKAGES)
+    run("cosign", "sign-blob", *signer, "--bundle", f"{SUMS}.sigstore.json", SUMS)
+    if image:
+        run("cosign", "sign", *signer, image)
+        for sbom in (IMAGE_SBOM, CRATES_SBOM):
+            run("cosign", "attest", *signer, "--type=cyclonedx", "--predicate", sbom, image)
+
+
+def release(tag: str) -> None:
+    notes = release_notes(tag)
+    if not Path(f"{SUMS}.sigstore.json").exists():
+        raise Failure("the packages are not signed: run `./dev publish sign`")
+    files = sorted(PACKAGES.iterdir())
+    run("gh", "release", "create", tag, *files, "--verify-tag", "--title", VERSION, "--notes-file=-", stdin=notes)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="./dev publish", description=__doc__)
+    commands = parser.add_subparsers(dest="command", required=True)
+    building = commands.add_parser("build", help="build target/image.tar and target/package, with SBOMs, and scan")
+    building.add_argument("tag", nargs="?", help="of a release; it must be v and the version")
+    commands.add_parser("push", help="push the image to ECR, and print it with its digest").add_argument("tag")
+    signing = commands.add_parser("sign", help="sign the packages' checksums, and a pushed image with its SBOMs")
+    signing.add_argument("image", nargs="?", help="REPOSITORY@sha256:DIGEST")
+    signing.add_argument("--key", help="a private key for cosign, instead of the workflow's identity")
+    commands.add_parser("release", help="make a release on GitHub from the signed packages").add_argument("tag")
+    arguments = parser.parse_args()
+    if arguments.command == "sign":
+        sign(arguments.image, arguments.key)
+    else:
+        {"build": build, "push": push, "release": release}[arguments.command](arguments.tag)
+
+
+if __name__ == "__main__":
+    finish(main)

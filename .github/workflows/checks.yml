@@ -1,0 +1,59 @@
+name: Checks
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: checks-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: Tests, lints, advisories and rollouts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # The tests need Debian's packages, and root for their network namespaces. The image is named by
+    # its tag, as in the Dockerfile.
+    container:
+      image: rust:1.95.0-bookworm # zizmor: ignore[unpinned-images]
+      options: --init --privileged
+    env:
+      # The checkout belongs to another user than the container's.
+      GIT_CONFIG_COUNT: 1
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+      # As `./dev test` sets them, so that the next command finds its binary built.
+      CARGO_INCREMENTAL: 0
+      CARGO_PROFILE_DEV_DEBUG: false
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/holdfast-dev
+            /usr/local/cargo/registry
+          key: tools-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/*.rs') }}
+          restore-keys: tools-
+      - uses: ./.github/actions/prepare
+      - run: ./dev test
+      - run: ./dev workflows
+
+  terraform:
+    name: Terraform
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: ./dev cloud --static

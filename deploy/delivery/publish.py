@@ -97,7 +97,7 @@ def push(tag: str) -> None:
         run("docker", "tag", LOCAL_IMAGE, f"{repository}:{tag}")
         run("docker", "push", f"{repository}:{tag}")
     pushed = pushed_image(repository, tag)
-    # A pull request may push too. What it has left under a release's tag must not be signed.
+    # What somebody else has left under this tag must be neither signed nor deployed.
     if not pushed or json.loads(pushed["imageManifest"]).get("config", {}).get("digest") != configuration:
         raise Failure(f"{repository}:{tag} is not the image of this build: delete it there, or use another tag")
     set_output("image", f"{repository}@{pushed['imageId']['imageDigest']}")

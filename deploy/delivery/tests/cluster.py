@@ -168,7 +168,7 @@ class Cluster:
         }
 
     def schedule(self):
-        while not self.closed.wait(0.1):
+        while not self.closed.wait(0.3):
             for task in self.tasks():
                 task.is_ready = request(task.ops, "GET", "/readyz", timeout=2)[0] == 200
             with self.lock:

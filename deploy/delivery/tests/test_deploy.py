@@ -1,5 +1,6 @@
 """`./dev deploy` on three real voters and a learner, while guests book."""
 
+import importlib
 import os
 import signal
 import sys
@@ -13,12 +14,13 @@ from .cluster import SERVICES, VOTERS, Cluster
 # The ledger of the chart's trial. It needs no folder here.
 sys.path.append(str(ROOT / "deploy/helm/trial"))
 os.environ.setdefault("TRIAL_DIR", "")
-Ledger = __import__("ledger").Ledger
+ledgers = importlib.import_module("ledger")
+ledgers.GUESTS = 2
 
 WAIT = ("--wait", "90")
 
 
-class LedgerWithoutPhotos(Ledger):
+class LedgerWithoutPhotos(ledgers.Ledger):
     def add_photo(self, partner):
         return {}
 

@@ -104,6 +104,19 @@ locals {
       Action   = ["route53:Change*", "route53:Delete*"]
       Resource = [for other, zone in aws_route53_zone.this : zone.arn if other != name]
     },
+
+    # These two cannot be limited by a tag. No environment deregisters its task definitions.
+    { Effect = "Deny", Action = "ecs:DeregisterTaskDefinition", Resource = "*" },
+    {
+      Effect   = "Deny"
+      Action   = "route53:ChangeResourceRecordSets"
+      Resource = "*"
+      Condition = {
+        "ForAnyValue:StringLike" = {
+          "route53:ChangeResourceRecordSetsNormalizedRecordNames" = [for other in local.marketplaces : "*.holdfast-${other}.internal" if other != name]
+        }
+      }
+    },
   ] }
 
   deploy = { for name in local.marketplaces : name => concat(local.terraform[name], local.own_data[name], local.others_denied[name], [
@@ -138,7 +151,7 @@ locals {
       Resource = "*"
       Action = [
         "acm:DescribeCertificate", "acm:GetCertificate", "acm:List*", "ec2:Describe*", "ec2:GetSecurityGroupsForVpc",
-        "ecs:DeregisterTaskDefinition", "ecs:Describe*", "ecs:List*", "elasticloadbalancing:Describe*", "route53:Get*", "route53:List*",
+        "ecs:Describe*", "ecs:List*", "elasticloadbalancing:Describe*", "route53:Get*", "route53:List*",
       ]
     },
     {
@@ -150,6 +163,20 @@ locals {
       Resource = [for kind in ["loadbalancer/app", "listener/app", "targetgroup"] : "arn:aws:elasticloadbalancing:*:${local.account_id}:${kind}/${local.previews}-*"]
     },
     { Action = "route53:ChangeResourceRecordSets", Resource = aws_route53_zone.this["preview"].arn },
+
+    # A name does not say where a task or a balancer runs, so these keep them in the previews' network.
+    {
+      Effect    = "Deny"
+      Action    = ["ecs:CreateService", "ecs:UpdateService"]
+      Resource  = "*"
+      Condition = { "ForAnyValue:StringNotEquals" = { "ecs:subnet" = module.network.vpc.public_subnets } }
+    },
+    {
+      Effect    = "Deny"
+      Action    = ["elasticloadbalancing:CreateLoadBalancer", "elasticloadbalancing:SetSubnets"]
+      Resource  = "*"
+      Condition = { "ForAnyValue:StringNotEqualsIgnoreCase" = { "elasticloadbalancing:Subnet" = module.network.vpc.public_subnets } }
+    },
   ])
 
   permissions = merge(local.deploy, { release = local.push.release, preview = local.preview })

@@ -4,11 +4,11 @@ variable "domain" {
 }
 
 variable "github_repository" {
-  description = "The repository whose workflows may deploy, as their tokens' subject names it: OWNER/NAME."
+  description = "The repository whose workflows may deploy, as their tokens' subject names it: OWNER@ID/NAME@ID, or OWNER/NAME for an older one."
   type        = string
 
   validation {
     condition     = can(regex("^[\\w.@-]+/[\\w.@-]+$", var.github_repository))
-    error_message = "Write the repository as OWNER/NAME, without a wildcard."
+    error_message = "Write the repository as OWNER@ID/NAME@ID or OWNER/NAME, without a wildcard."
   }
 }

@@ -87,6 +87,18 @@ run "a_restore_begins_a_generation_and_no_secret_is_a_setting" {
     ]), file(path)))]) && length(fileset(".", var.sources)) > 0
     error_message = "A resource would keep a secret in the state."
   }
+
+  assert {
+    condition = alltrue([for path in fileset(".", var.sources) :
+      length(regexall("resource \"aws_ecs_task_definition\"", file(path))) == length(regexall("skip_destroy\\s*= true", file(path)))
+    ])
+    error_message = "No workflow's role may deregister a task definition, so each needs skip_destroy."
+  }
+
+  assert {
+    condition     = !anytrue([for path in fileset(".", var.sources) : can(regex("\\bversion = \"[^0-9]", file(path)))])
+    error_message = "A provider's version must be exact, or a release would run an untested one."
+  }
 }
 
 run "a_secret_among_the_settings_is_refused" {
@@ -214,6 +226,11 @@ run "each_voter_has_a_zone_and_a_volume" {
   }
 
   assert {
+    condition     = alltrue([for group in aws_autoscaling_group.voter : { for tag in group.tag : tag.key => tag.value }["Environment"] == "test"])
+    error_message = "Without its tag, another environment's role could delete a group."
+  }
+
+  assert {
     condition     = alltrue([for template in aws_launch_template.voter : template.metadata_options[0].http_tokens == "required"])
     error_message = "The machines must require IMDSv2."
   }
@@ -244,6 +261,19 @@ run "the_waf_lets_files_pass_and_the_cdn_keeps_no_page" {
       can(regex(local.file_paths, path)) || can(regex(local.long_paths, path))
     ])
     error_message = "An exception of the WAF is too wide."
+  }
+
+  assert {
+    condition     = contains(local.counted, "CrossSiteScripting_BODY") && contains(local.counted, "GenericLFI_BODY")
+    error_message = "The managed rules could block a booking for its text."
+  }
+
+  assert {
+    condition = (
+      aws_cloudfront_origin_request_policy.nodes.headers_config[0].header_behavior == "allExcept" &&
+      one(aws_cloudfront_origin_request_policy.nodes.headers_config[0].headers[0].items) == "Forwarded"
+    )
+    error_message = "Nodes need all of a client's headers but Forwarded, with which it could hide its address."
   }
 
   assert {
@@ -292,20 +322,40 @@ run "each_github_environment_has_its_own_role" {
     values          = { arn = "arn:aws:route53:::hostedzone/Z0123456789ABCDEFGHIJ", name_servers = ["ns.example.com"] }
   }
 
+  override_module {
+    target  = module.network
+    outputs = { vpc = { id = "vpc-1", public_subnets = ["subnet-a", "subnet-b", "subnet-c"], nodes_group = "sg-1" } }
+  }
+
   variables {
-    github_repository = "owner/holdfast"
+    github_repository = "owner@1/holdfast@2"
   }
 
   assert {
     condition = alltrue([for name, role in aws_iam_role.github :
-      jsondecode(role.assume_role_policy).Statement[0].Condition.StringEquals["token.actions.githubusercontent.com:sub"] == "repo:owner/holdfast:environment:${name}"
+      jsondecode(role.assume_role_policy).Statement[0].Condition.StringEquals["token.actions.githubusercontent.com:sub"] == "repo:owner@1/holdfast@2:environment:${name}"
     ])
     error_message = "A role must trust one environment of one repository."
   }
 
   assert {
-    condition     = !anytrue([for action in flatten(local.preview[*].Action) : can(regex("^(iam:(Put|Attach|CreateRole)|secretsmanager|kms|ecs:RunTask)", action))])
-    error_message = "A pull request could reach secrets, or give itself more rights."
+    condition     = !anytrue([for action in flatten(local.preview[*].Action) : can(regex("^(iam:(Put|Attach|CreateRole)|secretsmanager|kms|ecs:(RunTask|Deregister))", action))])
+    error_message = "A pull request could reach secrets or others' tasks, or give itself more rights."
+  }
+
+  assert {
+    condition = alltrue([for action in ["ecs:CreateService", "ecs:UpdateService", "elasticloadbalancing:CreateLoadBalancer"] :
+      contains(flatten([for statement in local.preview : statement.Action if try(statement.Effect, "") == "Deny"]), action)
+    ])
+    error_message = "A preview could run in production's network."
+  }
+
+  assert {
+    condition = (
+      strcontains(aws_iam_role_policy.github["staging"].policy, "*.holdfast-production.internal") &&
+      !strcontains(aws_iam_policy.boundary["staging"].policy, "*.holdfast-staging.internal")
+    )
+    error_message = "Staging must be denied the names of production's voters, but not its own."
   }
 
   assert {

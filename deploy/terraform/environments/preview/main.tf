@@ -94,6 +94,9 @@ resource "aws_ecs_task_definition" "this" {
   memory                   = 2048
   execution_role_arn       = data.aws_iam_role.execution.arn
 
+  # The right to deregister it would also cover production's definitions.
+  skip_destroy = true
+
   volume {
     name = "data"
   }

@@ -2,7 +2,7 @@ terraform {
   required_version = ">= 1.11"
 
   required_providers {
-    aws = { source = "hashicorp/aws", version = "~> 6.46" }
+    aws = { source = "hashicorp/aws", version = "6.46.0" }
   }
 
   # `terraform init -backend-config=…` gives the bucket, the key and the region.

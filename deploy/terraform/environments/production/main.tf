@@ -16,3 +16,10 @@ module "marketplace" {
   # Mobile carriers put many guests behind one address.
   requests_per_address = 100
 }
+
+# This makes the plan of a destroy fail. `protect` alone would save the database and the buckets, but not the voters.
+resource "terraform_data" "guard" {
+  lifecycle {
+    prevent_destroy = true
+  }
+}

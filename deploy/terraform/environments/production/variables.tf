@@ -15,7 +15,7 @@ variable "options" {
 }
 
 variable "protect" {
-  description = "Set it to false, and apply, before you destroy production."
+  description = "To destroy production, remove the guard from main.tf, and first apply with false."
   type        = bool
   default     = true
 }

@@ -4,7 +4,6 @@ locals {
   # Policies that AWS manages, with the same ids in every account.
   caching_disabled  = "4135ea2d-6df8-44a3-9df3-4b5a84be39ad"
   caching_optimized = "658327ea-f89d-4fab-a63d-7e88639e58f6"
-  all_viewer        = "216adef6-5c7f-47e4-b989-5492eafa07d3"
 
   # The content of these paths never changes. /media has the illustrations that nodes draw.
   cached = { "/assets/*" = "nodes", "/media/*" = "nodes", "/photos/files/*" = "bucket" }
@@ -69,6 +68,26 @@ resource "aws_cloudfront_origin_request_policy" "host" {
   }
 }
 
+# A node trusts neither header if a client's own Forwarded contradicts X-Forwarded-For.
+resource "aws_cloudfront_origin_request_policy" "nodes" {
+  name = "${var.name}-nodes"
+
+  headers_config {
+    header_behavior = "allExcept"
+    headers {
+      items = ["Forwarded"]
+    }
+  }
+
+  cookies_config {
+    cookie_behavior = "all"
+  }
+
+  query_strings_config {
+    query_string_behavior = "all"
+  }
+}
+
 # No access log: some paths contain tokens, and the nodes count requests themselves.
 #trivy:ignore:AVD-AWS-0010
 resource "aws_cloudfront_distribution" "this" {
@@ -104,7 +123,7 @@ resource "aws_cloudfront_distribution" "this" {
     allowed_methods          = ["GET", "HEAD", "OPTIONS", "PUT", "POST", "PATCH", "DELETE"]
     cached_methods           = ["GET", "HEAD"]
     cache_policy_id          = local.caching_disabled
-    origin_request_policy_id = local.all_viewer
+    origin_request_policy_id = aws_cloudfront_origin_request_policy.nodes.id
   }
 
   dynamic "ordered_cache_behavior" {

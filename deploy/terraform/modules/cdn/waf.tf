@@ -5,8 +5,9 @@ locals {
   # Forms and JSON that can exceed 8 KB: a Thai letter takes nine bytes in a form. Nodes limit them.
   long_paths = "^/(v1/)?(partner|admin|hotels|room-types|rate-plans|bookings|payments/webhooks)(/|$)"
 
-  # The rules of the common group that only count. Partners' programs need not name themselves.
-  counted = ["SizeRestrictions_BODY", "NoUserAgent_HEADER"]
+  # The rules of the common group that only count. Partners' programs need not name themselves, and the
+  # last two can take a guest's text for an attack. The pages show it only as text.
+  counted = ["SizeRestrictions_BODY", "NoUserAgent_HEADER", "CrossSiteScripting_BODY", "GenericLFI_BODY"]
 }
 
 # Requests are not sampled, because the samples would contain tokens and cookies.

@@ -136,6 +136,16 @@ resource "aws_autoscaling_group" "voter" {
   health_check_type         = "EC2"
   health_check_grace_period = 60
 
+  # An account's first launch can come before Auto Scaling's own role works. AWS then tries again.
+  ignore_failed_scaling_activities = true
+
+  # The provider's default tags do not reach a group, and this one keeps other environments' roles away.
+  tag {
+    key                 = "Environment"
+    value               = var.environment
+    propagate_at_launch = false
+  }
+
   launch_template {
     id      = aws_launch_template.voter[each.key].id
     version = aws_launch_template.voter[each.key].latest_version

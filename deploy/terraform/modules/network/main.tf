@@ -2,6 +2,9 @@
 # security group admits nothing from the internet. The private subnets have no route out.
 
 data "aws_availability_zones" "all" {
+  # CloudFront's guide excepts these from its VPC origins, or did so.
+  exclude_zone_ids = ["use1-az3", "usw1-az2", "apne1-az3", "apne2-az1", "cac1-az3"]
+
   filter {
     name   = "opt-in-status"
     values = ["opt-in-not-required"]

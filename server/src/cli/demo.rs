@@ -108,7 +108,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
 /// Loads what is missing, and provides the accounts.
 async fn fill(args: &Args, server: &Server) -> anyhow::Result<(Arc<Demo>, Accounts)> {
     let state = server.state();
-    let plan = Plan { seed: args.seed, hotels: args.hotels, visitors: VISITORS };
+    let plan = Plan { seed: args.seed, hotels: args.hotels, visitors: VISITORS, quiet: false };
     let demo = load_missing(state, server.http(), &server.config().data_dir, plan).await?;
     // Last, so that nothing slow lies between making a password and printing it.
     let accounts = accounts::provide(server, args.new_passwords).await?;
@@ -123,6 +123,8 @@ struct Plan {
     hotels: u64,
     /// Without any, the showcase has no bookings.
     visitors: usize,
+    /// Whether the progress is hidden.
+    quiet: bool,
 }
 
 async fn load_missing(
@@ -140,7 +142,7 @@ async fn load_missing(
     };
     let demo = Arc::new(Demo::new(settings.keep(data_dir)?));
     let doors = doors(state, http)?;
-    load::load(Arc::clone(&demo), &doors, false).await?;
+    load::load(Arc::clone(&demo), &doors, plan.quiet).await?;
     let showcase = Showcase::new(today(state)?, settings.nights);
     load::load_showcase(&showcase, &cast(state, doors.admin, plan.visitors)?).await?;
     illustrations::add(state, &demo).await?;

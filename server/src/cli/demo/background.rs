@@ -33,7 +33,8 @@ impl Loader {
             state: server.state().clone(),
             http: server.http(),
             data_dir: config.data_dir.clone(),
-            plan: Plan { seed: SEED_DEFAULT, hotels, visitors },
+            // The progress would come between the lines of the log.
+            plan: Plan { seed: SEED_DEFAULT, hotels, visitors, quiet: true },
         }
     }
 

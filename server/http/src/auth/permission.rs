@@ -44,7 +44,9 @@ impl Needs {
                 _ => false,
             },
             good_standing: !reads && !is_allowed_while_suspended,
-            own_accounts: matches!(parts[..], ["auth", ..] | ["partner", "invitations"]),
+            // Users from before a switch to an external issuer still get mails about prices.
+            own_accounts: matches!(parts[..], ["auth", ..] | ["partner", "invitations"])
+                && path != "/v1/auth/email/unsubscribe",
         }
     }
 

@@ -149,6 +149,9 @@ impl Frame {
         let site = head.headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
         let is_foreign = site.is_some_and(|site| site != b"same-origin" && site != b"none");
         if is_foreign || !form.is_genuine() {
+            if !is_foreign && visit.uses_issuer() && !visit.can_sign_out() {
+                return visit.sign_in_again(form.page()).into_response();
+            }
             // Nothing that was sent is shown: it may be another site's.
             let detail =
                 visit.t("This form has expired. Open the page again, and allow its cookies.");

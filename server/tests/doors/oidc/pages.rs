@@ -234,6 +234,11 @@ async fn a_session_is_renewed_outlasts_an_outage_and_ends_at_the_issuer_too() {
     assert_eq!(fields(&cognito.issuer.last_body(REVOKE))["token"], "next");
 
     cognito.answer(400, &json!({"error": "invalid_grant"}));
+    for (page, next) in [("/bookings", "%2Fbookings"), ("//evil.example", "")] {
+        let reply = copy.clone().send(form("/saved-searches", &token, &[("_page", page)])).await;
+        says(&reply, 422, "Sign in again.");
+        says(&reply, 422, &format!("href=\"/login?next={next}\""));
+    }
     assert_eq!(copy.get("/bookings").await.status, 303);
     for cookies in [&browser.cookies, &copy.cookies] {
         assert!(cookies.keys().all(|name| !name.contains("tokens")), "{cookies:?}");
@@ -271,6 +276,21 @@ async fn every_page_that_is_offered_at_a_first_visit_opens() {
         }
         assert!(offered.iter().any(|path| path == wanted), "{offered:?}");
         assert!(!offered.iter().any(|path| path.ends_with("/users") || path.ends_with("/erase")));
+        says(&browser.get("/profile").await, 200, "<code>usr_");
+        if group == "guest" {
+            says(&browser.get("/partner").await, 200, "no longer see the bookings");
+        } else if group == "admin" {
+            assert_eq!(browser.get("/admin/users").await.header("location"), Some("/admin"));
+            says(&browser.get("/admin/audit").await, 200, "Hotel, partner or id");
+        }
     }
+
+    let mut nobody = Browser::of(&house);
+    for path in ["/password/forgot", "/password/reset", "/verify", "/invitations/accept"] {
+        assert_eq!(nobody.get(path).await.header("location"), Some("/login"), "{path}");
+    }
+    let forged = "/unsubscribe?token=forged";
+    says(&nobody.get(forged).await, 200, "Unsubscribe");
+    says(&nobody.send(form(forged, "", &[])).await, 422, "This link is not valid.");
     house.server.shutdown().await;
 }

@@ -27,6 +27,9 @@ struct Row {
 
 pub async fn page(v: Visit) -> Answer {
     v.may("get /v1/admin/users").await?;
+    if v.uses_issuer() {
+        return v.see("/admin");
+    }
     let (v, list) = match found(&v) {
         Ok(list) => (v, list),
         Err(problem) => (v.with_problem(problem), List { items: Vec::new(), next_cursor: None }),

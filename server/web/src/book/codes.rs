@@ -36,6 +36,9 @@ pub fn router() -> Router {
 }
 
 async fn page(v: Visit, task: Task) -> Answer {
+    if v.uses_issuer() {
+        return v.see("/login");
+    }
     v.may_anyone("post /v1/auth/token").await?;
     v.render(&Page { v: &v, task })
 }

@@ -4,7 +4,7 @@ use holdfast_api::doors::privacy::{erased, exported};
 use holdfast_app::email::normal_form;
 use holdfast_contract::account::{ProfileBody, SessionView, UserView, check_password};
 use holdfast_contract::check::Check;
-use holdfast_engine::ids::SessionId;
+use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_http::pages::ClientNetwork;
 use holdfast_identity::{Error, Password};
 use http::header;
@@ -26,6 +26,7 @@ struct IssuerPage<'a> {
     v: &'a Visit,
     name: &'a str,
     email: &'a str,
+    id: UserId,
 }
 
 #[derive(Template)]
@@ -47,7 +48,7 @@ async fn page(v: Visit) -> Answer {
     let caller = v.may("get /v1/me").await?;
     if let Some(user) = v.user.as_ref().filter(|_| v.uses_issuer()) {
         let name = user.name.as_deref().unwrap_or_default();
-        return v.render(&IssuerPage { v: &v, name, email: &user.email });
+        return v.render(&IssuerPage { v: &v, name, email: &user.email, id: caller.user });
     }
     let user = UserView::of(&v.state.identity().account(caller.user)?);
     let sessions = v.state.identity().sessions(caller.user)?;

@@ -146,6 +146,17 @@ impl Visit {
         self.frame.issuer().is_some()
     }
 
+    /// The reply to a form whose session has ended. Signing in leads back to `page`.
+    pub(crate) fn sign_in_again(&self, page: &str) -> Answer {
+        let v = &self.as_nobody();
+        let href = format!("/login?next={}", encoded(local_path(page).unwrap_or_default()));
+        let (title, text) =
+            (v.t("That did not work"), v.t("Your session has ended. Sign in again."));
+        let mut reply = v.render(&Page { v, title, text, href: &href, label: v.t("Sign in") })?;
+        *reply.status_mut() = StatusCode::UNPROCESSABLE_ENTITY;
+        Ok(reply)
+    }
+
     pub(crate) fn issuer_is_down(&self) -> &'static str {
         self.t("The sign-in service does not answer. Try again in a moment.")
     }

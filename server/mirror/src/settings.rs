@@ -98,7 +98,7 @@ impl File {
             return Err(Error::Schema(schema));
         }
         let Some(url) = self.url else { return Ok(None) };
-        let mut url = Url::parse(&url)?;
+        let mut url = Url::parse(url.trim())?;
         for (key, password) in
             [("password", &self.password), ("report_password", &self.report_password)]
         {

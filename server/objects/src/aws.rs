@@ -102,7 +102,11 @@ impl Client {
         // Fails if the process already has a provider, which is fine.
         let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
         let region = settings.get_config_value(&AmazonS3ConfigKey::Region);
-        let region = region.context("set AWS_REGION, for example to ap-southeast-1")?;
+        let is_name = |name: &String| {
+            !name.is_empty() && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '-')
+        };
+        let region = region.filter(is_name);
+        let region = region.context("set AWS_REGION to a region's name, such as ap-southeast-1")?;
         let endpoint = endpoint.unwrap_or(format!("https://{}.{region}.amazonaws.com", api.host));
         let options = ClientOptions::new().with_allow_http(true).with_timeout_disabled();
         Ok(Self {
@@ -166,7 +170,11 @@ fn bare(code: &str) -> &str {
 pub fn endpoint_and_region(queue: &str) -> Option<(String, Option<String>)> {
     let url: Uri = queue.parse().ok()?;
     let scheme = url.scheme_str().filter(|scheme| ["http", "https"].contains(scheme))?;
-    let host = url.host().filter(|_| url.path().len() > 1)?;
+    let (account, name) = url.path().strip_prefix('/')?.split_once('/')?;
+    if account.is_empty() || name.is_empty() || name.contains('/') || queue.contains(['?', '#']) {
+        return None;
+    }
+    let host = url.host()?;
     let region = host.strip_prefix("sqs.").and_then(|rest| rest.split_once(".amazonaws.com"));
     let endpoint = format!("{scheme}://{}", url.authority()?);
     Some((endpoint, region.map(|(region, _)| region.to_owned())))
@@ -185,6 +193,17 @@ mod tests {
         assert_eq!(found, Some(("http://127.0.0.1:9324".into(), None)));
         for wrong in ["events", at_aws, "arn:aws:sqs:ap-southeast-1:123456789012:events"] {
             assert_eq!(endpoint_and_region(wrong), None, "{wrong}");
+        }
+        for path in ["/1", "/1/", "/1/events.fifo/", "/sqs/home?region=a#/queues"] {
+            assert_eq!(endpoint_and_region(&format!("{at_aws}{path}")), None, "{path}");
+        }
+    }
+
+    #[test]
+    fn a_region_that_is_no_name_is_refused() {
+        for wrong in ["", "ap-southeast-1 "] {
+            let error = Client::new(SES, None, AmazonS3Builder::new().with_region(wrong)).err();
+            assert!(error.expect("refused").to_string().contains("AWS_REGION"), "{wrong}");
         }
     }
 

@@ -32,6 +32,10 @@ impl Settings {
         Ok(settings.map(|settings| Self { queues_account_mails: false, ..settings }))
     }
 
+    pub fn uses_ses(&self) -> bool {
+        self.transport == Transport::Ses
+    }
+
     /// Where mails are written, relative to the data directory; `None` if they go to a server.
     pub fn directory(&self) -> Option<&Path> {
         (self.transport == Transport::Files).then_some(self.dir.as_path())

@@ -217,14 +217,13 @@ impl Nodes {
 
     /// Runs an admin command on a node; returns its JSON, or its error.
     pub fn call(&self, node: u64, words: &[&str]) -> Result<Value, String> {
-        let data = self.data(node);
+        answer(self.ask(node, words))
+    }
+
+    fn ask(&self, node: u64, words: &[&str]) -> Child {
         let mut command = Command::new(binary());
-        let done = command.arg("admin").args(words).args(["--json", "--data-dir"]).arg(data);
-        let done = done.output().unwrap();
-        match done.status.success() {
-            true => Ok(serde_json::from_slice(&done.stdout).unwrap()),
-            false => Err(String::from_utf8_lossy(&done.stderr).into_owned()),
-        }
+        command.arg("admin").args(words).args(["--json", "--data-dir"]).arg(self.data(node));
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
     /// Starts an admin command on a node without waiting for its end.
@@ -281,8 +280,10 @@ impl Nodes {
     /// Checks that all running nodes have the same digest at the same index.
     pub async fn digests_agree(&self) {
         until("all nodes are at one index", async || {
-            let digests: Vec<Value> =
-                self.up.keys().map(|node| self.call(*node, &["digest"]).unwrap()).collect();
+            // All at once: on a busy machine, asking in turn takes longer than a tick of the log.
+            let asked: Vec<Child> =
+                self.up.keys().map(|node| self.ask(*node, &["digest"])).collect();
+            let digests: Vec<Value> = asked.into_iter().map(|it| answer(it).unwrap()).collect();
             if digests.iter().any(|digest| digest["index"] != digests[0]["index"]) {
                 return false;
             }
@@ -290,6 +291,14 @@ impl Nodes {
             true
         })
         .await;
+    }
+}
+
+fn answer(command: Child) -> Result<Value, String> {
+    let done = command.wait_with_output().unwrap();
+    match done.status.success() {
+        true => Ok(serde_json::from_slice(&done.stdout).unwrap()),
+        false => Err(String::from_utf8_lossy(&done.stderr).into_owned()),
     }
 }
 

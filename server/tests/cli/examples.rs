@@ -84,7 +84,8 @@ async fn with_json_every_command_prints_json_and_nothing_else() {
     let (stage, commands) = (Stage::new().await, commands());
     for (_, line) in examples().filter(|(_, line)| !line.starts_with("holdfast demo")) {
         let (_, command) = commands.iter().rfind(|(name, _)| line.starts_with(name)).unwrap();
-        if !takes_json(command) {
+        // It prints only an id, for scripts.
+        if !takes_json(command) || line.contains(" --create") {
             stage.run(line).await;
             continue;
         }

@@ -162,16 +162,13 @@ impl House {
             node.raise_versions().await;
         }
         let cluster = data_dir.identity().cluster_id.clone();
-        let mut mail = mail.and_then(|section| section.check().unwrap());
-        if let Some(mail) = &mut mail {
-            mail.site = site.map(str::to_owned);
-        }
         let pages = site.map(|url| holdfast_web::Settings { url: Some(url.to_owned()) });
         let config = Config {
             data_dir: dir.path().to_owned(),
             limits: Shares::LOAD,
             webhooks_allow_private: sends,
-            mail,
+            mail: mail.and_then(|section| section.check().unwrap()),
+            pages: pages.clone(),
             payments: paying.unwrap_or_default(),
             ..Config::default()
         };

@@ -15,10 +15,10 @@ PARALLELISM = "-parallelism=40"
 # The emulator forgets some arguments, so a refresh would find changes that nobody has made.
 NO_REFRESH = "-refresh=false"
 
-# AWS_ENDPOINT_URL leads every other call to the emulator.
+# AWS_ENDPOINT_URL leads every other call to the emulator. Under load, an answer is now and then cut off.
 PROVIDER_OVERRIDE = """
 provider "aws" {
-  max_retries       = 1
+  max_retries       = 5
   s3_use_path_style = true
   endpoints {
     s3control = "http://localhost:4566"

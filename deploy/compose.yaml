@@ -1,5 +1,5 @@
 # Three nodes, Postgres, an S3 server, a mail catcher, a queue, Prometheus and Grafana on one machine,
-# to try them out (docs/deploy.md):
+# to try them out (docs/operating/deploy.md):
 #
 #     docker compose -f deploy/compose.yaml up -d --build
 #

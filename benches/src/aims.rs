@@ -98,7 +98,9 @@ impl Aim {
 pub fn print() {
     let measured = MEASURED.lock().unwrap_or_else(PoisonError::into_inner);
     if !measured.is_empty() {
-        println!("\n== aims  [medians of the rounds above; docs/performance.md explains them]");
+        println!(
+            "\n== aims  [medians of the rounds above; docs/reference/performance.md explains them]"
+        );
     }
     for (aim, value) in &*measured {
         println!("   {}", aim.row(*value));

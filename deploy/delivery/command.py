@@ -33,7 +33,7 @@ def say(text: str) -> None:
 
 def setting(name: str) -> str:
     if not os.environ.get(name):
-        raise Failure(f"{name} is not set; docs/delivery.md says what it is")
+        raise Failure(f"{name} is not set; docs/operating/delivery.md says what it is")
     return os.environ[name]
 
 

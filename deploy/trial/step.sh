@@ -134,7 +134,7 @@ files() {
 
 # Runs the `console` blocks of a section of the manual, and writes the manual with today's output.
 week() {
-    local page=docs/operations.md line command section='' in_block='' commands=0
+    local page=docs/operating/operations.md line command section='' in_block='' commands=0
     mkdir -p "$(dirname "$1")"
     steady_network
     while IFS= read -r -u 3 line; do

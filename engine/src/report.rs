@@ -2,7 +2,7 @@
 //!
 //! Only sums are made here; ratios are for the caller. A report is read while the writer continues:
 //! each booking and each night is consistent, the whole is not of one instant. **Invariant**: the
-//! sums equal those of the mirror's views, which docs/reports.md defines.
+//! sums equal those of the mirror's views, which docs/guides/reports.md defines.
 
 mod earnings;
 

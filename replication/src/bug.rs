@@ -1,4 +1,4 @@
-//! Bugs that are put back to prove that the simulation finds them: see docs/simulation.md.
+//! Bugs that are put back to prove that the simulation finds them: see docs/internals/simulation.md.
 //!
 //! **Invariant**: outside a simulation no bug is back, and the compiler removes its code.
 

@@ -1,6 +1,6 @@
 //! The simulation: a whole cluster on one thread, with simulated machines, disks, network and
 //! clocks, and with clients, faults and invariants. The seed determines everything. The nodes run
-//! this crate's own source, compiled with `--cfg holdfast_sim`. See docs/simulation.md. No product
+//! this crate's own source, compiled with `--cfg holdfast_sim`. See docs/internals/simulation.md. No product
 //! contains it.
 
 mod autopilot;

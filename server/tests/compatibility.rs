@@ -1,4 +1,4 @@
-//! A program that was written against a release keeps working (docs/compatibility.md).
+//! A program that was written against a release keeps working (docs/reference/compatibility.md).
 //!
 //! `released/<commit>/` has the interfaces of each release. Those files are never changed.
 //! **Invariant:** nothing in them is removed or newly required, unless `exceptions` says why.
@@ -32,7 +32,7 @@ fn assert_no_breaks(file: &str, breaks_since: impl Fn(&str) -> Vec<String>) {
         let complaints = complaints(breaks, &exceptions);
         assert!(
             complaints.is_empty(),
-            "this build breaks programs that rely on {name}; see docs/compatibility.md:\n{}",
+            "this build breaks programs that rely on {name}; see docs/reference/compatibility.md:\n{}",
             complaints.join("\n")
         );
     }

@@ -1,7 +1,7 @@
 //! The objects of a backup besides snapshots: segments of the log, and manifests, which mark a
 //! snapshot as complete.
 //!
-//! Defines their bytes (docs/backup-format.md), their names, and which segments belong together. It
+//! Defines their bytes (docs/internals/backup-format.md), their names, and which segments belong together. It
 //! knows neither where objects are stored nor what an entry means.
 //!
 //! **Invariant**: a segment contains the hash of the previous one. So a gap, a swap or another

@@ -1,5 +1,5 @@
 //! The constants of the snapshot format: magic bytes, versions, tags and lengths. See
-//! docs/snapshot-format.md.
+//! docs/internals/snapshot-format.md.
 
 pub use holdfast_engine::codec::{Cut, Fields};
 

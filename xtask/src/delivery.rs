@@ -1,6 +1,6 @@
 //! `./dev deploy`, `preview`, `gate`, `publish` and `workflows`: what GitHub Actions calls.
 //!
-//! The programs are in `deploy/delivery`, and `docs/delivery.md` describes them.
+//! The programs are in `deploy/delivery`, and `docs/operating/delivery.md` describes them.
 
 use anyhow::Result;
 use xshell::{Shell, cmd};

@@ -1,4 +1,4 @@
-//! Runs the simulated cluster of `docs/simulation.md`.
+//! Runs the simulated cluster of `docs/internals/simulation.md`.
 
 use std::path::PathBuf;
 use std::thread;

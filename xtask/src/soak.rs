@@ -100,7 +100,10 @@ fn elections(sh: &Shell, minutes: u64) -> Result<()> {
 
 fn demand(sh: &Shell) -> Result<()> {
     let file = test::demand(sh);
-    ensure!(file.is_file(), "HOLDFAST_DEMAND_CSV names no file; docs/oracles.md says which it is");
+    ensure!(
+        file.is_file(),
+        "HOLDFAST_DEMAND_CSV names no file; docs/internals/oracles.md says which it is"
+    );
     let tests = nextest(sh, "run", "test(published_demand)").arg("--run-ignored=only");
     Ok(tests.env("HOLDFAST_DEMAND_CSV", file).run()?)
 }

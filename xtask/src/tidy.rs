@@ -22,9 +22,9 @@ pub mod style;
 /// Writes the generated pages. A test only compares them.
 pub fn write_pages(root: &Path) -> io::Result<()> {
     let reference = fs::read_to_string(root.join(configuration::REFERENCE))?;
-    fs::write(root.join("docs/configuration.md"), configuration::page(&reference))?;
-    fs::write(root.join("docs/LIMITS.md"), limits::page(&limits(root)?))?;
-    fs::write(root.join("docs/errors.md"), error_codes::page(&codes(root)?))
+    fs::write(root.join("docs/reference/configuration.md"), configuration::page(&reference))?;
+    fs::write(root.join("docs/reference/LIMITS.md"), limits::page(&limits(root)?))?;
+    fs::write(root.join("docs/reference/errors.md"), error_codes::page(&codes(root)?))
 }
 
 /// The crates of the workspace.

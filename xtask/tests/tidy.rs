@@ -83,15 +83,20 @@ fn every_limit_is_described_in_the_limits_page() {
     let files = limits(root()).expect("the bounds can be read");
     let bare = files.iter().flat_map(|(folder, text)| limits::undescribed(folder, text));
     none(&bare.collect::<Vec<_>>());
-    let page = fs::read_to_string(root().join("docs/LIMITS.md")).expect("the page is there");
-    assert!(page == limits::page(&files), "docs/LIMITS.md is outdated; run ./dev fix");
+    let page =
+        fs::read_to_string(root().join("docs/reference/LIMITS.md")).expect("the page is there");
+    assert!(page == limits::page(&files), "docs/reference/LIMITS.md is outdated; run ./dev fix");
 }
 
 #[test]
 fn every_error_code_is_in_the_errors_page() {
     let files = codes(root()).expect("the codes can be read");
-    let page = fs::read_to_string(root().join("docs/errors.md")).expect("the page is there");
-    assert!(page == error_codes::page(&files), "docs/errors.md is outdated; run ./dev fix");
+    let page =
+        fs::read_to_string(root().join("docs/reference/errors.md")).expect("the page is there");
+    assert!(
+        page == error_codes::page(&files),
+        "docs/reference/errors.md is outdated; run ./dev fix"
+    );
     assert!(page.lines().filter(|line| line.starts_with("| `")).count() > 150, "rows are missing");
     let folders = ["engine".to_owned(), "server".to_owned()];
     let doors = ["server/api/src/", "server/app/src/", "server/contract/src/", "server/http/src/"];
@@ -117,7 +122,8 @@ fn every_text_for_clients_has_its_thai() {
 #[test]
 fn the_guarantees_explain_every_error_status() {
     let files = codes(root()).expect("the codes can be read");
-    let page = fs::read_to_string(root().join("docs/GUARANTEES.md")).expect("the page is there");
+    let page =
+        fs::read_to_string(root().join("docs/reference/GUARANTEES.md")).expect("the page is there");
     none(&error_codes::unexplained(&page, &files));
     let unsaid = error_codes::unexplained(&page.replace("408", ""), &files);
     assert_eq!(unsaid.len(), 2, "the rule sees a status without a row: {unsaid:?}");
@@ -125,7 +131,8 @@ fn the_guarantees_explain_every_error_status() {
 
 #[test]
 fn every_promise_names_tests_that_exist() {
-    let page = fs::read_to_string(root().join("docs/GUARANTEES.md")).expect("the page is there");
+    let page =
+        fs::read_to_string(root().join("docs/reference/GUARANTEES.md")).expect("the page is there");
     let files = sources(root(), &folders()).expect("the sources can be read");
     let tests = files.iter().flat_map(|(_, text)| guarantees::functions(text)).collect();
     none(&guarantees::unheld(&page, &tests));
@@ -133,7 +140,8 @@ fn every_promise_names_tests_that_exist() {
 
 #[test]
 fn every_rule_names_tests_that_exist() {
-    let page = fs::read_to_string(root().join("docs/rules.md")).expect("the page is there");
+    let page =
+        fs::read_to_string(root().join("docs/reference/rules.md")).expect("the page is there");
     let files = sources(root(), &folders()).expect("the sources can be read");
     let files: Vec<_> =
         files.into_iter().map(|(path, text)| (path, guarantees::functions(&text))).collect();

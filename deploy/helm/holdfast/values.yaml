@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains how to install, upgrade, scale and restore.
+# docs/operating/kubernetes.md explains how to install, upgrade, scale and restore.
 
 image:
   # No image is published yet: build deploy/docker/Dockerfile, and push it to your registry.
@@ -70,13 +70,13 @@ restore:
   # Unset it when the cluster runs.
   from: ""
 
-# The copy in PostgreSQL: docs/mirror.md.
+# The copy in PostgreSQL: docs/operating/mirror.md.
 mirror:
   # A Secret with the database's URL. Without it, there is no mirror.
   existingSecret: ""
   key: url
 
-# The text of a configuration file for all nodes: docs/configuration.md. The chart's variables override it.
+# The text of a configuration file for all nodes: docs/reference/configuration.md. The chart's variables override it.
 config: ""
 # More variables, for example from a Secret with AWS_ACCESS_KEY_ID or HOLDFAST_MAIL_PASSWORD.
 extraEnv: []

@@ -1,6 +1,6 @@
 //! The snapshot reader and the loading of a state. The input is a file.
 //!
-//! A file is accepted only if its checksums are those of docs/snapshot-format.md, however its bytes
+//! A file is accepted only if its checksums are those of docs/internals/snapshot-format.md, however its bytes
 //! are cut. With the checksums repaired, its records give an error, or a state that can be written
 //! and loaded again.
 

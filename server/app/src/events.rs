@@ -1,6 +1,6 @@
 //! The change feed for clients: a partner's own events, and a hotel's availability for guests.
 //!
-//! It owns who may learn of which change, and the waiting for the next one (docs/events.md).
+//! It owns who may learn of which change, and the waiting for the next one (docs/guides/events.md).
 //! **Invariant:** nothing that a client does, or fails to do, makes apply or the feed wait.
 
 mod hub;

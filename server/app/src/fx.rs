@@ -1,4 +1,4 @@
-//! The reference rates by which searches compare currencies (`docs/currencies.md`, ADR 0048).
+//! The reference rates by which searches compare currencies (`docs/guides/currencies.md`, ADR 0048).
 //!
 //! They are records of the registry. **Invariant:** the rates of a version never change, so all
 //! pages of a search can use the same.

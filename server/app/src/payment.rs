@@ -1,4 +1,4 @@
-//! Payments: the port to providers, and what is decided about a booking's money (docs/payments.md).
+//! Payments: the port to providers, and what is decided about a booking's money (docs/guides/payments.md).
 //!
 //! This file owns the port and its bounded waits. **Invariant:** every call names an intent that is
 //! in the log already, and asking a provider again about the same intent never moves money twice.

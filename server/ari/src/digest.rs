@@ -1,4 +1,4 @@
-//! Digests of stored values, which a partner's own program can compute too (`docs/ari.md`).
+//! Digests of stored values, which a partner's own program can compute too (`docs/guides/ari.md`).
 //!
 //! A digest is a sum with one term for each value of each night, so it depends neither on order nor
 //! on how nights are grouped. It detects drift; it is no defence against a forger.
@@ -161,7 +161,7 @@ mod tests {
     #[test]
     fn terms_are_those_of_the_published_test_vectors() {
         let vectors =
-            include_str!("../../../docs/ari.md").split("### Test vectors").nth(1).unwrap();
+            include_str!("../../../docs/guides/ari.md").split("### Test vectors").nth(1).unwrap();
         let quoted: Vec<_> = vectors.split('`').collect();
         let mut sum = Wrapping(0_u64);
         for row in quoted[2].lines().filter(|line| line.starts_with('|')).skip(2) {

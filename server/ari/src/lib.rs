@@ -1,5 +1,5 @@
 //! The formats of availability, rates and inventory (ARI): from bytes to the engine's lines, and
-//! back (`docs/ari.md`).
+//! back (`docs/guides/ari.md`).
 //!
 //! It does no I/O and never waits, so streams, import jobs and the command line share it. A
 //! [`Decoder`] makes lines of bytes, [`Names`] resolves their ids, and a [`Tally`] words and counts

@@ -75,7 +75,7 @@ async fn fetch_one(audit: &Audit, source: &mut Option<u64>) -> Result<bool, Erro
         tracing::warn!(
             %span,
             "no node has this part of the audit trail: answers now say from when on it is \
-             complete. Guests are not affected. See docs/audit.md for how to copy it from a \
+             complete. Guests are not affected. See docs/operating/audit.md for how to copy it from a \
              backup"
         );
     }

@@ -1,6 +1,6 @@
 //! Backup and restore: a cluster's log, snapshots and files, in an object store or a directory.
 //!
-//! It owns when and where objects are written, read and removed (docs/backup-format.md defines
+//! It owns when and where objects are written, read and removed (docs/internals/backup-format.md defines
 //! their bytes), and the planning of restores. A backup never contains keys, so guests' data stays
 //! encrypted.
 //!

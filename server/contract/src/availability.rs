@@ -1,4 +1,4 @@
-//! The availability stream of a hotel: its parameters, and the data of its events (docs/events.md).
+//! The availability stream of a hotel: its parameters, and the data of its events (docs/guides/events.md).
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What requests say about who pays, and what a booking shows of it (docs/payments.md).
+//! What requests say about who pays, and what a booking shows of it (docs/guides/payments.md).
 
 use std::fmt;
 

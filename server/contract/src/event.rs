@@ -1,4 +1,4 @@
-//! A partner's events: the question, the page, and each event (docs/events.md).
+//! A partner's events: the question, the page, and each event (docs/guides/events.md).
 //!
 //! **Invariant:** an event is made from its change alone, so it is the same on every node, at any
 //! time, and however it is delivered.

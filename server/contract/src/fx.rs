@@ -1,6 +1,6 @@
 //! Reference rates: the table that admins set, and the rate that a search result names.
 //!
-//! Rates are decimals in strings, never floats (docs/currencies.md).
+//! Rates are decimals in strings, never floats (docs/guides/currencies.md).
 
 pub mod ecb;
 

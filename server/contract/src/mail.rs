@@ -1,4 +1,4 @@
-//! Mails that could not be sent, for admins (docs/mail.md).
+//! Mails that could not be sent, for admins (docs/operating/mail.md).
 
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -1,5 +1,5 @@
 //! A booking's payment, what hotels report about money, and their payment settings
-//! (docs/payments.md).
+//! (docs/guides/payments.md).
 
 use holdfast_app::bookings::cause::Stated;
 use holdfast_app::instant;

@@ -43,7 +43,7 @@ pub struct Document {
     pub status: StatusCode,
     /// What happened in this case, and what to do about it.
     pub detail: String,
-    /// Stable error code for programs. Each operation lists its codes; docs/errors.md lists all.
+    /// Stable error code for programs. Each operation lists its codes; docs/reference/errors.md lists all.
     #[schema(example = "inventory.insufficient", pattern = "^[a-z0-9_]+([.][a-z0-9_]+)*$")]
     pub code: String,
     /// Identifies this request in logs and traces.

@@ -1,4 +1,4 @@
-//! Receipts for the money of bookings, and the sellers and buyers that they name (docs/receipts.md).
+//! Receipts for the money of bookings, and the sellers and buyers that they name (docs/guides/receipts.md).
 //!
 //! It checks the form of what is sent. What a receipt is for is the documents' decision.
 

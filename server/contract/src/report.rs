@@ -1,4 +1,4 @@
-//! A hotel's reports as clients read them (docs/reports.md).
+//! A hotel's reports as clients read them (docs/guides/reports.md).
 //!
 //! **Invariant:** every ratio is made from sums, by the formula in [`Basis`], and is `null` if it has
 //! nothing to divide by.

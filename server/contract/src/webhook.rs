@@ -1,4 +1,4 @@
-//! Webhooks: a partner's endpoints, and the log of what was sent to them (docs/webhooks.md).
+//! Webhooks: a partner's endpoints, and the log of what was sent to them (docs/guides/webhooks.md).
 //!
 //! It checks the form of a URL. Which addresses may be called is the outbox's decision.
 

@@ -1,7 +1,7 @@
 //! An amount of baht in Thai words, as receipts and cheques state it.
 //!
 //! A last digit 1 is `เอ็ด` in every number above ten, also after `ร้อย` or `ล้าน`, and so is that
-//! of a count of millions. Less than one baht has no word for baht. `docs/receipts.md` says why.
+//! of a count of millions. Less than one baht has no word for baht. `docs/guides/receipts.md` says why.
 
 const DIGITS: [&str; 10] = ["ศูนย์", "หนึ่ง", "สอง", "สาม", "สี่", "ห้า", "หก", "เจ็ด", "แปด", "เก้า"];
 const PLACES: [&str; 6] = ["", "สิบ", "ร้อย", "พัน", "หมื่น", "แสน"];

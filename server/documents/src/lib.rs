@@ -1,4 +1,4 @@
-//! Receipts and credit notes: numbered records in the registry, and their forms for people (`docs/receipts.md`,
+//! Receipts and credit notes: numbered records in the registry, and their forms for people (`docs/guides/receipts.md`,
 //! ADR 0050).
 //!
 //! **Invariant:** a hotel's documents are numbered from 1 without a gap, and what one says never

@@ -1,4 +1,4 @@
-//! The searches that users have saved (`docs/saved-searches.md`, ADR 0049).
+//! The searches that users have saved (`docs/guides/saved-searches.md`, ADR 0049).
 //!
 //! All of one user are one record. **Invariant:** names and queries are stored only encrypted, and
 //! a search's watch is written and removed in one transaction with the search.

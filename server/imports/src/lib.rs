@@ -1,4 +1,4 @@
-//! Imports of ARI files as replicated jobs (`docs/imports.md`, ADR 0036).
+//! Imports of ARI files as replicated jobs (`docs/guides/imports.md`, ADR 0036).
 //!
 //! Any node stores a file and queues its job; the leader runs it. Jobs are records in the registry,
 //! files and reports lie outside the log. **Invariant:** lines reach the log only together with the

@@ -1,4 +1,4 @@
-//! Photos of hotels and room types (`docs/photos.md`, ADR 0052).
+//! Photos of hotels and room types (`docs/guides/photos.md`, ADR 0052).
 //!
 //! A hotel's photos are one record in the registry; their files lie outside the log. **Invariant:**
 //! no byte that a client has sent is ever served: only pixels are kept, and encoded anew. A photo

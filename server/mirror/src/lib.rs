@@ -1,4 +1,4 @@
-//! The PostgreSQL mirror: a copy of the state for reporting tools (`docs/mirror.md`, ADR 0039).
+//! The PostgreSQL mirror: a copy of the state for reporting tools (`docs/operating/mirror.md`, ADR 0039).
 //!
 //! One node follows the change feed and writes it; no request of a guest waits for that.
 //! **Invariant:** rows and position change in one transaction, so each change is written once,

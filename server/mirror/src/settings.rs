@@ -45,14 +45,16 @@ pub struct File {
 pub enum Error {
     #[error(
         "mirror.url must look like postgres://user:password@host:5432/database, with special \
-         characters percent-encoded; docs/mirror.md lists its parameters"
+         characters percent-encoded; docs/operating/mirror.md lists its parameters"
     )]
     Url,
-    #[error("mirror.url has the unknown parameter `{0}`; docs/mirror.md lists the known ones")]
+    #[error(
+        "mirror.url has the unknown parameter `{0}`; docs/operating/mirror.md lists the known ones"
+    )]
     Parameter(String),
     #[error(
         "mirror.url has an unknown parameter, which may be a piece of its password; give the \
-         password as mirror.password, and see docs/mirror.md for the parameters"
+         password as mirror.password, and see docs/operating/mirror.md for the parameters"
     )]
     AfterPassword,
     #[error("mirror.url has an invalid value for `{0}`")]

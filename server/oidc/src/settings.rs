@@ -103,7 +103,7 @@ impl Default for Roles {
     }
 }
 
-/// The keys of the section; docs/external-issuer.md describes them.
+/// The keys of the section; docs/operating/external-issuer.md describes them.
 #[derive(Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct File {

@@ -1,5 +1,5 @@
-//! What Holdfast sends without being asked: partners' webhooks (`docs/webhooks.md`, ADR 0043),
-//! mail (`docs/mail.md`, ADR 0044), and events for SQS and EventBridge (`docs/events.md`, ADR 0061).
+//! What Holdfast sends without being asked: partners' webhooks (`docs/guides/webhooks.md`, ADR 0043),
+//! mail (`docs/operating/mail.md`, ADR 0044), and events for SQS and EventBridge (`docs/guides/events.md`, ADR 0061).
 //!
 //! The leader follows the change feed and sends; what it has sent is in the log, so the next
 //! leader continues. **Invariant:** no request waits for a receiver, and without a webhook, a

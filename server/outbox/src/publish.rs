@@ -1,4 +1,4 @@
-//! Publishes the events of all partners to SQS and EventBridge (`docs/events.md`, ADR 0061).
+//! Publishes the events of all partners to SQS and EventBridge (`docs/guides/events.md`, ADR 0061).
 //!
 //! Each target is a reader of the change feed, and its confirmation is all the progress that is
 //! stored. **Invariant:** a position is confirmed only when every event up to it was accepted by

@@ -1,7 +1,7 @@
 //! Payments beyond the request that books: the leader's worker, Stripe, and providers' webhooks.
 //!
 //! `holdfast_app::payment` decides what is to be done with a booking's money; this crate does it
-//! (docs/payments.md). **Invariant:** a provider gets only orders whose intent is in the log.
+//! (docs/guides/payments.md). **Invariant:** a provider gets only orders whose intent is in the log.
 
 pub mod inbox;
 pub mod limits;

@@ -203,7 +203,7 @@ fn untranslated(value: &Value, faults: &mut Vec<String>) {
         let pointer = value["pointer"].as_str().or(value["errors"][0]["pointer"].as_str());
         let text = pointer.and_then(|pointer| detail.strip_prefix(pointer)?.strip_prefix(": "));
         if thai(text.unwrap_or(detail)).is_none() {
-            faults.push(format!("\"{detail}\" has no Thai; see docs/languages.md"));
+            faults.push(format!("\"{detail}\" has no Thai; see docs/guides/languages.md"));
         }
     }
     match value {

@@ -83,7 +83,10 @@ fn file_of(wanted: impl Fn(&Key) -> bool) -> String {
 #[test]
 fn the_reference_is_the_documentation_and_states_the_real_defaults() {
     let (setup, printed) = (Setup::new(), text(&holdfast(&["config", "reference"]).stdout));
-    assert!(include_str!("../../../docs/configuration.md").contains(&printed), "run ./dev fix");
+    assert!(
+        include_str!("../../../docs/reference/configuration.md").contains(&printed),
+        "run ./dev fix"
+    );
     assert_eq!(setup.load(&printed), Config::default());
     let without_defaults = file_of(|key| matches!(key.kind, Kind::Example | Kind::Secret));
     assert_eq!(setup.load(&without_defaults), setup.load(&file_of(|_| true)));

@@ -76,9 +76,9 @@ if [[ $mode == schemathesis ]]; then
     exit
 fi
 
-echo 'clients: docs/api-tour.md'
+echo 'clients: docs/start/api-tour.md'
 # Its first block says where the node is.
-awk '/^```/ { within = ($0 == "```sh" && seen++); next } within' "$here/../../../docs/api-tour.md" >tour.sh
+awk '/^```/ { within = ($0 == "```sh" && seen++); next } within' "$here/../../../docs/start/api-tour.md" >tour.sh
 URL=$HOLDFAST_URL DATA=$work/data HOLDFAST=$binary bash -euo pipefail tour.sh >tour.log 2>&1 || {
     cat tour.log >&2
     exit 1

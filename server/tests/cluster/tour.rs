@@ -1,4 +1,4 @@
-//! The story of `docs/api-tour.md` on three nodes, each step at another one, with the leader killed
+//! The story of `docs/start/api-tour.md` on three nodes, each step at another one, with the leader killed
 //! in the middle; then what operators do to accounts and keys.
 
 use std::cell::Cell;

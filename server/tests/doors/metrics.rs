@@ -111,10 +111,10 @@ fn the_code_the_table_and_the_document_name_the_same_metrics() {
     let differing: Vec<_> = in_code.symmetric_difference(&in_table).collect();
     assert!(differing.is_empty(), "the code and recorder/table.rs differ in {differing:?}");
 
-    let page = fs::read_to_string(server.join("../docs/observability.md")).unwrap();
+    let page = fs::read_to_string(server.join("../docs/operating/observability.md")).unwrap();
     for &(name, kind, unit, help) in METRICS {
         let row = format!("| `{name}` | {} | {unit} | {help} |", type_of(kind));
-        assert!(page.contains(&row), "docs/observability.md lacks\n{row}");
+        assert!(page.contains(&row), "docs/operating/observability.md lacks\n{row}");
     }
     assert_eq!(page.matches("\n| `holdfast_").count(), METRICS.len());
 }

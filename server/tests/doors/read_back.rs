@@ -23,10 +23,10 @@ async fn post(client: &Client, path: &str, media: &'static str, body: &str) -> (
     results(&client.send(&Request::post(path).bytes(media, body.to_owned())).await.unwrap().body)
 }
 
-/// What `docs/ari_digest.py` computes for these lines.
+/// What `docs/guides/ari_digest.py` computes for these lines.
 fn reference(lines: &str, by: &str) -> Value {
     let mut python = Command::new("python3");
-    python.args([concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/ari_digest.py"), by]);
+    python.args([concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/guides/ari_digest.py"), by]);
     let mut python = python.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     python.stdin.take().unwrap().write_all(lines.as_bytes()).unwrap();
     serde_json::from_slice(&python.wait_with_output().unwrap().stdout).unwrap()

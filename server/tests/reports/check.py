@@ -1,6 +1,6 @@
 """Books a demand file, and compares the reports and the mirror's views with pandas, exactly.
 
-The expected figures come from the file and from the rules in docs/reports.md. Of the node's answers
+The expected figures come from the file and from the rules in docs/guides/reports.md. Of the node's answers
 they use only which rows it refused.
 """
 

@@ -1,4 +1,4 @@
-//! Pages for guests, partners and admins, rendered on the server (`docs/pages.md`, ADR 0051).
+//! Pages for guests, partners and admins, rendered on the server (`docs/guides/pages.md`, ADR 0051).
 //!
 //! A page calls use cases and shows the contract's views; it never calls the API. **Invariant:**
 //! every page works without JavaScript, and every action is a POST with a token of its browser

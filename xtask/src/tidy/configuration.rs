@@ -1,4 +1,4 @@
-//! Makes `docs/configuration.md` from the file that `holdfast config reference` prints.
+//! Makes `docs/reference/configuration.md` from the file that `holdfast config reference` prints.
 
 /// That file, relative to the workspace's root.
 pub const REFERENCE: &str = "server/src/config/reference.toml";

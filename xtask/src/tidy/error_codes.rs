@@ -1,4 +1,4 @@
-//! Generates `docs/errors.md` from the server's table of codes, and checks that every code has a
+//! Generates `docs/reference/errors.md` from the server's table of codes, and checks that every code has a
 //! row there.
 //!
 //! Parses the table as text: the rows of `codes!` are literals in a fixed order. Invariant: every
@@ -113,7 +113,9 @@ pub fn unexplained(guarantees: &str, files: &[String]) -> Vec<String> {
     });
     let missing = statuses
         .filter(|(status, _)| !replies.iter().any(|reply| reply.contains(status.as_str())))
-        .map(|(status, code)| format!("docs/GUARANTEES.md: no reply is {status}, as `{code}` is"));
+        .map(|(status, code)| {
+            format!("docs/reference/GUARANTEES.md: no reply is {status}, as `{code}` is")
+        });
     missing.collect()
 }
 

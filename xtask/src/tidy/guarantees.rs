@@ -1,4 +1,4 @@
-//! Checks that the tests named in `docs/GUARANTEES.md` and `docs/rules.md` exist.
+//! Checks that the tests named in `docs/reference/GUARANTEES.md` and `docs/reference/rules.md` exist.
 //!
 //! It does not judge whether a test proves its rule. Invariant: a promise without a test, and a
 //! test that does not exist, are complaints.
@@ -15,11 +15,12 @@ pub fn unheld(page: &str, functions: &BTreeSet<String>) -> Vec<String> {
         let (Some(label), Some(tests)) = (cells.first(), cells.last()) else { continue };
         let mut names = tests.split('`').skip(1).step_by(2).peekable();
         if names.peek().is_none() {
-            complaints.push(format!("docs/GUARANTEES.md: {label} names no test"));
+            complaints.push(format!("docs/reference/GUARANTEES.md: {label} names no test"));
         }
         for name in names.filter(|name| !functions.contains(*name)) {
-            complaints
-                .push(format!("docs/GUARANTEES.md: {label} names {name}, which is not a test"));
+            complaints.push(format!(
+                "docs/reference/GUARANTEES.md: {label} names {name}, which is not a test"
+            ));
         }
     }
     complaints
@@ -38,10 +39,12 @@ pub fn unheld_rules(page: &str, files: &[(PathBuf, BTreeSet<String>)]) -> Vec<St
         let (Some(rule), Some(tests)) = (cells.first(), cells.last()) else { continue };
         let mut names = tests.split('`').skip(1).step_by(2).peekable();
         if names.peek().is_none() || cells.len() != 2 {
-            complaints.push(format!("docs/rules.md: no test for \"{rule}\""));
+            complaints.push(format!("docs/reference/rules.md: no test for \"{rule}\""));
         }
         for name in names.filter(|name| !is_test(name, files)) {
-            complaints.push(format!("docs/rules.md: \"{rule}\" names {name}, which is not a test"));
+            complaints.push(format!(
+                "docs/reference/rules.md: \"{rule}\" names {name}, which is not a test"
+            ));
         }
     }
     complaints
@@ -84,8 +87,8 @@ mod tests {
         assert_eq!(
             complaints,
             [
-                "docs/GUARANTEES.md: G2 names no test",
-                "docs/GUARANTEES.md: G3 names not_a_test, which is not a test",
+                "docs/reference/GUARANTEES.md: G2 names no test",
+                "docs/reference/GUARANTEES.md: G3 names not_a_test, which is not a test",
             ]
         );
     }
@@ -98,9 +101,9 @@ mod tests {
         assert_eq!(
             unheld_rules(page, &files),
             [
-                "docs/rules.md: no test for \"b\"",
-                "docs/rules.md: \"c\" names ari.rs::real, which is not a test",
-                "docs/rules.md: \"c\" names real, which is not a test",
+                "docs/reference/rules.md: no test for \"b\"",
+                "docs/reference/rules.md: \"c\" names ari.rs::real, which is not a test",
+                "docs/reference/rules.md: \"c\" names real, which is not a test",
             ]
         );
     }

@@ -1,4 +1,4 @@
-//! Generates `docs/LIMITS.md` from the `limits.rs` of each crate.
+//! Generates `docs/reference/LIMITS.md` from the `limits.rs` of each crate.
 //!
 //! Owns the page's text and a small parser of constants. It evaluates nothing: a limit is shown as
 //! written, in readable units. Invariant: a limit without a description is a complaint, so the page
@@ -16,7 +16,7 @@ const OPENING: &str = "# Limits\n\n\
     Every bound has a name in a `limits.rs` and a row here. This page is made from those files by\n\
     `./dev fix`; a test fails when it differs from them. Engine bounds, those from\n\
     `HORIZON_NIGHTS_DEFAULT` on excepted, are part of the rules that the log names: one changes with a\n\
-    new version of them ([ADR 0024](adr/0024-versions-are-the-logs.md)). Replication and server bounds\n\
+    new version of them ([ADR 0024](../adr/0024-versions-are-the-logs.md)). Replication and server bounds\n\
     belong to one node.\n";
 
 /// The page, from `(crate's folder, text of its limits.rs)`.

@@ -67,7 +67,7 @@ pub(super) fn beside(
     Ok(medians(&rounds))
 }
 
-/// With the lowest priority, as docs/mirror.md advises for a database on a node's machine.
+/// With the lowest priority, as docs/operating/mirror.md advises for a database on a node's machine.
 fn in_background(scratch: &Path) -> anyhow::Result<Postgres> {
     let scratch = scratch.to_owned();
     // On Linux, priority is per thread, and processes inherit it.

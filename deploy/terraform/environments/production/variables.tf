@@ -9,7 +9,7 @@ variable "image" {
 }
 
 variable "options" {
-  description = "Optional settings, which docs/aws.md lists. Keep them in terraform.tfvars."
+  description = "Optional settings, which docs/operating/aws.md lists. Keep them in terraform.tfvars."
   type        = any
   default     = {}
 }

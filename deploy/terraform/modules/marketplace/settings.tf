@@ -1,4 +1,4 @@
-# The nodes' configuration: docs/configuration.md.
+# The nodes' configuration: docs/reference/configuration.md.
 
 locals {
   # A restored cluster needs a new id, an empty directory and a new place for its backup. Each restore

@@ -50,7 +50,7 @@ variable "demo_hotels" {
 }
 
 variable "options" {
-  description = "What an operator may set: docs/aws.md."
+  description = "What an operator may set: docs/operating/aws.md."
   nullable    = false
   default     = {}
 

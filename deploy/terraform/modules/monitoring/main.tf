@@ -1,4 +1,4 @@
-# Alarms for the service levels and for what threatens them. docs/aws.md says what to do about each.
+# Alarms for the service levels and for what threatens them. docs/operating/aws.md says what to do about each.
 
 resource "aws_sns_topic" "this" {
   name              = var.name
@@ -89,7 +89,7 @@ locals {
 resource "aws_cloudwatch_metric_alarm" "this" {
   for_each            = local.alarms
   alarm_name          = "${var.name}-${each.key}"
-  alarm_description   = "See the runbook in docs/aws.md."
+  alarm_description   = "See the runbook in docs/operating/aws.md."
   namespace           = try(each.value.namespace, var.name)
   dimensions          = try(each.value.dimensions, null)
   metric_name         = each.value.metric
@@ -106,7 +106,7 @@ resource "aws_cloudwatch_metric_alarm" "this" {
 
 resource "aws_cloudwatch_metric_alarm" "errors" {
   alarm_name          = "${var.name}-errors"
-  alarm_description   = "See the runbook in docs/aws.md."
+  alarm_description   = "See the runbook in docs/operating/aws.md."
   comparison_operator = "GreaterThanThreshold"
   threshold           = 1
   evaluation_periods  = 3

@@ -1,7 +1,7 @@
 //! Every error code that a client can receive, in one table: its statuses, title, cause and cure.
 //!
 //! The API description, the titles of problems, the statuses of the engine's refusals and
-//! `docs/errors.md` come from this table. **Invariant:** every code in a reply has a row here, with
+//! `docs/reference/errors.md` come from this table. **Invariant:** every code in a reply has a row here, with
 //! the status it came with.
 
 mod accounts;
@@ -35,7 +35,7 @@ pub struct Known {
     pub cure: &'static str,
 }
 
-/// Rows of a table. `./dev fix` reads the same text for `docs/errors.md`.
+/// Rows of a table. `./dev fix` reads the same text for `docs/reference/errors.md`.
 macro_rules! codes {
     ($(#[$about:meta])* $name:ident:
      $([$code:literal $(, $status:literal)*] $title:literal $cause:literal $cure:literal;)*) => {

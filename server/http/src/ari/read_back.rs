@@ -113,7 +113,7 @@ async fn write(
 /// Compare availability, rates and inventory
 ///
 /// Returns 64 bits that stand for all stored values of the selection, and the same for each of its
-/// parts. Compute them from your own data as `docs/ari.md` describes. Three calls find a
+/// parts. Compute them from your own data as `docs/guides/ari.md` describes. Three calls find a
 /// difference: by month, then that month by room type, then that room type by night. Holds and
 /// bookings do not change a digest.
 #[utoipa::path(get, path = "/v1/ari/digest", tag = "ari", params(DigestParams),

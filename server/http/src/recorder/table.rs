@@ -1,6 +1,6 @@
 //! Every metric of a node, with its kind, its unit and its help text.
 //!
-//! **Invariant:** this table, the code and docs/observability.md name the same metrics; a test
+//! **Invariant:** this table, the code and docs/operating/observability.md name the same metrics; a test
 //! compares them.
 
 use Kind::{Counter, Gauge, Histogram};

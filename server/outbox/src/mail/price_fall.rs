@@ -1,4 +1,4 @@
-//! Mail about saved searches whose lowest price has fallen (`docs/saved-searches.md`, ADR 0049).
+//! Mail about saved searches whose lowest price has fallen (`docs/guides/saved-searches.md`, ADR 0049).
 //!
 //! **Invariant:** a mail is queued in one transaction with the prices that it tells and with the
 //! user's pause. So no fall is mailed twice, and no user gets two mails within a pause.

@@ -41,7 +41,7 @@ pub struct Args {
 
 fn code(text: &str) -> Result<String, &'static str> {
     let known = codes::problem(text).or_else(|| codes::find(codes::FIELDS, text));
-    known.map(|_| text.to_owned()).ok_or("no such error code; docs/errors.md lists them")
+    known.map(|_| text.to_owned()).ok_or("no such error code; docs/reference/errors.md lists them")
 }
 
 /// `false` if a node did not answer.

@@ -118,7 +118,7 @@ async fn long_polls_wait_beside_other_reads_for_their_event_or_the_nodes_stop() 
 #[test]
 fn every_type_of_event_is_described_documented_and_free_of_personal_data() {
     let samples = include_str!("../../../../snapshot/tests/fixtures/changes.hex");
-    let documented = include_str!("../../../../docs/events.md");
+    let documented = include_str!("../../../../docs/guides/events.md");
     let mut items = Vec::new();
     for (name, hex) in samples.lines().skip(1).filter_map(|line| line.split_once(' ')) {
         let byte = |at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap();

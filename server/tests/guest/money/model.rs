@@ -1,4 +1,4 @@
-//! What one booking costs and where its money is, by the rules in docs/payments.md.
+//! What one booking costs and where its money is, by the rules in docs/guides/payments.md.
 //!
 //! It shares only the names of steps with the product. Amounts are satang, and dates are days of
 //! January 2027. Everything happens at ten in the morning.

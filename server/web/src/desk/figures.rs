@@ -1,4 +1,4 @@
-//! The sums behind a hotel's dashboard, from the engine's reports (docs/reports.md).
+//! The sums behind a hotel's dashboard, from the engine's reports (docs/guides/reports.md).
 //!
 //! It reads all of the hotel's bookings, so it runs on the low-priority threads. **Invariant:** nights
 //! whose bookings are not all in memory are left out, never shown with less.

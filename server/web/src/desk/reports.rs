@@ -1,7 +1,7 @@
 //! A hotel's dashboard: occupancy, ADR, RevPAR, pace, lead time and earnings, as tables. A script
 //! draws charts from them.
 //!
-//! **Invariant:** every ratio is made from sums, by the definitions in docs/reports.md.
+//! **Invariant:** every ratio is made from sums, by the definitions in docs/guides/reports.md.
 
 use holdfast_api::doors::reports;
 use holdfast_contract::report::{adr, revpar, sellable};

@@ -120,7 +120,7 @@ super::codes! {
         "Retry with the same `Idempotency-Key` to get the outcome.";
     ["request.too_large", 413] "The request is too large"
         "The body, or the change it requests, exceeds a limit."
-        "Split the request; docs/LIMITS.md lists the limits.";
+        "Split the request; docs/reference/LIMITS.md lists the limits.";
     ["route.method_not_allowed", 405] "Method not allowed"
         "The path exists, but not with this method."
         "Use a method from the `Allow` header.";

@@ -23,7 +23,8 @@ pub mod style;
 pub fn write_pages(root: &Path) -> io::Result<()> {
     let reference = fs::read_to_string(root.join(configuration::REFERENCE))?;
     fs::write(root.join("docs/reference/configuration.md"), configuration::page(&reference))?;
-    fs::write(root.join("docs/reference/LIMITS.md"), limits::page(&limits(root)?))?;
+    let limits_page = limits::page(limits::LISTED, &limits(root)?).map_err(io::Error::other)?;
+    fs::write(root.join("docs/reference/LIMITS.md"), limits_page)?;
     fs::write(root.join("docs/reference/errors.md"), error_codes::page(&codes(root)?))
 }
 
@@ -42,16 +43,12 @@ pub fn read_toml(path: &Path) -> io::Result<toml::Table> {
     text.parse().map_err(|e| io::Error::other(format!("{}: {e}", path.display())))
 }
 
-/// The `limits.rs` of each crate that has one, in the order of dependencies.
-pub fn limits(root: &Path) -> io::Result<Vec<(String, String)>> {
-    let mut found = Vec::new();
-    for (folder, _) in dependencies::MAY_USE {
-        let path = root.join(folder).join("src/limits.rs");
-        if path.exists() {
-            found.push((folder.to_owned(), fs::read_to_string(path)?));
-        }
-    }
-    Ok(found)
+/// Every `limits.rs` of the product, at any depth, with its path from the root.
+pub fn limits(root: &Path) -> io::Result<Vec<(PathBuf, String)>> {
+    let folders = ["engine", "snapshot", "replication", "server"].map(String::from);
+    let mut files = sources(root, &folders)?;
+    files.retain(|(path, _)| path.ends_with("limits.rs"));
+    Ok(files)
 }
 
 /// The files of the server's table of codes, by name.

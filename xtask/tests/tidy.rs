@@ -79,13 +79,14 @@ fn crates_below_the_server_deny_what_could_crash_or_truncate() {
 }
 
 #[test]
-fn every_limit_is_described_in_the_limits_page() {
+fn every_limit_is_described_and_the_limits_page_is_current() {
     let files = limits(root()).expect("the bounds can be read");
-    let bare = files.iter().flat_map(|(folder, text)| limits::undescribed(folder, text));
+    let bare = files.iter().flat_map(|(path, text)| limits::undescribed(path, text));
     none(&bare.collect::<Vec<_>>());
     let page =
         fs::read_to_string(root().join("docs/reference/LIMITS.md")).expect("the page is there");
-    assert!(page == limits::page(&files), "docs/reference/LIMITS.md is outdated; run ./dev fix");
+    let expected = limits::page(limits::LISTED, &files).expect("every listed limit exists once");
+    assert!(page == expected, "docs/reference/LIMITS.md is outdated; run ./dev fix");
 }
 
 #[test]

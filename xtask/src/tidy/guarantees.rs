@@ -4,7 +4,7 @@
 //! test that does not exist, are complaints.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Complaints about the page, given the names of all functions in the sources.
 #[must_use]
@@ -27,7 +27,7 @@ pub fn unheld(page: &str, functions: &BTreeSet<String>) -> Vec<String> {
 }
 
 /// Complaints about the page of rules, given every source file with the names of its tests. A row's
-/// last cell names tests as `path/to/file.rs::test`, relative to the workspace's root.
+/// last cell names tests as `path/to/file.rs::test` or `folder::test`, from the workspace's root.
 #[must_use]
 pub fn unheld_rules(page: &str, files: &[(PathBuf, BTreeSet<String>)]) -> Vec<String> {
     let mut complaints = Vec::new();
@@ -52,7 +52,7 @@ pub fn unheld_rules(page: &str, files: &[(PathBuf, BTreeSet<String>)]) -> Vec<St
 
 fn is_test(name: &str, files: &[(PathBuf, BTreeSet<String>)]) -> bool {
     name.split_once("::").is_some_and(|(file, function)| {
-        files.iter().any(|(path, tests)| path == Path::new(file) && tests.contains(function))
+        files.iter().any(|(path, tests)| path.starts_with(file) && tests.contains(function))
     })
 }
 
@@ -96,7 +96,7 @@ mod tests {
     #[test]
     fn a_rule_without_an_existing_test_is_reported() {
         let files = [(PathBuf::from("engine/tests/ari.rs"), functions("#[test]\nfn real() {}\n"))];
-        let page = "| rule | held by |\n|---|---|\n| a | `engine/tests/ari.rs::real` |\n| b | later |\n\
+        let page = "| rule | held by |\n|---|---|\n| a | `engine::real` |\n| b | later |\n\
             | c | `engine/tests/ari.rs::real`, `ari.rs::real`, `real` |\n";
         assert_eq!(
             unheld_rules(page, &files),

@@ -25,6 +25,8 @@ use crate::auth::{Principal, Role};
 use crate::limits::{RATE_BURST_S, RATE_CALLERS_MAX};
 use crate::settings::Shares;
 
+// These have the syntax of the IETF draft since its version 8. Parsers of earlier drafts, such as
+// ratelimit-header-parser 0.1, read it as NaN without an error; their users need `Retry-After`.
 const POLICY: HeaderName = HeaderName::from_static("ratelimit-policy");
 const LEFT: HeaderName = HeaderName::from_static("ratelimit");
 

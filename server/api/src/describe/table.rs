@@ -82,6 +82,8 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("check_out", "The day of departure, as a local date at the hotel; its night is not part of the stay.", Date),
     ("check_out_time", "Latest departure time, local to the hotel.", Time),
     ("children_ages", "Ages of the children in each room, in years.", Range(0, ADULT_AGE as i64 - 1)),
+    // Lists with commas are described as strings: openapi-python-client and openapi-fetch ignore
+    // `explode: false` and would repeat the parameter for each item of an array.
     ("parameter.children_ages", "Ages of the children in all rooms together, in years, separated by commas.", Pattern("^((1[0-7]|[0-9])(,(1[0-7]|[0-9]))*)?$")),
     ("parameter.party", "The guests of each room, instead of `rooms`, `adults` and `children_ages`. Repeat it for each room: the number of adults, then a hyphen and the ages of the children (`party=2-5,8&party=1`). Without it, the guests are distributed over the rooms at the lowest price.", Plain),
     ("parameter.stars", "One or more star ratings, separated by commas.", Pattern("^[0-5](,[0-5])*$")),

@@ -2,7 +2,7 @@
 //! answers alone.
 //!
 //! Each test prints the longest time without an acknowledged write. `HOLDFAST_FAULT_ROUNDS` sets
-//! how often each fault is repeated (default 1). docs/internals/testing-faults.md describes the faults and
+//! how often each fault is repeated (default 1). docs/internals/testing.md describes the faults and
 //! what they need; a test that not every machine allows is ignored by default.
 
 mod archived;

@@ -1,4 +1,4 @@
-//! `./dev fuzz`: libFuzzer on the targets of `docs/internals/fuzzing.md`.
+//! `./dev fuzz`: libFuzzer on the targets of `docs/internals/testing.md`.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};

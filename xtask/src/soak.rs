@@ -102,7 +102,7 @@ fn demand(sh: &Shell) -> Result<()> {
     let file = test::demand(sh);
     ensure!(
         file.is_file(),
-        "HOLDFAST_DEMAND_CSV names no file; docs/internals/oracles.md says which it is"
+        "HOLDFAST_DEMAND_CSV names no file; docs/internals/testing.md says which it is"
     );
     let tests = nextest(sh, "run", "test(published_demand)").arg("--run-ignored=only");
     Ok(tests.env("HOLDFAST_DEMAND_CSV", file).run()?)

@@ -1,6 +1,6 @@
 //! The fuzz targets: for each reader of outside bytes, what must hold whatever the bytes are.
 //!
-//! libFuzzer and the property tests call the same functions (docs/internals/fuzzing.md).
+//! libFuzzer and the property tests call the same functions (docs/internals/testing.md).
 //! **Invariant**: a target's result depends on its input alone, so that every failure repeats.
 
 mod ari;

@@ -1,5 +1,5 @@
 //! Every satang has one place: random sequences of what guests, hotels, admins and a provider do,
-//! compared with a model (docs/internals/oracles.md).
+//! compared with a model (docs/internals/testing.md).
 //!
 //! A sequence is ten days of one hotel on a node of its own, and depends only on its seed.
 

@@ -41,7 +41,7 @@ pub fn all(sh: &Shell, arguments: &[String]) -> Result<()> {
     })
 }
 
-/// Every page in English on a desktop, and the guests' pages in Thai on a phone too.
+/// Replaces each screenshot in `docs/img` with a new one. To add one, copy it there from `target/shots`.
 pub fn shots(sh: &Shell, arguments: &[String]) -> Result<()> {
     let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
     let made = cargo::target_dir(sh).join("shots").display().to_string();
@@ -51,17 +51,9 @@ pub fn shots(sh: &Shell, arguments: &[String]) -> Result<()> {
     };
     stage("shots: English", || shoot(&["--lang", "en"]))?;
     stage("shots: Thai", || shoot(&["--lang", "th", "--only", "find", "--only", "book"]))?;
-    let is_shot = |file: &Path| {
-        let name = file.file_name().unwrap_or_default().to_string_lossy();
-        // Not even the key of a demo that is gone belongs in the documents.
-        !name.starts_with("desk-secret-")
-            && (name.ends_with("-en-desktop.webp") || name.ends_with("-th-phone.webp"))
-    };
-    for old in sh.read_dir("docs/img")?.iter().filter(|file| is_shot(file)) {
-        sh.remove_path(old)?;
-    }
-    for new in sh.read_dir(made)?.iter().filter(|file| is_shot(file)) {
-        sh.copy_file(new, "docs/img")?;
+    for old in sh.read_dir("docs/img")? {
+        let name = old.file_name().unwrap_or_default();
+        sh.copy_file(Path::new(&made).join(name), &old)?;
     }
     Ok(())
 }

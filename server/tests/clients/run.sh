@@ -76,13 +76,17 @@ if [[ $mode == schemathesis ]]; then
     exit
 fi
 
-echo 'clients: docs/start/api-tour.md'
-# Its first block says where the node is.
-awk '/^```/ { within = ($0 == "```sh" && seen++); next } within' "$here/../../../docs/start/api-tour.md" >tour.sh
-URL=$HOLDFAST_URL DATA=$work/data HOLDFAST=$binary bash -euo pipefail tour.sh >tour.log 2>&1 || {
-    cat tour.log >&2
-    exit 1
-}
+reader=$("$binary" token --role guest --sub clients-reader --data-dir "$work/data")
+for page in start/api-tour.md guides/booking.md guides/retries.md; do
+    echo "clients: docs/$page"
+    # The first block of each page says where the node is.
+    awk '/^```/ { within = ($0 == "```sh" && seen++); next } within' "$here/../../../docs/$page" >page.sh
+    [[ -s page.sh ]]
+    URL=$HOLDFAST_URL DATA=$work/data HOLDFAST=$binary GUEST=$reader bash -euxo pipefail page.sh >page.log 2>&1 || {
+        cat page.log >&2
+        exit 1
+    }
+done
 
 echo 'clients: spectral'
 printf 'extends: spectral:oas\n' >.spectral.yaml

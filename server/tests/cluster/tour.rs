@@ -1,5 +1,5 @@
-//! The story of `docs/start/api-tour.md` on three nodes, each step at another one, with the leader killed
-//! in the middle; then what operators do to accounts and keys.
+//! The story of `docs/start/api-tour.md`, and a booking, on three nodes, each step at another one, with
+//! the leader killed in the middle; then what operators do to accounts and keys.
 
 use std::cell::Cell;
 use std::path::Path;

@@ -1,5 +1,5 @@
 //! `holdfast ari`: a partner's commands to send, fetch and compare availability, rates and
-//! inventory (docs/guides/ari-cli.md).
+//! inventory (docs/guides/ari.md).
 //!
 //! They use only the public API, and read files with the server's own decoder. Results go to
 //! standard output, progress to standard error.

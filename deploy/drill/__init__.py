@@ -1,1 +1,1 @@
-"""The drills of `./dev drill` (docs/operating/drills.md). The ledger is that of deploy/helm/trial."""
+"""The drills of `./dev drill` (docs/operating/backup.md#drills). The ledger is that of deploy/helm/trial."""

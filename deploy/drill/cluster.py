@@ -56,7 +56,7 @@ class Cluster:
         wait_until("the balancer has a node", lambda: request(self.balancer, "GET", "/v1/destinations?q=phuket"))
 
     def restore(self, backup: str) -> None:
-        """Follows docs/operating/operations.md. The new cluster has no use for the old one's mail, queue and backup."""
+        """Follows docs/operating/backup.md. The new cluster has no use for the old one's mail, queue and backup."""
         keys = self.folder / "keys"
         self.configure("restored")
         shutil.copytree(keys, self.folder / "keys", dirs_exist_ok=True)

@@ -1,5 +1,5 @@
 # Alerts for one cluster. `page` needs somebody now, `ticket` on the next working day.
-# docs/operating/operations.md explains them; alerts.test.yml tests them.
+# docs/operating/troubleshooting.md explains them; alerts.test.yml tests them.
 groups:
   - name: holdfast
     rules:

@@ -132,17 +132,16 @@ files() {
     deploy/trial/files.sh
 }
 
-# Runs the `console` blocks of a section of the manual, and writes the manual with today's output.
+# Runs the `console` blocks of a page of the manual, and writes the page with today's output.
 week() {
-    local page=docs/operating/operations.md line command section='' in_block='' commands=0
+    local page=docs/operating/week.md line command in_block='' commands=0
     mkdir -p "$(dirname "$1")"
     steady_network
     while IFS= read -r -u 3 line; do
-        [[ $line != '## '* ]] || section=$line
         [[ $line != '```' ]] || in_block=''
         if [[ -z $in_block ]]; then
             echo "$line"
-            [[ $section$line != "## An operator's week"'```console' ]] || in_block=1
+            [[ $line != '```console' ]] || in_block=1
         elif [[ $line == '$ '* ]]; then
             command=${line#'$ '} commands=$((commands + 1))
             while [[ $line == *[\\\|] ]] && IFS= read -r -u 3 line; do command+=$'\n'$line; done

@@ -1,6 +1,6 @@
 //! The bytes of the change feed: what happened, as records that other systems can rely on.
 //!
-//! It owns the format of changes and of the blocks that store them (docs/operating/feed.md), and makes
+//! It owns the format of changes and of the blocks that store them (docs/internals/feed-format.md), and makes
 //! changes from the engine's events. It does not know where blocks are stored or who reads them.
 //!
 //! **Invariant**: a change names things by public ids only, and its bytes follow from the log

@@ -1,6 +1,6 @@
 //! The formats of snapshots, backups and the change feed.
 //!
-//! Defines their bytes (docs/internals/snapshot-format.md, docs/internals/backup-format.md, docs/operating/feed.md), their
+//! Defines their bytes (docs/internals/snapshot-format.md, docs/internals/backup-format.md, docs/internals/feed-format.md), their
 //! checksums, and how a new file replaces an old one. It knows nothing about the log, leadership or
 //! the contents of records: log id and membership are opaque bytes.
 //!

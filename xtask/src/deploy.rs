@@ -32,7 +32,7 @@ pub fn image(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::python_program(sh, "podman-compose", "podman-compose==1.6.0")?;
     drill::install_servers(sh)?;
     let step = &crate::root().join("deploy/trial/step.sh");
-    let week = cargo::target_dir(sh).join("operations.md");
+    let week = cargo::target_dir(sh).join("week.md");
     stage("stand-ins for a registry's images", || Ok(cmd!(sh, "{step} stand_ins").run()?))?;
     stage("building the image", || Ok(cmd!(sh, "{step} build {binary}").run()?))?;
     stage("one container", || Ok(cmd!(sh, "{step} alone").run()?))?;

@@ -97,7 +97,7 @@ impl Host for Machine {
                     "every seed is empty, but backup.to has a backup, so no empty cluster is founded. \
                      To restore it, give all nodes a new cluster.id and a new backup.to, and run \
                      `holdfast admin restore --from OLD_PLACE --if-empty` on each before it \
-                     starts: docs/operating/operations.md has the steps under \"Restore\". To start with \
+                     starts: docs/operating/backup.md has the steps under \"Restore\". To start with \
                      nothing instead, only give backup.to another place"
                         .into(),
                 ),

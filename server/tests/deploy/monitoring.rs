@@ -28,7 +28,8 @@ fn matches<'a>(pattern: &str, text: &'a str) -> Vec<&'a str> {
 fn every_alert_is_explained_and_passes_its_test() {
     let (rules, tests) = (read("prometheus/alerts.yml"), read("prometheus/alerts.test.yml"));
     let alerts = matches(r"- alert: (\w+)", &rules);
-    assert_eq!(alerts, matches(r"\n\| `(Holdfast\w+)`", &read("../docs/operating/operations.md")));
+    let manual = read("../docs/operating/troubleshooting.md");
+    assert_eq!(alerts, matches(r"\n\| `(Holdfast\w+)`", &manual));
     assert_eq!(alerts.iter().find(|alert| !tests.contains(&format!("\"{alert}\""))), None);
     let mut promtool = Command::new("promtool");
     promtool.args(["test", "rules"]).arg(shipped("prometheus/alerts.test.yml"));

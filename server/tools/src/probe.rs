@@ -1,4 +1,4 @@
-//! `holdfast probe`: synthetic traffic for alerts to watch (docs/operating/deploy.md).
+//! `holdfast probe`: synthetic traffic for alerts to watch (docs/operating/observability.md).
 //!
 //! A round is a search, a hold and its release, through the public API. No request is repeated, so
 //! the probe sees what a guest would see.

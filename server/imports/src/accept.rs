@@ -20,7 +20,7 @@ use holdfast_engine::{Idempotency, codec};
 use tokio::time::timeout;
 
 use crate::Imports;
-use crate::files::File;
+use crate::files::{File, Writer, storage_problem};
 use crate::inbox::Imported;
 use crate::job::{Job, Progress, Reading};
 use crate::limits::{INBOX_MS_KEPT, RECEIVE_TIMEOUT};
@@ -192,22 +192,23 @@ impl Imports {
         let most = exactly.or(content.announced).unwrap_or(u64::MAX).min(IMPORT_BYTES_MAX);
         let wrong_size = exactly.map_or(Fault::TooLarge, |bytes| Fault::UploadSize { bytes });
         let transfer = self.receiving.begin(&FILES, (share, most))?;
-        let (mut writer, mut hash) = (self.files.create(self.app.mint(0)), blake3::Hasher::new());
+        let mut writer = Writer::new(&self.files, self.app.mint(0));
+        let mut hash = blake3::Hasher::new();
         let copied = timeout(RECEIVE_TIMEOUT, async {
             while let Some(piece) = content.pieces.try_next().await? {
                 if writer.file().bytes + piece.len() as u64 > most {
                     return Err(Problem::from(wrong_size));
                 }
                 hash.update(&piece);
-                writer.write(&piece).await?;
+                writer.write(&piece).await.map_err(storage_problem)?;
             }
             if exactly.is_some_and(|bytes| bytes != writer.file().bytes) {
                 return Err(wrong_size.into());
             }
-            Ok(writer.finish().await?)
+            writer.finish().await.map_err(storage_problem)
         });
         if let Err(problem) = copied.await.unwrap_or_else(|_| Err(Fault::TooSlow.into())) {
-            self.files.discard(writer.file()).await;
+            self.files.discard(writer.file().chunks().collect()).await;
             return Err(problem);
         }
         Ok(Received { file: writer.file(), hash: hash.finalize().into(), _transfer: transfer })
@@ -224,7 +225,7 @@ impl Imports {
             Err(problem) => problem.status.is_client_error(),
         };
         if is_unused {
-            self.files.discard(received.file).await;
+            self.files.discard(received.file.chunks().collect()).await;
         }
         recorded
     }

@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use holdfast_objects::on_disks::{Bundle, BundleId, IMPORTS, OnDisks, Scope};
+use holdfast_objects::on_disks::{Bundle, BundleId, OnDisks, Scope};
 
 use crate::Imports;
-use crate::files::{Chunk, Error, File, Files};
+use crate::files::{Chunk, File, Files};
 use crate::job::Job;
 use crate::limits::BACKUP_GRACE_EXTRA_MS;
 use crate::queue::Queue;
@@ -49,15 +49,6 @@ impl OnDisks for Imports {
     }
 
     fn read_bundle(&self, bundle: BundleId) -> BoxFuture<'_, Result<Bundle, String>> {
-        Box::pin(async move {
-            let chunk = Chunk { file: bundle.id, number: bundle.part };
-            match self.files.read(chunk).await {
-                Ok(content) => {
-                    Ok(vec![(format!("{IMPORTS}/{chunk}"), chunk.seal(&content).into())])
-                }
-                Err(Error::Lost) => Ok(Bundle::new()),
-                Err(Error::Unavailable(why)) => Err(why),
-            }
-        })
+        Box::pin(self.files.read_bundle(vec![Chunk { file: bundle.id, number: bundle.part }]))
     }
 }

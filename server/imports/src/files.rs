@@ -5,23 +5,16 @@
 //! before its hash was checked.
 
 mod chunk;
-mod disks;
-
-use std::path::PathBuf;
 
 use bincode::{Decode, Encode};
-use bytes::Bytes;
 use holdfast_contract::import::Fault;
 use holdfast_contract::problem::Problem;
-use holdfast_objects::{Place, StoreError};
-use holdfast_replication::Node;
-use tokio::time::timeout;
+pub use holdfast_objects::files::{Error, in_time};
 
 pub use self::chunk::Chunk;
-use self::disks::Disks;
-use crate::limits::{CHUNK_BYTES, STORE_WAIT_MAX};
+use crate::limits::CHUNK_BYTES;
 
-const FOLDER: &str = "chunks";
+pub type Files = holdfast_objects::files::Files<Chunk>;
 
 /// A stored file. Its id is a UUIDv7, and so tells its age.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -37,97 +30,15 @@ impl File {
     }
 }
 
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("there is no intact copy")]
-    Lost,
-    #[error("{0}")]
-    Unavailable(String),
-}
-
-impl From<StoreError> for Error {
-    fn from(error: StoreError) -> Self {
-        match error {
-            StoreError::NotFound { .. } => Self::Lost,
-            error => Self::Unavailable(error.to_string()),
-        }
-    }
-}
-
-impl From<Error> for Problem {
-    fn from(error: Error) -> Self {
-        tracing::warn!(
-            %error,
-            "the files of imports cannot be reached: uploads are answered 503 and jobs wait. \
-             Guests see the earlier prices meanwhile. Check the object store, or the members and \
-             their disks"
-        );
-        Fault::Storage.into()
-    }
-}
-
-/// Where this deployment keeps files.
-pub enum Files {
-    Store(Place),
-    Disks(Disks),
-}
-
-impl Files {
-    pub fn new(node: Node, dir: PathBuf, store: Option<Place>) -> Self {
-        store.map_or_else(|| Self::Disks(Disks::new(node, dir)), Self::Store)
-    }
-
-    /// Begins a file with a new id.
-    pub fn create(&self, id: u128) -> Writer<'_> {
-        Writer { files: self, file: File { id, bytes: 0 }, buffer: Vec::new(), failed: Vec::new() }
-    }
-
-    pub async fn read(&self, chunk: Chunk) -> Result<Bytes, Error> {
-        match self {
-            Self::Store(place) => {
-                chunk.open(&in_time(place.get(&name(chunk))).await?).ok_or(Error::Lost)
-            }
-            Self::Disks(disks) => disks.read(chunk).await,
-        }
-    }
-
-    /// Deletes a file everywhere, as far as possible; sweeps find the rest.
-    pub async fn discard(&self, file: File) {
-        if let Self::Disks(disks) = self {
-            return disks.discard(file).await;
-        }
-        for chunk in file.chunks() {
-            if self.remove(chunk).await.is_err() {
-                return;
-            }
-        }
-    }
-
-    /// The chunks in the store, or on this node's disk.
-    pub async fn list(&self) -> Result<Vec<Chunk>, Error> {
-        match self {
-            Self::Store(place) => {
-                let listed = in_time(place.list(FOLDER, None)).await?.into_iter();
-                Ok(listed.filter_map(|it| Chunk::named(it.name.rsplit('/').next()?)).collect())
-            }
-            Self::Disks(disks) => disks.list().await,
-        }
-    }
-
-    /// Deletes one of [`Self::list`].
-    pub async fn remove(&self, chunk: Chunk) -> Result<(), Error> {
-        match self {
-            Self::Store(place) => in_time(place.remove(&name(chunk))).await,
-            Self::Disks(disks) => disks.remove(chunk).await,
-        }
-    }
-
-    pub async fn keep_answering(&self) {
-        match self {
-            Self::Store(_) => std::future::pending().await,
-            Self::Disks(disks) => disks.keep_answering().await,
-        }
-    }
+/// Logs why a file cannot be reached, and returns the answer for a client.
+pub fn storage_problem(error: Error) -> Problem {
+    tracing::warn!(
+        %error,
+        "the files of imports cannot be reached: uploads are answered 503 and jobs wait. \
+         Guests see the earlier prices meanwhile. Check the object store, or the members and \
+         their disks"
+    );
+    Fault::Storage.into()
 }
 
 /// A file that is being written, with at most one chunk in memory.
@@ -139,7 +50,12 @@ pub struct Writer<'a> {
     failed: Vec<u64>,
 }
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
+    /// Begins a file with a new id.
+    pub fn new(files: &'a Files, id: u128) -> Self {
+        Self { files, file: File { id, bytes: 0 }, buffer: Vec::new(), failed: Vec::new() }
+    }
+
     /// The file so far.
     pub fn file(&self) -> File {
         self.file
@@ -167,19 +83,6 @@ impl Writer<'_> {
         let Some(chunk) = self.file.chunks().next_back() else { return Ok(()) };
         let sealed = chunk.seal(&self.buffer);
         self.buffer.clear();
-        match self.files {
-            Files::Store(place) => in_time(place.put_once(&name(chunk), sealed)).await.map(drop),
-            Files::Disks(disks) => disks.write(chunk, sealed, &mut self.failed).await,
-        }
+        self.files.write(vec![(chunk, sealed)], &mut self.failed).await
     }
-}
-
-fn name(chunk: Chunk) -> String {
-    format!("{FOLDER}/{chunk}")
-}
-
-/// Bounds a request to the object store.
-pub async fn in_time<T>(request: impl Future<Output = Result<T, StoreError>>) -> Result<T, Error> {
-    let late = |_| Error::Unavailable("the object store did not answer in time".to_owned());
-    Ok(timeout(STORE_WAIT_MAX, request).await.map_err(late)??)
 }

@@ -232,12 +232,12 @@ impl Inbox {
                 Err(error) => Err(error),
             }
         };
-        let opened = in_time(opening).await.map_err(Problem::from)?;
+        let opened = in_time(opening).await.map_err(files::storage_problem)?;
         let (bytes, pieces) = opened.map_err(|fault| Setback::Lasting(fault.to_owned()))?;
         if bytes > IMPORT_BYTES_MAX {
             return Err(Problem::from(Fault::TooLarge).into());
         }
-        let pieces = pieces.map_err(|error| Problem::from(files::Error::from(error)));
+        let pieces = pieces.map_err(|error| files::storage_problem(error.into()));
         Ok(Content { pieces: pieces.boxed(), announced: Some(bytes) })
     }
 }

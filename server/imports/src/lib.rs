@@ -45,8 +45,6 @@ pub struct Imports {
     started_ms: u64,
     /// How long the file of a job that has ended stays for the backup, in milliseconds.
     backup_grace_ms: OnceLock<u64>,
-    /// Whether this node has fetched, since its start, what it lacked and could get.
-    has_copies: watch::Sender<bool>,
 }
 
 impl Imports {
@@ -60,7 +58,6 @@ impl Imports {
             sending: Transfers::default(),
             started_ms: clock::wall_clock_ms(),
             backup_grace_ms: OnceLock::new(),
-            has_copies: watch::Sender::new(false),
         }
     }
 

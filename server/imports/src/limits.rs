@@ -10,8 +10,6 @@ pub const FILES_MAX: usize = 256;
 pub const FILES_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
 /// Bytes of one chunk of a stored file. Part of the format.
 pub const CHUNK_BYTES: usize = 1024 * 1024;
-/// How long one request to the object store may take, retries included.
-pub const STORE_WAIT_MAX: Duration = Duration::from_secs(20);
 /// How long it may take to receive and store a file.
 pub const RECEIVE_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 
@@ -80,7 +78,5 @@ pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
 pub const ORPHAN_MS_KEPT: u64 = 60 * 60 * 1_000;
 /// The pause after a sweep of chunks has failed.
 pub const SWEEP_RETRY_AFTER: Duration = Duration::from_secs(10);
-/// Chunks that cannot be fetched, one after another, before a node pauses its sweep.
-pub const CHUNK_FETCH_FAILURES_MAX: usize = 4;
 /// How long the file of an ended job stays beyond two rounds of the backup, in milliseconds.
 pub const BACKUP_GRACE_EXTRA_MS: u64 = 60 * 1_000;

@@ -68,7 +68,7 @@ impl Imports {
         if let Some(first) = chunks.next() {
             start.push(match self.files.read(first).await {
                 Err(files::Error::Lost) => return Err(Fault::FileLost.into()),
-                read => read?,
+                read => read.map_err(files::storage_problem)?,
             });
         }
         let rest = stream::iter(chunks).then(move |chunk| {

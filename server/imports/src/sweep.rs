@@ -11,12 +11,13 @@ use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::PartnerId;
 use holdfast_objects::Place;
+use holdfast_objects::files::Sweep;
 
-use crate::files::{self, Chunk, File, Files, in_time};
+use crate::files::{Chunk, File, Files, in_time, storage_problem};
 use crate::job::{Job, Page};
 use crate::limits::{
-    CHUNK_FETCH_FAILURES_MAX, ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX,
-    ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX, ORPHAN_MS_KEPT, SWEEP_EVERY, SWEEP_RETRY_AFTER,
+    ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX, ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX,
+    ORPHAN_MS_KEPT, SWEEP_EVERY, SWEEP_RETRY_AFTER,
 };
 use crate::queue::Queue;
 use crate::{Imports, uploads};
@@ -33,10 +34,7 @@ struct Ended {
 impl Imports {
     /// Returns once this node has copies of the files and reports that the members which answer have.
     pub async fn wait_for_copies(&self) {
-        if matches!(self.files, Files::Disks(_)) {
-            // The sender lives as long as `self`.
-            let _ = self.has_copies.subscribe().wait_for(|has| *has).await;
-        }
+        self.files.wait_for_copies().await;
     }
 
     pub(crate) async fn keep_sweeping(&self) {
@@ -45,26 +43,20 @@ impl Imports {
         // Without other nodes, no request outlives a restart.
         let mut over_ms =
             if self.app.node().in_cluster() { long_ago_ms() } else { self.started_ms };
-        let mut has_failed = false;
+        let mut sweep = Sweep::default();
         loop {
             let voters = self.app.node().questions().voters();
-            let mut fetched = 0;
             // The cause was logged where it was found, and the next sweep tries again.
-            let is_done = Box::pin(self.sweep(over_ms, &mut fetched)).await.is_ok();
-            // Only a member that does not answer may have the rest, and it may never come back.
-            if is_done || (has_failed && fetched == 0) {
-                self.has_copies.send_replace(true);
-            }
-            has_failed = !is_done;
+            let is_done = Box::pin(self.sweep(over_ms, &mut sweep)).await.is_ok();
+            self.files.end_sweep(&mut sweep, is_done);
             let pause = if is_done { SWEEP_EVERY } else { SWEEP_RETRY_AFTER };
             self.app.pause_while_voters_are(&voters, pause).await;
             over_ms = long_ago_ms();
         }
     }
 
-    /// Requests that have `begun_before_ms` are over. An id starts with that time. Counts the
-    /// chunks that it has `fetched`.
-    async fn sweep(&self, begun_before_ms: u64, fetched: &mut u64) -> Result<(), Problem> {
+    /// Requests that have `begun_before_ms` are over. An id starts with that time.
+    async fn sweep(&self, begun_before_ms: u64, sweep: &mut Sweep) -> Result<(), Problem> {
         let leads = self.app.node().leads();
         if leads {
             self.forget_old().await?;
@@ -74,7 +66,7 @@ impl Imports {
             Files::Store(place) => self.sweep_uploads(place).await?,
             Files::Disks(_) => {}
         }
-        let listed = self.files.list().await?;
+        let listed = self.files.list().await.map_err(storage_problem)?;
         if !listed.is_empty() {
             self.catch_up().await?;
         }
@@ -84,48 +76,28 @@ impl Imports {
         for chunk in listed {
             let is_old = (chunk.file >> 80) < u128::from(begun_before_ms);
             if !lacking.remove(&chunk) && (ended.contains(&chunk.file) || is_old) {
-                self.files.remove(chunk).await?;
+                self.files.remove(chunk).await.map_err(storage_problem)?;
             }
         }
-        match &self.files {
-            Files::Store(_) => Ok(()),
-            Files::Disks(_) => self.fetch(Vec::from_iter(lacking), fetched).await,
+        if matches!(self.files, Files::Store(_)) {
+            return Ok(());
         }
-    }
-
-    /// The newest first, because those that a restore has lost are the oldest.
-    async fn fetch(&self, mut lacking: Vec<Chunk>, fetched: &mut u64) -> Result<(), Problem> {
+        let mut lacking = Vec::from_iter(lacking);
+        // The newest first, because those that a restore has lost are the oldest.
         lacking.sort_unstable_by_key(|chunk| Reverse(chunk.file));
-        let mut unavailable = None;
-        let mut failures = 0;
-        for chunk in lacking {
-            match self.files.read(chunk).await {
-                Ok(_) => {
-                    *fetched += 1;
-                    failures = 0;
-                }
-                Err(files::Error::Lost) => {}
-                Err(error) => {
-                    unavailable = Some(error);
-                    failures += 1;
-                }
-            }
-            if failures == CHUNK_FETCH_FAILURES_MAX {
-                break;
-            }
-        }
-        unavailable.map_or(Ok(()), |error| Err(error.into()))
+        let fetched = self.files.fetch_missing(lacking, |chunk: Chunk| vec![chunk], sweep);
+        fetched.await.map_err(storage_problem)
     }
 
     /// An upload has its record before it has a URL, so its age does not matter.
     async fn sweep_uploads(&self, place: &Place) -> Result<(), Problem> {
-        let listed = in_time(place.list(uploads::FOLDER, None)).await?;
+        let listed = in_time(place.list(uploads::FOLDER, None)).await.map_err(storage_problem)?;
         self.catch_up().await?;
         let open = Queue::of(&self.app)?.uploads.into_iter();
         let open: HashMap<_, _> = open.map(|it| (uploads::name(it.id), it.bytes)).collect();
         for object in listed {
             if open.get(&object.name).is_none_or(|announced| object.bytes > *announced) {
-                in_time(place.remove(&object.name)).await?;
+                in_time(place.remove(&object.name)).await.map_err(storage_problem)?;
             }
         }
         Ok(())
@@ -139,7 +111,7 @@ impl Imports {
                 Ok::<_, Error>(())
             });
             forgotten.await?;
-            self.files.discard(report).await;
+            self.files.discard(report.chunks().collect()).await;
         }
         Ok(())
     }

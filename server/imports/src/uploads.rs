@@ -12,7 +12,7 @@ use holdfast_contract::problem::Problem;
 use holdfast_engine::Idempotency;
 use holdfast_engine::ids::{PartnerId, UploadId};
 
-use crate::files::{self, Files, in_time};
+use crate::files::{self, Files, in_time, storage_problem};
 use crate::limits::{KEPT_PER_PARTNER_MAX, UPLOAD_MS_KEPT, UPLOADS_MAX, UPLOADS_PER_PARTNER_MAX};
 use crate::queue::{Queue, Quota, Upload, share_of};
 use crate::stored::Json;
@@ -55,7 +55,9 @@ impl Imports {
             Files::Store(place) => {
                 let now_ms = self.app.now_ms();
                 let valid_ms = expires_ms.since(now_ms);
-                let presigned = in_time(place.presign(&name(id), bytes, valid_ms)).await?;
+                let presigned = in_time(place.presign(&name(id), bytes, valid_ms))
+                    .await
+                    .map_err(storage_problem)?;
                 expires_ms = expires_ms.min(now_ms + presigned.valid_ms);
                 presigned.url
             }
@@ -132,7 +134,7 @@ impl Imports {
     pub(crate) async fn uploaded(&self, upload: &Upload) -> Result<Content<'_>, Problem> {
         let worded = |error| match error {
             files::Error::Lost => Problem::from(Fault::UploadMissing),
-            error => error.into(),
+            error => storage_problem(error),
         };
         let pieces = match (upload.file, &self.files) {
             (Some(file), files) => {
@@ -149,7 +151,7 @@ impl Imports {
 
     pub(crate) async fn discard_upload(&self, upload: &Upload) {
         if let Some(file) = upload.file {
-            self.files.discard(file).await;
+            self.files.discard(file.chunks().collect()).await;
         } else if let Files::Store(place) = &self.files {
             // If this fails, a sweep deletes it.
             let _ = in_time(place.remove(&name(upload.id))).await;

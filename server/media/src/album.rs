@@ -14,7 +14,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
 
 use crate::drawing::Drawing;
-use crate::files::{Digest, Set};
+use crate::files::{Digest, PhotoFile, Set};
 use crate::limits::{DELETED_MS_KEPT, DELETED_PER_HOTEL_MAX, FAILED_MS_KEPT};
 
 /// The photos of a hotel in their order, by hotel.
@@ -96,6 +96,12 @@ impl Row for Open {
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         Some(self.0)
+    }
+}
+
+impl Stored {
+    pub fn into_files(self) -> Vec<PhotoFile> {
+        self.digests.into_iter().map(|(name, digest)| PhotoFile { name, digest }).collect()
     }
 }
 

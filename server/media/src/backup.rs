@@ -3,11 +3,11 @@
 use futures_util::future::BoxFuture;
 use holdfast_app::clock;
 use holdfast_app::registry::ids_of;
-use holdfast_objects::on_disks::{Bundle, BundleId, OnDisks, PHOTOS, Scope};
+use holdfast_objects::on_disks::{Bundle, BundleId, OnDisks, Scope};
 
 use crate::Media;
 use crate::album::Stored;
-use crate::files::{Error, Files};
+use crate::files::Files;
 use crate::limits::PHOTO_RECENT_MS;
 
 impl OnDisks for Media {
@@ -22,17 +22,7 @@ impl OnDisks for Media {
     }
 
     fn read_bundle(&self, bundle: BundleId) -> BoxFuture<'_, Result<Bundle, String>> {
-        Box::pin(async move {
-            let stored = self.app.row::<Stored>(bundle.id).ok().flatten();
-            let mut files = Bundle::new();
-            for (name, digest) in stored.map(|it| it.digests).unwrap_or_default() {
-                match self.files.read(&name, digest).await {
-                    Ok(content) => files.push((format!("{PHOTOS}/{name}"), content)),
-                    Err(Error::Lost) => {}
-                    Err(Error::Unavailable(why)) => return Err(why),
-                }
-            }
-            Ok(files)
-        })
+        let stored = self.app.row::<Stored>(bundle.id).ok().flatten();
+        Box::pin(self.files.read_bundle(stored.map(Stored::into_files).unwrap_or_default()))
     }
 }

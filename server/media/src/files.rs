@@ -3,26 +3,24 @@
 //! **Invariant:** a name is written with one content only, and no file is used before it was
 //! compared with the digest in its record.
 
-mod disks;
-
-use std::fmt;
-use std::io::{self, ErrorKind};
-use std::path::PathBuf;
+use std::io::{self, Write};
+use std::path::Path;
+use std::{fmt, fs};
 
 use bincode::{Decode, Encode};
 use bytes::Bytes;
-use futures_util::future::try_join_all;
 use holdfast_contract::import::Fault;
 use holdfast_contract::problem::Problem;
-use holdfast_objects::{Place, StoreError};
-use holdfast_replication::{Node, Stuck};
-use tokio::time::timeout;
+use holdfast_objects::Headers;
+use holdfast_objects::files::Blob;
+pub use holdfast_objects::files::{Error, check_space, in_time};
+use holdfast_objects::on_disks::PHOTOS;
+use holdfast_replication::Topic;
 
-use self::disks::Disks;
-pub use self::disks::write_whole;
 use crate::IMMUTABLE;
-use crate::limits::PHOTO_STORE_WAIT_MAX;
 use crate::pixels::Format;
+
+pub type Files = holdfast_objects::files::Files<PhotoFile>;
 
 pub const FOLDER: &str = "files";
 
@@ -67,129 +65,53 @@ impl From<blake3::Hash> for Digest {
     }
 }
 
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("there is no intact copy")]
-    Lost,
-    #[error("{0}")]
-    Unavailable(String),
+/// One size of a photo, in one format.
+pub struct PhotoFile {
+    pub name: String,
+    pub digest: Digest,
 }
 
-impl From<StoreError> for Error {
-    fn from(error: StoreError) -> Self {
-        match error {
-            StoreError::NotFound { .. } => Self::Lost,
-            error => Self::Unavailable(error.to_string()),
-        }
+impl Blob for PhotoFile {
+    type Name = String;
+
+    const TOPIC: Topic = Topic::Photos;
+    const STORE_FOLDER: &'static str = FOLDER;
+    const DISK_FOLDER: &'static str = PHOTOS;
+
+    fn parse_name(name: &str) -> Option<String> {
+        Set::of(name).map(|_| name.to_owned())
     }
-}
 
-impl From<io::Error> for Error {
-    fn from(error: io::Error) -> Self {
-        Self::Unavailable(error.to_string())
+    fn headers(name: &Self::Name) -> Option<Headers> {
+        let format = Format::parse(name).map_or(Format::Jpeg, |(_, _, format)| format);
+        Some(Headers { content_type: format.media_type(), cache_control: IMMUTABLE })
     }
-}
 
-impl From<Error> for Problem {
-    fn from(error: Error) -> Self {
-        tracing::warn!(
-            %error,
-            "the files of photos cannot be reached: uploads wait or are answered 503, and guests \
-             may see hotels without photos. Check the object store, or the members and their disks"
-        );
-        Fault::Storage.into()
+    fn name(&self) -> String {
+        self.name.clone()
+    }
+
+    fn verify(&self, stored: &Bytes) -> Option<Bytes> {
+        (Digest::of(stored) == self.digest).then(|| stored.clone())
     }
 }
 
-/// Where this deployment keeps the files.
-pub enum Files {
-    Store(Place),
-    Disks(Disks),
+/// Logs why a file cannot be reached, and returns the answer for a client.
+pub fn storage_problem(error: Error) -> Problem {
+    tracing::warn!(
+        %error,
+        "the files of photos cannot be reached: uploads wait or are answered 503, and guests \
+         may see hotels without photos. Check the object store, or the members and their disks"
+    );
+    Fault::Storage.into()
 }
 
-impl Files {
-    pub fn new(node: Node, dir: PathBuf, store: Option<Place>) -> Self {
-        store.map_or_else(|| Self::Disks(Disks::new(node, dir)), Self::Store)
-    }
-
-    /// Makes all of them durable.
-    pub async fn write(&self, files: &[(String, Bytes)]) -> Result<(), Error> {
-        match self {
-            Self::Store(place) => {
-                try_join_all(files.iter().map(|file| put(place, file))).await.map(drop)
-            }
-            Self::Disks(disks) => disks.write(files).await,
-        }
-    }
-
-    pub async fn read(&self, name: &str, digest: Digest) -> Result<Bytes, Error> {
-        match self {
-            Self::Store(place) => {
-                let content = in_time(place.get(&object(name))).await?;
-                if Digest::of(&content) == digest { Ok(content) } else { Err(Error::Lost) }
-            }
-            Self::Disks(disks) => disks.read(name, digest).await,
-        }
-    }
-
-    /// The names in the store, or on this node's disk.
-    pub async fn list(&self) -> Result<Vec<String>, Error> {
-        match self {
-            Self::Store(place) => {
-                // It has no limit of time: there may be thousands of pages.
-                let listed = place.list(FOLDER, None).await?.into_iter();
-                Ok(listed.filter_map(|it| Some(it.name.rsplit('/').next()?.to_owned())).collect())
-            }
-            Self::Disks(disks) => disks.list().await,
-        }
-    }
-
-    /// Deletes one of [`Self::list`].
-    pub async fn remove(&self, name: &str) -> Result<(), Error> {
-        match self {
-            Self::Store(place) => in_time(place.remove(&object(name))).await,
-            Self::Disks(disks) => disks.remove(name).await,
-        }
-    }
-
-    /// Deletes files everywhere, as far as possible.
-    pub async fn discard(&self, names: Vec<String>) {
-        if let Self::Disks(disks) = self {
-            return disks.discard(names).await;
-        }
-        for name in names {
-            if self.remove(&name).await.is_err() {
-                return;
-            }
-        }
-    }
-
-    pub async fn keep_answering(&self) {
-        match self {
-            Self::Store(_) => std::future::pending().await,
-            Self::Disks(disks) => disks.keep_answering().await,
-        }
-    }
-}
-
-fn object(name: &str) -> String {
-    format!("{FOLDER}/{name}")
-}
-
-async fn put(place: &Place, (name, content): &(String, Bytes)) -> Result<(), Error> {
-    let format = Format::parse(name).map_or(Format::Jpeg, |(_, _, format)| format);
-    let headers = (format.media_type(), IMMUTABLE);
-    in_time(place.put_served(&object(name), content.clone(), headers)).await
-}
-
-/// Bounds a request to the object store.
-pub async fn in_time<T>(request: impl Future<Output = Result<T, StoreError>>) -> Result<T, Error> {
-    let late = |_| Error::Unavailable("the object store did not answer in time".to_owned());
-    Ok(timeout(PHOTO_STORE_WAIT_MAX, request).await.map_err(late)??)
-}
-
-/// Fails if the disk is full: its reserve is for the log.
-pub fn check_space(node: &Node) -> io::Result<()> {
-    let is_full = matches!(node.status().stuck, Some(Stuck::DiskFull { .. }));
-    if is_full { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
+/// Writes a file that has no digest: it appears whole or not at all. One writer at a time.
+pub fn write_whole(path: &Path, content: &[u8]) -> io::Result<()> {
+    let unfinished = path.with_file_name("unfinished");
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let mut file = fs::File::create(&unfinished)?;
+    file.write_all(content)?;
+    file.sync_all()?;
+    fs::rename(unfinished, path)
 }

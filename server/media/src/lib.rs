@@ -67,8 +67,6 @@ pub struct Media {
     seats: Seats,
     decoding: Turn,
     drawing: Turn,
-    /// Whether this node has fetched, since its start, what it lacked and could get.
-    has_copies: watch::Sender<bool>,
 }
 
 impl Media {
@@ -87,7 +85,6 @@ impl Media {
             seats: Seats::default(),
             decoding: Turn::new(runtime.clone()),
             drawing: Turn::new(runtime),
-            has_copies: watch::Sender::new(false),
         }
     }
 

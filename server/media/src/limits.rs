@@ -21,8 +21,6 @@ pub const ARRIVING_PER_PARTNER_MAX: usize = 8;
 pub const PHOTO_RECEIVE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// How long after it was made a node's own URL takes a file, or the same file again, in milliseconds.
 pub const UPLOAD_REPEAT_MS_MAX: u64 = 2 * 60 * 60 * 1_000;
-/// How long one request to the object store may take, retries included.
-pub const PHOTO_STORE_WAIT_MAX: Duration = Duration::from_secs(20);
 /// How often the leader looks for photos in the object store, while an upload is open.
 pub const UPLOADS_LOOK_EVERY: Duration = Duration::from_secs(1);
 
@@ -44,8 +42,6 @@ pub const STRAY_MS_KEPT: u64 = 60 * 60 * 1_000;
 /// Age up to which a backup looks for a photo in every round, in milliseconds. It finds older ones
 /// once an hour.
 pub const PHOTO_RECENT_MS: u64 = 3 * 60 * 60 * 1_000;
-/// Photos that cannot be fetched, one after another, before a node pauses its sweep.
-pub const PHOTO_FETCH_FAILURES_MAX: usize = 4;
 
 /// Different illustrations of one motif in one setting.
 pub const DRAWING_VARIANTS: u8 = 64;

@@ -129,11 +129,12 @@ impl Media {
         let set = Set { origin: self.origin, id: self.app.mint(0) };
         let (stem, frame) =
             (set.to_string(), sizes.first().map_or((0, 0), |largest| largest.frame));
-        let named = |it: pixels::Encoded| (it.format.name(&stem, it.frame), it.content.into());
-        let files: Vec<(String, Bytes)> = sizes.into_iter().map(named).collect();
-        self.files.write(&files).await?;
-        let digests = files.into_iter().map(|(name, content)| (name, Digest::of(&content)));
-        let stored = Stored { digests: digests.collect(), kept_until_ms: None };
+        let named = |it: pixels::Encoded| (it.format.name(&stem, it.frame), it.content);
+        let files: Vec<(String, Vec<u8>)> = sizes.into_iter().map(named).collect();
+        let digests =
+            files.iter().map(|(name, content)| (name.clone(), Digest::of(content))).collect();
+        self.files.write(files, &mut Vec::new()).await.map_err(files::storage_problem)?;
+        let stored = Stored { digests, kept_until_ms: None };
         Ok(Ok(Made { set, frame, sent, stored }))
     }
 
@@ -144,5 +145,5 @@ impl Media {
 }
 
 fn on_disk(error: io::Error) -> Problem {
-    files::Error::from(error).into()
+    files::storage_problem(error.into())
 }

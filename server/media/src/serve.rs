@@ -11,7 +11,7 @@ use tokio::task::spawn_blocking;
 use crate::Media;
 use crate::album::{Mark, Stored};
 use crate::drawing::{self, Drawing};
-use crate::files::{self, Digest, Error, Set};
+use crate::files::{self, Digest, Error, PhotoFile, Set};
 use crate::pixels::{Format, frames};
 
 /// The folder of the illustrations that this node has drawn.
@@ -49,10 +49,10 @@ impl Media {
         let stored = self.app.row::<Stored>(set.id)?.filter(|it| it.kept_until_ms.is_none());
         let found = stored.and_then(|it| it.digests.into_iter().find(|(known, _)| known == name));
         let (_, digest) = found.ok_or_else(unknown)?;
-        match self.files.read(name, digest).await {
+        match self.files.read(PhotoFile { name: name.to_owned(), digest }).await {
             Ok(content) => Ok((content, digest)),
             Err(Error::Lost) => Err(unknown()),
-            Err(error) => Err(error.into()),
+            Err(error) => Err(files::storage_problem(error)),
         }
     }
 

@@ -61,7 +61,9 @@ impl Media {
             Some(inbox) => {
                 let name = format!("{FOLDER}/{}", PhotoId(id));
                 let valid_ms = until_ms.since(now_ms);
-                let presigned = in_time(inbox.presign(&name, photo.bytes, valid_ms)).await?;
+                let presigned = in_time(inbox.presign(&name, photo.bytes, valid_ms))
+                    .await
+                    .map_err(files::storage_problem)?;
                 until_ms = until_ms.min(now_ms + presigned.valid_ms);
                 presigned.url
             }
@@ -169,14 +171,14 @@ impl Media {
 
     /// Processes and deletes what has been uploaded. One that fails does not hold up the others.
     async fn collect(&self, inbox: &Place) -> Result<(), Problem> {
-        let listed = in_time(inbox.list(FOLDER, None)).await?;
+        let listed = in_time(inbox.list(FOLDER, None)).await.map_err(files::storage_problem)?;
         if !listed.is_empty() {
             self.catch_up().await?;
         }
         let mut all = Ok(());
         for object in listed {
             all = all.and(match self.take(inbox, &object).await {
-                Ok(()) => in_time(inbox.remove(&object.name)).await.map_err(Problem::from),
+                Ok(()) => in_time(inbox.remove(&object.name)).await.map_err(files::storage_problem),
                 failed => failed,
             });
         }
@@ -192,8 +194,9 @@ impl Media {
         let Some(bytes) = self.awaited(state) else { return Ok(()) };
         let mut received = None;
         if object.bytes == bytes {
-            let pieces = in_time(inbox.stream(&object.name)).await?;
-            let pieces = pieces.map_err(|error| files::Error::from(error).into());
+            let pieces =
+                in_time(inbox.stream(&object.name)).await.map_err(files::storage_problem)?;
+            let pieces = pieces.map_err(|error| files::storage_problem(error.into()));
             // It may have been replaced since it was listed.
             received = self.receive(pieces, bytes).await?.filter(|it| it.bytes == bytes);
         }

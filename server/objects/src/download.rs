@@ -3,13 +3,18 @@
 //! The library resumes a download only in its first three minutes, and only ten times.
 //! **Invariant:** all bytes of a download belong to one version of the object.
 
+use std::path::Path as FilePath;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{StreamExt, TryStreamExt};
+use holdfast_snapshot::backup::{HEAD_BYTES, Hash, Hashing, SegmentHead};
 use object_store::path::Path;
-use object_store::{GetOptions, GetRange, GetResult, GetResultPayload, ObjectMeta, ObjectStore};
+use object_store::{
+    GetOptions, GetRange, GetResult, GetResultPayload, ObjectMeta, ObjectStore, ObjectStoreExt,
+};
+use tokio::io::AsyncWriteExt;
 use tokio::time::timeout;
 
 use crate::limits::{STORE_RESUMPTIONS_MAX, STORE_SILENCE_MAX};
@@ -26,7 +31,40 @@ struct Transfer {
 }
 
 impl Place {
-    pub(crate) async fn download(&self, name: &str) -> Result<GetResult, StoreError> {
+    pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
+        self.download(name).await?.bytes().await.inspect(|bytes| self.count(bytes))
+    }
+
+    /// The bytes of an object, piece by piece.
+    pub async fn stream(
+        &self,
+        name: &str,
+    ) -> Result<BoxStream<'static, Result<Bytes, StoreError>>, StoreError> {
+        Ok(self.download(name).await?.into_stream())
+    }
+
+    /// The header of a log segment, and its hash.
+    pub async fn head_of(&self, name: &str) -> anyhow::Result<(SegmentHead, Hash)> {
+        let head = self.store.get_range(&self.path(name), 0..HEAD_BYTES as u64).await?;
+        Ok(SegmentHead::read(&head)?)
+    }
+
+    /// Downloads an object to a file; returns its length and hash.
+    pub async fn get_file(&self, name: &str, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
+        let mut file = tokio::fs::File::create(to).await?;
+        let mut parts = self.stream(name).await?;
+        let (mut bytes, mut hash) = (0, Hashing::default());
+        while let Some(part) = parts.try_next().await? {
+            hash.update(&part);
+            self.count(&part);
+            bytes += part.len() as u64;
+            file.write_all(&part).await?;
+        }
+        file.sync_all().await?;
+        Ok((bytes, hash.hash()))
+    }
+
+    async fn download(&self, name: &str) -> Result<GetResult, StoreError> {
         self.download_with(&self.path(name), options()).await
     }
 

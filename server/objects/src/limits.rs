@@ -1,4 +1,4 @@
-//! Bounds of the object store.
+//! Bounds of the object store, and of the files on the nodes' disks.
 
 use std::time::Duration;
 
@@ -13,6 +13,12 @@ pub const STORE_PARTS_MAX: usize = 10_000;
 
 /// How long the object store may take for a small request, or send nothing of a download.
 pub const STORE_SILENCE_MAX: Duration = Duration::from_secs(30);
+
+/// How long a request to the object store may take for a photo or an import, retries included.
+pub const STORE_WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// Photos or chunks that cannot be fetched, one after another, before a node pauses its sweep.
+pub const FILE_FETCH_FAILURES_MAX: usize = 4;
 
 /// A request gets a second more for each so many bytes that it uploads.
 pub const STORE_UPLOAD_BYTES_PER_S_MIN: usize = 8 * 1024;

@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 
 use object_store::aws::AwsCredential;
 use object_store::signer::Url;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::{digest, hmac};
+
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// Signs again what the library has presigned, so that S3 takes only a body of `bytes`.
 pub fn with_length(url: &Url, credential: &AwsCredential, bytes: u64) -> Option<String> {
@@ -16,7 +19,8 @@ pub fn with_length(url: &Url, credential: &AwsCredential, bytes: u64) -> Option<
     // The library may have signed with other credentials, if it has just renewed them.
     query.insert("X-Amz-Credential".into(), format!("{}/{scope}", credential.key_id));
     query.extend(credential.token.clone().map(|token| ("X-Amz-Security-Token".to_owned(), token)));
-    let pairs = query.iter().map(|(name, value)| format!("{name}={}", percent_encoded(value)));
+    let pairs =
+        query.iter().map(|(name, value)| format!("{name}={}", utf8_percent_encode(value, ESCAPED)));
     let query = pairs.collect::<Vec<_>>().join("&");
 
     let host = url.authority();
@@ -39,17 +43,6 @@ fn mac(key: &[u8], text: &str) -> Vec<u8> {
 
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn percent_encoded(text: &str) -> String {
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    text.bytes().map(encode).collect()
 }
 
 #[cfg(test)]

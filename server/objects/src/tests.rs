@@ -1,22 +1,27 @@
 //! A place in S3, against a stand-in for its HTTP client and under a clock that only sleeps move.
 
-use std::sync::atomic::AtomicUsize;
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use futures_util::{StreamExt, stream};
+use bytes::Bytes;
+use futures_util::{StreamExt, TryStreamExt, stream};
 use http::{Method, Response};
 use http_body::Frame;
 use http_body_util::StreamBody;
 use object_store::ClientOptions;
+use object_store::aws::AmazonS3Builder;
 use object_store::client::{
-    HttpClient, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpResponseBody, HttpService,
+    HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse,
+    HttpResponseBody, HttpService,
 };
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use super::*;
 use crate::limits::{
-    PRESIGNED_TEMPORARY_MS_MAX, STORE_RESUMPTIONS_MAX, STORE_SILENCE_MAX,
+    PRESIGNED_TEMPORARY_MS_MAX, STORE_CONFLICTS_MAX, STORE_RESUMPTIONS_MAX, STORE_SILENCE_MAX,
     STORE_UPLOAD_BYTES_PER_S_MIN,
 };
 

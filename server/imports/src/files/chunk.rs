@@ -4,7 +4,11 @@ use std::fmt;
 
 use bincode::{Decode, Encode};
 use bytes::Bytes;
+use holdfast_objects::files::Blob;
+use holdfast_objects::on_disks::IMPORTS;
+use holdfast_replication::Topic;
 
+/// Nodes of different builds exchange its encoding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Encode, Decode)]
 pub struct Chunk {
     pub file: u128,
@@ -12,24 +16,35 @@ pub struct Chunk {
     pub number: u64,
 }
 
-impl Chunk {
-    pub fn named(name: &str) -> Option<Self> {
+impl Blob for Chunk {
+    type Name = Self;
+
+    const TOPIC: Topic = Topic::Files;
+    const STORE_FOLDER: &'static str = "chunks";
+    const DISK_FOLDER: &'static str = IMPORTS;
+
+    fn parse_name(name: &str) -> Option<Self> {
         let (file, number) = name.split_once('.')?;
         Some(Self { file: u128::from_str_radix(file, 16).ok()?, number: number.parse().ok()? })
     }
 
+    fn name(&self) -> Self {
+        *self
+    }
+
+    fn verify(&self, sealed: &Bytes) -> Option<Bytes> {
+        let (content, hash) = sealed.split_last_chunk::<{ blake3::OUT_LEN }>()?;
+        (self.checksum(content) == *hash).then(|| sealed.slice(..content.len()))
+    }
+}
+
+impl Chunk {
     /// The bytes to store.
     pub fn seal(self, content: &[u8]) -> Vec<u8> {
-        [content, self.hash(content).as_bytes()].concat()
+        [content, self.checksum(content).as_bytes()].concat()
     }
 
-    /// The content of stored bytes, unless they are damaged.
-    pub fn open(self, sealed: &Bytes) -> Option<Bytes> {
-        let (content, hash) = sealed.split_last_chunk::<{ blake3::OUT_LEN }>()?;
-        (self.hash(content) == *hash).then(|| sealed.slice(..content.len()))
-    }
-
-    fn hash(self, content: &[u8]) -> blake3::Hash {
+    fn checksum(self, content: &[u8]) -> blake3::Hash {
         blake3::Hasher::new().update(self.to_string().as_bytes()).update(content).finalize()
     }
 }
@@ -48,13 +63,13 @@ mod tests {
     fn a_chunk_that_is_damaged_cut_or_misplaced_has_no_content() {
         let chunk = Chunk { file: 7, number: 1 };
         let sealed = Bytes::from(chunk.seal(b"rooms"));
-        assert_eq!(chunk.open(&sealed).unwrap(), "rooms");
-        assert_eq!(Chunk { number: 2, ..chunk }.open(&sealed), None);
+        assert_eq!(chunk.verify(&sealed).unwrap(), "rooms");
+        assert_eq!(Chunk { number: 2, ..chunk }.verify(&sealed), None);
         for at in 0..sealed.len() {
             let mut damaged = sealed.to_vec();
             damaged[at] ^= 1;
             assert_eq!(
-                (chunk.open(&damaged.into()), chunk.open(&sealed.slice(..at))),
+                (chunk.verify(&damaged.into()), chunk.verify(&sealed.slice(..at))),
                 (None, None)
             );
         }

@@ -85,7 +85,7 @@ impl<'a> Run<'a> {
                 (_, Err(problem)) => return Ok(Some(problem.into())),
                 (Err(files::Error::Lost), _) => return Ok(Some(Fault::FileLost.into())),
                 (Err(_), _) if self.is_overdue() => return Ok(Some(Fault::Storage.into())),
-                (Err(error), _) => return Err(error.into()),
+                (Err(error), _) => return Err(files::storage_problem(error)),
             };
             let progress = &mut self.job.progress;
             let is_next_chunk = progress.bytes_read < file.bytes_read;
@@ -189,12 +189,12 @@ impl<'a> Run<'a> {
         self.results.settle(&mut self.job.progress);
         let (errors, language) = (&self.results.errors, self.job.language.0);
         let lacks_errors = self.job.progress.counts.0.rejected > errors.len() as u64;
-        let mut reporter = Reporter::new(files.create(app.mint(0)), lacks_errors);
+        let mut reporter = Reporter::new(files::Writer::new(files, app.mint(0)), lacks_errors);
         let worded = errors.clone().into_iter().map(|error| error.in_language(language));
         if let Err(error) = reporter.write(worded, self.copy.as_deref()).await {
-            files.discard(reporter.report().file).await;
+            files.discard(reporter.report().file.chunks().collect()).await;
             if !self.is_overdue() {
-                return Err(error.into());
+                return Err(files::storage_problem(error));
             }
         }
         let (id, report) = (self.job.file.id, reporter.report());
@@ -218,7 +218,7 @@ impl<'a> Run<'a> {
         metrics::counter!("holdfast_imports_total", "result" => result).increment(1);
         // With a backup, a sweep deletes it later.
         if self.imports.backup_grace_ms.get().is_none() {
-            files.discard(self.job.file).await;
+            files.discard(self.job.file.chunks().collect()).await;
         }
         Ok(())
     }

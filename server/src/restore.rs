@@ -25,12 +25,12 @@ use crate::limits::BACKUP_SEGMENTS_AHEAD;
 use holdfast_backup::plan::{At, Plan};
 use holdfast_backup::survey::Survey;
 use holdfast_backup::{audit, erasures, files, plan};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 
 /// What to restore, and where.
 #[derive(Debug)]
 pub struct Asked {
-    pub from: Place,
+    pub from: Store,
     pub at: At,
     pub nodes: Vec<NewNode>,
     /// Keys of the original cluster.
@@ -194,7 +194,7 @@ impl Making {
     }
 
     /// Fetches the snapshot and starts every directory with it.
-    async fn snapshot(&mut self, from: &Place, base: &Manifest) -> anyhow::Result<()> {
+    async fn snapshot(&mut self, from: &Store, base: &Manifest) -> anyhow::Result<()> {
         let Some((first, _)) = self.nodes.first() else { return Ok(()) };
         let downloads = first.log_dir().with_extension("fetched");
         let fetched = holdfast_backup::snapshot::fetch(from, base, &downloads).await?;

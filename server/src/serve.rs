@@ -34,7 +34,7 @@ use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
 use holdfast_http::{listen, ops_thread, recorder, tls};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_payments::Worker;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
 use holdfast_replication::{
@@ -333,14 +333,14 @@ async fn ops_with_tls(config: &Config) -> Result<Option<(Listener, Arc<Tls>)>, E
     Ok(Some((listener.over(Some(tls.clone())), tls)))
 }
 
-fn place_of_media(config: &Config) -> Result<Option<Place>, Error> {
-    let media = config.media_store.as_deref().map(|store| Place::open(store, false));
+fn place_of_media(config: &Config) -> Result<Option<Store>, Error> {
+    let media = config.media_store.as_deref().map(|store| Store::open(store, false));
     media.transpose().map_err(Error::Media)
 }
 
-fn place_of_backup(config: &Config) -> Result<Option<(Place, config::Backup)>, Error> {
+fn place_of_backup(config: &Config) -> Result<Option<(Store, config::Backup)>, Error> {
     let Some(settings) = config.backup.clone() else { return Ok(None) };
-    let place = Place::open(&settings.to, true);
+    let place = Store::open(&settings.to, true);
     let place = place.map_err(|error| Error::Backup(format!("{error:#}")))?;
     Ok(Some((place, settings)))
 }

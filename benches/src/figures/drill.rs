@@ -14,7 +14,7 @@ use holdfast_replication::{Node, Options};
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::backup::archiver::{Archiver, Source};
 use holdfast_server::backup::keeper::{Keeper, Told};
-use holdfast_server::backup::place::Place;
+use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::client::{Client, Limits, Request};
@@ -159,7 +159,7 @@ impl Lost {
     /// Starts a backup, lets guests create holds while it continues, and removes the cluster.
     async fn lose(mut self, scale: Scale) -> anyhow::Result<Record> {
         let source = Source {
-            place: Place::open(&place(&self.dir), true)?,
+            place: Store::open(&place(&self.dir), true)?,
             node: self.node.clone(),
             audit: None,
             files: Vec::new(),
@@ -256,7 +256,7 @@ async fn restored(dir: &Path) -> anyhow::Result<(Made, Vec<PathBuf>)> {
         let Config { data_dir, cluster, .. } = Config::load(Some(file), &Flags::default())?;
         nodes.push(NewNode { data_dir, cluster });
     }
-    let from = Place::open(&place(dir), false)?;
+    let from = Store::open(&place(dir), false)?;
     let keys = SharedKeys::read(&dir.join("keys"))?;
     let made =
         restore(&Asked { from, at: At::Latest, nodes, keys, erasures: Default::default() }, |_| {})

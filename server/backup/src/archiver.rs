@@ -18,7 +18,7 @@ use holdfast_snapshot::backup::{
 };
 
 use holdfast_objects::on_disks::OnDisks;
-use holdfast_objects::{Place, StoreError, Written};
+use holdfast_objects::{Store, StoreError, Written};
 
 use crate::files::Copier;
 
@@ -77,7 +77,7 @@ pub struct Done {
 /// What to back up, and where to. Clones refer to the same backup.
 #[derive(Clone)]
 pub struct Source {
-    pub place: Place,
+    pub place: Store,
     pub node: Node,
     /// `None` for a node that keeps no audit trail.
     pub audit: Option<Audit>,

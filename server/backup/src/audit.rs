@@ -9,7 +9,7 @@ use anyhow::ensure;
 use holdfast_app::clock;
 use holdfast_audit::limits::AUDIT_KEPT_MS;
 use holdfast_audit::{Audit, Segment, Span};
-use holdfast_objects::{Listed, Place, StoreError};
+use holdfast_objects::{Listed, Store, StoreError};
 use tokio::task::block_in_place;
 
 use crate::sealed;
@@ -18,7 +18,7 @@ const FOLDER: &str = "audit";
 const LISTS: &str = "audit-lists";
 
 /// Uploads what the place lacks, up to and including entry `through`.
-pub(crate) async fn write(audit: &Audit, place: &Place, through: u64) -> Result<(), StoreError> {
+pub(crate) async fn write(audit: &Audit, place: &Store, through: u64) -> Result<(), StoreError> {
     let present = segments(place).await?.into_iter().map(|(span, _)| span);
     for mut lacking in Span::through(through).without(present) {
         loop {
@@ -44,7 +44,7 @@ pub(crate) async fn write(audit: &Audit, place: &Place, through: u64) -> Result<
 }
 
 /// Records which segments the place has at the snapshot of entry `index`, instead of earlier lists.
-pub(crate) async fn write_list(place: &Place, index: u64) -> Result<(), StoreError> {
+pub(crate) async fn write_list(place: &Store, index: u64) -> Result<(), StoreError> {
     let mut body = Vec::new();
     for listed in place.list(FOLDER, None).await? {
         sealed::put_bytes(&mut body, listed.name.as_bytes());
@@ -74,7 +74,7 @@ fn spans_of_list(mut body: &[u8], now_ms: u64) -> Option<Vec<Span>> {
 /// Copies the audit trail up to and including entry `through` to the log directories of new nodes.
 /// A damaged segment is reported to `tell` and left out.
 pub async fn restore(
-    place: &Place,
+    place: &Store,
     through: u64,
     log_dirs: &[PathBuf],
     tell: impl Fn(&str),
@@ -110,7 +110,7 @@ pub async fn restore(
 }
 
 /// Reads every segment; returns the problems as text.
-pub(crate) async fn verify(place: &Place) -> Result<Vec<String>, StoreError> {
+pub(crate) async fn verify(place: &Store) -> Result<Vec<String>, StoreError> {
     let mut wrong = Vec::new();
     let mut expected = Vec::new();
     // Earlier builds wrote no list.
@@ -140,7 +140,7 @@ pub(crate) async fn verify(place: &Place) -> Result<Vec<String>, StoreError> {
 }
 
 /// Removes expired segments; returns how many.
-pub(crate) async fn sweep(place: &Place, now_ms: u64) -> Result<u64, StoreError> {
+pub(crate) async fn sweep(place: &Store, now_ms: u64) -> Result<u64, StoreError> {
     let listed = place.list(FOLDER, None).await?;
     let expired = expired(&listed, now_ms);
     for listed in listed.iter().take(expired) {
@@ -157,7 +157,7 @@ fn expired(listed: &[Listed], now_ms: u64) -> usize {
 }
 
 /// Sorted by their beginning. Those of two nodes that wrote at the same time may overlap.
-async fn segments(place: &Place) -> Result<Vec<(Span, String)>, StoreError> {
+async fn segments(place: &Store) -> Result<Vec<(Span, String)>, StoreError> {
     let listed = place.list(FOLDER, None).await?.into_iter();
     Ok(listed.filter_map(|it| Some((Span::of_name(&it.name)?, it.name))).collect())
 }

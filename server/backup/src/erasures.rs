@@ -6,7 +6,7 @@
 use holdfast_app::erasure::{Erasure, List};
 use holdfast_app::registry::{Row, ids_of};
 use holdfast_engine::{Reader, codec};
-use holdfast_objects::{Place, StoreError};
+use holdfast_objects::{Store, StoreError};
 use holdfast_snapshot::backup::index_of;
 
 const FOLDER: &str = "erasures";
@@ -15,7 +15,7 @@ const FOLDER: &str = "erasures";
 #[derive(Debug, Default)]
 pub struct Sources {
     /// Later backups of the same deployment.
-    pub places: Vec<Place>,
+    pub places: Vec<Store>,
     /// Whether to restore even if some are damaged or missing.
     pub accept_loss: bool,
 }
@@ -24,7 +24,7 @@ pub struct Sources {
 /// the store is asked only after a new one.
 pub(crate) async fn write(
     state: &Reader,
-    place: &Place,
+    place: &Store,
     known: &mut usize,
 ) -> Result<(), StoreError> {
     if state.registry().count(Erasure::TABLE as u8) == *known {
@@ -56,7 +56,7 @@ pub(crate) async fn write(
 }
 
 /// The erasures of all these places together, and the problems as text.
-pub async fn read(places: &[&Place]) -> Result<(List, Vec<String>), StoreError> {
+pub async fn read(places: &[&Store]) -> Result<(List, Vec<String>), StoreError> {
     let (mut all, mut wrong) = (List::default(), Vec::new());
     for place in places {
         for listed in place.list(FOLDER, None).await? {

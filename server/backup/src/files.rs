@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 use futures_util::future::join_all;
 use holdfast_objects::on_disks::BundleId;
-use holdfast_objects::{Place, StoreError, private};
+use holdfast_objects::{Store, StoreError, private};
 use tokio::task::block_in_place;
 
 pub use self::copier::Copier;
@@ -30,7 +30,7 @@ pub struct Restored {
 /// Copies the files that the state after entry `index` needs to the data directories of new nodes.
 /// A missing or damaged bundle is reported to `tell` and left out.
 pub async fn restore(
-    place: &Place,
+    place: &Store,
     index: u64,
     data_dirs: &[PathBuf],
     tell: impl Fn(&str),
@@ -61,7 +61,7 @@ pub async fn restore(
 
 /// Reads every bundle that an entry from `oldest` on needs. Returns how many files they have, and
 /// the problems as text.
-pub(crate) async fn verify(place: &Place, oldest: u64) -> Result<(u64, Vec<String>), StoreError> {
+pub(crate) async fn verify(place: &Store, oldest: u64) -> Result<(u64, Vec<String>), StoreError> {
     let mut ledger = Ledger::read(place).await?;
     ledger.adopt(&bundle::list(place).await?);
     let needed = ledger.bundles.iter().filter(|(_, needed)| needed.end > oldest);

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_snapshot::backup::{ARCHIVE, Manifest, archive_name};
 use holdfast_snapshot::{ArchiveSegment, Shelf, read_meta};
 use tokio::task::{block_in_place, spawn_blocking};
@@ -45,7 +45,7 @@ pub struct Fetched {
 
 /// Downloads a snapshot into `dir`, with those of its segments that are not there yet, and checks
 /// their hashes.
-pub async fn fetch(place: &Place, manifest: &Manifest, dir: &Path) -> anyhow::Result<Fetched> {
+pub async fn fetch(place: &Store, manifest: &Manifest, dir: &Path) -> anyhow::Result<Fetched> {
     let shelf = Shelf::open(dir)?;
     let path = shelf.path_of(manifest.index);
     let (mut bytes, contents) = place.get_file(&manifest.name, &path).await?;

@@ -15,7 +15,7 @@ use holdfast_snapshot::backup::{
 };
 
 use crate::limits::BACKUP_READS_TOGETHER;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 
 /// A backup, according to its manifests and headers.
 #[derive(Debug)]
@@ -51,7 +51,7 @@ impl fmt::Display for Span {
 }
 
 impl Survey {
-    pub async fn read(place: &Place) -> anyhow::Result<Self> {
+    pub async fn read(place: &Store) -> anyhow::Result<Self> {
         let mut wrong = Vec::new();
         let (mut snapshots, mut bytes) = (Vec::new(), 0);
         for listed in place.list(MANIFESTS, None).await? {

@@ -13,7 +13,7 @@ use holdfast_replication::backup::{Replay, StoredEntry};
 use holdfast_snapshot::backup::{Manifest, Segment};
 
 use super::survey::Survey;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 
 /// The result of a verification.
 #[derive(Debug)]
@@ -33,7 +33,7 @@ pub struct Verified {
 /// Reads the whole backup; `scratch` is a directory with space for a snapshot and the archive. Keeps
 /// two states in memory.
 pub async fn verify(
-    place: &Place,
+    place: &Store,
     scratch: &Path,
     tell: impl Fn(&str),
 ) -> anyhow::Result<Verified> {
@@ -86,7 +86,7 @@ pub async fn verify(
     Ok(Verified { survey, snapshots, entries: state.entries, files, last, wrong })
 }
 
-async fn fetch(place: &Place, scratch: &Path, manifest: &Manifest) -> anyhow::Result<Replay> {
+async fn fetch(place: &Store, scratch: &Path, manifest: &Manifest) -> anyhow::Result<Replay> {
     let path = crate::snapshot::fetch(place, manifest, &scratch.join("snapshots")).await?.path;
     let replay = tokio::task::block_in_place(|| Replay::begin(&path))?;
     std::fs::remove_file(&path)?;
@@ -118,7 +118,7 @@ impl Replaying {
             .then(|| format!("{name}: its state differs from the replayed log's at {index}"))
     }
 
-    async fn segment(&mut self, place: &Place, name: &str) -> anyhow::Result<()> {
+    async fn segment(&mut self, place: &Store, name: &str) -> anyhow::Result<()> {
         let bytes = place.get(name).await?;
         let segment = Segment::read(&bytes)?;
         let Some(replay) = &mut self.replay else { return Ok(()) };

@@ -20,7 +20,7 @@ pub struct Settings {
     /// The external issuer, if there is one.
     pub oidc: Option<holdfast_oidc::Settings>,
     /// The object store for uploaded files; `None`: the data directories of the nodes.
-    pub media: Option<holdfast_objects::Place>,
+    pub media: Option<holdfast_objects::Store>,
     /// Where guests fetch photos; `None`: from the nodes.
     pub media_url: Option<String>,
     /// `None`: there is no mirror.

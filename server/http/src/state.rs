@@ -18,7 +18,7 @@ use holdfast_identity::Identity;
 use holdfast_imports::Imports;
 use holdfast_media::Media;
 use holdfast_mirror::Mirror;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_outbox::mail::Queue;
 use holdfast_outbox::{Mailer, Webhooks};
 use holdfast_payments::inbox::Inbox;
@@ -282,7 +282,7 @@ impl AppState {
     }
 
     /// This node's log and state, for a backup at `place`.
-    pub fn backup_source(&self, place: Place) -> Source {
+    pub fn backup_source(&self, place: Store) -> Source {
         let (cluster, keys) = self.0.backed_up_as;
         Source {
             place,

@@ -26,7 +26,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{ImportId, PartnerId};
 use holdfast_objects::aws::Client;
-use holdfast_objects::{Place, StoreError};
+use holdfast_objects::{Store, StoreError};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -54,7 +54,7 @@ pub struct Inbox {
     queue: String,
     /// `s3://bucket/prefix/inbox/`
     url: String,
-    place: Place,
+    place: Store,
 }
 
 /// A version of an object has got its job. Stored by [`Object::id`], and until this time.
@@ -88,7 +88,7 @@ impl From<Problem> for Setback {
 
 impl Inbox {
     /// `store` is the URL of `place`, which has the folder of the inbox.
-    pub fn new(client: Client, queue: String, store: &str, place: &Place) -> Self {
+    pub fn new(client: Client, queue: String, store: &str, place: &Store) -> Self {
         let url = format!("{}/{FOLDER}/", store.trim_end_matches('/'));
         Self { client, queue, url, place: place.within(FOLDER) }
     }

@@ -24,7 +24,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use holdfast_app::{App, clock};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_objects::presign::Tokens;
 use tokio::sync::watch;
 
@@ -49,7 +49,7 @@ pub struct Imports {
 
 impl Imports {
     /// Files go to `store`, or without one to the `dir` of each node. `secret` signs upload URLs.
-    pub fn new(app: App, dir: PathBuf, store: Option<Place>, secret: &[u8; 32]) -> Self {
+    pub fn new(app: App, dir: PathBuf, store: Option<Store>, secret: &[u8; 32]) -> Self {
         Self {
             files: Files::new(app.node().clone(), dir, store),
             app,

@@ -10,7 +10,7 @@ use holdfast_app::{Error, clock};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::PartnerId;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_objects::files::Sweep;
 
 use crate::files::{Chunk, File, Files, in_time, storage_problem};
@@ -90,7 +90,7 @@ impl Imports {
     }
 
     /// An upload has its record before it has a URL, so its age does not matter.
-    async fn sweep_uploads(&self, place: &Place) -> Result<(), Problem> {
+    async fn sweep_uploads(&self, place: &Store) -> Result<(), Problem> {
         let listed = in_time(place.list(uploads::FOLDER, None)).await.map_err(storage_problem)?;
         self.catch_up().await?;
         let open = Queue::of(&self.app)?.uploads.into_iter();

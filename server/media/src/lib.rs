@@ -23,7 +23,7 @@ use std::sync::Arc;
 
 use holdfast_app::App;
 use holdfast_contract::problem::Problem;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_objects::presign::Tokens;
 use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, watch};
@@ -43,7 +43,7 @@ pub struct Options<'a> {
     /// On this node's disk.
     pub dir: PathBuf,
     /// `None`: the files lie in the `dir` of each node.
-    pub store: Option<Place>,
+    pub store: Option<Store>,
     /// Stands for [`PATH`] in the URLs of uploaded photos; without a slash at its end.
     pub public_url: Option<String>,
     pub cluster_id: &'a str,
@@ -59,7 +59,7 @@ pub struct Media {
     dir: PathBuf,
     files: Files,
     /// Where the object store takes presigned uploads.
-    inbox: Option<Place>,
+    inbox: Option<Store>,
     /// Marks the files that this cluster writes. It deletes no others from a shared bucket.
     origin: u32,
     public_url: String,

@@ -15,7 +15,7 @@ use holdfast_contract::problem::Problem;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::HotelId;
-use holdfast_objects::{Listed, Place};
+use holdfast_objects::{Listed, Store};
 use tokio::time::sleep;
 
 use crate::Media;
@@ -170,7 +170,7 @@ impl Media {
     }
 
     /// Processes and deletes what has been uploaded. One that fails does not hold up the others.
-    async fn collect(&self, inbox: &Place) -> Result<(), Problem> {
+    async fn collect(&self, inbox: &Store) -> Result<(), Problem> {
         let listed = in_time(inbox.list(FOLDER, None)).await.map_err(files::storage_problem)?;
         if !listed.is_empty() {
             self.catch_up().await?;
@@ -186,7 +186,7 @@ impl Media {
     }
 
     /// Settles the photo of an object, if one waits for it.
-    async fn take(&self, inbox: &Place, object: &Listed) -> Result<(), Problem> {
+    async fn take(&self, inbox: &Store, object: &Listed) -> Result<(), Problem> {
         let id = object.name.rsplit('/').next().and_then(|id| id.parse().ok());
         let Some((id, (hotel, state))) = id.and_then(|id| Some((id, self.state_of(id)?))) else {
             return Ok(());

@@ -19,7 +19,7 @@ use tokio::time::timeout;
 
 use crate::limits::{STORE_RESUMPTIONS_MAX, STORE_SILENCE_MAX};
 use crate::requests::Download;
-use crate::{Place, StoreError};
+use crate::{Store, StoreError};
 
 struct Transfer {
     store: Arc<dyn ObjectStore>,
@@ -30,7 +30,7 @@ struct Transfer {
     received: u64,
 }
 
-impl Place {
+impl Store {
     pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
         self.download(name).await?.bytes().await.inspect(|bytes| self.count(bytes))
     }

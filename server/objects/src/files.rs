@@ -21,7 +21,7 @@ pub use self::disks::{Disks, check_space};
 pub use self::sweep::Sweep;
 use crate::limits::STORE_WAIT_MAX;
 use crate::on_disks::Bundle;
-use crate::{Headers, Place, StoreError};
+use crate::{Headers, Store, StoreError};
 
 /// Refers to a file of one kind, and knows enough to check its content.
 pub trait Blob: Send + Sync + 'static {
@@ -73,7 +73,7 @@ impl From<io::Error> for Error {
 
 /// Where this deployment keeps the files of one kind.
 pub enum Files<B> {
-    Store(Place),
+    Store(Store),
     Disks(Disks<B>),
 }
 
@@ -91,7 +91,7 @@ impl Verified {
 
 impl<B: Blob> Files<B> {
     /// Files go to `store`, or without one to `dir`, which is each node's [`Blob::DISK_FOLDER`].
-    pub fn new(node: Node, dir: PathBuf, store: Option<Place>) -> Self {
+    pub fn new(node: Node, dir: PathBuf, store: Option<Store>) -> Self {
         store.map_or_else(|| Self::Disks(Disks::new(node, dir)), Self::Store)
     }
 
@@ -188,7 +188,7 @@ impl<B: Blob> Files<B> {
 }
 
 async fn put(
-    store: &Place,
+    store: &Store,
     key: String,
     stored: Vec<u8>,
     headers: Option<Headers>,

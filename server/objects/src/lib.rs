@@ -1,6 +1,6 @@
 //! Files in a directory, on a quorum's disks or in S3.
 //!
-//! [`Place`] is an object store or a directory. [`files::Files`] keeps the files of a feature in
+//! [`Store`] is an object store or a directory. [`files::Files`] keeps the files of a feature in
 //! one, or else on the nodes' disks. Credentials come only from the environment
 //! (`AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY`, `AWS_REGION`, `AWS_ENDPOINT`, …) and are never
 //! printed.
@@ -22,5 +22,5 @@ mod versions;
 
 pub use object_store::Error as StoreError;
 
-pub use self::store::{Listed, Place};
+pub use self::store::{Listed, Store};
 pub use self::upload::{Headers, Written};

@@ -8,7 +8,7 @@ use std::time::Duration;
 use object_store::signer::{Method, Signer};
 
 use crate::limits::PRESIGNED_TEMPORARY_MS_MAX;
-use crate::{Place, StoreError, signature};
+use crate::{Store, StoreError, signature};
 
 const CONTEXT: &str = "holdfast upload tokens 1";
 const PREFIX: &str = "hfu_";
@@ -19,7 +19,7 @@ pub struct Presigned {
     pub valid_ms: u64,
 }
 
-impl Place {
+impl Store {
     /// The URL for a `PUT` of exactly `bytes`; a directory has none.
     pub async fn presign(
         &self,

@@ -55,7 +55,7 @@ mod tests {
     use holdfast_snapshot::backup::Hash;
 
     use super::*;
-    use crate::Place;
+    use crate::Store;
 
     fn mode(path: &Path) -> u32 {
         fs::metadata(path).unwrap().permissions().mode() & 0o7777
@@ -65,7 +65,7 @@ mod tests {
     async fn what_is_written_to_a_directory_is_private() {
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path().join("backup");
-        let place = Place::open(root.to_str().unwrap(), true).unwrap();
+        let place = Store::open(root.to_str().unwrap(), true).unwrap();
         assert_eq!(place.put_once("log/a", b"one".to_vec()).await.unwrap(), Written::Now);
         assert_eq!(place.put_once("log/a", b"two".to_vec()).await.unwrap(), Written::Before);
         let file = File::open(root.join("log/a")).unwrap();
@@ -94,7 +94,7 @@ mod tests {
             let dir = tempfile::tempdir().unwrap();
             fs::create_dir(dir.path().join(inside)).unwrap();
             fs::set_permissions(dir.path(), Permissions::from_mode(before)).unwrap();
-            Place::open(dir.path().to_str().unwrap(), true).unwrap();
+            Store::open(dir.path().to_str().unwrap(), true).unwrap();
             assert_eq!(mode(dir.path()), after, "{inside}");
         }
     }

@@ -19,7 +19,7 @@ use crate::{StoreError, private};
 
 /// The place of one backup, or of uploaded files. Clones refer to the same place.
 #[derive(Clone)]
-pub struct Place {
+pub struct Store {
     pub(crate) store: Arc<dyn ObjectStore>,
     /// The same store, if it is S3.
     pub(crate) signer: Option<Arc<AmazonS3>>,
@@ -41,7 +41,7 @@ pub struct Listed {
     pub written_ms: u64,
 }
 
-impl Place {
+impl Store {
     /// Opens `s3://bucket/prefix`, `file:///directory` or a directory. `make` creates a missing
     /// directory, and closes one to other users that is empty or has a backup.
     pub fn open(at: &str, make: bool) -> anyhow::Result<Self> {
@@ -154,14 +154,14 @@ fn below(prefix: &Path, location: &Path) -> String {
     rest.trim_start_matches('/').to_owned()
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for Store {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(&self.shown)
     }
 }
 
-impl fmt::Debug for Place {
+impl fmt::Debug for Store {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "Place({})", self.shown)
+        write!(out, "Store({})", self.shown)
     }
 }

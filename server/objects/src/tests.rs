@@ -62,10 +62,10 @@ fn settings() -> AmazonS3Builder {
 }
 
 /// The place, and what counts its requests.
-fn open(settings: AmazonS3Builder, script: Script) -> (Place, impl Fn() -> usize) {
+fn open(settings: AmazonS3Builder, script: Script) -> (Store, impl Fn() -> usize) {
     let requests = Arc::new(AtomicUsize::new(0));
     let stand_in = StandIn { script, requests: requests.clone() };
-    let place = Place::s3("s3://bucket", settings, stand_in).unwrap();
+    let place = Store::s3("s3://bucket", settings, stand_in).unwrap();
     (place, move || requests.load(Ordering::Relaxed))
 }
 

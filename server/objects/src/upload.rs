@@ -18,7 +18,7 @@ use crate::limits::{
     STORE_PARTS_MAX,
 };
 use crate::requests::lacks_conditional_writes;
-use crate::{Place, StoreError, private};
+use crate::{Store, StoreError, private};
 
 /// The result of writing an object once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub struct Headers {
     pub cache_control: &'static str,
 }
 
-impl Place {
+impl Store {
     /// Writes an object unless its name is taken.
     pub async fn put_once(&self, name: &str, bytes: Vec<u8>) -> Result<Written, StoreError> {
         self.count(&bytes);
@@ -117,8 +117,8 @@ impl Place {
     }
 }
 
-/// [`Place::put_file`] for a directory. Blocks.
-fn copy(place: &Place, mut from: std::fs::File, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
+/// [`Store::put_file`] for a directory. Blocks.
+fn copy(place: &Store, mut from: std::fs::File, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
     let mut bytes = 0;
     let mut hash = Hashing::default();
     let mut part = vec![0; BACKUP_PART_BYTES];
@@ -142,7 +142,7 @@ fn copy(place: &Place, mut from: std::fs::File, to: &FilePath) -> anyhow::Result
 }
 
 async fn send(
-    place: &Place,
+    place: &Store,
     mut file: tokio::fs::File,
     writer: &mut WriteMultipart,
 ) -> anyhow::Result<(u64, Hash)> {

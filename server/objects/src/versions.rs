@@ -5,9 +5,9 @@ use futures_util::stream::BoxStream;
 use object_store::GetOptions;
 use object_store::path::Path;
 
-use crate::{Place, StoreError, download};
+use crate::{Store, StoreError, download};
 
-impl Place {
+impl Store {
     /// The length and the bytes of a `version`, or else of the object while it has this `e_tag`.
     /// Unlike in other operations, no character of `name` is escaped.
     pub async fn stream_version(

@@ -6,7 +6,7 @@
 use std::io::{self, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};
 
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use indicatif::{HumanBytes, ProgressBar, ProgressState, ProgressStyle};
 
 use crate::limits::{PROGRESS_DRAW_EVERY, PROGRESS_LINE_EVERY};
@@ -21,7 +21,7 @@ pub struct Progress {
 impl Progress {
     /// Counts the bytes that are read from `place`, if there is one. The first step gets no line,
     /// so that a command that fails at once prints only its error.
-    pub fn start(step: &str, place: Option<Place>) -> Self {
+    pub fn start(step: &str, place: Option<Store>) -> Self {
         let style = ProgressStyle::with_template("{spinner} {msg}{so_far}, {elapsed}");
         let style = style.unwrap_or_else(|_| ProgressStyle::default_spinner());
         let style =

@@ -3,7 +3,7 @@
 //! **Invariant**: only the first seed restores, and not after the new cluster has begun its backup.
 
 use anyhow::{Context, ensure};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_snapshot::backup::{MANIFESTS, Manifest};
 
 use crate::config::Config;
@@ -33,7 +33,7 @@ pub async fn reason_to_skip(config: &Config) -> anyhow::Result<Option<&'static s
 
 async fn has_own_backup(config: &Config, cluster: u128) -> anyhow::Result<bool> {
     let Some(backup) = &config.backup else { return Ok(false) };
-    let place = Place::open(&backup.to, true)?;
+    let place = Store::open(&backup.to, true)?;
     let listed = place.list(MANIFESTS, None).await.context("cannot read backup.to")?;
     let Some(newest) = listed.last() else { return Ok(false) };
     let manifest = Manifest::read(&place.get(&newest.name).await?).ok();

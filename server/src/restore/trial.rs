@@ -9,7 +9,7 @@ use anyhow::{Context, bail, ensure};
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_engine::digest::Digest;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Node, Options};
 
@@ -18,7 +18,7 @@ use crate::data_dir::{DataDir, SharedKeys};
 
 #[derive(Debug)]
 pub struct Trial<'a> {
-    pub from: &'a Place,
+    pub from: &'a Store,
     /// The entry to restore and the digest that it must have; `None`: the latest, whatever it has.
     pub expected: Option<(u64, Digest)>,
     /// The saved keys, if they are to be checked too.

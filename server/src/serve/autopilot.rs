@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::future::BoxFuture;
 use holdfast_http::state::AppState;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_replication::{Autopilot, Host};
 use holdfast_snapshot::backup::MANIFESTS;
 use tokio::sync::watch;
@@ -41,7 +41,7 @@ impl Copies {
 pub(super) fn options(
     config: &Config,
     data_dir: &DataDir,
-    backup: Option<Place>,
+    backup: Option<Store>,
     copies: Copies,
 ) -> Result<Option<Autopilot>, Error> {
     let Some(cluster) = &config.cluster else { return Ok(None) };
@@ -76,7 +76,7 @@ fn address_towards<'a>(
 
 struct Machine {
     data_dir: PathBuf,
-    backup: Option<Place>,
+    backup: Option<Store>,
     copies: Copies,
 }
 

@@ -3,7 +3,7 @@
 use anyhow::Context;
 use holdfast_http::state::AppState;
 use holdfast_imports::Inbox;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_objects::aws::{Client, EVENTBRIDGE, SES};
 use holdfast_outbox::mail::settings::Settings;
 use holdfast_outbox::publish::{self, Publisher, Target};
@@ -19,7 +19,7 @@ pub struct Queues {
 
 impl Queues {
     /// Makes no call, so a node starts while the services are down.
-    pub fn open(config: &Config, media: Option<&Place>) -> anyhow::Result<Self> {
+    pub fn open(config: &Config, media: Option<&Store>) -> anyhow::Result<Self> {
         if config.mail.as_ref().is_some_and(Settings::uses_ses) {
             // The mailer makes its own, but would report a missing region only at its first mail.
             Client::from_env(SES, None).context("mail.ses")?;

@@ -10,7 +10,7 @@ use holdfast_replication::backup::SegmentError;
 use holdfast_replication::{DrivenTime, Node, Options, SnapshotError};
 use holdfast_server::backup::archiver::Source;
 use holdfast_server::backup::keeper::{Keeper, Told};
-use holdfast_server::backup::place::Place;
+use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::backup::survey::Survey;
@@ -58,8 +58,8 @@ async fn bookings(node: &Node, until: u128) -> Vec<(Vec<u8>, bool)> {
     bookings
 }
 
-fn place(dir: &TempDir) -> Place {
-    Place::open(dir.path().join("backup").to_str().unwrap(), true).unwrap()
+fn place(dir: &TempDir) -> Store {
+    Store::open(dir.path().join("backup").to_str().unwrap(), true).unwrap()
 }
 
 /// Takes a snapshot on the node, in addition to those of the backup.

@@ -10,7 +10,7 @@ use holdfast_engine::{Command, Verb};
 use holdfast_replication::backup::StoredEntry;
 use holdfast_replication::{DrivenTime, GroupId, Node, Options};
 use holdfast_server::backup::archiver::{Archiver, Source};
-use holdfast_server::backup::place::Place;
+use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
 use holdfast_server::data_dir::SharedKeys;
@@ -60,8 +60,8 @@ impl Making {
         self.dir.path().join("backup")
     }
 
-    pub fn place(&self) -> Place {
-        Place::open(self.path().to_str().unwrap(), true).unwrap()
+    pub fn place(&self) -> Store {
+        Store::open(self.path().to_str().unwrap(), true).unwrap()
     }
 
     pub fn source(&self) -> Source {

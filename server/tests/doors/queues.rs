@@ -4,7 +4,7 @@ use std::fs;
 
 use holdfast_imports::Inbox;
 use holdfast_imports::limits::{FILES_PER_PARTNER_MAX, INBOX_DELAYS_MAX};
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_objects::aws::{self, Api, EVENTBRIDGE, SQS};
 use holdfast_outbox::publish::{Publisher, Target};
 use holdfast_server::client::{Client, Request};
@@ -163,7 +163,7 @@ impl Bucket {
         let shown = partner.get(format!("/v1/hotels/{}", hotel.id)).await.unwrap();
         let partner_id = shown.field("partner_id").unwrap();
         let dir = Dir::new();
-        let place = Place::open(dir.path().to_str().unwrap(), false).unwrap();
+        let place = Store::open(dir.path().to_str().unwrap(), false).unwrap();
         let (sqs, client) = Service::start(SQS).await;
         let inbox = Inbox::new(client, "http://q/1/a".to_owned(), "s3://media/test/", &place);
         let (stop, stopping) = watch::channel(false);

@@ -12,7 +12,7 @@ use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::body::Json as Given;
 use holdfast_http::state::AppState;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 
@@ -59,7 +59,7 @@ pub(super) async fn write(
     let Some(to) = asked.to.or_else(configured) else {
         return Err(refused("no place was given, and none is configured".to_owned()));
     };
-    let place = Place::open(&to, true).map_err(|error| refused(format!("{error:#}")))?;
+    let place = Store::open(&to, true).map_err(|error| refused(format!("{error:#}")))?;
     *last.lock() = Some(place.clone());
     let archiver = Archiver::once(state.backup_source(place));
     // Finish the backup even if the client disconnects.

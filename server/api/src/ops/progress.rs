@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::{Extension, Json};
 use holdfast_http::state::AppState;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -19,7 +19,7 @@ pub struct Written {
 }
 
 /// The place of the backup that was requested last.
-pub(super) type LastPlace = Arc<Mutex<Option<Place>>>;
+pub(super) type LastPlace = Arc<Mutex<Option<Store>>>;
 
 pub(super) async fn read(
     State(state): State<AppState>,
@@ -27,7 +27,7 @@ pub(super) async fn read(
 ) -> Json<Written> {
     let shelf = state.node().snapshots().path_of(0).with_file_name("");
     let snapshot_bytes = tokio::task::spawn_blocking(move || unfinished_bytes(&shelf)).await;
-    let backup_bytes = place.lock().as_ref().map_or(0, Place::transferred_bytes);
+    let backup_bytes = place.lock().as_ref().map_or(0, Store::transferred_bytes);
     Json(Written { snapshot_bytes: snapshot_bytes.unwrap_or(0), backup_bytes })
 }
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use holdfast_objects::on_disks::{Bundle, BundleId, IMPORTS, PHOTOS};
-use holdfast_objects::{Place, StoreError};
+use holdfast_objects::{Store, StoreError};
 
 use crate::sealed;
 
@@ -20,11 +20,11 @@ fn id_of(name: &str) -> Option<BundleId> {
     Some(BundleId { id: u128::from_str_radix(id, 16).ok()?, part: part.parse().ok()? })
 }
 
-pub(super) async fn list(place: &Place) -> Result<BTreeSet<BundleId>, StoreError> {
+pub(super) async fn list(place: &Store) -> Result<BTreeSet<BundleId>, StoreError> {
     Ok(place.list(FOLDER, None).await?.iter().filter_map(|it| id_of(&it.name)).collect())
 }
 
-pub(super) async fn put(place: &Place, id: BundleId, files: Bundle) -> Result<(), StoreError> {
+pub(super) async fn put(place: &Store, id: BundleId, files: Bundle) -> Result<(), StoreError> {
     let mut body = Vec::new();
     for (path, content) in files {
         sealed::put_bytes(&mut body, path.as_bytes());
@@ -36,7 +36,7 @@ pub(super) async fn put(place: &Place, id: BundleId, files: Bundle) -> Result<()
 }
 
 /// The inner error says that the object is missing or damaged.
-pub(super) async fn get(place: &Place, id: BundleId) -> Result<Result<Bundle, String>, StoreError> {
+pub(super) async fn get(place: &Store, id: BundleId) -> Result<Result<Bundle, String>, StoreError> {
     let name = name(id);
     let object = match place.get(&name).await {
         Ok(object) => object,

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use holdfast_objects::on_disks::BundleId;
-use holdfast_objects::{Place, StoreError, Written};
+use holdfast_objects::{Store, StoreError, Written};
 use holdfast_snapshot::backup::index_of;
 
 use crate::sealed;
@@ -32,7 +32,7 @@ pub(super) struct Ledger {
 }
 
 impl Ledger {
-    pub async fn read(place: &Place) -> Result<Self, StoreError> {
+    pub async fn read(place: &Store) -> Result<Self, StoreError> {
         match Self::read_once(place).await {
             // A writer has just replaced the lists by one.
             Err(StoreError::NotFound { .. }) => Self::read_once(place).await,
@@ -40,7 +40,7 @@ impl Ledger {
         }
     }
 
-    async fn read_once(place: &Place) -> Result<Self, StoreError> {
+    async fn read_once(place: &Store) -> Result<Self, StoreError> {
         let mut ledger = Self::default();
         for listed in place.list(FOLDER, None).await? {
             let object = place.get(&listed.name).await?;
@@ -68,7 +68,7 @@ impl Ledger {
     /// Writes the next list. `false` if another writer was faster: read the lists again.
     pub async fn append(
         &mut self,
-        place: &Place,
+        place: &Store,
         index: u64,
         changes: Needed,
     ) -> Result<bool, StoreError> {
@@ -86,7 +86,7 @@ impl Ledger {
     }
 
     /// Replaces the lists by one that has all bundles. `false` as in [`Self::append`].
-    pub async fn compact(&mut self, place: &Place, index: u64) -> Result<bool, StoreError> {
+    pub async fn compact(&mut self, place: &Store, index: u64) -> Result<bool, StoreError> {
         let earlier = self.lists.len();
         let all = std::mem::take(&mut self.bundles);
         if !self.append(place, index, all).await? {

@@ -13,7 +13,7 @@ use holdfast_app::instant;
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use holdfast_tools::client::Request;
 
 use super::target::Target;
@@ -50,8 +50,8 @@ struct Source {
 }
 
 impl Source {
-    fn open(&self) -> anyhow::Result<Place> {
-        Place::open(&self.from, false)
+    fn open(&self) -> anyhow::Result<Store> {
+        Store::open(&self.from, false)
     }
 }
 
@@ -166,7 +166,7 @@ pub async fn restore(
         nodes.push(NewNode { data_dir: environment::data_dir(flags.data_dir)?, cluster: None });
     }
     let keys = keys_of(args.keys.as_deref(), &nodes)?;
-    let places = args.erasures_from.iter().map(|place| Place::open(place, false));
+    let places = args.erasures_from.iter().map(|place| Store::open(place, false));
     let erasures = Sources {
         places: places.collect::<Result<_, _>>()?,
         accept_loss: args.accept_lost_erasures,

@@ -9,7 +9,7 @@ use holdfast_app::random;
 use holdfast_backup::survey::Survey;
 use holdfast_backup::verify::{self, Verified};
 use holdfast_contract::verified::parts;
-use holdfast_objects::Place;
+use holdfast_objects::Store;
 use serde_json::{Value, json};
 
 use super::{Source, unless_stopped, utc};
@@ -78,7 +78,7 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
 }
 
 async fn prove(
-    from: &Place,
+    from: &Store,
     keys: Option<&Path>,
     scratch: &Path,
 ) -> anyhow::Result<(Verified, Option<Proof>)> {

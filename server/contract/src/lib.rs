@@ -56,6 +56,7 @@ pub mod report;
 pub mod room_type;
 pub mod saved_search;
 pub mod search;
+pub mod secret;
 pub mod shape;
 pub mod shown;
 pub mod snapshot;

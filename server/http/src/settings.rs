@@ -1,10 +1,8 @@
 //! The validated configuration of the listeners.
 
-mod secret;
 pub mod shares;
 pub mod transport;
 
-pub use secret::SecretText;
 pub use shares::Shares;
 pub use transport::Transport;
 

@@ -8,6 +8,7 @@ use std::fmt;
 use std::net::IpAddr;
 use std::path::Path;
 
+use holdfast_contract::secret::Secret;
 use holdfast_replication::{Pem, PemError};
 use serde::Deserialize;
 use tokio_postgres::Config;
@@ -24,11 +25,8 @@ pub struct Settings {
     pub(crate) schema: String,
     pub(crate) tls: Tls,
     /// Of the role `holdfast_analyst`.
-    pub(crate) report_password: Option<Password>,
+    pub(crate) report_password: Option<Secret>,
 }
-
-#[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Password(pub String);
 
 /// The section as written.
 #[derive(Default, Deserialize)]
@@ -115,7 +113,7 @@ impl File {
             url.database.password(password);
         }
         let tls = check_tls(&url, self.authority_pem.as_deref(), beside)?;
-        let report_password = self.report_password.map(Password);
+        let report_password = self.report_password.map(Secret);
         Ok(Some(Settings { database: url.database.into(), schema, tls, report_password }))
     }
 }
@@ -163,12 +161,6 @@ impl Settings {
             addresses => addresses.iter().all(IpAddr::is_loopback),
         };
         !all_are_local && self.tls.mode != Mode::VerifyFull
-    }
-}
-
-impl fmt::Debug for Password {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str("<redacted>")
     }
 }
 

@@ -2,10 +2,10 @@
 //!
 //! **Invariant:** keys are fetched over HTTPS, or from this machine.
 
-use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
 
+use holdfast_contract::secret::Secret;
 use reqwest::Url;
 use serde::Deserialize;
 
@@ -49,17 +49,6 @@ pub struct Client {
     pub scopes: Vec<String>,
     /// The document that names the issuer's endpoints.
     pub discovery: Url,
-}
-
-/// A text that is never printed.
-#[derive(Clone, PartialEq, Eq, Deserialize)]
-#[serde(transparent)]
-pub struct Secret(pub(crate) String);
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("<redacted>")
-    }
 }
 
 /// Where the keys are.

@@ -8,6 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_app::payment::promptpay::{self, Payee, PromptPay};
 use holdfast_app::payment::{Mock, PaymentProvider, Payments};
+use holdfast_contract::secret::Secret;
 use holdfast_engine::limits::TRANSFER_WINDOW_S_MAX;
 use reqwest::Url;
 use serde::Deserialize;
@@ -26,16 +27,6 @@ pub struct Settings {
     promptpay: Option<PromptPay>,
     /// Signs the bank's webhooks; `None`: only people confirm transfers.
     pub(crate) bank_secret: Option<Secret<Vec<u8>>>,
-}
-
-#[derive(Clone, PartialEq, Eq, Deserialize)]
-#[serde(transparent)]
-pub(crate) struct Secret<T>(pub T);
-
-impl<T> std::fmt::Debug for Secret<T> {
-    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        out.write_str("Secret")
-    }
 }
 
 impl Default for Settings {
@@ -75,8 +66,8 @@ pub struct File {
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct FileStripe {
-    secret_key: Option<Secret<String>>,
-    webhook_secret: Option<Secret<String>>,
+    secret_key: Option<Secret>,
+    webhook_secret: Option<Secret>,
     api_base: Option<String>,
     requests_per_second: Option<u32>,
 }
@@ -86,7 +77,7 @@ struct FileStripe {
 struct FilePromptPay {
     id: Option<String>,
     minutes: Option<u32>,
-    webhook_secret: Option<Secret<String>>,
+    webhook_secret: Option<Secret>,
 }
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -157,12 +148,11 @@ fn bank_secret(text: &str) -> Option<Secret<Vec<u8>>> {
 
 impl FileStripe {
     fn check(self) -> Result<stripe::Account, Error> {
-        let is_test = |key: &Secret<String>| {
+        let is_test = |key: &Secret| {
             ["sk_test_", "rk_test_"].iter().any(|start| key.0.starts_with(start))
                 && key.0.bytes().all(|byte| byte.is_ascii_graphic())
         };
-        let is_secret =
-            |secret: &Secret<String>| secret.0.len() > 6 && secret.0.starts_with("whsec_");
+        let is_secret = |secret: &Secret| secret.0.len() > 6 && secret.0.starts_with("whsec_");
         let api = Url::parse(self.api_base.as_deref().unwrap_or(STRIPE_API)).ok().filter(|url| {
             let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
             let is_here = host.parse().is_ok_and(|address: IpAddr| address.is_loopback());

@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_http::settings::SecretText;
+use holdfast_contract::secret::Secret;
 use holdfast_replication::limits::VOTERS_MAX;
 use holdfast_replication::{PemError, Timers, TlsFiles};
 use serde::Deserialize;
@@ -75,8 +75,8 @@ pub(super) struct File {
     listen: Option<SocketAddr>,
     voters: Option<BTreeMap<String, String>>,
     keys: Option<PathBuf>,
-    signing_key: Option<SecretText>,
-    deployment_key: Option<SecretText>,
+    signing_key: Option<Secret>,
+    deployment_key: Option<Secret>,
     tls: Option<FileTls>,
     #[serde(default)]
     autopilot: bool,

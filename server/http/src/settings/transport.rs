@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_contract::secret::Secret;
 use holdfast_replication::{Pem, PemError};
 use serde::Deserialize;
 
-use super::SecretText;
 use crate::address::{Networks, parse_networks};
 use crate::browser::Origins;
 use crate::head::host_name;
@@ -42,7 +42,7 @@ pub struct Transport {
     /// file: `hosts` under `[ops]`.
     pub ops_hosts: Vec<String>,
     /// The operator's token; `None`: each node makes its own. In a file: `token` under `[ops]`.
-    pub ops_token: Option<SecretText>,
+    pub ops_token: Option<Secret>,
     /// `None`: there is only the plain operations listener. In a file: `[ops.tls]`.
     pub ops_tls: Option<OpsTls>,
 }
@@ -104,8 +104,8 @@ pub struct Http {
 struct FileTls {
     certificate: Option<PathBuf>,
     key: Option<PathBuf>,
-    certificate_pem: Option<SecretText>,
-    key_pem: Option<SecretText>,
+    certificate_pem: Option<Secret>,
+    key_pem: Option<Secret>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -114,8 +114,8 @@ struct FileOpsTls {
     address: Option<SocketAddr>,
     certificate: Option<PathBuf>,
     key: Option<PathBuf>,
-    certificate_pem: Option<SecretText>,
-    key_pem: Option<SecretText>,
+    certificate_pem: Option<Secret>,
+    key_pem: Option<Secret>,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -135,7 +135,7 @@ pub struct Ops {
     pub address: Option<SocketAddr>,
     #[serde(default)]
     hosts: Vec<String>,
-    token: Option<SecretText>,
+    token: Option<Secret>,
     tls: Option<FileOpsTls>,
 }
 
@@ -158,7 +158,7 @@ impl Http {
 
 impl FileTls {
     fn check(self, section: &'static str, beside: &Path) -> Result<Files, Error> {
-        let pem = |name: &str, path: Option<PathBuf>, text: Option<SecretText>| {
+        let pem = |name: &str, path: Option<PathBuf>, text: Option<Secret>| {
             Pem::configured(&format!("{section}.{name}"), path.as_deref(), text.as_deref(), beside)
         };
         let certificate = pem("certificate", self.certificate, self.certificate_pem)?;

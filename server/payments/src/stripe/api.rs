@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use holdfast_app::outbound::{Breaker, Retries};
 use holdfast_app::payment::Unanswered;
+use holdfast_contract::secret::Secret;
 use holdfast_engine::civil::LogTimeMs;
 use reqwest::redirect::Policy;
 use reqwest::{Client, Method, Url};
@@ -21,7 +22,6 @@ use crate::limits::{
     STRIPE_ANSWER_BYTES_MAX, STRIPE_ATTEMPTS_MAX, STRIPE_PAGES_MAX, STRIPE_PAUSE_FIRST_MS,
     STRIPE_PAUSE_MAX_MS,
 };
-use crate::settings::Secret;
 
 /// Whatever the account's default is. Later versions do not take `payment_method_types`.
 const VERSION: &str = "2024-06-20";
@@ -35,8 +35,8 @@ const RETRIES: Retries = Retries {
 /// The section `[payments.stripe]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
-    pub(crate) secret_key: Secret<String>,
-    pub(crate) webhook_secret: Secret<String>,
+    pub(crate) secret_key: Secret,
+    pub(crate) webhook_secret: Secret,
     pub(crate) api: Url,
     pub(crate) requests_per_second: u32,
 }

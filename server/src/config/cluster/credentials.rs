@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_http::settings::SecretText;
+use holdfast_contract::secret::Secret;
 use holdfast_replication::{Pem, TlsFiles};
 use serde::Deserialize;
 use zeroize::Zeroizing;
@@ -16,10 +16,10 @@ pub(super) struct FileTls {
     authority: Option<PathBuf>,
     certificate: Option<PathBuf>,
     key: Option<PathBuf>,
-    authority_pem: Option<SecretText>,
-    certificate_pem: Option<SecretText>,
-    key_pem: Option<SecretText>,
-    secret: Option<SecretText>,
+    authority_pem: Option<Secret>,
+    certificate_pem: Option<Secret>,
+    key_pem: Option<Secret>,
+    secret: Option<Secret>,
 }
 
 impl FileTls {
@@ -33,7 +33,7 @@ impl FileTls {
             }
             return shared_secret::certificates(secret);
         }
-        let pem = |key: &str, path: Option<PathBuf>, text: Option<SecretText>| {
+        let pem = |key: &str, path: Option<PathBuf>, text: Option<Secret>| {
             Pem::configured(key, path.as_deref(), text.as_deref(), beside)
         };
         Ok(TlsFiles {

@@ -17,11 +17,11 @@ use holdfast_app::principal::{Credential, Principal, Role, org_of, user_of};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::SessionId;
 use holdfast_engine::registry::Version;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
 use crate::cache::TokenCache;
+use crate::jwt::Jwt;
 use crate::limits::{
     ACCESS_TTL_S, ROTATION_GRACE_S, SUBJECT_BYTES_MAX, TOKEN_BYTES_MAX, TOKEN_TTL_S_MAX,
 };
@@ -109,22 +109,6 @@ impl Refused {
 /// The only supported algorithm.
 const ALGORITHM: &str = "EdDSA";
 
-/// The header of a token. A duplicate field makes it invalid.
-#[derive(Deserialize)]
-struct Head {
-    alg: String,
-    kid: String,
-    #[serde(default, deserialize_with = "there")]
-    crit: Option<serde::de::IgnoredAny>,
-}
-
-/// Accepts any value, including `null`.
-fn there<'de, D: serde::Deserializer<'de>>(
-    deserializer: D,
-) -> Result<Option<serde::de::IgnoredAny>, D::Error> {
-    serde::de::IgnoredAny::deserialize(deserializer).map(Some)
-}
-
 /// Why a token could not be created.
 #[derive(Debug, thiserror::Error)]
 pub enum MintError {
@@ -197,29 +181,24 @@ impl Ring {
 
     /// The claims of a token that one of the keys has signed.
     fn claims(&self, token: &str) -> Result<Claims, Refused> {
-        let (signed, signature) = token.rsplit_once('.').ok_or(Refused::Invalid)?;
-        let (head, claims) = signed.split_once('.').ok_or(Refused::Invalid)?;
-        let head: Head = parsed(head)?;
-        if head.alg != ALGORITHM {
+        let jwt = Jwt::parse(token).ok_or(Refused::Invalid)?;
+        let kid = jwt.header.kid.as_ref().ok_or(Refused::Invalid)?;
+        if jwt.header.alg != ALGORITHM {
             return Err(Refused::Invalid);
         }
         // No extensions are supported, and standard fields may not be listed.
-        if head.crit.is_some() {
+        if jwt.header.crit.is_some() {
             return Err(Refused::Critical);
         }
-        let known = self.verifying.iter().find(|(id, ..)| *id == head.kid);
+        let known = self.verifying.iter().find(|(id, ..)| id == kid);
         let (_, key, public) = known.ok_or(Refused::UnknownKey)?;
-        let signature = URL_SAFE_NO_PAD.decode(signature).or(Err(Refused::Invalid))?;
+        let signature = jwt.signature().ok_or(Refused::Invalid)?;
         Signature::from_slice(&signature)
-            .and_then(|signature| key.verify(signed.as_bytes(), &signature))
+            .and_then(|signature| key.verify(jwt.signed.as_bytes(), &signature))
             .or(Err(Refused::Invalid))?;
-        Some(parsed(claims)?).filter(|it| public.can_have_signed(it)).ok_or(Refused::UnknownKey)
+        let claims: Claims = jwt.claims().ok_or(Refused::Invalid)?;
+        public.can_have_signed(&claims).then_some(claims).ok_or(Refused::UnknownKey)
     }
-}
-
-fn parsed<T: DeserializeOwned>(part: &str) -> Result<T, Refused> {
-    let json = URL_SAFE_NO_PAD.decode(part).or(Err(Refused::Invalid))?;
-    serde_json::from_slice(&json).or(Err(Refused::Invalid))
 }
 
 impl Keys {

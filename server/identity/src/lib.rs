@@ -11,6 +11,7 @@ mod authenticate;
 pub mod cache;
 mod erasure;
 mod error;
+pub mod jwt;
 pub mod keys;
 pub mod limits;
 mod lockout;

@@ -68,13 +68,20 @@ impl Issuer {
 
     /// The principal of a token, by the keys that are known. Never waits.
     pub fn verify(&self, token: &Token<'_>) -> Result<Principal, Refused> {
-        self.verify_by(&self.known.load(), token)
+        let claims = self.claims_by(&self.known.load(), token)?;
+        claims.principal(&self.settings, clock::wall_clock_s())
     }
 
     /// The same, but an unknown key waits for a fetch, unless fetches are paused.
     pub async fn verify_or_fetch(&self, token: &Token<'_>) -> Result<Principal, Refused> {
+        self.claims(token).await?.principal(&self.settings, clock::wall_clock_s())
+    }
+
+    /// The claims of a token that the issuer has signed, whatever it is meant for. An unknown key
+    /// waits for a fetch, unless fetches are paused.
+    pub(crate) async fn claims(&self, token: &Token<'_>) -> Result<Claims, Refused> {
         let seen = self.known.load_full();
-        match self.verify_by(&seen, token) {
+        match self.claims_by(&seen, token) {
             Err(Refused::UnknownKey | Refused::Unavailable) => {}
             decided => return decided,
         }
@@ -88,15 +95,7 @@ impl Issuer {
         });
         let fetched = timeout(FETCH_TIMEOUT, self.until(|phase| *phase != Phase::Fetching)).await;
         fetched.map_err(|_elapsed| Refused::Unavailable)?;
-        self.verify(token)
-    }
-
-    /// The claims of a token that the issuer has signed, whatever it is meant for.
-    pub(crate) async fn claims(&self, token: &Token<'_>) -> Result<Claims, Refused> {
-        if self.verify_or_fetch(token).await == Err(Refused::Unavailable) {
-            return Err(Refused::Unavailable);
-        }
-        token.verify(&self.known.load().keys, &self.settings.algorithms)
+        self.claims_by(&self.known.load(), token)
     }
 
     /// Keeps the keys current, until the future is dropped.
@@ -120,10 +119,10 @@ impl Issuer {
         }
     }
 
-    fn verify_by(&self, known: &Known, token: &Token<'_>) -> Result<Principal, Refused> {
+    fn claims_by(&self, known: &Known, token: &Token<'_>) -> Result<Claims, Refused> {
         match token.verify(&known.keys, &self.settings.algorithms) {
             Err(Refused::UnknownKey) if !known.is_current => Err(Refused::Unavailable),
-            claims => claims?.principal(&self.settings, clock::wall_clock_s()),
+            claims => claims,
         }
     }
 

@@ -1,11 +1,8 @@
-//! A signed token in its compact form (RFC 7515), and the check of its signature.
+//! A token of the external issuer, and the check of its signature.
 //!
 //! **Invariant:** no claim is read before the signature was verified.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use serde::Deserialize;
-use serde::de::{DeserializeOwned, IgnoredAny};
+use holdfast_identity::jwt::{Header, Jwt};
 
 use crate::Refused;
 use crate::claims::Claims;
@@ -14,21 +11,7 @@ use crate::limits::{KEYS_TRIED_MAX, OUTSIDE_TOKEN_BYTES_MAX};
 use crate::settings::Algorithm;
 
 /// A token that is not verified yet.
-pub struct Token<'t> {
-    header: Header,
-    /// Header and payload, as sent.
-    signed: &'t str,
-    payload: &'t str,
-    signature: &'t str,
-}
-
-/// Fields that offer a key (`jwk`, `jku`, `x5u`) are ignored on purpose.
-#[derive(Deserialize)]
-struct Header {
-    alg: String,
-    kid: Option<String>,
-    crit: Option<IgnoredAny>,
-}
+pub struct Token<'t>(Jwt<'t>);
 
 impl<'t> Token<'t> {
     /// `None` if the text does not have the form of a token.
@@ -36,40 +19,37 @@ impl<'t> Token<'t> {
         if text.len() > OUTSIDE_TOKEN_BYTES_MAX {
             return None;
         }
-        let (signed, signature) = text.rsplit_once('.')?;
-        let (header, payload) = signed.split_once('.')?;
-        Some(Self { header: decode(header)?, signed, payload, signature })
+        Jwt::parse(text).map(Self)
     }
 
     /// The algorithm that its header names.
     pub fn algorithm(&self) -> &str {
-        &self.header.alg
+        &self.0.header.alg
     }
 
     /// Its claims, if one of the `keys` has signed it with an `allowed` algorithm.
     pub(crate) fn verify(&self, keys: &KeySet, allowed: &[Algorithm]) -> Result<Claims, Refused> {
-        let Header { alg, kid, crit } = &self.header;
+        let Header { alg, kid, crit } = &self.0.header;
         let algorithm = allowed.iter().find(|it| it.name() == alg).ok_or(Refused::Algorithm)?;
-        if crit.is_some() {
+        if matches!(crit, Some(Some(_))) {
             return Err(Refused::Critical);
         }
-        let signature = URL_SAFE_NO_PAD.decode(self.signature).map_err(|_| Refused::Invalid)?;
+        let signature = self.0.signature().ok_or(Refused::Invalid)?;
         let mut fitting = keys.fitting(*algorithm, kid.as_deref()).take(KEYS_TRIED_MAX).peekable();
         // Without a key id, a new key looks like a wrong signature.
         let is_known = kid.is_some() && fitting.peek().is_some();
-        if !fitting.any(|key| key.has_signed(self.signed.as_bytes(), &signature)) {
+        if !fitting.any(|key| key.has_signed(self.0.signed.as_bytes(), &signature)) {
             return Err(if is_known { Refused::Invalid } else { Refused::UnknownKey });
         }
-        decode(self.payload).ok_or(Refused::Invalid)
+        self.0.claims().ok_or(Refused::Invalid)
     }
-}
-
-fn decode<T: DeserializeOwned>(part: &str) -> Option<T> {
-    serde_json::from_slice(&URL_SAFE_NO_PAD.decode(part).ok()?).ok()
 }
 
 #[cfg(test)]
 mod tests {
+    use base64::Engine as _;
+    use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
     use super::*;
 
     #[test]

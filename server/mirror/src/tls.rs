@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use holdfast_http_client::tls::system_roots;
 use holdfast_replication::{Pem, PemError};
 use tokio_postgres_rustls::MakeRustlsConnect;
 use tokio_rustls::rustls::client::danger::{
@@ -41,12 +42,11 @@ pub struct Tls {
 impl Tls {
     /// Reads the authorities anew, so that a replaced file needs no restart.
     pub fn connector(&self) -> Result<MakeRustlsConnect, Error> {
-        let mut roots = RootCertStore::empty();
-        if let Some(authority) = &self.authority {
-            roots = read_roots(authority)?;
-        } else if self.mode == Mode::VerifyFull {
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        }
+        let roots = match &self.authority {
+            Some(authority) => read_roots(authority)?,
+            None if self.mode == Mode::VerifyFull => system_roots(),
+            None => RootCertStore::empty(),
+        };
         let provider = Arc::new(ring::default_provider());
         let algorithms = provider.signature_verification_algorithms;
         let config = ClientConfig::builder_with_provider(provider)

@@ -4,13 +4,16 @@
 //! work. Callers own timeouts and retries.
 
 use std::env;
+use std::time::Duration;
 
 use anyhow::Context;
+use holdfast_http_client::{Options, tls};
 use http::{Request, StatusCode, Uri, header};
-use object_store::ClientOptions;
 use object_store::aws::{AmazonS3Builder, AmazonS3ConfigKey, AwsAuthorizer, AwsCredentialProvider};
-use object_store::client::{HttpClient, HttpConnector, ReqwestConnector};
+use object_store::client::HttpClient;
 use serde_json::Value;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A service, as its model in AWS's SDKs describes it.
 #[derive(Debug, Clone, Copy)]
@@ -99,8 +102,7 @@ impl Client {
     }
 
     fn new(api: Api, endpoint: Option<String>, settings: AmazonS3Builder) -> anyhow::Result<Self> {
-        // Fails if the process already has a provider, which is fine.
-        let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
+        tls::install_provider();
         let region = settings.get_config_value(&AmazonS3ConfigKey::Region);
         let is_name = |name: &String| {
             !name.is_empty() && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '-')
@@ -108,14 +110,14 @@ impl Client {
         let region = region.filter(is_name);
         let region = region.context("set AWS_REGION to a region's name, such as ap-southeast-1")?;
         let endpoint = endpoint.unwrap_or(format!("https://{}.{region}.amazonaws.com", api.host));
-        let options = ClientOptions::new().with_allow_http(true).with_timeout_disabled();
+        let options = Options { connect_timeout: Some(CONNECT_TIMEOUT), ..Options::default() };
         Ok(Self {
             api,
             endpoint: endpoint.trim_end_matches('/').to_owned(),
             region,
             // The library offers its chain of credentials only as a part of a store.
             credentials: settings.with_bucket_name("unused").build()?.credentials().clone(),
-            http: ReqwestConnector::default().connect(&options)?,
+            http: HttpClient::new(holdfast_http_client::build(&endpoint, options)?),
         })
     }
 

@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use anyhow::{Context, ensure};
+use anyhow::Context;
 use holdfast_app::clock;
 use reqwest::Url;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 
 use crate::Settings;
-use crate::fetch::{ISSUER, document, trusted_from};
+use crate::fetch::{ISSUER, discover, trusted_from};
 
 pub struct Endpoints {
     pub authorization: Url,
@@ -23,8 +23,7 @@ pub struct Endpoints {
 }
 
 #[derive(Deserialize)]
-struct Discovery {
-    issuer: String,
+struct EndpointFields {
     authorization_endpoint: String,
     token_endpoint: String,
     revocation_endpoint: Option<String>,
@@ -68,10 +67,8 @@ impl Cache {
     }
 }
 
-async fn fetch(url: &Url, configured: &str) -> anyhow::Result<Endpoints> {
-    let found: Discovery = document(url).await?;
-    let issuer = &found.issuer;
-    ensure!(issuer == configured, "it names the issuer {issuer:?}, not {configured:?}");
+async fn fetch(url: &Url, issuer: &str) -> anyhow::Result<Endpoints> {
+    let found: EndpointFields = discover(url, issuer).await?;
     Ok(Endpoints {
         authorization: trusted_from(url, &found.authorization_endpoint)
             .context("its authorization_endpoint is not an https URL")?,

@@ -4,11 +4,10 @@
 
 use anyhow::{Context, ensure};
 use holdfast_app::outbound::Service;
-use reqwest::redirect::Policy;
-use reqwest::{Client, Response, Url};
+use holdfast_http_client::{LazyClient, read_body};
+use reqwest::{Response, Url};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use tokio::task::spawn_blocking;
 
 use crate::keys::KeySet;
 use crate::limits::{DOCUMENT_BYTES_MAX, FETCH_TIMEOUT};
@@ -16,10 +15,19 @@ use crate::settings::{Settings, Source, trusted};
 
 pub const ISSUER: Service = Service { name: "issuer", timeout: FETCH_TIMEOUT };
 
+/// Calls are rare, so no connection stays open.
+pub static HTTP: LazyClient = LazyClient::new(Some(0));
+
 /// OpenID Connect Discovery 1.0, section 3.
 #[derive(Deserialize)]
-struct Discovery {
+struct Discovery<T> {
     issuer: String,
+    #[serde(flatten)]
+    fields: T,
+}
+
+#[derive(Deserialize)]
+struct KeySetLocation {
     jwks_uri: String,
 }
 
@@ -34,7 +42,7 @@ pub async fn keys(settings: &Settings) -> anyhow::Result<KeySet> {
         let url = match &settings.source {
             Source::KeySet(url) => url.clone(),
             Source::Discovery(url) => {
-                discover(url, &settings.issuer).await.with_context(|| url.clone())?
+                key_set_url(url, &settings.issuer).await.with_context(|| url.clone())?
             }
         };
         let Jwks { keys } = document(&url).await.context(url)?;
@@ -43,10 +51,16 @@ pub async fn keys(settings: &Settings) -> anyhow::Result<KeySet> {
     ISSUER.call(fetch).await
 }
 
-async fn discover(url: &Url, configured: &str) -> anyhow::Result<Url> {
-    let Discovery { issuer, jwks_uri } = document(url).await?;
-    ensure!(issuer == configured, "it names the issuer {issuer:?}, not {configured:?}");
+async fn key_set_url(url: &Url, issuer: &str) -> anyhow::Result<Url> {
+    let KeySetLocation { jwks_uri } = discover(url, issuer).await?;
     trusted_from(url, &jwks_uri).context("its jwks_uri is not an https URL")
+}
+
+/// Fields of the discovery document at `url`, which must name the `configured` issuer.
+pub async fn discover<T: DeserializeOwned>(url: &Url, configured: &str) -> anyhow::Result<T> {
+    let Discovery { issuer, fields } = document::<Discovery<T>>(url).await?;
+    ensure!(issuer == configured, "it names the issuer {issuer:?}, not {configured:?}");
+    Ok(fields)
 }
 
 /// A URL that the document at `source` names, if it is at least as safe.
@@ -54,32 +68,12 @@ pub fn trusted_from(source: &Url, named: &str) -> Option<Url> {
     trusted(named).filter(|url| ["https", source.scheme()].contains(&url.scheme()))
 }
 
-pub async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
-    let response = client(url).await?.get(url.clone()).send().await?;
+async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
+    let response = HTTP.for_url(url).await?.get(url.clone()).send().await?;
     ensure!(response.status().is_success(), "the answer is {}", response.status());
     json(response).await
 }
 
 pub async fn json<T: DeserializeOwned>(mut response: Response) -> anyhow::Result<T> {
-    let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await? {
-        body.extend_from_slice(&chunk);
-        ensure!(body.len() <= DOCUMENT_BYTES_MAX, "it is larger than {DOCUMENT_BYTES_MAX} bytes");
-    }
-    Ok(serde_json::from_slice(&body)?)
-}
-
-/// A new client each time: calls are rare, and changed root certificates need no restart.
-pub async fn client(url: &Url) -> anyhow::Result<Client> {
-    // Fails if the process already has a provider, which is fine.
-    let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
-    let mut builder = Client::builder()
-        .redirect(Policy::none())
-        .user_agent(concat!("holdfast/", env!("CARGO_PKG_VERSION")));
-    if url.scheme() == "http" {
-        // Plain text must not leave this machine.
-        builder = builder.no_proxy().tls_certs_only([]);
-    }
-    // It reads the root certificates from disk.
-    Ok(spawn_blocking(|| builder.build()).await??)
+    Ok(serde_json::from_slice(&read_body(&mut response, DOCUMENT_BYTES_MAX).await?)?)
 }

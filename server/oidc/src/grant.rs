@@ -7,7 +7,7 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Response, StatusCode, Url};
 use serde::Deserialize;
 
-use crate::fetch::{self, ISSUER};
+use crate::fetch::{self, HTTP, ISSUER};
 use crate::settings::Client;
 use crate::sign_in::Failure;
 
@@ -71,7 +71,8 @@ async fn exchange(
 }
 
 async fn post(client: &Client, url: &Url, fields: &[(&str, &str)]) -> anyhow::Result<Response> {
-    let mut request = fetch::client(url)
+    let mut request = HTTP
+        .for_url(url)
         .await?
         .post(url.clone())
         .header(ACCEPT, "application/json")

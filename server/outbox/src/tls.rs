@@ -5,14 +5,16 @@
 use std::io;
 use std::sync::Arc;
 
+use holdfast_http_client::tls::{config, system_roots};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::OnceCell;
 use tokio::task::spawn_blocking;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
-use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::RootCertStore;
+#[cfg(test)]
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::ServerName;
 
 #[derive(Default)]
 pub struct Tls(OnceCell<TlsConnector>);
@@ -20,7 +22,9 @@ pub struct Tls(OnceCell<TlsConnector>);
 impl Tls {
     #[cfg(test)]
     pub fn trusting(certificates: Vec<CertificateDer<'static>>) -> Self {
-        Self(OnceCell::new_with(connector(certificates).ok()))
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(certificates);
+        Self(OnceCell::new_with(connector(roots).ok()))
     }
 
     /// Fails unless the other side has a certificate for `host`.
@@ -30,7 +34,7 @@ impl Tls {
         host: &str,
     ) -> io::Result<TlsStream<S>> {
         let load = async || {
-            let roots = spawn_blocking(|| rustls_native_certs::load_native_certs().certs).await?;
+            let roots = spawn_blocking(system_roots).await?;
             if roots.is_empty() {
                 tracing::error!(
                     "the system has no root certificates: partners get no webhooks, and guests no \
@@ -44,10 +48,6 @@ impl Tls {
     }
 }
 
-fn connector(certificates: Vec<CertificateDer<'static>>) -> io::Result<TlsConnector> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(certificates);
-    let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
-    let config = config.with_safe_default_protocol_versions().map_err(io::Error::other)?;
-    Ok(Arc::new(config.with_root_certificates(roots).with_no_client_auth()).into())
+fn connector(roots: RootCertStore) -> io::Result<TlsConnector> {
+    Ok(Arc::new(config(roots).map_err(io::Error::other)?).into())
 }

@@ -8,6 +8,7 @@ mod conventions;
 use std::pin::pin;
 use std::sync::Arc;
 
+use holdfast_http_client::Options;
 use opentelemetry::KeyValue;
 use opentelemetry_otlp::{Protocol, SpanExporter, WithExportConfig, WithHttpConfig};
 use opentelemetry_sdk::Resource;
@@ -25,7 +26,7 @@ use crate::tracer::Tracer;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("cannot create a client for telemetry.otlp: {0}")]
-    Client(#[from] reqwest::Error),
+    Client(#[from] anyhow::Error),
     #[error("cannot export traces; check the variables OTEL_EXPORTER_OTLP_*: {0}")]
     Exporter(#[from] opentelemetry_otlp::ExporterBuildError),
 }
@@ -40,16 +41,10 @@ pub struct Exporter {
 impl Exporter {
     /// Does not connect yet. The metrics recorder must be installed before.
     pub fn new(settings: &Traces) -> Result<Self, Error> {
-        // Fails if the process already has a provider, which is fine.
-        let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
-        let mut client = reqwest::Client::builder().timeout(EXPORT_WAIT_MAX);
-        if settings.endpoint.starts_with("http:") {
-            // Otherwise a machine without root certificates could not even speak plain HTTP.
-            client = client.tls_certs_only([]);
-        }
+        let options = Options { timeout: Some(EXPORT_WAIT_MAX), ..Options::default() };
         let otlp = SpanExporter::builder()
             .with_http()
-            .with_http_client(client.build()?)
+            .with_http_client(holdfast_http_client::build(&settings.endpoint, options)?)
             .with_protocol(Protocol::HttpBinary)
             .with_endpoint(&settings.endpoint)
             .with_timeout(EXPORT_WAIT_MAX)

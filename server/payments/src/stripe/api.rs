@@ -9,11 +9,9 @@ use holdfast_app::outbound::{Breaker, Retries};
 use holdfast_app::payment::Unanswered;
 use holdfast_contract::secret::Secret;
 use holdfast_engine::civil::LogTimeMs;
-use reqwest::redirect::Policy;
-use reqwest::{Client, Method, Url};
+use holdfast_http_client::{BodyError, LazyClient, read_body};
+use reqwest::{Method, Url};
 use serde_json::Value;
-use tokio::sync::OnceCell;
-use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
 use super::pace::{Pace, Priority};
@@ -43,7 +41,7 @@ pub struct Account {
 
 pub struct Api {
     account: Account,
-    client: Arc<OnceCell<Client>>,
+    client: Arc<LazyClient>,
     pace: Arc<Pace>,
     priority: Priority,
 }
@@ -64,7 +62,8 @@ impl Api {
     /// For background work, which repeats its own calls.
     pub fn new(account: Account) -> Self {
         let pace = Arc::new(Pace::new(account.requests_per_second));
-        Self { account, client: Arc::default(), pace, priority: Priority::Background }
+        let client = Arc::new(LazyClient::new(None));
+        Self { account, client, pace, priority: Priority::Background }
     }
 
     /// The same connections and pace, for calls that a guest waits for.
@@ -149,7 +148,8 @@ impl Api {
             return Err(Unanswered::Unclear("an id has not the form of Stripe's".to_owned()));
         }
         let form = form_urlencoded::Serializer::new(String::new()).extend_pairs(form).finish();
-        let (mut url, client) = (self.account.api.clone(), self.client().await?);
+        let client = self.client.for_url(&self.account.api).await.map_err(failed)?;
+        let mut url = self.account.api.clone();
         url.set_path(&format!("/v1/{path}"));
         let mut request = if *method == Method::POST {
             client.post(url).header("content-type", "application/x-www-form-urlencoded").body(form)
@@ -163,37 +163,19 @@ impl Api {
         let request = request.bearer_auth(&self.account.secret_key.0);
         let mut response =
             request.header("stripe-version", VERSION).send().await.map_err(failed)?;
-        let mut body = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(failed)? {
-            body.extend_from_slice(&chunk);
-            if body.len() > STRIPE_ANSWER_BYTES_MAX {
+        let body = match read_body(&mut response, STRIPE_ANSWER_BYTES_MAX).await {
+            Ok(body) => body,
+            Err(BodyError::Broken(error)) => return Err(failed(error)),
+            Err(BodyError::TooLarge(_)) => {
                 return Err(Unanswered::Unclear("it is too large".to_owned()));
             }
-        }
+        };
         let should_retry = response.headers().get("stripe-should-retry");
         Ok(Reply {
             status: response.status().as_u16(),
             should_retry: should_retry.and_then(|value| value.to_str().ok()?.parse().ok()),
             body: serde_json::from_slice(&body).unwrap_or_default(),
         })
-    }
-
-    async fn client(&self) -> Result<&Client, Unanswered> {
-        let build = || async {
-            // Fails if the process already has a provider, which is fine.
-            let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
-            let mut builder = Client::builder()
-                .redirect(Policy::none())
-                .user_agent(concat!("holdfast/", env!("CARGO_PKG_VERSION")));
-            if self.account.api.scheme() == "http" {
-                // Plain text must not leave this machine.
-                builder = builder.no_proxy().tls_certs_only([]);
-            }
-            // It reads the root certificates from disk.
-            let built = spawn_blocking(|| builder.build()).await;
-            built.map_err(|error| Unanswered::Unreachable(error.to_string()))?.map_err(failed)
-        };
-        self.client.get_or_try_init(build).await
     }
 }
 
@@ -216,12 +198,9 @@ fn judge(Reply { status, body, .. }: Reply) -> Result<Posted, Unanswered> {
     }
 }
 
-fn failed(error: reqwest::Error) -> Unanswered {
-    let mut cause: &dyn std::error::Error = &error;
-    while let Some(source) = cause.source() {
-        cause = source;
-    }
-    Unanswered::Unreachable(cause.to_string())
+fn failed(error: impl Into<anyhow::Error>) -> Unanswered {
+    let error: anyhow::Error = error.into();
+    Unanswered::Unreachable(error.root_cause().to_string())
 }
 
 /// The path of a Checkout Session, a SetupIntent or a PaymentIntent.

@@ -40,6 +40,11 @@ pub fn build(url: &str, options: Options<'_>) -> anyhow::Result<Client> {
         .redirect(Policy::none())
         .user_agent(concat!("holdfast/", env!("CARGO_PKG_VERSION")))
         .pool_max_idle_per_host(options.idle_connections_max.unwrap_or(usize::MAX));
+    // Otherwise Linux closes a connection whose server takes no byte for 30 seconds.
+    #[cfg(target_os = "linux")]
+    {
+        builder = builder.tcp_user_timeout(None::<Duration>);
+    }
     if let Some(timeout) = options.connect_timeout {
         builder = builder.connect_timeout(timeout);
     }

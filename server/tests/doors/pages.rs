@@ -12,6 +12,8 @@ use holdfast_server::config::{Config, Flags};
 use holdfast_server::serve;
 use http::{HeaderName, header};
 use regex::Regex;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 
 use self::browser::{Browser, PASSWORD, between, cookies_of, form};
 use crate::doors::house::{Dir, House, config, problem, shown};
@@ -178,7 +180,15 @@ async fn assets_are_kept_for_ever_and_only_under_their_hash() {
     let mut unpacked = String::new();
     flate2::read::GzDecoder::new(&packed.body[..]).read_to_string(&mut unpacked).unwrap();
     assert_eq!(unpacked, shown(&browser.get(style).await));
-    assert_eq!(browser.get("/assets/../Cargo.toml").await.status, 404);
+
+    // The client would resolve the dots.
+    let outside = "GET /assets/../Cargo.toml HTTP/1.1\r\nhost: a\r\naccept: text/html\r\n\r\n";
+    let mut socket = TcpStream::connect(house.server.http()).await.unwrap();
+    socket.write_all(outside.as_bytes()).await.unwrap();
+    let mut status = [0; 12];
+    socket.read_exact(&mut status).await.unwrap();
+    assert_eq!(&status, b"HTTP/1.1 404");
+    drop(socket);
     house.server.shutdown().await;
 }
 

@@ -4,30 +4,23 @@
 //! Invariant: a request is repeated only if it is a read, a delete, or carries an
 //! `Idempotency-Key`.
 
-mod body;
 mod lines;
 mod observer;
 mod reply;
 mod request;
 mod settle;
-mod tls;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_http_client::{BodyError, Options, read_body};
 use http::header::{AUTHORIZATION, HeaderValue, USER_AGENT};
 use http::uri::Scheme;
 use http::{HeaderName, Uri};
-use http_body_util::{BodyExt, Limited};
-use hyper::body::Incoming;
-use hyper_rustls::HttpsConnector;
-use hyper_util::client::legacy;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::{TokioExecutor, TokioTimer};
+use reqwest::{Body, Response, Url};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use body::Body;
 pub use lines::{Download, Upload};
 pub use observer::Observer;
 pub use reply::{Reply, Settled};
@@ -96,7 +89,7 @@ pub enum Error {
 /// A server's address, a token and a bounded pool of connections. Clones share the pool.
 #[derive(Clone, Debug)]
 pub struct Client {
-    pool: legacy::Client<HttpsConnector<HttpConnector>, Body>,
+    pool: reqwest::Client,
     slots: Arc<Semaphore>,
     base: Arc<str>,
     bearer: Option<HeaderValue>,
@@ -114,16 +107,15 @@ impl Client {
     /// The same; for `https`, the certificates in a PEM file replace the system's.
     pub fn trusting(url: &str, limits: Limits, authorities: Option<&Path>) -> Result<Self, Error> {
         let base = base_of(url)?;
-        let tls = tls::config(base.to_ascii_lowercase().starts_with("https:"), authorities)
+        let options = Options {
+            authorities,
+            connect_timeout: Some(limits.connect),
+            timeout: None,
+            idle_connections_max: Some(limits.connections_max),
+            no_proxy: true,
+        };
+        let pool = holdfast_http_client::build(&base, options)
             .map_err(|error| Error::Url { url: url.to_owned(), reason: format!("{error:#}") })?;
-        let mut connector = HttpConnector::new();
-        connector.enforce_http(false);
-        connector.set_nodelay(true);
-        connector.set_connect_timeout(Some(limits.connect));
-        let pool = legacy::Client::builder(TokioExecutor::new())
-            .pool_timer(TokioTimer::new())
-            .pool_max_idle_per_host(limits.connections_max)
-            .build(HttpsConnector::from((connector, tls)));
         let slots = Arc::new(Semaphore::new(limits.connections_max.max(1)));
         Ok(Self { pool, slots, base: base.into(), bearer: None, limits, observer: None })
     }
@@ -149,7 +141,7 @@ impl Client {
     pub async fn send(&self, request: &Request) -> Result<Reply, Error> {
         let _slot = self.slot().await?;
         let exchange = async {
-            let response = self.open(request, request.whole_body()).await?;
+            let response = self.open(request, request.body().cloned().map(Body::from)).await?;
             self.read_whole(response).await
         };
         match tokio::time::timeout(self.limits.request, exchange).await {
@@ -174,12 +166,11 @@ impl Client {
         Arc::clone(&self.slots).acquire_owned().await.map_err(|_| Error::Closed)
     }
 
-    async fn open(&self, request: &Request, body: Body) -> Result<http::Response<Incoming>, Error> {
-        let uri = Uri::try_from(format!("{}{}", self.base, request.path))
+    async fn open(&self, request: &Request, body: Option<Body>) -> Result<Response, Error> {
+        let url = Url::parse(&format!("{}{}", self.base, request.path))
             .map_err(|error| self.bad_url(&request.path, &error.to_string()))?;
-        let mut outgoing = http::Request::new(body);
-        *outgoing.method_mut() = request.method.clone();
-        *outgoing.uri_mut() = uri;
+        let mut outgoing = reqwest::Request::new(request.method.clone(), url);
+        *outgoing.body_mut() = body;
         // Firewalls refuse a request without one.
         outgoing.headers_mut().insert(USER_AGENT, HeaderValue::from_static("holdfast"));
         for (name, value) in &request.headers {
@@ -190,22 +181,22 @@ impl Client {
         if let Some(bearer) = &self.bearer {
             outgoing.headers_mut().insert(AUTHORIZATION, bearer.clone());
         }
-        self.pool.request(outgoing).await.map_err(|error| self.failure(&error))
+        self.pool.execute(outgoing).await.map_err(|error| self.failure(&error))
     }
 
-    async fn read_whole(&self, response: http::Response<Incoming>) -> Result<Reply, Error> {
-        let (head, body) = response.into_parts();
-        let limit = self.limits.reply_bytes_max;
-        match Limited::new(body, limit).collect().await {
-            Ok(collected) => Ok(Reply::new(head, collected.to_bytes())),
-            Err(error) if error.is::<http_body_util::LengthLimitError>() => {
-                Err(Error::TooLong(limit))
-            }
-            Err(error) => Err(Error::Broken(causes(error.as_ref()))),
+    async fn read_whole(&self, mut response: Response) -> Result<Reply, Error> {
+        match read_body(&mut response, self.limits.reply_bytes_max).await {
+            Ok(body) => Ok(Reply {
+                status: response.status().as_u16(),
+                headers: std::mem::take(response.headers_mut()),
+                body: body.into(),
+            }),
+            Err(BodyError::TooLarge(limit)) => Err(Error::TooLong(limit)),
+            Err(BodyError::Broken(error)) => Err(Error::Broken(causes(&error))),
         }
     }
 
-    fn failure(&self, error: &legacy::Error) -> Error {
+    fn failure(&self, error: &reqwest::Error) -> Error {
         if error.is_connect() {
             Error::Connect { server: self.base.to_string(), reason: causes(error) }
         } else {
@@ -234,10 +225,11 @@ fn base_of(url: &str) -> Result<String, Error> {
     Ok(url.trim_end_matches('/').to_owned())
 }
 
-/// An error with its causes on one line, because hyper's own message rarely says what happened.
-fn causes(error: &(dyn std::error::Error + 'static)) -> String {
-    let mut text = error.to_string();
-    let mut next = error.source();
+/// The causes of an error on one line. Its own message has only the URL, and not what happened.
+fn causes(error: &reqwest::Error) -> String {
+    let Some(first) = std::error::Error::source(error) else { return error.to_string() };
+    let mut text = first.to_string();
+    let mut next = first.source();
     while let Some(cause) = next {
         text.push_str(": ");
         text.push_str(&cause.to_string());

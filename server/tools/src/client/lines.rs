@@ -3,14 +3,15 @@
 //! Invariant: memory is bounded both ways: at most [`CHUNKS_MAX`] chunks wait to be sent (a slow
 //! server makes `send` wait), and at most one line and one network read are buffered of the reply.
 
+use std::convert::Infallible;
+
 use bytes::{Bytes, BytesMut};
-use http_body_util::BodyExt;
-use hyper::body::Incoming;
+use futures_util::{StreamExt, stream};
+use reqwest::{Body, Response};
 use serde::de::DeserializeOwned;
 use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio::task::JoinHandle;
 
-use super::body::Body;
 use super::{Client, Error, Request, causes};
 
 /// Chunks accepted before the network has sent them.
@@ -50,8 +51,8 @@ pub struct Download {
 #[derive(Debug)]
 enum Source {
     /// Waiting for the reply's head; the task drives the request.
-    Opening(JoinHandle<Result<http::Response<Incoming>, Error>>),
-    Reading(Incoming),
+    Opening(JoinHandle<Result<Response, Error>>),
+    Reading(Response),
     Ended,
 }
 
@@ -60,9 +61,11 @@ pub(super) fn open(
     request: Request,
     slot: OwnedSemaphorePermit,
 ) -> (Upload, Download) {
-    let (to_body, chunks) = mpsc::channel(CHUNKS_MAX);
+    let (to_body, mut receiver) = mpsc::channel::<Bytes>(CHUNKS_MAX);
+    let chunks = stream::poll_fn(move |context| receiver.poll_recv(context));
+    let sent = Body::wrap_stream(chunks.map(Ok::<Bytes, Infallible>));
     let opener = client.clone();
-    let opening = tokio::spawn(async move { opener.open(&request, Body::Chunks(chunks)).await });
+    let opening = tokio::spawn(async move { opener.open(&request, Some(sent)).await });
     let body = Source::Opening(opening);
     let download = Download { client, body, buffer: BytesMut::new(), searched: 0, _slot: slot };
     (Upload { chunks: to_body }, download)
@@ -121,23 +124,19 @@ impl Download {
                 let opened = task.await.map_err(|error| Error::Broken(error.to_string()))??;
                 self.body = self.accepted(opened).await?;
             }
-            Source::Reading(incoming) => match incoming.frame().await {
-                Some(Ok(frame)) => {
-                    if let Ok(data) = frame.into_data() {
-                        self.buffer.extend_from_slice(&data);
-                    }
-                }
-                Some(Err(error)) => return Err(Error::Broken(causes(&error))),
-                None => self.body = Source::Ended,
+            Source::Reading(response) => match response.chunk().await {
+                Ok(Some(chunk)) => self.buffer.extend_from_slice(&chunk),
+                Ok(None) => self.body = Source::Ended,
+                Err(error) => return Err(Error::Broken(causes(&error))),
             },
             Source::Ended => return Ok(false),
         }
         Ok(true)
     }
 
-    async fn accepted(&self, response: http::Response<Incoming>) -> Result<Source, Error> {
+    async fn accepted(&self, response: Response) -> Result<Source, Error> {
         if response.status().is_success() {
-            return Ok(Source::Reading(response.into_body()));
+            return Ok(Source::Reading(response));
         }
         Err(self.client.read_whole(response).await?.refusal())
     }

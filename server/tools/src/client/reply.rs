@@ -24,10 +24,6 @@ pub struct Settled {
 }
 
 impl Reply {
-    pub(super) fn new(head: http::response::Parts, body: Bytes) -> Self {
-        Self { status: head.status.as_u16(), headers: head.headers, body }
-    }
-
     pub fn is_success(&self) -> bool {
         (200..300).contains(&self.status)
     }

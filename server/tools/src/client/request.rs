@@ -5,7 +5,6 @@ use http::header::{CONTENT_TYPE, HeaderName, IF_MATCH};
 use http::{HeaderMap, Method};
 use serde_json::Value;
 
-use super::body::Body;
 use super::{Client, IDEMPOTENCY_KEY};
 
 /// A request that can be sent repeatedly with the same bytes.
@@ -18,7 +17,8 @@ pub struct Request {
 }
 
 impl Request {
-    /// `path` starts with `/` and carries its query, already percent-encoded.
+    /// `path` starts with `/` and carries its query, already percent-encoded. As in a browser, its
+    /// segments `.` and `..` are resolved before it is sent.
     pub fn new(method: Method, path: impl Into<String>) -> Self {
         Self { method, path: path.into(), headers: Vec::new(), body: None }
     }
@@ -79,10 +79,6 @@ impl Request {
     /// The body, if there is one.
     pub fn body(&self) -> Option<&Bytes> {
         self.body.as_ref()
-    }
-
-    pub(super) fn whole_body(&self) -> Body {
-        Body::Whole(self.body.clone())
     }
 
     /// Whether the request can be repeated without another effect.

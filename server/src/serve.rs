@@ -7,6 +7,7 @@
 //! **Invariant:** the log closes after the last listener.
 
 mod autopilot;
+mod jobs;
 mod public;
 mod queues;
 mod recording;
@@ -19,10 +20,8 @@ use futures_util::FutureExt;
 use holdfast_api::doors::audit::DOORS;
 use holdfast_api::ops;
 use holdfast_app::App;
-use holdfast_app::payment::lapsed::Lapsed;
+use holdfast_app::jobs::{Job, Runner};
 use holdfast_audit::{Audit, Options as AuditOptions};
-use holdfast_backup::keeper::Keeper;
-use holdfast_documents::CreditNotes;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
@@ -35,19 +34,18 @@ use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
 use holdfast_http::{listen, ops_thread, recorder, tls};
 use holdfast_objects::Store;
-use holdfast_payments::Worker;
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
 use holdfast_replication::{
     Change, Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options,
 };
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
 
 use crate::config::{Config, MIB};
 use crate::data_dir::{Addresses, DataDir};
-use crate::limits::{OPS_CONNECTIONS_MAX, TLS_LOOK_EVERY};
+use crate::limits::OPS_CONNECTIONS_MAX;
 use crate::{config, data_dir, descriptors};
 
+use self::jobs::{Jobs, Workers};
 use self::public::Public;
 use self::queues::Queues;
 use self::recording::Recording;
@@ -129,8 +127,8 @@ pub struct Server {
     state: AppState,
     addresses: Addresses,
     data_dir: DataDir,
-    stop: watch::Sender<bool>,
-    listeners: Vec<JoinHandle<()>>,
+    /// The listeners and the background jobs.
+    runner: Runner,
     recording: Recording,
     /// Set when the node fails; says why.
     failed: watch::Receiver<Option<String>>,
@@ -174,11 +172,8 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     let http = http.over(tls.clone());
     let (ops_with_tls, tls_of_ops) = ops_with_tls(&config).await?.unzip();
     let lanes = Lanes::open().map_err(Error::Threads)?;
-    let (lapsed, payments) = (Lapsed::default(), Worker::default());
+    let workers = Workers::default();
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
-    let credit_notes = CreditNotes::default();
-    let follower = credit_notes.follower(payments.follower(lapsed.follower()));
-    let (observer, follower) = (Some(observer), Some(follower));
     let copies = autopilot::Copies::default();
     let place = backup.as_ref().map(|it| it.0.clone());
     let autopilot = autopilot::options(&config, &data_dir, place, copies.clone())?;
@@ -189,8 +184,13 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     if answers_probes {
         data_dir.publish(addresses)?;
     }
-    let options =
-        Options { autopilot, on_progress, observer, follower, ..options(&config, &data_dir) };
+    let options = Options {
+        autopilot,
+        on_progress,
+        observer: Some(observer),
+        follower: Some(workers.follower()),
+        ..options(&config, &data_dir)
+    };
     let opening = Box::pin(async {
         match answers_probes {
             true => ops.starting_during(STARTING, Node::open(options)).await,
@@ -230,65 +230,16 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     }
     let config = Arc::new(config);
 
-    let (stop, stopping) = watch::channel(false);
+    let certificates = tls.into_iter().chain(tls_of_ops).collect();
+    let jobs =
+        Jobs { workers, copies, queues, certificates, webhook_connections: outbound, backup };
+    let mut runner = jobs.start(&state, &config);
     let (fail, failed) = watch::channel(None);
-    let bulk = state.lanes().bulk().handle();
-    let mut listeners = vec![
-        tokio::spawn(state.audit().clone().run(stopping.clone())),
-        bulk.spawn(state.imports().clone().run(stopping.clone())),
-        bulk.spawn(state.media().clone().run(stopping.clone())),
-        tokio::spawn(copies.wait(state.clone(), stopping.clone())),
-        bulk.spawn(state.webhooks().clone().run(outbound, stopping.clone())),
-        bulk.spawn(credit_notes.run(state.app().clone(), stopping.clone())),
-        bulk.spawn(state.mailer().clone().run(stopping.clone())),
-        bulk.spawn(state.privacy().clone().keep_up(stopping.clone())),
-        // Not at low priority: writes wait while it reopens the log.
-        tokio::spawn(state.privacy().clone().keep_purging(config.purge_within, stopping.clone())),
-        tokio::spawn({
-            let (state, config, stopping) = (state.clone(), config.clone(), stopping.clone());
-            Public { http, state, config, stopping, fail }.run()
-        }),
-        tokio::spawn({
-            let state = state.clone();
-            let stopping = stopping.clone();
-            async move { lapsed.run(state.app(), stopping).await }
-        }),
-        tokio::spawn({
-            let (state, stopping) = (state.clone(), stopping.clone());
-            async move { state.identity().keep_up(stopping).await }
-        }),
-    ];
-    listeners.extend(queues.spawn(&state, &stopping));
-    if config.settles_payments {
-        listeners.push(bulk.spawn(payments.run(state.app().clone(), stopping.clone())));
-    }
-    if let Some(mirror) = state.mirror() {
-        listeners.push(bulk.spawn(mirror.clone().run(stopping.clone())));
-    }
-    let certificates: Vec<_> = tls.into_iter().chain(tls_of_ops).collect();
-    if !certificates.is_empty() {
-        listeners.push(tokio::spawn(Tls::watch(certificates, TLS_LOOK_EVERY, stopping.clone())));
-    }
-    if let Some(issuer) = state.outside_issuer() {
-        listeners.push(tokio::spawn(Arc::clone(issuer).run(stopping.clone())));
-    }
-    let all_ops = [ops].into_iter().chain(ops_with_tls).collect();
-    let of_ops = ops_thread::spawn(all_ops, ops::router(state.clone()), stopping.clone());
-    let (of_ops, ops_failed) = match of_ops {
-        Ok(listener) => (Some(listener), None),
-        Err(error) => (None, Some(error)),
-    };
-    listeners.extend(of_ops);
-    if let Some((place, settings)) = backup {
-        let keeper = Keeper::new(state.backup_source(place), settings, state.backup().clone());
-        listeners.push(tokio::spawn(keeper.run(stopping)));
-    }
-    let server = Server { config, state, addresses, data_dir, stop, listeners, recording, failed };
-    let published = match ops_failed {
-        Some(error) => Err(Error::Threads(error)),
-        None => server.data_dir.publish(addresses).map_err(Error::from),
-    };
-    if let Err(error) = published {
+    let stopping = runner.stopping();
+    let public = Public { http, state: state.clone(), config: config.clone(), stopping, fail };
+    runner.spawn(Job::graceful("public_listener", public.run()));
+    let mut server = Server { config, state, addresses, data_dir, runner, recording, failed };
+    if let Err(error) = server.open_ops([ops].into_iter().chain(ops_with_tls).collect()) {
         server.shutdown().await;
         return Err(error);
     }
@@ -422,6 +373,15 @@ impl Server {
         self.addresses.ops
     }
 
+    /// Serves operators, and then tells the command line where.
+    fn open_ops(&mut self, listeners: Vec<Listener>) -> Result<(), Error> {
+        let router = ops::router(self.state.clone());
+        let ended = ops_thread::spawn(listeners, router, self.runner.stopping());
+        let ended = ended.map_err(Error::Threads)?;
+        self.runner.spawn(Job::graceful("ops_listeners", ended.map(drop)));
+        Ok(self.data_dir.publish(self.addresses)?)
+    }
+
     /// Runs until a stop signal arrives or the node must restart, then shuts down in order. Returns
     /// an error if the node failed.
     pub async fn run(self, stop: &mut StopSignal) -> anyhow::Result<Ended> {
@@ -465,25 +425,16 @@ impl Server {
         self.end(Ended::Stopped).await;
     }
 
-    async fn end(self, ended: Ended) {
+    async fn end(mut self, ended: Ended) {
         tracing::info!("stopping");
         self.state.readiness().set_stopping();
         // Do this while the listeners are still open, so that new requests are forwarded to the
         // next leader.
         self.state.node().membership().transfer_leadership().await;
         self.data_dir.withdraw();
-        // Both listeners keep their receivers until they end.
-        let _ = self.stop.send(true);
+        self.runner.request_stop();
         self.state.events().close();
-        for listener in self.listeners {
-            if let Err(error) = listener.await {
-                tracing::error!(
-                    %error,
-                    "a listener stopped with an error, which is a bug: guests' requests may have \
-                     been cut off. Report it"
-                );
-            }
-        }
+        self.runner.stop().await;
         if ended == Ended::Stopped {
             self.state.node().membership().leave().await;
         }

@@ -13,7 +13,6 @@ use holdfast_mirror::Mirror;
 use holdfast_mirror::settings::File;
 use holdfast_postgres::Postgres;
 use holdfast_replication::feed::Position;
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio_postgres::{Client, NoTls};
 
@@ -161,7 +160,7 @@ impl Bench {
     /// The mirror runs until this is dropped.
     fn start(&self) -> JoinSet<()> {
         let mirror = Arc::clone(&self.mirror);
-        JoinSet::from_iter([async move { mirror.run(watch::Sender::new(false).subscribe()).await }])
+        JoinSet::from_iter([mirror.run()])
     }
 
     /// At first there is no table.

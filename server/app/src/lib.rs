@@ -20,6 +20,7 @@ pub mod holds;
 pub mod hotel_names;
 pub mod idempotency;
 pub mod instant;
+pub mod jobs;
 pub mod limits;
 pub mod offers;
 pub mod origin;

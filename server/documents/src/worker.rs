@@ -5,15 +5,14 @@
 //! thread that applies the log never waits for it, and it writes nothing before rules 2.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use holdfast_app::jobs::{Changes, Job, OnLoss};
 use holdfast_app::registry::ids_of;
 use holdfast_app::{App, clock};
 use holdfast_contract::receipt::ReceiptId;
 use holdfast_engine::Event;
 use holdfast_engine::ids::BookingId;
 use holdfast_replication::Follower;
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::credit;
@@ -22,9 +21,9 @@ use crate::limits::{
 };
 use crate::stored::{OfBooking, Receipt};
 
-/// Clones share the changes: `None` while nobody takes them, or if there were too many.
+/// Clones share the changes.
 #[derive(Debug, Clone, Default)]
-pub struct CreditNotes(Arc<Mutex<Option<Vec<Change>>>>);
+pub struct CreditNotes(Changes<Change>);
 
 #[derive(Debug, Clone, Copy)]
 enum Change {
@@ -52,50 +51,30 @@ impl Change {
 
 impl CreditNotes {
     /// The function that the node calls with the events of each entry. It calls `other` too.
-    pub fn follower(&self, mut other: Follower) -> Follower {
-        let worker = self.clone();
-        Box::new(move |entry| {
-            other(entry);
-            for change in entry.events.iter().filter_map(Change::of) {
-                let mut changes = worker.changes();
-                changes.take_if(|all| all.len() >= CREDIT_CHANGES_MAX);
-                if let Some(all) = changes.as_mut() {
-                    all.push(change);
-                }
-            }
-        })
+    pub fn follower(&self, other: Follower) -> Follower {
+        self.0.follower(CREDIT_CHANGES_MAX, Change::of, other)
     }
 
     /// Works while this node leads.
-    pub async fn run(self, app: App, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            loop {
-                self.lead(&app).await;
-                *self.changes() = None;
-                sleep(CREDIT_NOTES_LOOK_EVERY).await;
-            }
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = work => {}
-        }
+    pub fn job(self, app: App) -> Job {
+        let term = move || self.clone().lead(app.clone());
+        Job::on_leader("credit_notes", CREDIT_NOTES_LOOK_EVERY, OnLoss::FinishStep, term)
     }
 
-    async fn lead(&self, app: &App) {
+    async fn lead(self, app: App) {
         let mut is_scanning = false;
         let mut scanned = None;
         let mut failed = BTreeSet::new();
         let mut retry_at = clock::timer();
         while app.node().leads() && app.reader().knows_who_pays() {
-            let changes = self.changes().replace(Vec::new());
+            let changes = self.0.take();
             if changes.is_none() {
                 is_scanning = true;
                 scanned = None;
             }
-            let mut ids = bookings_of(app, changes.unwrap_or_default());
+            let mut ids = bookings_of(&app, changes.unwrap_or_default());
             if is_scanning {
-                let next = with_receipts(app, scanned);
+                let next = with_receipts(&app, scanned);
                 scanned = next.last().copied();
                 is_scanning = scanned.is_some();
                 ids.extend(next);
@@ -104,7 +83,7 @@ impl CreditNotes {
                 ids.append(&mut failed);
             }
             for id in ids {
-                let Err(error) = Box::pin(credit::issue_due(app, id)).await else { continue };
+                let Err(error) = Box::pin(credit::issue_due(&app, id)).await else { continue };
                 if failed.is_empty() {
                     retry_at = clock::timer() + CREDIT_NOTES_AGAIN_AFTER;
                     tracing::warn!(
@@ -118,10 +97,7 @@ impl CreditNotes {
             }
             sleep(CREDIT_NOTES_LOOK_EVERY).await;
         }
-    }
-
-    fn changes(&self) -> MutexGuard<'_, Option<Vec<Change>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.stop_collecting();
     }
 }
 

@@ -11,7 +11,6 @@ use arc_swap::ArcSwap;
 use blake3::Hash;
 use holdfast_replication::{Pem, PemError};
 use parking_lot::Mutex;
-use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::ring;
@@ -73,14 +72,11 @@ impl Tls {
         TlsAcceptor::from(self.shown.load_full())
     }
 
-    /// Checks the files of all listeners at this interval until `stop` turns true.
-    pub async fn watch(all: Vec<Arc<Self>>, every: Duration, mut stop: watch::Receiver<bool>) {
+    /// Checks the files of all listeners at this interval.
+    pub async fn watch(all: Vec<Arc<Self>>, every: Duration) {
         let mut tick = tokio::time::interval(every);
         loop {
-            tokio::select! {
-                _ = tick.tick() => {}
-                _ = stop.wait_for(|stop| *stop) => return,
-            }
+            tick.tick().await;
             let all = all.clone();
             let look = move || all.iter().map(|tls| tls.look()).collect::<Vec<_>>();
             // Reading files blocks.

@@ -36,7 +36,6 @@ use holdfast_app::{App, clock};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::ApiKeyId;
 use parking_lot::Mutex;
-use tokio::sync::watch;
 
 pub use self::error::Error;
 use self::keys::Keys;
@@ -86,22 +85,16 @@ impl Identity {
 
     /// Until the node stops: stores the uses of API keys, publishes the signing key for the command
     /// line, and deletes old mail.
-    pub async fn keep_up(&self, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            let mut prune_at = clock::timer();
-            loop {
-                self.publish_signing_key().await;
-                self.store_uses().await;
-                if clock::timer() >= prune_at {
-                    self.outbox.prune().await;
-                    prune_at += OUTBOX_PRUNE_EVERY;
-                }
-                tokio::time::sleep(UPKEEP_EVERY).await;
+    pub async fn keep_up(&self) {
+        let mut prune_at = clock::timer();
+        loop {
+            self.publish_signing_key().await;
+            self.store_uses().await;
+            if clock::timer() >= prune_at {
+                self.outbox.prune().await;
+                prune_at += OUTBOX_PRUNE_EVERY;
             }
-        };
-        tokio::select! {
-            () = work => {}
-            _ = stopping.wait_for(|stop| *stop) => {}
+            tokio::time::sleep(UPKEEP_EVERY).await;
         }
     }
 

@@ -8,11 +8,11 @@ mod name;
 mod notification;
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use bincode::{Decode, Encode};
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_app::outbound::{Breaker, Retries, Service};
+use holdfast_app::jobs::{Backoff, Job, OnLoss};
+use holdfast_app::outbound::Service;
 use holdfast_app::partners::Status;
 use holdfast_app::principal::{Credential, Principal, Role, user_of};
 use holdfast_app::random;
@@ -28,7 +28,6 @@ use holdfast_engine::ids::{ImportId, PartnerId};
 use holdfast_objects::aws::Client;
 use holdfast_objects::{Store, StoreError};
 use serde_json::{Value, json};
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 use self::name::Name;
@@ -43,11 +42,6 @@ use crate::{Content, Imports, Order};
 
 const FOLDER: &str = "inbox";
 const SQS: Service = Service { name: "imports_queue", timeout: INBOX_CALL_TIMEOUT };
-const RETRIES: Retries = Retries {
-    pause_first_ms: INBOX_PAUSE_FIRST_MS,
-    pause_max_ms: INBOX_PAUSE_MAX_MS,
-    patience_ms: u64::MAX,
-};
 
 pub struct Inbox {
     client: Client,
@@ -94,28 +88,22 @@ impl Inbox {
     }
 
     /// Takes messages while this node leads.
-    pub async fn run(self, imports: Arc<Imports>, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = Box::pin(self.keep_polling(&imports)) => {}
-        }
+    pub fn job(self, imports: Arc<Imports>) -> Job {
+        let inbox = Arc::new(self);
+        let term = move || inbox.clone().keep_polling(imports.clone());
+        Job::on_leader("imports_inbox", JOBS_LOOK_EVERY, OnLoss::FinishStep, term)
     }
 
-    async fn keep_polling(&self, imports: &Imports) {
-        let mut breaker: Option<Breaker> = None;
-        loop {
-            if !imports.app.node().leads() {
-                sleep(JOBS_LOOK_EVERY).await;
-                continue;
-            }
-            let Err(error) = Box::pin(self.poll(imports)).await else {
-                if breaker.take().is_some() {
+    async fn keep_polling(self: Arc<Self>, imports: Arc<Imports>) {
+        let mut backoff = Backoff::new(INBOX_PAUSE_FIRST_MS, INBOX_PAUSE_MAX_MS);
+        while imports.app.node().leads() {
+            let Err(error) = Box::pin(self.poll(&imports)).await else {
+                if backoff.record_success() {
                     tracing::info!("the queue of imports can be used again");
                 }
                 continue;
             };
-            if breaker.is_none() {
+            if !backoff.is_failing() {
                 tracing::warn!(
                     error = format!("{error:#}"),
                     "the queue of imports cannot be used: files in the inbox wait, and guests see \
@@ -123,10 +111,7 @@ impl Inbox {
                      keeps trying"
                 );
             }
-            let now = imports.app.now_ms();
-            let failed = Breaker::failed(breaker, RETRIES, now, 0);
-            breaker = Some(failed);
-            sleep(Duration::from_millis(failed.retry_ms.since(now))).await;
+            sleep(backoff.record_failure(imports.app.now_ms())).await;
         }
     }
 

@@ -23,7 +23,7 @@ mod uploads;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
-use holdfast_app::{App, clock};
+use holdfast_app::{App, clock, jobs};
 use holdfast_objects::Store;
 use holdfast_objects::presign::Tokens;
 use tokio::sync::watch;
@@ -61,15 +61,15 @@ impl Imports {
         }
     }
 
-    /// Keeps files for the cluster, and runs jobs while this node leads.
-    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = self.files.keep_answering() => {}
-            () = self.keep_sweeping() => {}
-            () = self.keep_running() => {}
-        }
+    /// Keeps files for the cluster.
+    pub fn files_job(self: Arc<Self>) -> jobs::Job {
+        jobs::Job::on_every_node("import_files", async move {
+            tokio::select! {
+                biased;
+                () = self.files.keep_answering() => {}
+                () = self.keep_sweeping() => {}
+            }
+        })
     }
 
     /// Makes sure that nothing is refused or deleted because this node lags.

@@ -8,9 +8,11 @@ mod results;
 mod run;
 
 use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::stream::{FuturesUnordered, StreamExt};
+use holdfast_app::jobs::{Job, OnLoss};
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::ImportId;
 use tokio::sync::Mutex;
@@ -25,10 +27,17 @@ use crate::queue::Queue;
 const BUGS: [&str; 2] = ["internal.invariant", "request.too_large"];
 
 impl Imports {
-    pub(crate) async fn keep_running(&self) {
+    /// Runs imports while this node leads.
+    pub fn runner_job(self: Arc<Self>) -> Job {
+        let term = move || self.clone().keep_running();
+        Job::on_leader("imports", JOBS_LOOK_EVERY, OnLoss::FinishStep, term)
+    }
+
+    async fn keep_running(self: Arc<Self>) {
         let turn = Mutex::new(());
-        let (mut shares, mut running) = (Vec::new(), FuturesUnordered::new());
-        loop {
+        let mut shares = Vec::new();
+        let mut running = FuturesUnordered::new();
+        while self.app.node().leads() || !shares.is_empty() {
             let queue = self.app.node().leads().then(|| Queue::of(&self.app).ok()).flatten();
             for (share, file) in queue.unwrap_or_default().jobs {
                 if shares.len() < JOBS_RUNNING_MAX && !shares.contains(&share) {

@@ -22,6 +22,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use holdfast_app::App;
+use holdfast_app::jobs::Job;
 use holdfast_contract::problem::Problem;
 use holdfast_objects::Store;
 use holdfast_objects::presign::Tokens;
@@ -88,15 +89,15 @@ impl Media {
         }
     }
 
-    /// Keeps files for the cluster, and takes uploads from the object store while this node leads.
-    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = self.files.keep_answering() => {}
-            () = self.keep_sweeping() => {}
-            () = self.keep_collecting() => {}
-        }
+    /// Keeps files for the cluster.
+    pub fn files_job(self: Arc<Self>) -> Job {
+        Job::on_every_node("photo_files", async move {
+            tokio::select! {
+                biased;
+                () = self.files.keep_answering() => {}
+                () = self.keep_sweeping() => {}
+            }
+        })
     }
 
     /// Makes sure that nothing is refused or deleted because this node lags.

@@ -3,8 +3,11 @@
 //! **Invariant:** expiry and length are checked here, whatever the store has let through, and an
 //! upload settles its photo once.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
+use holdfast_app::jobs::{Job, OnLoss};
 use holdfast_app::principal::Principal;
 use holdfast_app::registry::ids_of;
 use holdfast_app::{Done, instant};
@@ -150,18 +153,24 @@ impl Media {
         if has == Some(sent) { Ok(done.with(())) } else { Err(Fault::UploadUnknown.into()) }
     }
 
-    pub(crate) async fn keep_collecting(&self) {
-        let Some(inbox) = &self.inbox else { return std::future::pending().await };
+    /// Takes uploads from the object store, if there is one, while this node leads.
+    pub fn uploads_job(self: Arc<Self>) -> Option<Job> {
+        let inbox = self.inbox.clone()?;
+        let term = move || self.clone().keep_collecting(inbox.clone());
+        Some(Job::on_leader("photo_uploads", UPLOADS_LOOK_EVERY, OnLoss::FinishStep, term))
+    }
+
+    async fn keep_collecting(self: Arc<Self>, inbox: Place) {
         self.app.node().freshness().caught_up().await;
         // Also without an open upload: a URL can take an object after its photo is settled.
         let mut looked_ms = LogTimeMs(0);
-        loop {
+        while self.app.node().leads() {
             let is_due = ids_of::<Open>(self.app.reader(), None).next().is_some()
                 || u128::from(self.app.now_ms().since(looked_ms)) >= PHOTO_SWEEP_EVERY.as_millis();
-            if is_due && self.app.node().leads() {
+            if is_due {
                 looked_ms = self.app.now_ms();
                 // The cause was logged where it was found.
-                if Box::pin(self.collect(inbox)).await.is_err() {
+                if Box::pin(self.collect(&inbox)).await.is_err() {
                     sleep(PHOTO_RETRY_AFTER).await;
                 }
             }

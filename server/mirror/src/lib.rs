@@ -75,11 +75,10 @@ impl Mirror {
         })
     }
 
-    /// Writes the mirror, or stands by while another node does, until this one stops.
-    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
+    /// Writes the mirror, or stands by while another node does.
+    pub async fn run(self: Arc<Self>) {
         tokio::select! {
             biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
             () = self.keep_measuring() => {}
             () = self.keep_confirming() => {}
             () = Box::pin(self.keep_trying()) => {}

@@ -30,8 +30,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use holdfast_app::App;
+use holdfast_app::jobs::{Job, OnLoss};
 use holdfast_identity::Identity;
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 pub use self::queue::Queue;
@@ -70,41 +70,32 @@ impl Mailer {
     }
 
     /// Queues and sends while this node leads.
-    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            loop {
-                metrics::gauge!("holdfast_mails_paused").set(0.0);
-                self.until_leads(true).await;
-                // A restored queue may have mails to people who were erased since.
-                while holdfast_app::erasure::are_pending(&self.data_dir) {
-                    sleep(MAILS_LOOK_EVERY).await;
-                }
-                let Some(settings) = &self.settings else {
-                    self.stop_following().await;
-                    sleep(PROGRESS_CONFIRM_EVERY).await;
-                    continue;
-                };
-                tokio::select! {
-                    biased;
-                    () = self.until_leads(false) => {}
-                    () = Box::pin(self.keep_following()) => {}
-                    () = Box::pin(self.keep_reminding()) => {}
-                    () = Box::pin(self.keep_watching_prices()) => {}
-                    () = Box::pin(self.keep_sending(settings)) => {}
-                }
-                metrics::gauge!("holdfast_mails_waiting").set(0.0);
-            }
+    pub fn job(self: Arc<Self>) -> Job {
+        metrics::gauge!("holdfast_mails_paused").set(0.0);
+        let on_loss = OnLoss::Cancel { clean_up: reset_gauges };
+        Job::on_leader("mail", MAILS_LOOK_EVERY, on_loss, move || self.clone().lead())
+    }
+
+    async fn lead(self: Arc<Self>) {
+        // A restored queue may have mails to people who were erased since.
+        while holdfast_app::erasure::are_pending(&self.data_dir) {
+            sleep(MAILS_LOOK_EVERY).await;
+        }
+        let Some(settings) = &self.settings else {
+            self.stop_following().await;
+            return sleep(PROGRESS_CONFIRM_EVERY).await;
         };
         tokio::select! {
             biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = work => {}
+            () = Box::pin(self.keep_following()) => {}
+            () = Box::pin(self.keep_reminding()) => {}
+            () = Box::pin(self.keep_watching_prices()) => {}
+            () = Box::pin(self.keep_sending(settings)) => {}
         }
     }
+}
 
-    async fn until_leads(&self, leads: bool) {
-        while self.app.node().leads() != leads {
-            sleep(MAILS_LOOK_EVERY).await;
-        }
-    }
+fn reset_gauges() {
+    metrics::gauge!("holdfast_mails_waiting").set(0.0);
+    metrics::gauge!("holdfast_mails_paused").set(0.0);
 }

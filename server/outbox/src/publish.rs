@@ -7,15 +7,16 @@
 mod event;
 mod target;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow};
-use holdfast_app::outbound::{Breaker, Retries};
-use holdfast_app::{App, clock};
-use holdfast_replication::feed::{FeedError, Position, Wanted};
-use tokio::sync::watch;
+use holdfast_app::App;
+use holdfast_app::jobs::feed::{FeedFollower, FeedReader};
+use holdfast_app::jobs::{Backoff, Job, OnLoss};
+use holdfast_replication::feed::{FeedError, Position};
 use tokio::task::{spawn_blocking, yield_now};
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
 use self::event::Event;
 use self::target::Fate;
@@ -25,23 +26,17 @@ use crate::limits::{
     PUBLISH_PAUSE_FIRST_MS, PUBLISH_PAUSE_MAX_MS,
 };
 
-const RETRIES: Retries = Retries {
-    pause_first_ms: PUBLISH_PAUSE_FIRST_MS,
-    pause_max_ms: PUBLISH_PAUSE_MAX_MS,
-    patience_ms: u64::MAX,
-};
-
 pub struct Publisher {
     app: App,
     target: Target,
+    reader: FeedReader,
 }
 
 struct Progress {
-    /// The events up to here are published or waiting.
-    read: Position,
+    /// The events up to its position are published or waiting.
+    follower: FeedFollower,
     /// Oldest first; those of one block of the feed at most.
     waiting: Vec<Event>,
-    confirm_at: Instant,
 }
 
 /// Makes the lag of every target 0, so that dashboards and alerts find it on any node.
@@ -56,25 +51,20 @@ fn set_lag(name: &'static str, lag_ms: u64) {
 
 impl Publisher {
     pub fn new(app: App, target: Target) -> Self {
-        Self { app, target }
+        let reader = FeedReader {
+            name: target.name(),
+            pause: PUBLISH_LOOK_EVERY,
+            confirm_every: PUBLISH_CONFIRM_EVERY,
+        };
+        Self { app, target, reader }
     }
 
     /// Publishes while this node leads.
-    pub async fn run(self, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            loop {
-                if self.leads() {
-                    self.keep_publishing().await;
-                    set_lag(self.target.name(), 0);
-                }
-                sleep(PUBLISH_LOOK_EVERY).await;
-            }
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = Box::pin(work) => {}
-        }
+    pub fn job(self) -> Job {
+        let name = self.target.name();
+        let publisher = Arc::new(self);
+        let term = move || publisher.clone().keep_publishing();
+        Job::on_leader(name, PUBLISH_LOOK_EVERY, OnLoss::FinishStep, term)
     }
 
     /// A new cluster's log takes no other command before its settings.
@@ -82,10 +72,10 @@ impl Publisher {
         self.app.node().leads() && self.app.reader().settings().is_some()
     }
 
-    async fn keep_publishing(&self) {
+    async fn keep_publishing(self: Arc<Self>) {
         let name = self.target.name();
         let mut progress = None;
-        let mut breaker: Option<Breaker> = None;
+        let mut backoff = Backoff::new(PUBLISH_PAUSE_FIRST_MS, PUBLISH_PAUSE_MAX_MS);
         while self.leads() {
             let result = Box::pin(self.step(&mut progress)).await;
             let now = self.app.now_ms();
@@ -93,13 +83,13 @@ impl Publisher {
             set_lag(name, oldest.map_or(0, |event| now.since(event.at_ms)));
             match result {
                 Ok(is_newest) => {
-                    if breaker.take().is_some() {
+                    if backoff.record_success() {
                         tracing::info!(to = name, "events are being published again");
                     }
-                    if is_newest { sleep(PUBLISH_LOOK_EVERY).await } else { yield_now().await }
+                    if is_newest { sleep(self.reader.pause).await } else { yield_now().await }
                 }
                 Err(error) => {
-                    if breaker.is_none() && self.leads() {
+                    if !backoff.is_failing() && self.leads() {
                         tracing::warn!(
                             to = name,
                             error = format!("{error:#}"),
@@ -108,12 +98,11 @@ impl Publisher {
                              the node keeps trying"
                         );
                     }
-                    let failed = Breaker::failed(breaker, RETRIES, now, 0);
-                    breaker = Some(failed);
-                    sleep(Duration::from_millis(failed.retry_ms.since(now))).await;
+                    sleep(backoff.record_failure(now)).await;
                 }
             }
         }
+        set_lag(name, 0);
     }
 
     /// Publishes what waits, or else the next block. Returns whether the feed had nothing later.
@@ -122,9 +111,9 @@ impl Publisher {
         let progress = match progress {
             Some(progress) if self.confirmed().is_some() => progress,
             _ => {
-                let read = self.register().await?;
-                *progress =
-                    Some(Progress { read, waiting: Vec::new(), confirm_at: clock::timer() });
+                let position = self.register().await?;
+                let follower = self.reader.follow(self.app.node(), position);
+                *progress = Some(Progress { follower, waiting: Vec::new() });
                 return Ok(false);
             }
         };
@@ -135,18 +124,15 @@ impl Publisher {
         while !progress.waiting.is_empty() {
             self.send_first(&mut progress.waiting).await?;
         }
-        if clock::timer() >= progress.confirm_at && self.confirmed() < Some(progress.read) {
-            // If it fails, the feed keeps more until the next one.
-            let feed = self.app.node().change_feed();
-            let _ = feed.confirm(self.target.name(), Some(progress.read)).await;
-            progress.confirm_at = clock::timer() + PUBLISH_CONFIRM_EVERY;
+        let published = progress.follower.position();
+        if progress.follower.is_confirmation_due(published) {
+            progress.follower.confirm(published).await;
         }
         Ok(is_newest)
     }
 
     fn confirmed(&self) -> Option<Position> {
-        let readers = self.app.node().change_feed().status().readers;
-        readers.into_iter().find(|it| it.name == self.target.name()).map(|it| it.confirmed)
+        self.reader.confirmed(self.app.node().change_feed())
     }
 
     /// Where to continue. A target that is new begins at the end of the feed.
@@ -174,17 +160,16 @@ impl Publisher {
 
     /// Makes the events of the next block wait. Returns whether the feed had nothing later.
     async fn read(&self, progress: &mut Progress) -> Result<bool, FeedError> {
-        let feed = self.app.node().change_feed();
-        let batch = match feed.after(Some(progress.read), Wanted::default()).await {
-            Err(FeedError::Gone { oldest }) => {
+        let batch = match progress.follower.read().await {
+            Err(FeedError::Gone { .. }) => {
+                let Some(gap) = progress.follower.skip_gap() else { return Ok(false) };
                 tracing::error!(
-                    to = self.target.name(), after = %progress.read, upto = %oldest,
+                    to = self.target.name(), after = %gap.start, upto = %gap.end,
                     "changes are no longer kept that were not published: consumers get `feed.gap` \
                      and must read the current state again. Guests are not affected. Raise \
                      feed.max_mib"
                 );
-                progress.waiting = vec![Event::gap(progress.read, oldest, self.app.now_ms())];
-                progress.read = oldest;
+                progress.waiting = vec![Event::gap(gap.start, gap.end, self.app.now_ms())];
                 return Ok(false);
             }
             batch => batch?,
@@ -197,7 +182,7 @@ impl Publisher {
             }
         }
         progress.waiting = events;
-        progress.read = progress.read.max(batch.next_after);
+        progress.follower.advance(&batch);
         Ok(batch.is_newest)
     }
 

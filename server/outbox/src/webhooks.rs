@@ -19,7 +19,6 @@ use std::sync::Arc;
 
 use holdfast_app::App;
 use holdfast_identity::Identity;
-use tokio::sync::watch;
 
 use crate::dial::Dialer;
 
@@ -44,14 +43,5 @@ impl Webhooks {
             let progress = progress::Progress::stored(&self.app, &endpoint);
             (enabled + 1, failing + u64::from(progress.is_ok_and(|it| it.breaker.is_some())))
         })
-    }
-
-    /// Sends while this node leads, over at most so many connections.
-    pub async fn run(self: Arc<Self>, connections: usize, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = Box::pin(self.keep_sending(connections)) => {}
-        }
     }
 }

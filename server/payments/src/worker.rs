@@ -5,11 +5,12 @@
 //! booking has one step under way at a time.
 
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use futures_util::StreamExt;
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
+use holdfast_app::jobs::{Changes, Job, OnLoss};
 use holdfast_app::outbound::{Breaker, Retries};
 use holdfast_app::payment::Unanswered;
 use holdfast_app::{App, clock};
@@ -19,9 +20,8 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::state::arrivals::Dates;
 use holdfast_replication::Follower;
-use tokio::sync::watch;
 use tokio::task::yield_now;
-use tokio::time::{sleep, sleep_until};
+use tokio::time::sleep_until;
 
 use crate::limits::{
     BOOKINGS_AT_ONCE, BOOKINGS_PER_TURN, CHANGED_BOOKINGS_MAX, PAYMENTS_LOOK_EVERY,
@@ -36,54 +36,28 @@ const OF_A_STEP: Retries = Retries {
 };
 const OF_A_PROVIDER: Retries = Retries { pause_max_ms: PROVIDER_PAUSE_MAX_MS, ..OF_A_STEP };
 
-/// Clones share the bookings that have changed: `None` while nobody takes them, or if there were
-/// too many.
+/// Clones share the bookings that have changed.
 #[derive(Debug, Clone, Default)]
-pub struct Worker(Arc<Mutex<Option<Vec<BookingId>>>>);
+pub struct Worker(Changes<BookingId>);
 
 impl Worker {
     /// The function that the node calls with the events of each entry. It calls `other` too.
-    pub fn follower(&self, mut other: Follower) -> Follower {
-        let worker = self.clone();
-        Box::new(move |entry| {
-            other(entry);
-            let mut ids = entry.events.iter().filter_map(changed).peekable();
-            if ids.peek().is_some() {
-                let mut changed = worker.changed();
-                changed.take_if(|all| all.len() >= CHANGED_BOOKINGS_MAX);
-                if let Some(all) = changed.as_mut() {
-                    all.extend(ids);
-                }
-            }
-        })
+    pub fn follower(&self, other: Follower) -> Follower {
+        self.0.follower(CHANGED_BOOKINGS_MAX, changed, other)
     }
 
     /// Works while this node leads.
-    pub async fn run(self, app: App, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            loop {
-                if app.node().leads() {
-                    self.lead(&app).await;
-                    *self.changed() = None;
-                    show(0, 0);
-                }
-                sleep(PAYMENTS_LOOK_EVERY).await;
-            }
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = work => {}
-        }
+    pub fn job(self, app: App) -> Job {
+        let term = move || self.clone().lead(app.clone());
+        Job::on_leader("payments", PAYMENTS_LOOK_EVERY, OnLoss::FinishStep, term)
     }
 
-    async fn lead(&self, app: &App) {
-        let mut term = Term::new(app);
+    async fn lead(self, app: App) {
+        let mut term = Term::new(&app);
         // New rules may have more to do for bookings that have not changed.
         let rules = app.reader().rules();
         while app.node().leads() && app.reader().rules() == rules {
-            let changed = self.changed().replace(Vec::new());
-            match changed {
+            match self.0.take() {
                 Some(ids) => ids.into_iter().for_each(|id| term.look_at(id)),
                 None => term.look_at_all().await,
             }
@@ -99,10 +73,8 @@ impl Worker {
                 }
             }
         }
-    }
-
-    fn changed(&self) -> MutexGuard<'_, Option<Vec<BookingId>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.stop_collecting();
+        show(0, 0);
     }
 }
 

@@ -11,7 +11,6 @@ use holdfast_app::clock;
 use holdfast_app::erasure::Erasure;
 use holdfast_app::registry::{Table, ids_of};
 use holdfast_identity::private_file::{aside, replace};
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::Privacy;
@@ -22,40 +21,33 @@ const PURGED_FILE: &str = "erasures.purged";
 
 impl Privacy {
     /// Until the node stops: purges each erasure's keys at most `within` after it.
-    pub async fn keep_purging(self, within: Duration, mut stopping: watch::Receiver<bool>) {
+    pub async fn keep_purging(self, within: Duration) {
         let pause = PURGE_LOOK_EVERY.min(within / 20);
-        let work = async {
-            let text = std::fs::read_to_string(self.data_dir.join(PURGED_FILE));
-            let mut purged: usize = text.ok().and_then(|text| text.parse().ok()).unwrap_or(0);
-            loop {
-                sleep(pause).await;
-                let count = self.app.reader().registry().count(Table::Erasures as u8);
-                if purged > count {
-                    // The file is that of another log.
-                    purged = 0;
-                }
-                if purged == count {
-                    continue;
-                }
-                let oldest = ids_of::<Erasure>(self.app.reader(), None).nth(purged);
-                if !oldest.is_some_and(|id| is_due(id, within, clock::wall_clock_ms())) {
-                    continue;
-                }
-                match Box::pin(self.purge(count, pause)).await {
-                    Ok(()) => purged = count,
-                    Err(error) => tracing::warn!(
-                        %error,
-                        "erased keys cannot be purged, which is tried again: this node's log and \
-                         snapshots still have them. Guests are not affected. Check the disk if \
-                         this repeats"
-                    ),
-                }
+        let text = std::fs::read_to_string(self.data_dir.join(PURGED_FILE));
+        let mut purged: usize = text.ok().and_then(|text| text.parse().ok()).unwrap_or(0);
+        loop {
+            sleep(pause).await;
+            let count = self.app.reader().registry().count(Table::Erasures as u8);
+            if purged > count {
+                // The file is that of another log.
+                purged = 0;
             }
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = work => {}
+            if purged == count {
+                continue;
+            }
+            let oldest = ids_of::<Erasure>(self.app.reader(), None).nth(purged);
+            if !oldest.is_some_and(|id| is_due(id, within, clock::wall_clock_ms())) {
+                continue;
+            }
+            match Box::pin(self.purge(count, pause)).await {
+                Ok(()) => purged = count,
+                Err(error) => tracing::warn!(
+                    %error,
+                    "erased keys cannot be purged, which is tried again: this node's log and \
+                     snapshots still have them. Guests are not affected. Check the disk if \
+                     this repeats"
+                ),
+            }
         }
     }
 

@@ -10,7 +10,6 @@ use holdfast_app::erasure::{Erasure, List, PENDING_FILE};
 use holdfast_app::registry::Table;
 use holdfast_identity::Error;
 use holdfast_identity::private_file::aside;
-use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::Privacy;
@@ -49,23 +48,16 @@ impl Privacy {
     }
 
     /// Until the node stops: deletes its files of mails after each erasure, and at its start.
-    pub async fn keep_up(self, mut stopping: watch::Receiver<bool>) {
-        let work = async {
-            let (mut seen, mut again_at) = (0, None);
-            loop {
-                let count = self.app.reader().registry().count(Table::Erasures as u8);
-                if count != seen || again_at.is_some_and(|at| at <= clock::timer()) {
-                    let is_done = self.erase_files().await && count == seen;
-                    again_at = (!is_done).then(|| clock::timer() + ERASED_FILES_AGAIN_AFTER);
-                    seen = count;
-                }
-                sleep(ERASURES_LOOK_EVERY).await;
+    pub async fn keep_up(self) {
+        let (mut seen, mut again_at) = (0, None);
+        loop {
+            let count = self.app.reader().registry().count(Table::Erasures as u8);
+            if count != seen || again_at.is_some_and(|at| at <= clock::timer()) {
+                let is_done = self.erase_files().await && count == seen;
+                again_at = (!is_done).then(|| clock::timer() + ERASED_FILES_AGAIN_AFTER);
+                seen = count;
             }
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = work => {}
+            sleep(ERASURES_LOOK_EVERY).await;
         }
     }
 

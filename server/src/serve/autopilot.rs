@@ -12,7 +12,6 @@ use holdfast_http::state::AppState;
 use holdfast_objects::Store;
 use holdfast_replication::{Autopilot, Host};
 use holdfast_snapshot::backup::MANIFESTS;
-use tokio::sync::watch;
 
 use super::Error;
 use crate::config::Config;
@@ -24,17 +23,11 @@ use crate::data_dir::{self, DataDir};
 pub(super) struct Copies(Arc<AtomicBool>);
 
 impl Copies {
-    pub async fn wait(self, state: AppState, mut stopping: watch::Receiver<bool>) {
-        let copied = async {
-            state.media().wait_for_copies().await;
-            state.imports().wait_for_copies().await;
-        };
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            // Relaxed, here and below: an independent flag.
-            () = copied => self.0.store(true, Ordering::Relaxed),
-        }
+    pub async fn wait(self, state: AppState) {
+        state.media().wait_for_copies().await;
+        state.imports().wait_for_copies().await;
+        // Relaxed, here and below: an independent flag.
+        self.0.store(true, Ordering::Relaxed);
     }
 }
 

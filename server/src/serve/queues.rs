@@ -1,20 +1,17 @@
-//! Starts the work with queues and the event bus at AWS, as far as the configuration names them.
+//! The queues and the event bus at AWS, as far as the configuration names them.
 
 use anyhow::Context;
-use holdfast_http::state::AppState;
 use holdfast_imports::Inbox;
 use holdfast_objects::Store;
 use holdfast_objects::aws::{Client, EVENTBRIDGE, SES};
 use holdfast_outbox::mail::settings::Settings;
-use holdfast_outbox::publish::{self, Publisher, Target};
-use tokio::sync::watch;
-use tokio::task::JoinHandle;
+use holdfast_outbox::publish::Target;
 
 use crate::config::Config;
 
 pub struct Queues {
-    targets: Vec<Target>,
-    inbox: Option<Inbox>,
+    pub targets: Vec<Target>,
+    pub inbox: Option<Inbox>,
 }
 
 impl Queues {
@@ -41,19 +38,5 @@ impl Queues {
             inbox = Some(Inbox::new(client, url.clone(), store, place));
         }
         Ok(Self { targets, inbox })
-    }
-
-    pub fn spawn(self, state: &AppState, stopping: &watch::Receiver<bool>) -> Vec<JoinHandle<()>> {
-        publish::describe_lag();
-        let bulk = state.lanes().bulk().handle();
-        let mut tasks = Vec::new();
-        for target in self.targets {
-            let publisher = Publisher::new(state.app().clone(), target);
-            tasks.push(bulk.spawn(publisher.run(stopping.clone())));
-        }
-        if let Some(inbox) = self.inbox {
-            tasks.push(bulk.spawn(inbox.run(state.imports().clone(), stopping.clone())));
-        }
-        tasks
     }
 }

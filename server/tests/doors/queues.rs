@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use holdfast_app::jobs::Runner;
 use holdfast_imports::Inbox;
 use holdfast_imports::limits::{FILES_PER_PARTNER_MAX, INBOX_DELAYS_MAX};
 use holdfast_objects::Store;
@@ -11,7 +12,6 @@ use holdfast_server::client::{Client, Request};
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::receiver::{Call, Receiver};
 use serde_json::{Value, json};
-use tokio::sync::watch;
 
 use crate::doors::house::{Dir, Hotel, House, key};
 
@@ -48,10 +48,11 @@ impl Service {
     }
 }
 
-fn publish(house: &House, target: Target) -> watch::Sender<bool> {
-    let (stop, stopping) = watch::channel(false);
-    tokio::spawn(Publisher::new(house.server.state().app().clone(), target).run(stopping));
-    stop
+fn publish(house: &House, target: Target) -> Runner {
+    let app = house.server.state().app();
+    let mut runner = Runner::new(app.node().clone());
+    runner.spawn(Publisher::new(app.clone(), target).job());
+    runner
 }
 
 /// The position that a target has confirmed.
@@ -67,10 +68,9 @@ fn confirmed(house: &House) -> Option<String> {
 async fn backlog(house: &House, target: Target) -> Vec<Value> {
     let partner = house.partner("chain");
     house.hotel(&partner).await;
-    let stop = publish(house, target);
+    let mut runner = publish(house, target);
     until("the target is a reader", async || confirmed(house).is_some()).await;
-    stop.send(true).unwrap();
-    stop.closed().await;
+    assert!(runner.stop().await);
     house.hotel(&partner).await;
     let path = format!("/v1/events?after={}", confirmed(house).unwrap());
     let page: Value = partner.get(path).await.unwrap().json().unwrap();
@@ -89,7 +89,7 @@ async fn a_queue_gets_each_event_in_order_until_it_has_accepted_it() {
     let (mut sqs, client) = Service::start(SQS).await;
     let target = || Target::Queue { client: client.clone(), url: "http://q/1/a.fifo".to_owned() };
     let events = backlog(&house, target()).await;
-    let _stop = publish(&house, target());
+    let _runner = publish(&house, target());
 
     let first = sqs.answer("SendMessageBatch", 503, json!({})).await;
     let entries = first["Entries"].as_array().unwrap();
@@ -127,7 +127,7 @@ async fn events_wait_for_a_bus_that_is_missing_or_refuses_them() {
     let (mut bus, client) = Service::start(EVENTBRIDGE).await;
     let target = || Target::Bus { client: client.clone(), name: "bus".to_owned() };
     let events = backlog(&house, target()).await;
-    let _stop = publish(&house, target());
+    let _runner = publish(&house, target());
 
     bus.answer("DescribeEventBus", 400, json!({"__type": "ResourceNotFoundException"})).await;
     assert_eq!(bus.answer("DescribeEventBus", 200, json!({})).await["Name"], "bus");
@@ -152,7 +152,7 @@ struct Bucket {
     partner: Client,
     partner_id: String,
     hotel: Hotel,
-    _stop: watch::Sender<bool>,
+    _runner: Runner,
 }
 
 impl Bucket {
@@ -166,9 +166,9 @@ impl Bucket {
         let place = Store::open(dir.path().to_str().unwrap(), false).unwrap();
         let (sqs, client) = Service::start(SQS).await;
         let inbox = Inbox::new(client, "http://q/1/a".to_owned(), "s3://media/test/", &place);
-        let (stop, stopping) = watch::channel(false);
-        tokio::spawn(inbox.run(house.server.state().imports().clone(), stopping));
-        Self { house, dir, sqs, partner, partner_id, hotel, _stop: stop }
+        let mut runner = Runner::new(house.server.state().node().clone());
+        runner.spawn(inbox.job(house.server.state().imports().clone()));
+        Self { house, dir, sqs, partner, partner_id, hotel, _runner: runner }
     }
 
     /// Writes a file below the partner's folder, and returns the record that S3 would send.

@@ -1,6 +1,7 @@
 //! Credit notes: a booking's valid documents add up to the money that its hotel has.
 
 use holdfast_app::Error;
+use holdfast_app::jobs::Runner;
 use holdfast_app::payment::by_hand::record;
 use holdfast_documents::CreditNotes;
 use holdfast_documents::limits::VOID_CREDIT_NOTES_MAX;
@@ -10,7 +11,6 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
-use tokio::sync::watch;
 
 use crate::guest::house::{Answer, Caller, House};
 use crate::guest::receipts::{
@@ -172,12 +172,11 @@ async fn a_new_leader_credits_a_chargeback_that_nobody_has_followed() {
     }
     assert_eq!(documents(&desk, &booking).await.len(), 1);
 
-    let (stop, stopping) = watch::channel(false);
-    let worker = tokio::spawn(CreditNotes::default().run(app.clone(), stopping));
+    let mut runner = Runner::new(app.node().clone());
+    runner.spawn(CreditNotes::default().job(app.clone()));
     let note = document(&desk, &booking, 2).await.body;
     assert!(note["total"]["amount"] == -50_000 && note["corrects"]["reason"] == "chargeback");
-    stop.send(true).unwrap();
-    worker.await.unwrap();
+    assert!(runner.stop().await);
     house.close().await;
 }
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::{OptionFuture, join};
+use holdfast_app::jobs::{Job, Runner};
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_documents::CreditNotes;
 use holdfast_engine::command::{Genesis, genesis::Quota};
@@ -28,8 +28,6 @@ use holdfast_server::state::AppState;
 use holdfast_telemetry::Telemetry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use tokio::sync::watch;
-use tokio::task::JoinHandle;
 
 use crate::guest::described;
 
@@ -40,8 +38,7 @@ pub struct House {
     pub state: AppState,
     pub time: Arc<DrivenTime>,
     client: Client,
-    stop: watch::Sender<bool>,
-    listener: JoinHandle<()>,
+    runner: Runner,
     dir: Option<TempDir>,
 }
 
@@ -190,34 +187,28 @@ impl House {
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());
-        let (stop, stopping) = watch::channel(false);
-        let listener = tokio::spawn({
-            let state = state.clone();
-            async move {
-                let routes = holdfast_api::with_pages(state.clone(), &|rules| {
-                    pages.clone().map(|settings| holdfast_web::site(state.clone(), rules, settings))
-                });
-                let doors = listener.run(routes, stopping.clone());
-                let outbox = OptionFuture::from(sends.then(|| {
-                    let mail = state.mailer().clone().run(stopping.clone());
-                    join(mail, state.webhooks().clone().run(64, stopping.clone()))
-                }));
-                let worker = pays.then(|| worker.run(state.app().clone(), stopping.clone()));
-                let worker = OptionFuture::from(worker);
-                let notes = pays.then(|| credit_notes.run(state.app().clone(), stopping.clone()));
-                let notes = Box::pin(OptionFuture::from(notes));
-                tokio::join!(doors, outbox, worker, notes, lapsed.run(state.app(), stopping));
-            }
+        let routes = holdfast_api::with_pages(state.clone(), &|rules| {
+            pages.clone().map(|settings| holdfast_web::site(state.clone(), rules, settings))
         });
-        Self { state, time, client, stop, listener, dir: Some(dir) }
+        let mut runner = Runner::new(state.node().clone());
+        runner.spawn(Job::graceful("listener", listener.run(routes, runner.stopping())));
+        runner.spawn(lapsed.job(state.app().clone()));
+        if sends {
+            runner.spawn(state.mailer().clone().job());
+            runner.spawn(state.webhooks().clone().job(64));
+        }
+        if pays {
+            runner.spawn(worker.job(state.app().clone()));
+            runner.spawn(credit_notes.job(state.app().clone()));
+        }
+        Self { state, time, client, runner, dir: Some(dir) }
     }
 
     /// Stops in order. The directory of a test that panics before is kept, because the node still
     /// writes to it.
     pub async fn close(mut self) {
         let dir = self.dir.take();
-        self.stop.send(true).unwrap();
-        (&mut self.listener).await.unwrap();
+        assert!(self.runner.stop().await);
         self.state.node().shutdown().await;
         drop(dir);
     }

@@ -14,7 +14,6 @@ use holdfast_testkit::nodes::until;
 use holdfast_testkit::postgres::Postgres;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use crate::world::START;
@@ -90,7 +89,7 @@ impl Rig {
     fn run(&mut self, section: File, cluster_id: &str) {
         self.mirror = mirror(&self.node, &self.postgres, section, cluster_id);
         let mirror = self.mirror.clone();
-        self.running.spawn(async move { mirror.run(watch::Sender::new(false).subscribe()).await });
+        self.running.spawn(mirror.run());
     }
 
     /// Stops mirror and node, runs a shell command beside the directory `node`, and starts the node.

@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_app::jobs::{Job, Runner};
 use holdfast_audit::{Audit, Options as AuditOptions};
 use holdfast_engine::command::{Genesis, genesis::Quota};
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
@@ -24,8 +25,6 @@ use holdfast_server::state::AppState;
 use holdfast_telemetry::Telemetry;
 use holdfast_testkit::nodes::{ELECTION_TIMEOUT, free_ports};
 use tempfile::TempDir;
-use tokio::sync::watch;
-use tokio::task::JoinHandle;
 
 use crate::writes::described;
 use crate::writes::gate::Gate;
@@ -50,8 +49,7 @@ pub struct Running {
     pub state: AppState,
     pub gate: Gate,
     client: Client,
-    stop: watch::Sender<bool>,
-    doors: JoinHandle<()>,
+    runner: Runner,
 }
 
 fn free_addresses(count: u64) -> BTreeMap<u64, String> {
@@ -132,13 +130,12 @@ impl House {
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());
-        let (stop, stopping) = watch::channel(false);
-        let imports = state.imports().clone().run(stopping.clone());
-        let doors = listener.run(holdfast_api::router(state.clone()), stopping);
-        let doors = tokio::spawn(async {
-            tokio::join!(doors, imports);
-        });
-        self.nodes.insert(id, Running { state, gate, client, stop, doors });
+        let mut runner = Runner::new(state.node().clone());
+        runner.spawn(state.imports().clone().files_job());
+        runner.spawn(state.imports().clone().runner_job());
+        let routes = holdfast_api::router(state.clone());
+        runner.spawn(Job::graceful("listener", listener.run(routes, runner.stopping())));
+        self.nodes.insert(id, Running { state, gate, client, runner });
     }
 
     async fn make_rules(&self) {
@@ -158,9 +155,8 @@ impl House {
 
     /// Stops a node in order, but without transferring leadership.
     pub async fn stop(&mut self, id: u64) {
-        let node = self.nodes.remove(&id).unwrap();
-        node.stop.send(true).unwrap();
-        node.doors.await.unwrap();
+        let mut node = self.nodes.remove(&id).unwrap();
+        assert!(node.runner.stop().await);
         node.state.node().shutdown().await;
     }
 

@@ -13,9 +13,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Event, Principal};
 use holdfast_replication::Follower;
-use tokio::sync::{Notify, watch};
+use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
+use crate::jobs::Job;
 use crate::limits::{LAPSED_PAYMENTS_MAX, LAPSED_PER_PRINCIPAL_MAX, VOID_PAUSES};
 use crate::{App, clock};
 
@@ -103,12 +104,8 @@ impl Lapsed {
     }
 
     /// Voids abandoned payments one after the other until the server stops.
-    pub async fn run(self, app: &App, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = self.keep_voiding(app) => {}
-        }
+    pub fn job(self, app: App) -> Job {
+        Job::on_every_node("lapsed_payments", async move { self.keep_voiding(&app).await })
     }
 
     async fn keep_voiding(&self, app: &App) {

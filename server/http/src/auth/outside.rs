@@ -11,7 +11,6 @@ use holdfast_identity::cache::TokenCache;
 use holdfast_oidc::limits::FETCH_PAUSE_S;
 use holdfast_oidc::{Issuer, Refused, Settings, Token};
 use http::StatusCode;
-use tokio::sync::watch;
 
 use super::Principal;
 
@@ -31,15 +30,6 @@ impl OutsideIssuer {
 
     pub fn issuer(&self) -> &Issuer {
         &self.issuer
-    }
-
-    /// Keeps the issuer's keys current until the node stops.
-    pub async fn run(self: Arc<Self>, mut stopping: watch::Receiver<bool>) {
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => {}
-            () = self.issuer.run() => {}
-        }
     }
 
     /// The principal of a bearer token; `None` if it is not for the issuer to judge.

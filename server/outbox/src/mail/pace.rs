@@ -3,35 +3,33 @@
 
 use std::time::Duration;
 
-use holdfast_app::outbound::{Breaker, Retries};
+use holdfast_app::jobs::Backoff;
 use holdfast_engine::civil::LogTimeMs;
 
 use super::smtp;
 use crate::limits::{
-    MAIL_GAP_FIRST, MAIL_GAP_MAX, MAIL_PATIENCE_MS, MAIL_PAUSE_FIRST_MS, SMTP_CONNECTIONS_MAX,
-    SMTP_PAUSE_MAX_MS,
+    MAIL_GAP_FIRST, MAIL_GAP_MAX, MAIL_PAUSE_FIRST_MS, SMTP_CONNECTIONS_MAX, SMTP_PAUSE_MAX_MS,
 };
 
-const OF_THE_SERVER: Retries = Retries {
-    pause_first_ms: MAIL_PAUSE_FIRST_MS,
-    pause_max_ms: SMTP_PAUSE_MAX_MS,
-    patience_ms: MAIL_PATIENCE_MS,
-};
-
-#[derive(Default)]
 pub struct Pace {
-    breaker: Option<Breaker>,
+    backoff: Backoff,
     /// The time between two mails; zero for full speed.
     pub gap: Duration,
 }
 
+impl Default for Pace {
+    fn default() -> Self {
+        Self { backoff: Backoff::new(MAIL_PAUSE_FIRST_MS, SMTP_PAUSE_MAX_MS), gap: Duration::ZERO }
+    }
+}
+
 impl Pace {
     pub fn is_paused(&self) -> bool {
-        self.breaker.is_some()
+        self.backoff.is_failing()
     }
 
     pub fn is_due(&self, now: LogTimeMs) -> bool {
-        self.breaker.is_none_or(|breaker| breaker.retry_ms <= now)
+        self.backoff.is_due(now)
     }
 
     pub fn connections(&self) -> usize {
@@ -46,14 +44,14 @@ impl Pace {
                  its account and [mail]; the node keeps trying"
             );
         }
-        self.breaker = Some(Breaker::failed(self.breaker, OF_THE_SERVER, now, 0));
+        self.backoff.record_failure(now);
         if matches!(error, smtp::Error::Account(_)) {
             self.gap = (self.gap * 2).clamp(MAIL_GAP_FIRST, MAIL_GAP_MAX);
         }
     }
 
     pub fn resume(&mut self) {
-        if self.breaker.take().is_some() {
+        if self.backoff.record_success() {
             tracing::info!("mails are being sent again");
             metrics::gauge!("holdfast_mails_paused").set(0.0);
         }

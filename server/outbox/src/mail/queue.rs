@@ -6,13 +6,14 @@
 use std::convert::Infallible;
 
 use futures_util::future::BoxFuture;
-use holdfast_app::{App, clock};
+use holdfast_app::App;
+use holdfast_app::jobs::feed::FeedReader;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::search::Filters;
 use holdfast_identity::{Courier, Sealed, Written};
 use holdfast_replication::feed::record::{Booking, BookingStatus, Changed};
-use holdfast_replication::feed::{Change, FeedError, Kind, Position, Role, Wanted, What};
+use holdfast_replication::feed::{Change, FeedError, Kind, Position, Role, What};
 use tokio::task::yield_now;
 use tokio::time::sleep;
 
@@ -23,8 +24,8 @@ use crate::limits::{
     MAILED_CHANGES_MAX, MAILS_LOOK_EVERY, MAILS_WAITING_MAX, PROGRESS_CONFIRM_EVERY,
 };
 
-/// The name under which the change feed knows this reader.
-const READER: &str = "mail";
+const READER: FeedReader =
+    FeedReader { name: "mail", pause: MAILS_LOOK_EVERY, confirm_every: PROGRESS_CONFIRM_EVERY };
 const MAILED: [Kind; 9] = [
     Kind::BookingConfirmed,
     Kind::BookingChanged,
@@ -78,7 +79,7 @@ impl Mailer {
     /// After `[mail]` was removed: the feed need not keep anything for it.
     pub(super) async fn stop_following(&self) {
         if self.app.has_row::<Followed>(Followed::ID)
-            && self.app.node().change_feed().confirm(READER, None).await.is_ok()
+            && READER.unregister(self.app.node().change_feed()).await
         {
             tracing::warn!(
                 "this node leads and has no mail.from: guests no longer get mails about their \
@@ -94,7 +95,7 @@ impl Mailer {
     }
 
     async fn follow(&self) -> Result<Infallible, Error> {
-        let (app, feed) = (&self.app, self.app.node().change_feed());
+        let app = &self.app;
         let begun = app.transact(|transaction| {
             let now = Followed(Position::after_entry(app.reader().applied_index()));
             let followed = transaction.get(Followed::ID)?.unwrap_or(now);
@@ -102,22 +103,21 @@ impl Mailer {
             Ok::<_, Error>(followed)
         });
         let mut stored = begun.await?.made;
-        let oldest = feed.status().oldest;
-        if stored.0 < oldest {
+        let mut follower = READER.follow(app.node(), stored.0);
+        if let Some(gap) = follower.skip_gap() {
             tracing::error!(
-                after = %stored.0, upto = %oldest,
+                after = %gap.start, upto = %gap.end,
                 "changes are no longer kept that were not mailed: guests who booked then get no \
                  mail. The audit trail lists them; raise feed.max_mib"
             );
         }
-        let mut changes = feed.follow(Some(stored.0.max(oldest)), Wanted::default());
-        let mut confirm_at = clock::timer();
         loop {
-            let (batch, mut letters) = (changes.next().await?, Vec::new());
+            let batch = follower.wait_for_changes().await?;
             let upto = batch.next_after;
             if !app.node().freshness().wait_applied(upto.index, PROGRESS_CONFIRM_EVERY).await {
                 return Err(Error::Behind);
             }
+            let mut letters = Vec::new();
             for raw in batch.iter() {
                 let raw = raw.map_err(FeedError::from)?;
                 if raw.kind().is_some_and(|kind| MAILED.contains(&kind)) {
@@ -125,16 +125,15 @@ impl Mailer {
                     letters.extend(contents.into_iter().map(|it| Letter::new(it, raw.at_ms)));
                 }
             }
-            let confirms = clock::timer() >= confirm_at;
+            let confirms = follower.is_confirmation_due(upto);
             if confirms || !letters.is_empty() {
                 stored = self.queue(&letters, stored, Followed(upto)).await?;
             }
             if confirms {
-                // If it fails, the feed keeps more until the next one.
-                let _ = feed.confirm(READER, Some(upto)).await;
-                confirm_at = clock::timer() + PROGRESS_CONFIRM_EVERY;
+                follower.confirm(upto).await;
             }
-            if batch.is_newest { sleep(MAILS_LOOK_EVERY).await } else { yield_now().await }
+            follower.advance(&batch);
+            yield_now().await;
         }
     }
 

@@ -8,14 +8,16 @@ mod store;
 
 use std::sync::Arc;
 
+use holdfast_app::jobs::feed::{FeedFollower, FeedReader};
+use holdfast_app::jobs::{Job, OnLoss};
 use holdfast_app::registry::Table;
 use holdfast_app::{clock, random};
 use holdfast_contract::webhook::WebhookId;
 use holdfast_engine::ids::PartnerId;
 use holdfast_replication::feed::record::Noted;
-use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted, What};
+use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, What};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 
 use self::slots::Slots;
 use self::store::Store;
@@ -29,10 +31,17 @@ use crate::limits::{
     PROGRESS_CONFIRM_EVERY, PROGRESS_STORE_EVERY, WEBHOOKS_LOOK_EVERY, WEBHOOKS_READ_PAUSE,
 };
 
+const READER: FeedReader = FeedReader {
+    name: "webhooks",
+    pause: WEBHOOKS_READ_PAUSE,
+    confirm_every: PROGRESS_CONFIRM_EVERY,
+};
+
 /// One term of this node as the sender. Dropping it ends all its attempts.
 struct Runner {
     webhooks: Arc<Webhooks>,
     slots: Slots,
+    follower: FeedFollower,
     /// As far as the feed has been followed.
     floor: Floor,
     /// One at most.
@@ -44,27 +53,29 @@ struct Runner {
 }
 
 impl Webhooks {
-    pub(super) async fn keep_sending(self: &Arc<Self>, connections: usize) {
-        let (seats, mut pause) = (Seats::new(connections), WEBHOOKS_LOOK_EVERY);
-        loop {
-            sleep(pause).await;
-            pause = WEBHOOKS_LOOK_EVERY;
-            if !self.app.node().leads() || !self.any() && !self.app.has_row::<Floor>(Floor::ID) {
-                continue;
-            }
-            let term = async { Runner::take_over(self, seats.clone()).await?.run().await };
-            let ended = term.await;
-            metrics::gauge!("holdfast_webhooks_failing").set(0.0);
-            if let Err(error) = ended
-                && self.app.node().leads()
-            {
-                tracing::warn!(
-                    %error,
-                    "the sending of webhooks starts again: partners get events late, and some \
-                     twice. Guests are not affected. Check the disk and the cluster if this goes on"
-                );
-                pause = PROGRESS_CONFIRM_EVERY;
-            }
+    /// Sends while this node leads, over at most so many connections.
+    pub fn job(self: Arc<Self>, connections: usize) -> Job {
+        let seats = Seats::new(connections);
+        let term = move || self.clone().lead(seats.clone());
+        Job::on_leader("webhooks", WEBHOOKS_LOOK_EVERY, OnLoss::FinishStep, term)
+    }
+
+    async fn lead(self: Arc<Self>, seats: Seats) {
+        if !self.any() && !self.app.has_row::<Floor>(Floor::ID) {
+            return;
+        }
+        let term = async { Runner::take_over(&self, seats).await?.run().await };
+        let ended = Box::pin(term).await;
+        metrics::gauge!("holdfast_webhooks_failing").set(0.0);
+        if let Err(error) = ended
+            && self.app.node().leads()
+        {
+            tracing::warn!(
+                %error,
+                "the sending of webhooks starts again: partners get events late, and some \
+                 twice. Guests are not affected. Check the disk and the cluster if this goes on"
+            );
+            sleep(PROGRESS_CONFIRM_EVERY).await;
         }
     }
 
@@ -85,21 +96,23 @@ impl Runner {
             Ok::<_, Error>(floor)
         });
         let mut floor = claimed.await?.made;
-        let oldest = app.node().change_feed().status().oldest;
+        let mut follower = READER.follow(app.node(), floor.position);
+        let gap = follower.skip_gap();
         let mut slots = Slots::new(webhooks.clone(), seats);
         for (id, endpoint) in app.rows::<Endpoint>(None) {
             // If changes after the floor are gone, any webhook may have lost some.
-            if slots.load(&endpoint)? || floor.position < oldest {
+            if slots.load(&endpoint)? || gap.is_some() {
                 slots.wake(id, floor.position);
             }
         }
-        floor.position = floor.position.max(oldest);
-        let (webhooks, storing, now) = (webhooks.clone(), JoinSet::new(), clock::timer());
+        floor.position = follower.position();
+        let now = clock::timer();
         Ok(Self {
-            webhooks,
+            webhooks: webhooks.clone(),
             slots,
+            follower,
             floor,
-            storing,
+            storing: JoinSet::new(),
             stored_at: now,
             confirmed_at: now,
             confirmed: None,
@@ -109,25 +122,14 @@ impl Runner {
     /// Returns when this node no longer leads, or no webhook is left.
     async fn run(mut self) -> Result<(), Error> {
         let app = self.webhooks.app.clone();
-        let mut feed =
-            app.node().change_feed().follow(Some(self.floor.position), Wanted::default());
-        let (mut looks, mut read_at) = (interval(WEBHOOKS_LOOK_EVERY), clock::timer());
+        let mut looks = interval(WEBHOOKS_LOOK_EVERY);
         looks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         while app.node().leads() {
-            let pause = read_at;
-            let changes = async {
-                if pause > clock::timer() {
-                    sleep_until(pause).await;
-                }
-                feed.next().await
-            };
             tokio::select! {
-                batch = changes => {
+                batch = self.follower.wait_for_changes() => {
                     let batch = batch?;
                     self.dispatch(&batch).await?;
-                    if batch.is_newest {
-                        read_at = clock::timer() + WEBHOOKS_READ_PAUSE;
-                    }
+                    self.follower.advance(&batch);
                 }
                 Some(ended) = self.slots.turns.join_next() => self.slots.ended(ended?),
                 Some(stored) = self.storing.join_next() => stored??,
@@ -188,7 +190,7 @@ impl Runner {
             return;
         }
         let (app, mut confirm) = (self.webhooks.app.clone(), None);
-        if self.confirmed.is_none() || now >= self.confirmed_at + PROGRESS_CONFIRM_EVERY {
+        if self.confirmed.is_none() || now >= self.confirmed_at + READER.confirm_every {
             let needed = store::needed_after(&app, self.floor, self.slots.survey());
             let both = Some((self.floor.position, needed));
             confirm = (self.confirmed != both).then_some(needed);

@@ -12,7 +12,6 @@ use holdfast_testkit::nodes::until;
 use holdfast_testkit::outbox::mails;
 use holdfast_testkit::postgres::Postgres;
 use serde_json::json;
-use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::model::{Entry, Sums};
@@ -150,7 +149,7 @@ pub fn start_mirror(run: &Run, postgres: &Postgres, schema: &str) -> JoinSet<()>
     let settings = section.check(postgres.dir()).unwrap().unwrap();
     let mirror = Mirror::new(run.house.state.node().clone(), settings, schema, &DOORS);
     let mut running = JoinSet::new();
-    running.spawn(async move { mirror.run(watch::Sender::new(false).subscribe()).await });
+    running.spawn(mirror.run());
     running
 }
 

@@ -8,14 +8,12 @@ use holdfast_app::registry::Transaction;
 use holdfast_replication::feed::Position;
 use tokio::time::sleep;
 
+use super::READER;
 use crate::error::Error;
 use crate::limits::{BACKLOG_CARRIED_MS, PROGRESS_AT_ONCE, PROGRESS_STORE_EVERY};
 use crate::webhooks::endpoint::Endpoint;
 use crate::webhooks::log::{self, Attempt};
 use crate::webhooks::progress::{Floor, Progress};
-
-/// The name under which the change feed knows this reader.
-const READER: &str = "webhooks";
 
 /// What is new about one webhook.
 pub struct Changed {
@@ -50,7 +48,7 @@ impl Store {
         }
         if self.confirm.is_some() {
             // If it fails, the feed keeps more until the next one.
-            let _ = self.app.node().change_feed().confirm(READER, self.confirm).await;
+            let _ = self.app.node().change_feed().confirm(READER.name, self.confirm).await;
         }
         Ok(())
     }
@@ -85,7 +83,7 @@ pub fn needed_after(app: &App, floor: Floor, slowest: Option<Position>) -> Posit
 /// Leaves nothing behind after the last webhook. One that is being created has no progress yet, and
 /// so needs no floor.
 pub async fn retire(app: &App, floor: Floor) -> Result<(), Error> {
-    if app.node().change_feed().confirm(READER, None).await.is_ok() {
+    if READER.unregister(app.node().change_feed()).await {
         let removed = app.transact(|transaction| {
             check_claim(transaction, floor).map(|()| transaction.remove::<Floor>(Floor::ID))
         });

@@ -1,0 +1,193 @@
+//! Runs each job in a task of its own, starts the leader's jobs when this node leads, and stops all.
+//!
+//! **Invariant:** no job runs after [`Runner::stop`] has returned, so the log can close.
+
+use std::sync::Arc;
+
+use holdfast_replication::Node;
+use tokio::runtime::Handle;
+use tokio::sync::watch;
+use tokio::task::JoinHandle;
+use tokio::time::sleep;
+
+use super::{Job, LeaderWork, OnLoss, Work};
+
+/// Says whether this node leads.
+type Leads = Arc<dyn Fn() -> bool + Send + Sync>;
+
+/// The jobs of one node. Dropping the runner stops them too, but does not wait for them.
+pub struct Runner {
+    leads: Leads,
+    stop: watch::Sender<bool>,
+    tasks: Vec<(&'static str, JoinHandle<()>)>,
+}
+
+impl Runner {
+    pub fn new(node: Node) -> Self {
+        Self::with_leadership(Arc::new(move || node.leads()))
+    }
+
+    fn with_leadership(leads: Leads) -> Self {
+        Self { leads, stop: watch::Sender::new(false), tasks: Vec::new() }
+    }
+
+    /// Starts a job on the current runtime.
+    pub fn spawn(&mut self, job: Job) {
+        self.spawn_on(&Handle::current(), job);
+    }
+
+    pub fn spawn_on(&mut self, runtime: &Handle, job: Job) {
+        let task = runtime.spawn(run(job.work, self.leads.clone(), self.stopping()));
+        self.tasks.push((job.name, task));
+    }
+
+    /// Turns true when the jobs are to stop.
+    pub fn stopping(&self) -> watch::Receiver<bool> {
+        self.stop.subscribe()
+    }
+
+    /// Tells all jobs to stop, without waiting for them.
+    pub fn request_stop(&self) {
+        self.stop.send_replace(true);
+    }
+
+    /// Stops all jobs and waits for them. Returns whether none of them had panicked.
+    pub async fn stop(&mut self) -> bool {
+        self.request_stop();
+        let mut is_clean = true;
+        for (job, task) in self.tasks.drain(..) {
+            if let Err(error) = task.await {
+                is_clean = false;
+                tracing::error!(
+                    %error, job,
+                    "a listener stopped with an error, which is a bug: guests' requests may have \
+                     been cut off. Report it"
+                );
+            }
+        }
+        is_clean
+    }
+}
+
+async fn run(work: Work, leads: Leads, mut stopping: watch::Receiver<bool>) {
+    let work = match work {
+        Work::Graceful(work) => return work.await,
+        Work::EveryNode(work) => work,
+        Work::Leader(work) => Box::pin(run_terms(work, leads)),
+    };
+    tokio::select! {
+        biased;
+        _ = stopping.wait_for(|stop| *stop) => {}
+        () = work => {}
+    }
+}
+
+async fn run_terms(work: LeaderWork, leads: Leads) {
+    let LeaderWork { check_every, on_loss, mut start_term } = work;
+    loop {
+        if leads() {
+            let term = start_term();
+            match on_loss {
+                OnLoss::FinishStep => term.await,
+                OnLoss::Cancel { clean_up } => {
+                    let lost = async {
+                        while leads() {
+                            sleep(check_every).await;
+                        }
+                    };
+                    tokio::select! {
+                        biased;
+                        () = lost => clean_up(),
+                        () = term => {}
+                    }
+                }
+            }
+        }
+        sleep(check_every).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::pending;
+    use std::time::Duration;
+
+    use tokio::sync::{mpsc, oneshot};
+
+    use super::*;
+
+    const CHECK_EVERY: Duration = Duration::from_millis(1);
+
+    /// A runner with one job for the leader. Each term hands out a sender, and lasts until that
+    /// sender is used or dropped.
+    struct Fixture {
+        runner: Runner,
+        leads: watch::Sender<bool>,
+        terms: mpsc::UnboundedReceiver<oneshot::Sender<()>>,
+    }
+
+    impl Fixture {
+        fn new(on_loss: OnLoss) -> Self {
+            let (leads, leadership) = watch::channel(false);
+            let (started, terms) = mpsc::unbounded_channel();
+            let mut runner = Runner::with_leadership(Arc::new(move || *leadership.borrow()));
+            runner.spawn(Job::on_leader("test", CHECK_EVERY, on_loss, move || {
+                let (end, ended) = oneshot::channel::<()>();
+                started.send(end).unwrap();
+                async move { ended.await.unwrap_or_default() }
+            }));
+            Self { runner, leads, terms }
+        }
+
+        async fn lead(&mut self) -> oneshot::Sender<()> {
+            self.leads.send_replace(true);
+            self.terms.recv().await.unwrap()
+        }
+    }
+
+    #[tokio::test]
+    async fn a_leaders_job_runs_only_while_the_node_leads_and_again_in_the_next_term() {
+        let mut fixture = Fixture::new(OnLoss::Cancel { clean_up: || {} });
+        sleep(CHECK_EVERY * 3).await;
+        assert!(fixture.terms.is_empty());
+
+        let mut first = fixture.lead().await;
+        fixture.leads.send_replace(false);
+        first.closed().await;
+        assert!(!fixture.lead().await.is_closed());
+    }
+
+    #[tokio::test]
+    async fn a_step_outlasts_the_leadership_but_not_the_node() {
+        let mut fixture = Fixture::new(OnLoss::FinishStep);
+        let term = fixture.lead().await;
+        fixture.leads.send_replace(false);
+        sleep(CHECK_EVERY * 3).await;
+        assert!(!term.is_closed());
+
+        assert!(fixture.runner.stop().await);
+        assert!(term.is_closed());
+    }
+
+    #[tokio::test]
+    async fn stopping_waits_for_a_graceful_job_and_drops_the_others() {
+        let mut runner = Runner::with_leadership(Arc::new(|| false));
+        let mut stopping = runner.stopping();
+        let (finish, mut finished) = oneshot::channel();
+        runner.spawn(Job::on_every_node("endless", pending()));
+        runner.spawn(Job::graceful("graceful", async move {
+            stopping.changed().await.unwrap();
+            sleep(CHECK_EVERY).await;
+            finish.send(()).unwrap();
+        }));
+        assert!(runner.stop().await);
+        assert_eq!(finished.try_recv(), Ok(()));
+    }
+
+    #[tokio::test]
+    async fn stopping_reports_a_job_that_has_panicked() {
+        let mut runner = Runner::with_leadership(Arc::new(|| false));
+        runner.spawn(Job::graceful("broken", async { panic!("a bug") }));
+        assert!(!runner.stop().await);
+    }
+}

@@ -207,6 +207,16 @@ impl App {
         Err(Error::Unavailable(Unavailable::NotConfirmed))
     }
 
+    /// Waits until this node has everything that was acknowledged before, on any node, so that
+    /// nothing is refused or deleted because this node lags.
+    pub async fn catch_up(&self) -> Result<(), Error> {
+        if self.node().in_cluster() {
+            // Boxed: its timers are large.
+            Box::pin(self.confirmed()).await?;
+        }
+        Ok(())
+    }
+
     /// The hotel, and whether the caller manages it. Everyone can see live hotels; their partner
     /// and admins see them in every status.
     pub fn visible_hotel(

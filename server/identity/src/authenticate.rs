@@ -24,7 +24,7 @@ impl Identity {
     }
 
     /// Whether this node may have missed a revocation for longer than is promised. Then it must
-    /// [`Self::catch_up`] before it accepts this principal.
+    /// [`holdfast_app::App::catch_up`] before it accepts this principal.
     pub fn is_behind_for(&self, principal: &Principal) -> bool {
         let node = self.app.node();
         principal.credential != Credential::Token

@@ -98,14 +98,6 @@ impl Identity {
         }
     }
 
-    /// Waits until this node has everything that was acknowledged before, on any node.
-    pub async fn catch_up(&self) -> Result<(), holdfast_app::Error> {
-        if self.app.node().in_cluster() {
-            Box::pin(self.app.confirmed()).await?;
-        }
-        Ok(())
-    }
-
     /// A new id. Accounts belong to the first Raft group.
     fn mint(&self) -> u128 {
         self.app.mint(0)

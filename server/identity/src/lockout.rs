@@ -74,7 +74,7 @@ impl Identity {
         Claim { address, password, from }: Claim<'_>,
         mut then: impl FnMut(&mut Transaction<'_>, User) -> Result<T, Error>,
     ) -> Result<Done<T>, Error> {
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let user = self.user_at(address)?;
         let is_known = user.as_ref().is_some_and(|user| user.networks.contains(&from));
         let mut failures: Failures = self.app.row(address)?.unwrap_or_default();

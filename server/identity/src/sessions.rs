@@ -98,7 +98,7 @@ impl Identity {
     /// Exchanges a refresh token for new tokens, with the role that the user has now.
     pub async fn refresh(&self, token: &str) -> Result<Done<SignedIn>, Error> {
         let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let done = self.app.transact(|transaction| {
             let (mut session, user) = self.session_of(transaction, &secret)?;
             if secret.number != session.generation {
@@ -144,7 +144,7 @@ impl Identity {
     /// Ends the session of a refresh token, even of a used one.
     pub async fn sign_out(&self, token: &str) -> Result<Done<()>, Error> {
         let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let ended = self.app.transact(|transaction| {
             self.session_of(transaction, &secret)?.0.end(transaction, "ended");
             Ok(())

@@ -181,7 +181,7 @@ impl Inbox {
         let outside = || Setback::Lasting(format!("it is not in {}", self.url));
         let path = object.url.strip_prefix(&self.url).ok_or_else(outside)?;
         let name = Name::parse(path).map_err(|fault| Setback::Lasting(fault.to_owned()))?;
-        imports.catch_up().await.map_err(Problem::from)?;
+        imports.app.catch_up().await.map_err(Problem::from)?;
         if app.has_row::<Imported>(object.id) {
             return Ok(None);
         }

@@ -71,12 +71,4 @@ impl Imports {
             }
         })
     }
-
-    /// Makes sure that nothing is refused or deleted because this node lags.
-    pub async fn catch_up(&self) -> Result<(), holdfast_app::Error> {
-        if self.app.node().in_cluster() {
-            self.app.confirmed().await?;
-        }
-        Ok(())
-    }
 }

@@ -58,7 +58,7 @@ impl Imports {
     ) -> Result<(u64, BoxStream<'static, std::io::Result<Bytes>>), Problem> {
         let mut job = self.own_job(caller, id).await?;
         if job.end.is_none() {
-            self.catch_up().await?;
+            self.app.catch_up().await?;
             job = self.own_job(caller, id).await?;
         }
         let file = job.end.ok_or(Fault::NotEnded)?.report.file;
@@ -112,7 +112,7 @@ impl Imports {
             return Ok(job);
         }
         // Another node may have just accepted it.
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         self.app.row(id.0)?.filter(is_own).ok_or_else(|| Problem::not_found("import"))
     }
 }

@@ -68,7 +68,7 @@ impl Imports {
         }
         let listed = self.files.list().await.map_err(storage_problem)?;
         if !listed.is_empty() {
-            self.catch_up().await?;
+            self.app.catch_up().await?;
         }
         let ended: HashSet<_> = self.ended().iter().map(|job| job.id).collect();
         let needed = self.needed(&Queue::of(&self.app)?);
@@ -92,7 +92,7 @@ impl Imports {
     /// An upload has its record before it has a URL, so its age does not matter.
     async fn sweep_uploads(&self, place: &Store) -> Result<(), Problem> {
         let listed = in_time(place.list(uploads::FOLDER, None)).await.map_err(storage_problem)?;
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let open = Queue::of(&self.app)?.uploads.into_iter();
         let open: HashMap<_, _> = open.map(|it| (uploads::name(it.id), it.bytes)).collect();
         for object in listed {

@@ -39,7 +39,7 @@ impl Imports {
             expires_ms: self.app.now_ms() + UPLOAD_MS_KEPT,
             file: None,
         };
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let opened = self.app.on_behalf_of(principal).transact(Some(key), |transaction| {
             transaction.answer(&(&upload, own_url));
             Queue::change(transaction, &self.app, |queue| {
@@ -69,7 +69,7 @@ impl Imports {
     /// Takes what is sent to a node's own URL, in place of what was sent before. Poll it to its end.
     pub async fn put(&self, token: &str, content: Content<'_>) -> Result<Done<()>, Problem> {
         let id = UploadId(self.tokens.verify(token).ok_or(Fault::UploadUnknown)?);
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let mut queue = Queue::of(&self.app)?;
         let Upload { share, bytes, .. } = queue.take_upload(id)?;
         queue.check_room(share, bytes)?;
@@ -96,7 +96,7 @@ impl Imports {
         file_type: FileType,
         content: Content<'_>,
     ) -> Result<UploadId, Problem> {
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let share = share_of(&self.app, partner);
         let received = self.receive(share, content, None).await?;
         let upload = Upload {

@@ -99,14 +99,6 @@ impl Media {
             }
         })
     }
-
-    /// Makes sure that nothing is refused or deleted because this node lags.
-    async fn catch_up(&self) -> Result<(), Problem> {
-        if self.app.node().in_cluster() {
-            self.app.confirmed().await?;
-        }
-        Ok(())
-    }
 }
 
 /// Runs one piece of work at a time, off the threads of requests.

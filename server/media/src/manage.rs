@@ -26,7 +26,7 @@ impl Media {
         file: impl Stream<Item = Result<Bytes, Problem>> + Send,
         key_for_digest: impl FnOnce(u128) -> Result<Option<Idempotency>, Problem> + Send,
     ) -> Result<Done<PhotoId>, Problem> {
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let hotel = self.app.on_behalf_of(caller).own_hotel(hotel)?;
         self.check_room_type(&hotel, draft.room_type)?;
         self.album(hotel.id).check_room(self.app.now_ms())?;

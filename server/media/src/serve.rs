@@ -44,7 +44,7 @@ impl Media {
     async fn uploaded(&self, set: Set, name: &str) -> Result<(Bytes, Digest), Problem> {
         if !self.app.has_row::<Stored>(set.id) {
             // Another node may have given out the URL.
-            self.catch_up().await?;
+            self.app.catch_up().await?;
         }
         let stored = self.app.row::<Stored>(set.id)?.filter(|it| it.kept_until_ms.is_none());
         let found = stored.and_then(|it| it.digests.into_iter().find(|(known, _)| known == name));

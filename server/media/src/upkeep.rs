@@ -43,7 +43,7 @@ impl Media {
         let listed: HashSet<String> =
             self.files.list().await.map_err(storage_problem)?.into_iter().collect();
         if !listed.is_empty() {
-            self.catch_up().await?;
+            self.app.catch_up().await?;
         }
         for name in &listed {
             // A restored cluster shares its bucket with the original, which may still run.

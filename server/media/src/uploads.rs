@@ -87,7 +87,7 @@ impl Media {
         id: PhotoId,
         file: impl Stream<Item = Result<Bytes, Problem>> + Send,
     ) -> Result<Done<()>, Problem> {
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let (hotel, state) = self.state_of(id).ok_or(Fault::UploadUnknown)?;
         let hotel = self.app.reader().hotel_by_id(hotel).ok_or(Fault::UploadUnknown)?;
         // A URL that was used long ago must not occupy a partner's seats.
@@ -182,7 +182,7 @@ impl Media {
     async fn collect(&self, inbox: &Store) -> Result<(), Problem> {
         let listed = in_time(inbox.list(FOLDER, None)).await.map_err(files::storage_problem)?;
         if !listed.is_empty() {
-            self.catch_up().await?;
+            self.app.catch_up().await?;
         }
         let mut all = Ok(());
         for object in listed {

@@ -151,9 +151,7 @@ impl Publisher {
 
     /// Returns once this node's feed shows every confirmation that is in the log.
     async fn catch_up(&self) -> anyhow::Result<()> {
-        if self.app.node().in_cluster() {
-            self.app.confirmed().await.map_err(|error| anyhow!("{error:?}"))?;
-        }
+        self.app.catch_up().await.map_err(|error| anyhow!("{error:?}"))?;
         let app = self.app.clone();
         Ok(spawn_blocking(move || app.node().change_feed().flush()).await??)
     }

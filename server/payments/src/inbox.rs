@@ -87,9 +87,7 @@ impl Inbox {
         if !is_genuine {
             return Err(Error::Signature);
         }
-        if self.app.node().in_cluster() {
-            self.app.confirmed().await?;
-        }
+        self.app.catch_up().await?;
         serde_json::from_slice(request.body).or(Err(Error::Body))
     }
 

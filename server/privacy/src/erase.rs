@@ -51,7 +51,7 @@ impl Privacy {
     ) -> Result<Done<Erasure>, Error> {
         // Users cannot keep an operator waiting.
         let turn = if *by == Principal::operator() { None } else { Some(self.turn().await?) };
-        self.identity.catch_up().await?;
+        self.app.catch_up().await?;
         let (user, address, spellings, owns_address) = match named {
             Named::User(id) => {
                 let user = self.identity.user(id)?;

@@ -75,7 +75,7 @@ impl Privacy {
     /// Fails with `Busy` if other searches take too long.
     pub async fn export(&self, caller: &Principal) -> Result<Export, Error> {
         let turn = self.turn().await?;
-        self.identity.catch_up().await?;
+        self.app.catch_up().await?;
         let (account, sessions) = match self.identity.account(caller.user) {
             Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
             Err(Error::App(AppError::NotFound(Thing::User))) => (None, Vec::new()),

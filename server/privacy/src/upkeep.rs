@@ -38,7 +38,7 @@ impl Privacy {
     }
 
     async fn apply(&self, list: &List) -> Result<(), Error> {
-        self.identity.catch_up().await?;
+        self.app.catch_up().await?;
         for (id, erasure) in &list.erasures {
             if !self.app.has_row::<Erasure>(*id) {
                 self.erase_again(*id, erasure).await?;

@@ -109,7 +109,7 @@ pub async fn create(
     let currency = options::currency(params.currency.as_deref())?;
     let reading = Reading::new(body.encoding(), currency, params.dates).ok_or(Fault::Encoding)?;
     let done = detached(state.clone(), async move {
-        state.imports().catch_up().await?;
+        state.app().catch_up().await?;
         let hotel = &state.on_behalf_of(&principal).own_hotel(hotel)?;
         let key = &|meaning: &[u8]| key.bind(state.sealer(), &principal, &meaning);
         let (principal, dry_run) = (&*principal, params.dry_run);

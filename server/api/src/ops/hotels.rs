@@ -23,7 +23,7 @@ pub(super) async fn set_on_sale<const ON_SALE: bool>(
     Id(id): Id<HotelId>,
 ) -> Result<Reply, Problem> {
     // The id may come from a node that is ahead of this one.
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     let status = if ON_SALE { HotelStatus::Live } else { HotelStatus::Suspended };
     let operator = Principal::operator();
     let done = state.on_behalf_of(&operator).set_hotel_status((id, None), status, None).await?;

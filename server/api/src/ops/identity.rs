@@ -92,7 +92,7 @@ struct Rotation {
 async fn users(State(state): State<AppState>, Query(query): Query<UsersQuery>) -> Answer {
     // The command line looks an address up before it changes that user.
     if query.email.is_some() {
-        state.identity().catch_up().await?;
+        state.app().catch_up().await?;
     }
     accounts::listed(&state, query)
 }
@@ -105,7 +105,7 @@ async fn set_locked<const LOCKED: bool>(
     State(state): State<AppState>,
     Id(id): Id<UserId>,
 ) -> Answer {
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     Ok(accounts::shown(&state.identity().set_locked(id, LOCKED).await?.made))
 }
 
@@ -124,7 +124,7 @@ async fn set_role(
             return Err(Problem::field("/role", "field.invalid", detail));
         }
     };
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     Ok(accounts::shown(&state.identity().set_role(id, standing).await?.made))
 }
 
@@ -163,13 +163,13 @@ async fn organisations(
 }
 
 async fn approve(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     let operator = Principal::operator();
     Ok(partners::decided(&state.on_behalf_of(&operator).approve_partner(id, None).await?))
 }
 
 async fn suspend(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     let operator = Principal::operator();
     Ok(partners::decided(&state.on_behalf_of(&operator).suspend_partner(id, None).await?))
 }
@@ -184,7 +184,7 @@ async fn keys(State(state): State<AppState>, Query(query): Query<KeysQuery>) -> 
 }
 
 async fn revoke(State(state): State<AppState>, Id(id): Id<ApiKeyId>) -> Answer {
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     state.identity().revoke_api_key(&Principal::operator(), id).await?;
     Ok(Reply::ok(&json!({"id": id.to_string(), "status": "revoked"})))
 }

@@ -131,9 +131,7 @@ impl Change<'_> {
         if draft.keeps_some() && version != Some(booking.version) {
             // Missing fields come from the current state, which this node may not have yet. Confirm
             // it first, so that a concurrent change is not undone.
-            if app.node().in_cluster() {
-                app.confirmed().await?;
-            }
+            app.catch_up().await?;
             booking = by.visible_booking(booking.id).await?.booking;
         }
         let version = version.or(draft.keeps_some().then_some(booking.version));

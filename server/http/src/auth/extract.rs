@@ -164,7 +164,7 @@ async fn verify_patiently(
     if !may_change {
         return first;
     }
-    state.identity().catch_up().await?;
+    state.app().catch_up().await?;
     verify(token, state)
 }
 

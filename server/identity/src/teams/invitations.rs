@@ -192,7 +192,7 @@ impl Identity {
     /// signs them in.
     pub async fn accept(&self, token: &str, how: Acceptance<'_>) -> Result<Done<SignedIn>, Error> {
         let secret = Purpose::Invitation.read(token).ok_or(Thing::Invitation)?;
-        self.catch_up().await?;
+        self.app.catch_up().await?;
         let open = self.app.row::<Invitation>(secret.id)?;
         let open = open.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
         let open = open.ok_or(Thing::Invitation)?;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_contract::ari::{Line, Refusal};
+use holdfast_contract::message;
 
 use crate::csv::{self, Header};
 use crate::inflate::{Inflate, Inflated};
@@ -154,7 +155,8 @@ impl Decoder {
 
     fn text(&self, piece: Piece) -> Result<&str, Refusal> {
         let Piece::Text(at) = piece else {
-            let detail = format!("A line has at most {} bytes.", self.options.bounds.line_bytes);
+            let detail =
+                message!("A line has at most {most} bytes.", most = self.options.bounds.line_bytes);
             return Err(Refusal::new("ari.line_too_long", "", detail));
         };
         let bytes = self.splitter.text(at);

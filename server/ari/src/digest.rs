@@ -8,6 +8,7 @@ use std::num::Wrapping;
 
 use holdfast_contract::ari::{DigestParts, DigestView, Line};
 use holdfast_contract::check::parse_minute;
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use sha2::{Digest as _, Sha256};
 
@@ -49,7 +50,7 @@ impl Digest {
         let known = FIELDS.map(Column::name);
         let names = fields.map_or_else(|| known.to_vec(), |names| names.split(',').collect());
         if !names.iter().all(|name| known.contains(name)) {
-            let detail = format!("must be some of {}", known.join(", "));
+            let detail = message!("must be some of {names}", names = known.join(", "));
             return Err(Problem::field("?fields", "word.unknown", detail));
         }
         let fields = FIELDS.into_iter().filter(|field| names.contains(&field.name())).collect();

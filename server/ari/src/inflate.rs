@@ -8,6 +8,7 @@ use std::io::{self, BufRead, ErrorKind, Read, Write};
 use bytes::{Buf, Bytes};
 use flate2::write::MultiGzDecoder;
 use holdfast_contract::ari::Refusal;
+use holdfast_contract::message;
 use zstd::zstd_safe::{DCtx, DParameter, InBuffer, OutBuffer};
 
 use crate::limits::{GZIP_STEP_BYTES, TURN_BYTES, ZSTD_WINDOW_LOG_MAX};
@@ -114,14 +115,15 @@ impl Inflate {
         self.written += bytes as u64;
         let Bounds { stream_bytes, inflate_ratio, inflate_free, .. } = self.bounds;
         if self.written > stream_bytes {
-            let detail = format!("The stream is longer than {stream_bytes} bytes.");
+            let detail = message!("The stream is longer than {most} bytes.", most = stream_bytes);
             return Err(Refusal::new("request.too_large", "", detail));
         }
         let most = self.input().consumed.saturating_mul(inflate_ratio).saturating_add(inflate_free);
         if self.written > most {
-            let detail = format!(
-                "The stream inflates to more than {inflate_ratio} times what was sent; send it \
-                 uncompressed."
+            let detail = message!(
+                "The stream inflates to more than {ratio} times what was sent; send it \
+                 uncompressed.",
+                ratio = inflate_ratio
             );
             return Err(Refusal::new("ari.inflates_too_far", "", detail));
         }

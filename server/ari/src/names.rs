@@ -7,6 +7,7 @@ mod written;
 use std::sync::Arc;
 
 use holdfast_contract::ari::{Line, Refusal};
+use holdfast_contract::message;
 use holdfast_engine::Reader;
 use holdfast_engine::ari::{self, LineRefusal, Target};
 use holdfast_engine::catalogue::{Hotel, RoomType};
@@ -78,7 +79,8 @@ impl Names {
     fn resolve(&mut self, line: &Line<'_>, seq: u64) -> Result<Resolved, Refusal> {
         let Found { target, rate_plan, currency } = self.find(line)?;
         if line.currency.as_deref().is_some_and(|code| code.as_bytes() != currency.0) {
-            let detail = format!("The hotel's prices are in {}.", currency.code());
+            let detail =
+                message!("The hotel's prices are in {currency}.", currency = currency.code());
             return Err(Refusal::new("currency.mismatch", "/currency", detail));
         }
         let (from, to, days) = line.nights()?;

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use holdfast_contract::ari::Refusal;
+use holdfast_contract::message;
 
 use crate::json::List;
 use crate::options::{Bounds, Format};
@@ -132,7 +133,7 @@ impl Splitter {
         self.no_line_bytes += bytes as u64;
         let most = self.bounds.no_line_bytes;
         if self.no_line_bytes > most {
-            let detail = format!("No line with content ended within {most} bytes.");
+            let detail = message!("No line with content ended within {most} bytes.", most);
             return Err(Refusal::new("ari.no_line", "", detail));
         }
         Ok(())
@@ -159,7 +160,7 @@ impl Splitter {
         self.blank_lines += 1;
         let most = self.bounds.blank_lines;
         if self.blank_lines > most {
-            let detail = format!("More than {most} blank lines came in a row.");
+            let detail = message!("More than {most} blank lines came in a row.", most);
             return Err(Refusal::new("ari.blank_lines", "", detail));
         }
         Ok(())

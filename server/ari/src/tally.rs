@@ -44,6 +44,7 @@ impl Tally {
                 (result.row, result.column) = (is_csv.then_some(row.number), refusal.column);
                 (result.code, result.pointer) = (Some(refusal.code), Some(refusal.pointer));
                 result.detail = Some(refusal.detail);
+                result.message = Some(refusal.message);
             }
         }
         self.counts.count(result.status);

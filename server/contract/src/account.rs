@@ -15,6 +15,7 @@ use crate::check::Check;
 use crate::email::{check_known, check_new};
 use crate::language::Language;
 use crate::limits::NAME_GRAPHEMES_MAX;
+use crate::message;
 use crate::organisation::{Rank, partner_id};
 use crate::problem::Problem;
 use crate::text::check_line;
@@ -235,7 +236,11 @@ pub fn check_password(pointer: &str, text: &str, check: &mut Check) -> Password 
     let length = text.chars().count();
     if !(PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&length) {
         let code = if length < PASSWORD_CHARS_MIN { "text.too_short" } else { "text.too_long" };
-        let detail = format!("must have {PASSWORD_CHARS_MIN} to {PASSWORD_CHARS_MAX} characters");
+        let detail = message!(
+            "must have {least} to {most} characters",
+            least = PASSWORD_CHARS_MIN,
+            most = PASSWORD_CHARS_MAX
+        );
         check.fault(pointer, code, detail);
     }
     Password::new(text)

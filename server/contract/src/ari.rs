@@ -255,8 +255,7 @@ impl Line<'_> {
     /// Dates and days in the engine's types. The door resolves the ids.
     pub fn nights(&self) -> Result<(Night, Night, Weekdays), Refusal> {
         let date = |pointer: &str, text: &str| {
-            text.parse::<Night>()
-                .map_err(|error| Refusal::new("date.invalid", pointer, error.to_string()))
+            text.parse::<Night>().map_err(|error| Refusal::new("date.invalid", pointer, error))
         };
         let days = self.days.as_ref().map_or(Weekdays::ALL, |days| {
             Weekdays(days.iter().fold(0, |set, day| set | 1 << (*day as u8)))

@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 use super::check::Check;
 use super::stay::check_night;
 use super::text::check_line;
+use crate::message;
 use crate::problem::Problem;
 use holdfast_app::catalogue::blocks::BlockFields;
 use holdfast_app::instant;
@@ -95,7 +96,7 @@ impl BlockBody {
     pub fn check(&self) -> Result<BlockFields, Problem> {
         let mut check = Check::new();
         if !(1..=BLOCK_LINES_MAX).contains(&self.lines.len()) {
-            let detail = format!("must have 1 to {BLOCK_LINES_MAX} lines");
+            let detail = message!("must have 1 to {most} lines", most = BLOCK_LINES_MAX);
             check.fault("/lines", "list.length", detail);
         }
         for (at, line) in self.lines.iter().enumerate() {

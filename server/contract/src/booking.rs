@@ -20,6 +20,7 @@ use super::phone;
 use super::quote::{PolicyView, QuoteView};
 use super::text::check_line;
 use crate::limits::{NAME_GRAPHEMES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX};
+use crate::message;
 use crate::problem::Problem;
 use holdfast_app::instant;
 use holdfast_app::limits::PERSONAL_BYTES_MAX;
@@ -93,8 +94,10 @@ impl BookingBody {
             reads_thai: false,
         };
         if personal.check_size().is_err() {
-            let detail =
-                format!("guest and requests may have at most {PERSONAL_BYTES_MAX} bytes together");
+            let detail = message!(
+                "guest and requests may have at most {most} bytes together",
+                most = PERSONAL_BYTES_MAX
+            );
             check.fault("/guest", "text.too_long", detail);
         }
         self.payment.check(&mut check);
@@ -124,9 +127,10 @@ impl GuestBody {
         let phone_e164 = match phone.as_deref().map(phone::read) {
             Some(Ok(e164)) => e164,
             Some(Err(phone::NoNumber)) => {
-                let detail = format!(
+                let detail = message!(
                     "must be a telephone number: digits of any script, spaces and `+-()./`, with \
-                     an optional extension (`ext. 12`), at most {PHONE_CHARS_MAX} characters"
+                     an optional extension (`ext. 12`), at most {most} characters",
+                    most = PHONE_CHARS_MAX
                 );
                 check.fault("/guest/phone", "phone.invalid", detail);
                 None
@@ -143,7 +147,7 @@ pub fn check_requests(text: &str, check: &mut Check) -> String {
     let mut one = |line| check_line("/requests", line, 0..=usize::MAX, check);
     let joined = text.split('\n').map(&mut one).collect::<Vec<_>>().join("\n");
     if joined.graphemes(true).count() > REQUESTS_GRAPHEMES_MAX {
-        let detail = format!("must have at most {REQUESTS_GRAPHEMES_MAX} characters");
+        let detail = message!("must have at most {most} characters", most = REQUESTS_GRAPHEMES_MAX);
         check.fault("/requests", "text.too_long", detail);
     }
     joined

@@ -13,6 +13,7 @@ use super::language::Language;
 use super::money::Money;
 use super::offer::OfferState;
 use super::stay::check_night;
+use crate::message;
 use crate::problem::{Problem, translate};
 
 /// Adults if the request does not say.
@@ -46,7 +47,7 @@ impl CalendarParams {
         if to < from {
             check.fault("?to", "date.order", "must not be before `from`");
         } else if to.0 - from.0 >= CALENDAR_DAYS_MAX {
-            let detail = format!("at most {CALENDAR_DAYS_MAX} days per request");
+            let detail = message!("at most {most} days per request", most = CALENDAR_DAYS_MAX);
             check.fault("?to", "field.range", detail);
         }
         check.finish()?;

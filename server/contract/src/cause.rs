@@ -13,6 +13,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::check::Check;
 use crate::limits::{AMOUNT_MAX, REASON_CHARS_MAX, REASON_TEXT_BYTES_MAX};
+use crate::message;
 use crate::money::{Money, MoneyBody};
 use crate::problem::Problem;
 use crate::shape::Shaped;
@@ -107,13 +108,13 @@ fn minor_units(amount: u64) -> Stated {
 pub fn check_reason(pointer: &str, text: Option<&str>, check: &mut Check) -> Option<String> {
     let text = text?.lines().collect::<Vec<_>>().join(" ");
     if text.chars().count() > REASON_CHARS_MAX {
-        let detail = format!("must have at most {REASON_CHARS_MAX} characters");
+        let detail = message!("must have at most {most} characters", most = REASON_CHARS_MAX);
         check.fault(pointer, "text.too_long", detail);
         return None;
     }
     let text = check_line(pointer, &text, 0..=usize::MAX, check);
     if text.len() > REASON_TEXT_BYTES_MAX {
-        let detail = format!("must have at most {REASON_TEXT_BYTES_MAX} bytes");
+        let detail = message!("must have at most {most} bytes", most = REASON_TEXT_BYTES_MAX);
         check.fault(pointer, "text.too_long", detail);
     }
     Some(text).filter(|text| !text.is_empty())

@@ -2,6 +2,8 @@
 
 use std::fmt::Display;
 
+use crate::language::Message;
+use crate::message;
 use crate::problem::{FieldError, Problem};
 
 /// Collects errors; [`Check::finish`] turns them into one problem.
@@ -34,17 +36,13 @@ impl Check {
         &mut self,
         pointer: &(impl Display + ?Sized),
         code: &str,
-        detail: impl Into<String>,
+        detail: impl Into<Message>,
     ) {
-        self.errors.push(FieldError {
-            pointer: pointer.to_string(),
-            code: code.to_owned(),
-            detail: detail.into(),
-        });
+        self.errors.push(FieldError::new(pointer.to_string(), code, detail));
     }
 
     /// Adds an error that depends on the state, such as an unknown id.
-    pub fn fault_of_state(&mut self, pointer: &str, code: &str, detail: impl Into<String>) {
+    pub fn fault_of_state(&mut self, pointer: &str, code: &str, detail: impl Into<Message>) {
         self.of_state = true;
         self.fault(pointer, code, detail);
     }
@@ -64,14 +62,18 @@ impl Check {
             return value;
         }
         let (low, high) = bounds.into_inner();
-        self.fault(pointer, "field.range", format!("must be between {low} and {high}"));
+        self.fault(pointer, "field.range", message!("must be between {low} and {high}", low, high));
         low
     }
 
     /// Converts degrees to millionths.
     pub fn degrees(&mut self, pointer: &str, value: f64, bound: f64) -> i32 {
         if !value.is_finite() || value.abs() > bound {
-            self.fault(pointer, "field.range", format!("must be between -{bound} and {bound}"));
+            self.fault(
+                pointer,
+                "field.range",
+                message!("must be between -{low} and {high}", low = bound, high = bound),
+            );
             return 0;
         }
         #[expect(clippy::cast_possible_truncation, reason = "at most 180 million, checked above")]

@@ -18,6 +18,7 @@ use super::language::Language;
 use super::page;
 use super::page::{decode_cursor, encode_cursor};
 use super::stay::check_night;
+use crate::message;
 use crate::problem::Problem;
 
 /// Which bookings of a hotel. Today's arrivals: `on=arrival&from=TODAY&to=TODAY&status=confirmed`;
@@ -126,7 +127,11 @@ fn check_statuses(text: Option<&str>, check: &mut Check) -> Vec<BookingStatus> {
             Some(known) => found.push(known.1),
             None => {
                 let known = STATUSES.map(|known| known.0).join(", ");
-                check.fault("?status", "field.invalid", format!("must be any of {known}"));
+                check.fault(
+                    "?status",
+                    "field.invalid",
+                    message!("must be any of {names}", names = known),
+                );
             }
         }
     }

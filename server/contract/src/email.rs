@@ -9,7 +9,9 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
 use crate::check::Check;
+use crate::language::Message;
 use crate::limits::{EMAIL_BYTES_MAX, EMAIL_NAME_BYTES_MAX};
+use crate::message;
 
 /// Checks an address that will be stored, and returns it trimmed and in NFC.
 pub(crate) fn check_new(pointer: &str, text: &str, check: &mut Check) -> String {
@@ -31,22 +33,25 @@ pub(crate) fn check_known(pointer: &str, text: &str, check: &mut Check) -> Strin
 }
 
 /// The name and the domain, or what is wrong.
-fn split(email: &str) -> Result<(&str, &str), String> {
+fn split(email: &str) -> Result<(&str, &str), Message> {
     if email.len() > EMAIL_BYTES_MAX {
         return Err(too_long());
     }
     if let Some(symbol) = email.chars().find(|symbol| !is_allowed(*symbol)) {
         return Err(if symbol.is_ascii_graphic() {
-            format!("must be an e-mail address without `{symbol}`")
+            message!("must be an e-mail address without `{symbol}`", symbol)
         } else if symbol == ' ' {
-            "must be an e-mail address without spaces".to_owned()
+            message!("must be an e-mail address without spaces")
         } else {
-            format!("must be an e-mail address without the character U+{:04X}", u32::from(symbol))
+            message!(
+                "must be an e-mail address without the character U+{number}",
+                number = format!("{:04X}", u32::from(symbol))
+            )
         });
     }
     let (name, domain) = email.split_once('@').unwrap_or_default();
     if name.is_empty() || domain.is_empty() || domain.contains('@') {
-        return Err("must be an e-mail address with one `@` between a name and a domain".to_owned());
+        return Err(message!("must be an e-mail address with one `@` between a name and a domain"));
     }
     if email.contains("..") || domain.starts_with('.') || domain.ends_with('.') {
         return Err(stray_dot());
@@ -62,26 +67,29 @@ fn is_allowed(symbol: char) -> bool {
     }
 }
 
-fn check_parts(name: &str, domain: &str) -> Result<(), String> {
+fn check_parts(name: &str, domain: &str) -> Result<(), Message> {
     if name.starts_with('.') || name.ends_with('.') {
         return Err(stray_dot());
     }
     if name.len() > EMAIL_NAME_BYTES_MAX {
-        return Err(format!("must have at most {EMAIL_NAME_BYTES_MAX} bytes before the `@`"));
+        return Err(message!(
+            "must have at most {most} bytes before the `@`",
+            most = EMAIL_NAME_BYTES_MAX
+        ));
     }
     let Some(domain) = ascii_domain(domain) else {
-        return Err("must have a valid domain name after the `@`, such as `example.com`".to_owned());
+        return Err(message!("must have a valid domain name after the `@`, such as `example.com`"));
     };
     // Punycode can be longer than what was typed.
     if name.len() + 1 + domain.len() > EMAIL_BYTES_MAX { Err(too_long()) } else { Ok(()) }
 }
 
-fn too_long() -> String {
-    format!("must be an e-mail address of at most {EMAIL_BYTES_MAX} bytes")
+fn too_long() -> Message {
+    message!("must be an e-mail address of at most {most} bytes", most = EMAIL_BYTES_MAX)
 }
 
-fn stray_dot() -> String {
-    "must not have a dot at its start or end, beside the `@`, or after another dot".to_owned()
+fn stray_dot() -> Message {
+    message!("must not have a dot at its start or end, beside the `@`, or after another dot")
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use utoipa::ToSchema;
 
 use crate::check::Check;
 use crate::limits::{FX_RATES_MAX, FX_SOURCE_GRAPHEMES_MAX};
+use crate::message;
 use crate::money::check_currency_at;
 use crate::problem::Problem;
 use crate::stay::check_night;
@@ -79,7 +80,7 @@ impl FxBody {
             let source = check_line("/source", &self.source, 1..=FX_SOURCE_GRAPHEMES_MAX, check);
             let base = check_currency_at("/base", &self.base, check);
             if self.rates.len() > FX_RATES_MAX {
-                let detail = format!("must have at most {FX_RATES_MAX} items");
+                let detail = message!("must have at most {most} items", most = FX_RATES_MAX);
                 check.fault("/rates", "list.too_long", detail);
             }
             let mut rates = Vec::new();

@@ -24,6 +24,7 @@ use super::quote::QuoteView;
 use super::shown::Shown;
 use super::stay;
 use super::text::check_line;
+use crate::message;
 use crate::problem::Problem;
 use holdfast_app::holds::{HoldDraft, LineDraft, NamedBlock};
 use holdfast_app::instant::Local;
@@ -144,8 +145,9 @@ impl HoldBody {
 
     fn check_sale(&self, check: &mut Check) -> Sale {
         if self.channel.as_deref().is_some_and(|channel| !Sale::is_channel(channel)) {
-            let detail = format!(
-                "must have 1 to {CHANNEL_BYTES_MAX} lower-case letters, digits and underscores"
+            let detail = message!(
+                "must have 1 to {most} lower-case letters, digits and underscores",
+                most = CHANNEL_BYTES_MAX
             );
             check.fault("/channel", "field.invalid", detail);
         }
@@ -159,7 +161,7 @@ impl HoldBody {
 /// Checks the lines of a hold or of a change.
 pub fn check_lines(bodies: &[LineBody], check: &mut Check) -> Vec<LineDraft> {
     if !(1..=HOLD_LINES_MAX).contains(&bodies.len()) {
-        let detail = format!("must have 1 to {HOLD_LINES_MAX} lines");
+        let detail = message!("must have 1 to {most} lines", most = HOLD_LINES_MAX);
         check.fault("/lines", "list.length", detail);
     }
     let mut lines = Vec::with_capacity(bodies.len().min(HOLD_LINES_MAX));
@@ -167,7 +169,7 @@ pub fn check_lines(bodies: &[LineBody], check: &mut Check) -> Vec<LineDraft> {
         let at =
             |field: &'static str| fmt::from_fn(move |f| write!(f, "/lines/{position}/{field}"));
         if line.children_ages.len() > CHILDREN_MAX {
-            let detail = format!("at most {CHILDREN_MAX} per room");
+            let detail = message!("at most {most} per room", most = CHILDREN_MAX);
             check.fault(&at("children_ages"), "list.too_long", detail);
         }
         if line.children_ages.iter().any(|age| *age >= ADULT_AGE) {
@@ -192,7 +194,7 @@ fn check_ttl(asked: Option<u32>, check: &mut Check) -> u32 {
 fn check_reference(text: &str, check: &mut Check) -> String {
     let reference = check_line("/client_reference", text, 1..=REFERENCE_BYTES_MAX, check);
     if reference.len() > REFERENCE_BYTES_MAX {
-        let detail = format!("must have at most {REFERENCE_BYTES_MAX} bytes");
+        let detail = message!("must have at most {most} bytes", most = REFERENCE_BYTES_MAX);
         check.fault("/client_reference", "text.too_long", detail);
     }
     reference

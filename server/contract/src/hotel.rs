@@ -21,6 +21,7 @@ use super::text::{Name, Text};
 use super::words;
 use super::words::{Amenity, PropertyType};
 use crate::limits::{LIST_ITEMS_MAX, WORD_BYTES_MAX};
+use crate::message;
 use crate::moderation::ListingChange;
 use crate::problem::Problem;
 
@@ -150,7 +151,11 @@ impl HotelBody {
         let property_type =
             words::property_type_position(&self.property_type).unwrap_or_else(|| {
                 let known = words::PROPERTY_TYPES.join(", ");
-                check.fault("/property_type", "word.unknown", format!("must be one of {known}"));
+                check.fault(
+                    "/property_type",
+                    "word.unknown",
+                    message!("must be one of {@names}", names = known),
+                );
                 0
             });
         // Use the tz database's spelling, so that different capitals are not a change.
@@ -210,9 +215,11 @@ pub fn check_province(text: &str, check: &mut Check) -> u8 {
 fn check_point(province: u8, lat: f64, lon: f64, check: &mut Check) {
     let away = Gazetteer::get().distance_to_province_km(province, (lat, lon));
     if let Some(away) = away.filter(|away| *away > HOTEL_TO_PROVINCE_KM_MAX) {
-        let detail = format!(
-            "is {away:.0} km from the nearest known place of the province; the maximum is \
-             {HOTEL_TO_PROVINCE_KM_MAX} km: check `lat`, `lon` and `province`"
+        let detail = message!(
+            "is {away} km from the nearest known place of the province; the maximum is \
+             {most} km: check `lat`, `lon` and `province`",
+            away = format!("{away:.0}"),
+            most = HOTEL_TO_PROVINCE_KM_MAX
         );
         check.fault("/lat", OUTSIDE_PROVINCE, detail);
     }
@@ -224,7 +231,7 @@ pub const OUTSIDE_PROVINCE: &str = "hotel.outside_province";
 /// Converts amenity words to a bit set.
 pub fn check_amenities(pointer: &str, given: &[String], check: &mut Check) -> u64 {
     if given.len() > LIST_ITEMS_MAX {
-        let detail = format!("must have at most {LIST_ITEMS_MAX} items");
+        let detail = message!("must have at most {most} items", most = LIST_ITEMS_MAX);
         check.fault(pointer, "list.too_long", detail);
         return 0;
     }
@@ -234,7 +241,10 @@ pub fn check_amenities(pointer: &str, given: &[String], check: &mut Check) -> u6
             Some(bit) => bits |= bit,
             None => {
                 let shown: String = word.chars().take(WORD_BYTES_MAX).collect();
-                let detail = format!("`{shown}` is not a known amenity; see the API description");
+                let detail = message!(
+                    "`{word}` is not a known amenity; see the API description",
+                    word = shown
+                );
                 check.fault(&format!("{pointer}/{position}"), "word.unknown", detail);
             }
         }

@@ -171,7 +171,7 @@ impl ImportView {
     pub fn in_language(mut self, language: Language) -> Self {
         self.errors = self.errors.into_iter().map(|error| error.in_language(language)).collect();
         if let Some(Failure { code, detail }) = &mut self.failure {
-            translate::detail(language, code, "", detail);
+            translate::stored_detail(language, code, "", detail);
         }
         self
     }
@@ -216,7 +216,7 @@ pub struct LineError {
 impl LineError {
     #[must_use]
     pub fn in_language(mut self, language: Language) -> Self {
-        translate::detail(language, &self.code, &self.pointer, &mut self.detail);
+        translate::stored_detail(language, &self.code, &self.pointer, &mut self.detail);
         self
     }
 }

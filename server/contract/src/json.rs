@@ -7,6 +7,8 @@ use serde::Serialize;
 use serde::de::{Deserialize, DeserializeOwned, IgnoredAny};
 use serde_path_to_error::Segment;
 
+use crate::language::Message;
+use crate::message;
 use crate::problem::Problem;
 use crate::shape::{Shaped, UNREADABLE, worded};
 
@@ -53,10 +55,14 @@ pub fn push_line(text: &mut Vec<u8>, value: &impl Serialize) {
 fn malformed(error: &serde_json::Error, what: Read) -> Problem {
     let (line, column) = (error.line(), error.column());
     let detail = match what {
-        Read::Body if error.is_eof() => "The body is not valid JSON: it ends too early.".to_owned(),
-        Read::Body => format!("The body is not valid JSON from line {line}, column {column} on."),
-        Read::Line if error.is_eof() => "The line is not valid JSON: it ends too early.".to_owned(),
-        Read::Line => format!("The line is not valid JSON from column {column} on."),
+        Read::Body if error.is_eof() => message!("The body is not valid JSON: it ends too early."),
+        Read::Body => message!(
+            "The body is not valid JSON from line {line}, column {column} on.",
+            line,
+            column
+        ),
+        Read::Line if error.is_eof() => message!("The line is not valid JSON: it ends too early."),
+        Read::Line => message!("The line is not valid JSON from column {column} on.", column),
     };
     Problem::bad_request("request.malformed", detail)
 }
@@ -90,12 +96,13 @@ fn shape(
     } else {
         "field.invalid"
     };
-    let detail = worded(message).unwrap_or_else(|| UNREADABLE.to_owned());
-    let root = if what == Read::Body { "The body" } else { "The line" };
-    let mut problem = Problem::field(&pointer, code, detail).of_request();
+    let fault = worded(message).map_or_else(|| UNREADABLE.into(), Message::rendered);
+    let mut problem = Problem::field(&pointer, code, fault.clone()).of_request();
     if pointer.is_empty() {
-        problem.detail =
-            format!("{root} {}.", problem.errors.first().map_or("", |error| &error.detail));
+        problem.set_detail(match what {
+            Read::Body => message!("The body {@fault}.", fault),
+            Read::Line => message!("The line {@fault}.", fault),
+        });
     }
     problem
 }

@@ -1,8 +1,11 @@
 //! The language of a reply: `?lang=`, otherwise `Accept-Language`, otherwise English.
+//!
+//! Texts are written in English, and translated by one catalogue for each other language.
 
+mod catalogue;
 mod dates;
-mod pattern;
-mod phrases;
+mod message;
+mod rendered;
 pub mod states;
 
 use std::cmp::Reverse;
@@ -12,8 +15,9 @@ use http::{HeaderMap, HeaderValue, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use self::catalogue::Catalogue;
 pub use self::dates::buddhist_year;
-pub use self::phrases::thai;
+pub use self::message::{Argument, Message, ToArgument};
 
 /// A supported language.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -49,6 +53,24 @@ impl Language {
         }
     }
 
+    /// The translations into this language. English needs none.
+    fn catalogue(self) -> Option<&'static Catalogue> {
+        match self {
+            Self::Th => Some(&*catalogue::THAI),
+            Self::En => None,
+        }
+    }
+
+    /// The translation of an English text, or the text itself if there is none.
+    pub fn text(self, english: &str) -> &str {
+        self.catalogue().and_then(|catalogue| catalogue.get(english)).unwrap_or(english)
+    }
+
+    /// The same where a text may have a translation of its own, with this `msgctxt`.
+    pub fn text_in<'t>(self, context: &str, english: &'t str) -> &'t str {
+        self.catalogue().and_then(|catalogue| catalogue.get_in(context, english)).unwrap_or(english)
+    }
+
     /// The text in this language, or in the other one if the partner gave only that.
     pub fn of(self, text: &Text) -> &str {
         self.one_of(&text.th, &text.en)
@@ -63,12 +85,17 @@ impl Language {
         }
     }
 
-    /// For `Content-Language`.
-    pub fn header(self) -> HeaderValue {
-        HeaderValue::from_static(match self {
+    /// The value of `lang`.
+    pub const fn tag(self) -> &'static str {
+        match self {
             Self::Th => "th",
             Self::En => "en",
-        })
+        }
+    }
+
+    /// For `Content-Language`.
+    pub fn header(self) -> HeaderValue {
+        HeaderValue::from_static(self.tag())
     }
 }
 

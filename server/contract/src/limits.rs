@@ -85,7 +85,7 @@ pub const REQUESTS_GRAPHEMES_MAX: usize = 1_000;
 /// Longest text of a problem that may quote the request (`detail`, a pointer), in characters.
 pub const PROBLEM_TEXT_CHARS_MAX: usize = 400;
 
-/// Levels of phrases within phrases that are translated.
+/// Levels of phrases within phrases that are recognised in a finished English text.
 pub const PHRASE_DEPTH_MAX: usize = 5;
 
 /// Invalid fields that one problem lists.

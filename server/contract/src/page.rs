@@ -11,6 +11,7 @@ use utoipa::ToSchema;
 
 use crate::digest::fingerprint;
 use crate::limits::{PAGE_DEFAULT, PAGE_MAX};
+use crate::message;
 use crate::problem::Problem;
 
 /// Pagination parameters.
@@ -85,7 +86,7 @@ pub fn limit(asked: Option<usize>) -> Result<usize, Problem> {
         Some(_) => Err(Problem::field(
             "?limit",
             "field.range",
-            format!("must be between 1 and {PAGE_MAX}"),
+            message!("must be between 1 and {high}", high = PAGE_MAX),
         )),
     }
 }

@@ -22,6 +22,7 @@ use utoipa::ToSchema;
 use crate::cause::{Sum, check_reason};
 use crate::check::Check;
 use crate::limits::{AMOUNT_MAX, RETURN_URL_BYTES_MAX, WORD_BYTES_MAX};
+use crate::message;
 use crate::money::{Money, MoneyBody};
 use crate::problem::Problem;
 
@@ -67,7 +68,7 @@ impl PaymentBody {
             [("/payment/method", Some(&self.method)), ("/payment/token", self.token.as_ref())];
         for (pointer, word) in words {
             if word.is_some_and(|word| word.is_empty() || word.len() > WORD_BYTES_MAX) {
-                let detail = format!("must have 1 to {WORD_BYTES_MAX} bytes");
+                let detail = message!("must have 1 to {most} bytes", most = WORD_BYTES_MAX);
                 check.fault(pointer, "field.range", detail);
             }
         }
@@ -77,8 +78,10 @@ impl PaymentBody {
         }
         let Some(return_url) = &self.return_url else { return };
         if !is_web_address(return_url) {
-            let detail =
-                format!("must be an http or https URL of at most {RETURN_URL_BYTES_MAX} bytes");
+            let detail = message!(
+                "must be an http or https URL of at most {most} bytes",
+                most = RETURN_URL_BYTES_MAX
+            );
             check.fault("/payment/return_url", "field.range", detail);
         }
         if is_card && !self.later_charges_agreed {

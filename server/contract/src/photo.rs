@@ -14,6 +14,7 @@ use crate::limits::{
     PHOTO_ALT_BYTES_MAX, PHOTO_ALT_GRAPHEMES_MAX, PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX,
     PHOTOS_PER_HOTEL_MAX,
 };
+use crate::message;
 use crate::problem::Problem;
 use crate::text::{Text, check_line};
 pub use crate::webhook::ids::PhotoId;
@@ -169,7 +170,8 @@ fn check_alt(alt: &Text, check: &mut Check) -> EngineText {
         let faults = check.faults();
         let line = check_line(pointer, text, 0..=PHOTO_ALT_GRAPHEMES_MAX, check);
         if line.len() > PHOTO_ALT_BYTES_MAX && check.faults() == faults {
-            let detail = format!("must fit in {PHOTO_ALT_BYTES_MAX} bytes; shorten it");
+            let detail =
+                message!("must fit in {most} bytes; shorten it", most = PHOTO_ALT_BYTES_MAX);
             check.fault(pointer, "text.too_long", detail);
         }
         line
@@ -191,7 +193,8 @@ pub fn other_room_type() -> Problem {
 
 /// 409: the hotel has no room for another photo.
 pub fn too_many() -> Problem {
-    let detail = format!("A hotel can have {PHOTOS_PER_HOTEL_MAX} photos; delete one first.");
+    let detail =
+        message!("A hotel can have {most} photos; delete one first.", most = PHOTOS_PER_HOTEL_MAX);
     Problem::conflict("photo.limit", detail)
 }
 
@@ -243,11 +246,11 @@ impl From<Refusal> for Problem {
     fn from(refusal: Refusal) -> Self {
         let most = PHOTO_BYTES_MAX / (1024 * 1024);
         let detail = match refusal {
-            Refusal::Size => format!("must be a file of at most {most} MiB"),
-            Refusal::Format => "must be a photo in JPEG, PNG or lossy WebP".to_owned(),
-            Refusal::TooLarge => "has too many pixels; save it as a smaller JPEG".to_owned(),
-            Refusal::Damaged => "is damaged or incomplete; save the photo again".to_owned(),
-            Refusal::Polyglot => "contains more than a photo; save the photo again".to_owned(),
+            Refusal::Size => message!("must be a file of at most {most} MiB", most),
+            Refusal::Format => message!("must be a photo in JPEG, PNG or lossy WebP"),
+            Refusal::TooLarge => message!("has too many pixels; save it as a smaller JPEG"),
+            Refusal::Damaged => message!("is damaged or incomplete; save the photo again"),
+            Refusal::Polyglot => message!("contains more than a photo; save the photo again"),
         };
         Self::field("file", "field.invalid", detail).of_request()
     }

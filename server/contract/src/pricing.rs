@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::check::Check;
+use crate::message;
 
 /// The rate plan that prices are derived from, with exactly one of `percent_bp` and `absolute`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -79,9 +80,12 @@ fn check_adjustment(
         _ => return None,
     };
     if !adjustment.is_valid() {
-        let detail = format!(
-            "percent_bp must be between -{WHOLE_BP} and {ADJUSTMENT_BP_MAX}, absolute within \
-             {PRICE_MAX}"
+        let detail = message!(
+            "percent_bp must be between -{low} and {high}, absolute within \
+             {most}",
+            low = WHOLE_BP,
+            high = ADJUSTMENT_BP_MAX,
+            most = PRICE_MAX
         );
         check.fault(at, "field.range", detail);
     }
@@ -185,9 +189,11 @@ pub fn check_age_bands(given: &[AgeBand], check: &mut Check) -> AgeBands {
     let bands = AgeBands(bands.collect());
     if !bands.is_valid() {
         let last = ADULT_AGE - 1;
-        let detail = format!(
-            "must have at most {AGE_BANDS_MAX} bands, in ascending order up to {last}, with \
-             charges in range"
+        let detail = message!(
+            "must have at most {most} bands, in ascending order up to {age}, with \
+             charges in range",
+            most = AGE_BANDS_MAX,
+            age = last
         );
         check.fault("/age_bands", "age_bands.invalid", detail);
     }

@@ -18,7 +18,9 @@ use utoipa::ToSchema;
 
 use self::members::Members;
 use crate::inspect::Sought;
+use crate::language::Message;
 use crate::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
+use crate::message;
 
 /// Room for the body of most problems, in bytes.
 const BODY_BYTES: usize = 1_024;
@@ -62,6 +64,9 @@ pub struct Document {
     #[serde(flatten, skip_serializing_if = "serde_json::Map::is_empty")]
     #[schema(value_type = Members)]
     pub extra: serde_json::Map<String, serde_json::Value>,
+    /// The `detail`, without the pointer of a field, to translate it.
+    #[serde(skip)]
+    pub message: Message,
     /// Whether this is the stored answer of an earlier request.
     #[serde(skip)]
     pub replayed: bool,
@@ -85,6 +90,16 @@ pub struct FieldError {
     pub code: String,
     /// Explanation for people.
     pub detail: String,
+    /// The `detail`, to translate it.
+    #[serde(skip)]
+    pub message: Message,
+}
+
+impl FieldError {
+    pub fn new(pointer: String, code: &str, detail: impl Into<Message>) -> Self {
+        let message = detail.into();
+        Self { pointer, code: code.to_owned(), detail: message.to_string(), message }
+    }
 }
 
 /// One reason why a stay cannot be booked.
@@ -104,6 +119,9 @@ pub struct Blocker {
     pub layer: String,
     /// Explanation for people.
     pub detail: String,
+    /// The `detail`, to translate it.
+    #[serde(skip)]
+    pub message: Message,
 }
 
 fn status_number<S: serde::Serializer>(status: &StatusCode, s: S) -> Result<S::Ok, S::Error> {
@@ -112,18 +130,24 @@ fn status_number<S: serde::Serializer>(status: &StatusCode, s: S) -> Result<S::O
 
 impl Problem {
     /// A problem whose title comes from the table of codes.
-    pub fn new(status: StatusCode, code: &str, detail: impl Into<String>) -> Self {
+    pub fn new(status: StatusCode, code: &str, detail: impl Into<Message>) -> Self {
+        let message = detail.into();
+        Self::with_detail(status, code, message.to_string(), message)
+    }
+
+    fn with_detail(status: StatusCode, code: &str, detail: String, message: Message) -> Self {
         Self(Box::new(Document {
             kind: format!("urn:holdfast:problem:{code}"),
             title: title(status, code),
             status,
-            detail: bounded(detail.into()),
+            detail: bounded(detail),
             code: code.to_owned(),
             trace_id: String::new(),
             errors: Vec::new(),
             blockers: Vec::new(),
             retry_after_s: None,
             extra: serde_json::Map::new(),
+            message,
             replayed: false,
             sought: Sought::default(),
             index: None,
@@ -131,21 +155,21 @@ impl Problem {
         }))
     }
 
-    pub fn bad_request(code: &str, detail: impl Into<String>) -> Self {
+    pub fn bad_request(code: &str, detail: impl Into<Message>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, detail)
     }
 
-    pub fn unauthorized(code: &str, detail: impl Into<String>) -> Self {
+    pub fn unauthorized(code: &str, detail: impl Into<Message>) -> Self {
         Self::new(StatusCode::UNAUTHORIZED, code, detail)
     }
 
-    pub fn forbidden(detail: impl Into<String>) -> Self {
+    pub fn forbidden(detail: impl Into<Message>) -> Self {
         Self::new(StatusCode::FORBIDDEN, "auth.forbidden", detail)
     }
 
     /// 403 for an API key without this scope.
     pub fn lacks(scope: Scope) -> Self {
-        Self::forbidden(format!("The API key lacks the scope `{}`.", scope.name()))
+        Self::forbidden(message!("The API key lacks the scope `{scope}`.", scope = scope.name()))
     }
 
     /// 403 for a suspended organisation.
@@ -160,7 +184,10 @@ impl Problem {
         Self::new(
             StatusCode::NOT_FOUND,
             &format!("{what}.not_found"),
-            format!("There is no such {} here.", what.replace('_', " ")),
+            message!(
+                "There is no such {@thing} here.",
+                thing = Message::rendered(what.replace('_', " "))
+            ),
         )
     }
 
@@ -173,7 +200,7 @@ impl Problem {
         )
     }
 
-    pub fn conflict(code: &str, detail: impl Into<String>) -> Self {
+    pub fn conflict(code: &str, detail: impl Into<Message>) -> Self {
         Self::new(StatusCode::CONFLICT, code, detail)
     }
 
@@ -183,30 +210,27 @@ impl Problem {
             error.pointer = bounded(std::mem::take(&mut error.pointer));
             error.detail = bounded(std::mem::take(&mut error.detail));
         }
-        let (code, detail) = match errors.as_slice() {
-            [only] => (only.code.clone(), format!("{}: {}", only.pointer, only.detail)),
-            _ => (
-                "request.invalid".to_owned(),
-                format!("{} fields are invalid; see `errors`.", errors.len()),
-            ),
+        let status = StatusCode::UNPROCESSABLE_ENTITY;
+        let mut problem = if let [only] = errors.as_slice() {
+            let detail = format!("{}: {}", only.pointer, only.detail);
+            Self::with_detail(status, &only.code, detail, only.message.clone())
+        } else {
+            let detail =
+                message!("{count} fields are invalid; see `errors`.", count = errors.len());
+            Self::new(status, "request.invalid", detail)
         };
-        let mut problem = Self::new(StatusCode::UNPROCESSABLE_ENTITY, &code, detail);
         errors.truncate(PROBLEM_ERRORS_MAX);
         problem.errors = errors;
         problem
     }
 
     /// 422 for one field.
-    pub fn field(pointer: &str, code: &str, detail: impl Into<String>) -> Self {
-        Self::invalid(vec![FieldError {
-            pointer: pointer.to_owned(),
-            code: code.to_owned(),
-            detail: detail.into(),
-        }])
+    pub fn field(pointer: &str, code: &str, detail: impl Into<Message>) -> Self {
+        Self::invalid(vec![FieldError::new(pointer.to_owned(), code, detail)])
     }
 
     /// 503 with the time to wait before a retry.
-    pub fn unavailable(code: &str, detail: impl Into<String>, retry_after_s: u32) -> Self {
+    pub fn unavailable(code: &str, detail: impl Into<Message>, retry_after_s: u32) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, code, detail).retry_after(retry_after_s)
     }
 
@@ -224,6 +248,12 @@ impl Problem {
             "An internal error occurred. This request changed nothing unless a retry with the same \
              Idempotency-Key says otherwise. Quote `trace_id` when you report it.",
         )
+    }
+
+    /// Replaces the detail.
+    pub fn set_detail(&mut self, message: Message) {
+        self.detail = bounded(message.to_string());
+        self.message = message;
     }
 
     #[must_use]
@@ -342,14 +372,15 @@ mod tests {
 
     #[test]
     fn quoted_input_is_shortened() {
+        let quote = |text: &str| Message::untranslated(text.to_owned());
         let (fits, long) = ("ก".repeat(PROBLEM_TEXT_CHARS_MAX), "ก".repeat(100_000));
-        assert_eq!(Problem::conflict("c", fits.clone()).detail, fits);
+        assert_eq!(Problem::conflict("c", quote(&fits)).detail, fits);
         let cut = format!("{fits}…");
-        assert_eq!(Problem::conflict("c", long.clone()).detail, cut);
-        let problem = Problem::field(&long, "field.unknown", long.clone());
+        assert_eq!(Problem::conflict("c", quote(&long)).detail, cut);
+        let problem = Problem::field(&long, "field.unknown", quote(&long));
         assert_eq!((&problem.errors[0].pointer, &problem.errors[0].detail), (&cut, &cut));
         assert!(problem.detail.chars().count() <= PROBLEM_TEXT_CHARS_MAX + 1);
-        let wrong = FieldError { pointer: "/a".into(), code: "c".into(), detail: "d".into() };
+        let wrong = FieldError::new("/a".into(), "c", "d");
         for (count, kept) in [(PROBLEM_ERRORS_MAX, 0), (PROBLEM_ERRORS_MAX + 1, 1)] {
             let problem = Problem::invalid(vec![wrong.clone(); count]);
             assert_eq!(problem.errors.len(), count - kept);

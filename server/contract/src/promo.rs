@@ -12,7 +12,9 @@ use super::check::Check;
 use super::language::Language;
 use super::money::{Money, MoneyBody, check_currency};
 use super::stay::check_night;
+use crate::language::Message;
 use crate::limits::AMOUNT_MAX;
+use crate::message;
 use crate::problem::Problem;
 use holdfast_app::catalogue::promos::PromoFields;
 use holdfast_app::instant;
@@ -22,7 +24,7 @@ pub fn check_code(pointer: &str, text: Option<&str>, check: &mut Check) -> Optio
     match text.map(PromoCode::new)? {
         Ok(code) => Some(code),
         Err(error) => {
-            check.fault(pointer, "promo.code_invalid", error.to_string());
+            check.fault(pointer, "promo.code_invalid", Message::rendered(error.to_string()));
             None
         }
     }
@@ -100,12 +102,16 @@ impl PromoBody {
         let mut check = Check::new();
         let currency = self.check_currency(&mut check);
         if self.hotel_ids.len() > PROMO_HOTELS_MAX {
-            let detail = format!("must have at most {PROMO_HOTELS_MAX} hotels; empty for all");
+            let detail =
+                message!("must have at most {most} hotels; empty for all", most = PROMO_HOTELS_MAX);
             check.fault("/hotel_ids", "list.too_long", detail);
         }
         let money_max = self.money_max.as_ref().map(|most| {
             if most.currency != currency.code() {
-                let detail = format!("must be in the promotion's currency, {}", currency.code());
+                let detail = message!(
+                    "must be in the promotion's currency, {currency}",
+                    currency = currency.code()
+                );
                 check.fault("/money_max/currency", "currency.mismatch", detail);
             }
             Amount(check.range("/money_max/amount", most.amount, 0..=AMOUNT_MAX))

@@ -16,6 +16,7 @@ use super::check::{Check, minute_text};
 use super::pricing::{DerivedFrom, Occupancy, check_occupancy, occupancy_of};
 use super::text::{Name, Text};
 use crate::limits::AMOUNT_MAX;
+use crate::message;
 use crate::problem::Problem;
 
 /// The data of a rate plan that its partner sets.
@@ -284,7 +285,7 @@ fn check_deposit(deposit: Option<Deposit>, check: &mut Check) -> EngineDeposit {
 
 fn check_policy(tiers: &[Tier], check: &mut Check) -> Policy {
     if tiers.len() > POLICY_TIERS_MAX {
-        let detail = format!("must have at most {POLICY_TIERS_MAX} tiers");
+        let detail = message!("must have at most {most} tiers", most = POLICY_TIERS_MAX);
         check.fault("/cancellation", "list.too_long", detail);
     }
     let mut policy = Policy::default();

@@ -14,6 +14,7 @@ use super::text::{Name, Text};
 use super::words;
 use super::words::{Amenity, BedKind};
 use crate::limits::LIST_ITEMS_MAX;
+use crate::message;
 use crate::problem::Problem;
 
 /// The data of a room type that its partner sets.
@@ -145,7 +146,7 @@ impl RoomTypeBody {
 /// Beds as the engine stores them: `2 single, 1 king`.
 fn check_beds(beds: &[Bed], check: &mut Check) -> String {
     if beds.len() > LIST_ITEMS_MAX {
-        let detail = format!("must have at most {LIST_ITEMS_MAX} items");
+        let detail = message!("must have at most {most} items", most = LIST_ITEMS_MAX);
         check.fault("/beds", "list.too_long", detail);
         return String::new();
     }
@@ -153,7 +154,7 @@ fn check_beds(beds: &[Bed], check: &mut Check) -> String {
     for (position, bed) in beds.iter().enumerate() {
         let BedCount { kind, count } = bed.counted();
         if !words::BEDS.contains(&kind.as_str()) {
-            let detail = format!("must be one of {}", words::BEDS.join(", "));
+            let detail = message!("must be one of {@names}", names = words::BEDS.join(", "));
             check.fault(&format!("/beds/{position}"), "word.unknown", detail);
         }
         if !(1..=20).contains(&count) {

@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 
 use crate::check::Check;
 use crate::limits::{NAME_GRAPHEMES_MAX, SAVED_QUERY_BYTES_MAX};
+use crate::message;
 use crate::problem::Problem;
 use crate::rate_plan::MealPlan;
 use crate::search::{SearchParams, SortWord};
@@ -99,13 +100,13 @@ impl SavedSearchBody {
         // Serializing our own types cannot fail.
         let query = serde_json::to_string(&self.search).unwrap_or_default();
         if query.len() > SAVED_QUERY_BYTES_MAX {
-            let detail = format!("must have at most {SAVED_QUERY_BYTES_MAX} bytes");
+            let detail = message!("must have at most {most} bytes", most = SAVED_QUERY_BYTES_MAX);
             check.fault("/search", "text.too_long", detail);
         }
         let asked = self.search.clone().params().check();
         for error in asked.as_ref().err().into_iter().flat_map(|problem| &problem.errors) {
             let pointer = error.pointer.replacen('?', "/search/", 1);
-            check.fault(&pointer, &error.code, error.detail.as_str());
+            check.fault(&pointer, &error.code, error.message.clone());
         }
         check.finish()?;
         Ok((Draft { name, query, notify: self.notify }, asked?))

@@ -22,6 +22,7 @@ use super::stay::{PartyParams, check_party, check_stay};
 use super::words;
 use super::words::PropertyType;
 use crate::limits::{LIST_ITEMS_MAX, RADIUS_KM_DEFAULT, RADIUS_KM_MAX};
+use crate::message;
 use crate::problem::Problem;
 
 /// A search. Exactly one of `destination`, `bbox` and `near` is required.
@@ -182,7 +183,7 @@ impl SearchParams {
             (None, None, Some(text)) => {
                 let radius_km = self.radius_km.unwrap_or(RADIUS_KM_DEFAULT);
                 if !(0.0..=RADIUS_KM_MAX).contains(&radius_km) {
-                    let detail = format!("must be between 0 and {RADIUS_KM_MAX}");
+                    let detail = message!("must be between 0 and {high}", high = RADIUS_KM_MAX);
                     check.fault("?radius_km", "field.range", detail);
                     return None;
                 }
@@ -207,7 +208,11 @@ impl SearchParams {
             let position = words::property_type_position(word);
             if position.is_none() {
                 let known = words::PROPERTY_TYPES.join(", ");
-                check.fault("?property_type", "word.unknown", format!("must be one of {known}"));
+                check.fault(
+                    "?property_type",
+                    "word.unknown",
+                    message!("must be one of {@names}", names = known),
+                );
             }
             position
         });
@@ -308,7 +313,11 @@ fn degrees<const N: usize>(
 ) -> Option<[i32; N]> {
     let parsed: Option<Vec<f64>> = text.split(',').map(|part| part.trim().parse().ok()).collect();
     let Some(values) = parsed.and_then(|values| <[f64; N]>::try_from(values).ok()) else {
-        check.fault(pointer, "field.invalid", format!("must be {N} numbers separated by commas"));
+        check.fault(
+            pointer,
+            "field.invalid",
+            message!("must be {count} numbers separated by commas", count = N),
+        );
         return None;
     };
     let outside = |(value, bound): (&f64, &f64)| !(-bound..=*bound).contains(value);

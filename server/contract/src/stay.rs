@@ -14,6 +14,8 @@ use utoipa::ToSchema;
 use utoipa::openapi::{Array, ArrayBuilder, ObjectBuilder, Type};
 
 use super::check::Check;
+use crate::language::Message;
+use crate::message;
 use crate::problem::Problem;
 
 /// Adults per room if the request does not say.
@@ -65,7 +67,7 @@ impl From<&Share> for RoomsView {
 /// Reads a night; adds an error and returns 1970-01-01 if it is invalid.
 pub fn check_night(pointer: &(impl Display + ?Sized), text: &str, check: &mut Check) -> Night {
     text.parse().unwrap_or_else(|error: holdfast_engine::civil::Error| {
-        check.fault(pointer, "date.invalid", error.to_string());
+        check.fault(pointer, "date.invalid", error);
         Night(0)
     })
 }
@@ -99,7 +101,7 @@ pub fn check_party(params: PartyParams<'_>, check: &mut Check) -> Party {
     }
     let children = check_ages("?children_ages", params.children_ages.unwrap_or_default(), check);
     if children.len() > CHILDREN_MAX * usize::from(rooms) {
-        let detail = format!("at most {CHILDREN_MAX} per room");
+        let detail = message!("at most {most} per room", most = CHILDREN_MAX);
         check.fault("?children_ages", "list.too_long", detail);
         return Party::together(rooms, adults, Vec::new());
     }
@@ -118,7 +120,11 @@ fn check_rooms(params: PartyParams<'_>, check: &mut Check) -> Party {
         }
     }
     if params.party.len() > usize::from(LINE_QUANTITY_MAX) {
-        check.fault("?party", "list.too_long", format!("at most {LINE_QUANTITY_MAX} rooms"));
+        check.fault(
+            "?party",
+            "list.too_long",
+            message!("at most {most} rooms", most = LINE_QUANTITY_MAX),
+        );
     }
     let rooms = params.party.iter().take(usize::from(LINE_QUANTITY_MAX)).map(|room| {
         let (adults, ages) = room.split_once('-').unwrap_or((room, ""));
@@ -130,7 +136,7 @@ fn check_rooms(params: PartyParams<'_>, check: &mut Check) -> Party {
         }
         let children = check_ages("?party", ages, check);
         if children.len() > CHILDREN_MAX {
-            let detail = format!("at most {CHILDREN_MAX} children per room");
+            let detail = message!("at most {most} children per room", most = CHILDREN_MAX);
             check.fault("?party", "list.too_long", detail);
         }
         Guests::new(adults.unwrap_or(1), children.get(..CHILDREN_MAX).unwrap_or(&children))
@@ -138,8 +144,10 @@ fn check_rooms(params: PartyParams<'_>, check: &mut Check) -> Party {
     let rooms: Vec<Guests> = rooms.collect();
     let party = Party::given(rooms.into_iter());
     if party.even().len() > HOLD_LINES_MAX {
-        let detail =
-            format!("at most {HOLD_LINES_MAX} different rooms, because a hold has no more lines");
+        let detail = message!(
+            "at most {most} different rooms, because a hold has no more lines",
+            most = HOLD_LINES_MAX
+        );
         check.fault("?party", "list.too_long", detail);
     }
     party
@@ -157,8 +165,11 @@ fn check_ages(pointer: &str, ages: &str, check: &mut Check) -> Vec<u8> {
 }
 
 /// The error text for an invalid age of a child.
-pub fn age_detail() -> String {
-    format!("must be ages in years, 0 to {}; older guests count as adults", ADULT_AGE - 1)
+pub fn age_detail() -> Message {
+    message!(
+        "must be ages in years, 0 to {most}; older guests count as adults",
+        most = ADULT_AGE - 1
+    )
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use crate::limits::{
     BYTES_PER_CHARACTER, CLUSTER_CHARS_MAX, DESCRIPTION_GRAPHEMES_MAX, MARKS_PER_CLUSTER_MAX,
     NAME_GRAPHEMES_MAX,
 };
+use crate::message;
 
 /// A text in Thai and English, up to 4,000 visible characters each; either may be empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -84,17 +85,19 @@ pub fn check_line(
         check.fault(
             pointer,
             "text.forbidden_character",
-            format!(
-                "must not contain the character U+{:04X}, which is invisible at this position",
-                bad as u32
+            message!(
+                "must not contain the character U+{number}, which is invisible at this position",
+                number = format!("{:04X}", bad as u32)
             ),
         );
     } else if !text.is_empty() && !characters::shows_something(&text) {
         check.fault(pointer, "text.invisible", "must contain a visible character");
     } else if characters::has_overloaded_cluster(&text) {
-        let detail = format!(
-            "must have at most {MARKS_PER_CLUSTER_MAX} marks per letter and {CLUSTER_CHARS_MAX} \
-             code points per character"
+        let detail = message!(
+            "must have at most {marks} marks per letter and {points} \
+             code points per character",
+            marks = MARKS_PER_CLUSTER_MAX,
+            points = CLUSTER_CHARS_MAX
         );
         check.fault(pointer, "text.too_many_marks", detail);
     }
@@ -111,11 +114,19 @@ fn check_length(
     let length = text.graphemes(true).count();
     let (least, most) = (*graphemes.start(), *graphemes.end());
     if length < least {
-        check.fault(pointer, "text.too_short", format!("must have {least} to {most} characters"));
+        check.fault(
+            pointer,
+            "text.too_short",
+            message!("must have {least} to {most} characters", least, most),
+        );
     } else if length > most
         || text.len() > TEXT_BYTES_MAX.min(most.saturating_mul(BYTES_PER_CHARACTER))
     {
-        check.fault(pointer, "text.too_long", format!("must have {least} to {most} characters"));
+        check.fault(
+            pointer,
+            "text.too_long",
+            message!("must have {least} to {most} characters", least, most),
+        );
     }
 }
 

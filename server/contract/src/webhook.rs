@@ -15,6 +15,7 @@ pub use self::url::Url;
 use crate::check::Check;
 use crate::event::is_named;
 use crate::limits::WEBHOOK_TYPES_MAX;
+use crate::message;
 use crate::problem::Problem;
 
 /// A new webhook.
@@ -157,7 +158,11 @@ pub fn kinds_of(types: &[String]) -> Vec<Kind> {
 
 fn check_types(types: &[String], check: &mut Check) -> Vec<String> {
     if !(1..=WEBHOOK_TYPES_MAX).contains(&types.len()) {
-        check.fault("/types", "list.length", format!("must name 1 to {WEBHOOK_TYPES_MAX} types"));
+        check.fault(
+            "/types",
+            "list.length",
+            message!("must name 1 to {most} types", most = WEBHOOK_TYPES_MAX),
+        );
         return Vec::new();
     }
     for (at, name) in types.iter().enumerate() {
@@ -181,7 +186,7 @@ impl Problem {
 
     /// 429: `most` tests and redeliveries of a webhook wait.
     pub fn webhook_busy(most: usize) -> Self {
-        let detail = format!("{most} tests and redeliveries are waiting; try again later.");
+        let detail = message!("{most} tests and redeliveries are waiting; try again later.", most);
         Self::new(http::StatusCode::TOO_MANY_REQUESTS, "webhook.busy", detail).retry_after(10)
     }
 }

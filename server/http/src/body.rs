@@ -13,6 +13,8 @@ use axum::body::{Body, Bytes};
 use axum::extract::{FromRequest, Request};
 use holdfast_app::waits;
 use holdfast_contract::json::parse;
+use holdfast_contract::language::Message;
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, StatusCode, header};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -147,11 +149,14 @@ async fn whole(mut body: Limited<Body>) -> Result<Bytes, BoxError> {
 }
 
 /// 408, with the reason.
-pub fn too_late(what: &str) -> Problem {
+pub fn too_late(what: &'static str) -> Problem {
     Problem::new(
         StatusCode::REQUEST_TIMEOUT,
         "request.body_timeout",
-        format!("{what}; nothing was changed. Send the request again."),
+        message!(
+            "{@what}; nothing was changed. Send the request again.",
+            what = Message::from(what)
+        ),
     )
 }
 
@@ -159,6 +164,6 @@ fn too_large() -> Problem {
     Problem::new(
         StatusCode::PAYLOAD_TOO_LARGE,
         "request.too_large",
-        format!("The body is larger than {BODY_BYTES_MAX} bytes."),
+        message!("The body is larger than {most} bytes.", most = BODY_BYTES_MAX),
     )
 }

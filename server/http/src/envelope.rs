@@ -24,6 +24,7 @@ use futures_util::future::BoxFuture;
 use holdfast_app::clock;
 use holdfast_app::waits;
 use holdfast_contract::language::Language;
+use holdfast_contract::message;
 use holdfast_contract::position::position_text;
 use holdfast_contract::problem::{Problem, Unrendered};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
@@ -371,7 +372,7 @@ pub async fn no_such_route(uri: http::Uri) -> Problem {
     Problem::new(
         StatusCode::NOT_FOUND,
         "route.not_found",
-        format!("There is nothing at {}; see `/docs`.", uri.path()),
+        message!("There is nothing at {path}; see `/docs`.", path = uri.path()),
     )
     .of_request()
 }
@@ -381,7 +382,11 @@ pub async fn no_such_method(method: Method, uri: http::Uri) -> Problem {
     Problem::new(
         StatusCode::METHOD_NOT_ALLOWED,
         "route.method_not_allowed",
-        format!("{} does not support {method}; `Allow` lists the supported methods.", uri.path()),
+        message!(
+            "{path} does not support {method}; `Allow` lists the supported methods.",
+            path = uri.path(),
+            method
+        ),
     )
 }
 

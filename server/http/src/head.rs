@@ -5,6 +5,7 @@
 
 use std::net::{IpAddr, Ipv6Addr};
 
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use http::uri::Authority;
 use http::{HeaderMap, HeaderValue, Request, StatusCode, Version, header};
@@ -24,7 +25,7 @@ pub fn check<B>(request: &Request<B>) -> Result<Option<Host>, Problem> {
         return Err(Problem::new(
             StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
             "request.head_too_large",
-            format!("A request may have at most {HEADERS_MAX} header lines."),
+            message!("A request may have at most {most} header lines.", most = HEADERS_MAX),
         ));
     }
     let host = host(request)?;
@@ -63,7 +64,7 @@ pub fn host_name(text: &str) -> Option<String> {
 }
 
 fn host<B>(request: &Request<B>) -> Result<Option<Host>, Problem> {
-    let wrong = |detail: &str| Err(Problem::bad_request("request.host", detail));
+    let wrong = |detail: &'static str| Err(Problem::bad_request("request.host", detail));
     let mut lines = request.headers().get_all(header::HOST).iter();
     let (line, another) = (lines.next(), lines.next());
     if another.is_some() {
@@ -142,7 +143,7 @@ fn path(path: &str) -> Result<(), Problem> {
     if !path.contains('%') {
         return Ok(());
     }
-    let wrong = |detail: &str| Err(Problem::bad_request("request.path", detail));
+    let wrong = |detail: &'static str| Err(Problem::bad_request("request.path", detail));
     let mut decoded = Vec::with_capacity(path.len());
     let mut bytes = path.bytes();
     while let Some(byte) = bytes.next() {

@@ -6,6 +6,7 @@
 use axum::extract::FromRequestParts;
 use holdfast_app::seal::Sealer;
 use holdfast_contract::digest::first_128;
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::codec::Encode;
 use holdfast_engine::{Idempotency, Reader, codec};
@@ -52,9 +53,10 @@ impl FromRequestParts<AppState> for IdempotencyKey {
         if more.is_some() || !fits || !key.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
             return Err(Problem::bad_request(
                 "idempotency.invalid",
-                format!(
-                    "An Idempotency-Key is one header of 1 to {IDEMPOTENCY_KEY_CHARS_MAX} \
-                     printable ASCII characters."
+                message!(
+                    "An Idempotency-Key is one header of 1 to {most} \
+                     printable ASCII characters.",
+                    most = IDEMPOTENCY_KEY_CHARS_MAX
                 ),
             ));
         }

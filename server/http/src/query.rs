@@ -32,8 +32,7 @@ pub fn parse_query<T: DeserializeOwned>(query: &str) -> Result<T, Problem> {
 
 /// Reads a date from a query parameter.
 pub fn date(pointer: &str, text: &str) -> Result<Night, Problem> {
-    text.parse::<Night>()
-        .map_err(|error| Problem::field(pointer, "date.invalid", error.to_string()))
+    text.parse::<Night>().map_err(|error| Problem::field(pointer, "date.invalid", error))
 }
 
 fn refused(fault: Fault) -> Problem {

@@ -14,6 +14,7 @@ use std::time::Duration;
 use governor::clock::{Clock, MonotonicClock};
 use governor::middleware::StateInformationMiddleware;
 use governor::{Quota, RateLimiter};
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 
@@ -224,14 +225,15 @@ impl<C: Clock> Policy<C> {
 
     fn exceeded(&self, wait: Duration) -> Problem {
         metrics::counter!("holdfast_rate_limited_total", "policy" => self.name).increment(1);
-        let whose = match self.name.rsplit('-').next() {
-            Some("address") => "your address",
-            Some("partner") => "your organisation",
-            _ => "you",
+        let whom = match self.name.rsplit('-').next() {
+            Some("address") => message!("your address"),
+            Some("partner") => message!("your organisation"),
+            _ => message!("you"),
         };
-        let detail = format!(
-            "Too many requests from {whose}: the limit is {} per second; nothing was changed.",
-            self.per_second
+        let detail = message!(
+            "Too many requests from {@whom}: the limit is {most} per second; nothing was changed.",
+            whom,
+            most = self.per_second
         );
         let wait_s = u32::try_from(wait.as_nanos().div_ceil(1_000_000_000)).unwrap_or(u32::MAX);
         Problem::new(StatusCode::TOO_MANY_REQUESTS, "rate.exceeded", detail)

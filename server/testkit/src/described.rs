@@ -11,7 +11,7 @@ use std::io::Read;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
-use holdfast_contract::language::thai;
+use holdfast_contract::language::{Language, Message};
 use holdfast_tools::client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
@@ -195,14 +195,15 @@ fn body_faults(declared: &Value, seen: &Seen<'_>) -> Vec<String> {
     faults
 }
 
-/// Finds details that the table of phrases cannot translate. This sees texts as they are put
+/// Finds details that the catalogue cannot translate. This sees texts as they are put
 /// together at run time, which a search of the sources cannot.
 fn untranslated(value: &Value, faults: &mut Vec<String>) {
     // A text that was shortened has no row.
     if let Some(detail) = value["detail"].as_str().filter(|detail| !detail.ends_with('…')) {
         let pointer = value["pointer"].as_str().or(value["errors"][0]["pointer"].as_str());
         let text = pointer.and_then(|pointer| detail.strip_prefix(pointer)?.strip_prefix(": "));
-        if thai(text.unwrap_or(detail)).is_none() {
+        let message = Message::rendered(text.unwrap_or(detail).to_owned());
+        if message.translate(Language::Th).is_none() {
             faults.push(format!("\"{detail}\" has no Thai; see docs/guides/languages.md"));
         }
     }

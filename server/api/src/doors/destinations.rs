@@ -5,6 +5,7 @@ use axum::extract::State;
 use holdfast_app::destinations::SuggestRequest;
 use holdfast_contract::destination::{DestinationView, DestinationsParams, Last};
 use holdfast_contract::language::Language;
+use holdfast_contract::message;
 use holdfast_contract::page;
 use holdfast_contract::page::Page;
 use holdfast_contract::problem::{Document, Problem};
@@ -26,7 +27,8 @@ pub async fn suggest(
     Query(params): Query<DestinationsParams>,
 ) -> Result<Reply, Problem> {
     if params.q.chars().count() > DESTINATION_QUERY_CHARS_MAX {
-        let detail = format!("must have at most {DESTINATION_QUERY_CHARS_MAX} characters");
+        let detail =
+            message!("must have at most {most} characters", most = DESTINATION_QUERY_CHARS_MAX);
         return Err(Problem::field("?q", "text.too_long", detail));
     }
     let most = page::limit(params.limit.or(Some(DESTINATIONS_DEFAULT)))?;

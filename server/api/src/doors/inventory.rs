@@ -3,6 +3,7 @@
 use axum::extract::State;
 use holdfast_contract::inventory::CellView;
 use holdfast_contract::language::Language;
+use holdfast_contract::message;
 use holdfast_contract::page;
 use holdfast_contract::page::Page;
 use holdfast_contract::position::position_text;
@@ -68,7 +69,7 @@ pub(super) fn nights(from: &str, to: &str) -> Result<(Night, Night), Problem> {
         return Err(Problem::field("?to", "date.order", "must not be before `from`"));
     }
     if usize::from(to.0 - from.0) >= INVENTORY_NIGHTS_MAX {
-        let detail = format!("at most {INVENTORY_NIGHTS_MAX} nights per request");
+        let detail = message!("at most {most} nights per request", most = INVENTORY_NIGHTS_MAX);
         return Err(Problem::field("?to", "field.range", detail));
     }
     Ok((from, to))

@@ -5,6 +5,7 @@
 
 use axum::extract::State;
 use holdfast_app::waits;
+use holdfast_contract::message;
 use holdfast_contract::page;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::report::{
@@ -115,8 +116,9 @@ pub async fn read<T: Send + 'static>(
         // Afterwards, because bookings may be archived meanwhile.
         let first = report.reader.first_reported();
         if report.from < first {
-            let detail = format!(
-                "must not be before {first}; earlier nights are only in the PostgreSQL mirror"
+            let detail = message!(
+                "must not be before {first}; earlier nights are only in the PostgreSQL mirror",
+                first
             );
             return Err(Problem::field("?from", "field.range", detail));
         }

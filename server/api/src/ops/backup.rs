@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::{Extension, Json};
 use holdfast_app::instant;
 use holdfast_backup::archiver::{Archiver, Error};
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::body::Json as Given;
@@ -92,7 +93,7 @@ async fn write_to(mut archiver: Archiver, to: String) -> Result<BackedUp, Error>
 }
 
 fn refused(why: String) -> Problem {
-    Problem::new(StatusCode::CONFLICT, "backup.refused", why)
+    Problem::new(StatusCode::CONFLICT, "backup.refused", Message::untranslated(why))
 }
 
 /// Updates the metrics of the continuous backup.

@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_contract::feed::{ChangeView, Changes, Feed};
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::limits::{
@@ -33,7 +34,8 @@ pub(super) async fn tail(
     State(state): State<AppState>,
     Query(asked): Query<Asked>,
 ) -> Result<Json<Changes>, Problem> {
-    let refused = |field: &str, why: &str| Problem::field(field, "field.invalid", why).of_request();
+    let refused =
+        |field: &str, why: &'static str| Problem::field(field, "field.invalid", why).of_request();
     let kind = asked.kind.map(|name| {
         let unknown = || refused("?type", "must be a type of change, such as `booking.confirmed`");
         Kind::of_name(&name).ok_or_else(unknown)
@@ -42,7 +44,9 @@ pub(super) async fn tail(
     let limit = asked.limit.unwrap_or(FEED_ITEMS_DEFAULT);
     if !(1..=FEED_ITEMS_MAX).contains(&limit) {
         let why = format!("must be from 1 to {FEED_ITEMS_MAX}");
-        return Err(Problem::field("?limit", "field.range", why).of_request());
+        return Err(
+            Problem::field("?limit", "field.range", Message::untranslated(why)).of_request()
+        );
     }
     let after = match asked.after {
         Some(text) => text.parse().map_err(|_| refused("?after", "must be a `position`"))?,
@@ -104,9 +108,12 @@ fn problem(error: FeedError) -> Problem {
     match error {
         FeedError::Gone { oldest } => {
             let detail = format!("Changes up to position {oldest} are no longer kept.");
-            Problem::new(StatusCode::GONE, "feed.gone", detail).with("oldest", oldest.to_string())
+            Problem::new(StatusCode::GONE, "feed.gone", Message::untranslated(detail))
+                .with("oldest", oldest.to_string())
         }
-        FeedError::Closed => Problem::unavailable("engine.stopping", error.to_string(), 1),
+        FeedError::Closed => {
+            Problem::unavailable("engine.stopping", Message::untranslated(error.to_string()), 1)
+        }
         error => {
             tracing::error!(
                 %error,
@@ -134,9 +141,11 @@ pub(super) async fn forget(
     tracing::info!(reader, "an operator has removed a reader of the change feed");
     match feed.confirm(&reader, None).await {
         Ok(()) => Ok(Json(Feed::from(&feed.status()))),
-        Err(error @ ConfirmError::Submit(_)) => {
-            Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1))
-        }
+        Err(error @ ConfirmError::Submit(_)) => Err(Problem::unavailable(
+            "engine.outcome_unknown",
+            Message::untranslated(error.to_string()),
+            1,
+        )),
         Err(error) => {
             tracing::error!(
                 %error,

@@ -7,6 +7,7 @@ use axum::extract::State;
 use axum::routing::{delete, get, post, put};
 use holdfast_app::instant;
 use holdfast_contract::account::UsersQuery;
+use holdfast_contract::language::Message;
 use holdfast_contract::organisation::{PartnersQuery, partner_id};
 use holdfast_contract::page::{Page, Paging};
 use holdfast_contract::problem::Problem;
@@ -207,7 +208,7 @@ async fn rotate(state: State<AppState>, Json(rotation): Json<Rotation>) -> Answe
         Err(holdfast_identity::Error::Full { most }) => {
             let detail =
                 format!("{most} keys still verify tokens; rotate with --revoke to end them.");
-            Err(Problem::conflict("capacity.share_reached", detail))
+            Err(Problem::conflict("capacity.share_reached", Message::untranslated(detail)))
         }
         Err(error) => Err(error.into()),
         Ok(()) => Ok(signing_keys(state).await),

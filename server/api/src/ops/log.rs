@@ -10,6 +10,7 @@ use std::io;
 use axum::Json;
 use axum::extract::State;
 use holdfast_app::instant;
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Command, Reader, Verb};
@@ -61,7 +62,9 @@ pub(super) async fn read(
     State(state): State<AppState>,
     Query(asked): Query<Asked>,
 ) -> Result<Json<Entries>, Problem> {
-    let refused = |field, why: String| Problem::field(field, "field.range", why).of_request();
+    let refused = |field, why: String| {
+        Problem::field(field, "field.range", Message::untranslated(why)).of_request()
+    };
     if !(1..=LOG_PAGE_ENTRIES_MAX).contains(&asked.limit) {
         return Err(refused("?limit", format!("must be from 1 to {LOG_PAGE_ENTRIES_MAX}")));
     }

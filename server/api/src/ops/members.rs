@@ -3,6 +3,7 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_http::body::Json as Given;
 use holdfast_http::envelope::millis_up;
@@ -137,7 +138,11 @@ pub(super) async fn switch_versions(
     make(&state, Change::SwitchVersions).await?;
     // A follower applies the switch a moment after the leader.
     if let Err(error) = state.node().freshness().read_index().await {
-        return Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1));
+        return Err(Problem::unavailable(
+            "engine.outcome_unknown",
+            Message::untranslated(error.to_string()),
+            1,
+        ));
     }
     let versions = state.node().status().versions;
     Ok(Json(Versions { items: versions.iter().map(VersionInForce::from).collect() }))
@@ -153,14 +158,18 @@ async fn make(state: &AppState, change: Change) -> Result<(), Problem> {
     match state.node().membership().change(change).await {
         Ok(()) => Ok(()),
         Err(ChangeError::Refused(why)) => {
-            Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", why))
+            Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", Message::untranslated(why)))
         }
-        Err(error @ ChangeError::NotLeader { .. }) => {
-            Err(Problem::unavailable("engine.no_leader", error.to_string(), 1))
-        }
-        Err(error @ ChangeError::Unknown(_)) => {
-            Err(Problem::unavailable("engine.outcome_unknown", error.to_string(), 1))
-        }
+        Err(error @ ChangeError::NotLeader { .. }) => Err(Problem::unavailable(
+            "engine.no_leader",
+            Message::untranslated(error.to_string()),
+            1,
+        )),
+        Err(error @ ChangeError::Unknown(_)) => Err(Problem::unavailable(
+            "engine.outcome_unknown",
+            Message::untranslated(error.to_string()),
+            1,
+        )),
     }
 }
 

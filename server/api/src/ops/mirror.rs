@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_http::state::AppState;
 use holdfast_mirror::{Error, Mirror, Status, Verified};
@@ -29,5 +30,7 @@ fn configured(state: &AppState) -> Result<Arc<Mirror>, Problem> {
 }
 
 fn answer<T>(result: Result<T, Error>) -> Result<Json<T>, Problem> {
-    result.map(Json).map_err(|error| Problem::conflict("mirror.failed", error.to_string()))
+    result.map(Json).map_err(|error| {
+        Problem::conflict("mirror.failed", Message::untranslated(error.to_string()))
+    })
 }

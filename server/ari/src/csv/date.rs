@@ -21,7 +21,7 @@ pub fn iso(text: &str, order: Option<DateOrder>) -> Result<Word<'_>, Refusal> {
                           `?dates=dmy` or `?dates=mdy`.";
             Err(Refusal::new("date.ambiguous", "", detail))
         }
-        Err(error) => Err(Refusal::new("date.invalid", "", error.to_string())),
+        Err(error) => Err(Refusal::new("date.invalid", "", error)),
     }
 }
 

@@ -1,6 +1,7 @@
 //! The first row of a file: its separator, its columns, and the unit of its prices.
 
 use holdfast_contract::ari::{DateOrder, PriceUnit, Refusal};
+use holdfast_contract::message;
 use holdfast_engine::money::Currency;
 
 use super::cells::Cells;
@@ -57,7 +58,8 @@ impl Header {
         let column = Column::named(name).ok_or_else(|| unknown(name))?;
         // Spreadsheets also write columns that are formatted but empty.
         if column != Column::Unnamed && self.columns.contains(&column) {
-            let detail = format!("The header has the column `{}` twice.", column.name());
+            let detail =
+                message!("The header has the column `{name}` twice.", name = column.name());
             return Err(Refusal::new("csv.duplicate_header", &column.pointer(), detail));
         }
         if column.unit().is_some_and(|unit| unit != *self.unit.get_or_insert(unit)) {
@@ -74,7 +76,7 @@ impl Header {
         let target = if has(&Column::Hotel) { Column::Hotel } else { Column::RoomType };
         let after_last = self.columns.len() + 1;
         if let Some(column) = [target, Column::From, Column::To].into_iter().find(|it| !has(it)) {
-            let detail = format!("The header lacks the column `{}`.", column.name());
+            let detail = message!("The header lacks the column `{name}`.", name = column.name());
             let refusal = Refusal::new("csv.missing_header", &column.pointer(), detail);
             return Err(refusal.in_column(after_last));
         }
@@ -102,6 +104,7 @@ fn unknown(name: &str) -> Refusal {
     }
     let name: String =
         name.chars().filter(|it| !it.is_control()).take(COLUMN_NAME_CHARS_MAX).collect();
-    let detail = format!("The column `{name}` is unknown; name the columns as an export does.");
+    let detail =
+        message!("The column `{name}` is unknown; name the columns as an export does.", name);
     Refusal::new(code, &format!("/{}", holdfast_contract::json::escape(&name)), detail)
 }

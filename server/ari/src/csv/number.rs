@@ -1,6 +1,7 @@
 //! Numbers in cells, read exactly: no rounding, and no guess at what a point or a comma means.
 
 use holdfast_contract::ari::Refusal;
+use holdfast_contract::message;
 
 /// What may stand between groups of thousands.
 const GROUPING: [char; 7] = ['.', ',', ' ', '\u{a0}', '\u{202f}', '\'', '’'];
@@ -16,7 +17,8 @@ pub fn scaled(text: &str, decimals: u8, separator: u8) -> Result<i64, Refusal> {
     let (whole, fraction) = split(digits, decimals, separator)?;
     let (fraction, beyond) = fraction.split_at(fraction.len().min(decimals.into()));
     if beyond.bytes().any(|digit| digit != b'0') {
-        let detail = format!("The number may have at most {decimals} decimal places.");
+        let detail =
+            message!("The number may have at most {most} decimal places.", most = decimals);
         return Err(Refusal::new("csv.number", "", detail));
     }
     let zeros = std::iter::repeat_n(b'0', usize::from(decimals) - fraction.len());

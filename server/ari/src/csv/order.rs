@@ -3,6 +3,7 @@
 //! **Invariant:** one order holds for the whole file, and no date of the file contradicts it.
 
 use holdfast_contract::ari::{DateOrder, Refusal};
+use holdfast_contract::message;
 
 use super::date;
 
@@ -45,17 +46,21 @@ impl DateEvidence {
     /// The order in which to read the file; `None` if none is declared, shown or needed.
     pub fn order(&self, declared: Option<DateOrder>) -> Result<Option<DateOrder>, Refusal> {
         let conflict = match (self.day_first, self.month_first, declared) {
-            (Some(one), Some(other), _) => format!(
+            (Some(one), Some(other), _) => message!(
                 "Row {one} has the day before the month, but row {other} has the month before the \
-                 day. Write all dates in one order."
+                 day. Write all dates in one order.",
+                one,
+                other
             ),
-            (_, Some(row), Some(DateOrder::Dmy)) => format!(
+            (_, Some(row), Some(DateOrder::Dmy)) => message!(
                 "You chose dates with the day first, but row {row} has the month first. Choose \
-                 the other order, or correct the row."
+                 the other order, or correct the row.",
+                row
             ),
-            (Some(row), _, Some(DateOrder::Mdy)) => format!(
+            (Some(row), _, Some(DateOrder::Mdy)) => message!(
                 "You chose dates with the month first, but row {row} has the day first. Choose \
-                 the other order, or correct the row."
+                 the other order, or correct the row.",
+                row
             ),
             _ => return self.order_if_needed(declared.or(self.shown)),
         };
@@ -64,9 +69,10 @@ impl DateEvidence {
 
     fn order_if_needed(&self, order: Option<DateOrder>) -> Result<Option<DateOrder>, Refusal> {
         let (None, Some(row)) = (order, self.ambiguous) else { return Ok(order) };
-        let detail = format!(
+        let detail = message!(
             "A date in row {row} can be read in two ways, and no other date shows the order. \
-             Choose day first (`dmy`) or month first (`mdy`), or write dates like 2027-01-31."
+             Choose day first (`dmy`) or month first (`mdy`), or write dates like 2027-01-31.",
+            row
         );
         Err(Refusal::new("date.ambiguous", "", detail))
     }

@@ -1,6 +1,8 @@
 //! Reads a row as a line. An empty cell changes nothing, like a field that JSON leaves out.
 
 use holdfast_contract::ari::{Line, OccupancyPrice, PriceUnit, Refusal};
+use holdfast_contract::language::Message;
+use holdfast_contract::message;
 use holdfast_contract::shape::{UNREADABLE, worded};
 use holdfast_engine::money::{Currency, iso4217};
 use serde::de::DeserializeOwned;
@@ -61,7 +63,8 @@ impl Header {
         }
         let wanted = self.columns.len();
         if found != wanted {
-            let detail = format!("The row has {found} cells, but the header has {wanted}.");
+            let detail =
+                message!("The row has {found} cells, but the header has {wanted}.", found, wanted);
             return Err(Refusal::new("csv.ragged_row", "", detail).in_column(found.min(wanted) + 1));
         }
         Ok(values)
@@ -172,7 +175,8 @@ fn words<T: DeserializeOwned>(text: &str) -> Result<Vec<T>, Refusal> {
 /// One of the words that JSON has for `T`, in any case.
 fn word<T: DeserializeOwned>(text: &str) -> Result<T, Refusal> {
     T::deserialize(StrDeserializer::<Error>::new(&text.to_ascii_lowercase())).map_err(|error| {
-        let detail = worded(&error.to_string()).unwrap_or_else(|| UNREADABLE.to_owned());
+        let detail =
+            worded(&error.to_string()).map_or_else(|| UNREADABLE.into(), Message::rendered);
         Refusal::new("field.invalid", "", detail)
     })
 }

@@ -4,6 +4,7 @@
 
 use holdfast_engine::ari::LineRefusal;
 
+use crate::language::Message;
 use crate::problem::Problem;
 
 /// The refusal of a line before it became part of a command.
@@ -12,16 +13,20 @@ pub struct Refusal {
     pub code: String,
     pub pointer: String,
     pub detail: String,
+    /// The `detail`, to translate it.
+    pub message: Message,
     /// In CSV: the column, from 1.
     pub column: Option<usize>,
 }
 
 impl Refusal {
-    pub fn new(code: &str, pointer: &str, detail: impl Into<String>) -> Self {
+    pub fn new(code: &str, pointer: &str, detail: impl Into<Message>) -> Self {
+        let message = detail.into();
         Self {
             code: code.to_owned(),
             pointer: pointer.to_owned(),
-            detail: detail.into(),
+            detail: message.to_string(),
+            message,
             column: None,
         }
     }
@@ -40,7 +45,13 @@ impl Refusal {
 impl From<&Problem> for Refusal {
     fn from(problem: &Problem) -> Self {
         let pointer = problem.errors.first().map_or("", |error| error.pointer.as_str());
-        Self::new(&problem.code, pointer, problem.detail.clone())
+        Self {
+            code: problem.code.clone(),
+            pointer: pointer.to_owned(),
+            detail: problem.detail.clone(),
+            message: problem.message.clone(),
+            column: None,
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use utoipa::ToSchema;
 
 use super::{PriceRange, Refusal};
 use crate::json::push_line;
-use crate::language::Language;
+use crate::language::{Language, Message};
 use crate::problem::translate;
 
 /// A line of the reply: one result for each line of the request, in order, then a summary.
@@ -37,6 +37,9 @@ pub struct LineResult<'a> {
     pub pointer: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
+    /// The `detail`, to translate it.
+    #[serde(skip)]
+    pub message: Option<Message>,
     /// For a rejected row of CSV: its row in a spreadsheet, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub row: Option<u64>,
@@ -90,8 +93,18 @@ impl LineStatus {
 impl<'a> LineResult<'a> {
     /// Rejected, so far without a reason.
     pub fn new(line: u64, seq: Option<u64>, index: &'a str) -> Self {
-        let (status, code, pointer, detail) = (LineStatus::Rejected, None, None, None);
-        Self { seq, line, status, code, pointer, detail, row: None, column: None, index }
+        Self {
+            seq,
+            line,
+            status: LineStatus::Rejected,
+            code: None,
+            pointer: None,
+            detail: None,
+            message: None,
+            row: None,
+            column: None,
+            index,
+        }
     }
 
     /// Appends it as a line of NDJSON. Nearly all results need neither translation nor escapes.
@@ -114,8 +127,12 @@ impl<'a> LineResult<'a> {
     /// The result with its detail in `language`.
     #[must_use]
     pub fn in_language(mut self, language: Language) -> Self {
-        if let (Some(code), Some(detail)) = (&self.code, &mut self.detail) {
-            translate::detail(language, code, self.pointer.as_deref().unwrap_or_default(), detail);
+        if let Some(code) = &self.code
+            && let Some(message) = &self.message
+            && let Some(detail) = &mut self.detail
+        {
+            let pointer = self.pointer.as_deref().unwrap_or_default();
+            translate::detail(language, code, pointer, message, detail);
         }
         self
     }
@@ -161,10 +178,11 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Notes why the stream ended early; `detail` is English.
-    pub fn broken(&mut self, code: String, mut detail: String, language: Language) {
-        translate::detail(language, &code, "", &mut detail);
-        (self.code, self.detail) = (Some(code), Some(detail));
+    /// Notes why the stream ended early.
+    pub fn broken(&mut self, mut why: Refusal, language: Language) {
+        translate::detail(language, &why.code, "", &why.message, &mut why.detail);
+        self.code = Some(why.code);
+        self.detail = Some(why.detail);
     }
 
     pub fn by_status(&self) -> [(LineStatus, u64); 5] {

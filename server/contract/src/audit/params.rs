@@ -11,7 +11,8 @@ use utoipa::{IntoParams, ToSchema};
 use super::DoorNames;
 use crate::check::Check;
 use crate::desk::check_instant;
-use crate::language::Language;
+use crate::language::{Language, Message};
+use crate::message;
 use crate::page;
 use crate::problem::Problem;
 use crate::stay::check_night;
@@ -126,12 +127,12 @@ impl From<RateHistoryParams> for AuditParams {
 }
 
 /// The code and the text of a parameter's fault.
-type Fault<'a> = (&'a str, &'a str);
+type Fault = (&'static str, &'static str);
 
-const NO_PRINCIPAL: Fault<'_> = ("field.invalid", "must be the id of a user, partner or API key");
-const NO_DOOR: Fault<'_> = ("word.unknown", "must be an `operationId`, such as `post_ari`");
-const NO_KIND: Fault<'_> = ("word.unknown", "must be a type of change, such as `hold.created`");
-const NO_TRACE: Fault<'_> = ("field.invalid", "must be 32 digits 0-9 a-f");
+const NO_PRINCIPAL: Fault = ("field.invalid", "must be the id of a user, partner or API key");
+const NO_DOOR: Fault = ("word.unknown", "must be an `operationId`, such as `post_ari`");
+const NO_KIND: Fault = ("word.unknown", "must be a type of change, such as `hold.created`");
+const NO_TRACE: Fault = ("field.invalid", "must be 32 digits 0-9 a-f");
 
 impl AuditParams {
     /// The names of the parameters.
@@ -168,8 +169,8 @@ impl AuditParams {
         ]
         .map(|(pointer, text, prefix)| {
             let id = |text: &str| any_id(text).filter(|_| text.split('_').next() == Some(prefix));
-            let detail = format!("must be an id that begins with `{prefix}_`");
-            read(check, (pointer, text), id, ("field.invalid", &detail))
+            let detail = message!("must be an id that begins with `{prefix}_`", prefix);
+            read(check, (pointer, text), id, ("field.invalid", detail))
         });
         let door = |name: &str| doors.iter().find(|door| door.1 == name).map(|door| *door.0);
         Filter {
@@ -192,7 +193,7 @@ fn read<T>(
     check: &mut Check,
     (pointer, text): (&str, &Option<String>),
     parse: impl FnOnce(&str) -> Option<T>,
-    (code, detail): Fault<'_>,
+    (code, detail): (&str, impl Into<Message>),
 ) -> Option<T> {
     let value = parse(text.as_deref()?);
     if value.is_none() {

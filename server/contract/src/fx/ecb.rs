@@ -14,7 +14,9 @@ use holdfast_engine::money::{Currency, iso4217};
 use http::StatusCode;
 use jiff::civil::Date;
 
+use crate::language::Message;
 use crate::limits::FX_RATES_MAX;
+use crate::message;
 use crate::problem::Problem;
 
 const EURO: Currency = Currency(*b"EUR");
@@ -40,7 +42,7 @@ pub fn read(file: &[u8]) -> Result<Rates, Problem> {
     for (line, cells) in rows {
         let day = day_of(line, codes, &cells)?;
         if newest.as_ref().is_some_and(|it| it.date == day.date && it.rates != day.rates) {
-            return Err(refused(format!("Line {line} repeats a day with other rates.")));
+            return Err(refused(message!("Line {line} repeats a day with other rates.", line)));
         }
         if newest.as_ref().is_none_or(|newest| newest.date < day.date) {
             newest = Some(day);
@@ -52,12 +54,15 @@ pub fn read(file: &[u8]) -> Result<Rates, Problem> {
 
 fn day_of(line: usize, codes: &[&str], cells: &[&str]) -> Result<Rates, Problem> {
     let Some((date, cells)) = cells.split_first().filter(|it| it.1.len() == codes.len()) else {
-        return Err(refused(format!("Line {line} has more or fewer cells than the header.")));
+        return Err(refused(message!(
+            "Line {line} has more or fewer cells than the header.",
+            line
+        )));
     };
-    let undated = || refused(format!("Line {line} does not begin with a date."));
+    let undated = || refused(message!("Line {line} does not begin with a date.", line));
     let (date, mut rates) = (night_of(date).ok_or_else(undated)?, Vec::new());
     for (column, (&code, &cell)) in (2_usize..).zip(codes.iter().zip(cells)) {
-        let wrong = || refused(format!("Line {line} has no valid rate for {code}."));
+        let wrong = || refused(message!("Line {line} has no valid rate for {code}.", line, code));
         match iso4217::find(code) {
             _ if cell == "N/A" => {}
             // Any other rate of the euro shows that the file has another base currency.
@@ -66,7 +71,8 @@ fn day_of(line: usize, codes: &[&str], cells: &[&str]) -> Result<Rates, Problem>
             Some(currency) => rates.push((currency, Rate::parse(cell).ok_or_else(wrong)?)),
             None if cell.is_empty() || WITHDRAWN.contains(&code) => {}
             None => {
-                let detail = format!("Column {column} has a rate, but no known currency code.");
+                let detail =
+                    message!("Column {column} has a rate, but no known currency code.", column);
                 return Err(refused(detail));
             }
         }
@@ -86,6 +92,6 @@ fn no_header() -> Problem {
     refused(detail.to_owned())
 }
 
-fn refused(detail: String) -> Problem {
+fn refused(detail: impl Into<Message>) -> Problem {
     Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "fx.file", detail).of_request()
 }

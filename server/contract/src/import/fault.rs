@@ -3,6 +3,7 @@
 use http::StatusCode;
 
 use crate::limits::IMPORT_BYTES_MAX;
+use crate::message;
 use crate::problem::Problem;
 
 const RETRY_AFTER_S: u32 = 5;
@@ -53,7 +54,7 @@ impl From<Fault> for Problem {
             Fault::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "request.too_large",
-                format!("The body is larger than {IMPORT_BYTES_MAX} bytes."),
+                message!("The body is larger than {most} bytes.", most = IMPORT_BYTES_MAX),
             ),
             Fault::TooSlow => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
@@ -63,7 +64,10 @@ impl From<Fault> for Problem {
             Fault::TooMany { most } => Self::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "import.too_many",
-                format!("Your organisation has {most} files in progress; wait until one is done."),
+                message!(
+                    "Your organisation has {most} files in progress; wait until one is done.",
+                    most
+                ),
             )
             .retry_after(RETRY_AFTER_S),
             Fault::Full => Self::unavailable(
@@ -93,7 +97,7 @@ impl From<Fault> for Problem {
             Fault::UploadSize { bytes } => Self::new(
                 StatusCode::UNPROCESSABLE_ENTITY,
                 "upload.size",
-                format!("The file must have the {bytes} bytes that were announced."),
+                message!("The file must have the {bytes} bytes that were announced.", bytes),
             ),
         }
     }

@@ -1,23 +1,26 @@
 //! The names of months and weekdays, and the year of the Buddhist era, for pages, mails and receipts.
 
+use holdfast_engine::civil;
 use jiff::civil::Date;
 
-use super::Language;
+use super::{Language, Message};
 
 const BUDDHIST_ERA_YEARS: i16 = 543;
-const MONTHS: [&str; 2] = [
-    "January February March April May June July August September October November December",
-    "มกราคม กุมภาพันธ์ มีนาคม เมษายน พฤษภาคม มิถุนายน กรกฎาคม สิงหาคม กันยายน ตุลาคม พฤศจิกายน ธันวาคม",
-];
-const SHORT_MONTHS: [&str; 2] = [
-    "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec",
-    "ม.ค. ก.พ. มี.ค. เม.ย. พ.ค. มิ.ย. ก.ค. ส.ค. ก.ย. ต.ค. พ.ย. ธ.ค.",
-];
-const WEEKDAYS: [&str; 2] = ["Mon Tue Wed Thu Fri Sat Sun", "จ. อ. พ. พฤ. ศ. ส. อา."];
+const MONTHS: &str =
+    "January February March April May June July August September October November December";
+const SHORT_MONTHS: &str = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec";
+const WEEKDAYS: &str = "Mon Tue Wed Thu Fri Sat Sun";
 
 /// The year as Thailand counts it: 2570 for 2027.
 pub fn buddhist_year(date: Date) -> i16 {
     date.year() + BUDDHIST_ERA_YEARS
+}
+
+/// The engine words why a text is not a date, and knows no catalogue.
+impl From<civil::Error> for Message {
+    fn from(error: civil::Error) -> Self {
+        Self::rendered(error.to_string())
+    }
 }
 
 impl Language {
@@ -36,8 +39,8 @@ impl Language {
         self.nth(WEEKDAYS, number)
     }
 
-    fn nth(self, [english, thai]: [&'static str; 2], number: i8) -> &'static str {
+    fn nth(self, names: &'static str, number: i8) -> &'static str {
         let at = usize::from(number.unsigned_abs()).saturating_sub(1);
-        self.one_of(thai, english).split(' ').nth(at).unwrap_or_default()
+        self.text(names).split(' ').nth(at).unwrap_or_default()
     }
 }

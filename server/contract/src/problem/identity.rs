@@ -5,16 +5,18 @@ use holdfast_identity::keys::Refused;
 use http::StatusCode;
 
 use super::Problem;
+use crate::language::Message;
+use crate::message;
 
 impl From<Refused> for Problem {
     fn from(refused: Refused) -> Self {
-        Self::unauthorized(refused.code(), refused.to_string())
+        Self::unauthorized(refused.code(), Message::rendered(refused.to_string()))
     }
 }
 
 impl From<Error> for Problem {
     fn from(error: Error) -> Self {
-        let wait = |code, detail: &str, seconds| {
+        let wait = |code, detail: Message, seconds| {
             Self::new(StatusCode::TOO_MANY_REQUESTS, code, detail).retry_after(seconds)
         };
         match error {
@@ -25,7 +27,7 @@ impl From<Error> for Problem {
             ),
             Error::Locked { retry_after_s } => wait(
                 "auth.locked",
-                "Too many wrong passwords were tried. Wait, or reset the password.",
+                message!("Too many wrong passwords were tried. Wait, or reset the password."),
                 retry_after_s,
             ),
             Error::Disabled => Self::new(
@@ -57,7 +59,7 @@ impl From<Error> for Problem {
             ),
             Error::TooOften { most, retry_after_s } => wait(
                 "auth.too_often",
-                &format!("This can be done at most {most} times an hour; wait."),
+                message!("This can be done at most {most} times an hour; wait.", most),
                 retry_after_s,
             ),
             Error::NotAGuest => Self::conflict(
@@ -84,7 +86,8 @@ impl From<Error> for Problem {
                 Self::field("/expires_at", "instant.invalid", "must be in the future")
             }
             Error::Full { most } => {
-                let detail = format!("There may be at most {most} of these; remove one first.");
+                let detail =
+                    message!("There may be at most {most} of these; remove one first.", most);
                 Self::conflict("capacity.share_reached", detail).with("limit", most)
             }
         }

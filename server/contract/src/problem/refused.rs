@@ -12,8 +12,10 @@ use holdfast_engine::{Code, Night};
 use http::StatusCode;
 
 use super::{Blocker, FieldError, Problem, codes};
-use crate::counted::{are, counted};
+use crate::counted::{self, are, rooms_are};
 use crate::explain::NearestView;
+use crate::language::Message;
+use crate::message;
 use crate::money::Money;
 use crate::quote::{Priced, QuoteView};
 
@@ -35,7 +37,7 @@ impl From<Error> for Problem {
             Error::CurrencyMismatch(currency) => Self::field(
                 "/expected_total/currency",
                 "currency.mismatch",
-                format!("this is sold in {}", currency.code()),
+                message!("this is sold in {currency}", currency = currency.code()),
             ),
             Error::SaleByGuest => {
                 Self::forbidden("Only the hotel can set `channel` or `complimentary`.")
@@ -44,8 +46,9 @@ impl From<Error> for Problem {
                 Self::field("/guest", "field.required", "the guest's data has been erased")
             }
             Error::PersonalTooLong => {
-                let detail = format!(
-                    "guest and requests may have at most {PERSONAL_BYTES_MAX} bytes together"
+                let detail = message!(
+                    "guest and requests may have at most {most} bytes together",
+                    most = PERSONAL_BYTES_MAX
                 );
                 Self::field("/guest", "text.too_long", detail)
             }
@@ -61,7 +64,10 @@ impl From<Error> for Problem {
             ),
             Error::PartnerStatus(status) => Self::conflict(
                 "partner.state",
-                format!("The organisation's status is `{}`; approve it first.", status.name()),
+                message!(
+                    "The organisation's status is `{status}`; approve it first.",
+                    status = status.name()
+                ),
             ),
             Error::HotelIncomplete(missing) => incomplete::problem(&missing),
             Error::LastOffering => Self::conflict(
@@ -95,11 +101,8 @@ impl Problem {
 /// 404 that names the field with the unknown id.
 fn line_not_found(line: usize, what: &str) -> Problem {
     let mut problem = Problem::not_found(what);
-    let error = FieldError {
-        pointer: format!("/lines/{line}/{what}_id"),
-        code: problem.code.clone(),
-        detail: problem.detail.clone(),
-    };
+    let pointer = format!("/lines/{line}/{what}_id");
+    let error = FieldError::new(pointer, &problem.code, problem.message.clone());
     problem.errors = vec![error];
     problem
 }
@@ -132,7 +135,7 @@ fn of_payment(error: &PaymentError) -> Problem {
         PaymentError::MethodUnknown(methods) => {
             let methods: Vec<_> = methods.iter().map(|method| format!("`{method}`")).collect();
             let methods = methods.join(", ");
-            let detail = format!("must be one of this deployment's methods: {methods}");
+            let detail = message!("must be one of this deployment's methods: {methods}", methods);
             Problem::field("/payment/method", "payment.method_unknown", detail)
         }
         PaymentError::MethodNotTaken => {
@@ -147,8 +150,11 @@ fn of_payment(error: &PaymentError) -> Problem {
         .retry_after(*retry_after_s),
         PaymentError::NotOpen { most, currency } => {
             let code = currency.code();
-            let detail =
-                format!("must be 1 to {most} minor units of {code}, which is what is open");
+            let detail = message!(
+                "must be 1 to {most} minor units of {code}, which is what is open",
+                most,
+                code
+            );
             Problem::field("/amount", "payment.amount", detail)
         }
         PaymentError::CauseByGuest => {
@@ -156,9 +162,11 @@ fn of_payment(error: &PaymentError) -> Problem {
         }
         PaymentError::FeeTooHigh { most, currency } => {
             let code = currency.code();
-            let detail = format!(
+            let detail = message!(
                 "must be at most {most} minor units of {code}: a fee cannot be raised, and only the \
-                 guest's own wish costs one"
+                 guest's own wish costs one",
+                most,
+                code
             );
             Problem::field("/fee", "payment.fee", detail)
         }
@@ -173,7 +181,7 @@ fn of_payment(error: &PaymentError) -> Problem {
              returned because of it.",
         ),
         PaymentError::TokenUnknown { method } => {
-            let detail = format!("is not a token of `{method}`");
+            let detail = message!("is not a token of `{method}`", method);
             Problem::field("/payment/token", "payment.token_unknown", detail)
         }
         PaymentError::RequiresAction { url } => Problem::new(
@@ -272,8 +280,10 @@ fn of_refused(refused: &Refused) -> Problem {
             problem.with("nearest", nearest.iter().map(NearestView::from).collect::<Vec<_>>());
     }
     if refused.exceeds_alone {
-        "This is more than one guest may hold at a time; request fewer rooms, or contact the hotel."
-            .clone_into(&mut problem.detail);
+        problem.set_detail(message!(
+            "This is more than one guest may hold at a time; request fewer rooms, or contact the \
+             hotel."
+        ));
         return problem;
     }
     match (status, refusal.code) {
@@ -327,6 +337,7 @@ impl From<&refused::Blocker> for Blocker {
             Some(id) => format!("{kind}:{id}"),
             None => kind.to_owned(),
         };
+        let message = reason(blocker.reason, blocker.night);
         Self {
             code: blocker.reason.name().to_owned(),
             night: Some(blocker.night.to_string()),
@@ -336,7 +347,8 @@ impl From<&refused::Blocker> for Blocker {
                 Layer::RatePlan(id) => named("rate_plan", id.map(|id| id.to_string())),
                 Layer::Promo => "promo".to_owned(),
             },
-            detail: reason(blocker.reason, blocker.night),
+            detail: message.to_string(),
+            message,
         }
     }
 }
@@ -355,65 +367,98 @@ impl From<&NearestStay> for NearestView {
     }
 }
 
-fn reason(reason: Reason, night: Night) -> String {
+fn reason(reason: Reason, night: Night) -> Message {
     match reason {
-        Reason::HotelNotLive => "The hotel is not on sale.".to_owned(),
-        Reason::Closed => "Closed.".to_owned(),
-        Reason::NoPrice => "There is no price for this night.".to_owned(),
-        Reason::ClosedToArrival => "A stay cannot start on this day.".to_owned(),
-        Reason::ClosedToDeparture => "A stay cannot end on this day.".to_owned(),
+        Reason::HotelNotLive => message!("The hotel is not on sale."),
+        Reason::Closed => message!("Closed."),
+        Reason::NoPrice => message!("There is no price for this night."),
+        Reason::ClosedToArrival => message!("A stay cannot start on this day."),
+        Reason::ClosedToDeparture => message!("A stay cannot end on this day."),
         Reason::MinStayArrival(nights) => {
-            let nights = counted(nights, "night");
-            format!("A stay that starts on this day needs at least {nights}.")
+            let nights = counted::nights(nights);
+            message!("A stay that starts on this day needs at least {@nights}.", nights)
         }
         Reason::MaxStayArrival(nights) => {
-            let nights = counted(nights, "night");
-            format!("A stay that starts on this day may have at most {nights}.")
+            let nights = counted::nights(nights);
+            message!("A stay that starts on this day may have at most {@nights}.", nights)
         }
         Reason::MinStayThrough(nights) => {
-            format!("A stay with this night needs at least {}.", counted(nights, "night"))
+            message!(
+                "A stay with this night needs at least {@nights}.",
+                nights = counted::nights(nights)
+            )
         }
         Reason::MaxStayThrough(nights) => {
-            format!("A stay with this night may have at most {}.", counted(nights, "night"))
+            message!(
+                "A stay with this night may have at most {@nights}.",
+                nights = counted::nights(nights)
+            )
         }
         Reason::Insufficient { free, wanted, held: 0 } => {
-            format!("{} available, {} requested.", are(free, "room"), are(wanted, ""))
+            message!(
+                "{@free} available, {@wanted} requested.",
+                free = rooms_are(free),
+                wanted = are(wanted)
+            )
         }
         Reason::Insufficient { free, wanted, held } => {
-            let (free, wanted) = (are(free, "room"), are(wanted, ""));
-            format!("{free} available, {wanted} requested; {} on hold for now.", are(held, ""))
+            let free = rooms_are(free);
+            let wanted = are(wanted);
+            message!(
+                "{@free} available, {@wanted} requested; {@held} on hold for now.",
+                free,
+                wanted,
+                held = are(held)
+            )
         }
-        Reason::TooManyGuests => "The room does not accept this many guests.".to_owned(),
+        Reason::TooManyGuests => message!("The room does not accept this many guests."),
         Reason::MinAdvance(days) => {
-            let days = counted(days, "day");
-            format!("An arrival on this day must be booked at least {days} ahead.")
+            let days = counted::days(days);
+            message!("An arrival on this day must be booked at least {@days} ahead.", days)
         }
         Reason::MaxAdvance(days) => {
-            let days = counted(days, "day");
-            format!("An arrival on this day can be booked at most {days} ahead.")
+            let days = counted::days(days);
+            message!("An arrival on this day can be booked at most {@days} ahead.", days)
         }
         Reason::CutOff(cut_off) => {
             let (day, minute) = (night.minus(cut_off.days), cut_off.minute);
-            format!("Sales of this night ended on {day} at {:02}:{:02}.", minute / 60, minute % 60)
+            message!(
+                "Sales of this night ended on {day} at {hour}:{minute}.",
+                day,
+                hour = format!("{:02}", minute / 60),
+                minute = format!("{:02}", minute % 60)
+            )
         }
         Reason::OverShare { held, wanted, share } => {
-            format!("One guest may hold {share} here; you hold {held} and requested {wanted} more.")
+            message!(
+                "One guest may hold {share} here; you hold {held} and requested {wanted} more.",
+                share,
+                held,
+                wanted
+            )
         }
         Reason::BlockInsufficient { left, wanted } => {
-            format!("{} left in the block, {} requested.", are(left, "room"), are(wanted, ""))
+            message!(
+                "{@left} left in the block, {@wanted} requested.",
+                left = rooms_are(left),
+                wanted = are(wanted)
+            )
         }
-        Reason::Priced => "This night has a price.".to_owned(),
-        Reason::PlanAmounts => "The rate plan has amounts in the current currency.".to_owned(),
-        Reason::PromoUnknown => "There is no such promotion code.".to_owned(),
-        Reason::PromoHotel => "The code is not valid for this hotel.".to_owned(),
-        Reason::PromoCurrency => "The code is not valid for prices in this currency.".to_owned(),
-        Reason::PromoBookingWindow => "The code is not valid today.".to_owned(),
-        Reason::PromoStayWindow => "The code is not valid for this night.".to_owned(),
+        Reason::Priced => message!("This night has a price."),
+        Reason::PlanAmounts => message!("The rate plan has amounts in the current currency."),
+        Reason::PromoUnknown => message!("There is no such promotion code."),
+        Reason::PromoHotel => message!("The code is not valid for this hotel."),
+        Reason::PromoCurrency => message!("The code is not valid for prices in this currency."),
+        Reason::PromoBookingWindow => message!("The code is not valid today."),
+        Reason::PromoStayWindow => message!("The code is not valid for this night."),
         Reason::PromoMinNights(nights) => {
-            format!("The code needs a stay of at least {}.", counted(nights, "night"))
+            message!(
+                "The code needs a stay of at least {@nights}.",
+                nights = counted::nights(nights)
+            )
         }
-        Reason::PromoUses => "The code has reached its maximum number of uses.".to_owned(),
-        Reason::PromoMoney => "The rest of the code's budget does not cover this stay.".to_owned(),
+        Reason::PromoUses => message!("The code has reached its maximum number of uses."),
+        Reason::PromoMoney => message!("The rest of the code's budget does not cover this stay."),
     }
 }
 

@@ -1,13 +1,13 @@
 //! Puts the texts of errors into the language of the reply, just before they are sent.
 //!
 //! Codes, pointers and all other members stay as they are. **Invariant:** a Thai reply has no
-//! English sentence: a detail that the table of phrases lacks gives way to the title of its code.
+//! English sentence: a detail that the catalogue lacks gives way to the title of its code.
 
 use super::{Blocker, Problem, codes};
-use crate::language::{Language, thai};
+use crate::language::{Language, Message};
 
-/// For a code without a title: "The request cannot be processed".
-const REFUSED_TH: &str = "ไม่สามารถดำเนินการตามคำขอได้";
+/// For a code without a title.
+const REFUSED: &str = "The request cannot be processed";
 
 impl Problem {
     /// The problem with its title, detail, field errors and blockers in `language`.
@@ -19,12 +19,12 @@ impl Problem {
         let problem = &mut *self;
         problem.title = title(language, &problem.code);
         let pointer = problem.errors.first().map_or("", |error| &error.pointer);
-        detail(language, &problem.code, pointer, &mut problem.detail);
+        detail(language, &problem.code, pointer, &problem.message, &mut problem.detail);
         for error in &mut problem.errors {
-            detail(language, &error.code, &error.pointer, &mut error.detail);
+            detail(language, &error.code, &error.pointer, &error.message, &mut error.detail);
         }
         for blocker in &mut problem.blockers {
-            detail(language, &blocker.code, "", &mut blocker.detail);
+            detail(language, &blocker.code, "", &blocker.message, &mut blocker.detail);
         }
         self
     }
@@ -34,7 +34,7 @@ impl Blocker {
     /// The blocker with its detail in `language`.
     #[must_use]
     pub fn in_language(mut self, language: Language) -> Self {
-        detail(language, &self.code, "", &mut self.detail);
+        detail(language, &self.code, "", &self.message, &mut self.detail);
         self
     }
 }
@@ -42,22 +42,44 @@ impl Blocker {
 /// The title of a code of any table.
 pub(crate) fn title(language: Language, code: &str) -> String {
     let within = || [codes::BLOCKERS, codes::LINES].iter().find_map(|it| codes::find(it, code));
-    let english = codes::problem(code).or_else(within).map_or(code, |known| known.title);
-    match language {
-        Language::En => english.to_owned(),
-        Language::Th => thai(english).unwrap_or_else(|| REFUSED_TH.to_owned()),
+    match codes::problem(code).or_else(within) {
+        Some(known) => language.text_in("title", known.title).to_owned(),
+        None if language == Language::En => code.to_owned(),
+        None => language.text(REFUSED).to_owned(),
     }
 }
 
-/// Translates the English detail of `code`, which may begin with the pointer of its field.
-pub(crate) fn detail(language: Language, code: &str, pointer: &str, text: &mut String) {
+/// Replaces `text`, the English of `message`, which may begin with the pointer of its field.
+pub(crate) fn detail(
+    language: Language,
+    code: &str,
+    pointer: &str,
+    message: &Message,
+    text: &mut String,
+) {
     if language == Language::En {
         return;
     }
-    let english = text.strip_prefix(pointer).and_then(|rest| rest.strip_prefix(": "));
-    let english = english.unwrap_or(text);
-    let translated = thai(english).unwrap_or_else(|| title(language, code));
-    text.replace_range(text.len() - english.len().., &translated);
+    // What was too long in English would be too long in any language.
+    if text.ends_with('…') {
+        return stored_detail(language, code, pointer, text);
+    }
+    let translated = message.translate(language).unwrap_or_else(|| title(language, code));
+    let start = pointer_bytes(pointer, text);
+    text.replace_range(start.., &translated);
+}
+
+/// The same for a detail of which only the English was kept.
+pub(crate) fn stored_detail(language: Language, code: &str, pointer: &str, text: &mut String) {
+    let start = pointer_bytes(pointer, text);
+    let english = Message::rendered(text.split_off(start));
+    text.push_str(&english.translate(language).unwrap_or_else(|| title(language, code)));
+}
+
+/// The length of the pointer and the colon with which `text` begins; 0 if it has none.
+fn pointer_bytes(pointer: &str, text: &str) -> usize {
+    let rest = text.strip_prefix(pointer).and_then(|rest| rest.strip_prefix(": "));
+    rest.map_or(0, |rest| text.len() - rest.len())
 }
 
 #[cfg(test)]
@@ -65,17 +87,27 @@ mod tests {
     use super::*;
 
     #[test]
+    fn every_title_is_translated() {
+        let tables =
+            codes::PROBLEMS.into_iter().chain([codes::FIELDS, codes::BLOCKERS, codes::LINES]);
+        for known in tables.flatten() {
+            assert!(!Language::Th.text_in("title", known.title).is_ascii(), "{}", known.title);
+        }
+    }
+
+    #[test]
     fn the_pointer_before_a_detail_is_kept() {
-        let problem = Problem::field("/a: b", "field.range", "must be between 3 and 7");
+        let detail = crate::message!("must be between {low} and {high}", low = 3_u8, high = 7_u8);
+        let problem = Problem::field("/a: b", "field.range", detail);
         let problem = problem.in_language(Language::Th);
         assert_eq!(problem.detail, "/a: b: ต้องอยู่ระหว่าง 3 ถึง 7");
         assert_eq!(problem.errors[0].detail, "ต้องอยู่ระหว่าง 3 ถึง 7");
     }
 
     #[test]
-    fn a_detail_that_the_table_lacks_gives_way_to_the_title() {
+    fn a_detail_that_the_catalogue_lacks_gives_way_to_the_title() {
         let said = |code| Problem::conflict(code, "Not in the table.").in_language(Language::Th);
         assert_eq!(said("hold.expired").detail, "หมดเวลากันห้องแล้ว");
-        assert_eq!(said("unheard_of").detail, REFUSED_TH);
+        assert_eq!(said("unheard_of").detail, "ไม่สามารถดำเนินการตามคำขอได้");
     }
 }

@@ -4,6 +4,9 @@ use std::fmt::{self, Display, Formatter};
 
 use serde::de::Expected;
 
+use crate::language::Message;
+use crate::message;
+
 /// The kind of value that is expected.
 #[derive(Debug, Clone, Copy)]
 pub enum Kind {
@@ -19,45 +22,49 @@ pub enum Kind {
 /// Objects with this many fields or more are not described by their fields.
 const FIELDS_SHOWN_MAX: usize = 4;
 
-impl Display for Kind {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Whole { low: i64::MIN, .. } => f.write_str("a whole number"),
-            Self::Whole { low, high: u64::MAX } => write!(f, "a whole number of at least {low}"),
-            Self::Whole { low, high } => write!(f, "a whole number from {low} to {high}"),
-            Self::Number => f.write_str("a number"),
-            Self::Text => f.write_str("a text"),
-            Self::Flag => f.write_str("true or false"),
-            Self::List => f.write_str("a list"),
+impl Kind {
+    fn message(self) -> Message {
+        match self {
+            Self::Whole { low: i64::MIN, .. } => message!("a whole number"),
+            Self::Whole { low, high: u64::MAX } => {
+                message!("a whole number of at least {low}", low)
+            }
+            Self::Whole { low, high } => message!("a whole number from {low} to {high}", low, high),
+            Self::Number => message!("a number"),
+            Self::Text => message!("a text"),
+            Self::Flag => message!("true or false"),
+            Self::List => message!("a list"),
             Self::Object { name: "Text", .. } => {
-                f.write_str("a text in Thai and English: an object with `th` and `en`")
+                message!("a text in Thai and English: an object with `th` and `en`")
             }
-            Self::Object { fields, .. } if (1..=FIELDS_SHOWN_MAX).contains(&fields.len()) => {
-                f.write_str("an object with ")?;
-                names(fields, " and ", f)
+            Self::Object { fields: [only], .. } => {
+                message!("an object with {@names}", names = quoted(&[*only]))
             }
-            Self::Object { .. } => f.write_str("an object"),
-            Self::Word([only]) => write!(f, "`{only}`"),
-            Self::Word(words) => {
-                if words.len() > 2 {
-                    f.write_str("one of ")?;
-                }
-                names(words, " or ", f)
+            Self::Object { fields: [others @ .., last], .. } if others.len() < FIELDS_SHOWN_MAX => {
+                let names =
+                    message!("{names} and {last}", names = quoted(others), last = quoted(&[*last]));
+                message!("an object with {@names}", names)
+            }
+            Self::Object { .. } => message!("an object"),
+            Self::Word(words @ ([] | [_])) => Message::untranslated(quoted(words)),
+            Self::Word([others @ .., last]) => {
+                let names =
+                    message!("{names} or {last}", names = quoted(others), last = quoted(&[*last]));
+                if others.len() > 1 { message!("one of {@names}", names) } else { names }
             }
         }
     }
 }
 
-fn names(names: &[&str], last: &str, f: &mut Formatter<'_>) -> fmt::Result {
-    for (at, name) in names.iter().enumerate() {
-        let before = match at {
-            0 => "",
-            _ if at + 1 == names.len() => last,
-            _ => ", ",
-        };
-        write!(f, "{before}`{name}`")?;
+/// The names in backticks, separated by commas.
+fn quoted(names: &[&str]) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+impl Display for Kind {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        Display::fmt(&self.message(), f)
     }
-    Ok(())
 }
 
 impl Expected for Kind {

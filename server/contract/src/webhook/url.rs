@@ -8,6 +8,7 @@ use http::Uri;
 
 use crate::check::Check;
 use crate::limits::WEBHOOK_URL_BYTES_MAX;
+use crate::message;
 
 /// An `http` or `https` URL without user, password or fragment.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -54,9 +55,10 @@ impl Url {
 
     pub(super) fn check(text: &str, check: &mut Check) -> Self {
         Self::parse(text).unwrap_or_else(|| {
-            let detail = format!(
-                "must be an https URL of at most {WEBHOOK_URL_BYTES_MAX} ASCII characters, \
-                 without user, password or fragment"
+            let detail = message!(
+                "must be an https URL of at most {most} ASCII characters, \
+                 without user, password or fragment",
+                most = WEBHOOK_URL_BYTES_MAX
             );
             check.fault("/url", "url.invalid", detail);
             Self::default()

@@ -7,6 +7,8 @@ use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, MatchedPath, Request};
 use holdfast_app::partners::Status;
+use holdfast_contract::language::Message;
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
 use http::request::Parts;
@@ -232,9 +234,14 @@ pub fn check_role(principal: Option<&Principal>, roles: &[Role]) -> Result<(), P
     if roles.contains(&principal.role) {
         return Ok(());
     }
-    let wanted: Vec<_> = roles.iter().map(|role| role.one()).collect();
-    let (wanted, found) = (wanted.join(" or "), principal.role.one());
-    Err(Problem::forbidden(format!("This operation is for {wanted}; the token is {found}'s.")))
+    let names = roles.iter().rev().map(|role| Message::from(role.one()));
+    let wanted = names.reduce(|others, role| message!("{@role} or {@others}", role, others));
+    let detail = message!(
+        "This operation is for {@wanted}; the token is {@found}'s.",
+        wanted = wanted.unwrap_or_else(|| "".into()),
+        found = Message::from(principal.role.one())
+    );
+    Err(Problem::forbidden(detail))
 }
 
 impl FromRequestParts<AppState> for Guest {

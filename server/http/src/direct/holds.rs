@@ -3,6 +3,7 @@
 use axum::extract::State;
 use holdfast_app::holds::Held;
 use holdfast_contract::hold::{HoldBody, HoldView, Names};
+use holdfast_contract::message;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_contract::shown::Shown;
 use holdfast_engine::Code;
@@ -50,10 +51,12 @@ pub async fn create(
 /// Availability is checked again on each attempt, and an earlier attempt may still be in flight.
 fn not_final(mut problem: Problem) -> Problem {
     if problem.code == Code::InventoryInsufficient.name() {
-        problem.detail.push_str(
-            " If an earlier attempt with this key got no answer, it may still succeed; send it \
-             again to get its outcome.",
+        let detail = message!(
+            "{@refusal} If an earlier attempt with this key got no answer, it may still succeed; \
+             send it again to get its outcome.",
+            refusal = problem.message
         );
+        problem.set_detail(detail);
     }
     problem
 }

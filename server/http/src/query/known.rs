@@ -9,6 +9,8 @@ use std::sync::Arc;
 use axum::extract::{MatchedPath, Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use holdfast_contract::language::Message;
+use holdfast_contract::message;
 use holdfast_contract::problem::{FieldError, Problem};
 use http::Method;
 use utoipa::openapi::path::{Operation, Parameter, ParameterIn, PathItem};
@@ -56,11 +58,7 @@ impl Known {
         let unknown: Vec<FieldError> = pairs
             .names()
             .filter(|name| !is_known(name, known))
-            .map(|name| FieldError {
-                pointer: format!("?{name}"),
-                code: "field.unknown".to_owned(),
-                detail: refusal(known),
-            })
+            .map(|name| FieldError::new(format!("?{name}"), "field.unknown", refusal(known)))
             .collect();
         if unknown.is_empty() {
             return pairs.check_language().map_err(super::refused);
@@ -69,11 +67,11 @@ impl Known {
     }
 }
 
-fn refusal(known: &[String]) -> String {
+fn refusal(known: &[String]) -> Message {
     if known.is_empty() {
-        return "is unknown; this operation has no parameters".to_owned();
+        return message!("is unknown; this operation has no parameters");
     }
-    format!("is unknown; the parameters are `{}`", known.join("`, `"))
+    message!("is unknown; the parameters are `{names}`", names = known.join("`, `"))
 }
 
 fn methods(item: &PathItem) -> Vec<(Method, Vec<String>)> {

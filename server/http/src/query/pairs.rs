@@ -5,7 +5,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::fmt::{Display, Formatter};
 
-use holdfast_contract::language::Language;
+use holdfast_contract::language::{Language, Message};
+use holdfast_contract::message;
 use serde::de::value::{CowStrDeserializer, SeqDeserializer};
 use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
@@ -19,11 +20,11 @@ pub struct Fault {
     /// The parameter concerned, if any.
     pub name: Option<String>,
     pub code: &'static str,
-    pub detail: String,
+    pub detail: Message,
 }
 
 impl Fault {
-    fn of(name: &str, code: &'static str, detail: String) -> Self {
+    fn of(name: &str, code: &'static str, detail: Message) -> Self {
         Self { name: Some(name.to_owned()), code, detail }
     }
 
@@ -41,33 +42,33 @@ impl std::error::Error for Fault {}
 
 impl Display for Fault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.detail)
+        Display::fmt(&self.detail, f)
     }
 }
 
 impl Error for Fault {
     fn custom<T: Display>(said: T) -> Self {
         let said = said.to_string();
-        let detail = worded(&said).unwrap_or(said);
+        let detail = Message::rendered(worded(&said).unwrap_or(said));
         Self { name: None, code: "field.invalid", detail }
     }
 
     fn unknown_field(name: &str, known: &'static [&'static str]) -> Self {
         let known = known.join("`, `");
         let detail = if known.is_empty() {
-            "is unknown".to_owned()
+            message!("is unknown")
         } else {
-            format!("is unknown; the known ones are `{known}`")
+            message!("is unknown; the known ones are `{names}`", names = known)
         };
         Self::of(name, "field.unknown", detail)
     }
 
     fn missing_field(name: &'static str) -> Self {
-        Self::of(name, "field.missing", "is missing".to_owned())
+        Self::of(name, "field.missing", message!("is missing"))
     }
 
     fn duplicate_field(name: &'static str) -> Self {
-        Self::of(name, "field.duplicate", "is given twice".to_owned())
+        Self::of(name, "field.duplicate", message!("is given twice"))
     }
 }
 
@@ -178,7 +179,7 @@ impl<'q> Values<'q> {
             _ => Err(Fault {
                 name: None,
                 code: "field.duplicate",
-                detail: "is given twice".to_owned(),
+                detail: message!("is given twice"),
             }),
         }
     }

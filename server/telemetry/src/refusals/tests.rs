@@ -127,6 +127,7 @@ fn the_largest_refusal_is_kept_until_the_queue_is_full() {
         night: Some("2027-04-13".into()),
         layer: format!("room_type:{kind}"),
         detail: "".into(),
+        message: "".into(),
     };
     let mut problem =
         Problem::conflict(code, "").with_blockers(vec![blocker; REFUSAL_BLOCKERS_MAX + 1]);

@@ -28,7 +28,7 @@ struct Fault {
 }
 
 impl Faults {
-    pub fn add(&mut self, line: u64, Refusal { code, pointer, detail, column }: Refusal) {
+    pub fn add(&mut self, line: u64, Refusal { code, pointer, detail, column, .. }: Refusal) {
         self.rejected += 1;
         let at = self.errors.partition_point(|fault| fault.line < line);
         self.errors.insert(at, Fault { line, column, code, pointer, detail });

@@ -73,6 +73,6 @@ pub async fn cancel(
 fn problem(error: Error) -> Problem {
     let problem = Problem::from(error);
     let of_fee = problem.errors.iter().find(|field| field.pointer == "/fee");
-    let moved = of_fee.map(|field| Problem::field("?fee", &field.code, field.detail.as_str()));
+    let moved = of_fee.map(|field| Problem::field("?fee", &field.code, field.message.clone()));
     moved.unwrap_or(problem)
 }

@@ -5,6 +5,7 @@
 use holdfast_ari::Parsed;
 use holdfast_contract::ari::Refusal;
 use holdfast_contract::json::push_line;
+use holdfast_contract::language::Message;
 
 /// A line's number in the file, and the line, unless it is invalid.
 pub type Read = (u64, Result<Numbered, Refusal>);
@@ -36,7 +37,8 @@ impl Numbering {
             let seq = *line.seq.get_or_insert(self.previous.max(self.start).wrapping_add(1));
             // The server would call it stale, which looks like a harmless repeat.
             if seq <= self.previous {
-                let detail = format!("must be greater than {}", self.previous);
+                let detail =
+                    Message::untranslated(format!("must be greater than {}", self.previous));
                 return Err(Refusal::new("field.range", "/seq", detail));
             }
             self.previous = seq;

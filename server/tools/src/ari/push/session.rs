@@ -5,6 +5,7 @@ use std::convert::Infallible;
 
 use anyhow::bail;
 use holdfast_contract::ari::{Counts, LineStatus, Refusal};
+use holdfast_contract::language::Message;
 use indicatif::ProgressBar;
 use serde::Deserialize;
 use tokio::sync::Notify;
@@ -96,7 +97,8 @@ impl Session {
                 Answer { status: Some(status), code, pointer, detail, .. }
                     if code != "ari.partial_line" =>
                 {
-                    ledger.answer(status, Refusal { code, pointer, detail, column: None })?;
+                    let detail = Message::untranslated(detail);
+                    ledger.answer(status, Refusal::new(&code, &pointer, detail))?;
                 }
                 _ => break,
             }

@@ -22,6 +22,7 @@ use holdfast_app::partners::Status;
 use holdfast_app::{origin, waits};
 use holdfast_ari::{Names, Options};
 use holdfast_contract::ari::{DateOrder, Line, ReplyLine, SourceView};
+use holdfast_contract::message;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::ids::PartnerId;
 use http::{StatusCode, header};
@@ -167,7 +168,8 @@ fn source_name(given: Option<&str>) -> Result<String, Problem> {
     if fits {
         return Ok(name.to_owned());
     }
-    let detail = format!("must be 1 to {ARI_SOURCE_CHARS_MAX} letters, digits or `-_.:`");
+    let detail =
+        message!("must be 1 to {most} letters, digits or `-_.:`", most = ARI_SOURCE_CHARS_MAX);
     Err(Problem::field("?source", "field.invalid", detail))
 }
 

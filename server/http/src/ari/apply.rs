@@ -76,7 +76,7 @@ impl Applier {
         let mut summary = self.tally.counts;
         match end {
             Ok(()) => summary.complete = true,
-            Err(Stop::Broken(why)) => summary.broken(why.code, why.detail, self.terms.language),
+            Err(Stop::Broken(why)) => summary.broken(why, self.terms.language),
             Err(Stop::Gone) => return,
         }
         summary.last_seq = self.state.reader().source_seq(self.source.partner, &self.source.name);

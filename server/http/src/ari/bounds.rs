@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use holdfast_contract::ari::Refusal;
+use holdfast_contract::message;
 
 use crate::limits::{ARI_REPLY_BYTES_MAX, ARI_UNREAD_MAX};
 
@@ -24,8 +25,9 @@ impl Default for Bounds {
 /// Ends a stream because no valid line arrived in time.
 pub fn idle_for(time: Duration) -> Refusal {
     let seconds = time.as_secs();
-    let detail = format!(
-        "No line was accepted for {seconds} seconds; open a stream when there is something to send."
+    let detail = message!(
+        "No line was accepted for {seconds} seconds; open a stream when there is something to send.",
+        seconds
     );
     Refusal::new("ari.idle", "", detail)
 }

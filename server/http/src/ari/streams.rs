@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use dashmap::DashMap;
 use dashmap::mapref::entry::Entry;
+use holdfast_contract::message;
 use holdfast_contract::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use http::StatusCode;
@@ -74,9 +75,10 @@ impl Streams {
         if fits {
             return Ok(place);
         }
-        let detail = format!(
-            "Your organisation has {per_partner} open bulk streams; close one, or send more lines \
-             through them."
+        let detail = message!(
+            "Your organisation has {count} open bulk streams; close one, or send more lines \
+             through them.",
+            count = per_partner
         );
         let problem = Problem::new(StatusCode::TOO_MANY_REQUESTS, "ari.too_many_streams", detail);
         Err(problem.retry_after(RETRY_AFTER_S))

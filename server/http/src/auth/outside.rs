@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use holdfast_app::{clock, waits};
+use holdfast_contract::language::Message;
 use holdfast_contract::problem::Problem;
 use holdfast_identity::cache::TokenCache;
 use holdfast_oidc::limits::FETCH_PAUSE_S;
@@ -58,7 +59,7 @@ fn outside(bearer: &str) -> Option<Token<'_>> {
 }
 
 fn problem(refused: Refused) -> Problem {
-    let detail = refused.to_string();
+    let detail = Message::rendered(refused.to_string());
     let code = match refused {
         Refused::Unavailable => {
             return Problem::unavailable("auth.issuer_unavailable", detail, FETCH_PAUSE_S);

@@ -73,7 +73,7 @@ impl Results {
         if let Some(header) = &self.header {
             header.locate(&mut refusal);
         }
-        let Refusal { code, pointer, detail, column } = refusal;
+        let Refusal { code, pointer, detail, column, .. } = refusal;
         LineError { line, column, code, pointer: short(&pointer), detail: short(&detail) }
     }
 }
@@ -98,6 +98,7 @@ fn short(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_contract::language::Message;
     use holdfast_engine::codec;
     use holdfast_engine::limits::REGISTRY_VALUE_BYTES_MAX;
     use holdfast_replication::limits::ENTRY_BYTES_SOFT_MAX;
@@ -108,7 +109,8 @@ mod tests {
     #[test]
     fn a_step_of_the_longest_errors_fits_in_a_record_and_an_entry() {
         for text in ["\u{1}", "\"", "ก"].map(|symbol| symbol.repeat(1_000)) {
-            let line = Err(Refusal::new(&"c".repeat(64), &text, &text));
+            let detail = Message::untranslated(text.clone());
+            let line = Err(Refusal::new(&"c".repeat(64), &text, detail));
             let rows = vec![Row { number: u64::MAX, seq: None, line }; STEP_LINES_MAX];
             let mut progress = Progress::default();
             Results::default().note(rows, &mut progress);

@@ -73,7 +73,7 @@ pub fn values(v: &Visit, form: &Form, hotel: &Hotel) -> Result<Values, Problem> 
 }
 
 pub fn at_field(refusal: Refusal) -> Problem {
-    Problem::field(&refusal.pointer, &refusal.code, refusal.detail)
+    Problem::field(&refusal.pointer, &refusal.code, refusal.message)
 }
 
 /// Each value goes to those of the chosen rows that have it. Restrictions also go to the rate plans

@@ -244,8 +244,8 @@ fn first_refusal(outcomes: &[LineOutcome]) -> Option<LineRefusal> {
 }
 
 fn refused(refusal: LineRefusal) -> Problem {
-    let Refusal { code, detail, .. } = refusal.into();
-    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, &code, detail)
+    let Refusal { code, message, .. } = refusal.into();
+    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, &code, message)
 }
 
 /// Whether the step opens nights that a row above it keeps closed.

@@ -1,23 +1,20 @@
-//! Lists the assets and the Thai catalogues, so that a new file is embedded without being named.
+//! Lists the assets, so that a new file is embedded without being named.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
     let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default());
-    for folder in ["assets", "thai"] {
-        println!("cargo::rerun-if-changed={folder}");
-        let mut files = Vec::new();
-        list(Path::new(folder), &mut files)?;
-        files.sort();
-        let rows = files.iter().map(|path| {
-            let name = path.strip_prefix(folder).unwrap_or(path);
-            let place = format!("concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/\", {path:?})");
-            format!("({name:?}, include_bytes!({place})),")
-        });
-        fs::write(out.join(format!("{folder}.rs")), format!("&[{}]", rows.collect::<String>()))?;
-    }
-    Ok(())
+    println!("cargo::rerun-if-changed=assets");
+    let mut files = Vec::new();
+    list(Path::new("assets"), &mut files)?;
+    files.sort();
+    let rows = files.iter().map(|path| {
+        let name = path.strip_prefix("assets").unwrap_or(path);
+        let place = format!("concat!(env!(\"CARGO_MANIFEST_DIR\"), \"/\", {path:?})");
+        format!("({name:?}, include_bytes!({place})),")
+    });
+    fs::write(out.join("assets.rs"), format!("&[{}]", rows.collect::<String>()))
 }
 
 fn list(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {

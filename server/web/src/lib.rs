@@ -7,7 +7,6 @@
 mod admin;
 pub mod assets;
 mod book;
-mod catalogue;
 mod cookies;
 mod desk;
 mod features;

@@ -11,7 +11,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use holdfast_app::principal::{Credential, Principal, Role};
 use holdfast_app::{random, waits};
-use holdfast_contract::language::Language;
+use holdfast_contract::language::{Language, Message};
 use holdfast_engine::codec::encode;
 use holdfast_engine::ids::HoldId;
 use holdfast_http::pages::{Rendered, parse_query};
@@ -323,12 +323,16 @@ impl Visit {
 
     /// 422 with a sentence of the page's own, which is in the visit's language already.
     pub fn own_problem(&self, detail: impl Display) -> Problem {
-        Problem::new(StatusCode::UNPROCESSABLE_ENTITY, OWN, detail.to_string())
+        Problem::new(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            OWN,
+            Message::untranslated(detail.to_string()),
+        )
     }
 
     /// The same at the field with this name.
     pub fn own_fault(&self, name: &str, detail: impl Display) -> Problem {
-        Problem::field(name, OWN, detail.to_string())
+        Problem::field(name, OWN, Message::untranslated(detail.to_string()))
     }
 
     pub(crate) fn failed(&self, uri: Uri, form: Option<Form>, problem: Problem) -> Self {

@@ -18,7 +18,6 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use serde::Serialize;
 
-use crate::catalogue;
 use crate::prelude::*;
 use crate::visit::OWN;
 
@@ -60,7 +59,7 @@ impl<T: Bilingual> Bilingual for &T {
 impl Visit {
     /// A text of the catalogue. The argument is always a literal, so that a test can find it.
     pub fn t(&self, english: &'static str) -> &'static str {
-        if self.is_thai() { catalogue::thai(english) } else { english }
+        self.language.text(english)
     }
 
     pub fn is_thai(&self) -> bool {
@@ -69,7 +68,7 @@ impl Visit {
 
     /// `th` or `en`.
     pub fn lang(&self) -> &'static str {
-        self.language.one_of("th", "en")
+        self.language.tag()
     }
 
     /// In the other language if the partner gave only that.

@@ -3,10 +3,12 @@
 //! **Invariant:** of all that a client has written, only a checked address is in a header.
 
 use holdfast_app::email::with_ascii_domain;
+use holdfast_contract::language;
+use holdfast_contract::message;
 use holdfast_engine::codec::{Decode, Encode};
 use jiff::Timestamp;
 
-use crate::users::Language::{self, English, Thai};
+use crate::users::Language;
 
 /// A mail with a token, or with the id of what it is about.
 pub struct Mail<'a> {
@@ -49,26 +51,32 @@ impl Mail<'_> {
         Written { to, language: self.language, subject: subject.into(), text, token, closing }
     }
 
-    const fn closing(&self) -> &'static str {
-        match (self.kind, self.language) {
-            (Kind::WebhookDisabled, English) => {
+    fn catalogue_language(&self) -> language::Language {
+        match self.language {
+            Language::English => language::Language::En,
+            Language::Thai => language::Language::Th,
+        }
+    }
+
+    fn t(&self, english: &'static str) -> &'static str {
+        self.catalogue_language().text_in("mail", english)
+    }
+
+    fn closing(&self) -> &'static str {
+        match self.kind {
+            Kind::WebhookDisabled => self.t(
                 "Read its delivery log, repair the receiver, and set the status to \"active\".\n\
-                 It then continues with the first undelivered event, if that is still kept."
-            }
-            (Kind::WebhookDisabled, Thai) => {
-                "โปรดดูบันทึกการส่ง แก้ไขระบบปลายทาง แล้วตั้งสถานะเป็น \"active\"\n\
-                 ระบบจะส่งต่อจากเหตุการณ์แรกที่ยังส่งไม่สำเร็จ หากยังเก็บเหตุการณ์นั้นอยู่"
-            }
-            (_, English) => "If you did not expect this mail, do not use the token.",
-            (_, Thai) => "หากคุณไม่ได้เป็นผู้ขอ โปรดอย่าใช้รหัสนี้",
+                 It then continues with the first undelivered event, if that is still kept.",
+            ),
+            _ => self.t("If you did not expect this mail, do not use the token."),
         }
     }
 
     pub fn message(&self) -> String {
-        let (id, Written { to, language, subject, text, token, closing }) =
-            (self.id, self.written());
+        let id = self.id;
+        let Written { to, subject, text, token, closing, .. } = self.written();
         let to = with_ascii_domain(&to);
-        let language = if language == Thai { "th" } else { "en" };
+        let language = self.catalogue_language().tag();
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
         let message = format!(
@@ -83,39 +91,31 @@ impl Mail<'_> {
 
     /// The subject, and the text before the token.
     fn words(&self) -> (&'static str, String) {
-        match (self.kind, self.language) {
-            (Kind::Verification, English) => (
-                "Verify your e-mail address",
-                "Use this token within 7 days to verify your address:".into(),
+        match self.kind {
+            Kind::Verification => (
+                self.t("Verify your e-mail address"),
+                self.t("Use this token within 7 days to verify your address:").into(),
             ),
-            (Kind::Verification, Thai) => {
-                ("ยืนยันอีเมลของคุณ", "โปรดใช้รหัสนี้เพื่อยืนยันอีเมลของคุณภายใน 7 วัน".into())
+            Kind::Reset => (
+                self.t("Reset your password"),
+                self.t("Use this token within an hour to set a new password:").into(),
+            ),
+            Kind::Invitation { organisation } => {
+                let text = message!(
+                    "You are invited to {organisation}.\nAccept within 7 days with this token:",
+                    organisation
+                );
+                (
+                    self.t("An invitation to join an organisation"),
+                    text.in_language(self.catalogue_language()),
+                )
             }
-            (Kind::Reset, English) => (
-                "Reset your password",
-                "Use this token within an hour to set a new password:".into(),
-            ),
-            (Kind::Reset, Thai) => ("ตั้งรหัสผ่านใหม่", "โปรดใช้รหัสนี้เพื่อตั้งรหัสผ่านใหม่ภายใน 1 ชั่วโมง".into()),
-            (Kind::Invitation { organisation }, English) => (
-                "An invitation to join an organisation",
-                format!(
-                    "You are invited to {organisation}.\nAccept within 7 days with this token:"
-                ),
-            ),
-            (Kind::Invitation { organisation }, Thai) => (
-                "คำเชิญให้เข้าร่วมองค์กร",
-                format!("คุณได้รับเชิญให้เข้าร่วม {organisation}\nโปรดใช้รหัสนี้เพื่อตอบรับภายใน 7 วัน"),
-            ),
-            (Kind::WebhookDisabled, English) => (
-                "A webhook was disabled",
-                "This webhook has failed for three days, or has answered 410 Gone.\n\
-                 No more events are sent to it:"
-                    .into(),
-            ),
-            (Kind::WebhookDisabled, Thai) => (
-                "เว็บฮุกถูกปิดใช้งาน",
-                "เว็บฮุกนี้ส่งไม่สำเร็จติดต่อกัน 3 วัน หรือปลายทางตอบ 410 Gone\nระบบจึงหยุดส่งเหตุการณ์:".into(),
-            ),
+            Kind::WebhookDisabled => {
+                let text = self
+                    .t("This webhook has failed for three days, or has answered 410 Gone.\n\
+                     No more events are sent to it:");
+                (self.t("A webhook was disabled"), text.into())
+            }
         }
     }
 }

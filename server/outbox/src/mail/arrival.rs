@@ -7,6 +7,7 @@
 use bincode::{Decode, Encode};
 use holdfast_app::Error;
 use holdfast_app::registry::{Row, Table, ids_of};
+use holdfast_contract::message;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
@@ -133,14 +134,13 @@ impl Mailer {
         let mut page = self.about_booking(id, Event::Confirmed, None)?;
         let (words, draft) = (page.words, &hotel.draft);
         let [lat, lon] = [draft.lat_e6, draft.lon_e6].map(|e6| f64::from(e6) / 1e6);
-        let position =
-            (words.say("Position for maps", "พิกัดแผนที่").to_owned(), format!("{lat}, {lon}"));
+        let position = (words.t("Position for maps").to_owned(), format!("{lat}, {lon}"));
         page.sections.first_mut()?.rows.push(position);
-        let title = words.say("Your stay is coming up", "ใกล้ถึงวันเข้าพักแล้ว");
-        let text = words.say("We look forward to seeing you on", "เรารอต้อนรับคุณในวันที่");
+        let title = words.t("Your stay is coming up");
+        let date = words.date(terms.check_in.date());
         Some(Page {
             subject: format!("{title}: {} ({})", words.name(&draft.name), id.reference()),
-            text: format!("{text} {}{}", words.date(terms.check_in.date()), words.say(".", "")),
+            text: message!("We look forward to seeing you on {date}.", date).in_language(words.0),
             calendar: None,
             ..page
         })

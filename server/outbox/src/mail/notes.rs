@@ -13,7 +13,8 @@ use super::Mailer;
 use super::letter::Content;
 use super::page::{Page, Section};
 use super::stays::{closing, row};
-use super::steps::RETURNED;
+use super::steps::returned;
+use super::words::Words;
 
 /// The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -56,10 +57,10 @@ impl Mailer {
             (None, None) => self.guest_of(&self.app.transfer(id).ok()??.booking)?,
         };
         let hotel = self.app.reader().hotel_by_id(hotel)?;
-        let [title, text] = sentences(action).map(|(english, thai)| words.say(english, thai));
+        let [title, text] = sentences(words, action);
         let rows = vec![
-            row(words.say("Reference", "หมายเลขการจอง"), id.reference()),
-            row(words.say("Amount", "จำนวนเงิน"), amount.to_owned()),
+            row(words.t("Reference"), id.reference()),
+            row(words.t("Amount"), amount.to_owned()),
         ];
         Some(Page {
             to,
@@ -67,9 +68,7 @@ impl Mailer {
             subject: format!("{title}: {} ({})", words.name(&hotel.draft.name), id.reference()),
             text: text.to_owned(),
             code: String::new(),
-            sections: vec![Section {
-                title: words.say("Details", "รายละเอียด"), rows
-            }],
+            sections: vec![Section { title: words.t("Details"), rows }],
             closing: closing(words, owner.is_some()),
             calendar: None,
         })
@@ -77,34 +76,28 @@ impl Mailer {
 }
 
 /// The beginning of the subject, and the first sentence.
-const fn sentences(action: Action) -> [(&'static str, &'static str); 2] {
+fn sentences(words: Words, action: Action) -> [&'static str; 2] {
     match action {
         Action::ToRefund => [
-            ("Transfer to refund", "มีเงินโอนที่ต้องคืน"),
-            (
+            words.t("Transfer to refund"),
+            words.t(
                 "A transfer has made no booking: it came too late, twice, or with another amount. \
                  Please return it yourself, and record that in the portal.",
-                "มีเงินโอนที่ใช้ยืนยันการจองไม่ได้ เนื่องจากโอนช้า โอนซ้ำ หรือยอดเงินไม่ตรง \
-                 โปรดคืนเงินโดยตรง แล้วบันทึกในพอร์ทัลโรงแรม",
             ),
         ],
-        Action::Refunded => RETURNED,
+        Action::Refunded => returned(words),
         Action::Disputed => [
-            ("Payment disputed", "มีการโต้แย้งการชำระเงิน"),
-            (
+            words.t("Payment disputed"),
+            words.t(
                 "The card's bank has reported on a dispute or an inquiry. The booking is archived \
                  and does not show it, so please ask the marketplace.",
-                "ธนาคารเจ้าของบัตรแจ้งเรื่องข้อโต้แย้งหรือการสอบถาม \
-                 การจองนี้ถูกเก็บถาวรแล้วจึงไม่แสดงรายการ โปรดสอบถามแพลตฟอร์ม",
             ),
         ],
         Action::RefundFailed => [
-            ("Refund failed", "คืนเงินไม่สำเร็จ"),
-            (
+            words.t("Refund failed"),
+            words.t(
                 "This amount could not be refunded to the card. The booking is archived and does \
                  not show it. Please return the guest's money yourself.",
-                "คืนเงินจำนวนนี้เข้าบัตรไม่สำเร็จ การจองนี้ถูกเก็บถาวรแล้วจึงไม่แสดงรายการ \
-                 โปรดคืนเงินให้ผู้เข้าพักโดยตรง",
             ),
         ],
     }

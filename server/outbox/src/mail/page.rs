@@ -91,34 +91,35 @@ impl Mailer {
 impl Page {
     /// The link for a mail with this content, to the pages at `site`.
     pub fn link(&self, site: &str, content: &Content, sealer: &Sealer) -> Option<Link> {
-        let booking = |id| (("See the booking", "ดูการจอง"), format!("/bookings/{id}"));
-        let ((english, thai), path) = match *content {
+        let words = self.words;
+        let booking = |id| (words.t("See the booking"), format!("/bookings/{id}"));
+        let (label, path) = match *content {
             Content::Booking { owner: Some(_), .. }
             | Content::Step { owner: Some(_), .. }
             | Content::Note { owner: Some(_), .. } => {
-                (("Open the portal", "เปิดพอร์ทัลโรงแรม"), "/partner".to_owned())
+                (words.t("Open the portal"), "/partner".to_owned())
             }
             Content::Booking { id, .. }
             | Content::Arrival(id)
             | Content::Payment { id, .. }
             | Content::Step { id, .. }
             | Content::Note { id, .. } => booking(id),
-            Content::Offer { hold, .. } => (("Book now", "จองเลย"), format!("/holds/{hold}")),
+            Content::Offer { hold, .. } => (words.t("Book now"), format!("/holds/{hold}")),
             Content::PriceFall { .. } => {
-                (("Your saved searches", "การค้นหาที่บันทึกไว้"), "/saved-searches".to_owned())
+                (words.t("Your saved searches"), "/saved-searches".to_owned())
             }
             Content::Account(_) => {
                 let (label, path) = match Purpose::of(&self.code)? {
-                    Purpose::Verification => (("Verify the address", "ยืนยันอีเมล"), "/verify"),
-                    Purpose::Reset => (("Set a new password", "ตั้งรหัสผ่านใหม่"), "/password/reset"),
-                    Purpose::Invitation => (("Accept", "ตอบรับคำเชิญ"), "/invitations/accept"),
+                    Purpose::Verification => (words.t("Verify the address"), "/verify"),
+                    Purpose::Reset => (words.t("Set a new password"), "/password/reset"),
+                    Purpose::Invitation => (words.t("Accept"), "/invitations/accept"),
                     Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey => return None,
                 };
                 (label, format!("{path}?token={}", self.code))
             }
         };
         Some(Link {
-            label: self.words.say(english, thai),
+            label,
             address: format!("{site}{path}"),
             unsubscribe: match *content {
                 Content::PriceFall { user, .. } => {

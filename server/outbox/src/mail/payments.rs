@@ -15,6 +15,7 @@ use holdfast_replication::feed::What;
 
 use super::letter::Content;
 use super::page::{Page, Section};
+use super::words::Words;
 use super::{Mailer, account};
 
 /// The tags are stored: append only.
@@ -49,14 +50,13 @@ impl Mailer {
         let (booking, amount) = self.still_open(id, trouble)?;
         let (to, words) = self.guest_of(&booking)?;
         let hotel = self.app.hotel_of(&booking.terms).ok()?;
-        let [title, text, label, closing] = sentences(trouble).map(|(en, th)| words.say(en, th));
+        let [title, text, label, closing] = sentences(words, trouble);
         let rows = [
-            (words.say("Reference", "หมายเลขการจอง"), id.reference()),
+            (words.t("Reference"), id.reference()),
             (label, words.money(&Money::new(amount, booking.terms.currency))),
         ];
         let rows = rows.map(|(name, value)| (name.to_owned(), value)).to_vec();
-        let mut sections =
-            vec![Section { title: words.say("Details", "รายละเอียด"), rows }];
+        let mut sections = vec![Section { title: words.t("Details"), rows }];
         // The other two are about money that no ledger has.
         if trouble == Trouble::Declined {
             sections.push(account::section(words, &booking, &self.outlook(&booking, &hotel)));
@@ -98,44 +98,27 @@ impl Mailer {
 }
 
 /// The beginning of the subject, the first sentence, the name of the amount, and the last sentence.
-const fn sentences(trouble: Trouble) -> [(&'static str, &'static str); 4] {
+fn sentences(words: Words, trouble: Trouble) -> [&'static str; 4] {
     match trouble {
         Trouble::Declined => [
-            ("Payment failed", "ชำระเงินไม่สำเร็จ"),
-            (
-                "We could not charge your card. This does not change your booking.",
-                "เราเรียกเก็บเงินจากบัตรของคุณไม่สำเร็จ สถานะการจองของคุณไม่เปลี่ยนแปลง",
-            ),
-            ("Not paid", "ยอดค้างชำระ"),
-            ("Please pay this amount to the hotel.", "โปรดชำระยอดนี้กับโรงแรมโดยตรง"),
+            words.t("Payment failed"),
+            words.t("We could not charge your card. This does not change your booking."),
+            words.t("Not paid"),
+            words.t("Please pay this amount to the hotel."),
         ],
         Trouble::Lapsed => [
-            ("Payment not received", "ยังไม่ได้รับการชำระเงิน"),
-            (
-                "Your PromptPay transfer did not arrive in time, so the rooms are no longer held.",
-                "เราไม่ได้รับเงินโอนผ่านพร้อมเพย์ภายในเวลาที่กำหนด จึงไม่ได้กันห้องไว้ให้แล้ว",
-            ),
-            ("Amount", "จำนวนเงิน"),
-            (
-                "Please do not pay this code any more. If you have paid it, you get either the \
-                 rooms or your money back, and another mail.",
-                "โปรดอย่าชำระเงินด้วยคิวอาร์โค้ดนี้อีก หากคุณชำระแล้ว คุณจะได้รับห้องพักหรือเงินคืน \
-                 และเราจะแจ้งทางอีเมลอีกครั้ง",
-            ),
+            words.t("Payment not received"),
+            words.t("Your PromptPay transfer did not arrive in time, so the rooms are no longer held."),
+            words.t("Amount"),
+            words.t("Please do not pay this code any more. If you have paid it, you get either the \
+                 rooms or your money back, and another mail."),
         ],
         Trouble::ToRefund => [
-            ("Your transfer will be refunded", "เราจะคืนเงินที่คุณโอน"),
-            (
-                "We have received a transfer that has made no booking: it came when the rooms were \
-                 gone, came twice, or had another amount than the code.",
-                "เราได้รับเงินโอนที่ใช้ยืนยันการจองไม่ได้ เนื่องจากห้องไม่ว่างแล้ว โอนซ้ำ \
-                 หรือยอดเงินไม่ตรงกับคิวอาร์โค้ด",
-            ),
-            ("Refund due", "ยอดเงินคืน"),
-            (
-                "The hotel has been told to return it. Please quote the reference when you contact it.",
-                "เราได้แจ้งโรงแรมให้คืนเงินแล้ว โปรดแจ้งหมายเลขการจองเมื่อติดต่อโรงแรม",
-            ),
+            words.t("Your transfer will be refunded"),
+            words.t("We have received a transfer that has made no booking: it came when the rooms were \
+                 gone, came twice, or had another amount than the code."),
+            words.t("Refund due"),
+            words.t("The hotel has been told to return it. Please quote the reference when you contact it."),
         ],
     }
 }

@@ -8,6 +8,7 @@ use holdfast_contract::booking::BookingView;
 use holdfast_contract::cause::Initiator;
 use holdfast_contract::hold::Names;
 use holdfast_contract::language::Language;
+use holdfast_contract::message;
 use holdfast_contract::money::Money;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
@@ -43,12 +44,12 @@ impl Mailer {
         };
         let (title, text) = heading(words, event, owner.is_some());
         let (name, mut stay) = (words.name(&hotel.draft.name), self.stay(words, &hotel, terms));
-        stay.rows.insert(0, row(words.say("Reference", "หมายเลขการจอง"), view.reference.clone()));
-        stay.rows.insert(1, row(words.say("Guest", "ผู้เข้าพัก"), personal.guest.name));
+        stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));
+        stay.rows.insert(1, row(words.t("Guest"), personal.guest.name));
         if let Some(requests) = personal.requests.filter(|it| owner.is_some() && !it.is_empty()) {
             // On one line, so that no part of it can pass for another row.
             let requests = requests.split_whitespace().collect::<Vec<_>>().join(" ");
-            stay.rows.push(row(words.say("Requests", "คำขอพิเศษ"), requests));
+            stay.rows.push(row(words.t("Requests"), requests));
         }
         let has_calendar = owner.is_none() && event != Event::NoShow;
         let calendar = self.settings.as_ref().filter(|_| has_calendar).map(|settings| {
@@ -106,17 +107,12 @@ impl Mailer {
         let mut stay = self.stay(words, &hotel, terms);
         let until = words.instant(Local::of(hold.expires_ms, &terms.zone(&hotel)));
         let total = words.money(&Money::new(terms.total, terms.currency));
-        stay.rows.push(row(words.say("Total", "ยอดรวม"), total));
-        stay.rows.push(row(words.say("Held until", "กันห้องไว้ถึง"), until));
-        let title = words.say("Rooms are available", "มีห้องว่างแล้ว");
-        let text = words.say(
-            "The rooms that you are waiting for are held for you. To get them, book this hold:",
-            "เราได้กันห้องที่คุณรอไว้ให้แล้ว หากต้องการห้อง โปรดจองด้วยรายการกันห้องนี้",
-        );
-        let closing = words.say(
-            "After that time, the rooms go to the next guest.",
-            "เมื่อพ้นเวลาดังกล่าว ห้องจะถูกเสนอให้ลูกค้ารายถัดไป",
-        );
+        stay.rows.push(row(words.t("Total"), total));
+        stay.rows.push(row(words.t("Held until"), until));
+        let title = words.t("Rooms are available");
+        let text = words
+            .t("The rooms that you are waiting for are held for you. To get them, book this hold:");
+        let closing = words.t("After that time, the rooms go to the next guest.");
         Some(Page {
             to,
             words,
@@ -144,19 +140,10 @@ impl Mailer {
     pub(super) fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {
         let (draft, reader) = (&hotel.draft, self.app.reader());
         let mut rows = vec![
-            row(words.say("Hotel", "โรงแรม"), words.name(&draft.name)),
-            row(
-                words.say("Check-in from", "เช็กอินตั้งแต่"),
-                words.at(terms.check_in.date(), draft.check_in_minute),
-            ),
-            row(
-                words.say("Check-out by", "เช็กเอาต์ภายใน"),
-                words.at(terms.check_out.date(), draft.check_out_minute),
-            ),
-            row(
-                words.say("Nights", "จำนวนคืน"),
-                terms.check_in.until(terms.check_out).count().to_string(),
-            ),
+            row(words.t("Hotel"), words.name(&draft.name)),
+            row(words.t("Check-in from"), words.at(terms.check_in.date(), draft.check_in_minute)),
+            row(words.t("Check-out by"), words.at(terms.check_out.date(), draft.check_out_minute)),
+            row(words.t("Nights"), terms.check_in.until(terms.check_out).count().to_string()),
         ];
         for line in &terms.lines {
             let room = reader.room_type(line.room_type).map(|it| words.name(&it.draft.name));
@@ -166,7 +153,7 @@ impl Mailer {
             let party = party(words, adults.into(), children);
             rows.push((format!("{} × {room} ({plan})", line.quantity), party));
         }
-        Section { title: words.say("Stay", "การเข้าพัก"), rows }
+        Section { title: words.t("Stay"), rows }
     }
 }
 
@@ -176,84 +163,73 @@ pub(super) fn row(name: &str, value: String) -> (String, String) {
 
 pub(super) fn closing(words: Words, is_for_hotel: bool) -> String {
     let closing = if is_for_hotel {
-        words.say("You get this mail as an owner.", "คุณได้รับอีเมลนี้ในฐานะเจ้าของบัญชี")
+        words.t("You get this mail as an owner.")
     } else {
-        words.say(
-            "Please quote the reference when you contact the hotel.",
-            "โปรดแจ้งหมายเลขการจองเมื่อติดต่อโรงแรม",
-        )
+        words.t("Please quote the reference when you contact the hotel.")
     };
     closing.to_owned()
 }
 
 /// The guests of one room.
 fn party(words: Words, adults: usize, children: usize) -> String {
-    let some = |count: usize, [one, many, thai]: [&str; 3]| match (words.0, count) {
-        (_, 0) => None,
-        (Language::En, 1) => Some(format!("1 {one}")),
-        (Language::En, _) => Some(format!("{count} {many}")),
-        (Language::Th, _) => Some(format!("{thai} {count} คน")),
+    let adults = match adults {
+        1 => message!("1 adult"),
+        count => message!("{count} adults", count),
     };
-    let both =
-        [some(adults, ["adult", "adults", "ผู้ใหญ่"]), some(children, ["child", "children", "เด็ก"])];
-    let both: Vec<_> = both.into_iter().flatten().collect();
-    both.join(words.say(", ", " ")) + words.say(" per room", "ต่อห้อง")
+    let children = match children {
+        0 => return message!("{@guests} per room", guests = adults).in_language(words.0),
+        1 => message!("1 child"),
+        count => message!("{count} children", count),
+    };
+    message!("{@adults}, {@children} per room", adults, children).in_language(words.0)
 }
 
 /// The beginning of the subject, and the first sentence.
 fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'static str) {
-    let (english, thai) = match (event, is_for_hotel) {
-        (Event::Confirmed, false) => (
-            ("Booking confirmed", "Thank you. Your booking is confirmed."),
-            ("ยืนยันการจอง", "ขอบคุณ การจองของคุณได้รับการยืนยันแล้ว"),
-        ),
-        (Event::Confirmed, true) => (
-            ("New booking", "Your hotel has a new booking."),
-            ("การจองใหม่", "โรงแรมของคุณมีการจองใหม่"),
-        ),
-        (Event::Changed, _) => (
-            ("Booking changed", "This booking was changed. It is now as follows."),
-            ("แก้ไขการจอง", "การจองนี้มีการแก้ไข รายละเอียดล่าสุดมีดังนี้"),
-        ),
-        (Event::Cancelled, _) => (
-            ("Booking cancelled", "This booking was cancelled."),
-            ("ยกเลิกการจอง", "การจองนี้ถูกยกเลิกแล้ว"),
-        ),
+    match (event, is_for_hotel) {
+        (Event::Confirmed, false) => {
+            (words.t("Booking confirmed"), words.t("Thank you. Your booking is confirmed."))
+        }
+        (Event::Confirmed, true) => {
+            (words.t("New booking"), words.t("Your hotel has a new booking."))
+        }
+        (Event::Changed, _) => {
+            (words.t("Booking changed"), words.t("This booking was changed. It is now as follows."))
+        }
+        (Event::Cancelled, _) => {
+            (words.t("Booking cancelled"), words.t("This booking was cancelled."))
+        }
         (Event::NoShow, _) => (
-            (
-                "No-show",
-                "The hotel reports that the guest did not arrive, so this booking has ended.",
-            ),
-            ("ไม่มาเข้าพัก", "โรงแรมแจ้งว่าผู้เข้าพักไม่มาตามกำหนด การจองนี้จึงสิ้นสุดแล้ว"),
+            words.t("No-show"),
+            words.t("The hotel reports that the guest did not arrive, so this booking has ended."),
         ),
-    };
-    (words.say(english.0, thai.0), words.say(english.1, thai.1))
+    }
 }
 
 fn price(words: Words, view: &BookingView) -> Section {
     let (amounts, balance) = (&view.quote.amounts, view.balance.as_ref());
     let all = [
-        ("Rooms", "ค่าห้องพัก", Some(&amounts.room)),
-        ("Service charge", "ค่าบริการ", Some(&amounts.service_charge)),
-        ("VAT", "ภาษีมูลค่าเพิ่ม", Some(&amounts.vat)),
-        ("Provincial fee", "ค่าธรรมเนียมจังหวัด", Some(&amounts.provincial_fee)),
-        ("Total", "ยอดรวม", Some(&amounts.total)),
-        ("Discount, already deducted", "ส่วนลดที่หักแล้ว", Some(&amounts.promo)),
-        ("Fee for changes", "ค่าธรรมเนียมการแก้ไข", balance.map(|it| &it.retained)),
+        (words.t("Rooms"), Some(&amounts.room)),
+        (words.t("Service charge"), Some(&amounts.service_charge)),
+        (words.t("VAT"), Some(&amounts.vat)),
+        (words.t("Provincial fee"), Some(&amounts.provincial_fee)),
+        (words.t("Total"), Some(&amounts.total)),
+        (words.t("Discount, already deducted"), Some(&amounts.promo)),
+        (words.t("Fee for changes"), balance.map(|it| &it.retained)),
     ];
-    let rows = all.into_iter().filter_map(|(english, thai, amount)| {
-        let amount = amount.filter(|it| it.amount != 0 || english == "Total")?;
-        Some(row(words.say(english, thai), words.money(amount)))
+    let rows = all.into_iter().filter_map(|(label, amount)| {
+        let amount = amount.filter(|it| it.amount != 0 || label == words.t("Total"))?;
+        Some(row(label, words.money(amount)))
     });
-    Section { title: words.say("Price", "ราคา"), rows: rows.collect() }
+    Section { title: words.t("Price"), rows: rows.collect() }
 }
 
 /// Who asked for a change or an end, why, and what it costs. A confirmation has no such rows.
 fn decision(words: Words, event: Event, view: &BookingView) -> Section {
     let title = match event {
-        Event::Confirmed | Event::Changed => words.say("Change", "การแก้ไข"),
-        Event::Cancelled => words.say("Cancellation", "การยกเลิก"),
-        Event::NoShow => words.say("No-show", "ไม่มาเข้าพัก"),
+        Event::Confirmed | Event::Changed => words.t("Change"),
+        Event::Cancelled => words.t("Cancellation"),
+        Event::NoShow => words.t("No-show"),
     };
     let ended = view.cancellation.as_ref().or(view.no_show.as_ref());
     let change = view.change.as_ref().filter(|_| event == Event::Changed);
@@ -264,36 +240,31 @@ fn decision(words: Words, event: Event, view: &BookingView) -> Section {
     };
     // Nobody asks for a no-show. Its first sentence says who reports it.
     let who = initiator.filter(|_| event != Event::NoShow).map(|initiator| match initiator {
-        Initiator::Guest => words.say("the guest", "ผู้เข้าพัก"),
-        Initiator::Hotel => words.say("the hotel", "โรงแรม"),
-        Initiator::Marketplace => words.say("the marketplace", "แพลตฟอร์ม"),
+        Initiator::Guest => words.t("the guest"),
+        Initiator::Hotel => words.t("the hotel"),
+        Initiator::Marketplace => words.t("the marketplace"),
     });
     let is_waived =
         waived.amount != 0 && !matches!(initiator, Some(Initiator::Hotel | Initiator::Marketplace));
     let all = [
-        ("Asked for by", "ผู้ขอ", who.map(str::to_owned)),
-        ("Reason", "เหตุผล", reason.clone()),
-        ("Fee", "ค่าธรรมเนียม", ended.map(|it| words.money(&it.fee))),
-        ("Waived", "ค่าธรรมเนียมที่ยกเว้น", is_waived.then(|| words.money(waived))),
+        (words.t("Asked for by"), who.map(str::to_owned)),
+        (words.t("Reason"), reason.clone()),
+        (words.t("Fee"), ended.map(|it| words.money(&it.fee))),
+        (words.t("Waived"), is_waived.then(|| words.money(waived))),
     ];
-    let rows = all
-        .into_iter()
-        .filter_map(|(english, thai, value)| Some(row(words.say(english, thai), value?)));
+    let rows = all.into_iter().filter_map(|(label, value)| Some(row(label, value?)));
     Section { title, rows: rows.collect() }
 }
 
 fn policy(words: Words, view: &BookingView) -> Section {
     let tiers = view.policy.tiers.iter().map(|tier| {
-        (
-            format!("{} {}", words.say("Until", "ถึง"), words.instant(tier.until.0)),
-            words.money(&tier.fee),
-        )
+        (format!("{} {}", words.t("Until"), words.instant(tier.until.0)), words.money(&tier.fee))
     });
     let last = match view.policy.tiers[..] {
-        [] => words.say("At any time", "ทุกช่วงเวลา"),
-        _ => words.say("After that", "หลังจากนั้น"),
+        [] => words.t("At any time"),
+        _ => words.t("After that"),
     };
     let rows = tiers.chain([row(last, words.money(&view.policy.fee_after))]).collect();
-    let title = words.say("Fee if cancelled (hotel time)", "ค่าธรรมเนียมหากยกเลิก (เวลาของโรงแรม)");
+    let title = words.t("Fee if cancelled (hotel time)");
     Section { title, rows }
 }

@@ -68,29 +68,26 @@ impl Mailer {
             Some(owner) => self.recipient(owner)?,
             None => self.guest_of(&booking)?,
         };
-        let [title, text] = sentences(step).map(|(english, thai)| words.say(english, thai));
+        let [title, text] = sentences(words, step);
         let amount = words.money(&Money::new(step.amount, booking.terms.currency));
-        let mut rows = vec![
-            row(words.say("Reference", "หมายเลขการจอง"), id.reference()),
-            row(words.say("Amount", "จำนวนเงิน"), amount),
-        ];
+        let mut rows =
+            vec![row(words.t("Reference"), id.reference()), row(words.t("Amount"), amount)];
         if step.kind == Kind::Reversal {
             let reversed = step.of.and_then(|of| steps.get(usize::from(of)));
             rows.extend(reversed.map(|reversed| reversed_row(words, reversed)));
         }
-        rows.extend(step.reason().map(|it| row(words.say("Reason", "เหตุผล"), it.to_owned())));
+        rows.extend(step.reason().map(|it| row(words.t("Reason"), it.to_owned())));
         let mut sections = vec![
-            Section { title: words.say("Details", "รายละเอียด"), rows },
+            Section { title: words.t("Details"), rows },
             account::section(words, &booking, &outlook),
             self.stay(words, &hotel, &booking.terms),
         ];
         sections.retain(|section| !section.rows.is_empty());
         let text = match owner {
             Some(_) if step.state == State::Pending => {
-                let task = words.say(
+                let task = words.t(
                     "Please send the marketplace what shows that the payment is right, before the \
                      bank's deadline.",
-                    "โปรดส่งหลักฐานการชำระเงินและการเข้าพักให้แพลตฟอร์มก่อนถึงกำหนดของธนาคาร",
                 );
                 format!("{text} {task}")
             }
@@ -130,86 +127,65 @@ fn was_announced(booking: &Booking, hotel: &Hotel, number: usize) -> bool {
 }
 
 fn reversed_row(words: Words, reversed: &Step) -> (String, String) {
-    let [(english, thai), _] = sentences(reversed);
-    let name = words.say("Entry taken back", "รายการที่ยกเลิก");
-    row(name, words.say(english, thai).to_owned())
+    let [title, _] = sentences(words, reversed);
+    let name = words.t("Entry taken back");
+    row(name, title.to_owned())
 }
 
 /// The beginning of the subject, and the first sentence.
-const fn sentences(step: &Step) -> [(&'static str, &'static str); 2] {
+fn sentences(words: Words, step: &Step) -> [&'static str; 2] {
     match (step.kind, step.state) {
-        (Kind::Capture | Kind::Charge, State::Failed) => [
-            ("Payment failed", "ชำระเงินไม่สำเร็จ"),
-            ("The guest's card could not be charged.", "เรียกเก็บเงินจากบัตรของผู้เข้าพักไม่สำเร็จ"),
-        ],
-        (Kind::Capture | Kind::Charge, _) if step.by_hand => [
-            ("Payment received", "ได้รับการชำระเงินแล้ว"),
-            ("The hotel has received this amount.", "โรงแรมได้รับเงินจำนวนนี้แล้ว"),
-        ],
-        (Kind::Capture | Kind::Charge, _) => [
-            ("Payment received", "ได้รับการชำระเงินแล้ว"),
-            ("Your card was charged this amount.", "เราได้เรียกเก็บเงินจำนวนนี้จากบัตรของคุณแล้ว"),
-        ],
-        (Kind::Refund | Kind::ProviderRefund, State::Failed) => [
-            ("Refund failed", "คืนเงินไม่สำเร็จ"),
-            ("This amount could not be refunded to the card.", "คืนเงินจำนวนนี้เข้าบัตรไม่สำเร็จ"),
-        ],
-        (Kind::Refund | Kind::ProviderRefund, _) if step.by_hand => RETURNED,
+        (Kind::Capture | Kind::Charge, State::Failed) => {
+            [words.t("Payment failed"), words.t("The guest's card could not be charged.")]
+        }
+        (Kind::Capture | Kind::Charge, _) if step.by_hand => {
+            [words.t("Payment received"), words.t("The hotel has received this amount.")]
+        }
+        (Kind::Capture | Kind::Charge, _) => {
+            [words.t("Payment received"), words.t("Your card was charged this amount.")]
+        }
+        (Kind::Refund | Kind::ProviderRefund, State::Failed) => {
+            [words.t("Refund failed"), words.t("This amount could not be refunded to the card.")]
+        }
+        (Kind::Refund | Kind::ProviderRefund, _) if step.by_hand => returned(words),
         (Kind::Refund | Kind::ProviderRefund, _) => [
-            ("Refund made", "คืนเงินแล้ว"),
-            (
+            words.t("Refund made"),
+            words.t(
                 "This amount was refunded to your card. Your bank may need some days to show it.",
-                "เราได้คืนเงินจำนวนนี้เข้าบัตรของคุณแล้ว ธนาคารอาจใช้เวลาหลายวันก่อนแสดงรายการ",
             ),
         ],
         (Kind::Dispute, State::Pending) => [
-            ("Payment disputed", "มีการโต้แย้งการชำระเงิน"),
-            (
-                "The card's bank holds this amount back until it has decided the dispute.",
-                "ธนาคารเจ้าของบัตรระงับเงินจำนวนนี้ไว้จนกว่าจะพิจารณาข้อโต้แย้งเสร็จ",
-            ),
+            words.t("Payment disputed"),
+            words.t("The card's bank holds this amount back until it has decided the dispute."),
         ],
         (Kind::Dispute, State::Done) => [
-            ("Payment charged back", "ธนาคารเรียกเงินคืนแล้ว"),
-            (
-                "The card's bank has decided the dispute, and returns this amount to the card.",
-                "ธนาคารเจ้าของบัตรพิจารณาข้อโต้แย้งแล้ว และคืนเงินจำนวนนี้เข้าบัตร",
-            ),
+            words.t("Payment charged back"),
+            words
+                .t("The card's bank has decided the dispute, and returns this amount to the card."),
         ],
         (Kind::Dispute, State::Failed) => [
-            ("Dispute closed", "ข้อโต้แย้งสิ้นสุดแล้ว"),
-            (
-                "The dispute has ended without a chargeback, so this amount counts as paid.",
-                "ข้อโต้แย้งสิ้นสุดโดยไม่มีการเรียกเงินคืน จึงถือว่าชำระเงินจำนวนนี้แล้ว",
-            ),
+            words.t("Dispute closed"),
+            words.t("The dispute has ended without a chargeback, so this amount counts as paid."),
         ],
         (Kind::Inquiry, _) => [
-            ("Inquiry about a payment", "ธนาคารสอบถามเรื่องการชำระเงิน"),
-            (
-                "The card's bank asks about this amount, and has taken nothing back so far.",
-                "ธนาคารเจ้าของบัตรสอบถามเกี่ยวกับเงินจำนวนนี้ และยังไม่ได้เรียกเงินคืน",
-            ),
+            words.t("Inquiry about a payment"),
+            words.t("The card's bank asks about this amount, and has taken nothing back so far."),
         ],
         (Kind::Goodwill, _) => [
-            ("Refund as goodwill", "คืนเงินชดเชย"),
-            ("This amount is refunded as a gesture of goodwill.", "มีการคืนเงินจำนวนนี้เพื่อเป็นการชดเชย"),
+            words.t("Refund as goodwill"),
+            words.t("This amount is refunded as a gesture of goodwill."),
         ],
-        (Kind::WriteOff, _) => [
-            ("Amount written off", "ยกเว้นยอดค้างชำระ"),
-            ("You no longer have to pay this amount.", "คุณไม่ต้องชำระเงินจำนวนนี้แล้ว"),
-        ],
+        (Kind::WriteOff, _) => {
+            [words.t("Amount written off"), words.t("You no longer have to pay this amount.")]
+        }
         (Kind::Reversal, _) => [
-            ("Entry corrected", "แก้ไขรายการชำระเงิน"),
-            (
-                "An entry of this amount was a mistake, and no longer counts.",
-                "รายการจำนวนนี้ถูกบันทึกผิดพลาด และได้ยกเลิกแล้ว",
-            ),
+            words.t("Entry corrected"),
+            words.t("An entry of this amount was a mistake, and no longer counts."),
         ],
     }
 }
 
 /// The same for money that the hotel has returned by hand.
-pub(super) const RETURNED: [(&str, &str); 2] = [
-    ("Refund made", "คืนเงินแล้ว"),
-    ("The hotel has returned this amount to you.", "โรงแรมได้คืนเงินจำนวนนี้ให้คุณแล้ว"),
-];
+pub(super) fn returned(words: Words) -> [&'static str; 2] {
+    [words.t("Refund made"), words.t("The hotel has returned this amount to you.")]
+}

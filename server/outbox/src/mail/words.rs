@@ -4,6 +4,7 @@
 
 use holdfast_app::instant::Local;
 use holdfast_contract::language::{Language, buddhist_year};
+use holdfast_contract::message;
 use holdfast_contract::money::Money;
 use holdfast_engine::catalogue::Text;
 use holdfast_identity::users;
@@ -22,15 +23,13 @@ impl From<users::Language> for Words {
 }
 
 impl Words {
-    pub const fn say<'t>(self, english: &'t str, thai: &'t str) -> &'t str {
-        match self.0 {
-            Language::En => english,
-            Language::Th => thai,
-        }
+    /// A text of the catalogue. The argument is always a literal, so that a test can find it.
+    pub fn t(self, english: &'static str) -> &'static str {
+        self.0.text_in("mail", english)
     }
 
     pub const fn tag(&self) -> &'static str {
-        self.say("en", "th")
+        self.0.tag()
     }
 
     pub fn name(self, name: &Text) -> String {
@@ -51,8 +50,8 @@ impl Words {
     }
 
     pub fn at(self, date: Date, minute: u16) -> String {
-        let (date, clock) = (self.date(date), holdfast_contract::check::minute_text(minute));
-        format!("{date}{}{clock}{}", self.say(", ", " เวลา "), self.say("", " น."))
+        let time = holdfast_contract::check::minute_text(minute);
+        message!("{date}, {time}", date = self.date(date), time).in_language(self.0)
     }
 
     /// As the clock of its place shows it, with the offset: an hour may occur twice.

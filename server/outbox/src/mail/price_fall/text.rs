@@ -30,22 +30,18 @@ impl Mailer {
             Some((name, self.about_fall(words, name, &fall, before)))
         });
         let (names, sections): (Vec<_>, Vec<_>) = told.unzip();
-        let title = words.say("Lower price", "ราคาลดลง");
+        let title = words.t("Lower price");
         let subject = match names[..] {
             [] => return Ok(None),
             [name] => format!("{title}: {name}"),
             [name, ..] => format!("{title}: {name} (+{})", names.len() - 1),
         };
-        let text = words.say(
+        let text = words.t(
             "There is a better offer for a search that you have saved. The price is for the whole \
              stay, with taxes, and can change until you hold the rooms.",
-            "การค้นหาที่คุณบันทึกไว้มีข้อเสนอที่ดีกว่าเดิม ราคานี้เป็นราคาตลอดการเข้าพักรวมภาษีแล้ว \
-             และอาจเปลี่ยนแปลงได้จนกว่าคุณจะกันห้อง",
         );
-        let closing = words.say(
-            "You get at most one such mail a day. To stop them for one search, delete it.",
-            "คุณจะได้รับอีเมลลักษณะนี้ไม่เกินวันละหนึ่งฉบับ หากไม่ต้องการรับสำหรับการค้นหาใด โปรดลบการค้นหานั้น",
-        );
+        let closing =
+            words.t("You get at most one such mail a day. To stop them for one search, delete it.");
         Ok(Some(Page {
             to: profile.email,
             words,
@@ -61,15 +57,15 @@ impl Mailer {
     fn about_fall(&self, words: Words, name: &str, fall: &Fall, before: Option<Price>) -> Section {
         let (stay, now) = (fall.asked.stay, Price::of(&fall.offer));
         let shown = |price: Price| words.money(&Money::new(price.amount, price.currency));
-        let nothing = || words.say("No offer", "ไม่มีข้อเสนอ").to_owned();
+        let nothing = || words.t("No offer").to_owned();
         let mut rows = vec![
-            (words.say("Name", "ชื่อ"), name.to_owned()),
-            (words.say("Check-in", "เช็กอิน"), words.date(stay.check_in.date())),
-            (words.say("Check-out", "เช็กเอาต์"), words.date(stay.check_out.date())),
-            (words.say("Hotel", "โรงแรม"), words.name(&fall.offer.hotel.draft.name)),
-            (words.say("Room", "ห้อง"), words.name(&fall.offer.room_type.draft.name)),
-            (words.say("Before", "ราคาเดิม"), before.map_or_else(nothing, shown)),
-            (words.say("Now", "ราคาปัจจุบัน"), shown(now)),
+            (words.t("Name"), name.to_owned()),
+            (words.t("Check-in"), words.date(stay.check_in.date())),
+            (words.t("Check-out"), words.date(stay.check_out.date())),
+            (words.t("Hotel"), words.name(&fall.offer.hotel.draft.name)),
+            (words.t("Room"), words.name(&fall.offer.room_type.draft.name)),
+            (words.t("Before"), before.map_or_else(nothing, shown)),
+            (words.t("Now"), shown(now)),
         ];
         let currency = fall.asked.compared_in();
         if currency != now.currency
@@ -78,14 +74,9 @@ impl Mailer {
             && let Some(amount) = conversion.of(now.amount)
         {
             let (approx, day) = (shown(Price { amount, currency }), words.date(rates.date.date()));
-            rows.push((
-                words.say("About", "ประมาณ"),
-                format!("{approx} ({}, {day})", rates.source),
-            ));
+            rows.push((words.t("About"), format!("{approx} ({}, {day})", rates.source)));
         }
         let rows = rows.into_iter().map(|(label, value)| (label.to_owned(), value)).collect();
-        Section {
-            title: words.say("Saved search", "การค้นหาที่บันทึกไว้"), rows
-        }
+        Section { title: words.t("Saved search"), rows }
     }
 }

@@ -15,8 +15,8 @@ pub mod error_codes;
 pub mod fuzzing;
 pub mod guarantees;
 pub mod limits;
+pub mod messages;
 pub mod pages;
-pub mod phrases;
 pub mod style;
 
 /// Writes the generated pages. A test only compares them.

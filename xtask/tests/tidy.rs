@@ -6,7 +6,7 @@ use std::fs;
 use xtask::root;
 use xtask::tidy::dependencies::{self, Member};
 use xtask::tidy::{
-    self, codes, error_codes, fuzzing, guarantees, limits, pages, phrases, read_toml, sources,
+    self, codes, error_codes, fuzzing, guarantees, limits, messages, pages, read_toml, sources,
     style, texts,
 };
 
@@ -116,8 +116,11 @@ fn every_error_code_is_in_the_errors_page() {
 
 #[test]
 fn every_text_for_clients_has_its_thai() {
-    let files = sources(root(), &folders()).expect("the sources can be read");
-    none(&phrases::untranslated(&files));
+    let folders = ["engine", "server"].map(str::to_owned);
+    let files =
+        texts(root(), &folders, &["rs", "html", "txt", "po"]).expect("the sources can be read");
+    assert!(files.iter().any(|(path, _)| path.ends_with("th.po")), "the catalogue is missing");
+    none(&messages::untranslated(&files));
 }
 
 #[test]
@@ -150,9 +153,9 @@ fn every_rule_names_tests_that_exist() {
 }
 
 #[test]
-fn every_text_of_a_page_has_its_thai_and_every_asset_exists() {
+fn every_asset_of_a_page_exists() {
     let web = root().join("server/web");
-    let folders = ["src", "templates", "thai"].map(str::to_owned);
-    let files = texts(&web, &folders, &["rs", "html", "tsv"]).expect("the pages can be read");
+    let folders = ["src", "templates"].map(str::to_owned);
+    let files = texts(&web, &folders, &["rs", "html"]).expect("the pages can be read");
     none(&pages::incomplete(&files, &|name| web.join("assets").join(name).is_file()));
 }

@@ -81,12 +81,6 @@ pub fn rows(text: &str, name: &str) -> Vec<Row> {
     table.split(";\n").filter_map(row).collect()
 }
 
-/// The titles of all rows in a file.
-#[must_use]
-pub fn titles(text: &str) -> Vec<String> {
-    PARTS.iter().flat_map(|part| rows(text, part.0)).map(|row| row.title).collect()
-}
-
 fn row(text: &str) -> Option<Row> {
     let (head, rest) = text.trim().strip_prefix('[')?.split_once(']')?;
     let (code, statuses) = head.split_once(',').unwrap_or((head, ""));

@@ -1,55 +1,31 @@
-//! Compares the pages with their Thai catalogue and their assets.
+//! Compares the pages with their assets.
 //!
-//! It reads sources and templates as text. Invariant: every text on a page has one row, every row has
-//! its text, and every asset that is named exists.
+//! It reads sources and templates as text. Invariant: every asset that is named exists.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-/// Complaints, given every text file below `server/web` by its path from there, and whether an asset
-/// exists.
+/// Complaints, given the sources and templates of the pages, and whether an asset exists.
 #[must_use]
 pub fn incomplete(files: &[(PathBuf, String)], has_asset: &dyn Fn(&str) -> bool) -> Vec<String> {
-    let (mut complaints, mut texts, mut rows) = (Vec::new(), BTreeSet::new(), BTreeMap::new());
+    let mut complaints = Vec::new();
     for (path, source) in files {
         let place = path.display();
-        if path.starts_with("thai") {
-            for row in source.lines().filter(|row| !row.is_empty() && !row.starts_with('#')) {
-                let (english, thai) = row.split_once('\t').unwrap_or((row, ""));
-                if thai.is_empty() || gaps(english) != gaps(thai) {
-                    complaints.push(format!("{place}: no Thai with the same gaps for: {english}"));
-                }
-                if rows.insert(english, path).is_some() {
-                    complaints.push(format!("{place}: a second row for: {english}"));
-                }
-            }
-        } else if path.starts_with("src") || path.starts_with("templates") {
-            for text in arguments(source, ".t(") {
-                match text {
-                    Some(text) => drop(texts.insert(text)),
-                    None => complaints.push(format!("{place}: the argument of t is not a literal")),
-                }
-            }
-            let named = [".asset(", ".script(", ".style("].map(|call| arguments(source, call));
-            let missing = named.into_iter().flatten().flatten().filter(|name| !has_asset(name));
-            complaints.extend(missing.map(|name| format!("{place}: there is no asset {name}")));
-        }
+        let named = [".asset(", ".script(", ".style("].map(|call| arguments(source, call));
+        let missing = named.into_iter().flatten().flatten().filter(|name| !has_asset(name));
+        complaints.extend(missing.map(|name| format!("{place}: there is no asset {name}")));
     }
-    let untranslated = texts.iter().filter(|text| !rows.contains_key(text.as_str()));
-    complaints.extend(untranslated.map(|text| format!("thai/: no row for: {text}")));
-    let unused = rows.iter().filter(|(text, _)| !texts.contains(**text));
-    complaints
-        .extend(unused.map(|(text, path)| format!("{}: unused: {text}", Path::display(path))));
     complaints
 }
 
 /// The first argument of each call; `None` if it is not a literal.
-fn arguments(source: &str, call: &str) -> Vec<Option<String>> {
-    source.split(call).skip(1).map(|rest| literal(rest.trim_start().strip_prefix('"')?)).collect()
+pub(super) fn arguments(source: &str, call: &str) -> Vec<Option<String>> {
+    source.split(call).skip(1).map(|rest| literal(rest.trim_start())).collect()
 }
 
-fn literal(source: &str) -> Option<String> {
-    let (mut text, mut rest) = (String::new(), source);
+/// The value of the string literal with which `source` begins.
+pub(super) fn literal(source: &str) -> Option<String> {
+    let mut rest = source.strip_prefix('"')?;
+    let mut text = String::new();
     loop {
         let at = rest.find(['"', '\\'])?;
         text.push_str(&rest[..at]);
@@ -58,15 +34,11 @@ fn literal(source: &str) -> Option<String> {
         rest = match letters.next()? {
             '\n' => letters.as_str().trim_start(),
             letter => {
-                text.push(letter);
+                text.push(if letter == 'n' { '\n' } else { letter });
                 letters.as_str()
             }
         };
     }
-}
-
-fn gaps(text: &str) -> Vec<bool> {
-    (0..10).map(|number| text.contains(&format!("{{{number}}}"))).collect()
 }
 
 #[cfg(test)]
@@ -74,19 +46,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn missing_unused_repeated_and_unequal_rows_are_complaints() {
-        let source = "v.t(\"A \\\n  b\") v.t(\n \"C\") v.t(d) v.t(\"{0} e\") v.script(\"f.js\")";
-        let files = [("src/a.rs", source), ("thai/a.tsv", "# g\nA b\tก\n{0} e\tข\nH\tค\nH\tง\n")];
+    fn a_missing_asset_is_a_complaint() {
+        let files = [("src/a.rs".into(), "v.style(\n \"e.css\") v.script(\"f.js\")".to_owned())];
         assert_eq!(
-            incomplete(&files.map(|(path, text)| (path.into(), text.to_owned())), &|_| false),
-            [
-                "src/a.rs: the argument of t is not a literal",
-                "src/a.rs: there is no asset f.js",
-                "thai/a.tsv: no Thai with the same gaps for: {0} e",
-                "thai/a.tsv: a second row for: H",
-                "thai/: no row for: C",
-                "thai/a.tsv: unused: H",
-            ]
+            incomplete(&files, &|name| name == "e.css"),
+            ["src/a.rs: there is no asset f.js"]
         );
     }
 }

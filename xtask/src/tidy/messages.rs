@@ -12,8 +12,10 @@ use super::pages::{arguments, literal};
 use super::style;
 
 /// The modules that write for operators or for the API description, in English only.
-const ENGLISH_ONLY: &[&str] =
-    &["backup", "cli", "client", "config", "demo", "describe", "mirror", "ops", "testkit", "tools"];
+const ENGLISH_ONLY: &[&str] = &[
+    "backup", "cli", "client", "config", "demo", "describe", "docs", "mirror", "ops", "testkit",
+    "tools",
+];
 
 /// The macros and functions whose arguments are not looked up in a catalogue.
 const NOT_TRANSLATED: &[&str] =

@@ -1,5 +1,6 @@
 //! ARI lines: availability, rates and inventory, as partners write them for a range of nights.
 
+mod checksum;
 mod form;
 pub(crate) mod hotel;
 pub(crate) mod supersede;

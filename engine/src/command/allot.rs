@@ -146,14 +146,18 @@ struct Named {
 }
 
 impl Allot {
+    /// Whether it is within the limits of one command.
+    pub(crate) fn fits(&self) -> bool {
+        let nights: usize = self.lines.iter().map(|line| usize::from(line.span())).sum();
+        self.lines.len() <= ARI_LINES_MAX
+            && nights <= ARI_NIGHTS_MAX
+            && self.source.len() <= SOURCE_BYTES_MAX
+    }
+
     /// Refusals of the whole command, in order: malformed, not found (another partner's), capacity,
     /// the partner's share of it.
     pub(crate) fn apply(&self, writer: &mut Writer) -> Outcome {
-        let nights: usize = self.lines.iter().map(|line| usize::from(line.span())).sum();
-        let fits = self.lines.len() <= ARI_LINES_MAX
-            && nights <= ARI_NIGHTS_MAX
-            && self.source.len() <= SOURCE_BYTES_MAX;
-        if !fits {
+        if !self.fits() {
             return Code::Malformed.into();
         }
         if !self.principal.acts_for(self.partner) {

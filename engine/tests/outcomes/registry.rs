@@ -1,15 +1,16 @@
 //! Transactions on the registry: every answer, and what the state keeps.
 
-use holdfast_engine::ari::{Change, Line, LineOutcome, LineRefusal};
+use holdfast_engine::ari::{Change, Line, LineOutcome, LineRefusal, Target};
 use holdfast_engine::catalogue::HotelStatus;
-use holdfast_engine::command::{AddPartner, AddRoomType, Allot, Along, Transact};
+use holdfast_engine::command::{AddPartner, AddRoomType, Allot, Along, SetVersion, Transact};
 use holdfast_engine::ids::{PartnerId, RoomTypeId};
 use holdfast_engine::limits::{REGISTRY_VALUE_BYTES_MAX, TRANSACTION_ITEMS_MAX};
+use holdfast_engine::money::Amount;
 use holdfast_engine::registry::{Key, Value, Version};
 use holdfast_engine::state::Decoded;
-use holdfast_engine::{Bounds, Code, Command, Outcome, Shares, State, Verb, codec};
+use holdfast_engine::{Bounds, Code, Command, Outcome, Shares, State, Verb, Versioned, codec};
 
-use crate::world::{ADMIN, MINUTE, PARTNER, World, line, night};
+use crate::world::{ADMIN, MINUTE, PARTNER, World, line, night, stay};
 
 const BUYER: PartnerId = PartnerId(77);
 
@@ -170,4 +171,57 @@ fn lines_go_with_a_transaction_once_and_leave_their_outcomes() {
     let stored = world.reader.registry().get(key(2)).unwrap();
     let stored: Vec<LineOutcome> = codec::decode(&stored.value.bytes).unwrap();
     assert_eq!(stored, [LineOutcome::Applied, LineOutcome::Rejected(LineRefusal::BelowZero)]);
+}
+
+/// The lines, on the condition that their nights stay as they are now.
+fn if_unchanged(world: &World, lines: Vec<Line>) -> Along {
+    let checksum = world.reader.ari_checksum(&lines);
+    let allot = Allot { principal: ADMIN, partner: PARTNER, source: String::new(), lines };
+    Along::AllotIfUnchanged { allot, checksum }
+}
+
+#[test]
+fn lines_with_a_precondition_are_written_only_over_the_values_that_were_read() {
+    let (mut world, product) = World::open(5);
+    let rooms = |rooms| line(product, 1, 2, Change { allotment: Some(rooms), ..Change::default() });
+    let price =
+        |minor| line(product, 1, 2, Change { price: Some(Amount(minor)), ..Change::default() });
+    let close = |closed| line(product, 1, 2, Change { closed: Some(closed), ..Change::default() });
+    let close_hotel = |closed| Line { target: Target::Hotel(product.hotel), ..close(closed) };
+    let too_early = if_unchanged(&world, vec![rooms(6)]);
+    assert_eq!(code(&along(&mut world, too_early)), Some(Code::Malformed));
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+
+    // Neither a hold nor a write to other nights is a conflict.
+    let edit = if_unchanged(&world, vec![rooms(6), price(110_000)]);
+    world.hold(product, stay(1, 1), 1);
+    world.offer(product, 3, 4, 9, 90_000);
+    assert!(matches!(along(&mut world, edit), Outcome::Allotted(_)));
+    assert_eq!(world.cell(product.room_type, night(2)).allotment(), 6);
+
+    for (mine, theirs) in [
+        (rooms(7), rooms(8)),
+        (price(120_000), price(130_000)),
+        (rooms(7), close(true)),
+        (close_hotel(false), close_hotel(true)),
+    ] {
+        let edit = if_unchanged(&world, vec![mine]);
+        assert_eq!(world.allot(&[Line { from: night(2), ..theirs }]), [LineOutcome::Applied]);
+        let before = world.reader.ari_checksum(&[mine]);
+        assert!(matches!(along(&mut world, edit), Outcome::Outdated), "{mine:?}");
+        assert_eq!(world.reader.ari_checksum(&[mine]), before);
+    }
+}
+
+#[test]
+fn the_bytes_of_a_precondition_never_change() {
+    let (world, product) = World::open(5);
+    let lines = vec![line(product, 1, 2, Change { allotment: Some(6), ..Change::default() })];
+    // Five open rooms, on two nights.
+    let night = |seed| xxhash_rust::xxh3::xxh3_64_with_seed(&10_u64.to_le_bytes(), seed);
+    let checksum = night(night(0));
+    // After the version of the encoding comes the tag.
+    let bytes = codec::encode(&if_unchanged(&world, lines));
+    assert_eq!(bytes[1..5], [9, 0, 0, 0]);
+    assert!(bytes.ends_with(&checksum.to_le_bytes()));
 }

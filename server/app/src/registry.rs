@@ -230,7 +230,10 @@ impl App {
                 // It may have seen half of another transaction.
                 Err(_) => continue,
             };
-            let is_bulk = matches!(transaction.command.along, Some(Along::Allot { .. }));
+            let is_bulk = matches!(
+                transaction.command.along,
+                Some(Along::Allot { .. } | Along::AllotIfUnchanged { .. })
+            );
             let verb = Verb::Transact(Box::new(transaction.command));
             // A user who signs in is not known when the request arrives.
             let origin = origin::current().zip(transaction.actor);

@@ -9,7 +9,7 @@ use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::registry::{Key, Value};
-use crate::state::Writer;
+use crate::state::{Reader, Writer};
 
 /// The tags are part of the log's format: append only. Where a hotel is not as the server read it,
 /// the refusal is a version mismatch.
@@ -50,6 +50,12 @@ pub enum Along {
         guest: u128,
         keys: Vec<u128>,
     },
+    /// Writes ARI lines if their nights still have this [`Reader::ari_checksum`]. Exists from rules
+    /// 2 on.
+    AllotIfUnchanged {
+        allot: Allot,
+        checksum: u64,
+    },
 }
 
 impl Along {
@@ -58,6 +64,9 @@ impl Along {
         match self {
             Self::AddPartner(add) => add.run(writer),
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
+            Self::AllotIfUnchanged { allot, checksum } => {
+                allot_if_unchanged(writer, allot, *checksum)
+            }
             Self::ChangeHotel(change) => change.run(writer),
             Self::Pay(pay) => pay.run(writer),
             Self::DestroyKeys { guest, keys } => {
@@ -100,6 +109,17 @@ fn allot_and_record(writer: &mut Writer, allot: &Allot, key: Key) -> Outcome {
         writer.write_registry(&[(key, Some(value))]);
     }
     outcome
+}
+
+fn allot_if_unchanged(writer: &mut Writer, allot: &Allot, checksum: u64) -> Outcome {
+    let reader = Reader { shared: Arc::clone(&writer.shared) };
+    if !reader.rules().at_least(2) || !allot.fits() {
+        return Code::Malformed.into();
+    }
+    if reader.ari_checksum(&allot.lines) != checksum {
+        return Code::VersionMismatch.into();
+    }
+    allot.apply(writer)
 }
 
 fn as_read(writer: &Writer, hotel: HotelIx, version: u32) -> Result<Arc<Hotel>, Code> {

@@ -128,6 +128,7 @@ impl Words<'_> {
             Along::Transfer { hotel, to, .. } => format!("give {} to {to}", self.hotel(*hotel)),
             Along::DestroyKeys { keys, .. } => format!("destroy {} of a guest's keys", keys.len()),
             Along::Allot { allot, .. } => format!("import: {}", self.allot(allot)),
+            Along::AllotIfUnchanged { allot, .. } => format!("calendar: {}", self.allot(allot)),
             Along::Pay(pay) => payment(pay),
         });
         let notes = notes.iter().map(|note| format!("record {}: {}", note.subject, note.action));

@@ -5,6 +5,7 @@
 //! `cases` has one request for each operation.
 
 mod accounts;
+mod calendar;
 mod callers;
 mod cases;
 mod gate;

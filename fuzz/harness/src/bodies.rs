@@ -11,6 +11,7 @@ use holdfast_contract::account::{
 use holdfast_contract::api_key::ApiKeyBody;
 use holdfast_contract::block::{BlockBody, BlockPatch};
 use holdfast_contract::booking::BookingBody;
+use holdfast_contract::calendar_edit::{CalendarEditBody, CalendarUndoBody};
 use holdfast_contract::cause::NoShowBody;
 use holdfast_contract::change::ChangeBody;
 use holdfast_contract::check::Check;
@@ -94,6 +95,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,
         b"BlockPatch" => _ = parse::<BlockPatch>(body)?,
         b"BookingBody" => _ = parse::<BookingBody>(body)?.check()?,
+        b"CalendarEditBody" => _ = parse::<CalendarEditBody>(body)?.check()?,
+        b"CalendarUndoBody" => _ = parse::<CalendarUndoBody>(body)?,
         b"ChangeBody" => _ = parse::<ChangeBody>(body)?.check()?,
         b"ExtendBody" => _ = parse::<ExtendBody>(body)?.check()?,
         b"ForgotBody" => _ = email(&parse::<ForgotBody>(body)?.email)?,

@@ -116,6 +116,8 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(photos::create, photos::list))
         .routes(routes!(photos::read, photos::change, photos::delete))
         .routes(routes!(inventory::read))
+        .routes(routes!(calendar::edit))
+        .routes(routes!(calendar::undo))
         .merge(imports::router())
         .routes(routes!(bookings::of_hotel::list))
         .routes(routes!(reports::daily))

@@ -8,6 +8,7 @@ use holdfast_engine::{Reader, Refusal};
 use holdfast_replication::SubmitError;
 
 use crate::catalogue::ready::Missing;
+use crate::inventory::CalendarError;
 use crate::partners;
 use crate::refused::{Decided, Refused};
 
@@ -45,6 +46,7 @@ pub enum Error {
     HotelIncomplete(Vec<Missing>),
     /// Guests could then book nothing at a hotel that is on sale.
     LastOffering,
+    Calendar(Box<CalendarError>),
     Key(KeyError),
     Payment(PaymentError),
     Unavailable(Unavailable),
@@ -193,6 +195,12 @@ impl Error {
                 Unavailable::OutcomeUnknown { keyed }
             }
         })
+    }
+}
+
+impl From<CalendarError> for Error {
+    fn from(error: CalendarError) -> Self {
+        Self::Calendar(Box::new(error))
     }
 }
 

@@ -5,7 +5,6 @@
 //! nor JSON documents.
 
 pub mod app;
-pub mod ari;
 pub mod bookings;
 pub mod catalogue;
 pub mod clock;
@@ -21,6 +20,7 @@ pub mod hotel_names;
 pub mod idempotency;
 pub mod instant;
 pub mod jobs;
+pub mod inventory;
 pub mod limits;
 pub mod offers;
 pub mod origin;

@@ -120,6 +120,12 @@ pub const AROUND_HOTEL_M: u32 = 5_000;
 /// How long replaced reference rates are kept for the later pages of searches, in milliseconds.
 pub const FX_REPLACED_MS_KEPT: u64 = 24 * 60 * 60 * 1_000;
 
+/// Nights, in all rows, that one change of the calendar writes.
+pub const CALENDAR_CELLS_CHANGED_MAX: usize = 250_000;
+
+/// The factor by which a change of the calendar raises or lowers a price without asking again.
+pub const CALENDAR_PRICE_FACTOR_MAX: i64 = 3;
+
 /// How often a transaction is decided while others change what it reads; then the answer is 503.
 pub const TRANSACTION_ATTEMPTS_MAX: usize = 64;
 

@@ -228,6 +228,12 @@ pub enum Day {
     Sun,
 }
 
+impl Day {
+    pub fn set_of(days: &[Self]) -> Weekdays {
+        Weekdays(days.iter().fold(0, |set, day| set | 1 << (*day as u8)))
+    }
+}
+
 /// What to do if an allotment is lower than the committed rooms.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
@@ -257,9 +263,7 @@ impl Line<'_> {
         let date = |pointer: &str, text: &str| {
             text.parse::<Night>().map_err(|error| Refusal::new("date.invalid", pointer, error))
         };
-        let days = self.days.as_ref().map_or(Weekdays::ALL, |days| {
-            Weekdays(days.iter().fold(0, |set, day| set | 1 << (*day as u8)))
-        });
+        let days = self.days.as_deref().map_or(Weekdays::ALL, Day::set_of);
         let from = date("/from", &self.from)?;
         Ok((from, if self.to == self.from { from } else { date("/to", &self.to)? }, days))
     }

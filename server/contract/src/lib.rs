@@ -12,6 +12,7 @@ pub mod availability;
 pub mod block;
 pub mod booking;
 pub mod calendar;
+pub mod calendar_edit;
 pub mod cause;
 pub mod change;
 pub mod check;

@@ -19,6 +19,9 @@ pub const BYTES_PER_CHARACTER: usize = 9;
 /// Longest description, in grapheme clusters.
 pub const DESCRIPTION_GRAPHEMES_MAX: usize = 4_000;
 
+/// Bytes of the inverse of a change of the calendar; a larger change cannot be undone.
+pub const UNDO_BYTES_MAX: usize = 64 * 1024;
+
 /// Longest list of amenities or beds.
 pub const LIST_ITEMS_MAX: usize = 64;
 

@@ -8,23 +8,21 @@
 
 mod ahead;
 mod apply;
-mod bounds;
+pub(crate) mod bounds;
 pub mod options;
 mod read;
 mod read_back;
-mod replies;
-mod streams;
+pub(crate) mod replies;
+pub(crate) mod streams;
 
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
-use holdfast_app::ari::Source;
-use holdfast_app::partners::Status;
+use holdfast_app::inventory::Source;
 use holdfast_app::{origin, waits};
 use holdfast_ari::{Names, Options};
 use holdfast_contract::ari::{DateOrder, Line, ReplyLine, SourceView};
 use holdfast_contract::message;
 use holdfast_contract::problem::{Document, Problem};
-use holdfast_engine::ids::PartnerId;
 use http::{StatusCode, header};
 use serde::Deserialize;
 use tokio::time::timeout;
@@ -34,7 +32,6 @@ use utoipa_axum::routes;
 use self::apply::{Applier, Terms};
 use self::bounds::Bounds;
 use self::read::LineReader;
-use self::streams::Place;
 use super::arrival::pace_of;
 use super::query::Query;
 use super::reply::Reply;
@@ -45,7 +42,6 @@ use crate::envelope::streamed;
 use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use crate::state::AppState;
 
-pub use self::read_back::{digest_of_hotel, spreadsheet};
 pub use self::streams::Streams;
 
 /// The only door whose body is a stream.
@@ -127,7 +123,7 @@ pub async fn stream_lines(
     let expects = request.headers().contains_key(header::EXPECT);
     let language = language::asked(&request);
     let pace = pace_of(request.extensions());
-    let place = open_stream(&state, Some(partner.org))?;
+    let place = state.open_stream(Some(partner.org))?;
     let permission = Lasting::of(&request)?;
     let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
     let names = Names::new(state.reader().clone(), partner.org, None);
@@ -147,18 +143,6 @@ pub async fn stream_lines(
     let mut response = (streamed(NDJSON), body).into_response();
     language::declare(response.headers_mut(), language);
     Ok(response)
-}
-
-/// A place for a stream of this organisation, or of an admin.
-fn open_stream(state: &AppState, org: Option<PartnerId>) -> Result<Place, Problem> {
-    // No organisation has these ids.
-    const PENDING: PartnerId = PartnerId(0);
-    const ADMINS: PartnerId = PartnerId(1);
-    state.streams().open(match org {
-        // Anybody can found an organisation, so all pending ones have one share in common.
-        Some(org) if state.app().partner_status(org) == Status::Pending => PENDING,
-        org => org.unwrap_or(ADMINS),
-    })
 }
 
 fn source_name(given: Option<&str>) -> Result<String, Problem> {

@@ -19,6 +19,7 @@ pub mod direct;
 pub mod door_threads;
 pub mod envelope;
 pub mod etag;
+mod export;
 pub mod head;
 pub mod idempotency;
 mod kept;

@@ -12,7 +12,6 @@ use holdfast_app::origin;
 use holdfast_contract::problem::Problem;
 use http::{HeaderMap, Method, Uri, header};
 
-pub use crate::ari::{digest_of_hotel, spreadsheet};
 pub use crate::arrival::ClientNetwork;
 use crate::auth::{Access, Principal, extract};
 pub use crate::body::read as read_body;

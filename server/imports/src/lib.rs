@@ -15,6 +15,7 @@ pub mod limits;
 mod queue;
 mod read;
 mod report;
+mod review;
 mod runner;
 mod stored;
 mod sweep;
@@ -33,6 +34,7 @@ use self::files::Files;
 pub use self::inbox::Inbox;
 pub use self::job::{Job, Reading};
 use self::queue::Transfers;
+pub use self::review::{Review, ReviewedFile, Verdict};
 
 /// The imports, as one node takes part in them.
 pub struct Imports {

@@ -43,6 +43,9 @@ pub const JOBS_RUNNING_MAX: usize = 4;
 pub const STEP_LINES_MAX: usize = 512;
 /// Nights, in all calendars, after which a command of a job takes no further line.
 pub const STEP_NIGHTS_MAX: u32 = 32_768;
+/// How long an action waits for the end of an import before it shows its progress, in milliseconds.
+pub const IMPORT_WAIT_MS_MAX: u64 = 3_000;
+
 /// How often the leader looks for new jobs.
 pub const JOBS_LOOK_EVERY: Duration = Duration::from_millis(100);
 /// The pause after a job was interrupted.

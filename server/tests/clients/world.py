@@ -43,6 +43,7 @@ OUTBOX = pathlib.Path("data/outbox")
 LINES = "application/x-ndjson"
 IMPORT = "/v1/hotels/{id}/inventory/import"
 UPLOAD = "/v1/uploads/{token}"
+EDIT = "/v1/hotels/{id}/calendar/edit"
 
 
 def day(later):
@@ -100,6 +101,7 @@ BEFORE = {
     "post /v1/partner": REGISTERED,
     "post /v1/hotels/{id}/submit": DRAFT,
     f"post {IMPORT}": UPLOADED,
+    "post /v1/hotels/{id}/calendar/undo": [*LIVE, ("post", EDIT, {})],
     "post /v1/hotels": LIVE,
     "post /v1/admin/hotels/{id}/approve": PENDING,
     "post /v1/bookings/{id}/check-in": EXPECTED,
@@ -195,6 +197,8 @@ class World:
             parts["body"] = self.real(media["example"]) | (said or {})
             if "email" in parts["body"]:
                 parts["body"]["email"] = self.email
+            if "undo" in parts["body"]:
+                parts["body"]["undo"] = self.made["undo"]
             if path.startswith("/v1/promo-codes"):
                 parts["body"]["code"] = self.code
             if path == "/v1/promo-codes" and ROLE == "admin":
@@ -278,6 +282,8 @@ class World:
             made = reply.json()
             if "upload" in made and "object" in made:
                 self.made |= {"upl": made["object"], "hfu": made["upload"]["url"].rsplit("/", 1)[-1]}
+            if "undo" in made:
+                self.made["undo"] = made["undo"]
             if "access_token" in made:
                 self.made |= {"access": made["access_token"], "hfr": made["refresh_token"]}
             made = made.get("user") or made.get("change") or made.get("items", [made])[0]

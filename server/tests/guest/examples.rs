@@ -96,6 +96,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&guest, "post", "/v1/holds/{id}/extend", "hold"),
         (&guest, "post", "/v1/bookings", ""),
         (&guest, "patch", "/v1/bookings/{id}", "bkg"),
+        (&partner, "post", "/v1/hotels/{id}/calendar/edit", "htl"),
         (&partner, "post", "/v1/hotels/{id}/blocks", "htl"),
         (&partner, "patch", "/v1/blocks/{id}", "blk"),
         (&admin, "post", "/v1/admin/hotels/{id}/suspend", "htl"),

@@ -15,9 +15,10 @@ use crate::writes::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
 };
 
-/// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, or their
-/// answer must not be stored.
-pub const KEYLESS_POSTS: [&str; 2] = ["POST /v1/ari", "POST /v1/auth/"];
+/// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, their
+/// answer must not be stored, or a retry changes nothing.
+pub const KEYLESS_POSTS: [&str; 3] =
+    ["POST /v1/ari", "POST /v1/auth/", "POST /v1/hotels/{id}/calendar/"];
 
 /// A request that succeeds with `status`.
 #[derive(Clone, Debug)]
@@ -264,6 +265,18 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
                 |closed| json!([{"hotel": hotel, "from": night, "to": night, "closed": closed}]);
             let path = format!("/v1/hotels/{hotel}/inventory/import");
             Case::new(operation, &owner, path, 202).says(file(true)).or(file(false))
+        }
+        "POST /v1/hotels/{id}/calendar/edit" | "POST /v1/hotels/{id}/calendar/undo" => {
+            let hotel = world.whole_hotel().await;
+            let night = world.night(5);
+            let edit = json!({"rows": [hotel], "from": night, "to": night, "closed": true});
+            let path = format!("/v1/hotels/{hotel}/calendar/edit");
+            if operation.ends_with("/edit") {
+                return Case::new(operation, &owner, path, 200).says(edit);
+            }
+            let undo = world.posts(&owner, &path, &edit).await.field("undo").unwrap();
+            let path = format!("/v1/hotels/{hotel}/calendar/undo");
+            Case::new(operation, &owner, path, 200).says(json!({"undo": undo}))
         }
         "POST /v1/hotels/{id}/blocks" => {
             let case =

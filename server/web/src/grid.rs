@@ -3,15 +3,13 @@
 mod asked;
 mod calendar;
 mod change;
-mod edit;
 mod face;
 mod import;
 mod job;
 mod nights;
-mod rows;
+mod refusals;
 mod sheet;
 mod terms;
-mod warnings;
 
 use crate::prelude::*;
 

@@ -54,22 +54,15 @@ pub const BEDS_ADDED_MAX: usize = 4;
 pub const PRICE_NIGHTS_SOUGHT: u16 = 366;
 /// Room types and rate plans on one page of a hotel's calendar.
 pub const CALENDAR_ROWS_MAX: usize = 200;
-/// Nights, in all rows, that one change of the calendar writes.
-pub const CALENDAR_CELLS_CHANGED_MAX: usize = 250_000;
 /// Nights that a warning of the calendar names.
 pub const CALENDAR_NIGHTS_NAMED_MAX: usize = 3;
-/// The factor by which a change of the calendar raises or lowers a price without asking again.
-pub const CALENDAR_PRICE_FACTOR_MAX: i64 = 3;
-/// Bytes of the inverse of a change of the calendar; a larger change cannot be undone.
-pub const UNDO_BYTES_MAX: usize = 64 * 1024;
-/// The same without JavaScript, where the inverse travels in the page's address.
+/// Bytes of the inverse of a change of the calendar without JavaScript, where it travels in the
+/// page's address.
 pub const UNDO_BYTES_IN_ADDRESS_MAX: usize = 2_000;
 /// A hotel's imports that its page lists.
 pub const IMPORTS_LISTED_MAX: usize = 10;
 /// Changes on one page of a dry run.
 pub const IMPORT_CHANGES_SHOWN_MAX: usize = 100;
-/// How long an action waits for the end of an import before it shows its progress, in milliseconds.
-pub const IMPORT_WAIT_MS_MAX: u64 = 3_000;
 /// Nights on one page of reports.
 pub const REPORT_PAGE_NIGHTS_MAX: u16 = 366;
 /// Rows in each list of a hotel's day.

@@ -46,6 +46,12 @@ fn of(method: &str, path: &str) -> Option<Value> {
         ("post", "/v1/hotels") | ("put", "/v1/hotels/{id}") => hotel(),
         ("post", "/v1/hotels/{id}/room-types") | ("put", "/v1/room-types/{id}") => room_type(),
         ("post", "/v1/room-types/{id}/rate-plans") | ("put", "/v1/rate-plans/{id}") => rate_plan(),
+        ("post", "/v1/hotels/{id}/calendar/edit") => json!({
+            "rows": [RATE_PLAN], "from": "2027-04-12", "to": "2027-04-16", "price": 320_000,
+        }),
+        ("post", "/v1/hotels/{id}/calendar/undo") => {
+            json!({"undo": "5f0c1e7a9b3d4c2e8a6f0b1d3c5e7a90-2864434397-p0.20920.20924.127.2_250000"})
+        }
         ("post", "/v1/hotels/{id}/blocks") => block(),
         ("patch", "/v1/blocks/{id}") => json!({"name": "Wedding of May and Nok"}),
         ("post" | "put", "/v1/promo-codes" | "/v1/promo-codes/{code}") => promo(),

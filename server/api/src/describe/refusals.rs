@@ -215,6 +215,13 @@ fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
         ("get", "/v1/hotels/{id}/calendar" | "/v1/hotels/{id}/inventory") => {
             vec![&["date.invalid", "date.order"]]
         }
+        ("post", "/v1/hotels/{id}/calendar/edit") => vec![
+            &["calendar.refused", "calendar.warning", "precondition.failed"],
+            &["date.invalid", "date.order"],
+        ],
+        ("post", "/v1/hotels/{id}/calendar/undo") => {
+            vec![&["calendar.refused", "precondition.failed"]]
+        }
         ("get", _) if path.contains("/reports/") => {
             vec![&["date.invalid", "date.order", "instant.invalid"]]
         }

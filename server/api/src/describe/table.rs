@@ -304,6 +304,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("PaymentView.to_refund", "What the hotel has to return by hand.", Plain),
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),
     ("CellView.version", "Use this as `as_of_version` when you write `available`.", Position),
+    ("CalendarEditBody.rows", "The ids of the hotel, room types and rate plans to write.", Pattern("^(htl|rt|rp)_[0-7][0-9a-hjkmnp-tv-z]{25}$")),
     ("AriLine.min_stay_arrival", "Nights; 0 for no limit.", Plain),
     ("AriLine.max_stay_arrival", "Nights; 0 for no limit.", Plain),
     ("AriLine.min_stay_through", "Nights; 0 for no limit.", Plain),

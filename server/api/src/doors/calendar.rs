@@ -1,13 +1,17 @@
-//! A hotel's calendar: up to a year of days in one request.
+//! A hotel's calendar: guests read up to a year of days in one request, and partners edit it.
 
 use axum::extract::State;
-use holdfast_app::Error;
+use holdfast_app::inventory::Warning;
+use holdfast_app::{origin, waits};
 use holdfast_contract::calendar::{CalendarParams, CalendarView};
+use holdfast_contract::calendar_edit::{
+    CalendarEditBody, CalendarEditView, CalendarUndoBody, CalendarUndoView,
+};
 use holdfast_contract::language::Language;
 use holdfast_contract::problem::{Document, Problem};
-use holdfast_engine::calendar::Span;
 use holdfast_engine::ids::HotelId;
-use holdfast_http::auth::MaybePrincipal;
+use holdfast_http::auth::{MaybePrincipal, Partner};
+use holdfast_http::body::Json;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
@@ -27,13 +31,62 @@ pub async fn read(
     headers: HeaderMap,
     Query(params): Query<CalendarParams>,
 ) -> Result<Reply, Problem> {
-    let (from, to, adults) = params.check()?;
-    let (hotel, _) = state.app().visible_hotel(principal.as_deref(), id)?;
-    let reader = state.reader();
-    let span = Span { hotel: hotel.ix, from, to, adults };
-    let days =
-        reader.calendar(span, state.now_ms()).map_err(|refused| Error::judged(refused, reader))?;
     let language = Language::choose(params.lang, &headers);
-    let reply = Reply::ok(&CalendarView::of(&hotel, adults, &days, language)).language(language);
-    Ok(reply.by_caller().kept(Keep::Reader))
+    let calendar = state.app().calendar(principal.as_deref(), id, &params, language)?;
+    Ok(Reply::ok(&calendar).language(language).by_caller().kept(Keep::Reader))
+}
+
+/// Edit a hotel's calendar
+///
+/// Writes the same values to some nights of the hotel, its room types or its rate plans.
+/// Restrictions go to every rate plan beneath a named row. With `expected_digest`, the reply is 412
+/// if somebody has changed these nights since you read them, through whichever node.
+///
+/// An edit that overbooks, changes a price by more than a factor of three, is overridden by prices
+/// by occupancy or is too large to be undone needs `accept_warnings`. No `Idempotency-Key` is needed:
+/// a retry finds its values, changes nothing, and has no `undo`.
+#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/edit", tag = "ari",
+    request_body = CalendarEditBody, params(("id" = String, Path)),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = CalendarEditView), (status = "default", body = Document)))]
+pub async fn edit(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<HotelId>,
+    Json(body): Json<CalendarEditBody>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&partner.principal).own_hotel(id)?;
+    let request = body.check()?;
+    let app = state.app().clone();
+    let work = origin::inherit(Box::pin(async move {
+        let caller = app.on_behalf_of(&partner.principal);
+        let done = caller.edit_calendar(&hotel, &request, |_: &[Warning]| true).await;
+        done.map_err(Problem::from)
+    }));
+    let done = waits::outside(state.lanes().bulk().run(work)).await?;
+    Ok(Reply::ok(&done.made).done(&done))
+}
+
+/// Undo an edit of a hotel's calendar
+///
+/// Puts back the values that the edit replaced. Only the user or API key that made the edit can
+/// undo it. The reply is 412 if its nights have been changed again. A retry changes nothing.
+#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/undo", tag = "ari",
+    request_body = CalendarUndoBody, params(("id" = String, Path)),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = CalendarUndoView), (status = "default", body = Document)))]
+pub async fn undo(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<HotelId>,
+    Json(body): Json<CalendarUndoBody>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&partner.principal).own_hotel(id)?;
+    let app = state.app().clone();
+    let work = origin::inherit(Box::pin(async move {
+        let caller = app.on_behalf_of(&partner.principal);
+        caller.undo_calendar_edit(&hotel, &body.undo).await.map_err(Problem::from)
+    }));
+    let done = waits::outside(state.lanes().bulk().run(work)).await?;
+    Ok(Reply::ok(&done.made).done(&done))
 }

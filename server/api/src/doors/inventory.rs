@@ -1,12 +1,12 @@
 //! The inventory of a hotel: the counters of every room type and night.
 
 use axum::extract::State;
+use holdfast_app::inventory::CellPlace;
 use holdfast_contract::inventory::CellView;
 use holdfast_contract::language::Language;
 use holdfast_contract::message;
 use holdfast_contract::page;
 use holdfast_contract::page::Page;
-use holdfast_contract::position::position_text;
 use holdfast_contract::problem::{Document, Problem};
 use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;
@@ -37,9 +37,6 @@ pub struct Range {
     lang: Option<Language>,
 }
 
-/// A room type, by its position, and one of its nights.
-type Place = (u32, Night);
-
 impl Range {
     pub(super) fn nights(&self) -> Result<(Night, Night), Problem> {
         nights(&self.from, &self.to)
@@ -50,14 +47,14 @@ impl Range {
     }
 
     /// The last item of the previous page.
-    pub(super) fn after(&self) -> Result<Option<Place>, Problem> {
+    pub(super) fn after(&self) -> Result<Option<CellPlace>, Problem> {
         let Some(cursor) = &self.cursor else { return Ok(None) };
         let [a, b, c, d, night @ ..] = page::decode_cursor::<6>(cursor)?;
         Ok(Some((u32::from_be_bytes([a, b, c, d]), Night(u16::from_be_bytes(night)))))
     }
 }
 
-pub(super) fn key((room_type, night): Place) -> [u8; 6] {
+pub(super) fn key((room_type, night): CellPlace) -> [u8; 6] {
     let ([a, b, c, d], [e, f]) = (room_type.to_be_bytes(), night.0.to_be_bytes());
     [a, b, c, d, e, f]
 }
@@ -93,22 +90,7 @@ pub async fn read(
     let (from, to) = range.nights()?;
     let most = range.page_size()?;
     let after = range.after()?;
-    let reader = state.reader();
-    let room_types = hotel.room_types.iter().filter(|ix| after.is_none_or(|after| ix.0 >= after.0));
-    let room_types = room_types.filter_map(|ix| reader.room_type(*ix)).filter(|it| !it.removed);
-    let cells = room_types.flat_map(|room_type| {
-        // Read the version before the cells: concurrent changes then make it too old, never too
-        // new.
-        let version = position_text(reader.promised_at(room_type.ix));
-        let (ix, id) = (room_type.ix.0, room_type.id.to_string());
-        let seen = after.filter(|after| after.0 == ix);
-        let from = seen.map_or(from, |(_, night)| from.max(night.plus(1)));
-        let cells = reader.cells(room_type.ix, from, to);
-        let withdrawn = reader.out_of_order(room_type.ix);
-        cells.into_iter().map(move |(night, cell)| {
-            let rooms = (cell, withdrawn.given(night, cell));
-            (key((ix, night)), CellView::of(&id, night, rooms, &version))
-        })
-    });
+    let cells = state.app().inventory_cells(&hotel, from, to, after);
+    let cells = cells.map(|(place, cell)| (key(place), cell));
     Ok(Reply::ok(&page::cut(most, cells)))
 }

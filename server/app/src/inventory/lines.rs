@@ -7,7 +7,7 @@ use holdfast_engine::command::Allot;
 use holdfast_engine::ids::PartnerId;
 use holdfast_engine::{Command, Outcome, Principal, Verb};
 
-use crate::app::{App, Done};
+use crate::app::{App, Applied, Done};
 use crate::error::Error;
 
 /// Who writes the lines. `seq` numbers count per source.
@@ -19,15 +19,28 @@ pub struct Source {
     pub name: String,
 }
 
+impl Source {
+    /// A source whose lines have no numbers, so that none of them is stale.
+    pub const fn unnumbered(partner: PartnerId, principal: Principal) -> Self {
+        Self { partner, principal, name: String::new() }
+    }
+
+    /// The command that writes these lines.
+    pub fn allot(&self, lines: Vec<Line>) -> Allot {
+        Allot { principal: self.principal, partner: self.partner, source: self.name.clone(), lines }
+    }
+}
+
 /// Writes lines as one command, waiting for room in the log's queue; one outcome for each line.
 pub async fn submit(
     app: &App,
     source: &Source,
     lines: Vec<Line>,
 ) -> Result<Done<Arc<[LineOutcome]>>, Error> {
-    let Source { partner, principal, ref name } = *source;
-    let allot = Allot { principal, partner, source: name.clone(), lines };
-    let applied = app.submit_bulk(Command::plain(Verb::Allot(allot))).await?;
+    line_outcomes(app.submit_bulk(Command::plain(Verb::Allot(source.allot(lines)))).await?)
+}
+
+pub(super) fn line_outcomes(applied: Applied) -> Result<Done<Arc<[LineOutcome]>>, Error> {
     applied.of_kind(|outcome| match outcome {
         Outcome::Allotted(outcomes) => Ok(outcomes),
         other => Err(other),

@@ -5,13 +5,12 @@
 
 use std::collections::HashMap;
 
+use holdfast_contract::calendar_edit::{Field, Nights, UNSET, Values};
 use holdfast_engine::ari::{Change, Line, OnConflict};
 use holdfast_engine::civil::Weekdays;
 use holdfast_engine::{Night, Reader};
 
-use super::rows::{Field, Nights, Row, Stored, UNSET, mix};
-
-pub type Values = Vec<(Field, i64)>;
+use super::rows::{Row, Stored, mix};
 
 /// The same values for some nights of one row.
 #[derive(Debug, Clone)]
@@ -80,9 +79,26 @@ impl Edit {
         Self(steps)
     }
 
-    /// A checksum of the cells that it writes, as they are now.
+    /// A checksum of the cells that it writes, as they will be after `pending`, which must cover
+    /// its nights. Derived prices are left out: they are not written, and follow their parents.
+    pub fn mark_after(&self, pending: &Self, reader: &Reader) -> u32 {
+        let mut mark = 1;
+        for Step { row, nights, .. } in &self.0 {
+            let pending = pending.0.iter().find(|step| step.row.target() == row.target());
+            let is_written = |field: &&Field| **field != Field::Price || !row.is_derived();
+            for (_, stored) in row.read(reader, *nights) {
+                for field in row.fields().iter().filter(is_written) {
+                    let value = pending.and_then(|step| step.value(*field));
+                    mark = mix(mark, value.unwrap_or(stored.get(*field)));
+                }
+            }
+        }
+        mark
+    }
+
+    /// The same checksum of the cells as they are now.
     pub fn mark(&self, reader: &Reader) -> u32 {
-        self.0.iter().map(|step| step.row.mark(reader, step.nights).into()).fold(1, mix)
+        self.mark_after(&Self::default(), reader)
     }
 
     pub fn lines(&self, on_conflict: OnConflict) -> Vec<Line> {

@@ -5,8 +5,10 @@
 mod incomplete;
 
 use holdfast_app::error::{Error, KeyError, PaymentError, Unavailable};
+use holdfast_app::inventory::{CalendarError, UnusedValue, Warning};
 use holdfast_app::limits::PERSONAL_BYTES_MAX;
 use holdfast_app::refused::{self, Decided, Layer, NearestStay, Price, Refused};
+use holdfast_engine::ari::LineRefusal;
 use holdfast_engine::refusal::{Cap, Reason};
 use holdfast_engine::{Code, Night};
 use http::StatusCode;
@@ -74,6 +76,7 @@ impl From<Error> for Problem {
                 "hotel.incomplete",
                 "The hotel is on sale and would have nothing to book. Add a replacement first.",
             ),
+            Error::Calendar(error) => of_calendar(*error),
             Error::Key(error) => of_key(error),
             Error::Payment(error) => of_payment(&error),
             Error::Unavailable(error) => of_unavailable(error),
@@ -105,6 +108,75 @@ fn line_not_found(line: usize, what: &str) -> Problem {
     let error = FieldError::new(pointer, &problem.code, problem.message.clone());
     problem.errors = vec![error];
     problem
+}
+
+fn of_calendar(error: CalendarError) -> Problem {
+    let invalid = |pointer: &str, refusal: LineRefusal| {
+        Problem::field(pointer, "field.invalid", crate::ari::Refusal::from(refusal).detail)
+    };
+    match error {
+        CalendarError::NightOutside { pointer, sellable } => {
+            let detail = format!("must be between {} and {}", sellable.from, sellable.to);
+            Problem::field(pointer, "field.range", detail)
+        }
+        CalendarError::NightsReversed => {
+            Problem::field("/to", "date.order", "must not be before `from`")
+        }
+        CalendarError::NoWeekday => invalid("/days", LineRefusal::NoWeekday),
+        CalendarError::NoValue => invalid("/rows", LineRefusal::NothingToWrite),
+        CalendarError::OutOfRange { field, range } => {
+            let detail = format!("must be between {} and {}", range.start(), range.end());
+            Problem::field(field.pointer(), "field.range", detail)
+        }
+        CalendarError::UnknownRow => {
+            let detail = "must be ids of this hotel, its room types or its rate plans";
+            Problem::field("/rows", "field.invalid", detail)
+        }
+        CalendarError::Unused { field, why } => {
+            let refusal = match why {
+                UnusedValue::NeedsRoomType => LineRefusal::HotelTakesClosedOnly,
+                UnusedValue::DerivedPrice => LineRefusal::DerivedPrice,
+                UnusedValue::NeedsRatePlan | UnusedValue::NeedsRatePlanBesideRooms => {
+                    LineRefusal::NeedsRatePlan
+                }
+            };
+            invalid(field.pointer(), refusal)
+        }
+        CalendarError::TooManyCells => {
+            let detail = "That is too much for one change. Choose fewer nights.";
+            Problem::field("/to", "field.range", detail)
+        }
+        CalendarError::Stale(_) | CalendarError::UndoStale => Problem::version_mismatch(),
+        CalendarError::Warned(warnings) => {
+            Problem::invalid(warnings.iter().map(of_warning).collect())
+        }
+        CalendarError::ValueRefused { field, refusal } => invalid(field.pointer(), refusal),
+        CalendarError::Refused(refusal) => {
+            Problem::conflict("calendar.refused", crate::ari::Refusal::from(refusal).detail)
+        }
+        CalendarError::PartlySaved => Problem::conflict(
+            "calendar.refused",
+            "Only a part was saved, because the hotel changed at the same moment. Check the \
+             calendar, and save again.",
+        ),
+        CalendarError::UndoInvalid => {
+            Problem::field("/undo", "field.invalid", "This change can no longer be undone.")
+        }
+    }
+}
+
+fn of_warning(warning: &Warning) -> FieldError {
+    let (pointer, detail) = match warning {
+        Warning::Overbooked(_) => ("/allotment", "More rooms than that are already held or sold."),
+        Warning::PriceJump { .. } => ("/price", "The price is far from the present one."),
+        Warning::OccupancyPrices(_) => ("/price", "Prices by number of adults apply instead."),
+        Warning::TooLargeToUndo => ("/to", "This change is too large to be undone."),
+    };
+    FieldError {
+        pointer: pointer.to_owned(),
+        code: "calendar.warning".to_owned(),
+        detail: detail.to_owned(),
+    }
 }
 
 fn of_key(error: KeyError) -> Problem {

@@ -6,8 +6,8 @@
 
 use std::time::Duration;
 
-use holdfast_app::ari::{self, Source};
 use holdfast_app::clock;
+use holdfast_app::inventory::{self, Source};
 use holdfast_ari::{Row, Tally};
 use holdfast_contract::ari::{Refusal, Summary};
 use holdfast_contract::json::push_line;
@@ -150,7 +150,7 @@ impl Applier {
             self.results(batch, &[], self.state.reader().applied_index())
         } else {
             self.terms.permission.check(&self.state).await?;
-            let done = ari::submit(self.state.app(), &self.source, lines).await;
+            let done = inventory::submit(self.state.app(), &self.source, lines).await;
             let done = done.map_err(Problem::from)?;
             self.results(batch, &done.made, done.index)
         };

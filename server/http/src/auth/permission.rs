@@ -88,6 +88,7 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["ari"] | ["ari", "digest"] | ["hotels", "inventory"] | ["rate-plans", "history"] => {
             (&[Scope::AriRead], &[Scope::AriWrite])
         }
+        ["hotels", "calendar", "edit" | "undo"] => (&[], &[Scope::AriWrite]),
         ["imports", ..] | ["hotels", "inventory", "import"] => {
             (&[Scope::AriRead, Scope::AriWrite], &[Scope::AriWrite])
         }

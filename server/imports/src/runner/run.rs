@@ -4,6 +4,7 @@
 //! two runs, such as an old and a new leader's, only the one that claimed last can write.
 
 use holdfast_app::error::Unavailable;
+use holdfast_app::inventory::Source;
 use holdfast_app::partners::Status;
 use holdfast_app::registry::{Row, Transaction};
 use holdfast_app::{Error, origin};
@@ -123,8 +124,7 @@ impl<'a> Run<'a> {
     }
 
     fn allot(&self, lines: Vec<Line>) -> Allot {
-        let Job { principal, partner, .. } = self.job;
-        Allot { principal, partner, source: String::new(), lines }
+        Source::unnumbered(self.job.partner, self.job.principal).allot(lines)
     }
 
     /// Applies lines to the copy of the hotel, which the first call makes.

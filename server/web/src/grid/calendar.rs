@@ -1,17 +1,18 @@
 //! The calendar's page: a month's table, which a script replaces with a grid of all nights, and the
 //! form that changes a range.
 
+use holdfast_app::inventory::{Row, Stored};
 use holdfast_app::principal::Role;
 use holdfast_app::waits;
+use holdfast_contract::calendar_edit::{Field, Nights};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::STAY_LIMIT_MAX;
 
 use super::asked::{DAYS, is_scripted};
 use super::face::Face;
-use super::rows::{Field, Nights, Row, Stored};
 use super::sheet::{Sheet, month_of, months};
-use super::terms::label;
+use super::terms::{RowWords, label};
 use crate::prelude::*;
 
 #[derive(Template)]

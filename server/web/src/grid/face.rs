@@ -1,10 +1,11 @@
 //! What one cell of the month's table says. `assets/grid-face.js` says the same in the grid.
 
+use holdfast_app::inventory::Stored;
+use holdfast_contract::calendar_edit::Field;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::rates::RateWord;
 
-use super::rows::{Field, Stored};
 use crate::prelude::*;
 
 pub struct Face {

@@ -1,31 +1,20 @@
 //! A hotel's files: download its values, check a file by a dry run, and then import it.
-//!
-//! **Invariant:** a file is imported at most once, and only if, when it is queued, it would change
-//! what its dry run has shown.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::body::Body;
-use futures_util::TryStreamExt;
-use holdfast_app::principal::Principal;
 use holdfast_app::{instant, origin, waits};
-use holdfast_contract::ari::{DateOrder, Selected};
+use holdfast_ari::Export;
+use holdfast_contract::ari::{DateOrder, ExportFormat, Selected};
+use holdfast_contract::calendar_edit::Nights;
 use holdfast_contract::import::{Fault, FileType};
-use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::codec::encode;
-use holdfast_engine::ids::{HotelId, ImportId, UploadId};
-use holdfast_http::pages::digest_of_hotel;
-use holdfast_imports::limits::JOBS_LOOK_EVERY;
-use holdfast_imports::{Job, Order, Reading, Source};
+use holdfast_engine::ids::{HotelId, ImportId};
+use holdfast_imports::{Job, Review, ReviewedFile, Verdict};
 use http::header;
-use tokio::time::{sleep, timeout};
 
-use super::rows::Nights;
-use super::sheet::sellable;
 use super::terms::label;
-use crate::limits::{IMPORT_WAIT_MS_MAX, IMPORTS_LISTED_MAX};
+use crate::limits::IMPORTS_LISTED_MAX;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -67,7 +56,7 @@ async fn show(v: &Visit, hotel: Arc<Hotel>) -> Answer {
     let (imports, own) = (Arc::clone(v.state.imports()), Arc::clone(&hotel));
     let newest = async move { Ok(imports.newest(&own, IMPORTS_LISTED_MAX)) };
     let jobs = v.in_bulk(newest).await?;
-    v.render(&Page { v, hotel: &hotel, nights: sellable(v, &hotel), jobs })
+    v.render(&Page { v, hotel: &hotel, nights: v.state.app().sellable_nights(&hotel), jobs })
 }
 
 pub async fn spreadsheet(v: Visit, Id(id): Id<HotelId>) -> Answer {
@@ -76,8 +65,11 @@ pub async fn spreadsheet(v: Visit, Id(id): Id<HotelId>) -> Answer {
     let (named, from, to) = (id.to_string(), v.param("from"), v.param("to"));
     let (from, to) = (from.as_deref(), to.as_deref());
     let asked = Selected { hotel: Some(&named), room_type: None, from, to };
-    match holdfast_http::pages::spreadsheet(&v.state, &caller, asked, v.param("daily").is_some()) {
-        Ok(body) => Ok(download(&format!("calendar-{}", sellable(&v, &hotel).from), body)),
+    let export = Export::new(ExportFormat::Spreadsheet, v.param("daily").is_some(), 0);
+    let selection = v.state.on_behalf_of(&caller).select_calendars(asked).map_err(Problem::from);
+    let today = v.state.app().sellable_nights(&hotel).from;
+    match selection.and_then(|selection| v.state.export_body(&caller, selection, export)) {
+        Ok(body) => Ok(download(&format!("calendar-{today}"), body)),
         Err(problem) => show(&v.with_problem(problem), hotel).await,
     }
 }
@@ -94,6 +86,7 @@ pub fn download(name: &str, body: Body) -> Response {
 pub async fn upload(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = v.may("post /v1/hotels/{id}/inventory/import").await?;
     let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
+    let dates = dates(&form);
     let file = form.file()?;
     let file_type = FileType::of_file_name(&file.name).ok_or_else(|| {
         v.own_fault("file", v.t("This kind of file cannot be read. Save it as “CSV UTF-8”."))
@@ -101,20 +94,11 @@ pub async fn upload(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let (imports, partner) = (Arc::clone(v.state.imports()), hotel.partner);
     let kept = detached(&v, async move { imports.keep(partner, file_type, file.content).await });
     let upload = kept.await?;
-    let seen = digest_of_hotel(&v.state, &caller, &id.to_string()).await?;
-    v.see(check(&v, (caller, hotel), (upload, dates(&form)), seen).await?.1)
-}
-
-/// Begins a dry run against the values with the digest `seen`, and returns it with its address.
-async fn check(
-    v: &Visit,
-    whose: (Arc<Principal>, Arc<Hotel>),
-    (upload, dates): (UploadId, Option<DateOrder>),
-    seen: String,
-) -> Result<(ImportId, String), Problem> {
-    let (id, query) = (whose.1.id, format!("file={upload}&dates={}&seen={seen}", v.code(dates)));
-    let job = begin(v, whose, (upload, dates), Some(seen)).await?;
-    Ok((job, format!("/partner/hotels/{id}/import/{job}?{query}")))
+    let file = ReviewedFile { caller, hotel, upload, dates, language: v.language };
+    let imports = Arc::clone(v.state.imports());
+    let reviewed = file.clone();
+    let review = detached(&v, async move { imports.review(&reviewed).await }).await?;
+    v.see(address_of(&v, &file, &review))
 }
 
 /// Imports the file of a dry run.
@@ -122,77 +106,25 @@ pub async fn apply(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = v.may("post /v1/hotels/{id}/inventory/import").await?;
     let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
     let upload = form.text("file").parse().map_err(|_| Fault::UploadUnknown)?;
-    // An upload that is gone has been imported by an earlier click, whose job is found below.
-    if v.state.imports().has_upload(hotel.partner, upload)? {
-        let now = digest_of_hotel(&v.state, &caller, &id.to_string()).await?;
-        if now != form.text("seen") {
-            let whose = (Arc::clone(&caller), Arc::clone(&hotel));
-            let (again, address) = check(&v, whose, (upload, dates(&form)), now).await?;
-            let shown = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;
-            let (was, is) = (report(&v, &caller, shown).await?, report(&v, &caller, again).await?);
-            if is.is_none() || is != was {
-                return v.see(address + "&again=1");
-            }
-        }
+    let file = ReviewedFile { caller, hotel, upload, dates: dates(&form), language: v.language };
+    let job = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;
+    let shown = Review { job, digest: form.text("seen").to_owned() };
+    let imports = Arc::clone(v.state.imports());
+    let reviewed = file.clone();
+    match detached(&v, async move { imports.import_reviewed(&reviewed, shown).await }).await? {
+        Verdict::Queued(job) => v.see(format!("/partner/hotels/{id}/import/{job}")),
+        Verdict::ReviewAgain(review) => v.see(address_of(&v, &file, &review) + "&again=1"),
     }
-    let job = begin(&v, (caller, hotel), (upload, dates(&form)), None).await?;
-    v.see(format!("/partner/hotels/{id}/import/{job}"))
 }
 
-/// The hash of a dry run's report; `None` unless the run has ended and the report is complete.
-async fn report(
-    v: &Visit,
-    caller: &Arc<Principal>,
-    job: ImportId,
-) -> Result<Option<blake3::Hash>, Problem> {
-    let (imports, caller) = (Arc::clone(v.state.imports()), Arc::clone(caller));
-    v.in_bulk(Box::pin(async move {
-        let view = imports.view(&caller, job).await?;
-        if view.failure.is_some() || view.report.is_none_or(|report| report.truncated) {
-            return Ok(None);
-        }
-        let ((_, mut pieces), mut hasher) =
-            (imports.report(&caller, job).await?, blake3::Hasher::new());
-        while let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)? {
-            hasher.update(&piece);
-        }
-        Ok(Some(hasher.finalize()))
-    }))
-    .await
+/// The address of a dry run's page.
+fn address_of(v: &Visit, file: &ReviewedFile, review: &Review) -> String {
+    let query = format!("file={}&dates={}&seen={}", file.upload, v.code(file.dates), review.digest);
+    format!("/partner/hotels/{}/import/{}?{query}", file.hotel.id, review.job)
 }
 
 fn dates(form: &Form) -> Option<DateOrder> {
     serde_json::from_value(form.text("dates").into()).ok()
-}
-
-/// Queues a job, and gives a small one the time to end. With a digest in `checked`, it is a dry run.
-async fn begin(
-    v: &Visit,
-    (caller, hotel): (Arc<Principal>, Arc<Hotel>),
-    (upload, dates): (UploadId, Option<DateOrder>),
-    checked: Option<String>,
-) -> Result<ImportId, Problem> {
-    let reading = Reading::new("identity", Some(hotel.draft.currency), dates);
-    let (state, language, reading) = (v.state.clone(), v.language, reading.ok_or(Fault::Encoding)?);
-    detached(v, async move {
-        // The key is the file's, not the form's: a second tab finds the job of the first.
-        let digest = state.sealer().digest(&encode(&("import", hotel.id, upload, &checked)));
-        let dry_run = checked.is_some();
-        let key = &|meaning: &[u8]| {
-            Idempotency::of(caller.acting(), digest, state.sealer().digest(meaning) >> 8)
-        };
-        let order = Order { principal: &caller, hotel: &hotel, reading, dry_run, language, key };
-        let id = state.imports().accept(order, Source::Uploaded(upload)).await?.made;
-        let ended = async {
-            while state.imports().view(&caller, id).await.is_ok_and(|it| it.ended_at.is_none()) {
-                sleep(JOBS_LOOK_EVERY).await;
-            }
-        };
-        // Otherwise its page shows the progress.
-        let _ = timeout(Duration::from_millis(IMPORT_WAIT_MS_MAX), ended).await;
-        Ok(id)
-    })
-    .await
 }
 
 /// Work with files ends in order even if the browser disconnects.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::Path;
+use holdfast_app::inventory;
 use holdfast_app::principal::Principal;
 use holdfast_contract::import::{CellChange, ImportView, LineError};
 use holdfast_engine::catalogue::Hotel;
@@ -133,7 +134,7 @@ impl Page<'_> {
             changed.and_then(|it| it.after.as_u64()).unwrap_or(now.into())
         };
         let limit = after("allotment", cell.allotment()) + after("overbook", cell.overbook());
-        (limit < cell.promised().min(cell.limit()).into()).then(|| cell.promised())
+        inventory::overbooks(cell, limit).then(|| cell.promised())
     }
 
     /// By the changes on this page.

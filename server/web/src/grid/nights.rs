@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 
 use axum::Json;
+use holdfast_app::inventory::{Row, Stored};
 use holdfast_app::waits;
+use holdfast_contract::calendar_edit::Field;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::iso4217;
 use serde::Serialize;
 
-use super::rows::{Field, Row, Stored};
 use super::sheet::Sheet;
-use super::terms::label;
+use super::terms::{RowWords, label};
 use crate::prelude::*;
 
 type Counter = fn(Cell, Given) -> u32;

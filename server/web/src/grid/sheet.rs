@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use holdfast_app::inventory::Row;
+use holdfast_contract::calendar_edit::Nights;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 
-use super::rows::{Nights, Row};
 use crate::limits::CALENDAR_ROWS_MAX;
 use crate::prelude::*;
 
@@ -31,18 +32,13 @@ impl Sheet {
             }
         }
         let asked = v.param("page").and_then(|page| page.parse().ok());
-        let (count, nights) = (pages.len(), sellable(v, &hotel));
+        let count = pages.len();
+        let nights = v.state.app().sellable_nights(&hotel);
         let page = asked.filter(|page| (1..=count).contains(page)).unwrap_or(1);
         let rows =
             all.into_iter().take(1).chain(pages.into_iter().nth(page - 1).unwrap_or_default());
         Self { hotel, nights, rows: rows.collect(), page, pages: count }
     }
-}
-
-/// From today at the hotel to the horizon.
-pub fn sellable(v: &Visit, hotel: &Hotel) -> Nights {
-    let (first, end) = v.state.reader().window().unwrap_or_default();
-    Nights::all(first.max(hotel.zone.night_at(v.state.now_ms())), end.minus(1))
 }
 
 /// `2027-04`.

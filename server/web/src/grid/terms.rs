@@ -1,6 +1,7 @@
 //! The words for rows and for the values of a night, in the calendar and in dry runs.
 
-use super::rows::Row;
+use holdfast_app::inventory::Row;
+
 use crate::prelude::*;
 
 /// The label of a value, by its name in lines and reports.
@@ -31,8 +32,16 @@ pub fn label<'n>(v: &Visit, name: &'n str) -> &'n str {
     }
 }
 
-impl Row {
-    pub fn name(&self, v: &Visit) -> &str {
+pub trait RowWords {
+    fn name(&self, v: &Visit) -> &str;
+    /// A rate plan with its room type.
+    fn full_name(&self, v: &Visit) -> String;
+    /// What the numbers in its cells are.
+    fn note(&self, v: &Visit, currency: &str) -> String;
+}
+
+impl RowWords for Row {
+    fn name(&self, v: &Visit) -> &str {
         match self {
             Self::Hotel(_) => v.t("Whole hotel"),
             Self::Room(room) => v.name(&room.draft.name),
@@ -40,16 +49,14 @@ impl Row {
         }
     }
 
-    /// A rate plan with its room type.
-    pub fn full_name(&self, v: &Visit) -> String {
+    fn full_name(&self, v: &Visit) -> String {
         match self {
             Self::Plan(room, _) => format!("{} – {}", v.name(&room.draft.name), self.name(v)),
             _ => self.name(v).to_owned(),
         }
     }
 
-    /// What the numbers in its cells are.
-    pub fn note(&self, v: &Visit, currency: &str) -> String {
+    fn note(&self, v: &Visit, currency: &str) -> String {
         match self {
             Self::Hotel(_) => String::new(),
             Self::Room(_) => v.t("Rooms left, and sold/all").to_owned(),

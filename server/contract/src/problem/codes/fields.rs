@@ -6,6 +6,9 @@ super::codes! {
     ["age_bands.invalid", 422] "Invalid age bands"
         "The age bands are not in ascending order, are too many, or have charges out of range."
         "Send at most 8 bands, in ascending order up to age 17.";
+    ["calendar.warning", 422] "The edit needs your consent"
+        "The edit of the calendar may have an effect that you do not intend; `detail` says which."
+        "Correct the value, or send the edit again with `accept_warnings`.";
     ["currency.mismatch", 422] "Wrong currency"
         "The amount is in a different currency from the hotel or promotion."
         "Send the amount in the currency that `detail` names.";

@@ -15,6 +15,9 @@ super::codes! {
     ["booking.state", 409] "Not possible in the booking's state"
         "The booking was cancelled, has started or is over, or it is too early or too late for this request."
         "Read the booking, and check its `status` and dates.";
+    ["calendar.refused", 409] "The calendar cannot take these values"
+        "The values conflict with the hotel's present state, such as rooms that are sold; `detail` says whether a part was saved."
+        "Read the inventory again, and send values that fit.";
     ["hold.already_confirmed", 409] "The hold is already a booking"
         "The hold was confirmed with another key; `booking_id` names the booking."
         "Read that booking; do not create another.";

@@ -1,0 +1,64 @@
+//! Sends an export as a streamed body, for the API and for pages.
+//!
+//! **Invariant:** it counts as a stream of its organisation, and reads one calendar in a turn.
+
+use axum::body::Body;
+use holdfast_app::partners::Status;
+use holdfast_ari::limits::TURN_BYTES;
+use holdfast_ari::{Export, Selection};
+use holdfast_contract::problem::Problem;
+use holdfast_engine::ids::PartnerId;
+use tokio::task::yield_now;
+
+use crate::ari::bounds::Bounds;
+use crate::ari::replies::{self, Gone, Replies};
+use crate::ari::streams::Place;
+use crate::auth::Principal;
+use crate::state::AppState;
+
+impl AppState {
+    /// A place for a stream of this organisation, or of an admin.
+    pub(crate) fn open_stream(&self, org: Option<PartnerId>) -> Result<Place, Problem> {
+        // No organisation has these ids.
+        const PENDING: PartnerId = PartnerId(0);
+        const ADMINS: PartnerId = PartnerId(1);
+        self.streams().open(match org {
+            // Anybody can found an organisation, so all pending ones have one share in common.
+            Some(org) if self.app().partner_status(org) == Status::Pending => PENDING,
+            org => org.unwrap_or(ADMINS),
+        })
+    }
+
+    /// The body is written while the client reads it.
+    pub fn export_body(
+        &self,
+        principal: &Principal,
+        selection: Selection,
+        export: Export,
+    ) -> Result<Body, Problem> {
+        let (replies, body) =
+            replies::channel(&Bounds::default(), self.open_stream(principal.org)?);
+        self.lanes().bulk().handle().spawn(write(self.clone(), selection, export, replies));
+        Ok(body)
+    }
+}
+
+async fn write(
+    state: AppState,
+    selection: Selection,
+    mut export: Export,
+    replies: Replies,
+) -> Result<(), Gone> {
+    let mut text = export.head();
+    for calendar in selection.calendars() {
+        let turn = state.streams().turn().await;
+        export.write(&calendar, &mut text);
+        drop(turn);
+        if text.len() >= TURN_BYTES {
+            replies.send(std::mem::take(&mut text)).await?;
+        }
+        yield_now().await;
+    }
+    replies.send(text).await?;
+    replies.taken().await
+}

@@ -22,13 +22,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use clap::{FromArgMatches, Parser, Subcommand};
+use holdfast_client::{ari, probe};
+use holdfast_demo::replay;
 use holdfast_replication::OnProgress;
-use holdfast_tools::{ari, probe, replay};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::config::{Config, Flags, environment};
-use crate::serve::{Ended, Server, StopSignal};
-use crate::{memory, serve, telemetry};
+use crate::serve::{self, Ended, Server, StopSignal};
+use crate::{memory, telemetry};
 
 /// How many progress lines to log during a replay when there is no terminal for a progress bar.
 const LOG_STEPS: u64 = 10;

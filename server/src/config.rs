@@ -16,32 +16,31 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
+pub use cluster::Cluster;
+use holdfast_api_types::shape::{Shaped, worded};
 use holdfast_backup::settings as backup;
-use holdfast_contract::shape::{Shaped, worded};
+pub use holdfast_backup::settings::Backup;
 use holdfast_engine::limits::{
     ARCHIVE_DAYS_DEFAULT, ARCHIVE_DAYS_MAX, ARCHIVE_DAYS_MIN, HORIZON_NIGHTS_MAX,
     HORIZON_NIGHTS_MIN,
 };
 use holdfast_http::settings::{Settings, shares, transport};
-use holdfast_oidc::settings as oidc;
-use holdfast_outbox::mail::settings as mail;
-use holdfast_privacy::limits::{PURGE_WITHIN_DEFAULT, PURGE_WITHIN_MIN};
+pub use holdfast_http::settings::{Shares, Transport};
+use holdfast_marketplace::accounts::oidc::settings as oidc;
+use holdfast_marketplace::audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
+use holdfast_marketplace::mail::settings as mail;
+use holdfast_marketplace::privacy::limits::{PURGE_WITHIN_DEFAULT, PURGE_WITHIN_MIN};
 use holdfast_replication::limits::{
     DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
 };
-use serde::{Deserialize, Serialize};
-use toml::Value;
-
-pub use cluster::Cluster;
-pub use holdfast_backup::settings::Backup;
-pub use holdfast_http::settings::{Shares, Transport};
 pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
 pub use queues::Events;
 use sections::{
     FileArchive, FileLog, FilePrivacy, FileQuota, FileSize, FileSnapshots, FileWebhooks,
 };
+use serde::{Deserialize, Serialize};
+use toml::Value;
 
 /// Sizes in a configuration file are in MiB.
 pub const MIB: u64 = 1024 * 1024;
@@ -117,7 +116,7 @@ pub struct Config {
     /// `None`: no mail is sent. In a file: `[mail]`.
     pub mail: Option<mail::Settings>,
     /// The ways to pay. Default: the mock provider. In a file: `[payments]`.
-    pub payments: holdfast_payments::Settings,
+    pub payments: holdfast_marketplace::payments::settings::Settings,
     /// Whether the leader captures, charges and refunds. Only a benchmark turns it off.
     pub settles_payments: bool,
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
@@ -172,7 +171,7 @@ impl Default for Config {
             imports_queue: None,
             mirror: None,
             mail: None,
-            payments: holdfast_payments::Settings::default(),
+            payments: holdfast_marketplace::payments::settings::Settings::default(),
             settles_payments: true,
             webhooks_allow_private: false,
             pages: Some(holdfast_web::Settings::default()),
@@ -227,7 +226,7 @@ struct File {
     #[serde(default)]
     mail: mail::File,
     #[serde(default)]
-    payments: holdfast_payments::settings::File,
+    payments: holdfast_marketplace::payments::settings::File,
     #[serde(default)]
     pages: holdfast_web::settings::File,
     cluster: Option<cluster::File>,
@@ -311,7 +310,7 @@ pub enum Error {
     #[error(transparent)]
     Mail(#[from] mail::Error),
     #[error(transparent)]
-    Payments(#[from] holdfast_payments::settings::Error),
+    Payments(#[from] holdfast_marketplace::payments::settings::Error),
     #[error(transparent)]
     Pages(#[from] holdfast_web::settings::Error),
     #[error(transparent)]

@@ -9,16 +9,16 @@ mod cluster;
 pub mod restored;
 mod shared_keys;
 
-use std::fs::{File, OpenOptions, TryLockError};
+use std::fs::{self, File, OpenOptions, TryLockError};
+use std::io;
 use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
-use holdfast_app::random;
+use crate::serve::services::Secrets;
 use holdfast_http::limits::OPERATOR_TOKEN_CHARS_MIN;
-use holdfast_http::state::Secrets;
-use holdfast_identity::rotation::CURRENT_KEY_FILE;
+use holdfast_marketplace::accounts::rotation::CURRENT_KEY_FILE;
+use holdfast_marketplace::random;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 

@@ -3,7 +3,7 @@
 //! **Invariant:** all connections together leave enough descriptors for the log, archive, snapshots
 //! and backups, so clients can never keep the log from writing.
 
-use holdfast_outbox::limits::{OUTBOUND_CONNECTIONS_MAX, OUTBOUND_CONNECTIONS_MIN};
+use holdfast_marketplace::limits::{OUTBOUND_CONNECTIONS_MAX, OUTBOUND_CONNECTIONS_MIN};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::limits::{CONNECTIONS_MAX, CONNECTIONS_MIN, DESCRIPTORS_RESERVED, OPS_CONNECTIONS_MAX};

@@ -14,16 +14,18 @@ pub mod restore;
 pub mod serve;
 pub mod telemetry;
 
-pub use holdfast_app::{App, clock, payment, random, seal};
+pub use holdfast_client::client;
+pub use holdfast_demo;
+pub use holdfast_demo::replay;
 pub use holdfast_http as http;
 pub use holdfast_http::{auth, state};
-pub use holdfast_media as media;
-pub use holdfast_tools::{client, demo, replay};
+pub use holdfast_marketplace::photos as media;
+pub use holdfast_marketplace::{App, clock, payments, random, seal};
 
 /// The backup driver, its places, and restores.
 pub mod backup {
     pub use holdfast_backup::*;
-    pub use holdfast_objects as place;
+    pub use holdfast_blobs as place;
 
     pub use crate::restore;
 }

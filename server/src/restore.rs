@@ -12,8 +12,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use futures_util::{StreamExt, stream};
-use holdfast_app::erasure::List;
-use holdfast_app::seal;
+use holdfast_backup::plan::{self, At, Plan};
+use holdfast_backup::survey::Survey;
+use holdfast_backup::{audit, erasures, files};
+use holdfast_blobs::Store;
+use holdfast_marketplace::erasure::List;
+use holdfast_marketplace::seal;
 use holdfast_replication::GroupId;
 use holdfast_replication::backup::{Home, Rebuild, StoredEntry};
 use holdfast_snapshot::backup::{Hash, Manifest, Segment};
@@ -22,10 +26,6 @@ use crate::config::Cluster;
 use crate::data_dir::SharedKeys;
 use crate::data_dir::restored::{Restored, Role};
 use crate::limits::BACKUP_SEGMENTS_AHEAD;
-use holdfast_backup::plan::{At, Plan};
-use holdfast_backup::survey::Survey;
-use holdfast_backup::{audit, erasures, files, plan};
-use holdfast_objects::Store;
 
 /// What to restore, and where.
 #[derive(Debug)]

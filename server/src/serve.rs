@@ -11,45 +11,46 @@ mod jobs;
 mod public;
 mod queues;
 mod recording;
+pub mod services;
 mod stop;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 
 use futures_util::FutureExt;
-use holdfast_api::doors::audit::DOORS;
+use holdfast_api::handlers::audit::DOORS;
 use holdfast_api::ops;
-use holdfast_app::App;
-use holdfast_app::jobs::{Job, Runner};
-use holdfast_audit::{Audit, Options as AuditOptions};
+use holdfast_blobs::Store;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
-use holdfast_http::door_threads::DoorThreads;
 use holdfast_http::lanes::Lanes;
-use holdfast_http::listen::Listener;
+use holdfast_http::listen::{self, Listener};
+use holdfast_http::ops_thread;
+use holdfast_http::request_threads::DoorThreads;
 use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
-use holdfast_http::tls::Tls;
-use holdfast_http::{listen, ops_thread, recorder, tls};
-use holdfast_objects::Store;
+use holdfast_http::tls::{self, Tls};
+use holdfast_marketplace::App;
+use holdfast_marketplace::audit::{Audit, Options as AuditOptions};
+use holdfast_marketplace::jobs::{Job, Runner};
 use holdfast_replication::limits::PEER_CONNECTIONS_MAX;
 use holdfast_replication::{
     Change, Cluster, FatalError, LogError, Node, OnProgress, OpenError, Options,
 };
+use holdfast_telemetry::recorder;
 use tokio::sync::watch;
-
-use crate::config::{Config, MIB};
-use crate::data_dir::{Addresses, DataDir};
-use crate::limits::OPS_CONNECTIONS_MAX;
-use crate::{config, data_dir, descriptors};
 
 use self::jobs::{Jobs, Workers};
 use self::public::Public;
 use self::queues::Queues;
 use self::recording::Recording;
 pub use self::stop::StopSignal;
+use crate::config::{self, Config, MIB};
+use crate::data_dir::{self, Addresses, DataDir};
+use crate::descriptors;
+use crate::limits::OPS_CONNECTIONS_MAX;
 
 const STARTING: &str = "starting: this node reads its log, or waits for its id\n";
 
@@ -71,7 +72,7 @@ pub enum Error {
     #[error(transparent)]
     Open(OpenError),
     #[error(transparent)]
-    Audit(#[from] holdfast_audit::Error),
+    Audit(#[from] holdfast_marketplace::audit::Error),
     #[error("{0} (to accept this, run `holdfast serve --accept-loss` once)")]
     Lost(OpenError),
     #[error(
@@ -223,10 +224,10 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     let secrets = data_dir.secrets();
     let app = App::new(node, &secrets.deployment_key, config.payments.open());
     let settings = Settings { media, ..config.doors(http.connections_max()) };
-    let state = AppState::new(app, audit, lanes, settings, &cluster_id, secrets, telemetry, &DOORS);
+    let state = services::app_state(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
     recording.start(&state, data_dir.identity());
     if let Some(backup) = &config.backup {
-        state.imports().keep_for_backup(backup.every);
+        state.imports.keep_for_backup(backup.every);
     }
     let config = Arc::new(config);
 
@@ -427,13 +428,13 @@ impl Server {
 
     async fn end(mut self, ended: Ended) {
         tracing::info!("stopping");
-        self.state.readiness().set_stopping();
+        self.state.readiness.set_stopping();
         // Do this while the listeners are still open, so that new requests are forwarded to the
         // next leader.
         self.state.node().membership().transfer_leadership().await;
         self.data_dir.withdraw();
         self.runner.request_stop();
-        self.state.events().close();
+        self.state.events.close();
         self.runner.stop().await;
         if ended == Ended::Stopped {
             self.state.node().membership().leave().await;

@@ -27,7 +27,7 @@ async fn node(data_dir: &Path) -> (Server, Doors) {
     let server = serve::start(config, None).await.unwrap();
     let client = described::client(&format!("http://{}", server.http()), Limits::default());
     let holder = |role, subject| {
-        let token = server.state().keys().mint(role, subject, 3_600).unwrap();
+        let token = server.state().accounts.keys().mint(role, subject, 3_600).unwrap();
         client.with_token(&token).unwrap()
     };
     let partners = vec![holder(Role::Partner, "north"), holder(Role::Partner, "south")];

@@ -14,11 +14,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
+use holdfast_client::client::{Client, Limits};
 use holdfast_testkit::described;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports};
 use holdfast_testkit::server::binary;
-use holdfast_tools::client::{Client, Limits};
 
 fn shipped(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy").join(name)

@@ -60,7 +60,7 @@ async fn open() -> House {
     let server = serve::start(config, None).await.unwrap();
     let anyone = described::client(&format!("http://{}", server.http()), Limits::default());
     let client = |role, name| {
-        anyone.with_token(&server.state().keys().mint(role, name, 3_600).unwrap()).unwrap()
+        anyone.with_token(&server.state().accounts.keys().mint(role, name, 3_600).unwrap()).unwrap()
     };
     let (partner, admin) = (client(Role::Partner, "chain"), client(Role::Admin, "root"));
     let hotel = Hotel::open(&partner, &admin, &GIVEN, NIGHTS).await;

@@ -116,13 +116,13 @@ mod tests {
             "test(/^doors::payments::/)",
             "test(/^guest::cards::/)",
         ];
-        assert_eq!(selected("server/payments/src/stripe/api.rs"), expected);
+        assert_eq!(selected("server/marketplace/core/src/payments/stripe/api.rs"), expected);
     }
 
     #[test]
     fn a_file_that_no_test_is_named_after_runs_the_general_ones() {
-        assert_eq!(selected("server/contract/src/hold.rs")[1..], ["test(/^guest::holds::/)"]);
-        assert_eq!(selected("server/app/src/clock.rs")[1..], [GENERAL]);
+        assert_eq!(selected("server/api-types/src/hold.rs")[1..], ["test(/^guest::holds::/)"]);
+        assert_eq!(selected("server/marketplace/core/src/clock.rs")[1..], [GENERAL]);
         assert_eq!(selected("snapshot/src/file.rs").len(), 1);
         assert_eq!(selected("fuzz/seeds/bodies.txt"), ["binary(=fuzz)"]);
         assert!(selected("README.md").is_empty());

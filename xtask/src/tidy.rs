@@ -53,7 +53,7 @@ pub fn limits(root: &Path) -> io::Result<Vec<(PathBuf, String)>> {
 
 /// The files of the server's table of codes, by name.
 pub fn codes(root: &Path) -> io::Result<Vec<String>> {
-    let folder = fs::read_dir(root.join("server/contract/src/problem/codes"))?;
+    let folder = fs::read_dir(root.join("server/api-types/src/problem/codes"))?;
     let mut paths =
         folder.map(|entry| entry.map(|it| it.path())).collect::<io::Result<Vec<_>>>()?;
     paths.sort();

@@ -45,7 +45,7 @@ fn fuzzing_builds_neither_rocksdb_nor_the_server() {
 fn every_json_body_of_a_door_is_fuzzed() {
     let seeds = fs::read_to_string(root().join(fuzzing::BODIES)).expect("the seeds are there");
     let doors =
-        sources(root(), &["server/api/src/doors", "server/http/src/direct"].map(String::from))
+        sources(root(), &["server/api/src/handlers", "server/api/hot/src"].map(String::from))
             .expect("the doors");
     let doors: String = doors.into_iter().map(|(_, text)| text).collect();
     none(&fuzzing::unfuzzed(&doors, &seeds));
@@ -100,7 +100,12 @@ fn every_error_code_is_in_the_errors_page() {
     );
     assert!(page.lines().filter(|line| line.starts_with("| `")).count() > 150, "rows are missing");
     let folders = ["engine".to_owned(), "server".to_owned()];
-    let doors = ["server/api/src/", "server/app/src/", "server/contract/src/", "server/http/src/"];
+    let doors = [
+        "server/api/src/",
+        "server/marketplace/core/src/",
+        "server/api-types/src/",
+        "server/http/src/",
+    ];
     let mut complaints = Vec::new();
     for (path, text) in sources(root(), &folders).expect("the sources can be read") {
         let place = path.to_string_lossy();

@@ -3,10 +3,12 @@
 
 use std::sync::LazyLock;
 
-use holdfast_ari::{Bounds, Decoder, Export, Format, Names, Options, Selection, Step};
-use holdfast_contract::ari::{ExportFormat, Refusal};
-use holdfast_contract::position::position_text;
-use holdfast_contract::problem::codes;
+use holdfast_api_types::ari::{ExportFormat, Refusal};
+use holdfast_api_types::ari_format::{
+    Bounds, Decoder, Export, Format, Names, Options, Selection, Step,
+};
+use holdfast_api_types::position::position_text;
+use holdfast_api_types::problem::codes;
 use holdfast_engine::Reader;
 use holdfast_engine::ari::{Line, LineOutcome};
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};

@@ -4,38 +4,38 @@
 //! not JSON. A catalogue entry that passes its check is well-formed for the engine, and means the
 //! same when a client reads it and sends it back.
 
-use holdfast_contract::account::{
+use holdfast_api_types::account::{
     ForgotBody, PasswordBody, ProfileBody, RefreshBody, RegisterBody, ResetBody, SignInBody,
     SignOutBody, UnsubscribeBody, VerifyBody, check_email, check_name, check_password,
 };
-use holdfast_contract::api_key::ApiKeyBody;
-use holdfast_contract::block::{BlockBody, BlockPatch};
-use holdfast_contract::booking::BookingBody;
-use holdfast_contract::calendar_edit::{CalendarEditBody, CalendarUndoBody};
-use holdfast_contract::cause::NoShowBody;
-use holdfast_contract::change::ChangeBody;
-use holdfast_contract::check::Check;
-use holdfast_contract::fx::{FxBody, ecb};
-use holdfast_contract::hold::{ExtendBody, HoldBody};
-use holdfast_contract::hotel::HotelBody;
-use holdfast_contract::import::{ObjectBody, UploadBody};
-use holdfast_contract::json::parse;
-use holdfast_contract::language::Language;
-use holdfast_contract::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
-use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
-use holdfast_contract::organisation::{
+use holdfast_api_types::api_key::ApiKeyBody;
+use holdfast_api_types::block::{BlockBody, BlockPatch};
+use holdfast_api_types::booking::BookingBody;
+use holdfast_api_types::calendar_edit::{CalendarEditBody, CalendarUndoBody};
+use holdfast_api_types::cause::NoShowBody;
+use holdfast_api_types::change::ChangeBody;
+use holdfast_api_types::check::Check;
+use holdfast_api_types::fx::{FxBody, ecb};
+use holdfast_api_types::hold::{ExtendBody, HoldBody};
+use holdfast_api_types::hotel::HotelBody;
+use holdfast_api_types::import::{ObjectBody, UploadBody};
+use holdfast_api_types::json::parse;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
+use holdfast_api_types::moderation::{ApprovalBody, ReturnBody};
+use holdfast_api_types::organisation::{
     AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
 };
-use holdfast_contract::payment::{AmountBody, CorrectionBody, PaymentSettings, ReversalBody};
-use holdfast_contract::photo::{PhotoBody, PhotoPatch};
-use holdfast_contract::problem::{Problem, codes};
-use holdfast_contract::promo::PromoBody;
-use holdfast_contract::rate_plan::RatePlanBody;
-use holdfast_contract::receipt::{ReceiptBody, SellerBody, VoidBody};
-use holdfast_contract::room_type::RoomTypeBody;
-use holdfast_contract::saved_search::SavedSearchBody;
-use holdfast_contract::tax::TaxesBody;
-use holdfast_contract::webhook::{WebhookBody, WebhookPatch};
+use holdfast_api_types::payment::{AmountBody, CorrectionBody, PaymentSettings, ReversalBody};
+use holdfast_api_types::photo::{PhotoBody, PhotoPatch};
+use holdfast_api_types::problem::{Problem, codes};
+use holdfast_api_types::promo::PromoBody;
+use holdfast_api_types::rate_plan::RatePlanBody;
+use holdfast_api_types::receipt::{ReceiptBody, SellerBody, VoidBody};
+use holdfast_api_types::room_type::RoomTypeBody;
+use holdfast_api_types::saved_search::SavedSearchBody;
+use holdfast_api_types::tax::TaxesBody;
+use holdfast_api_types::webhook::{WebhookBody, WebhookPatch};
 use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
 use holdfast_engine::ids::{HotelId, RatePlanId, RatePlanIx, RoomTypeId};
 use holdfast_engine::{Code, Verb};
@@ -128,8 +128,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ReceiptBody" => _ = parse::<ReceiptBody>(body)?.check()?,
         b"SellerBody" => _ = parse::<SellerBody>(body)?.check()?,
         b"VoidBody" => _ = parse::<VoidBody>(body)?,
-        b"WebhookBody" => _ = parse::<WebhookBody>(body)?.check()?,
-        b"WebhookPatch" => _ = parse::<WebhookPatch>(body)?.check()?,
+        b"WebhookBody" => _ = parse::<WebhookBody>(body)?.check(|name| name.contains('.'))?,
+        b"WebhookPatch" => _ = parse::<WebhookPatch>(body)?.check(|name| name.contains('.'))?,
         _ => return Ok(false),
     }
     Ok(true)

@@ -4,9 +4,9 @@
 //! A price is what another parser of CSV and of numbers finds in its cell. Declaring the order of
 //! dates may refuse a row that needed no declaration, but never gives it another meaning.
 
-use holdfast_ari::csv::is_separator_hint;
-use holdfast_ari::{Format, Options};
-use holdfast_contract::ari::DateOrder;
+use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::ari_format::csv::is_separator_hint;
+use holdfast_api_types::ari_format::{Format, Options};
 use holdfast_engine::money::Currency;
 
 use crate::ari::{self, BOUNDS, check_round_trip, text_lines};

@@ -3,9 +3,9 @@
 //! Whichever way the decoder takes, it finds the lines that serde finds, and reads or refuses each
 //! as serde does.
 
-use holdfast_ari::{Format, Numbering, Options};
-use holdfast_contract::ari::Line;
-use holdfast_contract::json::{Read, parse_text};
+use holdfast_api_types::ari::Line;
+use holdfast_api_types::ari_format::{Format, Numbering, Options};
+use holdfast_api_types::json::{Read, parse_text};
 use serde_json::value::RawValue;
 
 use crate::ari::{self, BOUNDS, Decoded, check_round_trip, text_lines, without_byte_order_mark};

@@ -1,6 +1,6 @@
 //! Handles a request like a door of the server, but without HTTP: it asks admission before the log,
 //! and refuses only after a quorum has confirmed the leader. The steps are those of
-//! `server/app/src/holds/request.rs`.
+//! `server/marketplace/core/src/holds/request.rs`.
 
 use holdfast_engine::stay::Stay;
 use holdfast_engine::{Admission, Command, Verb};

@@ -10,7 +10,7 @@ use axum::Router;
 use axum::response::{Html, IntoResponse};
 use axum::routing::get;
 use bytes::Bytes;
-use holdfast_contract::problem::{Blocker, Document, FieldError};
+use holdfast_api_types::problem::{Blocker, Document, FieldError};
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::browser::page_headers;

@@ -8,11 +8,11 @@ use std::io;
 
 use bytes::Bytes;
 use futures_util::future::join_all;
-use holdfast_app::clock;
-use holdfast_contract::inspect::RefusalView;
+use holdfast_api_types::inspect::RefusalView;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_http::envelope::millis_up;
+use holdfast_http::middleware::millis_up;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::clock;
 use holdfast_replication::{NoAnswer, Question, Topic};
 use holdfast_telemetry::refusals::Filter;
 use serde::de::DeserializeOwned;
@@ -86,13 +86,13 @@ pub fn answer(state: AppState) -> impl Future<Output = ()> {
 
 /// Reads files.
 fn look_up(state: &AppState, question: &[u8]) -> io::Result<Bytes> {
-    let (refusals, status) = (&state.telemetry().refusals, state.node().status());
+    let (refusals, status) = (&state.telemetry.refusals, state.node().status());
     let answer = match serde_json::from_slice(question)? {
         Asked::Refusals(filter) => {
             serde_json::to_vec(&refusals.find(&filter, status.node, clock::wall_clock_ms())?)
         }
         Asked::Summary { since_ms } => {
-            let backup = state.backup().report();
+            let backup = state.backup.report();
             serde_json::to_vec(&Summary {
                 leads: state.node().leads(),
                 applied: status.applied.unwrap_or(0),

@@ -21,16 +21,16 @@ use axum::extract::{FromRequestParts, Request, State};
 use axum::middleware::{Next, from_extractor_with_state, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
-use holdfast_contract::audit::AuditParams;
-use holdfast_contract::problem::{Problem, Unrendered};
-use holdfast_http::envelope::{NOSNIFF, millis_up, no_such_method, no_such_route};
+use holdfast_api_types::problem::{Problem, Unrendered};
 use holdfast_http::head;
 use holdfast_http::limits::METRICS_WAIT;
+use holdfast_http::middleware::{NOSNIFF, millis_up, no_such_method, no_such_route};
 use holdfast_http::query::known::{Known, refuse_unknown};
-use holdfast_http::recorder;
 use holdfast_http::state::AppState;
 use holdfast_http::trace::{TRACEPARENT, Trace};
+use holdfast_marketplace::audit::view::AuditParams;
 use holdfast_replication::VersionStatus;
+use holdfast_telemetry::recorder;
 use http::request::Parts;
 use http::{Method, StatusCode, header};
 use serde::{Deserialize, Serialize};
@@ -125,7 +125,7 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/verify", post(verify::verify))
         .route("/v1/ops/snapshot", post(snapshot::take))
         .route("/v1/ops/digest", get(verify::digest))
-        .route("/v1/ops/audit", get(crate::doors::audit::whole_trail))
+        .route("/v1/ops/audit", get(crate::handlers::audit::whole_trail))
         .route("/v1/ops/refusals", get(refusals::inspect))
         .route("/v1/ops/history", get(history::read))
         .route("/v1/ops/log", get(log::read))
@@ -164,13 +164,13 @@ pub fn router(state: AppState) -> Router {
 /// envelope does not apply here.
 async fn render(State(state): State<AppState>, request: Request, next: Next) -> Response {
     let trace = Trace::of(request.headers());
-    let names = &state.settings().transport.ops_hosts;
+    let names = &state.settings.transport.ops_hosts;
     let meant =
         head::check(&request).and_then(|host| head::meant_for_operators(host.as_ref(), names));
     let mut response = match meant {
         Ok(()) => {
             let origin = holdfast_http::origin::of_operator(&request, &trace);
-            holdfast_app::origin::scope(origin, next.run(request)).await
+            holdfast_marketplace::origin::scope(origin, next.run(request)).await
         }
         Err(problem) => problem.into_response(),
     };
@@ -183,8 +183,8 @@ async fn render(State(state): State<AppState>, request: Request, next: Next) -> 
 }
 
 async fn ready(State(state): State<AppState>) -> Response {
-    let (phase, stuck) = (state.readiness().name(), state.node().status().stuck);
-    let is_ready = state.readiness().is_ready() && stuck.is_none();
+    let (phase, stuck) = (state.readiness.name(), state.node().status().stuck);
+    let is_ready = state.readiness.is_ready() && stuck.is_none();
     let code = if is_ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let text = match stuck {
         None => format!("{phase}\n"),
@@ -229,7 +229,7 @@ impl FromRequestParts<AppState> for Operator {
         let given = parts.headers.get(header::AUTHORIZATION).map(http::HeaderValue::as_bytes);
         let given = given.and_then(|value| value.strip_prefix(b"Bearer "));
         // Compares digests, so that the duration reveals nothing about the token.
-        let known = blake3::hash(state.operator_token().as_bytes());
+        let known = blake3::hash(state.operator_token.as_bytes());
         match given.map(blake3::hash) {
             Some(digest) if digest == known => Ok(Self),
             _ => Err(Problem::unauthorized(
@@ -244,7 +244,7 @@ impl FromRequestParts<AppState> for Operator {
 async fn status(State(state): State<AppState>) -> axum::Json<NodeStatus> {
     let node = state.node().status();
     axum::Json(NodeStatus {
-        phase: state.readiness().name().to_owned(),
+        phase: state.readiness.name().to_owned(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         node: node.node,
         role: format!("{:?}", node.role).to_lowercase(),
@@ -256,7 +256,7 @@ async fn status(State(state): State<AppState>) -> axum::Json<NodeStatus> {
         last_index: node.last_log.unwrap_or(0),
         queued: node.queued,
         applied_index: state.reader().applied_index(),
-        log_time: holdfast_app::instant::utc(state.now_ms()),
+        log_time: holdfast_api_types::instant::utc(state.now_ms()),
         horizon_nights: state.reader().settings().map_or(0, |made| made.horizon_nights),
         hotels: state.reader().hotels_count(),
         versions: node.versions.iter().map(VersionInForce::from).collect(),

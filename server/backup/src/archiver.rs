@@ -8,17 +8,16 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use holdfast_app::{clock, random};
-use holdfast_audit::Audit;
+use holdfast_blobs::on_disks::OnDisks;
+use holdfast_blobs::{Store, StoreError, Written};
+use holdfast_marketplace_core::audit::Audit;
+use holdfast_marketplace_core::{clock, random};
 use holdfast_replication::backup::{SegmentError, StoredEntry};
 use holdfast_replication::{Node, SnapshotError};
 use holdfast_snapshot::backup::{
     Hash, LOG, MANIFESTS, Manifest, ObjectDamage, Sealed, Segment, Start, index_of, manifest_name,
     segment_name, snapshot_name,
 };
-
-use holdfast_objects::on_disks::OnDisks;
-use holdfast_objects::{Store, StoreError, Written};
 
 use crate::files::Copier;
 

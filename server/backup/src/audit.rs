@@ -6,10 +6,10 @@
 use std::path::PathBuf;
 
 use anyhow::ensure;
-use holdfast_app::clock;
-use holdfast_audit::limits::AUDIT_KEPT_MS;
-use holdfast_audit::{Audit, Segment, Span};
-use holdfast_objects::{Listed, Store, StoreError};
+use holdfast_blobs::{Listed, Store, StoreError};
+use holdfast_marketplace_core::audit::limits::AUDIT_KEPT_MS;
+use holdfast_marketplace_core::audit::{Audit, Segment, Span};
+use holdfast_marketplace_core::clock;
 use tokio::task::block_in_place;
 
 use crate::sealed;
@@ -101,7 +101,9 @@ pub async fn restore(
                     return Ok(());
                 }
             }
-            log_dirs.iter().try_for_each(|dir| holdfast_audit::restore(dir, part, &bytes))?;
+            log_dirs
+                .iter()
+                .try_for_each(|dir| holdfast_marketplace_core::audit::restore(dir, part, &bytes))?;
             wanted.after = part.last;
             anyhow::Ok(())
         })?;

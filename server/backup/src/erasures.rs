@@ -3,10 +3,10 @@
 //! Each object has those since the one before it. **Invariant**: they never expire, and are written
 //! no later than the log that contains them.
 
-use holdfast_app::erasure::{Erasure, List};
-use holdfast_app::registry::{Row, ids_of};
+use holdfast_blobs::{Store, StoreError};
 use holdfast_engine::{Reader, codec};
-use holdfast_objects::{Store, StoreError};
+use holdfast_marketplace_core::erasure::{Erasure, List};
+use holdfast_marketplace_core::registry::{Row, ids_of};
 use holdfast_snapshot::backup::index_of;
 
 const FOLDER: &str = "erasures";

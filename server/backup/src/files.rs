@@ -11,8 +11,8 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use futures_util::future::join_all;
-use holdfast_objects::on_disks::BundleId;
-use holdfast_objects::{Store, StoreError, private};
+use holdfast_blobs::on_disks::BundleId;
+use holdfast_blobs::{Store, StoreError, private};
 use tokio::task::block_in_place;
 
 pub use self::copier::Copier;

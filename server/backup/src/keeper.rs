@@ -7,7 +7,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use holdfast_app::clock;
+use holdfast_marketplace_core::clock;
 use holdfast_replication::SnapshotError;
 use holdfast_snapshot::backup::Manifest;
 use tokio::sync::watch;

@@ -7,7 +7,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use anyhow::bail;
-use holdfast_app::instant;
+use holdfast_api_types::instant;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_snapshot::backup::Manifest;
 

@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use holdfast_app::clock;
+use holdfast_marketplace_core::clock;
 use holdfast_snapshot::backup::{LOG, MANIFESTS, Manifest, SNAPSHOTS, index_of};
 
 use super::archiver::{Error, Source};

@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use holdfast_objects::Store;
+use holdfast_blobs::Store;
 use holdfast_snapshot::backup::{ARCHIVE, Manifest, archive_name};
 use holdfast_snapshot::{ArchiveSegment, Shelf, read_meta};
 use tokio::task::{block_in_place, spawn_blocking};

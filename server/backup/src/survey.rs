@@ -8,14 +8,14 @@ use std::fmt;
 
 use anyhow::bail;
 use futures_util::{StreamExt, stream};
-use holdfast_app::instant;
+use holdfast_api_types::instant;
+use holdfast_blobs::Store;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_snapshot::backup::{
     ARCHIVE, Broken, Chains, Hash, LOG, MANIFESTS, Manifest, SegmentHead, index_of,
 };
 
 use crate::limits::BACKUP_READS_TOGETHER;
-use holdfast_objects::Store;
 
 /// A backup, according to its manifests and headers.
 #[derive(Debug)]

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Context, ensure};
+use holdfast_blobs::Store;
 use holdfast_engine::digest::Digest;
 use holdfast_replication::GroupId;
 use holdfast_replication::backup::{Replay, StoredEntry};
 use holdfast_snapshot::backup::{Manifest, Segment};
 
 use super::survey::Survey;
-use holdfast_objects::Store;
 
 /// The result of a verification.
 #[derive(Debug)]

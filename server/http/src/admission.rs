@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::timeout;

@@ -5,9 +5,9 @@
 use std::sync::Arc;
 
 use axum::extract::FromRequestParts;
-use holdfast_app::principal::Principal;
-use holdfast_contract::problem::Problem;
-use holdfast_identity::Network;
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::accounts::Network;
 use http::Extensions;
 use http::request::Parts;
 
@@ -38,6 +38,6 @@ impl FromRequestParts<AppState> for ClientNetwork {
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
         let arrival = parts.extensions.get::<Arrival>().ok_or_else(Problem::internal)?;
-        Ok(Self(state.identity().network(arrival.address.subscriber())))
+        Ok(Self(state.accounts.network(arrival.address.subscriber())))
     }
 }

@@ -6,6 +6,7 @@ pub mod extract;
 pub mod outside;
 pub mod permission;
 
-pub use extract::{Access, Admin, AnyPrincipal, Guest, Manager, MaybePrincipal, Partner};
-pub use holdfast_app::principal::{Principal, Role, org_of, user_of};
-pub use holdfast_identity::keys::{self, Keys};
+pub use holdfast_api_types::principal::{Principal, Role, org_of, user_of};
+pub use holdfast_marketplace::accounts::keys::{self, Keys};
+
+pub use self::extract::{Access, Admin, AnyPrincipal, Guest, Manager, MaybePrincipal, Partner};

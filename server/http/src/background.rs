@@ -6,7 +6,7 @@
 
 use std::io;
 
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
 use rustix::process::{getpriority_process, setpriority_process};
 use rustix::thread::gettid;
 use tokio::runtime::{Builder, Handle, Runtime};

@@ -20,7 +20,7 @@ use tower_http::CompressionLevel;
 use tower_http::compression::{CompressionLayer, Predicate};
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
 
-use super::envelope::{ENGINE_AGE, ENGINE_INDEX};
+use super::middleware::{ENGINE_AGE, ENGINE_INDEX};
 use super::trace::TRACEPARENT;
 use crate::idempotency::REPLAYED;
 use crate::limits::{COMPRESSED_FROM_BYTES, CORS_REMEMBERED};

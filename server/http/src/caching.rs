@@ -7,10 +7,10 @@
 use axum::body::Body;
 use axum::extract::Request;
 use axum::response::Response;
-use holdfast_contract::language::Language;
+use holdfast_api_types::language::Language;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 
-use super::envelope::{ENGINE_READ, MAX_ENGINE_AGE, MIN_ENGINE_INDEX};
+use super::middleware::{ENGINE_READ, MAX_ENGINE_AGE, MIN_ENGINE_INDEX};
 use super::{etag, language};
 
 /// Who may cache a reply.

@@ -14,13 +14,14 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::Route;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use holdfast_contract::problem::{Problem, Unrendered};
+use holdfast_api_types::problem::{Problem, Unrendered};
 use http::{Method, StatusCode};
 use tower::ServiceExt;
 
-use super::ari;
-use super::kept::Kept;
 use super::operations::takes_file;
+use super::replayable_body::Kept;
+use crate::bulk_streams::BULK_STREAM_PATH;
+use crate::routes::DirectHandler;
 use crate::state::AppState;
 
 /// A handler, as the envelope calls it.
@@ -35,6 +36,12 @@ impl Door for Route {
     }
 }
 
+impl Door for DirectHandler {
+    fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response> {
+        self(request, state.clone())
+    }
+}
+
 /// Answers a request that [`may_change`] something, so that counts and limits see one request.
 pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Response {
     let (head, body) = request.into_parts();
@@ -46,7 +53,7 @@ pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Re
     }
     metrics::counter!("holdfast_http_refusals_confirmed_total").increment(1);
     let again = async {
-        let point = state.app().confirmed().await.map_err(Problem::from)?;
+        let point = state.app.confirmed().await.map_err(Problem::from)?;
         // Doors read at most as much as is kept.
         let body = body.again().ok_or_else(Problem::internal)?;
         Ok((point, body))
@@ -71,7 +78,7 @@ pub fn may_change(request: &Request) -> bool {
     let writes = [Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
     let is_stream = || {
         let door = request.extensions().get::<MatchedPath>();
-        door.is_some_and(|door| door.as_str() == ari::PATH || takes_file(door.as_str()))
+        door.is_some_and(|door| door.as_str() == BULK_STREAM_PATH || takes_file(door.as_str()))
     };
     writes.contains(request.method()) && !is_stream()
 }
@@ -95,7 +102,7 @@ fn rests_on_this_node(response: &Response) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use holdfast_app::error::{Error, KeyError};
+    use holdfast_api_types::error::{Error, KeyError};
 
     #[test]
     fn refusals_by_the_log_or_because_of_the_request_need_no_confirmation() {

@@ -25,7 +25,7 @@ use std::sync::Arc;
 use axum::body::Body;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use http::{HeaderValue, Method, Request, Version, header};
 use hyper::body::Incoming;
 use hyper::service::{Service, service_fn};
@@ -37,9 +37,12 @@ use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, timeout};
 
 use self::handover::Handover;
+pub use self::handover::LongLived;
 use self::linger::linger;
 use self::progress::Overdue;
+pub(super) use self::progress::Progress;
 use self::reply::Reply;
+pub use self::routes::{Answering, Routes};
 use self::socket::Socket;
 use self::stream::Streams;
 use self::upload::Upload;
@@ -51,10 +54,6 @@ use crate::limits::{
     HEAD_BYTES_MAX, HEADERS_MAX, HTTP2_PING_EVERY, HTTP2_SEND_BUFFER_BYTES, HTTP2_STREAMS_MAX,
     HTTP2_WINDOW_BYTES, LINGER_MAX,
 };
-
-pub use self::handover::LongLived;
-pub(super) use self::progress::Progress;
-pub use self::routes::{Answering, Routes};
 
 /// What all connections of a listener share.
 #[derive(Clone)]

@@ -5,7 +5,7 @@
 //! the same version.
 
 use axum::extract::FromRequestParts;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode, header};
 

@@ -3,28 +3,28 @@
 //! **Invariant:** it counts as a stream of its organisation, and reads one calendar in a turn.
 
 use axum::body::Body;
-use holdfast_app::partners::Status;
-use holdfast_ari::limits::TURN_BYTES;
-use holdfast_ari::{Export, Selection};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::ari_format::limits::TURN_BYTES;
+use holdfast_api_types::ari_format::{Export, Selection};
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use tokio::task::yield_now;
 
-use crate::ari::bounds::Bounds;
-use crate::ari::replies::{self, Gone, Replies};
-use crate::ari::streams::Place;
 use crate::auth::Principal;
+use crate::bulk_streams::Place;
+use crate::reply_queue::{self, Gone, Replies};
 use crate::state::AppState;
+use crate::stream_bounds::Bounds;
 
 impl AppState {
     /// A place for a stream of this organisation, or of an admin.
-    pub(crate) fn open_stream(&self, org: Option<PartnerId>) -> Result<Place, Problem> {
+    pub fn open_stream(&self, org: Option<PartnerId>) -> Result<Place, Problem> {
         // No organisation has these ids.
         const PENDING: PartnerId = PartnerId(0);
         const ADMINS: PartnerId = PartnerId(1);
-        self.streams().open(match org {
+        self.streams.open(match org {
             // Anybody can found an organisation, so all pending ones have one share in common.
-            Some(org) if self.app().partner_status(org) == Status::Pending => PENDING,
+            Some(org) if self.app.partner_status(org) == Status::Pending => PENDING,
             org => org.unwrap_or(ADMINS),
         })
     }
@@ -37,8 +37,8 @@ impl AppState {
         export: Export,
     ) -> Result<Body, Problem> {
         let (replies, body) =
-            replies::channel(&Bounds::default(), self.open_stream(principal.org)?);
-        self.lanes().bulk().handle().spawn(write(self.clone(), selection, export, replies));
+            reply_queue::channel(&Bounds::default(), self.open_stream(principal.org)?);
+        self.lanes.bulk().handle().spawn(write(self.clone(), selection, export, replies));
         Ok(body)
     }
 }
@@ -51,7 +51,7 @@ async fn write(
 ) -> Result<(), Gone> {
     let mut text = export.head();
     for calendar in selection.calendars() {
-        let turn = state.streams().turn().await;
+        let turn = state.streams.turn().await;
         export.write(&calendar, &mut text);
         drop(turn);
         if text.len() >= TURN_BYTES {

@@ -5,8 +5,8 @@
 
 use std::net::{IpAddr, Ipv6Addr};
 
-use holdfast_contract::message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::message;
+use holdfast_api_types::problem::Problem;
 use http::uri::Authority;
 use http::{HeaderMap, HeaderValue, Request, StatusCode, Version, header};
 

@@ -4,12 +4,12 @@
 //! texts, and unordered parts sorted. Two bodies with the same meaning are the same request.
 
 use axum::extract::FromRequestParts;
-use holdfast_app::seal::Sealer;
-use holdfast_contract::digest::first_128;
-use holdfast_contract::message;
-use holdfast_contract::problem::Problem;
-use holdfast_engine::codec::Encode;
-use holdfast_engine::{Idempotency, Reader, codec};
+use holdfast_api_types::digest::first_128;
+use holdfast_api_types::message;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::codec::{self, Encode};
+use holdfast_engine::{Idempotency, Reader};
+use holdfast_marketplace::seal::Sealer;
 use http::request::Parts;
 use http::{HeaderName, HeaderValue};
 

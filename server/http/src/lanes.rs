@@ -13,18 +13,17 @@ mod class;
 mod shedding;
 
 use std::future::poll_fn;
-use std::io;
 use std::num::NonZero;
 use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::thread;
 use std::time::Duration;
+use std::{io, thread};
 
 use futures_util::FutureExt;
-use holdfast_app::{clock, waits};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::{clock, waits};
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::{JoinSet, yield_now};

@@ -7,8 +7,8 @@ use std::convert::Infallible;
 
 use axum::extract::{FromRequestParts, Request};
 use axum::response::Response;
-use holdfast_contract::language::Language;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::problem::Problem;
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Uri, header};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_contract::limits::PAGE_MAX;
+use holdfast_api_types::limits::PAGE_MAX;
 
 /// Largest JSON request body, in bytes; above it the reply is 413.
 pub const BODY_BYTES_MAX: usize = 256 * 1024;
@@ -117,9 +117,6 @@ pub const EVENTS_PIECE_BYTES: usize = 16 * 1024;
 
 /// How long `/metrics` waits for data from other nodes.
 pub const METRICS_WAIT: Duration = Duration::from_secs(1);
-
-/// How often the samples of histograms are sorted into their buckets. Until then each takes memory.
-pub const METRICS_UPKEEP_EVERY: Duration = Duration::from_secs(1);
 
 /// Nodes that the overview lists.
 pub const OVERVIEW_NODES_MAX: usize = 256;

@@ -17,8 +17,8 @@ use tokio::sync::{mpsc, watch};
 use super::address::Networks;
 use super::admission::{Admission, Place};
 use super::connection::{Routes, Server};
-use super::door_threads::DoorThreads;
 use super::pace::Pace;
+use super::request_threads::DoorThreads;
 use super::tls::Tls;
 use crate::limits::DRAIN_TIMEOUT;
 

@@ -7,8 +7,8 @@ use std::time::Instant;
 use axum::extract::{MatchedPath, Request};
 use axum::response::Response;
 use futures_util::future::BoxFuture;
-use holdfast_app::clock;
-use holdfast_contract::problem::Unrendered;
+use holdfast_api_types::problem::Unrendered;
+use holdfast_marketplace::clock;
 use holdfast_telemetry::ids::safe_path;
 use holdfast_telemetry::refusals::{Caller, Refused};
 use holdfast_telemetry::tracer::{Exchange, Ids, Span};
@@ -51,7 +51,7 @@ impl<'a> Observed<'a> {
         trace: &mut Trace,
         began: Instant,
     ) {
-        let tracer = state.telemetry().tracer.as_ref();
+        let tracer = state.telemetry.tracer.as_ref();
         let Some(tracer) = tracer.filter(|it| it.samples(trace.span_id, trace.asked)) else {
             return;
         };
@@ -63,7 +63,7 @@ impl<'a> Observed<'a> {
             route: route.map(str::to_owned),
             path: route.map(|route| safe_path(route, request.uri().path()).into_owned()),
             version: request.version(),
-            tls: state.settings().transport.tls.is_some(),
+            tls: state.settings.transport.tls.is_some(),
             ..Exchange::default()
         };
         let ids = Ids { trace: trace.trace_id, span: trace.span_id, parent: trace.parent_id };
@@ -85,7 +85,7 @@ impl<'a> Observed<'a> {
             span.exchange.code = Some(problem.code.clone());
         }
         let Some((method, route)) = self.call else { return };
-        state.telemetry().refusals.note(&Refused {
+        state.telemetry.refusals.note(&Refused {
             at_ms: clock::wall_clock_ms(),
             trace: trace.trace_id,
             caller: self.caller,

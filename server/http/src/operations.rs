@@ -9,7 +9,8 @@ use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use holdfast_app::origin::DoorCode;
+use holdfast_marketplace::origin::DoorCode;
+use holdfast_telemetry::recorder;
 use http::{Method, StatusCode};
 use metrics::{Counter, Histogram};
 use parking_lot::RwLock;
@@ -20,7 +21,6 @@ use super::lanes::Class;
 use crate::auth::permission::Needs;
 use crate::auth::{Access, Role};
 use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
-use crate::recorder;
 
 /// What a node needs of the description at its start. The rest, some megabytes, is skipped.
 #[derive(Deserialize)]

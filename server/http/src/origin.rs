@@ -3,7 +3,7 @@
 //! A door's number follows from its method and path, so a new door needs no entry here.
 
 use axum::extract::{MatchedPath, Request};
-use holdfast_app::origin::{AddressClass, DoorCode, Origin};
+use holdfast_marketplace::origin::{AddressClass, DoorCode, Origin};
 
 use crate::arrival::Arrival;
 use crate::operations::name_of;

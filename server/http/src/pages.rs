@@ -8,8 +8,8 @@ use std::sync::Arc;
 use axum::Router;
 use axum::extract::Request;
 use axum::response::Response;
-use holdfast_app::origin;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::origin;
 use http::{HeaderMap, Method, Uri, header};
 
 pub use crate::arrival::ClientNetwork;
@@ -63,7 +63,7 @@ impl Rules {
 /// 429 if a page's user is over their rate limit. The envelope knows only their address.
 pub fn within_rate(request: &Request, user: &Principal, state: &AppState) -> Result<(), Problem> {
     let class = Class::of(request.method(), request.uri().path());
-    state.rates().admit(class, None, || user.into()).1.map_or(Ok(()), Err)
+    state.rates.admit(class, None, || user.into()).1.map_or(Ok(()), Err)
 }
 
 /// Whether a browser navigates to something outside the API.

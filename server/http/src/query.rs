@@ -6,7 +6,7 @@ pub mod known;
 mod pairs;
 
 use axum::extract::{FromRequestParts, Path as AxumPath};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::Night;
 use http::request::Parts;
 use serde::de::DeserializeOwned;
@@ -79,10 +79,10 @@ impl IdKind for holdfast_engine::ids::HoldId {
 impl IdKind for holdfast_engine::ids::BookingId {
     const NAME: &'static str = "booking";
 }
-impl IdKind for holdfast_contract::receipt::ReceiptId {
+impl IdKind for holdfast_api_types::receipt::ReceiptId {
     const NAME: &'static str = "receipt";
 }
-impl IdKind for holdfast_contract::photo::PhotoId {
+impl IdKind for holdfast_api_types::photo::PhotoId {
     const NAME: &'static str = "photo";
 }
 impl IdKind for holdfast_engine::ids::BlockId {
@@ -112,6 +112,6 @@ impl IdKind for holdfast_engine::ids::SavedSearchId {
 impl IdKind for holdfast_engine::ids::ChangeId {
     const NAME: &'static str = "change";
 }
-impl IdKind for holdfast_contract::webhook::WebhookId {
+impl IdKind for holdfast_api_types::webhook::WebhookId {
     const NAME: &'static str = "webhook";
 }

@@ -14,8 +14,8 @@ use std::time::Duration;
 use governor::clock::{Clock, MonotonicClock};
 use governor::middleware::StateInformationMiddleware;
 use governor::{Quota, RateLimiter};
-use holdfast_contract::message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::message;
+use holdfast_api_types::problem::Problem;
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 
 use self::buckets::Buckets;

@@ -5,13 +5,13 @@ use std::cell::Cell;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use holdfast_app::Done;
-use holdfast_contract::language::Language;
+use holdfast_api_types::language::Language;
+use holdfast_marketplace::Done;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use serde::Serialize;
 
 use super::caching::Keep;
-use super::envelope::mark;
+use super::middleware::mark;
 use super::{etag, language};
 
 /// The largest buffer that a thread keeps for its next reply, in bytes.
@@ -30,7 +30,7 @@ impl Reply {
     pub fn new(status: StatusCode, body: &impl Serialize) -> Self {
         let Ok(body) = json(body) else {
             // Serializing our own types cannot fail.
-            let response = holdfast_contract::problem::Problem::internal().into_response();
+            let response = holdfast_api_types::problem::Problem::internal().into_response();
             return Self { body: Bytes::new(), response };
         };
         let mut response = Response::default();

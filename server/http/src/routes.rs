@@ -3,20 +3,26 @@
 use std::sync::Arc;
 
 use axum::Router;
+use axum::extract::Request;
+use axum::response::Response;
+use futures_util::future::BoxFuture;
 
 pub use crate::connection::{LongLived, Routes};
-use crate::direct::Direct;
-use crate::envelope::{self, Envelope};
+use crate::middleware::{self, Middleware};
 use crate::operations::{Operations, Outline};
 use crate::pages::{Rules, Site};
 use crate::query::known::Known;
 use crate::state::AppState;
+
+/// A handler that is called without the router. A client cannot tell which way its request took.
+pub type DirectHandler = fn(Request, AppState) -> BoxFuture<'static, Response>;
 
 /// The API's router, and what its description says.
 pub struct Api<'a> {
     pub router: Router<AppState>,
     pub outline: &'a Outline,
     pub parameters: Known,
+    pub direct_handler: fn(&Request) -> Option<DirectHandler>,
 }
 
 /// Serves the API and the pages that `site` makes.
@@ -26,13 +32,13 @@ pub fn public(state: AppState, api: Api<'_>, site: &dyn Fn(Rules) -> Option<Site
     let operations = Arc::new(Operations::of(api.outline));
     let site = site(Rules(Arc::clone(&operations)));
     let (pages, refusal) = site.map(|site| (site.router, site.refusal)).unzip();
-    let envelope = Envelope::new(state.clone(), operations, api.parameters, refusal);
-    let origins = state.settings().transport.origins.clone();
+    let envelope = Middleware::new(state.clone(), operations, api.parameters, refusal);
+    let origins = state.settings.transport.origins.clone();
     let router = api
         .router
         .merge(pages.unwrap_or_default())
-        .fallback(envelope::no_such_route)
-        .method_not_allowed_fallback(envelope::no_such_method)
+        .fallback(middleware::no_such_route)
+        .method_not_allowed_fallback(middleware::no_such_method)
         .layer(envelope.clone())
         .with_state(state);
     let router = Routes::from(origins.layered(router));
@@ -40,7 +46,8 @@ pub fn public(state: AppState, api: Api<'_>, site: &dyn Fn(Rules) -> Option<Site
         // Every reply must pass the layer for other origins.
         return router;
     }
-    Routes::new(move |request| match Direct::of(&request) {
+    let direct_handler = api.direct_handler;
+    Routes::new(move |request| match direct_handler(&request) {
         Some(door) => envelope.answer(request, door),
         None => router.answer(request),
     })

@@ -1,6 +1,6 @@
 //! W3C trace context: the id that connects a reply with its log lines and metrics.
 
-use holdfast_app::random;
+use holdfast_marketplace::random;
 use http::{HeaderMap, HeaderName, HeaderValue};
 
 /// The trace of a request.

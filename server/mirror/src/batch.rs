@@ -8,7 +8,7 @@ mod touched;
 
 use std::sync::Arc;
 
-use holdfast_contract::audit::Viewer;
+use holdfast_marketplace::audit::view::Viewer;
 
 use self::touched::Touched;
 use crate::limits::{BATCH_BYTES, BATCH_NIGHTS};

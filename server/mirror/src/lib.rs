@@ -23,7 +23,7 @@ mod verify;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, LazyLock};
 
-use holdfast_contract::audit::DoorNames;
+use holdfast_marketplace::audit::view::DoorNames;
 use holdfast_replication::Node;
 use holdfast_replication::feed::Position;
 use parking_lot::Mutex;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use holdfast_replication::feed::FeedError;
 use tokio::time::sleep;
 use tokio_postgres::error::SqlState;

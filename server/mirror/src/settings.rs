@@ -8,7 +8,7 @@ use std::fmt;
 use std::net::IpAddr;
 use std::path::Path;
 
-use holdfast_contract::secret::Secret;
+use holdfast_api_types::secret::Secret;
 use holdfast_replication::{Pem, PemError};
 use serde::Deserialize;
 use tokio_postgres::Config;

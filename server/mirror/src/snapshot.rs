@@ -2,10 +2,10 @@
 //!
 //! **Invariant:** the rows are read from a file, so a slow database keeps nothing else waiting.
 
-use holdfast_app::registry::ids_of;
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::{Night, Reader};
-use holdfast_identity::users::User;
+use holdfast_marketplace::accounts::users::User;
+use holdfast_marketplace::registry::ids_of;
 use holdfast_replication::{Node, ScanError, Scanned, SnapshotError};
 use tokio::sync::mpsc;
 

@@ -5,7 +5,7 @@
 
 use std::sync::atomic::Ordering;
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use holdfast_replication::feed::Position;
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;

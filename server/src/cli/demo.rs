@@ -13,17 +13,15 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::builder::RangedU64ValueParser;
+use holdfast_client::client::{Client, Limits};
+use holdfast_demo::load::{self, Cast, Doors};
+use holdfast_demo::showcase::Showcase;
+use holdfast_demo::{Demo, HOTELS_DEFAULT, HOTELS_MAX, HOTELS_MIN, NIGHTS_DEFAULT, Settings};
 use holdfast_engine::zone::{DEFAULT as ZONE, Zone};
 use holdfast_http::auth::Role;
 use holdfast_http::settings::Shares;
 use holdfast_http::state::AppState;
-use holdfast_outbox::mail;
-use holdfast_tools::client::{Client, Limits};
-use holdfast_tools::demo::load::{Cast, Doors};
-use holdfast_tools::demo::showcase::Showcase;
-use holdfast_tools::demo::{
-    Demo, HOTELS_DEFAULT, HOTELS_MAX, HOTELS_MIN, NIGHTS_DEFAULT, Settings, load,
-};
+use holdfast_marketplace::mail;
 use jiff::civil::Date;
 
 use self::accounts::Accounts;
@@ -112,7 +110,7 @@ async fn fill(args: &Args, server: &Server) -> anyhow::Result<(Arc<Demo>, Accoun
     let demo = load_missing(state, server.http(), &server.config().data_dir, plan).await?;
     // Last, so that nothing slow lies between making a password and printing it.
     let accounts = accounts::provide(server, args.new_passwords).await?;
-    state.readiness().set_loaded();
+    state.readiness.set_loaded();
     Ok((demo, accounts))
 }
 
@@ -151,7 +149,7 @@ async fn load_missing(
 
 fn cast(state: &AppState, admin: Client, visitors: usize) -> anyhow::Result<Cast> {
     let acting = |role, subject: &str| -> anyhow::Result<Client> {
-        Ok(admin.with_token(&state.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
+        Ok(admin.with_token(&state.accounts.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
     };
     let guests =
         (1..=visitors).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
@@ -165,7 +163,7 @@ fn cast(state: &AppState, admin: Client, visitors: usize) -> anyhow::Result<Cast
 
 fn doors(state: &AppState, http: SocketAddr) -> anyhow::Result<Doors> {
     let client = Client::new(&format!("http://{http}"), Limits::default())?;
-    let keys = state.keys();
+    let keys = state.accounts.keys();
     let partners = (1..=PARTNERS).map(|number| -> anyhow::Result<Client> {
         Ok(client.with_token(&keys.mint(Role::Partner, &partner(number), LOADING_TOKEN_S)?)?)
     });

@@ -26,5 +26,5 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
             format!("http://{}", addresses.ops)
         }
     };
-    holdfast_tools::health::run(&url, args.live).await
+    holdfast_client::health::run(&url, args.live).await
 }

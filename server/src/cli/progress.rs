@@ -6,7 +6,7 @@
 use std::io::{self, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};
 
-use holdfast_objects::Store;
+use holdfast_blobs::Store;
 use indicatif::{HumanBytes, ProgressBar, ProgressState, ProgressStyle};
 
 use crate::limits::{PROGRESS_DRAW_EVERY, PROGRESS_LINE_EVERY};

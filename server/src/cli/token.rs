@@ -4,10 +4,10 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use holdfast_client::limits::PROBE_TOKEN_TTL_S;
 use holdfast_http::auth::keys::{MintError, is_subject};
 use holdfast_http::auth::{Keys, Role};
-use holdfast_identity::limits::TOKEN_TTL_S_MAX;
-use holdfast_tools::limits::PROBE_TOKEN_TTL_S;
+use holdfast_marketplace::accounts::limits::TOKEN_TTL_S_MAX;
 use zeroize::Zeroizing;
 
 use crate::config::environment;

@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_contract::secret::Secret;
+use holdfast_api_types::secret::Secret;
 use holdfast_replication::limits::VOTERS_MAX;
 use holdfast_replication::{PemError, Timers, TlsFiles};
 use serde::Deserialize;

@@ -1,7 +1,7 @@
 //! The sections `[events]` and `[imports]`: the queues and the bus at AWS. They must be the same on
 //! all nodes.
 
-use holdfast_objects::aws::endpoint_and_region;
+use holdfast_blobs::aws::endpoint_and_region;
 use serde::Deserialize;
 
 /// Where events are published.

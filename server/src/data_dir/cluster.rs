@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use holdfast_app::random;
+use holdfast_marketplace::random;
 
 use super::{DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, SIGNING, hex_id, read_key, write_key};
 use crate::config::Cluster;

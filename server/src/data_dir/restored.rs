@@ -8,8 +8,8 @@ use std::fs::{self, File};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use holdfast_app::erasure::{List, PENDING_FILE};
-use holdfast_app::random;
+use holdfast_marketplace::erasure::{List, PENDING_FILE};
+use holdfast_marketplace::random;
 use holdfast_snapshot::MACHINE;
 use zeroize::Zeroizing;
 

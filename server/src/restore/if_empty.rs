@@ -3,7 +3,7 @@
 //! **Invariant**: only the first seed restores, and not after the new cluster has begun its backup.
 
 use anyhow::{Context, ensure};
-use holdfast_objects::Store;
+use holdfast_blobs::Store;
 use holdfast_snapshot::backup::{MANIFESTS, Manifest};
 
 use crate::config::Config;

@@ -8,8 +8,8 @@ use std::path::Path;
 use anyhow::{Context, bail, ensure};
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
+use holdfast_blobs::Store;
 use holdfast_engine::digest::Digest;
-use holdfast_objects::Store;
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Node, Options};
 

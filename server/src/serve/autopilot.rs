@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use futures_util::future::BoxFuture;
+use holdfast_blobs::Store;
 use holdfast_http::state::AppState;
-use holdfast_objects::Store;
 use holdfast_replication::{Autopilot, Host};
 use holdfast_snapshot::backup::MANIFESTS;
 
@@ -24,8 +24,8 @@ pub(super) struct Copies(Arc<AtomicBool>);
 
 impl Copies {
     pub async fn wait(self, state: AppState) {
-        state.media().wait_for_copies().await;
-        state.imports().wait_for_copies().await;
+        state.photos.wait_for_copies().await;
+        state.imports.wait_for_copies().await;
         // Relaxed, here and below: an independent flag.
         self.0.store(true, Ordering::Relaxed);
     }

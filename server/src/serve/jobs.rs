@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use holdfast_app::jobs::{Job, Runner};
-use holdfast_app::payment::lapsed::Lapsed;
 use holdfast_backup::keeper::Keeper;
-use holdfast_documents::CreditNotes;
+use holdfast_blobs::Store;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::Tls;
-use holdfast_objects::Store;
-use holdfast_outbox::publish::{self, Publisher};
-use holdfast_payments::Worker;
+use holdfast_marketplace::jobs::{Job, Runner};
+use holdfast_marketplace::payments::lapsed::Lapsed;
+use holdfast_marketplace::payments::worker::Worker;
+use holdfast_marketplace::publishing::{self, Publisher};
+use holdfast_marketplace::receipts::CreditNotes;
 use holdfast_replication::Follower;
 
 use super::autopilot::Copies;
@@ -44,56 +44,56 @@ pub(super) struct Jobs {
 
 impl Jobs {
     pub fn start(self, state: &AppState, config: &Config) -> Runner {
-        let app = state.app();
+        let app = &state.app;
         let mut runner = Runner::new(state.node().clone());
 
         // These run beside the requests of guests.
-        runner.spawn(Job::graceful("audit", state.audit().clone().run(runner.stopping())));
+        runner.spawn(Job::graceful("audit", state.audit.clone().run(runner.stopping())));
         runner.spawn(Job::on_every_node("copies", self.copies.wait(state.clone())));
         runner.spawn(self.workers.lapsed.job(app.clone()));
         let services = state.clone();
         let upkeep = async move { services.identity().keep_up().await };
         runner.spawn(Job::on_every_node("identity", upkeep));
         // Not at low priority: writes wait while it reopens the log.
-        let purge = state.privacy().clone().keep_purging(config.purge_within);
+        let purge = state.privacy.clone().keep_purging(config.purge_within);
         runner.spawn(Job::on_every_node("purge", purge));
         if !self.certificates.is_empty() {
             let reload = Tls::watch(self.certificates, TLS_LOOK_EVERY);
             runner.spawn(Job::on_every_node("certificates", reload));
         }
-        if let Some(outside) = state.outside_issuer().cloned() {
+        if let Some(outside) = state.outside_issuer.as_ref().cloned() {
             let refresh = async move { outside.issuer().run().await };
             runner.spawn(Job::on_every_node("issuer_keys", refresh));
         }
         if let Some((place, settings)) = self.backup {
-            let keeper = Keeper::new(state.backup_source(place), settings, state.backup().clone());
+            let keeper = Keeper::new(state.backup_source(place), settings, state.backup.clone());
             runner.spawn(Job::graceful("backup", keeper.run(runner.stopping())));
         }
 
         // These run at low priority.
         let mut bulk = vec![
-            state.imports().clone().files_job(),
-            state.imports().clone().runner_job(),
-            state.media().clone().files_job(),
-            state.webhooks().clone().job(self.webhook_connections),
-            state.mailer().clone().job(),
+            state.imports.clone().files_job(),
+            state.imports.clone().runner_job(),
+            state.photos.clone().files_job(),
+            state.webhooks.clone().job(self.webhook_connections),
+            state.mailer.clone().job(),
             self.workers.credit_notes.job(app.clone()),
-            Job::on_every_node("erased_mails", state.privacy().clone().keep_up()),
+            Job::on_every_node("erased_mails", state.privacy.clone().keep_up()),
         ];
-        bulk.extend(state.media().clone().uploads_job());
-        bulk.extend(self.queues.inbox.map(|inbox| inbox.job(state.imports().clone())));
-        publish::describe_lag();
+        bulk.extend(state.photos.clone().uploads_job());
+        bulk.extend(self.queues.inbox.map(|inbox| inbox.job(state.imports.clone())));
+        publishing::describe_lag();
         for target in self.queues.targets {
             bulk.push(Publisher::new(app.clone(), target).job());
         }
         if config.settles_payments {
             bulk.push(self.workers.payments.job(app.clone()));
         }
-        if let Some(mirror) = state.mirror() {
+        if let Some(mirror) = state.mirror.as_ref() {
             bulk.push(Job::on_every_node("mirror", mirror.clone().run()));
         }
         for job in bulk {
-            runner.spawn_on(state.lanes().bulk().handle(), job);
+            runner.spawn_on(state.lanes.bulk().handle(), job);
         }
         runner
     }

@@ -36,7 +36,7 @@ impl Public {
         // The node answers from now on, but reports ready only once its state is complete.
         let ready = async {
             state.node().freshness().caught_up().await;
-            state.readiness().set_settled();
+            state.readiness.set_settled();
             std::future::pending::<()>().await;
         };
         let routes = holdfast_api::with_pages(state.clone(), &|rules| {
@@ -45,7 +45,7 @@ impl Public {
         tokio::select! {
             () = http.run(routes, stopping) => {}
             () = ready => {}
-            () = state.lanes().watch() => {}
+            () = state.lanes.watch() => {}
         }
     }
 }
@@ -56,7 +56,7 @@ async fn settle(state: &AppState, config: &Config) -> Result<(), Error> {
     let node = state.node();
     loop {
         match configure(node, config).await {
-            Ok(()) => return state.privacy().apply_restored().await.map_err(Error::Erasures),
+            Ok(()) => return state.privacy.apply_restored().await.map_err(Error::Erasures),
             Err(Error::Genesis(why)) if node.in_cluster() => {
                 // There is no leader yet, or another node wrote the settings and they have not
                 // arrived here.

@@ -1,11 +1,11 @@
 //! The queues and the event bus at AWS, as far as the configuration names them.
 
 use anyhow::Context;
-use holdfast_imports::Inbox;
-use holdfast_objects::Store;
-use holdfast_objects::aws::{Client, EVENTBRIDGE, SES};
-use holdfast_outbox::mail::settings::Settings;
-use holdfast_outbox::publish::Target;
+use holdfast_blobs::Store;
+use holdfast_blobs::aws::{Client, EVENTBRIDGE, SES};
+use holdfast_marketplace::imports::Inbox;
+use holdfast_marketplace::mail::settings::Settings;
+use holdfast_marketplace::publishing::Target;
 
 use crate::config::Config;
 

@@ -5,12 +5,11 @@
 use std::sync::Arc;
 
 use holdfast_api::inspection;
-use holdfast_http::recorder;
 use holdfast_http::state::AppState;
 use holdfast_replication::Observer;
-use holdfast_telemetry::Telemetry;
 use holdfast_telemetry::export::{self, Exporter};
 use holdfast_telemetry::log::LogObserver;
+use holdfast_telemetry::{Telemetry, recorder};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
@@ -45,7 +44,7 @@ impl Recording {
                 self.stop.subscribe(),
             ));
         }
-        let refusals = Arc::clone(&state.telemetry().refusals);
+        let refusals = Arc::clone(&state.telemetry.refusals);
         self.tasks.spawn(refusals.keep_writing(state.node().clone(), self.stop.subscribe()));
         let (answering, mut stop) = (inspection::answer(state.clone()), self.stop.subscribe());
         self.tasks.spawn(async move {

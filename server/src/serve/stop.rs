@@ -34,12 +34,12 @@ impl StopSignal {
 
 /// Reports `stopping` but keeps serving, for `http.drain_ms` or until a second signal.
 pub(super) async fn drain(state: &AppState, stop: &mut StopSignal) {
-    let time = state.settings().transport.drain;
+    let time = state.settings.transport.drain;
     if time.is_zero() {
         return;
     }
     tracing::info!(?time, "serving until load balancers have noticed; signal again to stop now");
-    state.readiness().set_stopping();
+    state.readiness.set_stopping();
     state.node().membership().transfer_leadership().await;
     let _ = tokio::time::timeout(time, stop.received()).await;
 }

@@ -7,6 +7,8 @@ pub mod export;
 pub mod ids;
 pub mod limits;
 pub mod log;
+pub mod metric_definitions;
+pub mod recorder;
 pub mod refusals;
 pub mod settings;
 pub mod today;

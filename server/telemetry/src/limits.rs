@@ -37,3 +37,6 @@ pub const FLOOD_REFUSALS_PER_S_MAX: u32 = 20;
 pub const INSPECT_ITEMS_DEFAULT: usize = 50;
 /// Refusals that `admin inspect` shows at most.
 pub const INSPECT_ITEMS_MAX: usize = 1_000;
+
+/// How often the samples of histograms are sorted into their buckets. Until then each takes memory.
+pub const METRICS_UPKEEP_EVERY: Duration = Duration::from_secs(1);

@@ -5,8 +5,8 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_app::clock;
 use holdfast_engine::Command;
+use holdfast_marketplace_core::clock;
 use holdfast_replication::Observer;
 use metrics::Histogram;
 

@@ -15,9 +15,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-use holdfast_app::clock;
-use holdfast_contract::inspect::RefusalView;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::inspect::RefusalView;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace_core::clock;
 use holdfast_replication::{Node, Stuck};
 use metrics::Counter;
 use parking_lot::Mutex;

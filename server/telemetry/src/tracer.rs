@@ -11,9 +11,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-use holdfast_app::stages::{Stage, Timeline};
-use holdfast_app::{clock, random};
 use holdfast_engine::{Command, Verb};
+use holdfast_marketplace_core::stages::{Stage, Timeline};
+use holdfast_marketplace_core::{clock, random};
 use http::{StatusCode, Version};
 use metrics::Counter;
 use parking_lot::Mutex;
@@ -167,7 +167,7 @@ impl Drop for Span {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_app::limits::STAGE_MARKS_MAX;
+    use holdfast_marketplace_core::limits::STAGE_MARKS_MAX;
 
     use super::*;
 

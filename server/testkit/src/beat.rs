@@ -4,7 +4,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use tokio::sync::watch;
 
 /// How long writes may pause before the test fails.

@@ -11,8 +11,8 @@ use std::io::Read;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
-use holdfast_contract::language::{Language, Message};
-use holdfast_tools::client::{Client, Limits, Observer, Reply, Request};
+use holdfast_api_types::language::{Language, Message};
+use holdfast_client::client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
 
@@ -85,7 +85,7 @@ pub fn check(seen: &Seen<'_>) {
     let faults = faults(operation, seen);
     assert!(
         faults.is_empty(),
-        "{place} answered {} against its description (server/api/src/describe says how to mend \
+        "{place} answered {} against its description (server/api/src/openapi says how to mend \
          it):\n{}\nasked: {:?}\nbody: {}",
         seen.status,
         faults.join("\n"),

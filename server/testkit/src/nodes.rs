@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 
-use holdfast_app::clock;
+use holdfast_client::client::{Client, Limits, Request};
+use holdfast_marketplace::clock;
 pub use holdfast_postgres::ports::free_ports;
-use holdfast_tools::client::{Client, Limits, Request};
 use serde_json::Value;
 
 use crate::described;

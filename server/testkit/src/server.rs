@@ -11,8 +11,8 @@ use std::sync::OnceLock;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
-use holdfast_app::clock;
-use holdfast_tools::client::{Client, Limits};
+use holdfast_client::client::{Client, Limits};
+use holdfast_marketplace::clock;
 
 use crate::described;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_app::events::Access;
-use holdfast_contract::problem::codes::{BLOCKERS, FIELDS, LINES, PROBLEMS};
+use holdfast_api_types::problem::codes::{BLOCKERS, FIELDS, LINES, PROBLEMS};
+use holdfast_marketplace::events::Access;
 use holdfast_replication::feed::Kind;
 
 use super::assert_list_is_kept;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_app::{clock, random};
+use holdfast_client::client::{Client, Reply, Request};
+use holdfast_marketplace::{clock, random};
 use holdfast_testkit::hotel::Hotel;
-use holdfast_tools::client::{Client, Reply, Request};
 use http::HeaderName;
 use serde_json::json;
 use tokio::sync::watch;

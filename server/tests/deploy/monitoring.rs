@@ -5,9 +5,9 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
+use holdfast_client::client::{Client, Request};
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::postgres::Postgres;
-use holdfast_tools::client::{Client, Request};
 use http::HeaderName;
 use regex::Regex;
 use serde_json::Value;

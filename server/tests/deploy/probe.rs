@@ -3,10 +3,10 @@
 use std::net::SocketAddr;
 use std::process::{Command, Stdio};
 
+use holdfast_client::client::{Limits, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{free_ports, until};
 use holdfast_testkit::server::{Server, binary};
-use holdfast_tools::client::{Limits, Request};
 use serde_json::{Value, json};
 
 use crate::deploy::{Running, holdfast, plain};

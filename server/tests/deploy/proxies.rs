@@ -9,10 +9,10 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
+use holdfast_client::client::{Client, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::soak::sized;
-use holdfast_tools::client::{Client, Request};
 use http::HeaderName;
 use serde_json::Value;
 

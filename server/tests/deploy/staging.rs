@@ -2,10 +2,10 @@
 
 use std::process::{Command, Output};
 
+use holdfast_client::client::Limits;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{free_ports, until};
 use holdfast_testkit::server::{Server, binary};
-use holdfast_tools::client::Limits;
 use serde_json::{Value, json};
 
 fn with_keys(words: &[&str]) -> Command {

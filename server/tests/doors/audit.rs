@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::{Command, Output};
 
-use holdfast_app::principal::{Role, org_of, user_of};
+use holdfast_api_types::principal::{Role, org_of, user_of};
 use holdfast_server::client::{Client, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::server::binary;
@@ -313,7 +313,9 @@ async fn a_bookings_history_is_its_partners_and_the_audit_has_no_personal_data()
     let mut stored = Vec::new();
     for file in std::fs::read_dir(house.dir.path().join("log/audit")).unwrap() {
         let bytes = std::fs::read(file.unwrap().path()).unwrap();
-        stored.extend_from_slice(holdfast_audit::Segment::of_bytes(&bytes).unwrap().changes());
+        stored.extend_from_slice(
+            holdfast_marketplace::audit::Segment::of_bytes(&bytes).unwrap().changes(),
+        );
     }
     let has = |piece: &[u8]| stored.windows(piece.len()).any(|window| window == piece);
     assert!(has(&booking.id.0.to_le_bytes()));

@@ -71,7 +71,7 @@ impl House {
     }
 
     pub fn token(&self, role: Role, subject: &str) -> String {
-        self.server.state().keys().mint(role, subject, 3_600).unwrap()
+        self.server.state().accounts.keys().mint(role, subject, 3_600).unwrap()
     }
 
     /// A client without a token.

@@ -161,7 +161,7 @@ async fn every_described_state_has_a_label_in_both_languages() {
         }
         for values in &described {
             let labelled = kinds.values().any(|known| values.is_subset(known));
-            assert!(labelled, "add {values:?} to server/contract/src/language/states.rs");
+            assert!(labelled, "add {values:?} to server/api-types/src/language/states.rs");
         }
     }
     house.server.shutdown().await;

@@ -7,9 +7,9 @@ mod pages;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use holdfast_oidc::Settings;
-use holdfast_oidc::limits::{DOCUMENT_BYTES_MAX, KEYS_TRIED_MAX};
-use holdfast_oidc::settings::Algorithm;
+use holdfast_marketplace::accounts::oidc::Settings;
+use holdfast_marketplace::accounts::oidc::limits::{DOCUMENT_BYTES_MAX, KEYS_TRIED_MAX};
+use holdfast_marketplace::accounts::oidc::settings::Algorithm;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Reply, Request};
 use holdfast_server::config::{Config, Flags};

@@ -115,7 +115,7 @@ async fn a_demo_is_ready_only_once_its_data_is_there() {
     let server = serve::start(demo, None).await.unwrap();
     let house = House { server, dir };
     assert_eq!(ops(&house).send(&Request::get("/readyz")).await.unwrap().status, 503);
-    house.server.state().readiness().set_loaded();
+    house.server.state().readiness.set_loaded();
     assert_eq!(ops(&house).send(&Request::get("/readyz")).await.unwrap().status, 200);
     house.server.shutdown().await;
 }

@@ -5,8 +5,8 @@ mod stores;
 
 use bytes::Bytes;
 use futures_util::stream;
-use holdfast_contract::photo::Draft;
-use holdfast_contract::text::Text;
+use holdfast_api_types::photo::Draft;
+use holdfast_api_types::text::Text;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits, Reply, Request};
 use holdfast_server::media::drawing::Setting;
@@ -205,11 +205,11 @@ async fn a_form_adds_a_photo_in_one_step_or_learns_why_not() {
     let house = House::open().await;
     let (partner, state) = (house.partner("chain"), house.server.state());
     let hotel = house.hotel(&partner).await.id;
-    let caller = state.keys().verify(&house.token(Role::Partner, "chain")).unwrap();
+    let caller = state.accounts.keys().verify(&house.token(Role::Partner, "chain")).unwrap();
     let draft = Draft::check(&Text::default(), None).unwrap();
     let add = async |file: Vec<u8>| {
         let pieces = stream::iter([Ok(Bytes::from(file))]);
-        state.media().add((&caller, hotel.parse().unwrap()), &draft, pieces, |_| Ok(None)).await
+        state.photos.add((&caller, hotel.parse().unwrap()), &draft, pieces, |_| Ok(None)).await
     };
     for file in [b"words".to_vec(), vec![0; 20 * 1024 * 1024 + 1]] {
         assert_eq!(add(file).await.unwrap_err().errors[0].pointer, "file");
@@ -228,7 +228,7 @@ async fn illustrations_are_drawn_when_asked_for_and_managed_like_photos() {
     let (partner, guest) = (house.partner("chain"), house.anyone());
     let hotel = house.hotel(&partner).await.id;
     let illustrate =
-        async || house.server.state().media().illustrate(|_| Some(Setting::Beach)).await.unwrap();
+        async || house.server.state().photos.illustrate(|_| Some(Setting::Beach)).await.unwrap();
     illustrate().await;
     assert!(!house.dir.path().join("photos").exists(), "nothing is drawn yet");
     let page = read(&partner, &format!("/v1/hotels/{hotel}")).await;

@@ -2,12 +2,12 @@
 
 use std::fs;
 
-use holdfast_app::jobs::Runner;
-use holdfast_imports::Inbox;
-use holdfast_imports::limits::{FILES_PER_PARTNER_MAX, INBOX_DELAYS_MAX};
-use holdfast_objects::Store;
-use holdfast_objects::aws::{self, Api, EVENTBRIDGE, SQS};
-use holdfast_outbox::publish::{Publisher, Target};
+use holdfast_blobs::Store;
+use holdfast_blobs::aws::{self, Api, EVENTBRIDGE, SQS};
+use holdfast_marketplace::imports::Inbox;
+use holdfast_marketplace::imports::limits::{FILES_PER_PARTNER_MAX, INBOX_DELAYS_MAX};
+use holdfast_marketplace::jobs::Runner;
+use holdfast_marketplace::publishing::{Publisher, Target};
 use holdfast_server::client::{Client, Request};
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::receiver::{Call, Receiver};
@@ -49,7 +49,7 @@ impl Service {
 }
 
 fn publish(house: &House, target: Target) -> Runner {
-    let app = house.server.state().app();
+    let app = &house.server.state().app;
     let mut runner = Runner::new(app.node().clone());
     runner.spawn(Publisher::new(app.clone(), target).job());
     runner
@@ -167,7 +167,7 @@ impl Bucket {
         let (sqs, client) = Service::start(SQS).await;
         let inbox = Inbox::new(client, "http://q/1/a".to_owned(), "s3://media/test/", &place);
         let mut runner = Runner::new(house.server.state().node().clone());
-        runner.spawn(inbox.job(house.server.state().imports().clone()));
+        runner.spawn(inbox.job(house.server.state().imports.clone()));
         Self { house, dir, sqs, partner, partner_id, hotel, _runner: runner }
     }
 
@@ -187,8 +187,8 @@ impl Bucket {
     /// The paths of the hotel's jobs.
     fn jobs(&self) -> Vec<String> {
         let state = self.house.server.state();
-        let hotel = state.app().reader().hotel_by_id(self.hotel.id.parse().unwrap()).unwrap();
-        let jobs = state.imports().newest(&hotel, 10);
+        let hotel = state.app.reader().hotel_by_id(self.hotel.id.parse().unwrap()).unwrap();
+        let jobs = state.imports.newest(&hotel, 10);
         jobs.iter().map(|(id, _)| format!("/v1/imports/{id}")).collect()
     }
 }

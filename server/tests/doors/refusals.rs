@@ -1,6 +1,6 @@
 //! Refusals as operators and admins see them: `holdfast admin inspect`, and the overview.
 
-use holdfast_app::principal::{Role, user_of};
+use holdfast_api_types::principal::{Role, user_of};
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::{Nodes, until};
 use serde_json::{Value, json};

@@ -1,10 +1,11 @@
 //! Accounts: registration, sessions, passwords, and the limits on guessing.
 
 use futures_util::future::join_all;
-use holdfast_identity::Password;
-use holdfast_identity::limits::{
-    FAILURES_PER_NETWORK_MAX, MAILS_PER_HOUR_MAX, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN,
-    SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX,
+use holdfast_api_types::account::Password;
+use holdfast_api_types::limits::{PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN};
+use holdfast_marketplace::accounts::limits::{
+    FAILURES_PER_NETWORK_MAX, MAILS_PER_HOUR_MAX, SESSION_IDLE_MS_MAX, SESSION_MS_MAX,
+    SESSIONS_PER_USER_MAX,
 };
 use holdfast_server::client::Request;
 use http::Method;
@@ -118,7 +119,7 @@ async fn guessing_is_limited_alike_for_known_and_unknown_addresses_and_locks_nob
         seen.push(answers.into_iter().map(|answer| answer.body).collect::<Vec<_>>());
     }
     assert_eq!(seen[0], seen[1]);
-    let identity = house.state.identity();
+    let identity = &house.state.accounts;
     let elsewhere = identity.network([203, 0, 113, 5].into());
     assert!(identity.sign_in((ANN, &Password::new(PASSWORD)), elsewhere, false).await.is_ok());
     house.wait(899);

@@ -1,7 +1,7 @@
 //! E-mail addresses: every endpoint refuses the same ones, and all spellings are one person.
 
-use holdfast_identity::Password;
-use holdfast_identity::users::{Language, Profile, Standing};
+use holdfast_api_types::account::{Password, Profile, StoredLanguage};
+use holdfast_marketplace::accounts::users::Standing;
 use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
@@ -111,9 +111,9 @@ async fn bookings_under_every_spelling_are_exported_and_erased() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_account_whose_address_is_no_longer_accepted_can_sign_in() {
     let house = House::open().await;
-    let identity = house.state.identity();
+    let identity = &house.state.accounts;
     let email = "pat.@my_host.example";
-    let profile = Profile { email: email.into(), name: None, language: Language::English };
+    let profile = Profile { email: email.into(), name: None, language: StoredLanguage::English };
     let from = identity.network([127, 0, 0, 1].into());
     identity.provide((&profile, Standing::Guest), &Password::new(PASSWORD), from).await.unwrap();
     house.sign_in(email, PASSWORD).await.expect(200);

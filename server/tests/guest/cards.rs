@@ -1,6 +1,6 @@
 //! Payments by card from booking to their end, with a double of Stripe and with the mock provider.
 
-use holdfast_app::registry::Table;
+use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;

@@ -1,10 +1,10 @@
 //! A booking's account: what is due after check-out, goodwill, write-offs and reversals.
 
-use holdfast_app::payment::Reported;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
-use holdfast_payments::reports::{refund_failed, reported};
+use holdfast_marketplace::payments::Reported;
+use holdfast_marketplace::payments::reports::{refund_failed, reported};
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
@@ -217,7 +217,7 @@ async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be_archived() {
     let till = open_till().await;
-    let app = till.house.state.app();
+    let app = &till.house.state.app;
     for what in ["payment/received", "payment/write-off"] {
         let order = till.order(20, json!({"method": "mock", "token": "tok_partial"})).await;
         let id = till.send(&order).await.expect(201).id();
@@ -235,7 +235,7 @@ async fn a_late_report_that_an_archived_ledger_already_has_asks_nobody_to_refund
     let id = by_card(&till, 12).await;
     cancel(&till.house.partner("chain"), &id, "reason=Overbooked").await.expect(200);
     till.when(&id, "refunded").await;
-    let app = till.house.state.app();
+    let app = &till.house.state.app;
     let booking: BookingId = id.parse().unwrap();
     let report = |reference: &str| Reported {
         reference: reference.to_owned(),

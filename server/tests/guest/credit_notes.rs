@@ -1,14 +1,14 @@
 //! Credit notes: a booking's valid documents add up to the money that its hotel has.
 
-use holdfast_app::Error;
-use holdfast_app::jobs::Runner;
-use holdfast_app::payment::by_hand::record;
-use holdfast_documents::CreditNotes;
-use holdfast_documents::limits::VOID_CREDIT_NOTES_MAX;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::command::RecordStep;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::jobs::Runner;
+use holdfast_marketplace::payments::by_hand::record;
+use holdfast_marketplace::receipts::CreditNotes;
+use holdfast_marketplace::receipts::limits::VOID_CREDIT_NOTES_MAX;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
@@ -160,7 +160,7 @@ async fn a_new_leader_credits_a_chargeback_that_nobody_has_followed() {
     let booking = book(&house, &hotel, 1).await;
     let desk = house.partner("chain");
     issue(&desk, &booking, &json!({})).await.expect(201);
-    let app = house.state.app();
+    let app = &house.state.app;
     let id: BookingId = booking.trim_start_matches("/v1/bookings/").parse().unwrap();
     for (kind, amount) in [(Kind::Capture, TOTAL), (Kind::Dispute, 50_000)] {
         let recorded = app.transact(|transaction| {

@@ -2,12 +2,12 @@
 
 use std::process::Command;
 
-use holdfast_app::limits::FX_REPLACED_MS_KEPT;
-use holdfast_contract::language::Language;
-use holdfast_contract::limits::FX_RATES_MAX;
-use holdfast_contract::money::Money;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::limits::FX_RATES_MAX;
+use holdfast_api_types::money::Money;
 use holdfast_engine::money::fx::{Rate, Rates};
 use holdfast_engine::money::{Amount, Currency, iso4217};
+use holdfast_marketplace::limits::FX_REPLACED_MS_KEPT;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
@@ -288,7 +288,7 @@ fn every_currency_is_written_as_icu_writes_it_with_the_decimals_of_iso_4217() {
 
 #[test]
 fn the_case_of_a_file_of_rates_does_not_matter() {
-    let rates = |file: &str| holdfast_contract::fx::ecb::read(file.as_bytes()).unwrap().rates;
+    let rates = |file: &str| holdfast_api_types::fx::ecb::read(file.as_bytes()).unwrap().rates;
     assert_eq!(rates(DAILY).len(), 4);
     assert_eq!(rates(&DAILY.replace("THB", "thb")), rates(DAILY));
     assert_eq!(rates(&DAILY.to_lowercase()), rates(DAILY));

@@ -6,13 +6,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_app::jobs::{Job, Runner};
-use holdfast_audit::{Audit, Options as AuditOptions};
-use holdfast_documents::CreditNotes;
-use holdfast_engine::command::{Genesis, genesis::Quota};
+use holdfast_engine::command::Genesis;
+use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
-use holdfast_payments::Worker;
+use holdfast_marketplace::audit::{Audit, Options as AuditOptions};
+use holdfast_marketplace::jobs::{Job, Runner};
+use holdfast_marketplace::payments::worker::Worker;
+use holdfast_marketplace::receipts::CreditNotes;
 use holdfast_replication::limits::FEED_BYTES_DEFAULT;
 use holdfast_replication::{DrivenTime, Node, Options};
 use holdfast_server::App;
@@ -111,7 +112,8 @@ impl House {
     /// With the sections `[payments]` and `[mail]`. Only this one captures, charges, refunds and
     /// issues credit notes.
     pub async fn open_paying(payments: Value, mail: Value) -> Self {
-        let section: holdfast_payments::settings::File = serde_json::from_value(payments).unwrap();
+        let section: holdfast_marketplace::payments::settings::File =
+            serde_json::from_value(payments).unwrap();
         let (settings, mail) = (section.check().unwrap(), serde_json::from_value(mail).unwrap());
         Self::open_under(
             Quota::default(),
@@ -127,15 +129,15 @@ impl House {
     /// The same with the test's own providers.
     pub async fn open_paying_with(payments: Payments, mail: Value) -> Self {
         let mail = serde_json::from_value(mail).unwrap();
-        let paying = holdfast_payments::Settings::default();
+        let paying = holdfast_marketplace::payments::settings::Settings::default();
         Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying), true, None).await
     }
 
     async fn open_under(
         quota: Quota,
         payments: impl FnOnce(&Arc<DrivenTime>) -> Payments,
-        mail: Option<holdfast_outbox::mail::settings::File>,
-        paying: Option<holdfast_payments::Settings>,
+        mail: Option<holdfast_marketplace::mail::settings::File>,
+        paying: Option<holdfast_marketplace::payments::settings::Settings>,
         is_upgraded: bool,
         site: Option<&str>,
     ) -> Self {
@@ -174,7 +176,7 @@ impl House {
         let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
         let telemetry = Telemetry::new(dir.path(), None);
-        let state = AppState::new(
+        let state = holdfast_server::serve::services::app_state(
             app,
             audit,
             lanes,
@@ -182,7 +184,6 @@ impl House {
             &cluster,
             secrets,
             telemetry,
-            &holdfast_api::doors::audit::DOORS,
         );
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
@@ -192,14 +193,14 @@ impl House {
         });
         let mut runner = Runner::new(state.node().clone());
         runner.spawn(Job::graceful("listener", listener.run(routes, runner.stopping())));
-        runner.spawn(lapsed.job(state.app().clone()));
+        runner.spawn(lapsed.job(state.app.clone()));
         if sends {
-            runner.spawn(state.mailer().clone().job());
-            runner.spawn(state.webhooks().clone().job(64));
+            runner.spawn(state.mailer.clone().job());
+            runner.spawn(state.webhooks.clone().job(64));
         }
         if pays {
-            runner.spawn(worker.job(state.app().clone()));
-            runner.spawn(credit_notes.job(state.app().clone()));
+            runner.spawn(worker.job(state.app.clone()));
+            runner.spawn(credit_notes.job(state.app.clone()));
         }
         Self { state, time, client, runner, dir: Some(dir) }
     }
@@ -235,7 +236,7 @@ impl House {
     }
 
     fn caller(&self, role: Role, subject: &str) -> Caller {
-        self.bearer(&self.state.keys().mint(role, subject, 3_600).unwrap())
+        self.bearer(&self.state.accounts.keys().mint(role, subject, 3_600).unwrap())
     }
 
     pub fn bearer(&self, token: &str) -> Caller {

@@ -1,14 +1,14 @@
 //! Mail to a real SMTP server, under a clock that the test moves: what it says, and what becomes of
 //! it when the server fails.
 
-use holdfast_app::registry::Table;
 use holdfast_engine::command::Transact;
 use holdfast_engine::registry::Key;
 use holdfast_engine::{Command, Verb};
-use holdfast_identity::limits::MAILS_PER_HOUR_MAX;
-use holdfast_outbox::limits::{
+use holdfast_marketplace::accounts::limits::MAILS_PER_HOUR_MAX;
+use holdfast_marketplace::mail::limits::{
     DEAD_LETTERS_MAX, DEAD_LETTERS_RETRIED_MAX, MAIL_PATIENCE_MS, MAILED_CHANGES_MAX,
 };
+use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;

@@ -1,10 +1,10 @@
 //! What guests and hotels are told about money, by mail and by event, and what they are spared.
 
-use holdfast_app::payment::Reported;
-use holdfast_app::registry::Table;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
-use holdfast_payments::reports::reported;
+use holdfast_marketplace::payments::Reported;
+use holdfast_marketplace::payments::reports::reported;
+use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::receiver::Receiver;
@@ -94,7 +94,7 @@ async fn events(till: &Till, types: &str) -> Vec<Value> {
 async fn provider_reports(till: &Till, id: &str, kind: Kind, state: State) {
     let payment = till.read(id).await["payment"]["reference"].as_str().unwrap().to_owned();
     let report = Reported { reference: "report".into(), payment, amount: Amount(50_000), state };
-    Box::pin(reported(till.house.state.app(), id.parse().unwrap(), kind, &report)).await.unwrap();
+    Box::pin(reported(&till.house.state.app, id.parse().unwrap(), kind, &report)).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

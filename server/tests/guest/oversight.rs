@@ -7,7 +7,7 @@ use crate::guest::house::{Answer, Caller, Hotel, House};
 
 /// Calls `/v1/admin/{path}` with a new key.
 async fn decide(house: &House, path: &str, body: Value) -> Answer {
-    let key = house.state.app().mint(0).to_string();
+    let key = house.state.app.mint(0).to_string();
     house.admin().post(&format!("/v1/admin/{path}"), &key, &body).await
 }
 

@@ -1,6 +1,6 @@
 //! The pages of a hotel's lists follow each other without gaps and repetitions.
 
-use holdfast_contract::limits::PAGE_DEFAULT;
+use holdfast_api_types::limits::PAGE_DEFAULT;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 

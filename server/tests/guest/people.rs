@@ -44,11 +44,11 @@ impl House {
     }
 
     pub fn mails(&self, to: &str) -> Vec<String> {
-        outbox::mails(&self.state.settings().data_dir, to)
+        outbox::mails(&self.state.settings.data_dir, to)
     }
 
     pub fn mailed(&self, to: &str, prefix: &str) -> String {
-        outbox::token(&self.state.settings().data_dir, to, prefix)
+        outbox::token(&self.state.settings.data_dir, to, prefix)
     }
 
     /// Invites an address; returns the door under `/v1/auth` that accepts it.

@@ -1,8 +1,8 @@
 //! Export and erasure: what belongs to a person, when an erasure is refused, and what it leaves.
 
-use holdfast_app::principal::Principal;
-use holdfast_app::registry::Table;
-use holdfast_privacy::Named;
+use holdfast_api_types::principal::Principal;
+use holdfast_marketplace::privacy::Named;
+use holdfast_marketplace::registry::Table;
 use holdfast_testkit::nodes::{free_ports, until};
 use serde_json::{Value, json};
 
@@ -182,9 +182,9 @@ async fn an_erasure_waits_for_a_refund_to_a_card_unless_an_operator_forces_it() 
     ann.delete(&path).await.expect(200);
     ann.delete("/v1/me").await.refuses(409, "user.has_open_money");
 
-    let (privacy, operator) = (house.state.privacy(), Principal::operator());
+    let (privacy, operator) = (&house.state.privacy, Principal::operator());
     let refused = privacy.erase(&operator, Named::Address(ANN), false).await;
-    assert!(matches!(refused, Err(holdfast_identity::Error::HasOpenMoney)));
+    assert!(matches!(refused, Err(holdfast_marketplace::accounts::Error::HasOpenMoney)));
     assert_eq!(read(&house, &path).await["guest"]["email"], ANN);
     assert!(privacy.erase(&operator, Named::Address(ANN), true).await.is_ok());
     assert_eq!(read(&house, &path).await["guest"], Value::Null);
@@ -227,7 +227,7 @@ async fn an_erasure_removes_the_waiting_mails_of_that_person_alone() {
     house.nobody().auth("password/forgot", json!({"email": ANN})).await.expect(202);
     until("the mails wait", async || waiting() == 3).await;
     ann.delete("/v1/me").await.expect(204);
-    let to = |email| house.state.mailer().letters_to(house.state.sealer().guest_digest(email));
+    let to = |email| house.state.mailer.letters_to(house.state.sealer().guest_digest(email));
     assert_eq!((waiting(), to(ANN).count(), to(BOB).count()), (1, 0, 1));
     house.close().await;
 }

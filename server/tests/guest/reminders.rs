@@ -1,6 +1,6 @@
 //! The pre-arrival mail, under a clock that the test moves: who gets it when, and only once.
 
-use holdfast_app::registry::Table;
+use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;

@@ -1,9 +1,9 @@
 //! Saved searches, and the mail when their price falls, under a clock that the test moves.
 
-use holdfast_app::registry::Table;
-use holdfast_identity::limits::SAVED_SEARCHES_PER_USER_MAX;
-use holdfast_identity::saved_searches::{remove_saved_searches, saved_searches_of};
-use holdfast_outbox::limits::PRICE_MAIL_PAUSE_MS;
+use holdfast_marketplace::accounts::limits::SAVED_SEARCHES_PER_USER_MAX;
+use holdfast_marketplace::registry::Table;
+use holdfast_marketplace::saved_searches::limits::PRICE_MAIL_PAUSE_MS;
+use holdfast_marketplace::saved_searches::{remove_saved_searches, saved_searches_of};
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;
@@ -145,7 +145,7 @@ async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_on
     assert_eq!(count(&house, Table::PriceWatches), SAVED_SEARCHES_PER_USER_MAX - 2);
 
     save(&bob, "Bob's", phuket()).await;
-    let (app, id) = (house.state.app(), ann.user["id"].as_str().unwrap().parse().unwrap());
+    let (app, id) = (&house.state.app, ann.user["id"].as_str().unwrap().parse().unwrap());
     assert_eq!(saved_searches_of(app, id).unwrap().len(), SAVED_SEARCHES_PER_USER_MAX - 1);
     app.transact(|transaction| remove_saved_searches(transaction, id)).await.unwrap();
     assert_eq!([Table::SavedSearches, Table::PriceWatches].map(|it| count(&house, it)), [1, 1]);

@@ -56,7 +56,7 @@ fn the_double_has_only_parameters_and_states_that_stripes_sdk_has() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_fault_of_the_account_is_an_alert_and_declines_no_card() {
-    let metrics = holdfast_http::recorder::metrics();
+    let metrics = holdfast_telemetry::recorder::metrics();
     let (till, stripe) = Till::with_stripe().await;
     let order = till.order(20, json!({"method": "stripe", "token": "pm_card_visa"})).await;
     for code in ["testmode_charges_only", "account_invalid", "api_key_expired"] {

@@ -1,12 +1,13 @@
 //! The users and API keys of an organisation.
 
 use futures_util::future::join;
-use holdfast_app::limits::PENDING_WRITES_MAX;
+use holdfast_api_types::api_key::ApiKeyDraft;
+use holdfast_api_types::organisation::StoredRank;
 use holdfast_engine::Idempotency;
-use holdfast_identity::Error;
-use holdfast_identity::api_keys::Draft;
-use holdfast_identity::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
-use holdfast_identity::users::{Rank, Standing};
+use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::accounts::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
+use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::limits::PENDING_WRITES_MAX;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
@@ -131,12 +132,12 @@ async fn a_removed_user_cannot_return_by_an_earlier_invitation() {
 async fn invitations_do_not_return_with_their_senders_rights() {
     let house = House::open().await;
     let (owner, partner) = house.founder("one@example.com").await;
-    let identity = house.state.identity();
+    let identity = &house.state.accounts;
     let id = owner.user["id"].as_str().unwrap().parse().unwrap();
     let member = |rank| Standing::Member(partner.parse().unwrap(), rank);
     let before_demotion = house.invite(&owner.caller, "a@example.com", "owner").await;
-    identity.set_role(id, member(Rank::Staff)).await.unwrap();
-    identity.set_role(id, member(Rank::Owner)).await.unwrap();
+    identity.set_role(id, member(StoredRank::Staff)).await.unwrap();
+    identity.set_role(id, member(StoredRank::Owner)).await.unwrap();
     let password = json!({"password": PASSWORD});
     let accepted = house.nobody().auth(&before_demotion, password.clone()).await;
     accepted.refuses(404, "invitation.not_found");
@@ -270,13 +271,13 @@ async fn a_request_that_began_before_its_owner_was_removed_creates_no_key() {
     let house = House::open().await;
     let (owner, _) = house.founder("one@example.com").await;
     let leaving = house.colleague(&owner.caller, "two@example.com", "owner").await;
-    let (identity, tokens) = (house.state.identity(), house.refresh(&leaving).await.body);
+    let (identity, tokens) = (&house.state.accounts, house.refresh(&leaving).await.body);
     let admitted = identity.authenticate(tokens["access_token"].as_str().unwrap()).unwrap();
     remove(&owner, &leaving).await.expect(204);
-    let draft = Draft { name: String::new(), scopes: Vec::new(), expires_ms: None };
+    let draft = ApiKeyDraft { name: String::new(), scopes: Vec::new(), expires_ms: None };
     let late =
         identity.add_api_key(&admitted, &draft, Idempotency { key: 1, fingerprint: 1 }).await;
-    assert!(matches!(late, Err(Error::App(holdfast_app::Error::Revoked))));
+    assert!(matches!(late, Err(Error::App(holdfast_marketplace::Error::Revoked))));
     house.close().await;
 }
 

@@ -224,7 +224,7 @@ async fn what_a_guest_owes_stays_listed_when_a_second_transfer_is_returned() {
     }
     till.leave_on(&paid.id(), 23).await;
     let booking = till.house.state.reader().booking(paid.id().parse().unwrap()).unwrap();
-    let stored = || till.house.state.app().open_payment(&booking).unwrap().unwrap();
+    let stored = || till.house.state.app.open_payment(&booking).unwrap().unwrap();
     until("the row has the debt", async || stored().due().0 == 150_000).await;
     till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
     let listed = till.open_payments().await;
@@ -278,7 +278,7 @@ async fn a_guest_gets_so_many_codes_a_day_and_an_earlier_one_still_books_its_hol
         (till.house.guest("ann"), till.order(20, json!({"method": "promptpay"})).await);
     let first = till.send(&order).await.expect(202);
     let mut last = first.id();
-    for code in 1..holdfast_app::limits::CODES_PER_GUEST_MAX {
+    for code in 1..holdfast_marketplace::limits::CODES_PER_GUEST_MAX {
         till.cancel(&last).await;
         last = guest.post("/v1/bookings", &code.to_string(), &order).await.expect(202).id();
     }

@@ -2,12 +2,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_app::registry::Table;
 use holdfast_engine::command::Transact;
 use holdfast_engine::limits::TEXT_BYTES_MAX;
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Command, Verb};
-use holdfast_outbox::limits::{
+use holdfast_marketplace::registry::Table;
+use holdfast_marketplace::webhooks::limits::{
     DELIVERY_PATIENCE_MS, LOG_PAGE_ATTEMPTS, LOG_PAGES, SECRET_OVERLAP_MS, SECRET_REPLAY_MS,
     WEBHOOK_REQUESTS_MAX, WEBHOOKS_PER_PARTNER_MAX,
 };

@@ -3,7 +3,7 @@
 //! A stay from the 10th costs its whole price to cancel, one from the 12th half, one from the 20th
 //! nothing.
 
-use holdfast_contract::limits::{REASON_CHARS_MAX, REASON_TEXT_BYTES_MAX};
+use holdfast_api_types::limits::{REASON_CHARS_MAX, REASON_TEXT_BYTES_MAX};
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use http::Method;

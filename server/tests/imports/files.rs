@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use flate2::write::GzEncoder;
-use holdfast_contract::limits::IMPORT_BYTES_MAX;
+use holdfast_api_types::limits::IMPORT_BYTES_MAX;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use http::header::CONTENT_ENCODING;

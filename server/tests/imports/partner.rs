@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use holdfast_app::random;
+use holdfast_marketplace::random;
 use holdfast_server::client::{Client, Limits, Reply, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::until;

@@ -2,10 +2,10 @@
 
 use std::os::unix::fs::PermissionsExt;
 
+use holdfast_client::client::Request;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::postgres::Postgres;
-use holdfast_tools::client::Request;
 use serde_json::{Value, json};
 
 async fn cluster(voters: u64, section: &str) -> (Nodes, Hotel) {

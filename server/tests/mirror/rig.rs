@@ -4,8 +4,8 @@ use std::path::Path;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use holdfast_contract::audit::DoorNames;
 use holdfast_engine::Command;
+use holdfast_marketplace::audit::view::DoorNames;
 use holdfast_mirror::settings::File;
 use holdfast_mirror::{Mirror, Verified};
 use holdfast_replication::feed::{Change, Position};

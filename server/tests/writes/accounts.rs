@@ -1,6 +1,6 @@
 //! The requests of `cases` about accounts, organisations and moderation.
 
-use holdfast_identity::saved_searches::unsubscribe_token;
+use holdfast_marketplace::saved_searches::unsubscribe_token;
 use holdfast_server::auth::Role;
 use holdfast_server::client::Request;
 use holdfast_testkit::outbox;
@@ -25,7 +25,7 @@ impl World<'_> {
     }
 
     fn mailed(&self, to: &str, prefix: &str) -> String {
-        outbox::token(&self.house.nodes[&self.node].state.settings().data_dir, to, prefix)
+        outbox::token(&self.house.nodes[&self.node].state.settings.data_dir, to, prefix)
     }
 
     /// The id of a new invitation, and the path that accepts it.

@@ -8,11 +8,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_app::jobs::{Job, Runner};
-use holdfast_audit::{Audit, Options as AuditOptions};
-use holdfast_engine::command::{Genesis, genesis::Quota};
+use holdfast_engine::command::Genesis;
+use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
 use holdfast_engine::{Command, Verb};
+use holdfast_marketplace::audit::{Audit, Options as AuditOptions};
+use holdfast_marketplace::jobs::{Job, Runner};
 use holdfast_replication::{Cluster, DrivenTime, Node, Options, Timers};
 use holdfast_server::App;
 use holdfast_server::auth::Role;
@@ -116,7 +117,7 @@ impl House {
             App::new(node, &secrets.deployment_key, Config::default().payments.for_demo().open());
         let telemetry = Telemetry::new(data.root(), None);
         let config = Config { data_dir: data.root().to_owned(), ..Config::default() };
-        let state = AppState::new(
+        let state = holdfast_server::serve::services::app_state(
             app,
             audit,
             lanes,
@@ -124,15 +125,14 @@ impl House {
             &cluster,
             secrets,
             telemetry,
-            &holdfast_api::doors::audit::DOORS,
         );
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());
         let mut runner = Runner::new(state.node().clone());
-        runner.spawn(state.imports().clone().files_job());
-        runner.spawn(state.imports().clone().runner_job());
+        runner.spawn(state.imports.clone().files_job());
+        runner.spawn(state.imports.clone().runner_job());
         let routes = holdfast_api::router(state.clone());
         runner.spawn(Job::graceful("listener", listener.run(routes, runner.stopping())));
         self.nodes.insert(id, Running { state, gate, client, runner });
@@ -186,7 +186,7 @@ impl House {
         if who.1.starts_with("eyJ") {
             return self.send_with(node, Some(&who.1), request).await;
         }
-        let token = self.nodes[&node].state.keys().mint(who.0, &who.1, 3_600).unwrap();
+        let token = self.nodes[&node].state.accounts.keys().mint(who.0, &who.1, 3_600).unwrap();
         self.send_with(node, Some(&token), request).await
     }
 

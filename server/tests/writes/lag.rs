@@ -206,7 +206,7 @@ async fn a_node_that_lags_for_a_second_does_not_accept_a_revoked_session() {
     house.nodes[&behind].gate.holds_one().await;
     world.does(&user, Request::post("/v1/auth/logout")).await;
     // The promised time itself: a slower machine only makes it longer.
-    tokio::time::sleep(holdfast_identity::limits::REVOCATION_DELAY_MAX).await;
+    tokio::time::sleep(holdfast_marketplace::accounts::limits::REVOCATION_DELAY_MAX).await;
     assert_eq!(house.send(behind, &user, &me).await.code(), "engine.no_leader");
     closed.open();
     assert_eq!(house.send(behind, &user, &me).await.code(), "auth.revoked");

@@ -1,6 +1,6 @@
 //! The labels of amenities, property types, beds and meal plans: the same for guests and partners.
 
-use holdfast_contract::rate_plan::MealPlan;
+use holdfast_api_types::rate_plan::MealPlan;
 
 use crate::prelude::*;
 
@@ -95,7 +95,7 @@ const WORDS: &[(&str, &str)] = &[
     ("water_bed", "Water bed"),
 ];
 
-impl Visit {
+impl PageContext {
     /// Of an amenity, a property type or a bed. A word without a label stands for itself.
     pub fn feature<'w>(&self, word: &'w str) -> &'w str {
         let found = WORDS.iter().find(|row| row.0 == word);
@@ -122,8 +122,8 @@ impl Visit {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_contract::language::Language;
-    use holdfast_contract::words::{AMENITIES, BEDS, PROPERTY_TYPES};
+    use holdfast_api_types::language::Language;
+    use holdfast_api_types::words::{AMENITIES, BEDS, PROPERTY_TYPES};
 
     use super::WORDS;
 

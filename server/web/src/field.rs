@@ -6,7 +6,7 @@
 use std::fmt::Display;
 
 use askama::filters::{HtmlSafe, Safe};
-use holdfast_app::random;
+use holdfast_marketplace::random;
 
 use crate::form::token;
 use crate::prelude::*;
@@ -15,7 +15,7 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "form.html")]
 pub struct Fields<'v> {
-    v: &'v Visit,
+    ctx: &'v PageContext,
     pub action: String,
     name: String,
     is_query: bool,
@@ -44,11 +44,11 @@ pub struct Field {
 impl HtmlSafe for Fields<'_> {}
 impl HtmlSafe for Field {}
 
-impl Visit {
+impl PageContext {
     /// A form that is posted to `action`, a path.
     pub fn form(&self, action: impl Display) -> Fields<'_> {
         let (action, name) = (action.to_string(), String::new());
-        Fields { v: self, action, name, is_query: false, lists_conflicts: false }
+        Fields { ctx: self, action, name, is_query: false, lists_conflicts: false }
     }
 
     /// A form that is sent as a query. Its fields show this page's parameters.
@@ -84,7 +84,7 @@ impl Fields<'_> {
     /// What was posted, if this is the form that was refused.
     pub fn refused(&self) -> Option<&Form> {
         let action = self.action.split(['?', '#']).next();
-        self.v
+        self.ctx
             .refused_form()
             .filter(|it| Some(it.action()) == action && it.raw("_form") == self.name)
     }
@@ -92,7 +92,7 @@ impl Fields<'_> {
     /// What was posted, if it was refused because its record has changed.
     pub fn conflict(&self) -> Option<&Form> {
         self.refused()
-            .filter(|_| self.v.problem().is_some_and(|it| it.code == "precondition.failed"))
+            .filter(|_| self.ctx.problem().is_some_and(|it| it.code == "precondition.failed"))
     }
 
     /// The hidden field that [`Form::version`] reads, given the version that is saved now.
@@ -106,8 +106,8 @@ impl Fields<'_> {
     fn token(&self) -> String {
         let is_open =
             |it: &Problem| it.status.is_server_error() || it.code == "idempotency.in_progress";
-        let kept = self.refused().filter(|_| self.v.problem().is_some_and(is_open));
-        token(self.v, kept.map_or_else(random::bits, Form::nonce))
+        let kept = self.refused().filter(|_| self.ctx.problem().is_some_and(is_open));
+        token(self.ctx, kept.map_or_else(random::bits, Form::nonce))
     }
 
     /// A field for text; [`Field::kind`] makes it another.
@@ -116,7 +116,7 @@ impl Fields<'_> {
         let hash = blake3::hash(format!("{} {} {name}", self.action, self.name).as_bytes());
         let id = format!("f{:.8}", hash.to_hex());
         let typed: Option<Vec<String>> = if self.is_query {
-            let values = self.v.pairs.iter().filter(|it| it.0 == name).map(|it| it.1.clone());
+            let values = self.ctx.pairs.iter().filter(|it| it.0 == name).map(|it| it.1.clone());
             Some(values.collect::<Vec<_>>()).filter(|values| !values.is_empty())
         } else {
             let kept = self.refused().filter(|_| self.lists_conflicts || self.conflict().is_none());
@@ -147,7 +147,7 @@ impl Fields<'_> {
 
     /// The first error at `name` or below it.
     fn error(&self, name: &str, id: &str, label: &str) -> Option<String> {
-        let failure = self.v.failure.as_ref()?;
+        let failure = self.ctx.failure.as_ref()?;
         let is_ours = if self.is_query { failure.form.is_none() } else { self.refused().is_some() };
         let mut errors = failure.problem.errors.iter().enumerate().filter(|_| is_ours);
         let (number, error) = errors.find(|(_, error)| {

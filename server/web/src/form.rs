@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, Request};
-use holdfast_app::principal::Principal;
-use holdfast_contract::json::parse;
+use holdfast_api_types::json::parse;
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::codec::{Encode, encode};
 use holdfast_engine::money::{Currency, iso4217};
@@ -26,7 +26,7 @@ pub use crate::upload::Upload;
 pub struct Form(Arc<Posted>);
 
 struct Posted {
-    visit: Visit,
+    visit: PageContext,
     fields: Vec<(String, String)>,
     file: Mutex<Option<Upload>>,
 }
@@ -41,13 +41,13 @@ impl<S: Sync> FromRequestParts<S> for Form {
 
 /// The token of one form: its idempotency key, and the proof that it was made for this browser. No
 /// two are alike, so the size of a compressed page tells nothing about the next.
-pub(crate) fn token(visit: &Visit, nonce: u128) -> String {
+pub(crate) fn token(visit: &PageContext, nonce: u128) -> String {
     let proof = visit.state.sealer().digest(&encode(&("form", &visit.secret, nonce)));
     format!("{nonce:032x}{proof:032x}")
 }
 
 impl Form {
-    pub(crate) async fn read(visit: &Visit, request: Request) -> Result<Self, Problem> {
+    pub(crate) async fn read(visit: &PageContext, request: Request) -> Result<Self, Problem> {
         let (mut fields, file) = if takes_file(visit.path()) {
             upload::read(visit, request).await?
         } else {
@@ -73,7 +73,7 @@ impl Form {
         blake3::hash(ours.as_bytes()) == blake3::hash(self.raw("_token").as_bytes())
     }
 
-    /// The path and query of the page that it was on. Not checked: `Visit::see` does that.
+    /// The path and query of the page that it was on. Not checked: `PageContext::see` does that.
     pub fn page(&self) -> &str {
         self.raw("_page")
     }

@@ -1,19 +1,19 @@
 //! The session of somebody who has signed in at the external issuer: its cookies, and its user.
 //!
-//! `holdfast_oidc::sign_in` has the protocol. **Invariant:** an issuer that does not answer ends no
+//! `holdfast_marketplace::accounts::oidc::sign_in` has the protocol. **Invariant:** an issuer that does not answer ends no
 //! session.
 
 use std::sync::Arc;
 
-use holdfast_app::principal::Principal;
-use holdfast_app::waits;
-use holdfast_oidc::sign_in::{Failure, Session, SignIn};
+use holdfast_api_types::principal::Principal;
+use holdfast_marketplace::accounts::oidc::sign_in::{Failure, Session, SignIn};
+use holdfast_marketplace::waits;
 use http::{HeaderMap, header};
 
+use crate::context::User;
 use crate::cookies::{Cookie, TOKEN_PARTS};
-use crate::frame::Frame;
 use crate::limits::{COOKIE_PART_BYTES_MAX, ISSUER_SESSION_S_KEPT};
-use crate::visit::User;
+use crate::middleware::Frame;
 
 /// What a request's cookies say.
 #[derive(Default)]
@@ -37,7 +37,7 @@ fn user_of(principal: Arc<Principal>, session: &Session) -> User {
 impl Frame {
     /// `None` unless people sign in at an external issuer.
     pub fn issuer(&self) -> Option<SignIn<'_>> {
-        let issuer = self.state.outside_issuer()?.issuer();
+        let issuer = self.state.outside_issuer.as_ref()?.issuer();
         SignIn::new(issuer, self.state.sealer(), self.settings.url.as_deref()?)
     }
 
@@ -49,7 +49,7 @@ impl Frame {
         let Some(session) = issuer.open_session(&sealed) else {
             return Resumed { has_changed: !sealed.is_empty(), ..Resumed::default() };
         };
-        let verified = self.state.outside_issuer().and_then(|it| it.verify(&session.token));
+        let verified = self.state.outside_issuer.as_ref().and_then(|it| it.verify(&session.token));
         let user = verified.and_then(Result::ok).map(|principal| user_of(principal, &session));
         Resumed { session: Some(Arc::new(session)), user, has_changed: false }
     }

@@ -3,12 +3,12 @@
 use std::fmt::Display;
 
 use askama::filters::Safe;
-use holdfast_app::principal::{Credential, Role};
+use holdfast_api_types::principal::{Credential, Role};
 use holdfast_engine::catalogue::Hotel;
 
 use crate::assets;
+use crate::context::{Failure, OWN};
 use crate::prelude::*;
-use crate::visit::{Failure, OWN};
 
 /// An entry of a navigation.
 pub struct Link {
@@ -20,7 +20,7 @@ pub struct Link {
 #[derive(Template)]
 #[template(path = "error.html")]
 pub(crate) struct ErrorPage<'a> {
-    pub v: &'a Visit,
+    pub ctx: &'a PageContext,
     pub problem: &'a Problem,
     pub back: Option<&'a str>,
 }
@@ -36,7 +36,7 @@ pub(crate) struct Summary<'a> {
 }
 
 impl<'a> Summary<'a> {
-    pub fn of(v: &Visit, Failure { problem, shown, .. }: &'a Failure) -> Self {
+    pub fn of(ctx: &PageContext, Failure { problem, shown, .. }: &'a Failure) -> Self {
         let shown = shown.lock();
         let errors = problem.errors.iter().enumerate().map(|(number, error)| {
             match shown.iter().find(|it| it.0 == number) {
@@ -48,13 +48,13 @@ impl<'a> Summary<'a> {
             }
         });
         let blockers = problem.blockers.iter().map(|it| match &it.night {
-            Some(night) => (None, format!("{}: {}", v.day(night), it.detail)),
+            Some(night) => (None, format!("{}: {}", ctx.day(night), it.detail)),
             None => (None, it.detail.clone()),
         });
         let (title, detail) = if problem.errors.is_empty() {
-            (v.t("That did not work"), problem.detail.as_str())
+            (ctx.t("That did not work"), problem.detail.as_str())
         } else {
-            (v.t("Please check what you entered"), "")
+            (ctx.t("Please check what you entered"), "")
         };
         Self { title, detail, items: errors.chain(blockers).collect() }
     }
@@ -62,11 +62,11 @@ impl<'a> Summary<'a> {
 
 impl ErrorPage<'_> {
     fn title(&self) -> &str {
-        if self.problem.code == OWN { self.v.t("That did not work") } else { &self.problem.title }
+        if self.problem.code == OWN { self.ctx.t("That did not work") } else { &self.problem.title }
     }
 }
 
-impl Visit {
+impl PageContext {
     /// The address of a file in `assets/`.
     pub fn asset(&self, name: &str) -> &'static str {
         assets::address(name)
@@ -84,7 +84,7 @@ impl Visit {
 
     /// Whether `[mail]` is set up. If not, only mails about accounts are written, as files.
     pub fn sends_mail(&self) -> bool {
-        self.state.settings().mail.is_some()
+        self.state.settings.mail.is_some()
     }
 
     /// The address of a hotel's place on a street map.

@@ -6,27 +6,24 @@
 
 mod admin;
 pub mod assets;
-mod book;
+pub mod context;
 mod cookies;
-mod desk;
 mod features;
 pub mod field;
-mod find;
 pub mod form;
-mod frame;
-mod grid;
+mod guest;
 mod issuer_session;
 pub mod layout;
 mod ledger;
 pub mod limits;
 mod listing;
+mod middleware;
+mod partner;
 pub mod photos;
 pub mod prelude;
-mod rooms;
 pub mod settings;
 mod sign_in;
 mod upload;
-pub mod visit;
 pub mod words;
 
 use std::sync::Arc;
@@ -39,14 +36,14 @@ pub use self::settings::Settings;
 /// All pages and their assets.
 pub fn site(state: AppState, rules: Rules, settings: Settings) -> Site {
     let pages = sign_in::router()
-        .merge(find::router())
-        .merge(book::router())
-        .merge(rooms::router())
-        .merge(grid::router())
-        .merge(desk::router())
+        .merge(guest::search::router())
+        .merge(guest::booking::router())
+        .merge(partner::catalogue::router())
+        .merge(partner::calendar::router())
+        .merge(partner::desk::router())
         .merge(admin::router());
-    let frame = Arc::new(frame::Frame::new(state, rules, settings, pages.clone()));
-    let around = axum::middleware::from_fn_with_state(Arc::clone(&frame), frame::around);
+    let frame = Arc::new(middleware::Frame::new(state, rules, settings, pages.clone()));
+    let around = axum::middleware::from_fn_with_state(Arc::clone(&frame), middleware::around);
     Site {
         router: pages.route_layer(around).merge(assets::router()),
         refusal: Box::new(move |uri, headers, problem| frame.refusal(uri, headers, problem)),

@@ -1,6 +1,6 @@
 //! A changed listing beside the current one, as its partner and the admin both see it.
 
-use holdfast_app::catalogue::moderation::{Change, Listing};
+use holdfast_marketplace::catalogue::moderation::{Change, Listing};
 
 use crate::prelude::*;
 
@@ -12,10 +12,10 @@ pub struct Compared {
     pub proposed: String,
 }
 
-impl Visit {
+impl PageContext {
     /// The parts that differ.
     pub fn compared(&self, change: &Change) -> Vec<Compared> {
-        let v = self;
+        let ctx = self;
         let row = |label, lang, part: &dyn Fn(&Listing) -> String| Compared {
             label,
             lang,
@@ -23,12 +23,12 @@ impl Visit {
             proposed: part(&change.proposed),
         };
         let rows = [
-            row(v.t("Name in Thai"), "th", &|it| it.name.th.clone()),
-            row(v.t("Name in English"), "en", &|it| it.name.en.clone()),
-            row(v.t("Description in Thai"), "th", &|it| it.description.th.clone()),
-            row(v.t("Description in English"), "en", &|it| it.description.en.clone()),
-            row(v.t("Province"), v.lang(), &|it| v.province(it.province).to_owned()),
-            row(v.t("Coordinates"), v.lang(), &|it| point(it.lat_e6, it.lon_e6)),
+            row(ctx.t("Name in Thai"), "th", &|it| it.name.th.clone()),
+            row(ctx.t("Name in English"), "en", &|it| it.name.en.clone()),
+            row(ctx.t("Description in Thai"), "th", &|it| it.description.th.clone()),
+            row(ctx.t("Description in English"), "en", &|it| it.description.en.clone()),
+            row(ctx.t("Province"), ctx.lang(), &|it| ctx.province(it.province).to_owned()),
+            row(ctx.t("Coordinates"), ctx.lang(), &|it| point(it.lat_e6, it.lon_e6)),
         ];
         rows.into_iter().filter(|row| row.current != row.proposed).collect()
     }

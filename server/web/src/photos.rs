@@ -1,7 +1,7 @@
 //! Photos as pages show them.
 
-use holdfast_contract::language::Language;
-use holdfast_contract::photo::Photo as Ready;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::photo::Photo as Ready;
 use holdfast_engine::catalogue::Hotel;
 
 use crate::prelude::*;
@@ -38,10 +38,10 @@ impl Photo {
     }
 }
 
-impl Visit {
+impl PageContext {
     /// The cover first. Those of its room types are not among them, unless one is the cover.
     pub fn photos(&self, hotel: &Hotel) -> Vec<Photo> {
-        let own = self.state.media().gallery(hotel.id).of_hotel();
+        let own = self.state.photos.gallery(hotel.id).of_hotel();
         if own.is_empty() {
             self.cover(hotel).into_iter().collect()
         } else {
@@ -50,7 +50,7 @@ impl Visit {
     }
 
     pub fn cover(&self, hotel: &Hotel) -> Option<Photo> {
-        self.shown(hotel, self.state.media().cover(hotel).as_slice()).pop()
+        self.shown(hotel, self.state.photos.cover(hotel).as_slice()).pop()
     }
 
     pub fn shown(&self, hotel: &Hotel, photos: &[Ready]) -> Vec<Photo> {

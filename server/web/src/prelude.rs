@@ -3,12 +3,12 @@
 pub use askama::Template;
 pub use axum::response::{IntoResponse, Response};
 pub use axum::routing::{get, post};
-pub use holdfast_contract::problem::Problem;
+pub use holdfast_api_types::problem::Problem;
 pub use holdfast_http::pages::Id;
 pub use serde_json::{Value, json};
 
+pub use crate::context::PageContext;
 pub use crate::form::Form;
-pub use crate::visit::Visit;
 pub use crate::words::{With, in_thailand, percent};
 
 pub type Router = axum::Router<holdfast_http::state::AppState>;

@@ -2,22 +2,21 @@
 
 mod issuer;
 
-use holdfast_app::principal::Role;
-use holdfast_contract::account::{RegisterBody, check_email};
-use holdfast_contract::check::Check;
+use holdfast_api_types::account::{Password, RegisterBody, check_email};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::principal::Role;
 use holdfast_http::pages::ClientNetwork;
-use holdfast_identity::Password;
-use holdfast_identity::sessions::SignedIn;
-use holdfast_oidc::sign_in::CALLBACK_PATH;
+use holdfast_marketplace::accounts::oidc::sign_in::CALLBACK_PATH;
+use holdfast_marketplace::accounts::sessions::SignedIn;
 use http::HeaderMap;
 
+use crate::context::{encoded, local_path};
 use crate::prelude::*;
-use crate::visit::{encoded, local_path};
 
 #[derive(Template)]
 #[template(path = "sign_in.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     is_new: bool,
     /// The page that asked for a user; empty if none did.
     next: &'a str,
@@ -25,19 +24,19 @@ struct Page<'a> {
 
 pub fn router() -> Router {
     Router::new()
-        .route("/login", get(|v, headers| page(v, headers, false)).post(sign_in))
-        .route("/register", get(|v, headers| page(v, headers, true)).post(register))
+        .route("/login", get(|ctx, headers| page(ctx, headers, false)).post(sign_in))
+        .route("/register", get(|ctx, headers| page(ctx, headers, true)).post(register))
         .route(CALLBACK_PATH, get(issuer::callback))
         .route("/logout", post(sign_out))
 }
 
-async fn page(v: Visit, headers: HeaderMap, is_new: bool) -> Answer {
-    if let Some(outside) = v.frame.issuer() {
-        return Box::pin(issuer::begin(&v, outside, &headers, is_new)).await;
+async fn page(ctx: PageContext, headers: HeaderMap, is_new: bool) -> Answer {
+    if let Some(outside) = ctx.frame.issuer() {
+        return Box::pin(issuer::begin(&ctx, outside, &headers, is_new)).await;
     }
-    v.may_anyone("post /v1/auth/token").await?;
-    let next = v.param("next").unwrap_or_default();
-    v.render(&Page { v: &v, is_new, next: local_path(&next).unwrap_or_default() })
+    ctx.may_anyone("post /v1/auth/token").await?;
+    let next = ctx.param("next").unwrap_or_default();
+    ctx.render(&Page { ctx: &ctx, is_new, next: local_path(&next).unwrap_or_default() })
 }
 
 impl Page<'_> {
@@ -52,38 +51,38 @@ impl Page<'_> {
     }
 }
 
-async fn sign_in(v: Visit, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    v.may_anyone("post /v1/auth/token").await?;
+async fn sign_in(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
+    ctx.may_anyone("post /v1/auth/token").await?;
     let email = Check::one(|check| check_email(form.text("/email"), check))?;
     let password = Password::new(form.raw("/password"));
-    let session = v.state.identity().sign_in((&email, &password), from, false).await?.made;
-    Ok(v.signed_in(&session, v.see(next(&form, &session))?))
+    let session = ctx.state.accounts.sign_in((&email, &password), from, false).await?.made;
+    Ok(ctx.signed_in(&session, ctx.see(next(&form, &session))?))
 }
 
-async fn register(v: Visit, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    v.may_anyone("post /v1/auth/register").await?;
+async fn register(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
+    ctx.may_anyone("post /v1/auth/register").await?;
     let body: RegisterBody = form.body(json!({
         "email": form.text("/email"),
         "password": form.raw("/password"),
         "name": form.optional("/name"),
     }))?;
-    let (profile, password) = body.check(v.language)?;
-    let session = v.state.identity().register(&profile, &password, from).await?.made;
-    let welcome = v.done(next(&form, &session), v.t("Welcome! Your account is ready."))?;
-    Ok(v.signed_in(&session, welcome))
+    let (profile, password) = body.check(ctx.language)?;
+    let session = ctx.state.accounts.register(&profile, &password, from).await?.made;
+    let welcome = ctx.done(next(&form, &session), ctx.t("Welcome! Your account is ready."))?;
+    Ok(ctx.signed_in(&session, welcome))
 }
 
-async fn sign_out(v: Visit) -> Answer {
-    if let Some(outside) = v.frame.issuer() {
-        return Box::pin(issuer::sign_out(&v, outside)).await;
+async fn sign_out(ctx: PageContext) -> Answer {
+    if let Some(outside) = ctx.frame.issuer() {
+        return Box::pin(issuer::sign_out(&ctx, outside)).await;
     }
-    if let Some(user) = &v.user
+    if let Some(user) = &ctx.user
         && let Some(session) = user.principal.session()
     {
-        v.may("post /v1/auth/logout").await?;
-        v.state.identity().end_session(&user.principal, session).await?;
+        ctx.may("post /v1/auth/logout").await?;
+        ctx.state.accounts.end_session(&user.principal, session).await?;
     }
-    Ok(v.signed_out(v.done("/", v.t("You have signed out."))?))
+    Ok(ctx.signed_out(ctx.done("/", ctx.t("You have signed out."))?))
 }
 
 fn next<'f>(form: &'f Form, session: &SignedIn) -> &'f str {
@@ -98,7 +97,7 @@ fn home(role: Role) -> &'static str {
     }
 }
 
-impl Visit {
+impl PageContext {
     /// The page to sign in, which then leads back here.
     pub(crate) fn sign_in_address(&self) -> String {
         match self.path() {

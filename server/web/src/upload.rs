@@ -9,11 +9,11 @@ use std::task::Poll;
 
 use axum::extract::Request;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use holdfast_api::doors::imports::incoming::Incoming;
-use holdfast_app::waits;
-use holdfast_contract::import::Fault;
+use holdfast_api::handlers::imports::incoming::Incoming;
+use holdfast_api_types::import::Fault;
 use holdfast_http::limits::REQUEST_TIMEOUT;
-use holdfast_imports::Content;
+use holdfast_marketplace::imports::Content;
+use holdfast_marketplace::waits;
 use http::header;
 use multer::Multipart;
 use tokio::time::timeout;
@@ -31,7 +31,7 @@ pub struct Upload {
 type Read = (Vec<(String, String)>, Option<Upload>);
 
 /// Fields after the file are not read.
-pub async fn read(visit: &Visit, request: Request) -> Result<Read, Problem> {
+pub async fn read(visit: &PageContext, request: Request) -> Result<Read, Problem> {
     let unreadable =
         || visit.own_problem(visit.t("The form did not arrive completely. Try again."));
     let kind = request.headers().get(header::CONTENT_TYPE).and_then(|it| it.to_str().ok());

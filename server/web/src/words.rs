@@ -5,21 +5,21 @@
 use std::borrow::Borrow;
 use std::fmt::Display;
 
-use holdfast_app::gazetteer::{Gazetteer, Province};
-use holdfast_app::instant;
-use holdfast_contract::language::states::label;
-use holdfast_contract::language::{Language, buddhist_year};
-use holdfast_contract::money::Money;
+use holdfast_api_types::gazetteer::{Gazetteer, Province};
+use holdfast_api_types::instant;
+use holdfast_api_types::language::states::label;
+use holdfast_api_types::language::{Language, buddhist_year};
+use holdfast_api_types::limits::PASSWORD_CHARS_MIN;
+use holdfast_api_types::money::Money;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::zone::{self, Zone};
-use holdfast_identity::limits::PASSWORD_CHARS_MIN;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use serde::Serialize;
 
+use crate::context::OWN;
 use crate::prelude::*;
-use crate::visit::OWN;
 
 /// Fills the gaps `{0}`, `{1}`, … of a text, one with each call.
 pub trait With {
@@ -44,7 +44,7 @@ impl Bilingual for holdfast_engine::catalogue::Text {
     }
 }
 
-impl Bilingual for holdfast_contract::text::Text {
+impl Bilingual for holdfast_api_types::text::Text {
     fn in_language(&self, language: Language) -> &str {
         language.one_of(&self.th, &self.en)
     }
@@ -56,7 +56,7 @@ impl<T: Bilingual> Bilingual for &T {
     }
 }
 
-impl Visit {
+impl PageContext {
     /// A text of the catalogue. The argument is always a literal, so that a test can find it.
     pub fn t(&self, english: &'static str) -> &'static str {
         self.language.text(english)

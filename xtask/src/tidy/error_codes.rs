@@ -46,7 +46,7 @@ const PARTS: [(&str, &str, &str); 11] = [
 const OPENING: &str = "# Errors\n\n\
     Every error reply is `application/problem+json` (RFC 9457) with a stable `code`. This page says\n\
     what each code means and what to do about it. The API description (`/openapi.json`) lists the\n\
-    codes of each operation. `./dev fix` generates this page from `server/contract/src/problem/codes/`;\n\
+    codes of each operation. `./dev fix` generates this page from `server/api-types/src/problem/codes/`;\n\
     a test fails if they differ.\n";
 
 /// The page, from the texts of the table's files.
@@ -133,6 +133,6 @@ pub fn unknown(place: &str, source: &str, files: &[String]) -> Vec<String> {
     };
     let missing = literals
         .filter(|text| looks_like_one(text) && !rows.iter().any(|row| row.code == *text))
-        .map(|text| format!("{place}: `{text}` has no row in server/contract/src/problem/codes"));
+        .map(|text| format!("{place}: `{text}` has no row in server/api-types/src/problem/codes"));
     missing.collect()
 }

@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::{Extension, Json};
-use holdfast_app::instant;
+use holdfast_api_types::instant;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
 use holdfast_backup::archiver::{Archiver, Error};
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
+use holdfast_blobs::Store;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::body::Json as Given;
 use holdfast_http::state::AppState;
-use holdfast_objects::Store;
 use http::StatusCode;
 use serde::{Deserialize, Serialize};
 
@@ -50,13 +50,13 @@ pub(super) async fn write(
     Extension(last): Extension<LastPlace>,
     Given(asked): Given<Asked>,
 ) -> Result<Json<BackedUp>, Problem> {
-    let Ok(alone) = Arc::clone(state.verifying()).try_acquire_owned() else {
+    let Ok(alone) = Arc::clone(&state.verifying).try_acquire_owned() else {
         return Err(Problem::conflict(
             "backup.running",
             "A backup or a verification is already running.",
         ));
     };
-    let configured = || state.settings().backup_to.clone();
+    let configured = || state.settings.backup_to.clone();
     let Some(to) = asked.to.or_else(configured) else {
         return Err(refused("no place was given, and none is configured".to_owned()));
     };
@@ -99,10 +99,10 @@ fn refused(why: String) -> Problem {
 /// Updates the metrics of the continuous backup.
 #[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
 pub(super) fn show(state: &AppState) {
-    if state.settings().backup_to.is_none() {
+    if state.settings.backup_to.is_none() {
         return;
     }
-    let report = state.backup().report();
+    let report = state.backup.report();
     let now = state.now_ms();
     let age = |since_ms: u64| now.since(LogTimeMs(since_ms)) as f64 / 1_000.0;
     if let Some(last) = report.last_index {

@@ -2,15 +2,15 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
-use holdfast_contract::feed::{ChangeView, Changes, Feed};
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::limits::{
     FEED_BATCHES_READ_MAX, FEED_ITEMS_DEFAULT, FEED_ITEMS_MAX, FEED_WAIT_MAX,
 };
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::events::feed_view::{ChangeView, Changes, Feed};
 use holdfast_replication::ConfirmError;
 use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, Wanted};
 use http::StatusCode;
@@ -160,8 +160,8 @@ pub(super) async fn forget(
 /// Length, size and age of the feed, who waits for it, and how far each reader is behind.
 #[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
 pub(super) fn show(state: &AppState) {
-    metrics::gauge!("holdfast_listeners").set(state.events().listeners() as f64);
-    metrics::gauge!("holdfast_event_polls").set(state.events().polls() as f64);
+    metrics::gauge!("holdfast_listeners").set(state.events.listeners() as f64);
+    metrics::gauge!("holdfast_event_polls").set(state.events.polls() as f64);
     let status = state.node().change_feed().status();
     metrics::gauge!("holdfast_feed_changes").set(status.changes as f64);
     metrics::gauge!("holdfast_feed_bytes").set(status.bytes as f64);
@@ -173,5 +173,5 @@ pub(super) fn show(state: &AppState) {
         lag(&reader.name).set(behind as f64);
     }
     let readers = status.readers.iter().map(|reader| reader.name.clone()).collect();
-    state.readers_shown().replace(readers).iter().for_each(|removed| lag(removed).set(0.0));
+    state.readers_shown.replace(readers).iter().for_each(|removed| lag(removed).set(0.0));
 }

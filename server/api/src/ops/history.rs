@@ -5,22 +5,22 @@
 
 use axum::Json;
 use axum::extract::State;
-use holdfast_app::Error;
-use holdfast_audit::Filter;
-use holdfast_contract::audit::{AuditParams, AuditRecord};
-use holdfast_contract::hold::{HoldView, Names};
-use holdfast_contract::inventory::CellView;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::hold::{HoldView, Names};
+use holdfast_api_types::inventory::CellView;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::Night;
 use holdfast_engine::ids::{BookingId, HoldId, RoomTypeId};
 use holdfast_http::auth::Principal;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::audit::Filter;
+use holdfast_marketplace::audit::view::{AuditParams, AuditRecord};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::log;
-use crate::doors::{audit, bookings};
+use crate::handlers::{audit, bookings};
 
 pub(super) const PARAMETERS: &[&str] =
     &["hold", "booking", "room_type", "night", "since", "until", "limit", "cursor"];
@@ -82,7 +82,7 @@ pub(super) async fn read(
             return Err(Problem::field("?room_type", "field.invalid", detail).of_request());
         }
     };
-    let found = state.audit().search(search, |found| found).await.map_err(audit::problem)?;
+    let found = state.audit.search(search, |found| found).await.map_err(audit::problem)?;
     let with_commands = move || {
         let page = viewer.page(&found);
         let mut changes = Vec::new();
@@ -130,7 +130,7 @@ fn cell(
     let room_type = reader.room_type_by_id(id).ok_or_else(|| Problem::not_found("room_type"))?;
     filter.hotel = reader.hotel(room_type.hotel).map(|hotel| hotel.id.0);
     filter.cell = Some((id, night));
-    let version = holdfast_contract::position::position_text(reader.promised_at(room_type.ix));
+    let version = holdfast_api_types::position::position_text(reader.promised_at(room_type.ix));
     let cell = reader.cells(room_type.ix, night, night).pop();
     let rooms = cell.map(|(_, cell)| (cell, reader.out_of_order(room_type.ix).given(night, cell)));
     Ok(rooms.map(|rooms| json!(CellView::of(&id.to_string(), night, rooms, &version))))

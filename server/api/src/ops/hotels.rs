@@ -1,7 +1,7 @@
 //! Operator requests about hotels: what an admin can do with them, without an admin's token.
 
 use axum::extract::State;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Principal;
@@ -9,7 +9,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 
-use crate::doors::hotels::{approval, view};
+use crate::handlers::hotels::{approval, view};
 
 pub(super) async fn list(
     State(state): State<AppState>,
@@ -23,7 +23,7 @@ pub(super) async fn set_on_sale<const ON_SALE: bool>(
     Id(id): Id<HotelId>,
 ) -> Result<Reply, Problem> {
     // The id may come from a node that is ahead of this one.
-    state.app().catch_up().await?;
+    state.app.catch_up().await?;
     let status = if ON_SALE { HotelStatus::Live } else { HotelStatus::Suspended };
     let operator = Principal::operator();
     let done = state.on_behalf_of(&operator).set_hotel_status((id, None), status, None).await?;

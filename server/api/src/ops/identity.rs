@@ -5,12 +5,12 @@
 use axum::Router;
 use axum::extract::State;
 use axum::routing::{delete, get, post, put};
-use holdfast_app::instant;
-use holdfast_contract::account::UsersQuery;
-use holdfast_contract::language::Message;
-use holdfast_contract::organisation::{PartnersQuery, partner_id};
-use holdfast_contract::page::{Page, Paging};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::account::UsersQuery;
+use holdfast_api_types::instant;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::organisation::{PartnersQuery, StoredRank, partner_id};
+use holdfast_api_types::page::{Page, Paging};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
 use holdfast_http::auth::Principal;
@@ -18,14 +18,14 @@ use holdfast_http::body::Json;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_identity::keys::{PublicKey, key_id};
-use holdfast_identity::users::{Rank, Standing};
-use holdfast_privacy::Named;
+use holdfast_marketplace::accounts::keys::{PublicKey, key_id};
+use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::privacy::Named;
 use http::Method;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::doors::{accounts, api_keys, partners};
+use crate::handlers::{accounts, api_keys, partners};
 
 type Answer = Result<Reply, Problem>;
 
@@ -93,21 +93,21 @@ struct Rotation {
 async fn users(State(state): State<AppState>, Query(query): Query<UsersQuery>) -> Answer {
     // The command line looks an address up before it changes that user.
     if query.email.is_some() {
-        state.app().catch_up().await?;
+        state.app.catch_up().await?;
     }
     accounts::listed(&state, query)
 }
 
 async fn user(State(state): State<AppState>, Id(id): Id<UserId>) -> Answer {
-    Ok(accounts::shown(&state.identity().account(id)?))
+    Ok(accounts::shown(&state.accounts.account(id)?))
 }
 
 async fn set_locked<const LOCKED: bool>(
     State(state): State<AppState>,
     Id(id): Id<UserId>,
 ) -> Answer {
-    state.app().catch_up().await?;
-    Ok(accounts::shown(&state.identity().set_locked(id, LOCKED).await?.made))
+    state.app.catch_up().await?;
+    Ok(accounts::shown(&state.accounts.set_locked(id, LOCKED).await?.made))
 }
 
 async fn set_role(
@@ -118,15 +118,15 @@ async fn set_role(
     let standing = match (new.role.as_str(), new.partner_id.as_deref()) {
         ("guest", None) => Standing::Guest,
         ("admin", None) => Standing::Admin,
-        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Owner),
-        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Staff),
+        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, StoredRank::Owner),
+        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, StoredRank::Staff),
         _ => {
             let detail = "must be guest or admin without a partner, or owner or staff with one";
             return Err(Problem::field("/role", "field.invalid", detail));
         }
     };
-    state.app().catch_up().await?;
-    Ok(accounts::shown(&state.identity().set_role(id, standing).await?.made))
+    state.app.catch_up().await?;
+    Ok(accounts::shown(&state.accounts.set_role(id, standing).await?.made))
 }
 
 async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> Answer {
@@ -138,7 +138,7 @@ async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> An
             return Err(Problem::field("/user", "field.invalid", detail));
         }
     };
-    let erased = match state.privacy().erase(&Principal::operator(), named, new.force).await {
+    let erased = match state.privacy.erase(&Principal::operator(), named, new.force).await {
         Ok(done) => done.made,
         Err(error) => {
             let mut problem = Problem::from(error);
@@ -164,13 +164,13 @@ async fn organisations(
 }
 
 async fn approve(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
-    state.app().catch_up().await?;
+    state.app.catch_up().await?;
     let operator = Principal::operator();
     Ok(partners::decided(&state.on_behalf_of(&operator).approve_partner(id, None).await?))
 }
 
 async fn suspend(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {
-    state.app().catch_up().await?;
+    state.app.catch_up().await?;
     let operator = Principal::operator();
     Ok(partners::decided(&state.on_behalf_of(&operator).suspend_partner(id, None).await?))
 }
@@ -185,8 +185,8 @@ async fn keys(State(state): State<AppState>, Query(query): Query<KeysQuery>) -> 
 }
 
 async fn revoke(State(state): State<AppState>, Id(id): Id<ApiKeyId>) -> Answer {
-    state.app().catch_up().await?;
-    state.identity().revoke_api_key(&Principal::operator(), id).await?;
+    state.app.catch_up().await?;
+    state.accounts.revoke_api_key(&Principal::operator(), id).await?;
     Ok(Reply::ok(&json!({"id": id.to_string(), "status": "revoked"})))
 }
 
@@ -200,12 +200,15 @@ async fn signing_keys(State(state): State<AppState>) -> Reply {
             "verifies_until": key.valid_until_s().map(at),
         })
     };
-    Reply::ok(&Page { items: state.keys().public().iter().map(shown).collect(), next_cursor: None })
+    Reply::ok(&Page {
+        items: state.accounts.keys().public().iter().map(shown).collect(),
+        next_cursor: None,
+    })
 }
 
 async fn rotate(state: State<AppState>, Json(rotation): Json<Rotation>) -> Answer {
-    match state.identity().rotate(rotation.revoke).await {
-        Err(holdfast_identity::Error::Full { most }) => {
+    match state.accounts.rotate(rotation.revoke).await {
+        Err(holdfast_marketplace::accounts::Error::Full { most }) => {
             let detail =
                 format!("{most} keys still verify tokens; rotate with --revoke to end them.");
             Err(Problem::conflict("capacity.share_reached", Message::untranslated(detail)))

@@ -9,9 +9,9 @@ use std::io;
 
 use axum::Json;
 use axum::extract::State;
-use holdfast_app::instant;
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::instant;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Command, Reader, Verb};
 use holdfast_http::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};

@@ -3,10 +3,10 @@
 
 use axum::Json;
 use axum::extract::{Path, State};
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
 use holdfast_http::body::Json as Given;
-use holdfast_http::envelope::millis_up;
+use holdfast_http::middleware::millis_up;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus, Membership};
@@ -202,7 +202,7 @@ pub(super) async fn show(state: &AppState) {
     let last = status.last_log.unwrap_or(0);
     let members = node.membership().list().await;
     let labels = members.iter().map(|member| member.node.to_string()).collect();
-    for removed in state.members_shown().replace(labels) {
+    for removed in state.members_shown.replace(labels) {
         metrics::gauge!("holdfast_member_lag_entries", "node" => removed.clone()).set(0.0);
         metrics::gauge!("holdfast_member_heard_seconds", "node" => removed).set(0.0);
     }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
 use holdfast_http::state::AppState;
 use holdfast_mirror::{Error, Mirror, Status, Verified};
 
@@ -21,12 +21,12 @@ pub(super) async fn resync(State(state): State<AppState>) -> Result<Json<Status>
 
 pub(super) async fn verify(State(state): State<AppState>) -> Result<Json<Verified>, Problem> {
     let mirror = configured(&state)?;
-    state.lanes().bulk().run(async move { answer(mirror.verify().await) }).await
+    state.lanes.bulk().run(async move { answer(mirror.verify().await) }).await
 }
 
 fn configured(state: &AppState) -> Result<Arc<Mirror>, Problem> {
     let detail = "This node has no mirror; set mirror.url and restart it.";
-    state.mirror().cloned().ok_or_else(|| Problem::conflict("mirror.not_configured", detail))
+    state.mirror.as_ref().cloned().ok_or_else(|| Problem::conflict("mirror.not_configured", detail))
 }
 
 fn answer<T>(result: Result<T, Error>) -> Result<Json<T>, Problem> {

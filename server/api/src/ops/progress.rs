@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::{Extension, Json};
+use holdfast_blobs::Store;
 use holdfast_http::state::AppState;
-use holdfast_objects::Store;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 
 use axum::Json;
 use axum::extract::State;
-use holdfast_contract::check::Check;
-use holdfast_contract::inspect::{Inspection, Unanswered};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::check::Check;
+use holdfast_api_types::inspect::{Inspection, Unanswered};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_telemetry::ids;

@@ -4,8 +4,8 @@
 
 use axum::Json;
 use axum::extract::State;
-use holdfast_contract::problem::Problem;
-use holdfast_contract::snapshot::Taken;
+use holdfast_api_types::problem::Problem;
+use holdfast_api_types::snapshot::Taken;
 use holdfast_http::state::AppState;
 use holdfast_replication::SnapshotError;
 

@@ -4,6 +4,8 @@
 //! The replay runs on its own thread and ends when the client disconnects. **Invariant:** one
 //! verification at a time, because each needs as much memory as the node's state.
 
+pub mod view;
+
 use std::convert::Infallible;
 use std::sync::Arc;
 
@@ -12,8 +14,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use futures_util::stream;
-use holdfast_contract::problem::Problem;
-use holdfast_contract::verified::{DigestAt, Line, Report, parts};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::limits::VERIFY_TELL_EVERY;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
@@ -23,6 +24,8 @@ use http::{HeaderValue, header};
 use serde::Deserialize;
 use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, watch};
+
+use self::view::{DigestAt, Line, Report, parts};
 
 /// Lines that wait for a slow client.
 const LINES_MAX: usize = 4;
@@ -58,7 +61,7 @@ pub(super) async fn verify(
     State(state): State<AppState>,
     Query(asked): Query<Asked>,
 ) -> Result<Response, Problem> {
-    let Ok(alone) = Arc::clone(state.verifying()).try_acquire_owned() else {
+    let Ok(alone) = Arc::clone(&state.verifying).try_acquire_owned() else {
         return Err(Problem::conflict("verify.running", "A verification is already running."));
     };
     let (lines, receiver) = mpsc::channel(LINES_MAX);

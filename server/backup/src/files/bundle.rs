@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_objects::on_disks::{Bundle, BundleId, IMPORTS, PHOTOS};
-use holdfast_objects::{Store, StoreError};
+use holdfast_blobs::on_disks::{Bundle, BundleId, IMPORTS, PHOTOS};
+use holdfast_blobs::{Store, StoreError};
 
 use crate::sealed;
 

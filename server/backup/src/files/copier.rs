@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use futures_util::future::join_all;
-use holdfast_app::clock;
-use holdfast_objects::on_disks::{BundleId, Scope};
+use holdfast_blobs::on_disks::{BundleId, Scope};
+use holdfast_marketplace_core::clock;
 use holdfast_snapshot::backup::{MANIFESTS, index_of};
 use tokio::task::spawn_blocking;
 

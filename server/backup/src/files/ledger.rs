@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use holdfast_objects::on_disks::BundleId;
-use holdfast_objects::{Store, StoreError, Written};
+use holdfast_blobs::on_disks::BundleId;
+use holdfast_blobs::{Store, StoreError, Written};
 use holdfast_snapshot::backup::index_of;
 
 use crate::sealed;

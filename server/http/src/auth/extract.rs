@@ -6,19 +6,19 @@
 use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, MatchedPath, Request};
-use holdfast_app::partners::Status;
-use holdfast_contract::language::Message;
-use holdfast_contract::message;
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::language::Message;
+use holdfast_api_types::message;
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{PartnerId, UserId};
 use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 
-use super::keys::Refused;
 use super::permission::{Needs, status};
 use super::{Principal, Role};
 use crate::arrival::Arrival;
 use crate::state::AppState;
+use holdfast_api_types::error::account::TokenRefusal;
 
 /// A signed-in guest.
 #[derive(Debug, Clone)]
@@ -114,7 +114,7 @@ pub async fn check_needs(
     needs.check(caller, state)?;
     let pending = caller.filter(|it| needs.good_standing && status(it, state) == Status::Pending);
     if let Some(org) = pending.and_then(|caller| caller.org) {
-        Box::pin(state.app().count_pending_write(org)).await?;
+        Box::pin(state.app.count_pending_write(org)).await?;
     }
     Ok(())
 }
@@ -141,7 +141,7 @@ impl Lasting {
 
 /// Whether entries that this node lacks could revoke the principal, or approve its organisation.
 fn is_in_doubt(principal: &Principal, needs: &Needs, state: &AppState) -> bool {
-    state.identity().is_behind_for(principal)
+    state.accounts.is_behind_for(principal)
         || needs.good_standing && status(principal, state) != Status::Approved
 }
 
@@ -153,20 +153,20 @@ async fn verify_patiently(
     state: &AppState,
 ) -> Result<Arc<Principal>, Problem> {
     let mut first = verify(token, state);
-    if let Some(issuer) = state.outside_issuer().filter(|_| first.is_err()) {
+    if let Some(issuer) = state.outside_issuer.as_ref().filter(|_| first.is_err()) {
         issuer.learn_key(token).await?;
         first = verify(token, state);
     }
     let may_change = match &first {
         Ok(principal) => is_in_doubt(principal, needs, state),
-        Err(problem) => {
-            [Refused::Revoked, Refused::UnknownKey].iter().any(|it| it.code() == problem.code)
-        }
+        Err(problem) => [TokenRefusal::Revoked, TokenRefusal::UnknownKey]
+            .iter()
+            .any(|it| it.code() == problem.code),
     };
     if !may_change {
         return first;
     }
-    state.app().catch_up().await?;
+    state.app.catch_up().await?;
     verify(token, state)
 }
 
@@ -206,10 +206,10 @@ fn optional(
 
 /// The principal of a bearer token, whoever has issued it.
 fn verify(token: &str, state: &AppState) -> Result<Arc<Principal>, Problem> {
-    if let Some(verified) = state.outside_issuer().and_then(|issuer| issuer.verify(token)) {
+    if let Some(verified) = state.outside_issuer.as_ref().and_then(|issuer| issuer.verify(token)) {
         return verified;
     }
-    Ok(state.identity().authenticate(token)?)
+    Ok(state.accounts.authenticate(token)?)
 }
 
 fn in_role(

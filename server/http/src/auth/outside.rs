@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use holdfast_app::{clock, waits};
-use holdfast_contract::language::Message;
-use holdfast_contract::problem::Problem;
-use holdfast_identity::cache::TokenCache;
-use holdfast_oidc::limits::FETCH_PAUSE_S;
-use holdfast_oidc::{Issuer, Refused, Settings, Token};
+use holdfast_api_types::language::Message;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::accounts::cache::TokenCache;
+use holdfast_marketplace::accounts::oidc::limits::FETCH_PAUSE_S;
+use holdfast_marketplace::accounts::oidc::{Issuer, Refused, Settings, Token};
+use holdfast_marketplace::{clock, waits};
 use http::StatusCode;
 
 use super::Principal;

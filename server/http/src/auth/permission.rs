@@ -2,9 +2,9 @@
 //!
 //! **Invariant:** an API key can use only the operations that are named here.
 
-use holdfast_app::partners::Status;
-use holdfast_app::principal::{Credential, Scope};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::principal::{Credential, Scope};
+use holdfast_api_types::problem::Problem;
 use http::{Method, StatusCode};
 
 use super::Principal;
@@ -52,7 +52,7 @@ impl Needs {
 
     /// 403 unless the caller meets the conditions.
     pub fn check(&self, caller: Option<&Principal>, state: &AppState) -> Result<(), Problem> {
-        if self.own_accounts && state.outside_issuer().is_some() {
+        if self.own_accounts && state.outside_issuer.as_ref().is_some() {
             let detail = "This deployment has no accounts of its own; use its external issuer.";
             return Err(Problem::new(StatusCode::FORBIDDEN, "auth.external", detail));
         }
@@ -77,7 +77,7 @@ impl Needs {
 
 /// The status of the caller's organisation; callers without one count as approved.
 pub fn status(caller: &Principal, state: &AppState) -> Status {
-    caller.org.map_or(Status::Approved, |org| state.app().partner_status(org))
+    caller.org.map_or(Status::Approved, |org| state.app.partner_status(org))
 }
 
 /// By the fixed parts of the path after `/v1`.

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use futures_util::future::AbortHandle;
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

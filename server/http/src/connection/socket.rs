@@ -3,13 +3,12 @@
 //! It also owns the reply to a client whose request head did not arrive in time: before the head is
 //! complete, there is no request that a door could answer.
 
-use std::io;
-use std::io::IoSlice;
+use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
 use http::HeaderMap;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 

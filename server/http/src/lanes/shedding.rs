@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 
 use super::class::Class;
 use crate::limits::{LAG_BUSY_PERCENT, LAG_LOOK_EVERY, LAG_LOOKS, SHED_LESS, SHED_MAX, SHED_MORE};

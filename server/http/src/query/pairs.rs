@@ -2,17 +2,16 @@
 //! repeated name makes a list.
 
 use std::borrow::Cow;
-use std::fmt;
-use std::fmt::{Display, Formatter};
+use std::fmt::{self, Display, Formatter};
 
-use holdfast_contract::language::{Language, Message};
-use holdfast_contract::message;
+use holdfast_api_types::language::{Language, Message};
+use holdfast_api_types::message;
+use holdfast_api_types::shape::{Kind, worded};
 use serde::de::value::{CowStrDeserializer, SeqDeserializer};
 use serde::de::{DeserializeSeed, Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
 
 use crate::language;
-use holdfast_contract::shape::{Kind, worded};
 
 /// An error in a query string.
 #[derive(Debug, Clone, PartialEq, Eq)]

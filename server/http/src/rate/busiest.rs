@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 use parking_lot::Mutex;
 
 use crate::limits::{ADDRESS_ALARM_EVERY, ADDRESS_ALARM_REQUESTS};

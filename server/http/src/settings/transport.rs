@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_contract::secret::Secret;
+use holdfast_api_types::secret::Secret;
 use holdfast_replication::{Pem, PemError};
 use serde::Deserialize;
 
@@ -16,8 +16,7 @@ use crate::browser::Origins;
 use crate::head::host_name;
 use crate::limits::{DRAIN_MS_MAX, OPERATOR_TOKEN_CHARS_MIN, REQUEST_TIMEOUT, TIMEOUT_MS_MAX};
 use crate::pace::Pace;
-use crate::tls;
-use crate::tls::{Files, Tls};
+use crate::tls::{self, Files, Tls};
 
 /// The port of the operations listener with TLS, unless `ops.tls.address` names one.
 const OPS_TLS_PORT: u16 = 9443;

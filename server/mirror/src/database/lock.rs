@@ -2,7 +2,7 @@
 //!
 //! It only saves work: what keeps two runners from writing a change twice is the position.
 
-use holdfast_app::clock;
+use holdfast_marketplace::clock;
 
 use super::{APPLICATION, Database};
 use crate::Error;

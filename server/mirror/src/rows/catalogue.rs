@@ -1,8 +1,8 @@
 //! The rows of hotels, room types and rate plans.
 
-use holdfast_contract::hotel::Status;
-use holdfast_contract::rate_plan::MealPlan;
-use holdfast_contract::words::property_type_word;
+use holdfast_api_types::hotel::Status;
+use holdfast_api_types::rate_plan::MealPlan;
+use holdfast_api_types::words::property_type_word;
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 

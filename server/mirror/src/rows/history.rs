@@ -1,6 +1,6 @@
 //! The rows of a change itself: its line in the audit log, and its idempotency key.
 
-use holdfast_contract::audit::{AuditRecord, Viewer};
+use holdfast_marketplace::audit::view::{AuditRecord, Viewer};
 use holdfast_replication::feed::{Change, Kind, Value, What};
 use serde::{Serialize, Serializer};
 
@@ -34,7 +34,7 @@ table! {
 
 impl Rows {
     pub fn change(&mut self, viewer: &Viewer, mut change: Change, subject: Option<&str>) {
-        holdfast_audit::redact(&mut change.what);
+        holdfast_marketplace::audit::redact(&mut change.what);
         // Whoever reads a code can redeem it.
         if let What::PromoAdded(it) | What::PromoChanged(it) | What::PromoRemoved(it) =
             &mut change.what

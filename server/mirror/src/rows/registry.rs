@@ -1,10 +1,10 @@
 //! The rows of users and imports, which are records of the registry.
 
-use holdfast_app::registry::{Row, ids_of};
 use holdfast_engine::ids::{ImportId, UserId};
 use holdfast_engine::{Reader, codec};
-use holdfast_identity::users::User;
-use holdfast_imports::Job;
+use holdfast_marketplace::accounts::users::User;
+use holdfast_marketplace::imports::Job;
+use holdfast_marketplace::registry::{Row, ids_of};
 
 use super::{Rows, word};
 use crate::Error;

@@ -1,8 +1,8 @@
 //! `holdfast admin audit`: searches and exports the audit trail.
 
-use holdfast_contract::audit::{AuditPage, AuditRecord};
-use holdfast_contract::limits::{PAGE_DEFAULT, PAGE_MAX};
-use holdfast_tools::client::Client;
+use holdfast_api_types::limits::{PAGE_DEFAULT, PAGE_MAX};
+use holdfast_client::client::Client;
+use holdfast_marketplace::audit::view::{AuditPage, AuditRecord};
 use jiff::Timestamp;
 use serde_json::Value;
 

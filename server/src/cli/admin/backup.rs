@@ -9,12 +9,12 @@ use std::path::PathBuf;
 
 use anyhow::ensure;
 use holdfast_api::ops::backup::{Asked as Wanted, BackedUp};
-use holdfast_app::instant;
+use holdfast_api_types::instant;
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
+use holdfast_blobs::Store;
+use holdfast_client::client::Request;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_objects::Store;
-use holdfast_tools::client::Request;
 
 use super::target::Target;
 use super::{node, time};

@@ -1,7 +1,7 @@
 //! `holdfast admin feed`: reads the change feed, and lists or removes its readers.
 
-use holdfast_contract::feed::{ChangeView, Changes, Feed};
-use holdfast_tools::client::{Client, Request};
+use holdfast_client::client::{Client, Request};
+use holdfast_marketplace::events::feed_view::{ChangeView, Changes, Feed};
 use http::Method;
 use serde_json::json;
 

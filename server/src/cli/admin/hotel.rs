@@ -1,7 +1,7 @@
 //! `holdfast admin hotel …`, through any node of the cluster.
 
+use holdfast_client::client::{Client, Request};
 use holdfast_engine::ids::HotelId;
-use holdfast_tools::client::{Client, Request};
 use serde_json::json;
 
 use super::node::{all, ask};

@@ -1,8 +1,8 @@
 //! `holdfast admin user | partner | key | signing-key …`, through any node of the cluster.
 
 use anyhow::Context;
+use holdfast_client::client::{Client, Request};
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
-use holdfast_tools::client::{Client, Request};
 use serde_json::{Value, json};
 
 use super::node::{all, ask};

@@ -3,12 +3,12 @@
 
 mod history;
 
-use holdfast_contract::inspect::{Inspection, RefusalView, RequestView, Unanswered};
-use holdfast_contract::problem::codes;
+use holdfast_api_types::inspect::{Inspection, RefusalView, RequestView, Unanswered};
+use holdfast_api_types::problem::codes;
+use holdfast_client::client::Client;
 use holdfast_engine::Night;
 use holdfast_telemetry::ids;
 use holdfast_telemetry::limits::{INSPECT_ITEMS_DEFAULT, INSPECT_ITEMS_MAX};
-use holdfast_tools::client::Client;
 use jiff::Timestamp;
 use serde_json::json;
 

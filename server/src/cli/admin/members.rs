@@ -1,7 +1,7 @@
 //! `holdfast admin member …` and `holdfast admin leader transfer`, through any node of the cluster.
 
 use holdfast_api::ops::members::{Members, NewMember, Transfer};
-use holdfast_tools::client::{Client, Request};
+use holdfast_client::client::{Client, Request};
 use http::Method;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! `holdfast admin mirror`: the copy in PostgreSQL, from any node.
 
+use holdfast_client::client::Request;
 use holdfast_mirror::{Status, Verified};
-use holdfast_tools::client::Request;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 

@@ -5,9 +5,9 @@
 use std::time::Duration;
 
 use holdfast_api::ops::members::SafeToStop;
-use holdfast_app::clock;
 use holdfast_backup::settings::parse_duration;
-use holdfast_tools::client;
+use holdfast_client::client;
+use holdfast_marketplace::clock;
 use serde_json::json;
 
 use super::node;

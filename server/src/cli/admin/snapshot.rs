@@ -5,10 +5,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use holdfast_contract::snapshot::Taken;
-use holdfast_contract::verified::parts;
+use holdfast_api::ops::verify::view::parts;
+use holdfast_api_types::snapshot::Taken;
+use holdfast_client::client::Request;
 use holdfast_replication::{SnapshotInFile, verify_snapshot_file};
-use holdfast_tools::client::Request;
 use serde_json::json;
 
 use super::node;

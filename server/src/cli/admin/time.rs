@@ -1,7 +1,7 @@
 //! Times on the command line: an instant, or an age.
 
-use holdfast_app::clock;
 use holdfast_backup::plan::At;
+use holdfast_marketplace::clock;
 use jiff::{Span, SpanRelativeTo, Timestamp};
 
 /// Not before 1970.

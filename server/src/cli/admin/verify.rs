@@ -5,10 +5,10 @@
 
 use std::io::IsTerminal;
 
-use holdfast_contract::verified::{DigestAt, Line, Report};
+use holdfast_api::ops::verify::view::{DigestAt, Line, Report};
+use holdfast_client::client::{Client, Request};
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Progress};
-use holdfast_tools::client::{Client, Request};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::target::Target;

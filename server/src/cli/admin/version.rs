@@ -1,7 +1,7 @@
 //! `holdfast admin version switch`: ends an upgrade that `cluster.hold_versions` keeps open.
 
 use holdfast_api::ops::members::Versions;
-use holdfast_tools::client::{Client, Request};
+use holdfast_client::client::{Client, Request};
 
 use super::node::ask;
 use super::status::version_row;

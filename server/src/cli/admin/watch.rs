@@ -3,8 +3,9 @@
 use std::io::{IsTerminal, stdout};
 use std::time::Duration;
 
-use holdfast_app::{clock, instant};
+use holdfast_api_types::instant;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_marketplace::clock;
 use serde::Serialize;
 use serde_json::json;
 

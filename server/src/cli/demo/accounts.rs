@@ -3,11 +3,13 @@
 //! **Invariant:** passwords are random, are made only for a loopback listener, and are stored only
 //! as hashes.
 
-use holdfast_app::principal::org_of;
-use holdfast_app::random;
-use holdfast_contract::problem::Problem;
-use holdfast_identity::users::{Filter, Language, Profile, Rank, Standing};
-use holdfast_identity::{Error, Password};
+use holdfast_api_types::account::{Password, Profile, StoredLanguage, UserFilter};
+use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::principal::org_of;
+use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::random;
 
 use super::OWNER;
 use crate::serve::Server;
@@ -35,21 +37,24 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
     if !address.is_loopback() {
         return Ok(Accounts::Withheld("other machines can reach this address"));
     }
-    if state.outside_issuer().is_some() {
+    if state.outside_issuer.as_ref().is_some() {
         return Ok(Accounts::Withheld("an external issuer keeps the accounts"));
     }
     let people = [
         ("Somchai Jaidee", Standing::Guest),
-        ("Malee Srisuk", Standing::Member(org_of(OWNER), Rank::Owner)),
+        ("Malee Srisuk", Standing::Member(org_of(OWNER), StoredRank::Owner)),
         ("Pim Rattanakul", Standing::Admin),
     ];
-    let (identity, mut accounts) = (state.identity(), Vec::new());
+    let (identity, mut accounts) = (&state.accounts, Vec::new());
     for (name, standing) in people {
         let role = standing.role().name();
         let email = format!("{role}@demo.example");
-        let profile =
-            Profile { email: email.clone(), name: Some(name.into()), language: Language::English };
-        let filter = Filter { email: Some(email.clone()), ..Filter::default() };
+        let profile = Profile {
+            email: email.clone(),
+            name: Some(name.into()),
+            language: StoredLanguage::English,
+        };
+        let filter = UserFilter { email: Some(email.clone()), ..Filter::default() };
         let password = (renews
             || identity.accounts(&filter, None, 1).map_err(failed)?.0.is_empty())
         .then(password);

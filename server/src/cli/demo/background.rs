@@ -6,8 +6,8 @@ use std::convert::Infallible;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use holdfast_app::principal::org_of;
-use holdfast_contract::words::property_type_word;
+use holdfast_api_types::principal::org_of;
+use holdfast_api_types::words::property_type_word;
 use holdfast_engine::ids::HotelIx;
 use holdfast_http::state::AppState;
 use tokio::time::sleep;
@@ -40,7 +40,7 @@ impl Loader {
 
     /// Loads what is missing, and then waits to be dropped.
     pub async fn run(self) -> Infallible {
-        while !self.state.readiness().is_ready() {
+        while !self.state.readiness.is_ready() {
             sleep(SETTLE_LOOK_EVERY).await;
         }
         if has_only_other_hotels(&self.state) {

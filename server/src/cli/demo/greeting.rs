@@ -2,12 +2,12 @@
 //!
 //! The commands use real offers, which the demo finds with a search of its own.
 
+use holdfast_client::client::{Client, Limits, Request};
+use holdfast_demo::Demo;
+use holdfast_demo::showcase::{APPLICANT, RESORT};
 use holdfast_http::auth::keys::MintError;
 use holdfast_http::auth::{Keys, Role};
-use holdfast_outbox::mail;
-use holdfast_tools::client::{Client, Limits, Request};
-use holdfast_tools::demo::Demo;
-use holdfast_tools::demo::showcase::{APPLICANT, RESORT};
+use holdfast_marketplace::mail;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use serde::Deserialize;
@@ -43,7 +43,7 @@ struct Offer {
 }
 
 pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow::Result<()> {
-    let [guest, owner, admin] = tokens(server.state().keys())?;
+    let [guest, owner, admin] = tokens(server.state().accounts.keys())?;
     let url = format!("http://{}", server.http());
     println!("\nHoldfast demo: {} hotels", demo.len() + 1);
     println!("  API        {url}/docs");

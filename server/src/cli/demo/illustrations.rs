@@ -2,17 +2,17 @@
 
 use std::collections::HashMap;
 
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::problem::Problem;
+use holdfast_demo::Demo;
+use holdfast_demo::showcase::{APPLICANT, RESORT};
 use holdfast_http::state::AppState;
-use holdfast_media::drawing::Setting;
-use holdfast_tools::demo::Demo;
-use holdfast_tools::demo::showcase::{APPLICANT, RESORT};
+use holdfast_images::drawing::Setting;
 
 /// Leaves alone the hotels that have had a photo, and those that users have added.
 pub async fn add(state: &AppState, demo: &Demo) -> anyhow::Result<()> {
     let places: HashMap<_, _> =
         demo.places().chain([(RESORT, "beach"), (APPLICANT, "city")]).collect();
-    let added = state.media().illustrate(|hotel| {
+    let added = state.photos.illustrate(|hotel| {
         Some(match *places.get(hotel.draft.name.en.as_str())? {
             "beach" | "island" => Setting::Beach,
             "city" => Setting::City,

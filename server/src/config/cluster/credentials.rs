@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_contract::secret::Secret;
+use holdfast_api_types::secret::Secret;
 use holdfast_replication::{Pem, TlsFiles};
 use serde::Deserialize;
 use zeroize::Zeroizing;

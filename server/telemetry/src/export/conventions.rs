@@ -5,8 +5,8 @@
 
 use std::time::{Duration, Instant, SystemTime};
 
-use holdfast_app::clock;
-use holdfast_app::stages::Stage;
+use holdfast_marketplace_core::clock;
+use holdfast_marketplace_core::stages::Stage;
 use http::Version;
 use opentelemetry::trace::{Event, SpanContext, SpanKind, Status, TraceFlags, TraceState};
 use opentelemetry::{InstrumentationScope, KeyValue};

@@ -9,10 +9,10 @@
 
 use bincode::config::{Config, standard};
 use bincode::{BorrowDecode, Encode};
-use holdfast_app::instant;
-use holdfast_app::principal::{Principal, actor_name};
-use holdfast_contract::inspect::{BlockerView, CallerView, LineView, RefusalView, RequestView};
-use holdfast_contract::problem::Problem;
+use holdfast_api_types::inspect::{BlockerView, CallerView, LineView, RefusalView, RequestView};
+use holdfast_api_types::instant;
+use holdfast_api_types::principal::{Principal, actor_name};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId};

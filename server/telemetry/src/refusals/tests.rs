@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use holdfast_contract::problem::{Blocker, codes};
+use holdfast_api_types::problem::{Blocker, codes};
 use holdfast_engine::ids::{HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::limits::HOLD_LINES_MAX;
 use tempfile::TempDir;

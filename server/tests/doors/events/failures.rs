@@ -1,6 +1,6 @@
 //! Listeners and partners go on after cut connections, killed nodes, and changes that they missed.
 
-use holdfast_app::limits::{LISTENER_BEHIND_MAX, LISTENER_RESUME_MAX};
+use holdfast_marketplace::limits::{LISTENER_BEHIND_MAX, LISTENER_RESUME_MAX};
 use holdfast_server::client::{Client, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::Nodes;

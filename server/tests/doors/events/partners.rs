@@ -1,8 +1,8 @@
 //! Which events a partner gets, page by page and by waiting.
 
-use holdfast_app::events::Access;
-use holdfast_app::limits::POLLS_PER_PARTNER_MAX;
-use holdfast_contract::event::EventView;
+use holdfast_marketplace::events::Access;
+use holdfast_marketplace::events::view::EventView;
+use holdfast_marketplace::limits::POLLS_PER_PARTNER_MAX;
 use holdfast_server::client::{Client, Limits, Request};
 use holdfast_snapshot::feed::frames;
 use holdfast_testkit::described::{Seen, check};

@@ -32,7 +32,8 @@ async fn a_guest_agrees_to_later_charges_pays_at_stripe_and_comes_back_to_the_bo
     let stripe = Stripe::start();
     let dir = Dir::new();
     let section = json!({"providers": ["stripe"], "stripe": stripe.section()});
-    let section: holdfast_payments::settings::File = serde_json::from_value(section).unwrap();
+    let section: holdfast_marketplace::payments::settings::File =
+        serde_json::from_value(section).unwrap();
     let config = Config { payments: section.check().unwrap(), ..config(&dir) };
     let house = House { server: serve::start(config, None).await.unwrap(), dir };
     let hotel = Hotel::open(&house.partner("chain"), &house.admin(), &[9], 9).await;

@@ -1,7 +1,7 @@
 //! What guests, hotels, admins and the provider do, each to the product and to the model.
 
 use holdfast_engine::booking::ledger::{Kind, State};
-use holdfast_payments::reports::{refund_failed, reported};
+use holdfast_marketplace::payments::reports::{refund_failed, reported};
 use holdfast_server::client::Request;
 use http::Method;
 use rand::Rng;
@@ -426,7 +426,7 @@ impl Run {
         assert!(entry.state == State::Failed || owed <= owed_before, "it is owed again");
         // A provider may repeat its reports.
         for _ in 0..2 {
-            let app = self.house.state.app();
+            let app = &self.house.state.app;
             if entry.kind == Kind::Refund {
                 Box::pin(refund_failed(app, id, entry.number)).await.unwrap();
             } else {

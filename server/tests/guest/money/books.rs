@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_contract::audit::DoorNames;
 use holdfast_engine::booking::ledger::{Kind, State};
+use holdfast_marketplace::audit::view::DoorNames;
 use holdfast_mirror::Mirror;
 use holdfast_mirror::settings::File;
 use holdfast_testkit::nodes::until;

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use std::future::ready;
 use std::sync::{Arc, Mutex};
 
-use holdfast_app::payment::{
-    Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Reported,
-};
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::payments::{
+    Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Reported,
+};
 
 use super::model::Entry;
 

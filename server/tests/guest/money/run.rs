@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_app::App;
-use holdfast_app::payment::Payments;
-use holdfast_app::payment::plan::{self, Next};
-use holdfast_app::payment::promptpay::PromptPay;
-use holdfast_app::registry::Table;
 use holdfast_engine::booking::ledger::Kind;
 use holdfast_engine::ids::BookingId;
+use holdfast_marketplace::App;
+use holdfast_marketplace::payments::Payments;
+use holdfast_marketplace::payments::plan::{self, Next};
+use holdfast_marketplace::payments::promptpay::PromptPay;
+use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use rand::rngs::StdRng;
@@ -269,7 +269,7 @@ impl Run {
 
     pub async fn wait_until_idle(&self, at: usize) {
         let id = self.stays[at].id;
-        until("the worker is idle", async || is_idle(self.house.state.app(), id)).await;
+        until("the worker is idle", async || is_idle(&self.house.state.app, id)).await;
     }
 
     /// Waits for the worker, and compares the API's booking with the model and the provider.

@@ -6,24 +6,25 @@
 mod entry;
 mod words;
 
-use holdfast_api::doors::audit::searched;
-use holdfast_contract::audit::{AuditPage, AuditParams};
-use holdfast_contract::check::Check;
-use holdfast_contract::page::Paging;
-use holdfast_contract::stay::check_night;
+use crate::admin::hotels::Filter;
+use holdfast_api::handlers::audit::searched;
+use holdfast_api_types::account::UserFilter;
+use holdfast_api_types::check::Check;
+use holdfast_api_types::page::Paging;
+use holdfast_api_types::stay::check_night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{
     ApiKeyId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId,
 };
 use holdfast_engine::zone::{self, Zone};
-use holdfast_identity::users::Filter;
+use holdfast_marketplace::audit::view::{AuditPage, AuditParams};
 use holdfast_replication::feed::Kind;
 
 use self::entry::Entry;
 use super::{hotels, partners};
+use crate::context::encoded;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
 use crate::prelude::*;
-use crate::visit::encoded;
 
 /// The filters by id that links and the search field set.
 const BY_ID: [&str; 8] =
@@ -32,7 +33,7 @@ const BY_ID: [&str; 8] =
 #[derive(Template)]
 #[template(path = "admin/audit.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     /// What the search field may mean: addresses and labels.
     choices: Vec<(String, String)>,
     found: Option<AuditPage>,
@@ -47,30 +48,32 @@ struct Chip {
     without: String,
 }
 
-pub async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/audit").await?;
-    let (choices, found) = match v.param("q") {
-        Some(typed) => (meanings(&v, typed.trim()).await?, None),
-        None => (Vec::new(), Some(search(&v).await)),
+pub async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/audit").await?;
+    let (choices, found) = match ctx.param("q") {
+        Some(typed) => (meanings(&ctx, typed.trim()).await?, None),
+        None => (Vec::new(), Some(search(&ctx).await)),
     };
     let problem = match (&choices[..], found) {
-        ([(address, _)], _) => return v.see(address),
-        ([], None) => v.own_fault("?q", v.t("No hotel, partner or user matches this.")),
-        (_, None) => return v.render(&Page { v: &v, choices, found: None }),
-        (_, Some(Ok(found))) => return v.render(&Page { v: &v, choices, found: Some(found) }),
+        ([(address, _)], _) => return ctx.see(address),
+        ([], None) => ctx.own_fault("?q", ctx.t("No hotel, partner or user matches this.")),
+        (_, None) => return ctx.render(&Page { ctx: &ctx, choices, found: None }),
+        (_, Some(Ok(found))) => {
+            return ctx.render(&Page { ctx: &ctx, choices, found: Some(found) });
+        }
         (_, Some(Err(problem))) => problem,
     };
-    let v = v.with_problem(problem);
-    v.render(&Page { v: &v, choices, found: None })
+    let ctx = ctx.with_problem(problem);
+    ctx.render(&Page { ctx: &ctx, choices, found: None })
 }
 
-async fn search(v: &Visit) -> Result<AuditPage, Problem> {
+async fn search(ctx: &PageContext) -> Result<AuditPage, Problem> {
     let zone = Zone::find(zone::DEFAULT).ok_or_else(Problem::internal)?;
     let [from, to] = Check::one(|check| {
-        ["from", "to"].map(|it| Some(check_night(&format!("?{it}"), &v.param(it)?, check)))
+        ["from", "to"].map(|it| Some(check_night(&format!("?{it}"), &ctx.param(it)?, check)))
     })?;
     if to.is_some() && to < from {
-        return Err(v.own_fault("?to", v.t("The last day must not be before the first.")));
+        return Err(ctx.own_fault("?to", ctx.t("The last day must not be before the first.")));
     }
     let end = to.map(|day| LogTimeMs(zone.instant(day.plus(1), 0).0.saturating_sub(1)));
     let instant = |at: LogTimeMs| {
@@ -80,27 +83,27 @@ async fn search(v: &Visit) -> Result<AuditPage, Problem> {
     let params = AuditParams {
         since: from.and_then(|day| instant(zone.instant(day, 0))),
         until: end.and_then(instant),
-        ..v.query(&[&BY_ID[..], &["type", "cursor"]].concat())?
+        ..ctx.query(&[&BY_ID[..], &["type", "cursor"]].concat())?
     };
-    searched(&v.state, &params).await
+    searched(&ctx.state, &params).await
 }
 
 /// The searches that a text may mean, each with its label.
-async fn meanings(v: &Visit, typed: &str) -> Result<Vec<(String, String)>, Problem> {
+async fn meanings(ctx: &PageContext, typed: &str) -> Result<Vec<(String, String)>, Problem> {
     if let Some(name) = filter_of(typed) {
-        return Ok(vec![(narrowed(v, name, typed), String::new())]);
+        return Ok(vec![(narrowed(ctx, name, typed), String::new())]);
     }
-    let filter = Filter { email: Some(typed.to_owned()), ..Filter::default() };
-    if let Some(account) = v.state.identity().accounts(&filter, None, 1)?.0.first() {
-        return Ok(vec![(narrowed(v, "principal", &account.user.id.to_string()), String::new())]);
+    let filter = UserFilter { email: Some(typed.to_owned()), ..UserFilter::default() };
+    if let Some(account) = ctx.state.accounts.accounts(&filter, None, 1)?.0.first() {
+        return Ok(vec![(narrowed(ctx, "principal", &account.user.id.to_string()), String::new())]);
     }
     let paging = Paging { limit: Some(CONSOLE_SHORT_LIST_MAX), ..Paging::default() };
-    let named = hotels::Filter { name: Some(typed.to_owned()), ..hotels::Filter::default() };
-    let hotels = hotels::found(v, named, paging.clone()).await?.items;
-    let partners = partners::found(v, None, paging).await?.items;
+    let named = Filter { name: Some(typed.to_owned()), ..Filter::default() };
+    let hotels = hotels::found(ctx, named, paging.clone()).await?.items;
+    let partners = partners::found(ctx, None, paging).await?.items;
     let hotels = hotels.iter().map(|it| ("hotel", it.id.to_string()));
     let all = hotels.chain(partners.iter().map(|it| ("partner", it.id.to_string())));
-    Ok(all.map(|(name, id)| (narrowed(v, name, &id), label(v, name, &id))).collect())
+    Ok(all.map(|(name, id)| (narrowed(ctx, name, &id), label(ctx, name, &id))).collect())
 }
 
 /// The filter that takes this text, if it is an id.
@@ -121,19 +124,19 @@ fn filter_of(text: &str) -> Option<&'static str> {
 }
 
 /// This search from its first page, with one filter replaced; an empty value removes it.
-fn narrowed(v: &Visit, name: &str, value: &str) -> String {
-    let kept = v.params().filter(|(key, _)| ![name, "q", "cursor"].contains(&key.as_str()));
+fn narrowed(ctx: &PageContext, name: &str, value: &str) -> String {
+    let kept = ctx.params().filter(|(key, _)| ![name, "q", "cursor"].contains(&key.as_str()));
     let set = (!value.is_empty()).then(|| (name.to_owned(), value.to_owned()));
     let pairs = kept.chain(set).map(|(key, it)| format!("{}={}", encoded(&key), encoded(&it)));
     format!("/admin/audit?{}", pairs.collect::<Vec<_>>().join("&"))
 }
 
-fn label(v: &Visit, filter: &str, id: &str) -> String {
-    let name = entry::name_of(v, id);
+fn label(ctx: &PageContext, filter: &str, id: &str) -> String {
+    let name = entry::name_of(ctx, id);
     match filter {
-        "hotel" => v.t("Hotel: {0}").with(name),
-        "partner" => v.t("Partner: {0}").with(name),
-        "principal" => v.t("By {0}").with(name),
+        "hotel" => ctx.t("Hotel: {0}").with(name),
+        "partner" => ctx.t("Partner: {0}").with(name),
+        "principal" => ctx.t("By {0}").with(name),
         _ => name,
     }
 }
@@ -141,8 +144,8 @@ fn label(v: &Visit, filter: &str, id: &str) -> String {
 impl Page<'_> {
     fn chips(&self) -> Vec<Chip> {
         let chip = |name| {
-            let id = self.v.param(name)?;
-            let (label, without) = (label(self.v, name, &id), narrowed(self.v, name, ""));
+            let id = self.ctx.param(name)?;
+            let (label, without) = (label(self.ctx, name, &id), narrowed(self.ctx, name, ""));
             Some(Chip { name, id, label, without })
         };
         BY_ID.into_iter().filter_map(chip).collect()
@@ -151,11 +154,11 @@ impl Page<'_> {
     fn kinds(&self) -> Vec<(&'static str, String)> {
         Kind::ALL
             .iter()
-            .map(|kind| (kind.name(), words::title(self.v, kind.name(), None)))
+            .map(|kind| (kind.name(), words::title(self.ctx, kind.name(), None)))
             .collect()
     }
 
     fn entries(&self, found: &AuditPage) -> Vec<Entry> {
-        found.items.iter().map(|record| Entry::of(self.v, record)).collect()
+        found.items.iter().map(|record| Entry::of(self.ctx, record)).collect()
     }
 }

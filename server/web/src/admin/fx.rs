@@ -1,13 +1,13 @@
 //! The reference rates: as they are, and replaced by the ECB's file or by hand.
 
 use futures_util::TryStreamExt;
-use holdfast_api::doors::taxes::today;
-use holdfast_app::principal::Principal;
-use holdfast_app::waits;
-use holdfast_contract::fx::{FxBody, FxRate, FxView, check_published, ecb};
+use holdfast_api::handlers::taxes::today;
+use holdfast_api_types::fx::{FxBody, FxRate, FxView, check_published, ecb};
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::Night;
 use holdfast_engine::money::fx::Rates;
 use holdfast_http::limits::BODY_BYTES_MAX;
+use holdfast_marketplace::waits;
 
 use crate::limits::FX_NEW_ROWS;
 use crate::prelude::*;
@@ -15,7 +15,7 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/fx.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     fx: FxView,
     today: Night,
 }
@@ -24,9 +24,13 @@ pub fn router() -> Router {
     Router::new().route("/admin/fx", get(page).post(save)).route("/admin/fx/upload", post(upload))
 }
 
-async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/fx").await?;
-    v.render(&Page { v: &v, fx: FxView::of(&v.state.app().fx_rates()?), today: today(&v.state) })
+async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/fx").await?;
+    ctx.render(&Page {
+        ctx: &ctx,
+        fx: FxView::of(&ctx.state.app.fx_rates()?),
+        today: today(&ctx.state),
+    })
 }
 
 impl Page<'_> {
@@ -36,8 +40,8 @@ impl Page<'_> {
     }
 }
 
-async fn save(v: Visit, form: Form) -> Answer {
-    let caller = v.may("put /v1/admin/fx").await?;
+async fn save(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("put /v1/admin/fx").await?;
     let (fields, rates): (Vec<_>, Vec<_>) = rows(&form).into_iter().unzip();
     let body = FxBody {
         date: form.text("/date").to_owned(),
@@ -46,8 +50,8 @@ async fn save(v: Visit, form: Form) -> Answer {
         rates,
     };
     let rates = body.check().map_err(|problem| at_fields(problem, &fields))?;
-    check_published(&rates, v.state.now_ms().night())?;
-    replace(&v, &caller, &form, &rates).await
+    check_published(&rates, ctx.state.now_ms().night())?;
+    replace(&ctx, &caller, &form, &rates).await
 }
 
 /// The rows that are filled in, each with the names of its fields for the currency and the rate.
@@ -79,25 +83,25 @@ fn at_fields(mut problem: Problem, fields: &[[String; 2]]) -> Problem {
     problem
 }
 
-async fn upload(v: Visit, form: Form) -> Answer {
-    let caller = v.may("put /v1/admin/fx").await?;
+async fn upload(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("put /v1/admin/fx").await?;
     let (mut pieces, mut file) = (form.file()?.content.pieces, Vec::new());
     while let Some(piece) = waits::outside(pieces.try_next()).await? {
         if file.len() + piece.len() > BODY_BYTES_MAX {
-            let detail = v.t("This file is too large. Choose eurofxref.csv, which has one day.");
-            return Err(v.own_fault("file", detail));
+            let detail = ctx.t("This file is too large. Choose eurofxref.csv, which has one day.");
+            return Err(ctx.own_fault("file", detail));
         }
         file.extend_from_slice(&piece);
     }
     let rates = ecb::read(&file).map_err(|problem| {
-        v.own_fault("file", problem.in_language(v.language).detail.replace('`', ""))
+        ctx.own_fault("file", problem.in_language(ctx.language).detail.replace('`', ""))
     })?;
-    check_published(&rates, v.state.now_ms().night())
-        .map_err(|_| v.own_fault("file", v.t("The date in this file is in the future.")))?;
-    replace(&v, &caller, &form, &rates).await
+    check_published(&rates, ctx.state.now_ms().night())
+        .map_err(|_| ctx.own_fault("file", ctx.t("The date in this file is in the future.")))?;
+    replace(&ctx, &caller, &form, &rates).await
 }
 
-async fn replace(v: &Visit, caller: &Principal, form: &Form, rates: &Rates) -> Answer {
-    v.state.on_behalf_of(caller).set_fx_rates(rates, Some(form.version()?)).await?;
-    v.done(form.page(), v.t("Searches now use the rates of {0}.").with(v.date(rates.date)))
+async fn replace(ctx: &PageContext, caller: &Principal, form: &Form, rates: &Rates) -> Answer {
+    ctx.state.on_behalf_of(caller).set_fx_rates(rates, Some(form.version()?)).await?;
+    ctx.done(form.page(), ctx.t("Searches now use the rates of {0}.").with(ctx.date(rates.date)))
 }

@@ -2,12 +2,13 @@
 //!
 //! **Invariant:** an approval names the version or the change that the page showed.
 
-use holdfast_app::catalogue::moderation::{Change, Verdict};
-use holdfast_app::partners::{Organisation, Status as PartnerStatus};
-use holdfast_contract::hotel::{HotelBody, Status};
-use holdfast_contract::moderation::{ApprovalBody, ReturnBody};
+use holdfast_api_types::hotel::{HotelBody, Status};
+use holdfast_api_types::moderation::{ApprovalBody, ReturnBody, Verdict};
+use holdfast_api_types::organisation::Status as PartnerStatus;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::{ChangeId, HotelId};
+use holdfast_marketplace::catalogue::moderation::Change;
+use holdfast_marketplace::catalogue::partners::Organisation;
 
 use super::{labels, partners};
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
@@ -18,7 +19,7 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/review.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     hotel: &'a Hotel,
     body: HotelBody,
     status: Status,
@@ -43,18 +44,18 @@ pub fn router() -> Router {
         .route("/admin/changes/{id}/return", post(return_change))
 }
 
-async fn page(v: Visit, Id(id): Id<HotelId>) -> Answer {
-    let caller = v.may("get /v1/admin/hotels").await?;
-    let hotel = v.state.on_behalf_of(&caller).own_hotel(id)?;
-    v.render(&Page {
-        v: &v,
+async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
+    let caller = ctx.may("get /v1/admin/hotels").await?;
+    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
+    ctx.render(&Page {
+        ctx: &ctx,
         hotel: &hotel,
         body: HotelBody::of(&hotel.draft),
         status: hotel.status.into(),
-        organisation: v.state.app().organisation(hotel.partner)?,
-        owners: partners::owners(&v, hotel.partner)?,
-        change: v.state.app().change_of(&hotel),
-        photos: v.photos(&hotel),
+        organisation: ctx.state.app.organisation(hotel.partner)?,
+        owners: partners::owners(&ctx, hotel.partner)?,
+        change: ctx.state.app.change_of(&hotel),
+        photos: ctx.photos(&hotel),
     })
 }
 
@@ -75,59 +76,64 @@ impl Page<'_> {
     }
 
     fn rooms(&self) -> Vec<Room> {
-        let (v, reader) = (self.v, self.v.state.reader());
+        let (ctx, reader) = (self.ctx, self.ctx.state.reader());
         let rooms = self.hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
         let rooms = rooms.filter(|room| !room.removed).map(|room| {
             let plans = room.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
             let plans = plans.filter(|plan| !plan.removed).take(CONSOLE_SHORT_LIST_MAX);
-            let plans: Vec<_> = plans.map(|plan| v.name(&plan.draft.name).to_owned()).collect();
-            let name = v.name(&room.draft.name).to_owned();
+            let plans: Vec<_> = plans.map(|plan| ctx.name(&plan.draft.name).to_owned()).collect();
+            let name = ctx.name(&room.draft.name).to_owned();
             Room { name, guests: room.draft.max_occupancy, plans: plans.join(" · ") }
         });
         rooms.collect()
     }
 }
 
-async fn approve(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/hotels/{id}/approve").await?;
+async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/hotels/{id}/approve").await?;
     let ApprovalBody { version } = form.body(json!({"version": form.number("/version")?}))?;
     let key = Some(form.key(&caller, &version)?);
-    let by = v.state.on_behalf_of(&caller);
+    let by = ctx.state.on_behalf_of(&caller);
     // Another admin may have been first.
     if by.own_hotel(id)?.status != HotelStatus::Live {
         by.set_hotel_status((id, version), HotelStatus::Live, key).await?;
     }
-    v.done(form.page(), v.t("The hotel is approved and on sale."))
+    ctx.done(form.page(), ctx.t("The hotel is approved and on sale."))
 }
 
-async fn suspend(v: Visit, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/hotels/{id}/suspend").await?;
+async fn suspend(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/hotels/{id}/suspend").await?;
     let key = Some(form.key(&caller, &())?);
-    v.state.on_behalf_of(&caller).set_hotel_status((id, None), HotelStatus::Suspended, key).await?;
-    v.done(form.page(), v.t("The hotel is suspended. Guests cannot find it."))
+    ctx.state
+        .on_behalf_of(&caller)
+        .set_hotel_status((id, None), HotelStatus::Suspended, key)
+        .await?;
+    ctx.done(form.page(), ctx.t("The hotel is suspended. Guests cannot find it."))
 }
 
-async fn approve_change(v: Visit, Id(id): Id<ChangeId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/changes/{id}/approve").await?;
+async fn approve_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/changes/{id}/approve").await?;
     let key = form.key(&caller, &Verdict::Approved)?;
-    let done = v.state.on_behalf_of(&caller).moderate(id, Verdict::Approved, key).await;
-    done.map_err(|error| overtaken(&v, error.into()))?;
-    v.done(form.page(), v.t("The change is approved."))
+    let done = ctx.state.on_behalf_of(&caller).moderate(id, Verdict::Approved, key).await;
+    done.map_err(|error| overtaken(&ctx, error.into()))?;
+    ctx.done(form.page(), ctx.t("The change is approved."))
 }
 
-async fn return_change(v: Visit, Id(id): Id<ChangeId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/changes/{id}/return").await?;
+async fn return_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/changes/{id}/return").await?;
     let verdict = ReturnBody { reason: form.text("/reason").to_owned() }.check()?;
     let key = form.key(&caller, &verdict)?;
-    let done = v.state.on_behalf_of(&caller).moderate(id, verdict, key).await;
-    done.map_err(|error| overtaken(&v, error.into()))?;
-    v.done(form.page(), v.t("The change is returned to the partner, with your reason."))
+    let done = ctx.state.on_behalf_of(&caller).moderate(id, verdict, key).await;
+    done.map_err(|error| overtaken(&ctx, error.into()))?;
+    ctx.done(form.page(), ctx.t("The change is returned to the partner, with your reason."))
 }
 
 /// A change that no longer waits is not found.
-fn overtaken(v: &Visit, problem: Problem) -> Problem {
+fn overtaken(ctx: &PageContext, problem: Problem) -> Problem {
     if problem.status != http::StatusCode::NOT_FOUND {
         return problem;
     }
-    v.own_problem(v.t("This change was replaced or decided after you opened the page. Look again."))
+    ctx.own_problem(
+        ctx.t("This change was replaced or decided after you opened the page. Look again."),
+    )
 }

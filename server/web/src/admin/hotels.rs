@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use holdfast_app::App;
-use holdfast_contract::hotel::Status;
-use holdfast_contract::organisation::partner_id;
-use holdfast_contract::page::{self, Page as List, Paging};
+use holdfast_api_types::hotel::Status;
+use holdfast_api_types::organisation::partner_id;
+use holdfast_api_types::page::{self, Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelIx, PartnerId};
+use holdfast_marketplace::App;
 
 use super::labels;
 use super::waiting::{self, Queue};
@@ -25,7 +25,7 @@ const STATUSES: [(&str, Status); 4] = [
 #[derive(Template)]
 #[template(path = "admin/hotels.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     queues: Vec<Queue>,
     list: List<Row>,
     /// The name of the partner that the list is limited to.
@@ -48,26 +48,30 @@ pub struct Filter {
     pub partner: Option<PartnerId>,
 }
 
-pub async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/hotels").await?;
-    let partner = v.param("partner").as_deref().map(partner_id).transpose()?;
-    let filter = Filter { name: v.param("q"), status: v.param("status"), partner };
-    let list = found(&v, filter, v.query(&["cursor"])?).await?.map(|hotel| Row {
+pub async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/hotels").await?;
+    let partner = ctx.param("partner").as_deref().map(partner_id).transpose()?;
+    let filter = Filter { name: ctx.param("q"), status: ctx.param("status"), partner };
+    let list = found(&ctx, filter, ctx.query(&["cursor"])?).await?.map(|hotel| Row {
         status: hotel.status.into(),
-        is_changed: is_changed(v.state.app(), &hotel),
-        province: v.province(hotel.draft.province),
-        partner: labels::partner_name(&v, hotel.partner),
+        is_changed: is_changed(&ctx.state.app, &hotel),
+        province: ctx.province(hotel.draft.province),
+        partner: labels::partner_name(&ctx, hotel.partner),
         hotel,
     });
-    let is_plain = v.params().next().is_none();
-    let queues = if is_plain { waiting::queues(&v, false).await? } else { Vec::new() };
-    let partner = partner.map(|id| labels::partner_name(&v, id));
-    v.render(&Page { v: &v, queues, list, partner })
+    let is_plain = ctx.params().next().is_none();
+    let queues = if is_plain { waiting::queues(&ctx, false).await? } else { Vec::new() };
+    let partner = partner.map(|id| labels::partner_name(&ctx, id));
+    ctx.render(&Page { ctx: &ctx, queues, list, partner })
 }
 
 /// Oldest first.
-pub async fn found(v: &Visit, filter: Filter, paging: Paging) -> Result<List<Arc<Hotel>>, Problem> {
-    let app = v.state.app().clone();
+pub async fn found(
+    ctx: &PageContext,
+    filter: Filter,
+    paging: Paging,
+) -> Result<List<Arc<Hotel>>, Problem> {
+    let app = ctx.state.app.clone();
     let read = async move {
         let (reader, is_named) = (app.reader(), labels::containing(filter.name.as_deref()));
         let has_status = |hotel: &Hotel| match filter.status.as_deref() {
@@ -82,7 +86,7 @@ pub async fn found(v: &Visit, filter: Filter, paging: Paging) -> Result<List<Arc
             .filter(|(_, hotel)| is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th));
         page::of_positions(&paging, walk)
     };
-    v.in_bulk(read).await
+    ctx.in_bulk(read).await
 }
 
 fn is_changed(app: &App, hotel: &Hotel) -> bool {
@@ -91,7 +95,7 @@ fn is_changed(app: &App, hotel: &Hotel) -> bool {
 
 impl Page<'_> {
     fn statuses(&self) -> Vec<(&'static str, String)> {
-        let statuses = STATUSES.map(|(word, status)| (word, self.v.status("hotel", status)));
-        statuses.into_iter().chain([(CHANGED, self.v.t("Changed listing").to_owned())]).collect()
+        let statuses = STATUSES.map(|(word, status)| (word, self.ctx.status("hotel", status)));
+        statuses.into_iter().chain([(CHANGED, self.ctx.t("Changed listing").to_owned())]).collect()
     }
 }

@@ -2,15 +2,15 @@
 
 use std::fmt::Display;
 
-use holdfast_app::gazetteer::fold;
+use holdfast_api_types::gazetteer::fold;
 use holdfast_engine::ids::PartnerId;
 use serde::Serialize;
 
 use crate::prelude::*;
 
 /// The class of a badge for the status of a hotel or partner.
-pub fn tone(v: &Visit, status: impl Serialize) -> &'static str {
-    match v.code(status).as_str() {
+pub fn tone(ctx: &PageContext, status: impl Serialize) -> &'static str {
+    match ctx.code(status).as_str() {
         "live" | "approved" => "good",
         "pending" => "warn",
         "suspended" => "bad",
@@ -18,8 +18,8 @@ pub fn tone(v: &Visit, status: impl Serialize) -> &'static str {
     }
 }
 
-pub fn partner_name(v: &Visit, id: PartnerId) -> String {
-    v.state.reader().partner(id).map_or_else(|| id.to_string(), |it| it.name.clone())
+pub fn partner_name(ctx: &PageContext, id: PartnerId) -> String {
+    ctx.state.reader().partner(id).map_or_else(|| id.to_string(), |it| it.name.clone())
 }
 
 /// Tells whether a name contains `typed`, whatever the case and the spaces.
@@ -43,11 +43,11 @@ pub fn count(number: impl Display) -> String {
 }
 
 /// In the largest unit of which it has at least two.
-pub fn duration(v: &Visit, seconds: u64) -> String {
+pub fn duration(ctx: &PageContext, seconds: u64) -> String {
     match seconds {
-        ..120 => v.t("{0} s").with(seconds),
-        120..7_200 => v.t("{0} min").with(seconds / 60),
-        7_200..172_800 => v.t("{0} h").with(seconds / 3_600),
-        _ => v.t("{0} days").with(seconds / 86_400),
+        ..120 => ctx.t("{0} s").with(seconds),
+        120..7_200 => ctx.t("{0} min").with(seconds / 60),
+        7_200..172_800 => ctx.t("{0} h").with(seconds / 3_600),
+        _ => ctx.t("{0} days").with(seconds / 86_400),
     }
 }

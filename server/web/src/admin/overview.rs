@@ -1,8 +1,8 @@
 //! The console's first page: what waits for a decision, and today's numbers.
 
-use holdfast_api::doors::overview::gathered;
-use holdfast_contract::hotel::Status;
-use holdfast_contract::overview::Overview;
+use holdfast_api::handlers::overview::gathered;
+use holdfast_api_types::hotel::Status;
+use holdfast_api_types::overview::Overview;
 
 use super::labels;
 use super::waiting::{self, Queue};
@@ -11,26 +11,26 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/overview.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     queues: Vec<Queue>,
     overview: Overview,
 }
 
-pub async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/overview").await?;
-    let overview = gathered(&v.state).await?;
-    v.render(&Page { v: &v, queues: waiting::queues(&v, true).await?, overview })
+pub async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/overview").await?;
+    let overview = gathered(&ctx.state).await?;
+    ctx.render(&Page { ctx: &ctx, queues: waiting::queues(&ctx, true).await?, overview })
 }
 
 impl Page<'_> {
     fn today(&self) -> [(&'static str, u64); 5] {
-        let (v, today) = (self.v, &self.overview.today);
+        let (ctx, today) = (self.ctx, &self.overview.today);
         [
-            (v.t("Bookings"), today.bookings),
-            (v.t("Cancellations"), today.cancellations),
-            (v.t("Holds made"), today.holds),
-            (v.t("Holds open now"), self.overview.live_holds),
-            (v.t("Refused requests"), today.refusals.values().sum()),
+            (ctx.t("Bookings"), today.bookings),
+            (ctx.t("Cancellations"), today.cancellations),
+            (ctx.t("Holds made"), today.holds),
+            (ctx.t("Holds open now"), self.overview.live_holds),
+            (ctx.t("Refused requests"), today.refusals.values().sum()),
         ]
     }
 

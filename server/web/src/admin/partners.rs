@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use holdfast_app::partners::{Organisation, Status};
-use holdfast_contract::hotel::Status as HotelStatus;
-use holdfast_contract::page::{self, Page as List, Paging};
+use holdfast_api_types::account::UserFilter;
+use holdfast_api_types::hotel::Status as HotelStatus;
+use holdfast_api_types::organisation::{Status, StoredRank};
+use holdfast_api_types::page::{self, Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::PartnerId;
-use holdfast_identity::users::{Filter, Rank};
+use holdfast_marketplace::catalogue::partners::Organisation;
 
 use super::labels;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
@@ -16,14 +17,14 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/partners.html")]
 struct All<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     list: List<Row>,
 }
 
 #[derive(Template)]
 #[template(path = "admin/organisation.html")]
 struct One<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     row: Row,
     owners: Vec<String>,
     /// The first few.
@@ -47,64 +48,64 @@ pub fn router() -> Router {
 }
 
 impl Row {
-    fn of(v: &Visit, Organisation { partner, status }: Organisation) -> Self {
+    fn of(ctx: &PageContext, Organisation { partner, status }: Organisation) -> Self {
         Self {
             id: partner.id,
-            hotels: v.state.reader().hotels_of(partner.id).len(),
-            since: v.date(in_thailand(partner.created_ms)),
+            hotels: ctx.state.reader().hotels_of(partner.id).len(),
+            since: ctx.date(in_thailand(partner.created_ms)),
             name: partner.name,
             status,
         }
     }
 }
 
-async fn all(v: Visit) -> Answer {
-    v.may("get /v1/admin/partners").await?;
-    let list = found(&v, v.param("status"), v.query(&["cursor"])?).await?;
-    v.render(&All { v: &v, list })
+async fn all(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/partners").await?;
+    let list = found(&ctx, ctx.param("status"), ctx.query(&["cursor"])?).await?;
+    ctx.render(&All { ctx: &ctx, list })
 }
 
 /// Those whose name contains the page's parameter `q`, by id.
 pub async fn found(
-    v: &Visit,
+    ctx: &PageContext,
     status: Option<String>,
     paging: Paging,
 ) -> Result<List<Row>, Problem> {
-    let (app, is_named) = (v.state.app().clone(), labels::containing(v.param("q").as_deref()));
+    let (app, is_named) = (ctx.state.app.clone(), labels::containing(ctx.param("q").as_deref()));
     let read = async move {
         let all = app.reader().partners().filter_map(|id| app.organisation(id).ok());
         let all = all.filter(|it| status.as_ref().is_none_or(|word| word == it.status.name()));
         let all = all.filter(|it| is_named(&it.partner.name));
         page::of_ids(&paging, all.map(|it| (it.partner.id.0, it)))
     };
-    Ok(v.in_bulk(read).await?.map(|it| Row::of(v, it)))
+    Ok(ctx.in_bulk(read).await?.map(|it| Row::of(ctx, it)))
 }
 
-async fn one(v: Visit, Id(id): Id<PartnerId>) -> Answer {
-    v.may("get /v1/admin/partners").await?;
-    let (row, reader) = (Row::of(&v, v.state.app().organisation(id)?), v.state.reader());
+async fn one(ctx: PageContext, Id(id): Id<PartnerId>) -> Answer {
+    ctx.may("get /v1/admin/partners").await?;
+    let (row, reader) = (Row::of(&ctx, ctx.state.app.organisation(id)?), ctx.state.reader());
     let all = reader.hotels_of(id);
     let hotels = all.iter().take(CONSOLE_SHORT_LIST_MAX).filter_map(|ix| reader.hotel(*ix));
     let hotels = hotels.map(|hotel| (Arc::clone(&hotel), hotel.status.into())).collect();
-    v.render(&One { v: &v, row, owners: owners(&v, id)?, hotels })
+    ctx.render(&One { ctx: &ctx, row, owners: owners(&ctx, id)?, hotels })
 }
 
 /// The e-mail addresses of the first few owners.
-pub fn owners(v: &Visit, partner: PartnerId) -> Result<Vec<String>, Problem> {
-    let filter = Filter { partner: Some(partner), ..Filter::default() };
-    let (team, _) = v.state.identity().accounts(&filter, None, page::limit(None)?)?;
-    let owners = team.into_iter().filter(|it| it.user.standing.rank() == Some(Rank::Owner));
+pub fn owners(ctx: &PageContext, partner: PartnerId) -> Result<Vec<String>, Problem> {
+    let filter = UserFilter { partner: Some(partner), ..UserFilter::default() };
+    let (team, _) = ctx.state.accounts.accounts(&filter, None, page::limit(None)?)?;
+    let owners = team.into_iter().filter(|it| it.user.standing.rank() == Some(StoredRank::Owner));
     Ok(owners.take(CONSOLE_SHORT_LIST_MAX).map(|it| it.profile.email).collect())
 }
 
-async fn approve(v: Visit, Id(id): Id<PartnerId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/partners/{id}/approve").await?;
-    v.state.on_behalf_of(&caller).approve_partner(id, Some(form.key(&caller, &())?)).await?;
-    v.done(form.page(), v.t("The partner is approved."))
+async fn approve(ctx: PageContext, Id(id): Id<PartnerId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/partners/{id}/approve").await?;
+    ctx.state.on_behalf_of(&caller).approve_partner(id, Some(form.key(&caller, &())?)).await?;
+    ctx.done(form.page(), ctx.t("The partner is approved."))
 }
 
-async fn suspend(v: Visit, Id(id): Id<PartnerId>, form: Form) -> Answer {
-    let caller = v.may("post /v1/admin/partners/{id}/suspend").await?;
-    v.state.on_behalf_of(&caller).suspend_partner(id, Some(form.key(&caller, &())?)).await?;
-    v.done(form.page(), v.t("The partner is suspended, and its hotels are off sale."))
+async fn suspend(ctx: PageContext, Id(id): Id<PartnerId>, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/admin/partners/{id}/suspend").await?;
+    ctx.state.on_behalf_of(&caller).suspend_partner(id, Some(form.key(&caller, &())?)).await?;
+    ctx.done(form.page(), ctx.t("The partner is suspended, and its hotels are off sale."))
 }

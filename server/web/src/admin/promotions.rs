@@ -7,11 +7,11 @@ mod edit;
 use std::fmt::Display;
 use std::sync::Arc;
 
-use holdfast_api::doors::promos;
-use holdfast_app::principal::{Principal, Role};
-use holdfast_contract::money::Money;
-use holdfast_contract::page::Page as List;
-use holdfast_contract::promo::{Discount, PromoView, PromosParams};
+use holdfast_api::handlers::promos;
+use holdfast_api_types::money::Money;
+use holdfast_api_types::page::Page as List;
+use holdfast_api_types::principal::{Principal, Role};
+use holdfast_api_types::promo::{Discount, PromoView, PromosParams};
 use holdfast_engine::ids::PartnerId;
 
 use super::{labels, partners};
@@ -34,7 +34,7 @@ struct Whose {
 #[derive(Template)]
 #[template(path = "admin/in_console.html")]
 struct InConsole<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     title: &'a str,
     content: &'a dyn Display,
     partner: PartnerId,
@@ -44,7 +44,7 @@ struct InConsole<'a> {
 #[derive(Template)]
 #[template(path = "admin/in_portal.html")]
 struct InPortal<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     title: &'a str,
     content: &'a dyn Display,
 }
@@ -52,7 +52,7 @@ struct InPortal<'a> {
 #[derive(Template)]
 #[template(path = "admin/promotions.html")]
 struct Codes<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     base: &'a str,
     list: List<PromoView>,
 }
@@ -60,7 +60,7 @@ struct Codes<'a> {
 #[derive(Template)]
 #[template(path = "admin/promoters.html")]
 struct Partners<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     list: List<partners::Row>,
 }
 
@@ -77,51 +77,56 @@ pub fn router() -> Router {
 
 impl Whose {
     /// By the page's path, if the user may use `operation`.
-    async fn of(v: &Visit, operation: &'static str) -> Result<Self, Problem> {
-        let Some(rest) = v.path().strip_prefix(CONSOLE) else {
-            let caller = v.may(operation).await?;
+    async fn of(ctx: &PageContext, operation: &'static str) -> Result<Self, Problem> {
+        let Some(rest) = ctx.path().strip_prefix(CONSOLE) else {
+            let caller = ctx.may(operation).await?;
             let partner = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
             return Ok(Self { caller, partner, name: None, base: PORTAL.to_owned() });
         };
-        v.may("get /v1/admin/partners").await?;
-        let caller = v.may(operation).await?;
+        ctx.may("get /v1/admin/partners").await?;
+        let caller = ctx.may(operation).await?;
         let partner = promos::whose(&caller, rest.split('/').nth(1), "")?;
-        let name = Some(v.state.app().organisation(partner)?.partner.name);
+        let name = Some(ctx.state.app.organisation(partner)?.partner.name);
         Ok(Self { caller, partner, name, base: format!("{CONSOLE}/{partner}") })
     }
 
-    fn render(&self, v: &Visit, title: &str, content: &dyn Display) -> Answer {
+    fn render(&self, ctx: &PageContext, title: &str, content: &dyn Display) -> Answer {
         match &self.name {
-            Some(name) => v.render(&InConsole { v, title, content, partner: self.partner, name }),
-            None => v.render(&InPortal { v, title, content }),
+            Some(name) => {
+                ctx.render(&InConsole { ctx, title, content, partner: self.partner, name })
+            }
+            None => ctx.render(&InPortal { ctx, title, content }),
         }
     }
 }
 
-async fn choose(v: Visit) -> Answer {
-    v.may("get /v1/admin/partners").await?;
-    v.render(&Partners { v: &v, list: partners::found(&v, None, v.query(&["cursor"])?).await? })
+async fn choose(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/partners").await?;
+    ctx.render(&Partners {
+        ctx: &ctx,
+        list: partners::found(&ctx, None, ctx.query(&["cursor"])?).await?,
+    })
 }
 
 impl Partners<'_> {
     /// The first few.
     fn codes(&self, row: &partners::Row) -> String {
-        let found = self.v.state.reader().promos_of(row.id, None, CONSOLE_SHORT_LIST_MAX + 1);
+        let found = self.ctx.state.reader().promos_of(row.id, None, CONSOLE_SHORT_LIST_MAX + 1);
         let codes = found.iter().take(CONSOLE_SHORT_LIST_MAX).map(|promo| promo.code.as_str());
         let more = (found.len() > CONSOLE_SHORT_LIST_MAX).then_some("…");
         codes.chain(more).collect::<Vec<_>>().join(", ")
     }
 }
 
-async fn codes(v: Visit) -> Answer {
-    if v.path() == PORTAL && v.role() == Some(Role::Admin) {
-        return v.see(CONSOLE);
+async fn codes(ctx: PageContext) -> Answer {
+    if ctx.path() == PORTAL && ctx.role() == Some(Role::Admin) {
+        return ctx.see(CONSOLE);
     }
-    let whose = Whose::of(&v, "get /v1/promo-codes").await?;
+    let whose = Whose::of(&ctx, "get /v1/promo-codes").await?;
     let partner_id = Some(whose.partner.to_string());
-    let params = PromosParams { partner_id, ..v.query(&["cursor"])? };
-    let list = promos::listed(&v.state, &whose.caller, &params)?;
-    whose.render(&v, v.t("Promotions"), &Codes { v: &v, base: &whose.base, list })
+    let params = PromosParams { partner_id, ..ctx.query(&["cursor"])? };
+    let list = promos::listed(&ctx.state, &whose.caller, &params)?;
+    whose.render(&ctx, ctx.t("Promotions"), &Codes { ctx: &ctx, base: &whose.base, list })
 }
 
 impl Codes<'_> {
@@ -129,27 +134,28 @@ impl Codes<'_> {
         match promo.discount {
             Discount::PercentBp(bp) => format!("{}%", percent(bp)),
             Discount::Fixed(amount) => {
-                self.v.money(&Money { amount, currency: promo.currency.as_str().into() })
+                self.ctx.money(&Money { amount, currency: promo.currency.as_str().into() })
             }
         }
     }
 
     fn conditions(&self, promo: &PromoView) -> Vec<String> {
-        let v = self.v;
+        let ctx = self.ctx;
         let period = |first: &Option<String>, last: &Option<String>| match (first, last) {
-            (Some(first), Some(last)) => Some(format!("{} – {}", v.date(first), v.date(last))),
-            (Some(first), None) => Some(v.t("from {0}").with(v.date(first))),
-            (None, Some(last)) => Some(v.t("until {0}").with(v.date(last))),
+            (Some(first), Some(last)) => Some(format!("{} – {}", ctx.date(first), ctx.date(last))),
+            (Some(first), None) => Some(ctx.t("from {0}").with(ctx.date(first))),
+            (None, Some(last)) => Some(ctx.t("until {0}").with(ctx.date(last))),
             (None, None) => None,
         };
         let hotels = promo.hotel_ids.len();
         let all = [
-            period(&promo.book_from, &promo.book_until).map(|it| v.t("Booked: {0}").with(it)),
-            period(&promo.stay_from, &promo.stay_until).map(|it| v.t("Stays: {0}").with(it)),
-            (promo.min_nights > 1).then(|| v.t("At least {0}").with(v.nights(promo.min_nights))),
+            period(&promo.book_from, &promo.book_until).map(|it| ctx.t("Booked: {0}").with(it)),
+            period(&promo.stay_from, &promo.stay_until).map(|it| ctx.t("Stays: {0}").with(it)),
+            (promo.min_nights > 1)
+                .then(|| ctx.t("At least {0}").with(ctx.nights(promo.min_nights))),
             Some(match hotels {
-                0 => v.t("All hotels").to_owned(),
-                _ => v.plural(hotels, v.t("{0} hotel"), v.t("{0} hotels")),
+                0 => ctx.t("All hotels").to_owned(),
+                _ => ctx.plural(hotels, ctx.t("{0} hotel"), ctx.t("{0} hotels")),
             }),
         ];
         all.into_iter().flatten().collect()
@@ -157,16 +163,16 @@ impl Codes<'_> {
 
     /// Holds count as bookings do, as they do for the limits.
     fn used(&self, promo: &PromoView) -> [String; 2] {
-        let (v, held, booked) = (self.v, &promo.reserved, &promo.committed);
+        let (ctx, held, booked) = (self.ctx, &promo.reserved, &promo.committed);
         let amount = held.money.amount.saturating_add(booked.money.amount);
-        let given = v.money(&Money { amount, ..booked.money.clone() });
+        let given = ctx.money(&Money { amount, ..booked.money.clone() });
         let of = |used: String, most: Option<String>| match most {
-            Some(most) => v.t("{0} of {1}").with(used).with(most),
+            Some(most) => ctx.t("{0} of {1}").with(used).with(most),
             None => used,
         };
         [
             of(labels::count(held.uses + booked.uses), promo.uses_max.map(labels::count)),
-            of(given, promo.money_max.as_ref().map(|most| v.money(most))),
+            of(given, promo.money_max.as_ref().map(|most| ctx.money(most))),
         ]
     }
 }

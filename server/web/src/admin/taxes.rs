@@ -1,20 +1,20 @@
 //! The taxes of the country and of each province: today's rates, their history, and a new entry.
 
-use holdfast_api::doors::taxes::{scope_of, today};
-use holdfast_app::catalogue::set_taxes;
-use holdfast_app::gazetteer::Province;
-use holdfast_contract::tax::{TaxLine, TaxesBody, TaxesView};
+use holdfast_api::handlers::taxes::{scope_of, today};
+use holdfast_api_types::gazetteer::Province;
+use holdfast_api_types::tax::{TaxLine, TaxesBody, TaxesView};
 use holdfast_engine::Night;
 use holdfast_engine::command::SetTaxes;
 use holdfast_engine::limits::{FEE_BP_MAX, SERVICE_BP_MAX, VAT_BP_MAX};
 use holdfast_engine::quote::tax::{Scope, Table};
+use holdfast_marketplace::catalogue::set_taxes;
 
 use crate::prelude::*;
 
 #[derive(Template)]
 #[template(path = "admin/taxes.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     table: &'a Table,
     scope: Scope,
     taxes: TaxesView,
@@ -25,19 +25,19 @@ pub fn router() -> Router {
     Router::new().route("/admin/taxes", get(page).post(save))
 }
 
-async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/taxes/{province}").await?;
-    let scope = v.param("province").map_or(Ok(Scope::Country), |it| scope_of(&it))?;
-    let (table, today) = (v.state.reader().taxes(), today(&v.state));
-    let taxes = TaxesView::of(&table, scope, today, &v.query(&["cursor"])?)?;
-    v.render(&Page { v: &v, table: &table, scope, taxes, today })
+async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/taxes/{province}").await?;
+    let scope = ctx.param("province").map_or(Ok(Scope::Country), |it| scope_of(&it))?;
+    let (table, today) = (ctx.state.reader().taxes(), today(&ctx.state));
+    let taxes = TaxesView::of(&table, scope, today, &ctx.query(&["cursor"])?)?;
+    ctx.render(&Page { ctx: &ctx, table: &table, scope, taxes, today })
 }
 
 impl Page<'_> {
     fn place(&self) -> &'static str {
         match self.scope {
-            Scope::Country => self.v.t("The whole country"),
-            Scope::Province(code) => self.v.province(code),
+            Scope::Country => self.ctx.t("The whole country"),
+            Scope::Province(code) => self.ctx.province(code),
         }
     }
 
@@ -46,7 +46,7 @@ impl Page<'_> {
         let has_entries = |it: &Province| {
             self.table.entries().iter().any(|entry| entry.scope == Scope::Province(it.code))
         };
-        let all = self.v.provinces().into_iter();
+        let all = self.ctx.provinces().into_iter();
         let all = all.filter(|(it, _)| !only_with_entries || has_entries(it));
         all.map(|(it, name)| (it.iso(), name)).collect()
     }
@@ -57,25 +57,25 @@ impl Page<'_> {
 
     fn lines(&self) -> [(String, &'static str); 3] {
         [
-            (self.v.code(TaxLine::Room), self.v.t("Room price")),
-            (self.v.code(TaxLine::ServiceCharge), self.v.t("Service charge")),
-            (self.v.code(TaxLine::ProvincialFee), self.v.t("Provincial fee")),
+            (self.ctx.code(TaxLine::Room), self.ctx.t("Room price")),
+            (self.ctx.code(TaxLine::ServiceCharge), self.ctx.t("Service charge")),
+            (self.ctx.code(TaxLine::ProvincialFee), self.ctx.t("Provincial fee")),
         ]
     }
 
     fn covered(&self, covers: &[TaxLine]) -> String {
-        let is_covered = |code: &String| covers.iter().any(|line| self.v.code(line) == *code);
+        let is_covered = |code: &String| covers.iter().any(|line| self.ctx.code(line) == *code);
         let lines = self.lines().into_iter().filter(|(code, _)| is_covered(code));
         lines.map(|(_, label)| label).collect::<Vec<_>>().join(", ")
     }
 }
 
-async fn save(v: Visit, form: Form) -> Answer {
-    let caller = v.may("put /v1/admin/taxes/{province}").await?;
+async fn save(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("put /v1/admin/taxes/{province}").await?;
     let share = |name, most: u16| match form.decimal(name, 2)? {
         Some(bp) if !(0..=i64::from(most)).contains(&bp) => {
-            let detail = v.t("Enter a number from {0} to {1}.").with(0).with(percent(most));
-            Err(v.own_fault(name, detail))
+            let detail = ctx.t("Enter a number from {0} to {1}.").with(0).with(percent(most));
+            Err(ctx.own_fault(name, detail))
         }
         bp => Ok(bp),
     };
@@ -87,11 +87,11 @@ async fn save(v: Visit, form: Form) -> Answer {
         "vat_covers": Some(form.all("/vat_covers")).filter(|lines| !lines.is_empty()),
     }))?;
     if body.service_bp.or(body.vat_bp).or(body.fee_bp).is_none() && body.vat_covers.is_none() {
-        return Err(v.own_fault("/service_bp", v.t("Enter at least one of the three rates.")));
+        return Err(ctx.own_fault("/service_bp", ctx.t("Enter at least one of the three rates.")));
     }
     let (scope, (from, rates)) = (scope_of(form.text("province"))?, body.check()?);
     let taxes =
         SetTaxes { principal: caller.acting(), version: Some(form.version()?), scope, from, rates };
-    set_taxes(v.state.app(), taxes).await?;
-    v.done(form.page(), v.t("The new rates apply to check-ins from {0}.").with(v.date(from)))
+    set_taxes(&ctx.state.app, taxes).await?;
+    ctx.done(form.page(), ctx.t("The new rates apply to check-ins from {0}.").with(ctx.date(from)))
 }

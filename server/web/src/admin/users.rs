@@ -1,10 +1,11 @@
 //! Finding users. Locks and roles are for operators, so the page only shows them.
 
-use holdfast_api::doors::accounts;
-use holdfast_contract::account::UsersQuery;
-use holdfast_contract::page::Page as List;
+use holdfast_api::handlers::accounts;
+use holdfast_api_types::account::UsersQuery;
+use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::page::Page as List;
 use holdfast_engine::ids::PartnerId;
-use holdfast_identity::users::{Account, Rank, Standing};
+use holdfast_marketplace::accounts::users::{Account, Standing};
 
 use super::labels;
 use crate::prelude::*;
@@ -12,7 +13,7 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/users.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     list: List<Row>,
     /// The name of the partner that the list is limited to.
     partner: Option<String>,
@@ -25,30 +26,30 @@ struct Row {
     since: String,
 }
 
-pub async fn page(v: Visit) -> Answer {
-    v.may("get /v1/admin/users").await?;
-    if v.uses_issuer() {
-        return v.see("/admin");
+pub async fn page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/admin/users").await?;
+    if ctx.uses_issuer() {
+        return ctx.see("/admin");
     }
-    let (v, list) = match found(&v) {
-        Ok(list) => (v, list),
-        Err(problem) => (v.with_problem(problem), List { items: Vec::new(), next_cursor: None }),
+    let (ctx, list) = match found(&ctx) {
+        Ok(list) => (ctx, list),
+        Err(problem) => (ctx.with_problem(problem), List { items: Vec::new(), next_cursor: None }),
     };
-    let partner = v.param("partner_id").and_then(|id| id.parse().ok());
-    v.render(&Page { v: &v, list, partner: partner.map(|id| labels::partner_name(&v, id)) })
+    let partner = ctx.param("partner_id").and_then(|id| id.parse().ok());
+    ctx.render(&Page { ctx: &ctx, list, partner: partner.map(|id| labels::partner_name(&ctx, id)) })
 }
 
-fn found(v: &Visit) -> Result<List<Row>, Problem> {
-    let filter = v.query::<UsersQuery>(&["email", "role", "partner_id"])?.check()?;
-    Ok(accounts::page(&v.state, &filter, &v.query(&["cursor"])?)?.map(|account| {
+fn found(ctx: &PageContext) -> Result<List<Row>, Problem> {
+    let filter = ctx.query::<UsersQuery>(&["email", "role", "partner_id"])?.check()?;
+    Ok(accounts::page(&ctx.state, &filter, &ctx.query(&["cursor"])?)?.map(|account| {
         let standing = account.user.standing;
         let role = match standing {
-            Standing::Guest => v.t("Guest"),
-            Standing::Member(_, Rank::Owner) => v.t("Owner"),
-            Standing::Member(_, Rank::Staff) => v.t("Staff"),
-            Standing::Admin => v.t("Admin"),
+            Standing::Guest => ctx.t("Guest"),
+            Standing::Member(_, StoredRank::Owner) => ctx.t("Owner"),
+            Standing::Member(_, StoredRank::Staff) => ctx.t("Staff"),
+            Standing::Admin => ctx.t("Admin"),
         };
-        let partner = standing.partner().map(|id| (id, labels::partner_name(v, id)));
-        Row { role, partner, since: v.date(in_thailand(account.user.created_ms)), account }
+        let partner = standing.partner().map(|id| (id, labels::partner_name(ctx, id)));
+        Row { role, partner, since: ctx.date(in_thailand(account.user.created_ms)), account }
     }))
 }

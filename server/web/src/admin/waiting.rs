@@ -1,9 +1,9 @@
 //! What waits for an admin's decision: new hotels, changes of listings, and new partners.
 
-use holdfast_app::partners::Status;
-use holdfast_app::registry::Table;
+use holdfast_api_types::organisation::Status;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelIx;
+use holdfast_marketplace::registry::Table;
 
 use super::labels::partner_name;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
@@ -26,64 +26,68 @@ pub struct Item {
 }
 
 /// The queues that are not empty.
-pub async fn queues(v: &Visit, with_partners: bool) -> Result<Vec<Queue>, Problem> {
-    let visit = v.clone();
+pub async fn queues(ctx: &PageContext, with_partners: bool) -> Result<Vec<Queue>, Problem> {
+    let visit = ctx.clone();
     let read = async move {
         let all = [hotels(&visit), changes(&visit)].into_iter();
         let all = all.chain(with_partners.then(|| partners(&visit)));
         Ok(all.filter(|queue| queue.total > 0).collect())
     };
-    v.in_bulk(read).await
+    ctx.in_bulk(read).await
 }
 
-fn hotels(v: &Visit) -> Queue {
-    let reader = v.state.reader();
+fn hotels(ctx: &PageContext) -> Queue {
+    let reader = ctx.state.reader();
     let all = (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at)));
     let pending: Vec<_> = all.filter(|hotel| hotel.status == HotelStatus::Pending).collect();
     Queue {
-        kind: v.t("New hotel"),
+        kind: ctx.t("New hotel"),
         total: pending.len(),
         all: "/admin/hotels?status=pending",
-        items: pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|it| item(v, it)).collect(),
+        items: pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|it| item(ctx, it)).collect(),
     }
 }
 
-fn changes(v: &Visit) -> Queue {
-    let reader = v.state.reader();
-    let oldest = v.state.app().changes_waiting(None).take(CONSOLE_SHORT_LIST_MAX);
+fn changes(ctx: &PageContext) -> Queue {
+    let reader = ctx.state.reader();
+    let oldest = ctx.state.app.changes_waiting(None).take(CONSOLE_SHORT_LIST_MAX);
     Queue {
-        kind: v.t("Changed listing"),
+        kind: ctx.t("Changed listing"),
         total: reader.registry().count(Table::ChangesWaiting as u8),
         all: "/admin/hotels?status=changed",
         items: oldest
             .filter_map(|it| reader.hotel_by_id(it.hotel))
-            .map(|it| item(v, &it))
+            .map(|it| item(ctx, &it))
             .collect(),
     }
 }
 
-fn partners(v: &Visit) -> Queue {
-    let reader = v.state.reader();
-    let ids = reader.partners().filter(|id| v.state.app().partner_status(*id) == Status::Pending);
+fn partners(ctx: &PageContext) -> Queue {
+    let reader = ctx.state.reader();
+    let ids = reader.partners().filter(|id| ctx.state.app.partner_status(*id) == Status::Pending);
     let mut pending: Vec<_> = ids.filter_map(|id| reader.partner(id)).collect();
     pending.sort_by_key(|partner| partner.created_ms);
     let items = pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|partner| Item {
         name: partner.name.clone(),
-        note: v.t("Applied on {0}").with(v.date(in_thailand(partner.created_ms))),
+        note: ctx.t("Applied on {0}").with(ctx.date(in_thailand(partner.created_ms))),
         href: format!("/admin/partners/{}", partner.id),
     });
     Queue {
-        kind: v.t("New partner"),
+        kind: ctx.t("New partner"),
         total: pending.len(),
         all: "/admin/partners?status=pending",
         items: items.collect(),
     }
 }
 
-fn item(v: &Visit, hotel: &Hotel) -> Item {
+fn item(ctx: &PageContext, hotel: &Hotel) -> Item {
     Item {
-        name: v.name(&hotel.draft.name).to_owned(),
-        note: format!("{} · {}", v.province(hotel.draft.province), partner_name(v, hotel.partner)),
+        name: ctx.name(&hotel.draft.name).to_owned(),
+        note: format!(
+            "{} · {}",
+            ctx.province(hotel.draft.province),
+            partner_name(ctx, hotel.partner)
+        ),
         href: format!("/admin/hotels/{}", hotel.id),
     }
 }

@@ -2,7 +2,6 @@
 //!
 //! **Invariant:** only ids, dates, numbers and our own words: no text that a client chose.
 
-use holdfast_app::origin::DoorCode;
 use holdfast_engine::ari::Target;
 use holdfast_engine::command::{
     Act, Allot, Along, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
@@ -10,6 +9,7 @@ use holdfast_engine::command::{
 use holdfast_engine::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::quote::tax::Scope;
 use holdfast_engine::{Command, Reader, Verb};
+use holdfast_marketplace::origin::DoorCode;
 
 pub fn who(command: &Command) -> String {
     let door = command.origin.as_ref().map_or(0, |origin| origin.door);

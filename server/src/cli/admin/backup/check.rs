@@ -5,11 +5,11 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use holdfast_app::random;
+use holdfast_api::ops::verify::view::parts;
 use holdfast_backup::survey::Survey;
 use holdfast_backup::verify::{self, Verified};
-use holdfast_contract::verified::parts;
-use holdfast_objects::Store;
+use holdfast_blobs::Store;
+use holdfast_marketplace::random;
 use serde_json::{Value, json};
 
 use super::{Source, unless_stopped, utc};

@@ -1,9 +1,9 @@
 //! The state and the history of a hold, a booking or a cell.
 
 use holdfast_api::ops::history::{History, Step};
-use holdfast_contract::limits::PAGE_MAX;
+use holdfast_api_types::limits::PAGE_MAX;
+use holdfast_client::client::Client;
 use holdfast_engine::ids::{BookingId, HoldId};
-use holdfast_tools::client::Client;
 use serde_json::json;
 
 use super::Args;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_contract::audit::AuditRecord;
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::audit::view::AuditRecord;
 
 use super::{narrowed, words};
 use crate::ledger::step_name;
@@ -26,52 +26,54 @@ pub struct Entry {
 }
 
 impl Entry {
-    pub fn of(v: &Visit, record: &AuditRecord) -> Self {
+    pub fn of(ctx: &PageContext, record: &AuditRecord) -> Self {
         let link = |filter, id: &Option<String>| {
-            id.as_deref().map(|id| (narrowed(v, filter, id), name_of(v, id)))
+            id.as_deref().map(|id| (narrowed(ctx, filter, id), name_of(ctx, id)))
         };
         let request = json!({"door": record.door, "trace_id": record.trace_id});
         let facts = flat(&record.subject).into_iter().chain(flat(&request));
         let mut values = differences(&record.before, &record.after);
         let values_left_out = values.len().saturating_sub(AUDIT_VALUES_SHOWN_MAX);
         values.truncate(AUDIT_VALUES_SHOWN_MAX);
-        let hotel =
-            record.hotel_id.as_ref().and_then(|id| v.state.reader().hotel_by_id(id.parse().ok()?));
+        let hotel = record
+            .hotel_id
+            .as_ref()
+            .and_then(|id| ctx.state.reader().hotel_by_id(id.parse().ok()?));
         let is_money = |field: &str| field.ends_with(".price") || field.ends_with("waived");
         let prices = values.iter_mut().filter(|(field, ..)| is_money(field));
         for side in prices.flat_map(|(_, before, after)| [before, after]) {
             if let (Some(hotel), Ok(minor)) = (&hotel, side.parse()) {
-                *side = v.amount(Amount(minor), hotel.draft.currency);
+                *side = ctx.amount(Amount(minor), hotel.draft.currency);
             }
         }
-        let mut title = words::title(v, &record.kind, record.subject["action"].as_str());
+        let mut title = words::title(ctx, &record.kind, record.subject["action"].as_str());
         if let ("hotel.status_changed", Some(status)) =
             (&*record.kind, record.after["status"].as_str())
         {
-            title = format!("{title} ({})", v.status("hotel", status));
+            title = format!("{title} ({})", ctx.status("hotel", status));
         }
         if let ("payment.changed", Some(kind)) = (&*record.kind, record.after["kind"].as_str()) {
-            title = format!("{title} ({})", step_name(v, kind, record.after["by_hand"] == true));
+            title = format!("{title} ({})", step_name(ctx, kind, record.after["by_hand"] == true));
         }
         Self {
-            when: v.moment(&record.at),
+            when: ctx.moment(&record.at),
             title,
-            role: words::role(v, &record.role),
+            role: words::role(ctx, &record.role),
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),
             by: link("principal", &record.actor),
             facts: facts.take(AUDIT_VALUES_SHOWN_MAX).collect(),
-            values: values.into_iter().map(|it| words::value(v, it)).collect(),
+            values: values.into_iter().map(|it| words::value(ctx, it)).collect(),
             values_left_out,
         }
     }
 }
 
 /// The name of a hotel or partner, or a user's e-mail address; otherwise the id itself.
-pub fn name_of(v: &Visit, id: &str) -> String {
-    let reader = v.state.reader();
-    let hotel = || Some(v.name(&reader.hotel_by_id(id.parse().ok()?)?.draft.name).to_owned());
+pub fn name_of(ctx: &PageContext, id: &str) -> String {
+    let reader = ctx.state.reader();
+    let hotel = || Some(ctx.name(&reader.hotel_by_id(id.parse().ok()?)?.draft.name).to_owned());
     let partner = || Some(reader.partner(id.parse().ok()?)?.name.clone());
-    let user = || Some(v.state.identity().account(id.parse().ok()?).ok()?.profile.email);
+    let user = || Some(ctx.state.accounts.account(id.parse().ok()?).ok()?.profile.email);
     hotel().or_else(partner).or_else(user).unwrap_or_else(|| id.to_owned())
 }
 

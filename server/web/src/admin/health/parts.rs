@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use holdfast_app::registry::Table;
-use holdfast_app::waits;
-use holdfast_contract::feed::Feed;
-use holdfast_contract::overview::NodeHealth;
+use holdfast_api_types::overview::NodeHealth;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_marketplace::events::feed_view::Feed;
+use holdfast_marketplace::registry::Table;
+use holdfast_marketplace::waits;
 use tokio::time::timeout;
 
 use crate::admin::labels::{count, duration};
@@ -46,56 +46,58 @@ impl Part {
     }
 
     /// The class of its badge, and the text.
-    pub fn badge(&self, v: &Visit) -> (&'static str, &'static str) {
+    pub fn badge(&self, ctx: &PageContext) -> (&'static str, &'static str) {
         match self.tone {
-            Tone::Good => ("good", v.t("Working")),
-            Tone::Warn => ("warn", v.t("Needs attention")),
-            Tone::Bad => ("bad", v.t("Failing")),
-            Tone::Off => ("off", v.t("Not set up")),
+            Tone::Good => ("good", ctx.t("Working")),
+            Tone::Warn => ("warn", ctx.t("Needs attention")),
+            Tone::Bad => ("bad", ctx.t("Failing")),
+            Tone::Off => ("off", ctx.t("Not set up")),
         }
     }
 }
 
 const WELL: (Tone, &str) = (Tone::Good, "");
 
-pub fn cluster(v: &Visit, nodes: &[NodeHealth]) -> Part {
-    let status = v.state.node().status();
+pub fn cluster(ctx: &PageContext, nodes: &[NodeHealth]) -> Part {
+    let status = ctx.state.node().status();
     let answering = nodes.iter().filter(|node| node.reachable).count();
     let state = if status.stuck.is_some() || !nodes.iter().any(|node| node.leads) {
-        (Tone::Bad, v.t("Bookings may fail. Call an operator now."))
+        (Tone::Bad, ctx.t("Bookings may fail. Call an operator now."))
     } else if answering < nodes.len() {
-        (Tone::Warn, v.t("A node does not answer. Ask an operator to bring it back."))
+        (Tone::Warn, ctx.t("A node does not answer. Ask an operator to bring it back."))
     } else if nodes.iter().any(|node| node.lag_entries > Some(HEALTH_NODE_LAG_MAX)) {
-        (Tone::Warn, v.t("A node is far behind. Tell an operator if it does not catch up."))
+        (Tone::Warn, ctx.t("A node is far behind. Tell an operator if it does not catch up."))
     } else {
         WELL
     };
-    Part { error: status.stuck.map(|why| why.to_string()), ..Part::new(v.t("Cluster"), state) }
-        .fact(v.t("Nodes that answer"), v.t("{0} of {1}").with(answering).with(nodes.len()))
-        .fact(v.t("Writes waiting here"), count(status.queued))
-        .fact(v.t("Free disk space here"), megabytes(status.disk_free))
+    Part { error: status.stuck.map(|why| why.to_string()), ..Part::new(ctx.t("Cluster"), state) }
+        .fact(ctx.t("Nodes that answer"), ctx.t("{0} of {1}").with(answering).with(nodes.len()))
+        .fact(ctx.t("Writes waiting here"), count(status.queued))
+        .fact(ctx.t("Free disk space here"), megabytes(status.disk_free))
 }
 
-pub fn backup(v: &Visit, age_s: Option<u64>) -> Part {
-    let error = v.state.backup().report().failing;
-    let state = if v.state.settings().backup_to.is_none() && age_s.is_none() {
-        (Tone::Off, v.t("No backup is written. An operator can set one up."))
+pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
+    let error = ctx.state.backup.report().failing;
+    let state = if ctx.state.settings.backup_to.is_none() && age_s.is_none() {
+        (Tone::Off, ctx.t("No backup is written. An operator can set one up."))
     } else if error.is_none() && age_s.is_some_and(|age| age < HEALTH_BACKUP_AGE_S_MAX) {
         WELL
     } else {
         let tone = if error.is_some() { Tone::Bad } else { Tone::Warn };
-        (tone, v.t("The backup lacks recent bookings. Ask an operator to check it."))
+        (tone, ctx.t("The backup lacks recent bookings. Ask an operator to check it."))
     };
-    let part = Part { error, ..Part::new(v.t("Backup"), state) };
-    age_s.into_iter().fold(part, |part, age| part.fact(v.t("Age of the backup"), duration(v, age)))
+    let part = Part { error, ..Part::new(ctx.t("Backup"), state) };
+    age_s
+        .into_iter()
+        .fold(part, |part, age| part.fact(ctx.t("Age of the backup"), duration(ctx, age)))
 }
 
-pub async fn mirror(v: &Visit) -> Part {
-    let title = v.t("Reporting mirror");
-    let Some(mirror) = v.state.mirror() else {
-        return Part::new(title, (Tone::Off, v.t("No copy is kept in PostgreSQL.")));
+pub async fn mirror(ctx: &PageContext) -> Part {
+    let title = ctx.t("Reporting mirror");
+    let Some(mirror) = ctx.state.mirror.as_ref() else {
+        return Part::new(title, (Tone::Off, ctx.t("No copy is kept in PostgreSQL.")));
     };
-    let old = v.t("Reports from PostgreSQL may be out of date. Guests are not affected.");
+    let old = ctx.t("Reports from PostgreSQL may be out of date. Guests are not affected.");
     let wait = Duration::from_secs(HEALTH_MIRROR_WAIT_S);
     let status = match waits::outside(timeout(wait, Box::pin(mirror.status()))).await {
         Ok(Ok(status)) => status,
@@ -111,57 +113,60 @@ pub async fn mirror(v: &Visit) -> Part {
         _ => (Tone::Warn, old),
     };
     Part { error: status.error, ..Part::new(title, state) }
-        .fact(v.t("Changes to copy"), count(status.lag_changes))
-        .fact(v.t("Behind by"), duration(v, lag_s))
+        .fact(ctx.t("Changes to copy"), count(status.lag_changes))
+        .fact(ctx.t("Behind by"), duration(ctx, lag_s))
 }
 
-pub fn feed(v: &Visit) -> Part {
-    let status = v.state.node().change_feed().status();
+pub fn feed(ctx: &PageContext) -> Part {
+    let status = ctx.state.node().change_feed().status();
     let feed = Feed::from(&status);
     let state = if feed.readers.iter().any(|it| it.behind_entries > HEALTH_READER_LAG_MAX) {
-        (Tone::Warn, v.t("A reader is far behind. Tell an operator if it does not catch up."))
+        (Tone::Warn, ctx.t("A reader is far behind. Tell an operator if it does not catch up."))
     } else {
         WELL
     };
-    let mut part = Part::new(v.t("Change feed"), state)
-        .fact(v.t("Changes kept"), count(feed.changes))
-        .fact(v.t("Size on disk"), megabytes(feed.bytes));
+    let mut part = Part::new(ctx.t("Change feed"), state)
+        .fact(ctx.t("Changes kept"), count(feed.changes))
+        .fact(ctx.t("Size on disk"), megabytes(feed.bytes));
     if let Some(at) = status.oldest_ms {
-        let age_s = v.state.now_ms().since(LogTimeMs(at)) / 1_000;
-        part = part.fact(v.t("Age of the oldest"), duration(v, age_s));
+        let age_s = ctx.state.now_ms().since(LogTimeMs(at)) / 1_000;
+        part = part.fact(ctx.t("Age of the oldest"), duration(ctx, age_s));
     }
     feed.readers.iter().fold(part, |part, reader| {
-        part.fact(&v.t("Entries unread by {0}").with(&reader.name), count(reader.behind_entries))
+        part.fact(&ctx.t("Entries unread by {0}").with(&reader.name), count(reader.behind_entries))
     })
 }
 
-pub fn mail(v: &Visit) -> Part {
-    let rows = |table: Table| v.state.reader().registry().count(table as u8);
-    let wait_s = v.state.mailer().longest_wait_ms().map(|ms| ms / 1_000);
+pub fn mail(ctx: &PageContext) -> Part {
+    let rows = |table: Table| ctx.state.reader().registry().count(table as u8);
+    let wait_s = ctx.state.mailer.longest_wait_ms().map(|ms| ms / 1_000);
     let state = if wait_s > Some(HEALTH_MAIL_WAIT_S_MAX) {
-        (Tone::Warn, v.t("Mails are late. Ask an operator to check the mail server."))
+        (Tone::Warn, ctx.t("Mails are late. Ask an operator to check the mail server."))
     } else if rows(Table::DeadLetters) > 0 {
-        (Tone::Warn, v.t("Some mails were given up. They are listed below."))
-    } else if v.state.settings().mail.is_none() {
-        (Tone::Off, v.t("No mail server is set up, so guests get no mails."))
+        (Tone::Warn, ctx.t("Some mails were given up. They are listed below."))
+    } else if ctx.state.settings.mail.is_none() {
+        (Tone::Off, ctx.t("No mail server is set up, so guests get no mails."))
     } else {
         WELL
     };
-    Part::new(v.t("Outgoing mail"), state)
-        .fact(v.t("Waiting to be sent"), count(rows(Table::Letters)))
-        .fact(v.t("Longest wait"), duration(v, wait_s.unwrap_or(0)))
-        .fact(v.t("Given up"), count(rows(Table::DeadLetters)))
+    Part::new(ctx.t("Outgoing mail"), state)
+        .fact(ctx.t("Waiting to be sent"), count(rows(Table::Letters)))
+        .fact(ctx.t("Longest wait"), duration(ctx, wait_s.unwrap_or(0)))
+        .fact(ctx.t("Given up"), count(rows(Table::DeadLetters)))
 }
 
-pub fn webhooks(v: &Visit, enabled: u64, failing: u64) -> Part {
+pub fn webhooks(ctx: &PageContext, enabled: u64, failing: u64) -> Part {
     let state = if failing > 0 {
-        (Tone::Warn, v.t("Some partners' systems do not take their events. Holdfast keeps trying."))
+        (
+            Tone::Warn,
+            ctx.t("Some partners' systems do not take their events. Holdfast keeps trying."),
+        )
     } else {
         WELL
     };
-    Part::new(v.t("Webhooks"), state)
-        .fact(v.t("Enabled"), count(enabled))
-        .fact(v.t("Failing"), count(failing))
+    Part::new(ctx.t("Webhooks"), state)
+        .fact(ctx.t("Enabled"), count(enabled))
+        .fact(ctx.t("Failing"), count(failing))
 }
 
 fn megabytes(bytes: u64) -> String {

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use axum::extract::Path;
-use holdfast_app::catalogue::promos::{NewPromo, PromoFields, named};
-use holdfast_contract::limits::AMOUNT_MAX;
-use holdfast_contract::promo::PromoBody;
+use holdfast_api_types::limits::AMOUNT_MAX;
+use holdfast_api_types::promo::{PromoBody, PromoFields};
 use holdfast_engine::Night;
 use holdfast_engine::ids::HotelIx;
 use holdfast_engine::limits::{PRICE_MAX, PROMO_HOTELS_MAX};
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::promo::{Promo, PromoCode};
 use holdfast_engine::quote::Discount;
+use holdfast_marketplace::catalogue::promos::{NewPromo, named};
 use serde::Deserialize;
 
 use super::Whose;
@@ -20,7 +20,7 @@ use crate::prelude::*;
 #[derive(Template)]
 #[template(path = "admin/promotion.html")]
 struct Page<'a> {
-    v: &'a Visit,
+    ctx: &'a PageContext,
     base: &'a str,
     promo: Option<&'a Promo>,
     values: Values,
@@ -50,29 +50,29 @@ pub struct InPath {
     code: String,
 }
 
-pub async fn blank(v: Visit) -> Answer {
-    let whose = Whose::of(&v, "get /v1/promo-codes").await?;
-    whose.render(&v, v.t("New promotion"), &Page::of(&v, &whose, None))
+pub async fn blank(ctx: PageContext) -> Answer {
+    let whose = Whose::of(&ctx, "get /v1/promo-codes").await?;
+    whose.render(&ctx, ctx.t("New promotion"), &Page::of(&ctx, &whose, None))
 }
 
-pub async fn page(v: Visit, Path(path): Path<InPath>) -> Answer {
-    let whose = Whose::of(&v, "get /v1/promo-codes/{code}").await?;
-    let promo = path.promo(&v, &whose)?;
-    let title = v.t("Promotion {0}").with(&promo.code);
-    whose.render(&v, &title, &Page::of(&v, &whose, Some(&promo)))
+pub async fn page(ctx: PageContext, Path(path): Path<InPath>) -> Answer {
+    let whose = Whose::of(&ctx, "get /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&ctx, &whose)?;
+    let title = ctx.t("Promotion {0}").with(&promo.code);
+    whose.render(&ctx, &title, &Page::of(&ctx, &whose, Some(&promo)))
 }
 
 impl InPath {
-    fn promo(&self, v: &Visit, whose: &Whose) -> Result<Promo, Problem> {
+    fn promo(&self, ctx: &PageContext, whose: &Whose) -> Result<Promo, Problem> {
         let code = PromoCode::new(&self.code).map_err(|_| Problem::not_found("promo_code"))?;
-        Ok(named(v.state.app(), whose.partner, &code)?)
+        Ok(named(&ctx.state.app, whose.partner, &code)?)
     }
 }
 
 impl<'a> Page<'a> {
     /// Offers the partner's first hotels, and always those that the promotion has.
-    fn of(v: &'a Visit, whose: &'a Whose, promo: Option<&'a Promo>) -> Self {
-        let reader = v.state.reader();
+    fn of(ctx: &'a PageContext, whose: &'a Whose, promo: Option<&'a Promo>) -> Self {
+        let reader = ctx.state.reader();
         let own = reader.hotels_of(whose.partner);
         let chosen = promo.iter().flat_map(|promo| &promo.draft.hotels);
         let offered: BTreeSet<&HotelIx> = own.iter().take(PROMO_HOTELS_MAX).chain(chosen).collect();
@@ -80,19 +80,19 @@ impl<'a> Page<'a> {
         // One that it has may have gone to another partner.
         let offered: Vec<_> = offered.filter(|hotel| hotel.partner == whose.partner).collect();
         let usual = offered.first().map_or(Currency::THB, |hotel| hotel.draft.currency);
-        let values = promo.map_or_else(|| Values::blank(usual), |promo| Values::of(v, promo));
+        let values = promo.map_or_else(|| Values::blank(usual), |promo| Values::of(ctx, promo));
         let currencies = offered.iter().map(|hotel| hotel.draft.currency.code());
         let currencies: BTreeSet<&str> = currencies.chain([values.currency.as_str()]).collect();
         let currencies = currencies.into_iter().map(|it| (it.to_owned(), it.to_owned())).collect();
         let hotels =
-            offered.iter().map(|it| (it.id.to_string(), v.name(&it.draft.name).to_owned()));
+            offered.iter().map(|it| (it.id.to_string(), ctx.name(&it.draft.name).to_owned()));
         let mut hotels: Vec<_> = hotels.collect();
         hotels.sort_by(|one, other| one.1.cmp(&other.1));
-        Self { v, base: &whose.base, promo, values, hotels, currencies }
+        Self { ctx, base: &whose.base, promo, values, hotels, currencies }
     }
 
     fn action(&self) -> &str {
-        if self.promo.is_some() { self.v.path() } else { self.base }
+        if self.promo.is_some() { self.ctx.path() } else { self.base }
     }
 }
 
@@ -101,12 +101,12 @@ impl Values {
         Self { kind: "percent_bp", currency: currency.code().to_owned(), ..Self::default() }
     }
 
-    fn of(v: &Visit, Promo { draft, .. }: &Promo) -> Self {
+    fn of(ctx: &PageContext, Promo { draft, .. }: &Promo) -> Self {
         let date = |date: Option<Night>| date.map(|it| it.to_string()).unwrap_or_default();
-        let hotels = draft.hotels.iter().filter_map(|ix| v.state.reader().hotel(*ix));
+        let hotels = draft.hotels.iter().filter_map(|ix| ctx.state.reader().hotel(*ix));
         let (kind, discount) = match draft.discount {
             Discount::PercentBp(bp) => ("percent_bp", percent(bp)),
-            Discount::Fixed(amount) => ("fixed", v.major(amount.0, draft.currency)),
+            Discount::Fixed(amount) => ("fixed", ctx.major(amount.0, draft.currency)),
         };
         Self {
             kind,
@@ -119,20 +119,24 @@ impl Values {
             min_nights: draft.min_nights.to_string(),
             hotels: hotels.map(|hotel| hotel.id.to_string()).collect(),
             uses_max: draft.uses_max.map(|it| it.to_string()).unwrap_or_default(),
-            money_max: draft.money_max.map(|it| v.major(it.0, draft.currency)).unwrap_or_default(),
+            money_max: draft
+                .money_max
+                .map(|it| ctx.major(it.0, draft.currency))
+                .unwrap_or_default(),
         }
     }
 }
 
 /// The bounds of numbers are checked here too, because the contract words them in minor units.
-fn fields(v: &Visit, form: &Form) -> Result<PromoFields, Problem> {
+fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
     let currency = iso4217::find(form.text("/currency")).unwrap_or(Currency::THB);
     let outside = |name, least: &str, most: &str| {
-        v.own_fault(name, v.t("Enter a number from {0} to {1}.").with(least).with(most))
+        ctx.own_fault(name, ctx.t("Enter a number from {0} to {1}.").with(least).with(most))
     };
     let discount = if form.text("kind") == "fixed" {
         let amount = form.amount("/discount", currency)?.filter(|it| (1..=PRICE_MAX).contains(it));
-        let fault = || outside("/discount", &v.major(1, currency), &v.major(PRICE_MAX, currency));
+        let fault =
+            || outside("/discount", &ctx.major(1, currency), &ctx.major(PRICE_MAX, currency));
         json!({"fixed": amount.ok_or_else(fault)?})
     } else {
         let bp = form.decimal("/discount", 2)?.filter(|it| (1..=10_000).contains(it));
@@ -140,7 +144,7 @@ fn fields(v: &Visit, form: &Form) -> Result<PromoFields, Problem> {
     };
     let money_max = form.amount("/money_max", currency)?;
     if money_max.is_some_and(|it| !(0..=AMOUNT_MAX).contains(&it)) {
-        return Err(outside("/money_max", "0", &v.major(AMOUNT_MAX, currency)));
+        return Err(outside("/money_max", "0", &ctx.major(AMOUNT_MAX, currency)));
     }
     let body: PromoBody = form.body(json!({
         "code": form.optional("/code"),
@@ -158,42 +162,43 @@ fn fields(v: &Visit, form: &Form) -> Result<PromoFields, Problem> {
     body.check()
 }
 
-pub async fn create(v: Visit, form: Form) -> Answer {
-    let Whose { caller, partner, base, .. } = Whose::of(&v, "post /v1/promo-codes").await?;
-    let fields = fields(&v, &form)?;
-    let code = fields.code.clone().ok_or_else(|| v.own_fault("/code", v.t("Enter a code.")))?;
+pub async fn create(ctx: PageContext, form: Form) -> Answer {
+    let Whose { caller, partner, base, .. } = Whose::of(&ctx, "post /v1/promo-codes").await?;
+    let fields = fields(&ctx, &form)?;
+    let code = fields.code.clone().ok_or_else(|| ctx.own_fault("/code", ctx.t("Enter a code.")))?;
     let key = form.key(&caller, &(partner, fields.meaning()))?;
     let new = NewPromo { partner, code, fields: &fields };
-    let added = v.state.on_behalf_of(&caller).add_promo(new, key).await.map_err(|error| {
+    let added = ctx.state.on_behalf_of(&caller).add_promo(new, key).await.map_err(|error| {
         let problem = Problem::from(error);
         if problem.code != "promo.code_taken" {
             return problem;
         }
-        v.own_fault("/code", v.t("Another promotion has this code."))
+        ctx.own_fault("/code", ctx.t("Another promotion has this code."))
     })?;
-    v.done(base, v.t("The promotion {0} is created.").with(&added.made.code))
+    ctx.done(base, ctx.t("The promotion {0} is created.").with(&added.made.code))
 }
 
-pub async fn change(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
-    let whose = Whose::of(&v, "put /v1/promo-codes/{code}").await?;
-    let (promo, fields) = (path.promo(&v, &whose)?, fields(&v, &form)?);
+pub async fn change(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
+    let whose = Whose::of(&ctx, "put /v1/promo-codes/{code}").await?;
+    let (promo, fields) = (path.promo(&ctx, &whose)?, fields(&ctx, &form)?);
     let is_own =
-        |ix: &HotelIx| v.state.reader().hotel(*ix).is_some_and(|it| it.partner == whose.partner);
+        |ix: &HotelIx| ctx.state.reader().hotel(*ix).is_some_and(|it| it.partner == whose.partner);
     // Without a tick it would be for all hotels, which this form has not shown.
     let has_lost_all = !promo.draft.hotels.is_empty() && !promo.draft.hotels.iter().any(is_own);
     if has_lost_all && form.all("/hotel_ids").is_empty() {
-        return Err(
-            v.own_fault("/hotel_ids", v.t("Its hotels have another partner now. Choose others."))
-        );
+        return Err(ctx.own_fault(
+            "/hotel_ids",
+            ctx.t("Its hotels have another partner now. Choose others."),
+        ));
     }
-    let caller = v.state.on_behalf_of(&whose.caller);
+    let caller = ctx.state.on_behalf_of(&whose.caller);
     caller.change_promo(&promo, Some(form.version()?), &fields).await?;
-    v.done(&whose.base, v.t("The promotion {0} is saved.").with(&promo.code))
+    ctx.done(&whose.base, ctx.t("The promotion {0} is saved.").with(&promo.code))
 }
 
-pub async fn remove(v: Visit, Path(path): Path<InPath>, form: Form) -> Answer {
-    let whose = Whose::of(&v, "delete /v1/promo-codes/{code}").await?;
-    let promo = path.promo(&v, &whose)?;
-    v.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(form.version()?)).await?;
-    v.done(&whose.base, v.t("The promotion {0} is removed.").with(&promo.code))
+pub async fn remove(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
+    let whose = Whose::of(&ctx, "delete /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&ctx, &whose)?;
+    ctx.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(form.version()?)).await?;
+    ctx.done(&whose.base, ctx.t("The promotion {0} is removed.").with(&promo.code))
 }

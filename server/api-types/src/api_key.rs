@@ -1,0 +1,102 @@
+//! API keys of partners' systems.
+
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{Decode, Encode};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::account::check_name;
+use crate::check::Check;
+use crate::desk::check_instant;
+use crate::principal;
+use crate::problem::Problem;
+
+/// What an API key may do. Every key can read the organisation's catalogue.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ApiKeyScope)]
+pub enum Scope {
+    #[serde(rename = "ari:read")]
+    AriRead,
+    #[serde(rename = "ari:write")]
+    AriWrite,
+    #[serde(rename = "bookings:read")]
+    BookingsRead,
+    #[serde(rename = "bookings:write")]
+    BookingsWrite,
+    #[serde(rename = "catalogue:write")]
+    CatalogueWrite,
+}
+
+/// A new API key.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ApiKeyBody {
+    /// What it is for.
+    #[serde(default)]
+    pub name: String,
+    /// What it may do.
+    #[schema(min_items = 1)]
+    pub scopes: Vec<Scope>,
+    /// When it stops working. Default: never.
+    pub expires_at: Option<String>,
+}
+
+/// An API key.
+#[derive(Serialize, ToSchema)]
+pub struct ApiKeyView {
+    #[schema(example = "key_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// The secret, `hfk_…`. Only the reply that creates the key has it, and retries within an hour.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    pub partner_id: String,
+    pub name: String,
+    /// What it may do.
+    #[schema(max_items = 5)]
+    pub scopes: Vec<Scope>,
+    /// The id of the user who created it.
+    pub created_by: String,
+    pub created_at: String,
+    /// When it stops working; `null` for never.
+    pub expires_at: Option<String>,
+    /// When it was last used, to the minute; `null` for never.
+    #[schema(format = DateTime)]
+    pub last_used_at: Option<String>,
+}
+
+impl From<principal::Scope> for Scope {
+    fn from(scope: principal::Scope) -> Self {
+        match scope {
+            principal::Scope::AriRead => Self::AriRead,
+            principal::Scope::AriWrite => Self::AriWrite,
+            principal::Scope::BookingsRead => Self::BookingsRead,
+            principal::Scope::BookingsWrite => Self::BookingsWrite,
+            principal::Scope::CatalogueWrite => Self::CatalogueWrite,
+        }
+    }
+}
+
+impl ApiKeyBody {
+    pub fn check(&self) -> Result<ApiKeyDraft, Problem> {
+        Check::one(|check| {
+            let mut scopes = principal::Scope::ALL.to_vec();
+            scopes.retain(|scope| self.scopes.contains(&(*scope).into()));
+            if scopes.is_empty() {
+                check.fault("/scopes", "list.length", "must name at least one scope");
+            }
+            let name = check_name(&self.name, check).unwrap_or_default();
+            let expires_ms =
+                self.expires_at.as_deref().map(|at| check_instant("/expires_at", at, check));
+            ApiKeyDraft { name, scopes, expires_ms }
+        })
+    }
+}
+
+/// What an owner says about a new key.
+#[derive(Debug, Clone, Encode, Decode)]
+pub struct ApiKeyDraft {
+    pub name: String,
+    /// Sorted, each once.
+    pub scopes: Vec<principal::Scope>,
+    pub expires_ms: Option<LogTimeMs>,
+}

@@ -1,0 +1,115 @@
+//! A request to book after its validation, with the personal data that a booking stores.
+
+use holdfast_engine::codec::Encode;
+use holdfast_engine::ids::HoldId;
+use serde::{Deserialize, Serialize};
+
+use crate::error::Error;
+use crate::limits::PERSONAL_BYTES_MAX;
+use crate::money::Expected;
+
+/// The guest.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GuestData {
+    pub name: String,
+    pub email: String,
+    /// As entered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// In E.164 format without extension, if a numbering plan knows the number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone_e164: Option<String>,
+}
+
+/// All encrypted data of a booking.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Personal {
+    #[serde(flatten)]
+    pub guest: GuestData,
+    /// Free-text requests to the hotel.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requests: Option<String>,
+    /// The language of mails, which is that of the request that booked.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reads_thai: bool,
+}
+
+impl std::fmt::Debug for GuestData {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("GuestData")
+    }
+}
+
+impl std::fmt::Debug for Personal {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Personal")
+    }
+}
+
+impl GuestData {
+    /// The meaning, independent of the form; the number's second format adds nothing.
+    pub fn meaning(&self) -> impl Encode + use<> {
+        (self.name.clone(), self.email.clone(), self.phone.clone())
+    }
+}
+
+impl Personal {
+    /// Checks the limit per booking.
+    pub fn check_size(&self) -> Result<(), Error> {
+        if self.to_bytes().len() <= PERSONAL_BYTES_MAX {
+            Ok(())
+        } else {
+            Err(Error::PersonalTooLong)
+        }
+    }
+
+    /// The bytes to encrypt.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        // Serializing strings cannot fail; an empty text would read as erased.
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+
+    /// `None` for bytes that [`Self::to_bytes`] did not write.
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        serde_json::from_slice(bytes).ok()
+    }
+}
+
+/// The data of a request to book.
+#[derive(Debug)]
+pub struct BookingDraft {
+    /// `None` if the text is not a valid id.
+    pub hold: Option<HoldId>,
+    pub personal: Personal,
+    pub expected_total: Option<Expected>,
+    /// Revive an expired hold at today's price, up to `expected_total`.
+    pub revive: bool,
+    pub payment: PaymentMeans,
+}
+
+/// The payment method.
+#[derive(Debug, Clone)]
+pub struct PaymentMeans {
+    pub method: String,
+    /// The provider's token; empty for PromptPay, and for a card that is entered at the provider.
+    pub token: String,
+    /// Where the provider sends the guest back to, who has then agreed to later charges.
+    pub return_url: Option<String>,
+}
+
+impl BookingDraft {
+    /// The meaning of the request; equal if and only if two requests ask for the same.
+    pub fn meaning(&self) -> impl Encode + use<> {
+        // A retry may ask for its reply in another language.
+        let Personal { guest, requests, reads_thai: _ } = &self.personal;
+        // An empty text counts as none.
+        let requests = requests.clone().filter(|text| !text.is_empty());
+        let total = self.expected_total.as_ref().map(Expected::meaning);
+        // Without a return URL, the meaning must stay what releases have stored.
+        let PaymentMeans { method, token, return_url } = &self.payment;
+        let token =
+            return_url.as_ref().map_or_else(|| token.clone(), |url| format!("{token}\n{url}"));
+        let payment = (method.clone(), token);
+        (self.hold, GuestData::meaning(guest), requests, total, self.revive, payment)
+    }
+}

@@ -1,0 +1,119 @@
+//! Changes of bookings; fields that are left out do not change.
+
+use holdfast_engine::Night;
+use holdfast_engine::codec::Encode;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use super::booking::{GuestBody, check_requests};
+use super::cause::{Initiator, Sum, check_reason};
+use super::check::Check;
+use super::hold::{LineBody, check_lines};
+use super::money::{Money, MoneyBody, check_expected};
+use super::stay::check_night;
+use crate::booking::draft::GuestData;
+use crate::cause::draft::CauseDraft;
+use crate::hold::draft::{LineDraft, meaning_of};
+use crate::money::Expected;
+use crate::problem::Problem;
+
+/// The changes of a booking.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ChangeBody {
+    #[serde(default)]
+    #[schema(example = "2027-04-13", format = Date)]
+    pub check_in: Option<String>,
+    #[serde(default)]
+    #[schema(example = "2027-04-16", format = Date)]
+    pub check_out: Option<String>,
+    /// The new list of all lines, 1 to 16. Rooms with the same type, plan and party as before are
+    /// kept, and kept nights keep their price.
+    #[serde(default)]
+    #[schema(min_items = 1, max_items = 16)]
+    pub lines: Option<Vec<LineBody>>,
+    #[serde(default)]
+    pub guest: Option<GuestBody>,
+    #[serde(default)]
+    #[schema(max_length = 1_000)]
+    pub requests: Option<String>,
+    /// The new total that you have agreed to pay; if it differs, the change is refused with the
+    /// actual total.
+    #[serde(default)]
+    #[schema(value_type = Option<MoneyBody>)]
+    pub expected_total: Option<Money>,
+    /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
+    /// side. Only at the guest's wish are nights retained that are no longer free to cancel.
+    #[serde(default)]
+    pub initiated_by: Option<Initiator>,
+    /// For hotels and admins: a lower `balance.retained` than the policy's; 0 waives it.
+    #[serde(default)]
+    pub fee: Option<Sum>,
+    /// The `balance.retained` that a dry run has shown. If it is another now, nothing changes.
+    #[serde(default)]
+    pub expected_fee: Option<Sum>,
+    /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
+    /// leave personal data out.
+    #[serde(default)]
+    #[schema(max_length = 500)]
+    pub reason: Option<String>,
+}
+
+/// Options of a change.
+#[derive(Debug, Clone, Copy, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct ChangeParams {
+    /// Change nothing; return what the change would cost now.
+    #[serde(default)]
+    pub dry_run: bool,
+}
+
+impl ChangeBody {
+    pub fn check(&self) -> Result<ChangeDraft, Problem> {
+        let mut check = Check::new();
+        let night = |pointer, text: &Option<String>, check: &mut Check| {
+            text.as_ref().map(|text| check_night(pointer, text, check))
+        };
+        let draft = ChangeDraft {
+            check_in: night("/check_in", &self.check_in, &mut check),
+            check_out: night("/check_out", &self.check_out, &mut check),
+            lines: self.lines.as_ref().map(|lines| check_lines(lines, &mut check)),
+            guest: self.guest.as_ref().map(|guest| guest.check(&mut check)),
+            requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
+            expected_total: check_expected(self.expected_total.as_ref(), &mut check),
+            cause: CauseDraft {
+                initiator: self.initiated_by.map(Into::into),
+                fee: self.fee.as_ref().map(|fee| fee.check("/fee", &mut check)),
+                expected_fee: (self.expected_fee.as_ref())
+                    .map(|fee| fee.check("/expected_fee", &mut check)),
+                reason: check_reason("/reason", self.reason.as_deref(), &mut check),
+            },
+        };
+        check.finish()?;
+        Ok(draft)
+    }
+}
+
+/// The requested changes; fields that are `None` do not change.
+#[derive(Debug)]
+pub struct ChangeDraft {
+    pub check_in: Option<Night>,
+    pub check_out: Option<Night>,
+    pub lines: Option<Vec<LineDraft>>,
+    pub guest: Option<GuestData>,
+    pub requests: Option<String>,
+    pub expected_total: Option<Expected>,
+    pub cause: CauseDraft,
+}
+
+impl ChangeDraft {
+    /// The meaning of the request; equal if and only if two requests ask for the same.
+    pub fn meaning(&self) -> impl Encode + use<> {
+        let lines = self.lines.as_deref().map(meaning_of);
+        let guest = self.guest.as_ref().map(GuestData::meaning);
+        let total = self.expected_total.as_ref().map(Expected::meaning);
+        let stay = (self.check_in, self.check_out, lines);
+        (stay, guest, self.requests.clone(), total, self.cause.clone())
+    }
+}

@@ -1,0 +1,219 @@
+//! Why a use case failed.
+//!
+//! It owns the reasons and the data needed to describe them. Texts, statuses and document fields
+//! belong to the contract.
+
+pub mod account;
+pub mod account_status;
+pub mod calendar;
+pub mod http_status;
+pub mod refused;
+
+use crate::problem::Problem;
+use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::{Reader, Refusal};
+
+use self::calendar::CalendarError;
+use self::refused::{Decided, Refused};
+
+/// Nothing was changed, unless the variant says that this is unknown.
+#[derive(Debug, Clone)]
+pub enum Error {
+    /// The request has failed its validation.
+    Invalid(Problem),
+    /// The engine refused it.
+    Refused(Box<Refused>),
+    /// It does not exist, or the caller may not see it.
+    NotFound(Thing),
+    /// A line of the request names something that does not exist.
+    LineNotFound {
+        line: usize,
+        thing: Thing,
+    },
+    /// It has changed since the caller read it.
+    VersionMismatch,
+    /// The expected total is not in this currency, which the hotel uses.
+    CurrencyMismatch(Currency),
+    /// A guest has named a channel, or asked for a complimentary stay.
+    SaleByGuest,
+    /// A change contains only part of the guest's data, and the rest has been erased.
+    GuestErased,
+    /// The guest's data exceeds the limit per booking.
+    PersonalTooLong,
+    /// The hotel's status does not allow the requested one.
+    HotelStatus(Option<Decided>),
+    /// The caller's session has ended since the request began.
+    Revoked,
+    /// An organisation that waits for approval has used up its writes.
+    PendingWrites,
+    /// The status of the partner organisation does not allow it.
+    PartnerStatus(crate::organisation::Status),
+    /// Guests could not book the hotel; these are missing.
+    HotelIncomplete(Vec<Missing>),
+    /// Guests could then book nothing at a hotel that is on sale.
+    LastOffering,
+    Calendar(Box<CalendarError>),
+    Key(KeyError),
+    Payment(PaymentError),
+    Unavailable(Unavailable),
+    /// The command exceeds the size of a log entry.
+    TooLarge,
+    /// A bug; its cause was logged.
+    Internal,
+}
+
+/// What was not found.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Thing {
+    Hotel,
+    RoomType,
+    RatePlan,
+    Hold,
+    Booking,
+    Waitlist,
+    Block,
+    Partner,
+    PromoCode,
+    Change,
+    User,
+    Session,
+    Invitation,
+    ApiKey,
+    SavedSearch,
+}
+
+impl Thing {
+    /// Its stable name, in snake case.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Hotel => "hotel",
+            Self::RoomType => "room_type",
+            Self::RatePlan => "rate_plan",
+            Self::Hold => "hold",
+            Self::Booking => "booking",
+            Self::Waitlist => "waitlist",
+            Self::Block => "block",
+            Self::Partner => "partner",
+            Self::PromoCode => "promo_code",
+            Self::Change => "change",
+            Self::User => "user",
+            Self::Session => "session",
+            Self::Invitation => "invitation",
+            Self::ApiKey => "api_key",
+            Self::SavedSearch => "saved_search",
+        }
+    }
+}
+
+/// What is wrong with an idempotency key.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum KeyError {
+    /// It was used for another request.
+    Reused,
+    /// The first request with it is still in flight.
+    InProgress,
+    /// The caller has too many requests with keys in flight.
+    ShareRunning,
+}
+
+/// Why a payment failed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum PaymentError {
+    /// The deployment has these.
+    MethodUnknown(Vec<&'static str>),
+    /// The method cannot pay this hotel: not in its currency, or without a payee.
+    MethodNotTaken,
+    /// The caller has asked for too many PromptPay codes today.
+    TooManyCodes { retry_after_s: u32 },
+    /// An amount that a hotel reports is not within what is open.
+    NotOpen { most: Amount, currency: Currency },
+    /// Only a hotel or an admin may name a fee, or another initiator than the guest.
+    CauseByGuest,
+    /// The fee that staff have named is higher than this, or in another currency.
+    FeeTooHigh { most: Amount, currency: Currency },
+    /// The fee is this, and not the one that the caller expects.
+    FeeChanged { fee: Amount, currency: Currency },
+    /// The booking has no such step, or the step cannot be reversed.
+    NotReversible,
+    /// The provider of this method does not know the token.
+    TokenUnknown { method: String },
+    /// The guest has to open this URL of the provider; then the same request continues.
+    RequiresAction { url: String },
+    /// The provider refuses because of the deployment's account. Nothing was charged.
+    Unavailable,
+    /// The provider did not answer in time: the payment may have succeeded.
+    Unknown,
+}
+
+/// Why this node cannot do it now; a retry may succeed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unavailable {
+    /// Too many requests are in flight.
+    Busy {
+        retry_after_s: u32,
+    },
+    NoLeader,
+    /// No leader confirmed this node's state in time.
+    NotConfirmed,
+    Stopping,
+    DiskFull,
+    /// It needs rules that come into force when all nodes are upgraded.
+    Upgrading,
+    /// It is unknown whether the command took effect.
+    OutcomeUnknown {
+        /// Whether a retry with the same key returns the outcome.
+        keyed: bool,
+    },
+}
+
+impl Error {
+    /// A refusal that this node decided, without a log entry.
+    pub fn judged(refusal: Refusal, reader: &Reader) -> Self {
+        Refused::new(refusal, reader)
+            .map_or(Self::Internal, |refused| Self::Refused(refused.into()))
+    }
+
+    /// The engine's refusal, if there is one.
+    pub fn refused(&self) -> Option<&Refused> {
+        match self {
+            Self::Refused(refused) => Some(refused),
+            _ => None,
+        }
+    }
+}
+
+impl From<CalendarError> for Error {
+    fn from(error: CalendarError) -> Self {
+        Self::Calendar(Box::new(error))
+    }
+}
+
+impl From<Problem> for Error {
+    fn from(problem: Problem) -> Self {
+        Self::Invalid(problem)
+    }
+}
+
+impl From<KeyError> for Error {
+    fn from(error: KeyError) -> Self {
+        Self::Key(error)
+    }
+}
+
+impl From<PaymentError> for Error {
+    fn from(error: PaymentError) -> Self {
+        Self::Payment(error)
+    }
+}
+
+/// What a hotel lacks.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Missing {
+    RoomType,
+    /// No room type has a rate plan.
+    RatePlan,
+    /// The hotel is this many kilometres from the nearest known place of its province.
+    Province {
+        away_km: f64,
+    },
+}

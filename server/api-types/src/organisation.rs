@@ -1,0 +1,210 @@
+//! Partner organisations, their users and their invitations.
+
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{InvitationId, PartnerId};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+
+use crate::account::StoredLanguage;
+use crate::check::Check;
+use crate::email::check_new;
+use crate::instant;
+use crate::language::Language;
+use crate::limits::NAME_GRAPHEMES_MAX;
+use crate::problem::Problem;
+use crate::text::check_line;
+
+/// A new organisation.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PartnerBody {
+    /// The name of the business.
+    #[schema(min_length = 1)]
+    pub name: String,
+}
+
+/// A partner organisation.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct PartnerView {
+    #[schema(example = "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    pub name: String,
+    pub status: PartnerStatus,
+    pub created_at: String,
+}
+
+/// The status of an organisation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum PartnerStatus {
+    /// It can prepare hotels, but none can go on sale.
+    Pending,
+    Approved,
+    /// Its hotels are off sale. It can read, and serve existing bookings.
+    Suspended,
+}
+
+/// Which organisations to list.
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct PartnersQuery {
+    /// Only organisations with this status.
+    #[param(inline)]
+    pub status: Option<PartnerStatus>,
+    pub limit: Option<usize>,
+    pub cursor: Option<String>,
+    #[param(inline)]
+    pub lang: Option<Language>,
+}
+
+/// Who gets a hotel.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TransferBody {
+    pub partner: String,
+}
+
+/// Owners manage an organisation's users and API keys; staff do everything else.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Rank {
+    Owner,
+    Staff,
+}
+
+/// A user of your organisation.
+#[derive(Serialize, ToSchema)]
+pub struct MemberView {
+    #[schema(example = "usr_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// The user's e-mail address.
+    pub email: String,
+    pub name: Option<String>,
+    /// The role within the organisation.
+    pub role: Rank,
+}
+
+/// Whom to invite.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct InvitationBody {
+    /// Where the invitation goes.
+    pub email: String,
+    /// The role within the organisation.
+    pub role: Rank,
+    /// The language of the mail. Default: that of this request.
+    pub language: Option<Language>,
+}
+
+/// An open invitation. Its token is only in the mail.
+#[derive(Serialize, ToSchema)]
+pub struct InvitationView {
+    #[schema(example = "inv_06f2k9d0c5xk7v8zq1m3n4p5r6")]
+    pub id: String,
+    /// Where it went.
+    pub email: String,
+    /// The role within the organisation.
+    pub role: Rank,
+    pub expires_at: String,
+}
+
+/// Who accepts an invitation.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AcceptBody {
+    /// For a new account, its password. For an existing one, its password, unless you are signed in.
+    pub password: Option<String>,
+    /// Your name, for a new account.
+    pub name: Option<String>,
+}
+
+/// An invalid id is unknown.
+pub fn partner_id(text: &str) -> Result<PartnerId, Problem> {
+    text.parse().map_err(|_| Problem::not_found("partner").of_request())
+}
+
+impl PartnerBody {
+    pub fn check(&self) -> Result<String, Problem> {
+        Check::one(|check| check_line("/name", &self.name, 1..=NAME_GRAPHEMES_MAX, check))
+    }
+}
+
+impl InvitationBody {
+    /// `spoken` is the language of the request.
+    pub fn check(&self, spoken: Language) -> Result<Invitee, Problem> {
+        let email = Check::one(|check| check_new("/email", &self.email, check))?;
+        let rank = match self.role {
+            Rank::Owner => StoredRank::Owner,
+            Rank::Staff => StoredRank::Staff,
+        };
+        Ok(Invitee { email, language: self.language.unwrap_or(spoken).into(), rank })
+    }
+}
+
+impl From<StoredRank> for Rank {
+    fn from(rank: StoredRank) -> Self {
+        match rank {
+            StoredRank::Owner => Self::Owner,
+            StoredRank::Staff => Self::Staff,
+        }
+    }
+}
+
+impl From<Status> for PartnerStatus {
+    fn from(status: Status) -> Self {
+        match status {
+            Status::Pending => Self::Pending,
+            Status::Approved => Self::Approved,
+            Status::Suspended => Self::Suspended,
+        }
+    }
+}
+
+impl InvitationView {
+    pub fn of((id, expires_ms): (InvitationId, LogTimeMs), invitee: Invitee) -> Self {
+        let (email, role) = (invitee.email, invitee.rank.into());
+        Self { id: id.to_string(), email, role, expires_at: instant::utc(expires_ms) }
+    }
+}
+
+/// The status of an organisation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Status {
+    Pending,
+    Approved,
+    Suspended,
+}
+
+impl Status {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Pending => "pending",
+            Self::Approved => "approved",
+            Self::Suspended => "suspended",
+        }
+    }
+}
+
+/// Owners manage an organisation's users and API keys; staff do everything else.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum StoredRank {
+    Owner,
+    Staff,
+}
+
+/// Who is invited.
+#[derive(Clone, Encode, Decode)]
+pub struct Invitee {
+    pub email: String,
+    pub language: StoredLanguage,
+    pub rank: StoredRank,
+}
+
+impl Invitee {
+    /// What makes two requests the same; a retry may be in another language.
+    pub fn meaning(&self) -> impl Encode + use<> {
+        (self.email.clone(), self.rank)
+    }
+}

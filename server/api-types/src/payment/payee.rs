@@ -1,0 +1,45 @@
+//! Who is paid by PromptPay.
+
+use std::str::FromStr;
+
+use holdfast_engine::codec::{Decode, Encode};
+
+/// Its name in requests.
+pub const PROMPTPAY: &str = "promptpay";
+
+/// A Thai mobile number in E.164, such as `+66812345678`, or a tax id of 13 digits.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Payee(String);
+
+/// The text is neither. Nothing is cleaned or guessed: money would go to somebody else.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct InvalidPayee;
+
+impl FromStr for Payee {
+    type Err = InvalidPayee;
+
+    fn from_str(text: &str) -> Result<Self, InvalidPayee> {
+        let digits = text.strip_prefix('+').unwrap_or(text).chars().map(|it| it.to_digit(10));
+        let digits: Vec<u32> = digits.collect::<Option<_>>().ok_or(InvalidPayee)?;
+        let is_valid = match (text.starts_with('+'), &digits[..]) {
+            (true, [6, 6, 6 | 8 | 9, rest @ ..]) => rest.len() == 8,
+            (false, [first @ .., last]) if first.len() == 12 => {
+                let sum: u32 = first.iter().zip((2..=13).rev()).map(|(it, by)| it * by).sum();
+                (11 - sum % 11) % 10 == *last
+            }
+            _ => false,
+        };
+        if is_valid { Ok(Self(text.to_owned())) } else { Err(InvalidPayee) }
+    }
+}
+
+impl Payee {
+    /// A number that cannot be given to anybody, so that no bank takes its code. For the demo.
+    pub fn nobody() -> Self {
+        Self("+66000000000".to_owned())
+    }
+
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}

@@ -1,0 +1,61 @@
+//! Creates a hold.
+
+use axum::extract::State;
+use holdfast_api_types::hold::{HoldBody, HoldView, Names};
+use holdfast_api_types::message;
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::shown::Shown;
+use holdfast_engine::Code;
+use holdfast_http::auth::AnyPrincipal;
+use holdfast_http::body::Json;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::holds::Held;
+use http::StatusCode;
+
+/// Hold rooms
+///
+/// Holds all lines on all nights, or nothing. The hold guarantees its price. Partners and admins
+/// may hold rooms in their hotels on behalf of guests.
+#[utoipa::path(post, path = "/v1/holds", tag = "guests", request_body = HoldBody,
+    params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
+    responses((status = 201, body = HoldView),
+        (status = 409, description = "`inventory.insufficient` lists every night with too few rooms, \
+            and is checked again on each attempt (an earlier attempt without an answer may still succeed); \
+            refusals with `blockers` list the `nearest` stays that can be booked; \
+            `price.changed` has the new quote", body = Document),
+        (status = 429, description = "`hold.quota_exceeded`; `cap` says which limit was reached \
+            (`holds`, `rooms`, `room_nights`, `cell_share`) and `limit` how much is allowed; for \
+            `cell_share`, `blockers` lists every night", body = Document),
+        (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    key: IdempotencyKey,
+    Json(body): Json<HoldBody>,
+) -> Result<Reply, Problem> {
+    let draft = body.check()?;
+    let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
+    let held = state.on_behalf_of(&principal).hold(&draft, idempotency).await;
+    let held = held.map_err(|error| not_final(error.into()).of_stay(&draft))?;
+    let Held { terms, expires_ms } = &held.made;
+    let hotel = state.app.hotel_of(terms)?;
+    let mut view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));
+    view.balance_due_on = state.app.balance_due_on(&hotel, terms)?.map(Shown);
+    let place = format!("/v1/holds/{}", terms.id);
+    Ok(Reply::new(StatusCode::CREATED, &view).location(&place).done(&held))
+}
+
+/// Availability is checked again on each attempt, and an earlier attempt may still be in flight.
+fn not_final(mut problem: Problem) -> Problem {
+    if problem.code == Code::InventoryInsufficient.name() {
+        let detail = message!(
+            "{@refusal} If an earlier attempt with this key got no answer, it may still succeed; \
+             send it again to get its outcome.",
+            refusal = problem.message
+        );
+        problem.set_detail(detail);
+    }
+    problem
+}

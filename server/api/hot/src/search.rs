@@ -1,0 +1,37 @@
+//! Search: the engine scans the area once, and one page of the result is formatted.
+
+use axum::extract::{Request, State};
+use holdfast_api_types::found::{SearchPage, Wording};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::search::SearchParams;
+use holdfast_http::auth::MaybePrincipal;
+use holdfast_http::caching::Keep;
+use holdfast_http::query::Query;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::search::view::rates_of_cursor;
+use holdfast_marketplace::search::view::search_page;
+
+/// Search hotels
+///
+/// Every live hotel in the area with rooms for the stay, and its cheapest offer. Prices and
+/// availability are those at the time of the search and may have changed when you create a hold.
+///
+/// Prices in different currencies are compared by the reference rate that each offer names.
+#[utoipa::path(get, path = "/v1/search", tag = "guests", params(SearchParams),
+    security((), ("bearer" = [])),
+    responses((status = 200, body = SearchPage<'static>), (status = "default", body = Document)))]
+pub async fn search(
+    State(state): State<AppState>,
+    MaybePrincipal(principal): MaybePrincipal,
+    Query(params): Query<SearchParams>,
+    request: Request,
+) -> Result<Reply, Problem> {
+    let mut asked = params.check()?;
+    asked.rates = rates_of_cursor(&params, &state.app)?;
+    let found = state.app.search(principal.as_deref(), &asked)?;
+    let language = Language::choose(params.lang, request.headers());
+    let page = search_page(&params, &asked, &found, Wording { language, cards: &state.cards });
+    Ok(Reply::ok(&page).language(language).by_caller().kept(Keep::Reader))
+}

@@ -1,0 +1,152 @@
+//! The doors, grouped by resource. Each reads a request, calls the application, and formats the
+//! reply.
+//!
+//! A door's extractor decides who may use it. **Invariant:** something that the caller may not see
+//! gets the same answer as something that does not exist.
+
+pub mod accounts;
+pub mod api_keys;
+pub mod audit;
+pub mod availability;
+pub mod blocks;
+pub mod bookings;
+pub mod calendar;
+pub mod destinations;
+pub mod events;
+pub mod explain;
+pub mod fx;
+pub mod holds;
+pub mod hotels;
+pub mod imports;
+pub mod inventory;
+pub mod jwks;
+pub mod mail;
+pub mod moderation;
+pub mod offers;
+pub mod overview;
+pub mod partners;
+pub mod payments;
+pub mod photos;
+pub mod privacy;
+pub mod promos;
+pub mod rate_plans;
+pub mod receipts;
+pub mod reports;
+pub mod room_types;
+pub mod saved_searches;
+pub mod sessions;
+pub mod states;
+pub mod taxes;
+pub mod teams;
+pub mod waitlist;
+pub mod webhooks;
+
+use holdfast_api_hot;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::Done;
+use http::StatusCode;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// An empty body; it may be left out.
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Empty {}
+
+/// Something with a version that partners create and change: what its door shows, and where.
+pub struct Resource<V> {
+    pub view: V,
+    pub version: u32,
+    pub place: String,
+}
+
+impl<V: Serialize> Resource<V> {
+    pub fn read(&self) -> Reply {
+        Reply::ok(&self.view).etag(self.version)
+    }
+
+    /// The reply to the command that created it.
+    pub fn created<T>(&self, done: &Done<T>) -> Reply {
+        let reply = Reply::new(StatusCode::CREATED, &self.view).etag(self.version);
+        reply.done(done).location(&self.place)
+    }
+
+    /// The reply to a command that changed or removed it.
+    pub fn changed<T>(&self, done: &Done<T>) -> Reply {
+        self.read().done(done)
+    }
+}
+
+/// Operations of guests, partners and admins, in this order, which the API description keeps.
+pub fn router() -> OpenApiRouter<AppState> {
+    guests().merge(partners()).merge(admins()).merge(audit::router())
+}
+
+fn guests() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(destinations::suggest))
+        .routes(routes!(holdfast_api_hot::search::search))
+        .routes(routes!(saved_searches::create, saved_searches::list))
+        .routes(routes!(saved_searches::delete))
+        .routes(routes!(offers::read))
+        .routes(routes!(calendar::read))
+        .routes(routes!(explain::read))
+        .routes(routes!(availability::follow))
+        .routes(routes!(states::list))
+        .routes(routes!(holdfast_api_hot::holds::create))
+        .routes(routes!(holds::read, holds::release))
+        .routes(routes!(holds::extend))
+        .routes(routes!(waitlist::join))
+        .routes(routes!(waitlist::read, waitlist::leave))
+        .routes(routes!(holdfast_api_hot::bookings::create, bookings::list))
+        .routes(routes!(bookings::read, bookings::change::change, bookings::cancel::cancel))
+}
+
+fn partners() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(hotels::create, hotels::list))
+        .routes(routes!(hotels::read, hotels::change))
+        .routes(routes!(hotels::submit))
+        .routes(routes!(room_types::create, room_types::list))
+        .routes(routes!(room_types::read, room_types::change, room_types::remove))
+        .routes(routes!(rate_plans::create, rate_plans::list))
+        .routes(routes!(rate_plans::read, rate_plans::change, rate_plans::remove))
+        .routes(routes!(photos::create, photos::list))
+        .routes(routes!(photos::read, photos::change, photos::delete))
+        .routes(routes!(inventory::read))
+        .routes(routes!(calendar::edit))
+        .routes(routes!(calendar::undo))
+        .merge(imports::router())
+        .routes(routes!(bookings::of_hotel::list))
+        .routes(routes!(reports::daily))
+        .routes(routes!(reports::pace))
+        .routes(routes!(reports::summary))
+        .routes(routes!(blocks::create, blocks::list))
+        .routes(routes!(blocks::read, blocks::change, blocks::release))
+        .routes(routes!(promos::create, promos::list))
+        .routes(routes!(promos::read, promos::change, promos::remove))
+        .routes(routes!(bookings::desk::check_in))
+        .routes(routes!(bookings::desk::check_out))
+        .routes(routes!(bookings::desk::no_show))
+        .merge(payments::router())
+        .merge(receipts::router())
+        .routes(routes!(events::list))
+        .merge(webhooks::router())
+}
+
+fn admins() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(overview::read))
+        .routes(routes!(hotels::approval::list))
+        .routes(routes!(hotels::approval::approve))
+        .routes(routes!(hotels::approval::suspend))
+        .routes(routes!(hotels::approval::transfer))
+        .merge(moderation::router())
+        .routes(routes!(taxes::read, taxes::set))
+        .routes(routes!(fx::read, fx::set))
+        .routes(routes!(mail::list))
+        .routes(routes!(mail::retry))
+}

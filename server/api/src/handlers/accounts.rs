@@ -1,0 +1,190 @@
+//! Accounts: profile, password, verification of the address, and the admins' list.
+
+use axum::extract::State;
+use holdfast_api_types::account::{
+    ForgotBody, Password, PasswordBody, ProfileBody, ResetBody, UnsubscribeBody, UserFilter,
+    UserView, UsersQuery, VerifyBody, check_email, check_password,
+};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::page::{Page, Paging, encode_cursor};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_http::arrival::ClientNetwork;
+use holdfast_http::auth::{Admin, AnyPrincipal};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::etag::IfMatch;
+use holdfast_http::query::Query;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::accounts::users::Account;
+use holdfast_marketplace::accounts::views::user_view;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(read, change, super::privacy::erase))
+        .routes(routes!(super::privacy::export))
+        .routes(routes!(change_password))
+        .routes(routes!(forgot))
+        .routes(routes!(reset))
+        .routes(routes!(verify))
+        .routes(routes!(unsubscribe))
+        .routes(routes!(resend))
+        .routes(routes!(list))
+}
+
+/// Read your profile
+///
+/// Only users who signed in here have one.
+#[utoipa::path(get, path = "/v1/me", tag = "identity", security(("bearer" = [])),
+    responses((status = 200, body = UserView), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+) -> Result<Reply, Problem> {
+    Ok(shown(&state.accounts.account(caller.user)?))
+}
+
+/// Change your profile
+///
+/// Your name, or the language of your mails.
+#[utoipa::path(patch, path = "/v1/me", tag = "identity", request_body = ProfileBody,
+    params(("If-Match" = String, Header)), security(("bearer" = [])),
+    responses((status = 200, body = UserView), (status = "default", body = Document)))]
+pub async fn change(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+    IfMatch(version): IfMatch,
+    Json(body): Json<ProfileBody>,
+) -> Result<Reply, Problem> {
+    let done = state.accounts.change_profile(&caller, version, body.check()?).await?;
+    Ok(shown(&done.made).done(&done))
+}
+
+/// Change your password
+///
+/// Ends your other sessions.
+#[utoipa::path(post, path = "/v1/auth/password/change", tag = "identity",
+    request_body = PasswordBody, security(("bearer" = [])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn change_password(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+    ClientNetwork(from): ClientNetwork,
+    Json(body): Json<PasswordBody>,
+) -> Result<Reply, Problem> {
+    let old = Password::new(&body.old);
+    let new = Check::one(|check| check_password("/new", &body.new, check))?;
+    Ok(Reply::no_content(&state.accounts.change_password(&caller, [&old, &new], from).await?))
+}
+
+/// Ask for a new password
+///
+/// Mails a token that is valid for an hour. The reply is the same whether or not the address has an
+/// account.
+#[utoipa::path(post, path = "/v1/auth/password/forgot", tag = "identity",
+    request_body = ForgotBody,
+    responses((status = 202, body = Empty), (status = "default", body = Document)))]
+pub async fn forgot(
+    State(state): State<AppState>,
+    ClientNetwork(from): ClientNetwork,
+    Json(body): Json<ForgotBody>,
+) -> Result<Reply, Problem> {
+    let email = Check::one(|check| check_email(&body.email, check))?;
+    state.accounts.forgot_password(&email, from).await?;
+    Ok(Reply::new(StatusCode::ACCEPTED, &Empty {}))
+}
+
+/// Reset a forgotten password
+///
+/// Ends all sessions and lifts a lock-out. The token works once.
+#[utoipa::path(post, path = "/v1/auth/password/reset", tag = "identity",
+    request_body = ResetBody,
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn reset(
+    State(state): State<AppState>,
+    ClientNetwork(from): ClientNetwork,
+    Json(body): Json<ResetBody>,
+) -> Result<Reply, Problem> {
+    let password = Check::one(|check| check_password("/password", &body.password, check))?;
+    Ok(Reply::no_content(&state.accounts.reset_password(&body.token, &password, from).await?))
+}
+
+/// Verify your address
+///
+/// The token works once.
+#[utoipa::path(post, path = "/v1/auth/email/verify", tag = "identity", request_body = VerifyBody,
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn verify(
+    State(state): State<AppState>,
+    Json(body): Json<VerifyBody>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.verify_email(&body.token).await?))
+}
+
+/// Stop the mails about prices
+///
+/// Turns `notify` off in all saved searches of the user who got the token, and keeps the searches.
+/// The token does not expire, and can be used again.
+#[utoipa::path(post, path = "/v1/auth/email/unsubscribe", tag = "identity",
+    request_body = UnsubscribeBody,
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn unsubscribe(
+    State(state): State<AppState>,
+    Json(body): Json<UnsubscribeBody>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.unsubscribe(&body.token).await?))
+}
+
+/// Ask for another verification mail
+///
+/// Does nothing if your address is verified.
+#[utoipa::path(post, path = "/v1/auth/email/resend", tag = "identity",
+    request_body = Option<Empty>, security(("bearer" = [])),
+    responses((status = 202, body = Empty), (status = "default", body = Document)))]
+pub async fn resend(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    state.accounts.resend_verification(caller.user).await?;
+    Ok(Reply::new(StatusCode::ACCEPTED, &Empty {}))
+}
+
+/// List users
+///
+/// Oldest first. With `role`, a page can be short although more follow.
+#[utoipa::path(get, path = "/v1/admin/users", tag = "admins", params(UsersQuery),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = Page<UserView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    _: Admin,
+    Query(query): Query<UsersQuery>,
+) -> Result<Reply, Problem> {
+    listed(&state, query)
+}
+
+/// A page of users, for admins and operators.
+pub fn listed(state: &AppState, query: UsersQuery) -> Result<Reply, Problem> {
+    let filter = query.check()?;
+    let paging = Paging { limit: query.limit, cursor: query.cursor, lang: query.lang };
+    Ok(Reply::ok(&page(state, &filter, &paging)?.map(|account| user_view(&account))))
+}
+
+pub fn page(
+    state: &AppState,
+    filter: &UserFilter,
+    paging: &Paging,
+) -> Result<Page<Account>, Problem> {
+    let (after, most) = paging.by_id()?;
+    let (items, last) = state.accounts.accounts(filter, after, most)?;
+    Ok(Page { items, next_cursor: last.map(|id| encode_cursor(&id.to_be_bytes())) })
+}
+
+pub fn shown(account: &Account) -> Reply {
+    Reply::ok(&user_view(account)).etag(account.user.version)
+}

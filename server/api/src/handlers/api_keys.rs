@@ -1,0 +1,80 @@
+//! The API keys of an organisation: create, list, revoke.
+
+use axum::extract::State;
+use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
+use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::{ApiKeyId, PartnerId};
+use holdfast_http::auth::Partner;
+use holdfast_http::body::Json;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::accounts::views::api_key_view;
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke))
+}
+
+/// Create an API key
+///
+/// For owners. Store `key` now: it is not shown again. Send it as `Authorization: Bearer hfk_…`.
+#[utoipa::path(post, path = "/v1/partner/api-keys", tag = "organisations",
+    request_body = ApiKeyBody, params(("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"])),
+    responses((status = 201, body = ApiKeyView), (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    partner: Partner,
+    key: IdempotencyKey,
+    Json(body): Json<ApiKeyBody>,
+) -> Result<Reply, Problem> {
+    let draft = body.check()?;
+    let key = key.bind(state.sealer(), &partner.principal, &draft);
+    let done = state.accounts.add_api_key(&partner.principal, &draft, key).await?;
+    let (stored, key) = done.made.clone();
+    Ok(Reply::new(StatusCode::CREATED, &ApiKeyView { key, ..api_key_view(stored) }).done(&done))
+}
+
+/// List API keys
+///
+/// For owners. Oldest first, expired ones included.
+#[utoipa::path(get, path = "/v1/partner/api-keys", tag = "organisations", params(Paging),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = Page<ApiKeyView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    partner: Partner,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    listed(&state, Some(partner.org), &paging)
+}
+
+/// Revoke an API key
+///
+/// For owners. Within a second, no node accepts it, not even in a bulk stream that is open.
+#[utoipa::path(delete, path = "/v1/partner/api-keys/{id}", tag = "organisations",
+    params(("id" = String, Path)), security(("bearer" = ["partner"])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn revoke(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<ApiKeyId>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.revoke_api_key(&partner.principal, id).await?))
+}
+
+/// A page of the keys of one organisation, or of all.
+pub fn listed(
+    state: &AppState,
+    partner: Option<PartnerId>,
+    paging: &Paging,
+) -> Result<Reply, Problem> {
+    let (after, most) = paging.by_id()?;
+    let keys = state.accounts.api_keys(partner, after, most + 1)?.into_iter();
+    Ok(Reply::ok(&cut(most, keys.map(|key| (key.id.0.to_be_bytes(), api_key_view(key))))))
+}

@@ -1,0 +1,95 @@
+//! The front desk: check-in, check-out, no-show.
+//!
+//! For hotel staff. The engine decides what each costs and which rooms it frees.
+
+use axum::extract::State;
+use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::cause::NoShowBody;
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::BookingId;
+use holdfast_http::auth::Manager;
+use holdfast_http::body::MaybeJson;
+use holdfast_http::etag::MaybeIfMatch;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::Id;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use http::StatusCode;
+
+use super::reply;
+use crate::handlers::Empty;
+
+/// Check a guest in
+///
+/// Possible from 00:00 on the check-in day until the check-out time on the check-out day.
+#[utoipa::path(post, path = "/v1/bookings/{id}/check-in", tag = "partners",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
+        ("If-Match" = Option<String>, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`booking.state`", body = Document),
+        (status = "default", body = Document)))]
+pub async fn check_in(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(booking): Id<BookingId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    let recorded = state.on_behalf_of(&caller).check_in(booking, version, key).await?;
+    reply(&state, StatusCode::OK, &recorded)
+}
+
+/// Check a guest out
+///
+/// An early check-out frees the remaining nights; the agreed price does not change.
+#[utoipa::path(post, path = "/v1/bookings/{id}/check-out", tag = "partners",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
+        ("If-Match" = Option<String>, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`booking.state`", body = Document),
+        (status = "default", body = Document)))]
+pub async fn check_out(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(booking): Id<BookingId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    let recorded = state.on_behalf_of(&caller).check_out(booking, version, key).await?;
+    reply(&state, StatusCode::OK, &recorded)
+}
+
+/// Report a no-show
+///
+/// Possible from 00:00 on the check-in day until 48 hours after 00:00 on the check-out day. The
+/// first night stays sold, and later ones are available again. The fee is that of cancelling at
+/// check-in time, unless you lower it; the reply contains the amounts to settle.
+#[utoipa::path(post, path = "/v1/bookings/{id}/no-show", tag = "partners",
+    request_body = Option<NoShowBody>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
+        ("If-Match" = Option<String>, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`booking.state`", body = Document),
+        (status = "default", body = Document)))]
+pub async fn no_show(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(booking): Id<BookingId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+    key: IdempotencyKey,
+    MaybeJson(body): MaybeJson<NoShowBody>,
+) -> Result<Reply, Problem> {
+    let cause = body.unwrap_or_default().check()?;
+    let key = key.bind(state.sealer(), &caller, &cause);
+    let recorded = state.on_behalf_of(&caller).no_show(booking, version, &cause, key).await?;
+    reply(&state, StatusCode::OK, &recorded)
+}

@@ -1,0 +1,97 @@
+//! Holds: read, extend, release.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use holdfast_api_types::hold::{ExtendBody, HoldStatus, HoldView, Names};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::shown::Shown;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::{Hold, Status};
+use holdfast_engine::ids::HoldId;
+use holdfast_http::auth::AnyPrincipal;
+use holdfast_http::body::MaybeJson;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::Id;
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::Done;
+
+/// Read a hold
+///
+/// Returns its current status. A hold is expired as soon as its time is over, even if its rooms are
+/// not yet available again.
+#[utoipa::path(get, path = "/v1/holds/{id}", tag = "guests", params(("id" = String, Path)),
+    security(("bearer" = [])),
+    responses((status = 200, body = HoldView), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<HoldId>,
+) -> Result<Reply, Problem> {
+    let (hold, hotel) = state.on_behalf_of(&principal).visible_hold(Some(id))?;
+    Ok(Reply::ok(&view(&state, &hotel, &hold, hold.status_at(state.now_ms()))?))
+}
+
+/// A hold in this status.
+pub fn view(
+    state: &AppState,
+    hotel: &Hotel,
+    hold: &Hold,
+    status: Status,
+) -> Result<HoldView, Problem> {
+    let mut view = HoldView::of(hold, status, &Names::of(state.reader(), hotel, &hold.terms));
+    view.balance_due_on = state.app.balance_due_on(hotel, &hold.terms)?.map(Shown);
+    if state.app.awaits_transfer(status) {
+        view.status = HoldStatus::AwaitingPayment;
+    }
+    Ok(view)
+}
+
+/// Extend a hold
+///
+/// The hold lasts `ttl_s` seconds from now (default 900). It can be extended twice, up to 45
+/// minutes after its creation. If it already lasts that long, it is returned unchanged, and the
+/// request does not count as an extension.
+#[utoipa::path(post, path = "/v1/holds/{id}/extend", tag = "guests",
+    request_body = Option<ExtendBody>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = [])),
+    responses((status = 200, body = HoldView),
+        (status = 409, description = "`hold.extension_limit`, `hold.waitlist_waiting`",
+            body = Document),
+        (status = "default", body = Document)))]
+pub async fn extend(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<HoldId>,
+    key: IdempotencyKey,
+    MaybeJson(body): MaybeJson<ExtendBody>,
+) -> Result<Reply, Problem> {
+    let body = body.unwrap_or_default();
+    let ttl_s = body.check()?;
+    let key = key.bind(state.sealer(), &principal, &ttl_s);
+    changed(&state, &state.on_behalf_of(&principal).extend_hold(id, ttl_s, key).await?)
+}
+
+/// Release a hold
+///
+/// Its rooms are available immediately. Repeating the request returns the first answer.
+#[utoipa::path(delete, path = "/v1/holds/{id}", tag = "guests", params(("id" = String, Path)),
+    security(("bearer" = [])),
+    responses((status = 200, body = HoldView), (status = "default", body = Document)))]
+pub async fn release(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<HoldId>,
+) -> Result<Reply, Problem> {
+    changed(&state, &state.on_behalf_of(&principal).release_hold(id).await?)
+}
+
+/// The reply to a command whose outcome is a hold: the hold as it was then, so that retries get the
+/// same reply.
+fn changed(state: &AppState, done: &Done<Arc<Hold>>) -> Result<Reply, Problem> {
+    let hold: &Hold = &done.made;
+    let hotel = state.app.hotel_of(&hold.terms)?;
+    Ok(Reply::ok(&view(state, &hotel, hold, hold.status)?).done(done))
+}

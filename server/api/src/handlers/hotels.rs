@@ -1,0 +1,136 @@
+//! A partner's hotels: create, list, read, change, submit for approval.
+
+pub mod approval;
+mod page;
+
+use axum::extract::State;
+use holdfast_api_types::hotel::{HotelBody, HotelView, meaning_of};
+use holdfast_api_types::hotel_page::HotelPage;
+use holdfast_api_types::language::{Language, Spoken};
+use holdfast_api_types::page::{Page, Paging, of_positions};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::HotelId;
+use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::etag::IfMatch;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::catalogue::moderation::listing_change_view;
+use http::HeaderMap;
+
+use super::{Empty, Resource};
+
+/// A hotel with the ids of its room types, as partners and admins see it.
+pub fn view(state: &AppState, hotel: &Hotel) -> HotelView {
+    let reader = state.reader();
+    let ids = hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
+    let ids = ids.filter(|room_type| !room_type.removed);
+    let view = HotelView::of(hotel, ids.map(|room_type| room_type.id.to_string()).collect());
+    HotelView { change: state.app.change_of(hotel).map(listing_change_view), ..view }
+}
+
+fn resource(state: &AppState, hotel: &Hotel) -> Resource<HotelView> {
+    let place = format!("/v1/hotels/{}", hotel.id);
+    Resource { view: view(state, hotel), version: hotel.version, place }
+}
+
+/// Create a hotel
+///
+/// It starts as a draft. Add room types, rate plans, allotment and prices, then submit it.
+#[utoipa::path(post, path = "/v1/hotels", tag = "partners", request_body = HotelBody,
+    params(("Idempotency-Key" = String, Header)), security(("bearer" = ["partner"])),
+    responses((status = 201, body = HotelView), (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    partner: Partner,
+    key: IdempotencyKey,
+    Json(body): Json<HotelBody>,
+) -> Result<Reply, Problem> {
+    let draft = body.check()?;
+    let key = key.bind(state.sealer(), &partner.principal, &meaning_of(&draft));
+    let caller = state.on_behalf_of(&partner.principal);
+    let added = caller.add_hotel(partner.org, draft, key).await?;
+    Ok(resource(&state, &added.made).created(&added))
+}
+
+/// List your hotels
+///
+/// In every status, oldest first. Admins use `/v1/admin/hotels`.
+#[utoipa::path(get, path = "/v1/hotels", tag = "partners", params(Paging),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = Page<HotelView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    partner: Partner,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let reader = state.reader();
+    let own = reader.hotels_of(partner.org);
+    let walk = own.iter().filter_map(|ix| Some((ix.0, reader.hotel(*ix)?)));
+    let page = of_positions(&paging, walk)?;
+    let items = page.items.iter().map(|hotel| view(&state, hotel)).collect();
+    Ok(Reply::ok(&Page::<HotelView> { items, next_cursor: page.next_cursor }))
+}
+
+/// Read a hotel
+///
+/// Its partner and admins see it in every status, with an `ETag` for changes; everyone else sees
+/// the public page of a live hotel.
+#[utoipa::path(get, path = "/v1/hotels/{id}", tag = "partners",
+    params(("id" = String, Path), Spoken), security((), ("bearer" = [])),
+    responses((status = 200, body = HotelPage), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    MaybePrincipal(principal): MaybePrincipal,
+    Id(id): Id<HotelId>,
+    headers: HeaderMap,
+    Query(Spoken { lang }): Query<Spoken>,
+) -> Result<Reply, Problem> {
+    let language = Language::choose(lang, &headers);
+    page::of(&state, principal.as_deref(), id, language)
+}
+
+/// Change a hotel
+///
+/// Replaces all data that the partner sets; fields that are left out get their defaults. Once a
+/// hotel is approved, a partner's new name, description or place waits in `change` for an admin; the
+/// rest takes effect at once.
+#[utoipa::path(put, path = "/v1/hotels/{id}", tag = "partners", request_body = HotelBody,
+    params(("id" = String, Path), ("If-Match" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn change(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<HotelBody>,
+) -> Result<Reply, Problem> {
+    let caller = state.on_behalf_of(&principal);
+    let changed = caller.change_hotel(id, version, || body.check()).await?;
+    Ok(resource(&state, &changed.made).changed(&changed))
+}
+
+/// Submit a draft for approval
+///
+/// The hotel needs a room type with a rate plan, and must be in its province or near it. An admin
+/// then approves it and puts it on sale.
+#[utoipa::path(post, path = "/v1/hotels/{id}/submit", tag = "partners",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn submit(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &principal, &());
+    let submitted = state.on_behalf_of(&principal).submit_hotel(id, key).await?;
+    Ok(resource(&state, &submitted.made).changed(&submitted))
+}

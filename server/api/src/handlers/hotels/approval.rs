@@ -1,0 +1,129 @@
+//! Operations for admins: list hotels, approve, suspend, transfer.
+
+use axum::extract::State;
+use holdfast_api_types::hotel::{HotelView, Status};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::moderation::ApprovalBody;
+use holdfast_api_types::organisation::{TransferBody, partner_id};
+use holdfast_api_types::page::{self, Page, Paging};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::catalogue::HotelStatus;
+use holdfast_engine::ids::{HotelId, HotelIx};
+use holdfast_http::auth::Admin;
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use serde::Deserialize;
+
+use super::{resource, view};
+use crate::handlers::Empty;
+
+/// Which hotels to list.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Filter {
+    /// Only hotels with this status.
+    #[param(inline)]
+    status: Option<Status>,
+    /// Page size, 1 to 200. Default 50.
+    limit: Option<usize>,
+    /// `next_cursor` of the previous page.
+    cursor: Option<String>,
+    #[param(inline)]
+    lang: Option<Language>,
+}
+
+/// List hotels
+///
+/// All partners' hotels in every status, oldest first.
+#[utoipa::path(get, path = "/v1/admin/hotels", tag = "admins", params(Filter),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = Page<HotelView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    _: Admin,
+    Query(filter): Query<Filter>,
+) -> Result<Reply, Problem> {
+    listed(&state, &filter)
+}
+
+/// The same for a caller whose permission was checked.
+pub fn listed(state: &AppState, filter: &Filter) -> Result<Reply, Problem> {
+    let reader = state.reader();
+    let wanted = |status: HotelStatus| filter.status.is_none_or(|it| it == status.into());
+    let walk = (0..reader.hotels_count())
+        .filter_map(|at| Some((at, reader.hotel(HotelIx(at))?)))
+        .filter(|(_, hotel)| wanted(hotel.status));
+    let paging = Paging { limit: filter.limit, cursor: filter.cursor.clone(), lang: filter.lang };
+    let page = page::of_positions(&paging, walk)?;
+    let items = page.items.iter().map(|hotel| view(state, hotel)).collect();
+    Ok(Reply::ok(&Page::<HotelView> { items, next_cursor: page.next_cursor }))
+}
+
+/// Approve a hotel
+///
+/// Puts a pending or suspended hotel on sale. Its organisation must be approved.
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/approve", tag = "admins",
+    request_body = Option<ApprovalBody>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn approve(
+    State(state): State<AppState>,
+    Admin(principal): Admin,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    MaybeJson(body): MaybeJson<ApprovalBody>,
+) -> Result<Reply, Problem> {
+    let version = body.and_then(|body| body.version);
+    let key = key.bind(state.sealer(), &principal, &version);
+    let caller = state.on_behalf_of(&principal);
+    let approved = caller.set_hotel_status((id, version), HotelStatus::Live, Some(key)).await?;
+    Ok(resource(&state, &approved.made).changed(&approved))
+}
+
+/// Suspend a hotel
+///
+/// Takes the hotel off sale immediately; existing holds and bookings stay.
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/suspend", tag = "admins",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn suspend(
+    State(state): State<AppState>,
+    Admin(principal): Admin,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &principal, &());
+    let caller = state.on_behalf_of(&principal);
+    let suspended = caller.set_hotel_status((id, None), HotelStatus::Suspended, Some(key)).await?;
+    Ok(resource(&state, &suspended.made).changed(&suspended))
+}
+
+/// Transfer a hotel
+///
+/// Gives it to another approved organisation, with its rooms, prices and bookings. Promotions stay
+/// with the old one, and a change that waits is dropped.
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/transfer", tag = "admins",
+    request_body = TransferBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+pub async fn transfer(
+    State(state): State<AppState>,
+    Admin(principal): Admin,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    Json(body): Json<TransferBody>,
+) -> Result<Reply, Problem> {
+    let to = partner_id(&body.partner)?;
+    let key = key.bind(state.sealer(), &principal, &to);
+    let transferred = state.on_behalf_of(&principal).transfer_hotel(id, to, key).await?;
+    Ok(resource(&state, &transferred.made).changed(&transferred))
+}

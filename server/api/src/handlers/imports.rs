@@ -1,0 +1,172 @@
+//! Imports of files, and presigned uploads.
+//!
+//! A file is too large to be kept for a second decision, so these doors catch up with the leader
+//! before they decide. **Invariant:** a file is received in a task of its own, which ends in order
+//! even if the client disconnects.
+
+mod form;
+pub mod incoming;
+pub(super) mod uploads;
+
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::response::{IntoResponse, Response};
+use holdfast_api_hot::ari::options;
+use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::import::{Fault, ImportAccepted, ImportView, ObjectBody, Status};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::{HotelId, ImportId};
+use holdfast_http::auth::Manager;
+use holdfast_http::auth::extract::Lasting;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::language::{self, Requested};
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::imports::{Order, Reading};
+use holdfast_marketplace::{origin, waits};
+use http::{StatusCode, header};
+use serde::Deserialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use self::incoming::Incoming;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(create))
+        .routes(routes!(read))
+        .routes(routes!(report))
+        .routes(routes!(uploads::presign))
+        .routes(routes!(uploads::put))
+}
+
+/// Options of an import.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Params {
+    /// Change nothing; report what would change, night by night.
+    #[serde(default)]
+    dry_run: bool,
+    /// The currency of all prices. CSV with `price` needs it, or a column `currency`.
+    #[param(example = "THB")]
+    currency: Option<String>,
+    /// The order of CSV dates such as `01/04/2027`. By default, the file's other dates must show
+    /// it. A file that contradicts it is refused.
+    #[param(inline)]
+    dates: Option<DateOrder>,
+}
+
+/// An upload, or the lines themselves.
+#[derive(ToSchema)]
+#[serde(untagged)]
+#[expect(dead_code, reason = "only described")]
+enum ImportJson {
+    Object(ObjectBody),
+    Lines(Vec<ImportLine>),
+}
+
+/// The description fills it in from the stream's line.
+#[derive(ToSchema)]
+struct ImportLine {}
+
+/// A form with one file.
+#[derive(ToSchema)]
+#[expect(dead_code, reason = "only described")]
+struct ImportForm {
+    /// Its format is told by its `Content-Type`, or else by the ending of its name.
+    #[schema(format = Binary)]
+    file: String,
+}
+
+/// Import a file
+///
+/// The file has the lines of `POST /v1/ari` for this hotel, as CSV, a JSON array or NDJSON; `seq` is
+/// not needed. Send at most 256 MiB as the body (optionally with gzip or zstd) or in a form, or send
+/// `{"object": …}` to import an upload.
+///
+/// The reply comes when the file is stored safely. The import then goes on even if nodes fail, and
+/// applies each line once; a rejected line does not stop it. An organisation may have four files
+/// in progress, which are imported in the order of their arrival.
+#[utoipa::path(post, path = "/v1/hotels/{id}/inventory/import", tag = "ari",
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header), Params),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    request_body(content((ImportJson = "application/json"),
+        (ImportLine = "application/x-ndjson"), (ImportForm = "multipart/form-data"),
+        (String = "text/csv"))),
+    responses((status = 202, description = "Accepted.", body = ImportAccepted),
+        (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    (Id(hotel), key, Query(params)): (Id<HotelId>, IdempotencyKey, Query<Params>),
+    request: Request,
+) -> Result<Reply, Problem> {
+    let (language, permission) = (language::asked(&request), Lasting::of(&request)?);
+    let body = Incoming::of(request)?.while_permitted(permission, &state);
+    let currency = options::currency(params.currency.as_deref())?;
+    let reading = Reading::new(body.encoding(), currency, params.dates).ok_or(Fault::Encoding)?;
+    let done = detached(state.clone(), async move {
+        state.app.catch_up().await?;
+        let hotel = &state.on_behalf_of(&principal).own_hotel(hotel)?;
+        let key = &|meaning: &[u8]| key.bind(state.sealer(), &principal, &meaning);
+        let (principal, dry_run) = (&*principal, params.dry_run);
+        let order = Order { principal, hotel, reading, dry_run, language, key };
+        state.imports.accept(order, body.source().await?).await
+    });
+    let done = done.await?;
+    let accepted = ImportAccepted { id: done.made.to_string(), status: Status::Pending };
+    let place = format!("/v1/imports/{}", accepted.id);
+    Ok(Reply::new(StatusCode::ACCEPTED, &accepted).done(&done).location(&place))
+}
+
+/// Read an import
+///
+/// Its status, progress, counts and first hundred errors. It is kept for up to a week after its end.
+#[utoipa::path(get, path = "/v1/imports/{id}", tag = "ari", params(("id" = String, Path)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = ImportView), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<ImportId>,
+    Requested(language): Requested,
+) -> Result<Reply, Problem> {
+    let view = state.imports.view(&principal, id).await?;
+    Ok(Reply::ok(&view.in_language(language)).language(language))
+}
+
+/// Download the report of an import
+///
+/// CSV for a spreadsheet, in the language of the request that began the import: up to 10,000
+/// rejected lines and, after a dry run, each value that would change, up to 32 MiB.
+#[utoipa::path(get, path = "/v1/imports/{id}/report", tag = "ari", params(("id" = String, Path)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = String, content_type = "text/csv"),
+        (status = "default", body = Document)))]
+pub async fn report(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<ImportId>,
+) -> Result<Response, Problem> {
+    let imports = state.imports.clone();
+    let found = detached(state, async move { imports.report(&principal, id).await });
+    let (bytes, pieces) = found.await?;
+    let headers = [
+        (header::CONTENT_TYPE, "text/csv;charset=utf-8".to_owned()),
+        (header::CONTENT_LENGTH, bytes.to_string()),
+        (header::CONTENT_DISPOSITION, format!("attachment;filename={id}.csv")),
+    ];
+    Ok((headers, Body::from_stream(pieces)).into_response())
+}
+
+/// Does long work away from the door's thread, without occupying a place.
+async fn detached<T: Send + 'static>(
+    state: AppState,
+    work: impl Future<Output = Result<T, Problem>> + Send + 'static,
+) -> Result<T, Problem> {
+    let task = state.shared_runtime.spawn(origin::inherit(work));
+    waits::outside(task).await.map_err(|_| Problem::internal())?
+}

@@ -1,0 +1,85 @@
+//! Operations for admins on the changes that partners propose for their hotels.
+
+use axum::extract::State;
+use holdfast_api_types::moderation::{ListingChange, ReturnBody, Verdict};
+use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::ChangeId;
+use holdfast_http::auth::{Admin, Principal};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::catalogue::moderation::listing_change_view;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(list)).routes(routes!(approve)).routes(routes!(send_back))
+}
+
+/// List changes that wait
+///
+/// New names, texts and places of approved hotels, each beside the current ones; oldest first.
+#[utoipa::path(get, path = "/v1/admin/changes", tag = "admins", params(Paging),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = Page<ListingChange>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    _: Admin,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let (after, most) = paging.by_id()?;
+    let waiting = state.app.changes_waiting(after).map(|it| (it.id.0.to_be_bytes(), it));
+    Ok(Reply::ok(&cut(most, waiting).map(listing_change_view)))
+}
+
+/// Approve a change
+///
+/// Guests see it at once. If the partner has replaced it meanwhile, it is not found.
+#[utoipa::path(post, path = "/v1/admin/changes/{id}/approve", tag = "admins",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = ListingChange), (status = "default", body = Document)))]
+pub async fn approve(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<ChangeId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    decide(&state, &caller, (id, Verdict::Approved), &key).await
+}
+
+/// Return a change
+///
+/// The hotel stays as it is. Its partner reads the reason in the hotel's `change`.
+#[utoipa::path(post, path = "/v1/admin/changes/{id}/return", tag = "admins",
+    request_body = ReturnBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = ListingChange), (status = "default", body = Document)))]
+pub async fn send_back(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<ChangeId>,
+    key: IdempotencyKey,
+    Json(body): Json<ReturnBody>,
+) -> Result<Reply, Problem> {
+    decide(&state, &caller, (id, body.check()?), &key).await
+}
+
+async fn decide(
+    state: &AppState,
+    caller: &Principal,
+    (id, verdict): (ChangeId, Verdict),
+    key: &IdempotencyKey,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), caller, &verdict);
+    let done = state.on_behalf_of(caller).moderate(id, verdict, key).await?;
+    Ok(Reply::ok(&listing_change_view(done.made.clone())).done(&done))
+}

@@ -1,0 +1,126 @@
+//! Partner organisations: founding one, and what admins decide about them.
+
+use axum::extract::State;
+use holdfast_api_types::organisation::{PartnerBody, PartnerView, PartnersQuery};
+use holdfast_api_types::page::{Page, Paging, of_ids};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::PartnerId;
+use holdfast_http::auth::{Admin, Guest, Partner};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::Done;
+use holdfast_marketplace::catalogue::partners::{Organisation, partner_view};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(found, read))
+        .routes(routes!(list))
+        .routes(routes!(approve))
+        .routes(routes!(suspend))
+}
+
+/// Found an organisation
+///
+/// You become its owner: refresh your tokens to act for it. It can prepare hotels at once, and sell
+/// once an admin has approved it.
+#[utoipa::path(post, path = "/v1/partner", tag = "organisations", request_body = PartnerBody,
+    params(("Idempotency-Key" = String, Header)), security(("bearer" = ["guest"])),
+    responses((status = 201, body = PartnerView), (status = "default", body = Document)))]
+pub async fn found(
+    State(state): State<AppState>,
+    Guest(caller): Guest,
+    key: IdempotencyKey,
+    Json(body): Json<PartnerBody>,
+) -> Result<Reply, Problem> {
+    let name = body.check()?;
+    let key = key.bind(state.sealer(), &caller, &name);
+    let done = state.accounts.found(&caller, &name, key).await?;
+    Ok(Reply::new(StatusCode::CREATED, &partner_view(&done.made)).done(&done))
+}
+
+/// Read your organisation
+///
+/// That of a token from the command line or an external issuer exists from its first hotel,
+/// invitation or API key on.
+#[utoipa::path(get, path = "/v1/partner", tag = "organisations",
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+pub async fn read(State(state): State<AppState>, partner: Partner) -> Result<Reply, Problem> {
+    Ok(Reply::ok(&partner_view(&state.app.organisation(partner.org)?)))
+}
+
+/// List organisations
+///
+/// By id. `/v1/admin/users` shows who belongs to one.
+#[utoipa::path(get, path = "/v1/admin/partners", tag = "admins", params(PartnersQuery),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = Page<PartnerView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    _: Admin,
+    Query(query): Query<PartnersQuery>,
+) -> Result<Reply, Problem> {
+    listed(&state, query)
+}
+
+/// Approve an organisation
+///
+/// Its hotels can then be approved. After a suspension, those that it took off sale go on sale
+/// again.
+#[utoipa::path(post, path = "/v1/admin/partners/{id}/approve", tag = "admins",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+pub async fn approve(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<PartnerId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    Ok(decided(&state.on_behalf_of(&caller).approve_partner(id, Some(key)).await?))
+}
+
+/// Suspend an organisation
+///
+/// Takes all its hotels off sale. It can still read, and serve existing bookings.
+#[utoipa::path(post, path = "/v1/admin/partners/{id}/suspend", tag = "admins",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+pub async fn suspend(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<PartnerId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    Ok(decided(&state.on_behalf_of(&caller).suspend_partner(id, Some(key)).await?))
+}
+
+/// A page of organisations, for admins and operators.
+pub fn listed(state: &AppState, query: PartnersQuery) -> Result<Reply, Problem> {
+    let PartnersQuery { status, limit, cursor, lang } = query;
+    let app = &state.app;
+    let wanted = |id: &PartnerId| status.is_none_or(|it| it == app.partner_status(*id).into());
+    let ids = state.reader().partners().filter(wanted).map(|id| (id.0, id));
+    let Page { items, next_cursor } = of_ids(&Paging { limit, cursor, lang }, ids)?;
+    let found = items.into_iter().filter_map(|id| app.organisation(id).ok());
+    Ok(Reply::ok(&Page { items: found.map(|it| partner_view(&it)).collect(), next_cursor }))
+}
+
+pub fn decided(done: &Done<Organisation>) -> Reply {
+    Reply::ok(&partner_view(&done.made)).done(done)
+}

@@ -1,0 +1,252 @@
+//! Payments: providers' webhooks, what hotels report about money, and their settings.
+
+pub mod corrections;
+
+use axum::extract::{Path, Request, State};
+use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::payment::{AmountBody, OpenPayment, PaymentSettings, PaymentSettingsView};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::{BookingId, HotelId};
+use holdfast_engine::money::Amount;
+use holdfast_http::auth::{Admin, Manager, Principal};
+use holdfast_http::body::{self, Json, MaybeJson};
+use holdfast_http::etag::IfMatch;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::payments::by_hand::Open;
+use holdfast_marketplace::payments::provider_webhooks::{Error, Signed};
+use holdfast_marketplace::payments::view::{open_payment_view, payment_settings_view};
+use holdfast_marketplace::{Done, clock};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::Empty;
+use super::bookings::as_it_is;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(confirm))
+        .routes(routes!(received))
+        .routes(routes!(refunded))
+        .routes(routes!(corrections::refund))
+        .routes(routes!(corrections::write_off))
+        .routes(routes!(corrections::reverse))
+        .routes(routes!(of_hotel))
+        .routes(routes!(settings, set_settings))
+        .routes(routes!(refunds))
+        .routes(routes!(webhook))
+}
+
+/// Confirm a PromptPay transfer
+///
+/// Says that the amount of the code has arrived, which makes the booking. After the window, it is
+/// made at the same price if its rooms are free; otherwise the reply has the payment as `to_refund`.
+/// A transfer that is known already changes nothing.
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/confirm", tag = "partners",
+    request_body = Option<Empty>,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`booking.state`: it has no code", body = Document),
+        (status = "default", body = Document)))]
+pub async fn confirm(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<BookingId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    let done = state.on_behalf_of(&caller).confirm_transfer(id, key).await?;
+    reply(&state, &caller, id, &done).await
+}
+
+/// Record a payment at the hotel
+///
+/// The guest has paid outside any provider: what is due after a change or a declined charge, a fee,
+/// or a scheduled balance ahead of its date. The card is then not charged for it.
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/received", tag = "partners",
+    request_body = AmountBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`booking.state`: the provider is being asked, or it is archived",
+            body = Document),
+        (status = "default", body = Document)))]
+pub async fn received(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<BookingId>,
+    key: IdempotencyKey,
+    Json(body): Json<AmountBody>,
+) -> Result<Reply, Problem> {
+    let amount = body.check()?;
+    let key = key.bind(state.sealer(), &caller, &amount.meaning());
+    let done = state.on_behalf_of(&caller).record_received(id, &amount, key).await?;
+    reply(&state, &caller, id, &done).await
+}
+
+/// Record a refund by hand
+///
+/// The hotel has returned all or a part of `payment.to_refund`.
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/refunded", tag = "partners",
+    request_body = AmountBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+pub async fn refunded(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<BookingId>,
+    key: IdempotencyKey,
+    Json(body): Json<AmountBody>,
+) -> Result<Reply, Problem> {
+    let amount = body.check()?;
+    let key = key.bind(state.sealer(), &caller, &amount.meaning());
+    let done = state.on_behalf_of(&caller).record_refunded(id, &amount, key).await?;
+    reply(&state, &caller, id, &done).await
+}
+
+async fn reply(
+    state: &AppState,
+    caller: &Principal,
+    id: BookingId,
+    done: &Done<()>,
+) -> Result<Reply, Problem> {
+    Ok(as_it_is(state, caller, id).await?.done(done))
+}
+
+/// List a hotel's open payments
+///
+/// PromptPay codes that are not paid, until a week after their window, money that has to be refunded
+/// by hand, and money that guests owe and no card will pay. In no particular order.
+#[utoipa::path(get, path = "/v1/hotels/{id}/payments", tag = "partners",
+    params(("id" = String, Path), Paging),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = Page<OpenPayment>), (status = "default", body = Document)))]
+pub async fn of_hotel(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<HotelId>,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let (hotel, (after, most)) = (state.on_behalf_of(&caller).own_hotel(id)?, paging.by_id()?);
+    Ok(page(&state, most, state.app.open_payments(hotel.ix, after)))
+}
+
+/// List what has to be refunded by hand
+///
+/// Of all hotels, hotel by hotel.
+#[utoipa::path(get, path = "/v1/admin/refunds", tag = "admins", params(Paging),
+    security(("bearer" = ["admin"])),
+    responses((status = 200, body = Page<OpenPayment>), (status = "default", body = Document)))]
+pub async fn refunds(
+    State(state): State<AppState>,
+    _: Admin,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let ((after, most), node) = (paging.by_id()?, state.clone());
+    let list = async move {
+        let all = node.app.rows::<Open>(after);
+        Ok(page(&node, most, all.filter(|(_, open)| open.to_refund() > Amount::ZERO)))
+    };
+    state.lanes.readers().run(list).await
+}
+
+fn page(state: &AppState, most: usize, rows: impl Iterator<Item = (u128, Open)>) -> Reply {
+    let views = rows.filter_map(|(id, open)| Some((id.to_be_bytes(), open_view(state, &open)?)));
+    Reply::ok(&cut(most, views))
+}
+
+pub fn open_view(state: &AppState, open: &Open) -> Option<OpenPayment> {
+    let hotel = state.reader().hotel(open.hotel)?;
+    let transfer = open.awaited.and_then(|_| state.app.transfer(open.booking).ok()?);
+    let is_awaited = transfer.is_some_and(|transfer| state.app.awaits(&transfer));
+    Some(open_payment_view(open, &hotel, is_awaited))
+}
+
+/// Read a hotel's payment settings
+///
+/// Its PromptPay payee, and when the balance after a deposit is charged.
+#[utoipa::path(get, path = "/v1/hotels/{id}/payment-settings", tag = "partners",
+    params(("id" = String, Path)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = PaymentSettingsView), (status = "default", body = Document)))]
+pub async fn settings(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<HotelId>,
+) -> Result<Reply, Problem> {
+    let settings = state.app.payment_settings(&*state.on_behalf_of(&caller).own_hotel(id)?)?;
+    Ok(Reply::ok(&payment_settings_view(&settings)).etag(settings.version))
+}
+
+/// Change a hotel's payment settings
+///
+/// For owners. Bookings and codes that exist keep what they were made with.
+#[utoipa::path(put, path = "/v1/hotels/{id}/payment-settings", tag = "partners",
+    request_body = PaymentSettings,
+    params(("id" = String, Path), ("If-Match" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = PaymentSettingsView), (status = "default", body = Document)))]
+pub async fn set_settings(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(id): Id<HotelId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<PaymentSettings>,
+) -> Result<Reply, Problem> {
+    let done = state.on_behalf_of(&caller).set_payment_settings(id, version, body.check()?).await?;
+    Ok(Reply::ok(&payment_settings_view(&done.made)).etag(done.made.version).done(&done))
+}
+
+/// Take a payment provider's webhook
+///
+/// The provider's signature takes the place of a token: `Stripe-Signature` for `stripe`, Standard
+/// Webhooks for `promptpay`. The body is the provider's own. `mock` takes anything and does nothing.
+/// Repeat a webhook until it is answered with 204.
+#[utoipa::path(post, path = "/v1/payments/webhooks/{provider}", tag = "admins",
+    params(("provider" = String, Path, description = "The provider's name.", example = "mock",
+        pattern = "^(mock|stripe|promptpay)$")),
+    responses((status = 204, description = "It is recorded, or needs no action."),
+        (status = "default", body = Document)))]
+pub async fn webhook(
+    State(state): State<AppState>,
+    provider: Result<Path<String>, axum::extract::rejection::PathRejection>,
+    request: Request,
+) -> Result<StatusCode, Problem> {
+    let provider = provider.map(|Path(name)| name).unwrap_or_default();
+    let headers = request.headers().clone();
+    let body = body::read(request).await?;
+    let signed = Signed { headers: &headers, body: &body, now_s: clock::wall_clock_s() };
+    state.provider_webhooks.take(&provider, signed).await.map_err(problem)?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+fn problem(error: Error) -> Problem {
+    match error {
+        Error::Provider => {
+            let detail = "This deployment takes no webhooks from this provider.";
+            Problem::new(StatusCode::NOT_FOUND, "payment.provider_unknown", detail).of_request()
+        }
+        Error::Signature => Problem::bad_request(
+            "payment.signature",
+            "The signature is wrong or missing, or its timestamp is more than five minutes away.",
+        ),
+        Error::Body => Problem::bad_request(
+            "request.malformed",
+            "The body has not the form that this provider's webhooks have.",
+        ),
+        Error::Unanswered => Problem::new(
+            StatusCode::GATEWAY_TIMEOUT,
+            "payment.unknown",
+            "The provider did not say what this webhook is about; send it again.",
+        )
+        .retry_after(1),
+        Error::App(error) => error.into(),
+    }
+}

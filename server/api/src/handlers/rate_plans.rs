@@ -1,0 +1,126 @@
+//! Rate plans of a partner's room type: create, list, read, change, remove.
+
+use axum::extract::State;
+use holdfast_api_types::page::{OptionalPaging, Page};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::rate_plan::{RatePlanBody, RatePlanView};
+use holdfast_engine::catalogue::RatePlan;
+use holdfast_engine::ids::{RatePlanId, RoomTypeId};
+use holdfast_http::auth::Manager;
+use holdfast_http::body::Json;
+use holdfast_http::etag::IfMatch;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::catalogue::rate_plans::parent_of;
+
+use super::Resource;
+
+fn view(state: &AppState, rate_plan: &RatePlan) -> RatePlanView {
+    let room_type = state.reader().room_type(rate_plan.room_type);
+    let room_type = room_type.map(|found| found.id.to_string()).unwrap_or_default();
+    let parent = rate_plan.draft.derived_from.and_then(|it| state.reader().rate_plan(it.parent));
+    RatePlanView::of(rate_plan, room_type, parent.map(|parent| parent.id.to_string()))
+}
+
+fn resource(state: &AppState, rate_plan: &RatePlan) -> Resource<RatePlanView> {
+    let place = format!("/v1/rate-plans/{}", rate_plan.id);
+    Resource { view: view(state, rate_plan), version: rate_plan.version, place }
+}
+
+/// Create a rate plan
+///
+/// It can be booked once it has prices and its room type has an allotment.
+#[utoipa::path(post, path = "/v1/room-types/{id}/rate-plans", tag = "partners",
+    request_body = RatePlanBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 201, body = RatePlanView), (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RoomTypeId>,
+    key: IdempotencyKey,
+    Json(body): Json<RatePlanBody>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &principal, &body.meaning()?);
+    let draft = |hotel| body.check(|id| parent_of(&state.app, hotel, id));
+    let added = state.on_behalf_of(&principal).add_rate_plan(id, key, draft).await?;
+    Ok(resource(&state, &added.made).created(&added))
+}
+
+/// List a room type's rate plans
+///
+/// Oldest first, without removed ones.
+#[utoipa::path(get, path = "/v1/room-types/{id}/rate-plans", tag = "partners",
+    params(("id" = String, Path), OptionalPaging),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = Page<RatePlanView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RoomTypeId>,
+    Query(paging): Query<OptionalPaging>,
+) -> Result<Reply, Problem> {
+    let (room_type, _) = state.on_behalf_of(&principal).own_room_type(id)?;
+    let reader = state.reader();
+    let found = room_type
+        .rate_plans
+        .iter()
+        .filter_map(|ix| Some((ix.0.to_be_bytes(), reader.rate_plan(*ix)?)));
+    let page = paging.page(found.filter(|(_, plan)| !plan.removed))?;
+    Ok(Reply::ok(&page.map(|plan| view(&state, &plan))))
+}
+
+/// Read a rate plan
+///
+/// Returns the `ETag` for changes.
+#[utoipa::path(get, path = "/v1/rate-plans/{id}", tag = "partners",
+    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RatePlanId>,
+) -> Result<Reply, Problem> {
+    let (rate_plan, _) = state.on_behalf_of(&principal).own_rate_plan(id)?;
+    Ok(resource(&state, &rate_plan).read())
+}
+
+/// Change a rate plan
+///
+/// Replaces all data that the partner sets; fields that are left out get their defaults.
+#[utoipa::path(put, path = "/v1/rate-plans/{id}", tag = "partners", request_body = RatePlanBody,
+    params(("id" = String, Path), ("If-Match" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+pub async fn change(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RatePlanId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<RatePlanBody>,
+) -> Result<Reply, Problem> {
+    let draft = |hotel| body.check(|id| parent_of(&state.app, hotel, id));
+    let changed = state.on_behalf_of(&principal).change_rate_plan(id, version, draft).await?;
+    Ok(resource(&state, &changed.made).changed(&changed))
+}
+
+/// Remove a rate plan
+///
+/// It can no longer be booked, and appears only in existing bookings. Refused with 409
+/// `state.in_use` while there are holds or current or future bookings, or while another plan
+/// derives its prices from it. Refused with 409 `hotel.incomplete` if guests could then book
+/// nothing at a hotel that is on sale.
+#[utoipa::path(delete, path = "/v1/rate-plans/{id}", tag = "partners",
+    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+pub async fn remove(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RatePlanId>,
+) -> Result<Reply, Problem> {
+    let removed = state.on_behalf_of(&principal).remove_rate_plan(id).await?;
+    Ok(resource(&state, &removed.made).changed(&removed))
+}

@@ -1,0 +1,128 @@
+//! Room types of a partner's hotel: create, list, read, change, remove.
+
+use axum::extract::State;
+use holdfast_api_types::page::{OptionalPaging, Page};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::room_type::{RoomTypeBody, RoomTypeView};
+use holdfast_engine::catalogue::RoomType;
+use holdfast_engine::ids::{HotelId, RoomTypeId};
+use holdfast_http::auth::Manager;
+use holdfast_http::body::Json;
+use holdfast_http::etag::IfMatch;
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+
+use super::Resource;
+
+/// A room type with the ids of its rate plans.
+pub fn view(state: &AppState, room_type: &RoomType) -> RoomTypeView {
+    let reader = state.reader();
+    let hotel = reader.hotel(room_type.hotel).map(|hotel| hotel.id);
+    let gallery = hotel.map(|hotel| state.photos.gallery(hotel)).unwrap_or_default();
+    let hotel = hotel.map(|id| id.to_string());
+    let plans = room_type.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
+    let plans = plans.filter(|plan| !plan.removed).map(|plan| plan.id.to_string()).collect();
+    let view = RoomTypeView::of(room_type, hotel.unwrap_or_default(), plans);
+    RoomTypeView { photos: gallery.of_room_type(room_type.id), ..view }
+}
+
+fn resource(state: &AppState, room_type: &RoomType) -> Resource<RoomTypeView> {
+    let place = format!("/v1/room-types/{}", room_type.id);
+    Resource { view: view(state, room_type), version: room_type.version, place }
+}
+
+/// Create a room type
+///
+/// It can be booked once it has a rate plan, an allotment and prices.
+#[utoipa::path(post, path = "/v1/hotels/{id}/room-types", tag = "partners",
+    request_body = RoomTypeBody,
+    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 201, body = RoomTypeView), (status = "default", body = Document)))]
+pub async fn create(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    Json(body): Json<RoomTypeBody>,
+) -> Result<Reply, Problem> {
+    let draft = body.check()?;
+    let key = key.bind(state.sealer(), &principal, &draft);
+    let added = state.on_behalf_of(&principal).add_room_type(id, draft, key).await?;
+    Ok(resource(&state, &added.made).created(&added))
+}
+
+/// List a hotel's room types
+///
+/// Oldest first, without removed ones.
+#[utoipa::path(get, path = "/v1/hotels/{id}/room-types", tag = "partners",
+    params(("id" = String, Path), OptionalPaging),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = Page<RoomTypeView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    Query(paging): Query<OptionalPaging>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
+    let reader = state.reader();
+    let found =
+        hotel.room_types.iter().filter_map(|ix| Some((ix.0.to_be_bytes(), reader.room_type(*ix)?)));
+    let page = paging.page(found.filter(|(_, room_type)| !room_type.removed))?;
+    Ok(Reply::ok(&page.map(|room_type| view(&state, &room_type))))
+}
+
+/// Read a room type
+///
+/// Returns the `ETag` for changes.
+#[utoipa::path(get, path = "/v1/room-types/{id}", tag = "partners",
+    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+pub async fn read(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RoomTypeId>,
+) -> Result<Reply, Problem> {
+    let (room_type, _) = state.on_behalf_of(&principal).own_room_type(id)?;
+    Ok(resource(&state, &room_type).read())
+}
+
+/// Change a room type
+///
+/// Replaces all data that the partner sets; fields that are left out get their defaults.
+#[utoipa::path(put, path = "/v1/room-types/{id}", tag = "partners", request_body = RoomTypeBody,
+    params(("id" = String, Path), ("If-Match" = String, Header)),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+pub async fn change(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RoomTypeId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<RoomTypeBody>,
+) -> Result<Reply, Problem> {
+    let caller = state.on_behalf_of(&principal);
+    let changed = caller.change_room_type(id, version, || body.check()).await?;
+    Ok(resource(&state, &changed.made).changed(&changed))
+}
+
+/// Remove a room type
+///
+/// It can no longer be booked, and appears only in existing bookings. Refused with 409
+/// `state.in_use` while there are holds, blocks, or current or future bookings; `booking_ids` lists
+/// the bookings. Refused with 409 `hotel.incomplete` if guests could then book nothing at a hotel
+/// that is on sale.
+#[utoipa::path(delete, path = "/v1/room-types/{id}", tag = "partners",
+    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+pub async fn remove(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<RoomTypeId>,
+) -> Result<Reply, Problem> {
+    let removed = state.on_behalf_of(&principal).remove_room_type(id).await?;
+    Ok(resource(&state, &removed.made).changed(&removed))
+}

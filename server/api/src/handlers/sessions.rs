@@ -1,0 +1,136 @@
+//! Registration and sessions: sign in, refresh, sign out.
+
+use axum::extract::State;
+use holdfast_api_types::account::{
+    Password, RefreshBody, RegisterBody, SessionView, SignInBody, SignOutBody, TokensView,
+    check_email,
+};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::page::{Page, Paging, of_ids};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::SessionId;
+use holdfast_http::arrival::ClientNetwork;
+use holdfast_http::auth::{AnyPrincipal, MaybePrincipal};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::language::Requested;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::accounts::views::{session_view, tokens_view};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(register))
+        .routes(routes!(sign_in))
+        .routes(routes!(refresh))
+        .routes(routes!(sign_out))
+        .routes(routes!(list))
+        .routes(routes!(end))
+}
+
+/// Register
+///
+/// Creates a guest's account and signs it in. A mail asks to verify the address. If the reply is
+/// lost, sign in.
+#[utoipa::path(post, path = "/v1/auth/register", tag = "identity", request_body = RegisterBody,
+    responses((status = 201, body = TokensView), (status = "default", body = Document)))]
+pub async fn register(
+    State(state): State<AppState>,
+    ClientNetwork(from): ClientNetwork,
+    Requested(language): Requested,
+    Json(body): Json<RegisterBody>,
+) -> Result<Reply, Problem> {
+    let (profile, password) = body.check(language)?;
+    let done = state.accounts.register(&profile, &password, from).await?;
+    Ok(Reply::new(StatusCode::CREATED, &tokens_view(&done.made)).done(&done).location("/v1/me"))
+}
+
+/// Sign in
+///
+/// Starts a session. After ten wrong passwords in a row, the account is closed to your network
+/// address for up to 15 minutes.
+#[utoipa::path(post, path = "/v1/auth/token", tag = "identity", request_body = SignInBody,
+    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+pub async fn sign_in(
+    State(state): State<AppState>,
+    ClientNetwork(from): ClientNetwork,
+    Json(body): Json<SignInBody>,
+) -> Result<Reply, Problem> {
+    let email = Check::one(|check| check_email(&body.email, check))?;
+    let password = Password::new(&body.password);
+    let done = state.accounts.sign_in((&email, &password), from, body.as_guest).await?;
+    Ok(Reply::ok(&tokens_view(&done.made)).done(&done))
+}
+
+/// Get new tokens
+///
+/// A refresh token works once; using it again ends its session. The new tokens have the role that
+/// the user has now.
+#[utoipa::path(post, path = "/v1/auth/refresh", tag = "identity", request_body = RefreshBody,
+    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+pub async fn refresh(
+    State(state): State<AppState>,
+    Json(body): Json<RefreshBody>,
+) -> Result<Reply, Problem> {
+    let done = state.accounts.refresh(&body.refresh_token).await?;
+    Ok(Reply::ok(&tokens_view(&done.made)).done(&done))
+}
+
+/// Sign out
+///
+/// Ends the session of the refresh token, or without one, that of the access token. Within a
+/// second, no node accepts its tokens.
+#[utoipa::path(post, path = "/v1/auth/logout", tag = "identity",
+    request_body = Option<SignOutBody>, security((), ("bearer" = [])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn sign_out(
+    State(state): State<AppState>,
+    MaybePrincipal(caller): MaybePrincipal,
+    MaybeJson(body): MaybeJson<SignOutBody>,
+) -> Result<Reply, Problem> {
+    let done = match (body.and_then(|body| body.refresh_token), caller) {
+        (Some(token), _) => state.accounts.sign_out(&token).await?,
+        (None, Some(caller)) => {
+            let id = caller.session().ok_or_else(|| Problem::not_found("session").of_request())?;
+            state.accounts.end_session(&caller, id).await?
+        }
+        (None, None) => {
+            let detail = "Send the session's access token or its refresh token.";
+            return Err(Problem::unauthorized("auth.missing", detail));
+        }
+    };
+    Ok(Reply::no_content(&done))
+}
+
+/// List your sessions
+///
+/// One for each sign-in, oldest first.
+#[utoipa::path(get, path = "/v1/me/sessions", tag = "identity", params(Paging),
+    security(("bearer" = [])),
+    responses((status = 200, body = Page<SessionView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let sessions = state.accounts.sessions(caller.user)?;
+    let page = of_ids(&paging, sessions.iter().map(|session| (session.id.0, session)))?;
+    Ok(Reply::ok(&page.map(|it| session_view(it, Some(it.id) == caller.session()))))
+}
+
+/// End a session
+///
+/// Signs one of your devices out.
+#[utoipa::path(delete, path = "/v1/me/sessions/{id}", tag = "identity",
+    params(("id" = String, Path)), security(("bearer" = [])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn end(
+    State(state): State<AppState>,
+    AnyPrincipal(caller): AnyPrincipal,
+    Id(id): Id<SessionId>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.end_session(&caller, id).await?))
+}

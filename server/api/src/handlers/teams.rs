@@ -1,0 +1,139 @@
+//! The users of an organisation, and invitations to it.
+
+use axum::extract::{Path, State};
+use holdfast_api_types::account::{TokensView, UserFilter, check_name, check_password};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::organisation::{AcceptBody, InvitationBody, InvitationView, MemberView};
+use holdfast_api_types::page::{Page, Paging, of_ids};
+use holdfast_api_types::problem::{Document, Problem};
+use holdfast_engine::ids::{InvitationId, UserId};
+use holdfast_http::arrival::ClientNetwork;
+use holdfast_http::auth::{MaybePrincipal, Partner};
+use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::idempotency::IdempotencyKey;
+use holdfast_http::language::Requested;
+use holdfast_http::query::{Id, Query};
+use holdfast_http::reply::Reply;
+use holdfast_http::state::AppState;
+use holdfast_marketplace::accounts::teams::Acceptance;
+use holdfast_marketplace::accounts::views::{member_view, tokens_view};
+use http::StatusCode;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use super::accounts;
+
+pub fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(invite, invitations))
+        .routes(routes!(withdraw))
+        .routes(routes!(accept))
+        .routes(routes!(members))
+        .routes(routes!(remove))
+}
+
+/// Invite a colleague
+///
+/// For owners. Mails a token that is valid for 7 days, and replaces an earlier invitation to that
+/// address.
+#[utoipa::path(post, path = "/v1/partner/invitations", tag = "organisations",
+    request_body = InvitationBody, params(("Idempotency-Key" = String, Header)),
+    security(("bearer" = ["partner"])),
+    responses((status = 201, body = InvitationView), (status = "default", body = Document)))]
+pub async fn invite(
+    State(state): State<AppState>,
+    partner: Partner,
+    key: IdempotencyKey,
+    Requested(language): Requested,
+    Json(body): Json<InvitationBody>,
+) -> Result<Reply, Problem> {
+    let invitee = body.check(language)?;
+    let key = key.bind(state.sealer(), &partner.principal, &invitee.meaning());
+    let done = state.accounts.invite(&partner.principal, &invitee, key).await?;
+    Ok(Reply::new(StatusCode::CREATED, &InvitationView::of(done.made, invitee)).done(&done))
+}
+
+/// List open invitations
+///
+/// For owners. Oldest first.
+#[utoipa::path(get, path = "/v1/partner/invitations", tag = "organisations", params(Paging),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = Page<InvitationView>), (status = "default", body = Document)))]
+pub async fn invitations(
+    State(state): State<AppState>,
+    partner: Partner,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let open = state.accounts.invitations(partner.org)?.into_iter();
+    let open = open.map(|(it, whom)| (it.id.0, InvitationView::of((it.id, it.expires_ms), whom)));
+    Ok(Reply::ok(&of_ids(&paging, open)?))
+}
+
+/// Withdraw an invitation
+///
+/// For owners. Its token no longer works.
+#[utoipa::path(delete, path = "/v1/partner/invitations/{id}", tag = "organisations",
+    params(("id" = String, Path)), security(("bearer" = ["partner"])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn withdraw(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<InvitationId>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.withdraw(&partner.principal, id).await?))
+}
+
+/// Accept an invitation
+///
+/// Adds the account of the invited address to the organisation, or creates one, and signs it in.
+#[utoipa::path(post, path = "/v1/auth/invitations/{token}/accept", tag = "organisations",
+    request_body = Option<AcceptBody>, params(("token" = String, Path)),
+    security((), ("bearer" = [])),
+    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+pub async fn accept(
+    State(state): State<AppState>,
+    MaybePrincipal(caller): MaybePrincipal,
+    ClientNetwork(from): ClientNetwork,
+    Path(token): Path<String>,
+    MaybeJson(body): MaybeJson<AcceptBody>,
+) -> Result<Reply, Problem> {
+    let AcceptBody { password, name } = body.unwrap_or_default();
+    let how = Check::one(|check| Acceptance {
+        caller: caller.as_deref(),
+        password: password.map(|text| check_password("/password", &text, check)),
+        name: name.and_then(|text| check_name(&text, check)),
+        from,
+    })?;
+    let done = state.accounts.accept(&token, how).await?;
+    Ok(Reply::ok(&tokens_view(&done.made)).done(&done))
+}
+
+/// List your organisation's users
+///
+/// Oldest account first.
+#[utoipa::path(get, path = "/v1/partner/users", tag = "organisations", params(Paging),
+    security(("bearer" = ["partner"])),
+    responses((status = 200, body = Page<MemberView>), (status = "default", body = Document)))]
+pub async fn members(
+    State(state): State<AppState>,
+    partner: Partner,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let filter = UserFilter { partner: Some(partner.org), ..UserFilter::default() };
+    Ok(Reply::ok(&accounts::page(&state, &filter, &paging)?.map(member_view)))
+}
+
+/// Remove a user
+///
+/// For owners. The user becomes a guest and is signed out everywhere. The organisation's invitations
+/// to them and from them are withdrawn. API keys that they created stay.
+#[utoipa::path(delete, path = "/v1/partner/users/{id}", tag = "organisations",
+    params(("id" = String, Path)), security(("bearer" = ["partner"])),
+    responses((status = 204), (status = "default", body = Document)))]
+pub async fn remove(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<UserId>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::no_content(&state.accounts.remove_member(&partner.principal, id).await?))
+}

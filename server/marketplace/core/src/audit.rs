@@ -1,0 +1,26 @@
+//! The audit trail: the change feed without personal data, kept for 400 days and searchable.
+//!
+//! It owns the files, how they follow the feed, and how a node gets what it lacks (docs/operating/audit.md).
+//! It knows neither HTTP nor who may read what. **Invariant**: an answer has every matching change
+//! once, or says from when on it does.
+
+mod cell;
+mod keys;
+pub mod limits;
+pub mod params;
+mod peers;
+mod query;
+mod redact;
+mod segment;
+mod span;
+mod store;
+mod trail;
+pub mod values;
+pub mod view;
+
+pub use self::query::{Filter, Found, Order, Query};
+pub use self::redact::redact;
+pub use self::segment::{Damage, Segment};
+pub use self::span::Span;
+pub use self::store::restore;
+pub use self::trail::{Audit, Error, Options};

@@ -1,0 +1,220 @@
+//! The audit trail of a running node: follows the feed, and runs the store's work off the caller's
+//! thread.
+//!
+//! It is no registered reader of the feed, so it writes nothing to the log and never delays apply.
+//! **Invariant**: a query sees every entry that this node had applied when the query began.
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use holdfast_replication::feed::{ChangeError, FeedError, Position};
+use holdfast_replication::{ChangeFeed, Node, Stuck};
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, watch};
+use tokio::time::sleep;
+
+use crate::audit::limits::{
+    AUDIT_APPLY_WAIT, AUDIT_BYTES_DEFAULT, AUDIT_FOLLOW_EVERY, AUDIT_RETRY_AFTER,
+    AUDIT_SEARCHES_MAX, AUDIT_SEARCHES_WAITING_MAX,
+};
+use crate::audit::store::Store;
+use crate::audit::{Damage, Found, Query, Segment, Span, peers};
+
+/// Why the audit trail cannot be read or written.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("this node does not have the whole audit trail yet")]
+    Incomplete,
+    #[error("too many searches of the audit trail are waiting")]
+    Busy,
+    #[error(transparent)]
+    Damaged(#[from] Damage),
+    #[error("a segment of the audit trail has version {0}, which only a later build can read")]
+    Version(u8),
+    #[error("the audit trail's directory cannot be used: {0}")]
+    Io(#[from] io::Error),
+    #[error(transparent)]
+    Feed(#[from] FeedError),
+    #[error(transparent)]
+    Change(#[from] ChangeError),
+}
+
+/// How an audit trail is opened.
+#[derive(Debug, Clone)]
+pub struct Options {
+    /// The directory of the node's log.
+    pub log_dir: PathBuf,
+    pub bytes_max: u64,
+    /// The log may have given up entries at this start.
+    pub after_loss: bool,
+}
+
+impl Options {
+    pub fn in_dir(log_dir: PathBuf) -> Self {
+        Self { log_dir, bytes_max: AUDIT_BYTES_DEFAULT, after_loss: false }
+    }
+}
+
+/// A node's audit trail. Clones refer to the same one.
+#[derive(Clone)]
+pub struct Audit {
+    pub(crate) node: Node,
+    store: Arc<Store>,
+    searches: Arc<Semaphore>,
+    queue: Arc<Semaphore>,
+    runtime: Handle,
+}
+
+impl Audit {
+    /// Reads the heads of all segments. Blocks. Later work runs on the current runtime.
+    pub fn open(node: &Node, options: &Options) -> Result<Self, Error> {
+        let mut store = Store::open(&options.log_dir, options.bytes_max)?;
+        if options.after_loss {
+            // Positions will be used again.
+            store.cut(
+                node.change_feed().lost_after().map_or(Position::START, Position::after_entry),
+            )?;
+        }
+        let (store, searches) = (Arc::new(store), Arc::new(Semaphore::new(AUDIT_SEARCHES_MAX)));
+        let queue = Arc::new(Semaphore::new(AUDIT_SEARCHES_WAITING_MAX));
+        Ok(Self { node: node.clone(), store, searches, queue, runtime: Handle::current() })
+    }
+
+    /// Moves its blocking work to the threads of another runtime.
+    #[must_use]
+    pub fn working_on(self, runtime: Handle) -> Self {
+        Self { runtime, ..self }
+    }
+
+    /// Follows the feed, fetches what is missing and answers other nodes, until the server stops.
+    pub async fn run(self, mut stopping: watch::Receiver<bool>) {
+        tokio::select! {
+            biased;
+            _ = stopping.wait_for(|stop| *stop) => {}
+            () = self.keep_following() => {}
+            () = peers::keep_fetching(&self) => {}
+            () = peers::keep_answering(&self) => {}
+        }
+        let sealed = self.work(|store, node| {
+            node.change_feed().flush()?;
+            follow(store, node)?;
+            Ok(store.seal()?)
+        });
+        if let Err(error) = sealed.await {
+            tracing::warn!(
+                %error,
+                "the newest audit records were not written; the next start does it. Guests are \
+                 not affected. Check the disk"
+            );
+        }
+    }
+
+    /// Searches for one page, and lets `show` convert it on a thread that may block.
+    pub async fn search<T: Send + 'static>(
+        &self,
+        query: Query,
+        show: impl FnOnce(Found) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let _queued = self.queue.try_acquire().or(Err(Error::Busy))?;
+        // The semaphore is never closed.
+        let turn = Arc::clone(&self.searches).acquire_owned().await;
+        self.catch_up().await?;
+        let search = move |store: &Store, node: &Node| {
+            let _turn = turn;
+            query.run(store, node.now_ms().0).map(show)
+        };
+        self.work(search).await
+    }
+
+    /// The oldest part of `span` that this node has, for a backup or another node.
+    pub async fn first_in(&self, span: Span) -> Result<Option<(Span, Vec<u8>)>, Error> {
+        self.catch_up().await?;
+        self.work(move |store, _| Ok(store.first_in(span)?.map(|it| (it.span(), it.to_bytes()))))
+            .await
+    }
+
+    /// Takes the changes of all entries that are applied now.
+    async fn catch_up(&self) -> Result<(), Error> {
+        // The state shows an entry a moment before the feed gets it.
+        let applied = self.node.reader().applied_index();
+        if !self.node.freshness().wait_applied(applied, AUDIT_APPLY_WAIT).await {
+            return Err(Error::Incomplete);
+        }
+        self.work(|_, node| Ok(node.change_feed().flush()?)).await?;
+        self.follow_to_newest().await
+    }
+
+    async fn follow_to_newest(&self) -> Result<(), Error> {
+        let newest = self.node.change_feed().status().newest;
+        while self.work(follow).await? < newest {}
+        Ok(())
+    }
+
+    async fn keep_following(&self) {
+        loop {
+            self.wait_for_space().await;
+            let newest = self.node.change_feed().status().newest;
+            let followed = self.work(follow).await;
+            if followed.as_ref().is_ok_and(|end| *end < newest) {
+                continue;
+            }
+            if let Err(error) = followed {
+                tracing::error!(
+                    %error,
+                    "the audit trail cannot be written: this node cannot answer for it, and \
+                     catches up from the feed later. Guests are not affected. Check the disk"
+                );
+                sleep(AUDIT_RETRY_AFTER).await;
+            }
+            sleep(AUDIT_FOLLOW_EVERY).await;
+        }
+    }
+
+    /// Waits while the rest of the disk is reserved for the log.
+    pub(crate) async fn wait_for_space(&self) {
+        while matches!(self.node.status().stuck, Some(Stuck::DiskFull { .. })) {
+            sleep(AUDIT_RETRY_AFTER).await;
+        }
+    }
+
+    pub(crate) async fn work<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Store, &Node) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let (store, node) = (Arc::clone(&self.store), self.node.clone());
+        self.runtime.spawn_blocking(move || work(&store, &node)).await.map_err(io::Error::other)?
+    }
+}
+
+/// Takes at most one segment from the feed. Returns the position that it has reached.
+fn follow(store: &Store, node: &Node) -> Result<Position, Error> {
+    let now_ms = node.now_ms().0;
+    match store.append(now_ms, |open| fill(open, node.change_feed(), Span::ALL.last)) {
+        Err(Error::Feed(FeedError::Gone { oldest })) => store.skip_to(oldest)?,
+        appended => appended?,
+    }
+    store.purge(now_ms)?;
+    metrics::gauge!("holdfast_audit_bytes").set(store.bytes() as f64);
+    metrics::gauge!("holdfast_audit_missing_spans").set(store.missing().len() as f64);
+    Ok(store.end())
+}
+
+/// Adds changes from the feed until the segment is full or reaches `last`, or the feed ends.
+pub(crate) fn fill(segment: &mut Segment, feed: &ChangeFeed, last: Position) -> Result<(), Error> {
+    while !segment.is_full() {
+        let batch = feed.after_blocking(segment.span().last)?;
+        for raw in batch.iter() {
+            let raw = raw?;
+            if raw.position > last {
+                segment.head.span.last = last;
+                return Ok(());
+            }
+            segment.put(&raw)?;
+        }
+        if batch.is_newest {
+            break;
+        }
+    }
+    Ok(())
+}

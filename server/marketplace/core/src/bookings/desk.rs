@@ -1,0 +1,84 @@
+//! The front desk: check-in, check-out and no-show, for hotel staff.
+
+use std::sync::Arc;
+
+use holdfast_api_types::cause::draft::CauseDraft;
+use holdfast_api_types::error::Error;
+use holdfast_engine::booking::cause::Initiator;
+use holdfast_engine::booking::{Booking, Status, fees};
+use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow};
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
+use holdfast_engine::{Command, Idempotency, Verb};
+
+use super::{Visible, changed};
+use crate::app::{Done, OnBehalfOf};
+use crate::idempotency::Begun;
+
+/// If the caller names a `version`, it must match. The engine decides what each event costs and
+/// which rooms it frees.
+impl OnBehalfOf<'_> {
+    pub async fn check_in(
+        self,
+        booking: BookingId,
+        version: Option<u32>,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Booking>>, Error> {
+        let principal = self.acting();
+        self.record(booking, key, |_| Ok(Verb::CheckIn(CheckIn { booking, principal, version })))
+            .await
+    }
+
+    pub async fn check_out(
+        self,
+        booking: BookingId,
+        version: Option<u32>,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Booking>>, Error> {
+        let principal = self.acting();
+        self.record(booking, key, |_| Ok(Verb::CheckOut(CheckOut { booking, principal, version })))
+            .await
+    }
+
+    /// It is always the guest who has not come, but staff may lower the fee.
+    pub async fn no_show(
+        self,
+        booking: BookingId,
+        version: Option<u32>,
+        draft: &CauseDraft,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Booking>>, Error> {
+        let draft = CauseDraft { initiator: Some(Initiator::Guest), ..draft.clone() };
+        let verb = |found: &Visible| {
+            let act = Act::NoShow(NoShow { booking, principal: self.acting(), version });
+            let cause = self.cause(found, &draft)?;
+            let is_open = found.booking.status == Status::Confirmed;
+            let fee = is_open.then(|| cause.ending(no_show_fee(found)));
+            self.app.verb((act, cause), fee, found.booking.terms.currency)
+        };
+        self.record(booking, key, verb).await
+    }
+
+    async fn record(
+        self,
+        booking: BookingId,
+        key: Idempotency,
+        event: impl FnOnce(&Visible) -> Result<Verb, Error>,
+    ) -> Result<Done<Arc<Booking>>, Error> {
+        let applied = match self.app.begin(key)? {
+            Begun::Stored(applied) => applied,
+            Begun::First(_claim) => {
+                // Another partner's booking counts as not found, without a log entry.
+                let found = self.visible_booking(booking).await?;
+                found.check_open(self.app)?;
+                self.app.submit(Command::keyed(key, event(&found)?), None).await?
+            }
+        };
+        changed(applied)
+    }
+}
+
+/// What a no-show costs by the policy.
+pub fn no_show_fee(Visible { booking, hotel, .. }: &Visible) -> Amount {
+    fees::no_show(booking, hotel, &booking.terms.zone(hotel))
+}

@@ -1,0 +1,109 @@
+//! Personal data in a booking: encrypted before it enters a command, decrypted for those who may
+//! read it.
+//!
+//! Every guest, identified by e-mail address, has a separate key; the guest's id is a digest that
+//! only this deployment can compute. **Invariant:** nothing here is logged.
+
+mod beside;
+
+use holdfast_api_types::booking::draft::Personal;
+use holdfast_engine::Reader;
+use holdfast_engine::booking::{Booking, Sealed, WrappedKey};
+use holdfast_engine::ids::BookingId;
+
+use crate::app::App;
+use crate::seal::Sealer;
+
+/// An encrypted field, and its key if the state may not have it yet.
+pub(crate) struct SealedGuest {
+    pub sealed: Sealed,
+    pub key: Option<WrappedKey>,
+}
+
+impl App {
+    /// Encrypts the data of one booking.
+    pub(crate) fn seal(&self, booking: BookingId, personal: &Personal) -> SealedGuest {
+        let (reader, sealer) = (self.reader(), self.sealer());
+        let guest = sealer.guest_digest(&personal.guest.email);
+        let known = reader
+            .guest_key_newest(guest)
+            .and_then(|wrapped| sealer.unwrap_guest_key(guest, &wrapped.bytes).ok());
+        let (key, fresh) = match known {
+            Some(key) => (key, None),
+            None => {
+                let (key, wrapped) = sealer.new_guest_key(guest);
+                let fresh = WrappedKey { key: key.id(), bytes: wrapped };
+                (key, Some(fresh))
+            }
+        };
+        let bytes = key.seal(booking.0, &personal.to_bytes());
+        SealedGuest { sealed: Sealed { guest, key: key.id(), bytes }, key: fresh }
+    }
+
+    /// A booking's personal data; `None` if its key was destroyed.
+    pub fn personal_of(&self, booking: &Booking) -> Option<Personal> {
+        open(self.reader(), self.sealer(), booking)
+    }
+}
+
+fn open(reader: &Reader, sealer: &Sealer, booking: &Booking) -> Option<Personal> {
+    let sealed = &booking.guest;
+    let wrapped = reader.guest_key(sealed.guest, sealed.key)?;
+    let opened = sealer
+        .unwrap_guest_key(sealed.guest, &wrapped.bytes)
+        .and_then(|key| key.open(booking.id.0, &sealed.bytes));
+    match opened {
+        Ok(plain) => Personal::from_bytes(&plain),
+        Err(error) => {
+            // Not erased but unreadable: it was encrypted with another deployment key.
+            tracing::error!(
+                %error,
+                booking = %booking.id,
+                "a guest's personal data cannot be decrypted: the booking is shown without it. \
+                 Check that keys/deployment.key is the cluster's"
+            );
+            None
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn personal_data_survives_encryption_and_decryption() {
+        let personal = Personal {
+            reads_thai: false,
+            guest: GuestData {
+                name: "ก".into(),
+                email: "a@b".into(),
+                phone: Some("๐๘๑ ๒๓๔ ๕๖๗๘".into()),
+                phone_e164: Some("+66812345678".into()),
+            },
+            requests: Some("late\narrival".into()),
+        };
+        assert!(Personal::from_bytes(&personal.to_bytes()).unwrap() == personal);
+        // The format before numbers were stored in two forms.
+        let old = br#"{"name":"a","email":"a@b","phone":"081 234 5678"}"#;
+        let opened = Personal::from_bytes(old).unwrap();
+        assert_eq!(
+            (opened.guest.phone.as_deref(), opened.guest.phone_e164),
+            (Some("081 234 5678"), None)
+        );
+    }
+
+    #[test]
+    fn personal_data_is_never_in_a_debug_text() {
+        let guest = GuestData {
+            name: "Somchai".into(),
+            email: "a@b".into(),
+            phone: Some("081".into()),
+            phone_e164: None,
+        };
+        let personal =
+            Personal { guest: guest.clone(), requests: Some("cot".into()), reads_thai: false };
+        let text = format!("{guest:?} {personal:?}");
+        assert!(["Somchai", "a@b", "081", "cot"].iter().all(|word| !text.contains(word)), "{text}");
+    }
+}

@@ -1,0 +1,339 @@
+//! Turns a hold into a booking: record the payment intent, ask the provider, confirm the booking.
+//!
+//! The intent is in the log before the provider is asked. If this request fails at any point, a
+//! retry with its key continues the same payment. **Invariant:** no booking without an authorised
+//! payment, and no payment that its hold does not name.
+
+mod by_checkout;
+mod by_transfer;
+
+use std::sync::Arc;
+
+use holdfast_api_types::booking::draft::{BookingDraft, PaymentMeans};
+use holdfast_api_types::error::refused::{Price, Quote, Refused};
+use holdfast_api_types::error::{Error, KeyError, PaymentError};
+use holdfast_engine::booking::ledger::Ledger;
+use holdfast_engine::booking::{Booking, Payment};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::command::{BeginPayment, Confirm, DeclinePayment};
+use holdfast_engine::hold::{Confirming, Hold, Status, Terms};
+use holdfast_engine::ids::{BookingId, HoldId};
+use holdfast_engine::money::Amount;
+use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
+
+use crate::app::{Applied, Done, OnBehalfOf, unexpected};
+use crate::holds::expected_in;
+use crate::idempotency::Begun;
+use crate::payments::promptpay::PromptPay;
+use crate::payments::transfer::Transfer;
+use crate::payments::{AUTHORISATIONS, Authorisation, Charge, PaymentProvider};
+use crate::waits;
+
+/// The lower half of a digest.
+const HALF: u128 = u64::MAX as u128;
+
+/// Identifies a request in the hold that it pays for: half by its key, half by its content, so that
+/// the same key with another body differs from another key.
+fn name(request: Idempotency) -> u128 {
+    (request.key & !HALF) | request.fingerprint >> 64
+}
+
+/// Compares the payment that a hold waits for with a request to book it.
+#[derive(Debug, PartialEq, Eq)]
+enum Payer {
+    Same,
+    /// The same key with another body.
+    KeyReused,
+    Other,
+}
+
+/// Compares a request with the `name` in a hold. The same request before and after an upgrade
+/// counts as equal, as with stored answers ([`Idempotency::repeats`]).
+fn compare(request: Idempotency, named: u128) -> Payer {
+    let half = Idempotency { key: request.key, fingerprint: request.fingerprint & !HALF };
+    if named & !HALF != request.key & !HALF {
+        Payer::Other
+    } else if half.repeats(named << 64) {
+        Payer::Same
+    } else {
+        Payer::KeyReused
+    }
+}
+
+/// A request to book.
+pub struct Purchase<'a> {
+    pub by: OnBehalfOf<'a>,
+    pub draft: &'a BookingDraft,
+    pub idempotency: Idempotency,
+}
+
+/// The result of a request to book.
+#[derive(Debug)]
+pub enum Bought {
+    Booked(Arc<Booking>),
+    /// The rooms wait for the guest to pay this code.
+    Awaited(Box<Transfer>),
+}
+
+#[derive(Clone, Copy)]
+enum Way<'a> {
+    Provider(&'a dyn PaymentProvider),
+    Transfer(&'a PromptPay),
+}
+
+/// The log's answer to the start of a payment.
+enum Started {
+    /// The hold waits for this intent.
+    Waiting { intent: u128, terms: Arc<Terms> },
+    /// The request has already finished elsewhere.
+    Ended(Applied),
+}
+
+impl Purchase<'_> {
+    /// Pays for the hold and confirms it. A refusal because of the price has the new one.
+    pub async fn run(&self) -> Result<Done<Bought>, Error> {
+        let applied = self.pay_and_confirm().await.map_err(|error| self.with_price(error))?;
+        if let Outcome::Booked(booking) = &applied.made {
+            return Ok(applied.with(Bought::Booked(Arc::clone(booking))));
+        }
+        let awaited = applied.answer::<BookingId>()?;
+        let transfer = self.by.app.transfer(awaited.made)?.ok_or(Error::Internal)?;
+        Ok(awaited.with(Bought::Awaited(transfer.into())))
+    }
+
+    async fn pay_and_confirm(&self) -> Result<Applied, Error> {
+        let way = self.way()?;
+        let _claim = match self.by.app.begin(self.idempotency)? {
+            Begun::Stored(applied) => return Ok(applied),
+            Begun::First(claim) => claim,
+        };
+        let (hold, hotel) = self.by.visible_hold(self.draft.hold)?;
+        let name = self.look_at(&hold)?;
+        let expected_total = expected_in(self.draft.expected_total.as_ref(), hold.terms.currency)?;
+        match way {
+            Way::Provider(provider) if provider.takes(hold.terms.currency) => {}
+            Way::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
+            Way::Transfer(promptpay) => self.check_transfer(promptpay, &hotel, &hold.terms)?,
+        }
+        let (intent, terms) = match self.start(hold.terms.id, name, expected_total).await? {
+            Started::Ended(applied) => return Ok(applied),
+            Started::Waiting { intent, terms } => (intent, terms),
+        };
+        let (method, amount) = (self.draft.payment.method.clone(), terms.deposit_due());
+        let payment =
+            Payment { intent, method, provider_reference: String::new(), amount, ledger: None };
+        match way {
+            Way::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
+            // A code without an amount would let the payer type any.
+            Way::Transfer(_) if amount == Amount::ZERO => self.confirm(terms.id, payment).await,
+            Way::Transfer(promptpay) => {
+                Box::pin(self.await_transfer(promptpay, &hotel, terms, payment)).await
+            }
+        }
+    }
+
+    async fn pay_by(
+        &self,
+        provider: &dyn PaymentProvider,
+        hotel: &Hotel,
+        terms: &Terms,
+        payment: Payment,
+    ) -> Result<Applied, Error> {
+        let (intent, amount) = (payment.intent, payment.amount);
+        if let Some(checkout) = self.by.app.checkout(BookingId(intent))? {
+            return Box::pin(self.by.app.continue_checkout(&checkout)).await;
+        }
+        let days = self.by.app.balance_days(hotel, terms)?;
+        let ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
+        let token = self.draft.payment.token.clone();
+        let return_url = self.draft.payment.return_url.clone();
+        let charge = Charge { intent, amount, currency: terms.currency, token, return_url };
+        // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
+        let answer = Box::pin(provider.wait_for(provider.authorise(&charge)));
+        match waits::outside(waits::in_turn(answer)).await {
+            Some(Authorisation::Granted { reference }) => {
+                let payment = Payment { provider_reference: reference, ledger, ..payment };
+                let confirmed = self.confirm(terms.id, payment).await;
+                let refused = confirmed.as_ref().err().and_then(Error::refused);
+                if refused.is_some_and(|it| it.refusal.code == Code::HoldExpired) {
+                    // The log reports the payment as lapsed too, and then a failure is retried.
+                    let _ =
+                        waits::outside(Box::pin(AUTHORISATIONS.call(provider.void(intent)))).await;
+                }
+                confirmed
+            }
+            Some(Authorisation::Declined) => self.decline(terms.id, intent).await,
+            Some(Authorisation::RequiresAction { reference, url }) => {
+                let payment = Payment { provider_reference: reference, ledger, ..payment };
+                Box::pin(self.await_guest(terms.id, payment)).await?;
+                Err(PaymentError::RequiresAction { url }.into())
+            }
+            Some(Authorisation::Refused(error)) => {
+                Box::pin(self.free_hold(terms.id, intent)).await?;
+                Err(error.into())
+            }
+            None => Err(PaymentError::Unknown.into()),
+        }
+    }
+
+    /// Checked before anything is recorded: an unknown method or token is an invalid field.
+    fn way(&self) -> Result<Way<'_>, Error> {
+        let PaymentMeans { method, token, return_url } = &self.draft.payment;
+        let all = self.by.app.payments();
+        match (all.provider(method), all.promptpay()) {
+            (Some(_), _) if return_url.is_some() && !self.by.app.has_checkouts() => {
+                Err(PaymentError::MethodNotTaken.into())
+            }
+            (Some(provider), _) if provider.knows(token) => Ok(Way::Provider(provider)),
+            (Some(provider), _)
+                if token.is_empty() && return_url.is_some() && provider.has_page() =>
+            {
+                Ok(Way::Provider(provider))
+            }
+            (Some(_), _) => Err(PaymentError::TokenUnknown { method: method.clone() }.into()),
+            (None, Some(promptpay)) if method == holdfast_api_types::payment::payee::PROMPTPAY => {
+                Ok(Way::Transfer(promptpay))
+            }
+            (None, _) => Err(PaymentError::MethodUnknown(all.methods()).into()),
+        }
+    }
+
+    /// The name of this request in the hold, or a refusal that the hold's state already decides.
+    /// Such refusals are not written to the log, so the next request is decided again.
+    fn look_at(&self, hold: &Hold) -> Result<u128, Error> {
+        let Status::Confirming(Confirming { key, .. }) = hold.status_at(self.by.app.now_ms())
+        else {
+            return Ok(name(self.idempotency));
+        };
+        match compare(self.idempotency, key) {
+            Payer::Same => Ok(key),
+            Payer::KeyReused => Err(KeyError::Reused.into()),
+            Payer::Other => Err(Error::judged(Code::HoldConfirming.into(), self.by.app.reader())),
+        }
+    }
+
+    async fn submit(&self, verb: Verb) -> Result<Applied, Error> {
+        self.by.app.submit(Command::keyed(self.idempotency, verb), None).await
+    }
+
+    async fn start(
+        &self,
+        hold: HoldId,
+        name: u128,
+        expected_total: Option<Amount>,
+    ) -> Result<Started, Error> {
+        let begin = BeginPayment {
+            hold,
+            principal: self.by.acting(),
+            intent: self.by.app.mint(hold.group()),
+            key: name,
+            expected_total,
+            revive: self.draft.revive,
+        };
+        let applied = self.submit(Verb::BeginPayment(begin)).await?;
+        match &applied.made {
+            Outcome::HoldChanged(hold) => match hold.status {
+                Status::Confirming(payment) => {
+                    Ok(Started::Waiting { intent: payment.intent, terms: Arc::clone(&hold.terms) })
+                }
+                _ => Err(unexpected(&applied.made)),
+            },
+            Outcome::Booked(_) | Outcome::Answered(_) => Ok(Started::Ended(applied)),
+            other => Err(unexpected(other)),
+        }
+    }
+
+    async fn confirm(&self, hold: HoldId, payment: Payment) -> Result<Applied, Error> {
+        // So whatever a provider says about the intent finds its booking.
+        let (intent, booking) = (payment.intent, BookingId(payment.intent));
+        let guest = self.by.app.seal(booking, &self.draft.personal);
+        let confirm = Confirm {
+            hold,
+            booking,
+            principal: self.by.acting(),
+            intent: Some(intent),
+            guest: guest.sealed,
+            guest_key: guest.key,
+            payment,
+            // Compared when the payment started; the price of a hold does not change.
+            expected_total: None,
+            revive: false,
+        };
+        match self.submit(Verb::Confirm(confirm)).await {
+            // The money is reserved and the hold waits for it, whatever kept the confirmation out
+            // of the log; a retry continues from here.
+            Err(error) if is_for_now(&error) => Err(PaymentError::Unknown.into()),
+            confirmed => confirmed,
+        }
+    }
+
+    async fn decline(&self, hold: HoldId, intent: u128) -> Result<Applied, Error> {
+        let principal = self.by.acting();
+        let declined =
+            self.submit(Verb::DeclinePayment(DeclinePayment { hold, principal, intent })).await?;
+        Err(unexpected(&declined.made))
+    }
+
+    /// Ends the payment without the request's key, under which "declined" would be stored.
+    async fn free_hold(&self, hold: HoldId, intent: u128) -> Result<(), Error> {
+        let decline = DeclinePayment { hold, principal: self.by.acting(), intent };
+        match self.by.app.submit(Command::plain(Verb::DeclinePayment(decline)), None).await {
+            Err(error) if error.refused().is_none() || is_for_now(&error) => Err(error),
+            // The outcome is always a refusal.
+            _ => Ok(()),
+        }
+    }
+
+    /// Adds the currency to a new total, and the components if the total is that of the hold.
+    fn with_price(&self, error: Error) -> Error {
+        let Error::Refused(mut refused) = error else { return error };
+        if refused.refusal.code == Code::PriceChanged {
+            refused.price = self.price(&refused);
+        }
+        Error::Refused(refused)
+    }
+
+    fn price(&self, refused: &Refused) -> Option<Price> {
+        let (hold, hotel) = self.by.visible_hold(self.draft.hold).ok()?;
+        let (terms, reader) = (&hold.terms, self.by.app.reader());
+        let total = refused.refusal.total.unwrap_or(terms.total);
+        // An expired hold may have another price today.
+        let quote = (total == terms.total).then(|| Quote::of(terms, &hotel, reader));
+        Some(Price { total, currency: terms.currency, quote })
+    }
+}
+
+/// Whether the error is temporary: this node, the cluster or the deployment accepts no more now.
+pub(crate) fn is_for_now(error: &Error) -> bool {
+    match error {
+        Error::Unavailable(_) => true,
+        Error::Refused(refused) => matches!(
+            refused.refusal.code,
+            Code::CapacityReached | Code::KeysFull | Code::NotConfigured
+        ),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_same_request_continues_a_payment() {
+        let request = |key: u128, version: u128, body: u128| Idempotency {
+            key: key << 64 | 1,
+            fingerprint: version << 120 | body << 64 | 2,
+        };
+        let first = request(5, 1, 7);
+        for (again, payer) in [
+            (first, Payer::Same),
+            (request(5, 1, 8), Payer::KeyReused),
+            (request(6, 1, 7), Payer::Other),
+            // The next release encodes the same body differently.
+            (request(5, 2, 8), Payer::Same),
+        ] {
+            assert_eq!(compare(again, name(first)), payer, "{again:?}");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! A request to book whose guest has to act at the provider: lets the hold wait for that.
+//!
+//! **Invariant:** the guest learns the provider's URL only once the log has the booking that the
+//! payment will make.
+
+use holdfast_api_types::error::{Error, PaymentError};
+use holdfast_engine::booking::Payment;
+use holdfast_engine::command::{Along, AwaitTransfer, Pay};
+use holdfast_engine::ids::{BookingId, HoldId};
+
+use super::{Purchase, is_for_now};
+use crate::limits::{CHECKOUT_MS_KEPT, CHECKOUT_WINDOW_S, CHECKOUTS_MAX};
+use crate::payments::checkout::Checkout;
+
+impl Purchase<'_> {
+    /// `payment` has the provider's reference of what the guest has to do.
+    pub(super) async fn await_guest(&self, hold: HoldId, payment: Payment) -> Result<(), Error> {
+        let app = self.by.app;
+        let intent = payment.intent;
+        let guest = app.seal(BookingId(intent), &self.draft.personal);
+        // To the engine, every long wait for money is one for a transfer.
+        let wait = AwaitTransfer {
+            hold,
+            intent,
+            window_s: CHECKOUT_WINDOW_S,
+            guest: guest.sealed.guest,
+            guest_key: guest.key,
+        };
+        let checkout = Checkout {
+            hold,
+            principal: self.by.acting(),
+            request: self.idempotency,
+            guest: guest.sealed,
+            payment,
+            kept_until_ms: app.now_ms() + CHECKOUT_MS_KEPT,
+        };
+        // Without the request's key, under which the booking or its refusal will be stored.
+        let recorded = app.transact(|transaction| {
+            transaction.by_caller(self.by.principal)?;
+            if transaction.get::<Checkout>(intent)?.is_none() {
+                transaction.check_room::<Checkout>(CHECKOUTS_MAX)?;
+                transaction.put(intent, &checkout);
+                transaction.along(Along::Pay(Pay::Await(wait.clone()).into()));
+            }
+            Ok::<_, Error>(())
+        });
+        match recorded.await {
+            Ok(_) => Ok(()),
+            Err(error) if is_for_now(&error) => Err(PaymentError::Unknown.into()),
+            Err(error) => Err(error),
+        }
+    }
+}

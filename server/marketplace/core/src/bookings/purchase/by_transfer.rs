@@ -1,0 +1,128 @@
+//! A request to book by PromptPay: makes the code, and lets the hold wait for its money.
+//!
+//! **Invariant:** a code is shown only once the log has the booking that its money will make.
+
+use std::sync::Arc;
+
+use holdfast_api_types::error::{Error, PaymentError};
+use holdfast_api_types::gazetteer::Gazetteer;
+use holdfast_api_types::payment::payee::Payee;
+use holdfast_engine::booking::{Booking, Payment, Status};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::command::{Along, AwaitTransfer, Pay};
+use holdfast_engine::hold::Terms;
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::{Code as Refusal, Principal};
+
+use super::Purchase;
+use crate::app::Applied;
+use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX, TRANSFERS_MAX};
+use crate::payments::by_hand::Open;
+use crate::payments::promptpay::{Code, PromptPay};
+use crate::payments::transfer::{Asked, Transfer};
+
+const DAY_MS: u64 = 24 * 3_600 * 1_000;
+
+impl Purchase<'_> {
+    /// Refuses before anything is recorded. Without a deposit, only a card guarantees the stay.
+    pub(super) fn check_transfer(
+        &self,
+        promptpay: &PromptPay,
+        hotel: &Hotel,
+        terms: &Terms,
+    ) -> Result<(), Error> {
+        if terms.total == Amount::ZERO {
+            return Ok(());
+        }
+        if terms.deposit_due() == Amount::ZERO {
+            return Err(PaymentError::MethodNotTaken.into());
+        }
+        self.payee(promptpay, hotel, terms)?;
+        self.one_more(self.by.app.row(self.asker())?).map(drop)
+    }
+
+    fn asker(&self) -> u128 {
+        let (Principal::Guest(id) | Principal::Partner(id) | Principal::Admin(id)) =
+            self.by.acting();
+        id
+    }
+
+    fn one_more(&self, asked: Option<Asked>) -> Result<Asked, Error> {
+        let now = self.by.app.now_ms();
+        let asked = asked.unwrap_or(Asked { codes: 0, until_ms: now + DAY_MS });
+        let is_guest = self.by.acting().is_guest();
+        if asked.codes >= if is_guest { CODES_PER_GUEST_MAX } else { CODES_PER_ORGANISATION_MAX } {
+            let left_s = asked.until_ms.0.saturating_sub(now.0).div_ceil(1_000);
+            let retry_after_s = left_s.try_into().unwrap_or(u32::MAX);
+            return Err(PaymentError::TooManyCodes { retry_after_s }.into());
+        }
+        Ok(Asked { codes: asked.codes + 1, ..asked })
+    }
+
+    /// The hotel's own, or else the marketplace's.
+    fn payee(&self, promptpay: &PromptPay, hotel: &Hotel, terms: &Terms) -> Result<Payee, Error> {
+        let own = self.by.app.payment_settings(hotel)?.promptpay;
+        let payee = own.or_else(|| promptpay.payee.clone());
+        payee.filter(|_| terms.currency == Currency::THB).ok_or(PaymentError::MethodNotTaken.into())
+    }
+
+    /// The answer is the id that the booking will have.
+    pub(super) async fn await_transfer(
+        &self,
+        promptpay: &PromptPay,
+        hotel: &Hotel,
+        terms: Arc<Terms>,
+        payment: Payment,
+    ) -> Result<Applied, Error> {
+        let (app, id, amount) = (self.by.app, BookingId(payment.intent), payment.amount);
+        let (payee, reference) = (self.payee(promptpay, hotel, &terms)?, id.reference());
+        let city = Gazetteer::get().province(hotel.draft.province).map_or("", |it| it.name_en);
+        let name = &hotel.draft.name.en;
+        let code = Code { payee: &payee, amount, reference: &reference, name, city }.text();
+        let (guest, now) = (app.seal(id, &self.draft.personal), app.now_ms());
+        let wait = AwaitTransfer {
+            hold: terms.id,
+            intent: id.0,
+            window_s: promptpay.window_s,
+            guest: guest.sealed.guest,
+            guest_key: guest.key,
+        };
+        let transfer = Transfer {
+            code: code.ok_or(PaymentError::MethodNotTaken)?,
+            // Not later than the hold's, which counts from the time of the entry.
+            expires_ms: now + u64::from(promptpay.window_s) * 1_000,
+            is_booked: false,
+            payments: Vec::new(),
+            booking: Booking {
+                id,
+                principal: terms.principal,
+                terms,
+                status: Status::Confirmed,
+                guest: Arc::new(guest.sealed),
+                payment,
+                version: 1,
+                fee_floor: Amount::ZERO,
+                created_ms: now,
+                changed_ms: now,
+            },
+        };
+        let awaited = app.attempt(Some(self.idempotency), |transaction| {
+            transaction.by_caller(self.by.principal)?;
+            transaction.check_room::<Transfer>(TRANSFERS_MAX)?;
+            let asked = self.one_more(transaction.get(self.asker())?)?;
+            transaction.put(self.asker(), &asked);
+            let taken = transaction.get::<Transfer>(Transfer::id(&reference))?;
+            if taken.is_some_and(|other| other.booking.id != id) {
+                return Err(Error::judged(Refusal::HoldConfirming.into(), app.reader()));
+            }
+            transaction.put(Transfer::id(&reference), &transfer);
+            let awaited = Some((amount, transfer.expires_ms));
+            Open::change(transaction, &transfer.booking, |open| open.awaited = awaited)?;
+            transaction.along(Along::Pay(Pay::Await(wait.clone()).into()));
+            transaction.answer(&id);
+            Ok(())
+        });
+        Ok(awaited.await?.1)
+    }
+}

@@ -1,0 +1,143 @@
+//! Hotels: create, change, submit for approval, put on sale, suspend, transfer.
+
+use std::sync::Arc;
+
+use holdfast_api_types::error::Error;
+use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
+use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
+use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
+
+use super::{check_version, moderation, ready};
+use crate::app::{Applied, Done, OnBehalfOf};
+use crate::catalogue::partners;
+use crate::idempotency::Begun;
+
+impl OnBehalfOf<'_> {
+    /// Creates a hotel of a partner as a draft.
+    pub async fn add_hotel(
+        self,
+        partner: PartnerId,
+        draft: HotelDraft,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        let applied = match self.app.begin(key)? {
+            Begun::Stored(applied) => applied,
+            Begun::First(_claim) => {
+                self.make_known(partner).await?;
+                // A partner's hotels are in the partner's Raft group.
+                let id = HotelId(self.app.mint(partner.group()));
+                let verb = Verb::AddHotel(AddHotel { id, partner, draft });
+                self.app.submit(Command::keyed(key, verb), None).await?
+            }
+        };
+        hotel(applied)
+    }
+
+    /// Replaces the hotel's data; if the caller names a `version`, it must match. `draft` checks the
+    /// data. What a partner changes in the listing of an approved hotel waits for moderation.
+    pub async fn change_hotel<E: From<Error>>(
+        self,
+        id: HotelId,
+        version: Option<u32>,
+        draft: impl Fn() -> Result<HotelDraft, E>,
+    ) -> Result<Done<Arc<Hotel>>, E> {
+        let applied = self.transact(None, |transaction| {
+            let found = self.own_hotel(id)?;
+            check_version(version, found.version)?;
+            let draft = self.moderated(transaction, &found, draft()?)?;
+            transaction.along(self.replace(&found, draft));
+            Ok::<_, E>(())
+        });
+        Ok(hotel(applied.await?)?)
+    }
+
+    /// Replaces the data of this version of a hotel.
+    pub(super) fn replace(self, hotel: &Hotel, draft: HotelDraft) -> Along {
+        let (hotel, version, principal) = (hotel.ix, Some(hotel.version), self.acting());
+        Along::ChangeHotel(Box::new(ChangeHotel { hotel, principal, version, draft }))
+    }
+
+    /// Submits a draft for approval if guests could book it.
+    pub async fn submit_hotel(
+        self,
+        id: HotelId,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        let submit = || {
+            let hotel = self.own_hotel(id)?;
+            ready::check(self.app.reader(), &hotel)?;
+            Ok::<_, Error>(Verb::SetHotelStatus(self.set_status(&hotel, HotelStatus::Pending)))
+        };
+        hotel(self.app.submit_keyed(key, submit).await.map_err(of_status)?)
+    }
+
+    /// Puts a hotel on sale or suspends it; for admins. If they name a `version`, it must match.
+    pub async fn set_hotel_status(
+        self,
+        (id, version): (HotelId, Option<u32>),
+        status: HotelStatus,
+        key: Option<Idempotency>,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        let applied = self.transact(key, |transaction| {
+            let hotel = self.own_hotel(id)?;
+            check_version(version, hotel.version)?;
+            if status == HotelStatus::Live {
+                partners::check_approved(transaction, hotel.partner)?;
+                ready::check(self.app.reader(), &hotel)?;
+            } else {
+                partners::keep_off_sale(transaction, &hotel)?;
+            }
+            let (set, version) = (self.set_status(&hotel, status), hotel.version);
+            transaction.along(Along::SetHotelStatus { set, version });
+            Ok(())
+        });
+        hotel(applied.await.map_err(of_status)?)
+    }
+
+    /// Gives a hotel to another organisation, which must be approved; for admins.
+    pub async fn transfer_hotel(
+        self,
+        id: HotelId,
+        to: PartnerId,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        let applied = self.transact(Some(key), |transaction| {
+            let hotel = self.own_hotel(id)?;
+            self.app.organisation(to)?;
+            partners::check_approved(transaction, to)?;
+            if hotel.partner != to {
+                moderation::discard(transaction, id)?;
+                let note = Note::new(Topic::Transfer, &id, "transferred").of(hotel.partner);
+                let note = note.changed(&hotel.partner.to_string(), &to.to_string());
+                transaction.note(Note { hotel: Some(id), ..note });
+            }
+            transaction.along(Along::Transfer { hotel: hotel.ix, version: hotel.version, to });
+            Ok::<_, Error>(())
+        });
+        hotel(applied.await?)
+    }
+
+    fn set_status(self, hotel: &Hotel, status: HotelStatus) -> SetHotelStatus {
+        SetHotelStatus { hotel: hotel.ix, principal: self.acting(), status }
+    }
+}
+
+/// The engine has one code for a status that does not allow another one, and for an id that is taken.
+/// Setting a status takes no id.
+fn of_status(error: Error) -> Error {
+    match error {
+        Error::Refused(refused) if refused.refusal.code == Code::StateConflict => {
+            Error::HotelStatus(refused.decided)
+        }
+        other => other,
+    }
+}
+
+fn hotel(applied: Applied) -> Result<Done<Arc<Hotel>>, Error> {
+    applied.of_kind(|outcome| match outcome {
+        Outcome::Hotel(hotel) => Ok(hotel),
+        other => Err(other),
+    })
+}

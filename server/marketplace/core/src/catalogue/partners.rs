@@ -1,0 +1,188 @@
+//! Partner organisations: their status, and what admins decide about them.
+//!
+//! An organisation that a user founds waits for approval. One that first appears in a token is
+//! approved, because an operator or the external issuer vouches for it. **Invariant:** only an
+//! approved organisation has hotels on sale.
+
+use holdfast_api_types::error::{Error, Thing};
+use holdfast_api_types::instant;
+use holdfast_api_types::organisation::{PartnerView, Status};
+use holdfast_engine::Idempotency;
+use holdfast_engine::catalogue::{Hotel, HotelStatus, Partner};
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::command::{AddPartner, Along};
+use holdfast_engine::ids::{HotelIx, PartnerId};
+use holdfast_engine::registry::{Note, Topic};
+
+use crate::app::{App, Done, OnBehalfOf};
+use crate::catalogue::ready;
+use crate::limits::{PARTNERS_PENDING_MAX, PENDING_WRITES_MAX};
+use crate::registry::{Row, Table, Transaction};
+
+/// A partner with its status.
+#[derive(Debug, Clone)]
+pub struct Organisation {
+    pub partner: Partner,
+    pub status: Status,
+}
+
+/// Exists until an organisation is first approved or suspended.
+#[derive(Encode, Decode)]
+pub struct Application {
+    writes: u32,
+}
+
+/// Exists while an organisation is suspended.
+#[derive(Encode, Decode)]
+pub struct Suspension {
+    /// The hotels that go on sale again when it ends.
+    hotels: Vec<HotelIx>,
+}
+
+impl Row for Application {
+    const TABLE: Table = Table::Applications;
+}
+
+impl Row for Suspension {
+    const TABLE: Table = Table::Suspensions;
+}
+
+impl App {
+    pub fn organisation(&self, id: PartnerId) -> Result<Organisation, Error> {
+        let partner = self.reader().partner(id).ok_or(Error::NotFound(Thing::Partner))?;
+        Ok(Organisation { partner: Partner::clone(&partner), status: self.partner_status(id) })
+    }
+
+    /// Counts a request of a pending organisation. Anybody can found one, so it must not be able to
+    /// fill a partner's shares.
+    pub async fn count_pending_write(&self, id: PartnerId) -> Result<(), Error> {
+        let counted = self.transact(|transaction| {
+            match transaction.get(id.0)? {
+                Some(Application { writes: PENDING_WRITES_MAX.. }) => {
+                    return Err(Error::PendingWrites);
+                }
+                Some(Application { writes }) => {
+                    transaction.put(id.0, &Application { writes: writes + 1 });
+                }
+                None => {}
+            }
+            Ok(())
+        });
+        counted.await.map(drop)
+    }
+
+    pub fn partner_status(&self, id: PartnerId) -> Status {
+        status_of(self.has_row::<Application>(id.0), self.has_row::<Suspension>(id.0))
+    }
+}
+
+impl OnBehalfOf<'_> {
+    /// Approves an organisation, and puts back on sale what its suspension took off; for admins.
+    pub async fn approve_partner(
+        self,
+        id: PartnerId,
+        key: Option<Idempotency>,
+    ) -> Result<Done<Organisation>, Error> {
+        let reader = self.app.reader();
+        let approved = self.set_partner_status(id, Status::Approved, key, |transaction| {
+            if let Some(Suspension { mut hotels }) = transaction.get(id.0)? {
+                hotels.retain(|ix| {
+                    reader.hotel(*ix).is_some_and(|it| ready::check(reader, &it).is_ok())
+                });
+                transaction.along(Along::Resume { partner: id, hotels });
+            }
+            transaction.remove::<Suspension>(id.0);
+            Ok(())
+        });
+        approved.await
+    }
+
+    /// Suspends an organisation and takes its hotels off sale; for admins.
+    pub async fn suspend_partner(
+        self,
+        id: PartnerId,
+        key: Option<Idempotency>,
+    ) -> Result<Done<Organisation>, Error> {
+        let reader = self.app.reader();
+        let suspended = self.set_partner_status(id, Status::Suspended, key, |transaction| {
+            let mut hotels = reader.hotels_of(id).to_vec();
+            hotels.retain(|ix| reader.hotel(*ix).is_some_and(|it| it.status == HotelStatus::Live));
+            transaction.put(id.0, &Suspension { hotels: hotels.clone() });
+            transaction.along(Along::Suspend { partner: id, hotels });
+            Ok(())
+        });
+        suspended.await
+    }
+
+    /// Calls `change` unless the organisation has this status already.
+    async fn set_partner_status(
+        self,
+        id: PartnerId,
+        status: Status,
+        key: Option<Idempotency>,
+        change: impl Fn(&mut Transaction<'_>) -> Result<(), Error>,
+    ) -> Result<Done<Organisation>, Error> {
+        let organisation = self.app.organisation(id)?;
+        let applied = self.transact(key, |transaction| {
+            let before = read_status(transaction, id)?;
+            if before == status {
+                return Ok(());
+            }
+            let note = Note::new(Topic::Partner, &id, status.name()).of(id);
+            transaction.note(note.changed(before.name(), status.name()));
+            transaction.remove::<Application>(id.0);
+            change(transaction)
+        });
+        Ok(applied.await?.with(Organisation { status, ..organisation }))
+    }
+}
+
+/// Adds an organisation that waits for approval.
+pub fn apply(transaction: &mut Transaction<'_>, id: PartnerId, name: &str) -> Result<(), Error> {
+    transaction.check_room::<Application>(PARTNERS_PENDING_MAX)?;
+    transaction.put(id.0, &Application { writes: 0 });
+    transaction.along(Along::AddPartner(AddPartner { id, name: name.to_owned() }));
+    Ok(())
+}
+
+pub(crate) fn check_approved(
+    transaction: &mut Transaction<'_>,
+    id: PartnerId,
+) -> Result<(), Error> {
+    match read_status(transaction, id)? {
+        Status::Approved => Ok(()),
+        status => Err(Error::PartnerStatus(status)),
+    }
+}
+
+/// Keeps a hotel suspended beyond the suspension of its organisation.
+pub(crate) fn keep_off_sale(transaction: &mut Transaction<'_>, hotel: &Hotel) -> Result<(), Error> {
+    if let Some(mut suspension) = transaction.get::<Suspension>(hotel.partner.0)? {
+        suspension.hotels.retain(|ix| *ix != hotel.ix);
+        transaction.put(hotel.partner.0, &suspension);
+    }
+    Ok(())
+}
+
+pub const fn status_of(has_applied: bool, is_suspended: bool) -> Status {
+    match (has_applied, is_suspended) {
+        (_, true) => Status::Suspended,
+        (true, false) => Status::Pending,
+        (false, false) => Status::Approved,
+    }
+}
+
+/// The status, which holds until the transaction is applied.
+pub fn read_status(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<Status, Error> {
+    let has_applied = transaction.get::<Application>(id.0)?.is_some();
+    Ok(status_of(has_applied, transaction.get::<Suspension>(id.0)?.is_some()))
+}
+
+pub fn partner_view(Organisation { partner, status }: &Organisation) -> PartnerView {
+    PartnerView {
+        id: partner.id.to_string(),
+        name: partner.name.clone(),
+        status: (*status).into(),
+        created_at: instant::utc(partner.created_ms),
+    }
+}

@@ -1,0 +1,93 @@
+//! How a hotel is paid: its PromptPay payee, and when the balance after a deposit is charged.
+//!
+//! **Invariant:** settings count only for the partner that they were made under, so a hotel that
+//! changes hands does not go on paying its former owner.
+
+use holdfast_api_types::error::Error;
+use holdfast_api_types::payment::payee::Payee;
+use holdfast_engine::Night;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::hold::Terms;
+use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::registry::{Note, Topic};
+
+use crate::app::{App, Done, OnBehalfOf};
+use crate::registry::{Row, Table};
+
+/// Stored by the hotel's id.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Settings {
+    /// 1 until they are first changed.
+    pub version: u32,
+    partner: PartnerId,
+    pub promptpay: Option<Payee>,
+    /// The rest of the total is charged this many days before check-in; `None`: paid at the hotel.
+    pub balance_days: Option<u16>,
+}
+
+impl Row for Settings {
+    const TABLE: Table = Table::PaymentSettings;
+}
+
+impl Settings {
+    fn of(hotel: &Hotel, stored: Option<Self>) -> Self {
+        let version = stored.as_ref().map_or(1, |stored| stored.version);
+        let none = Self { version, partner: hotel.partner, promptpay: None, balance_days: None };
+        stored.filter(|stored| stored.partner == hotel.partner).unwrap_or(none)
+    }
+
+    /// For the audit trail. A payee may be somebody's telephone number, so only its end is shown.
+    fn words(&self) -> String {
+        let payee = self.promptpay.as_ref().map(Payee::as_str);
+        let payee = payee.and_then(|it| it.get(it.len().saturating_sub(4)..)).unwrap_or("none");
+        let days = self.balance_days.map_or_else(|| "none".to_owned(), |days| days.to_string());
+        format!("promptpay: {payee}, balance_days: {days}")
+    }
+}
+
+impl App {
+    pub fn payment_settings(&self, hotel: &Hotel) -> Result<Settings, Error> {
+        Ok(Settings::of(hotel, self.row(hotel.id.0)?))
+    }
+
+    /// The hotel's `balance_days`, if the stay has a balance.
+    pub(crate) fn balance_days(&self, hotel: &Hotel, terms: &Terms) -> Result<Option<u16>, Error> {
+        if terms.deposit_due() == terms.total {
+            return Ok(None);
+        }
+        Ok(self.payment_settings(hotel)?.balance_days)
+    }
+
+    /// When the balance would be charged if the stay were booked by card now.
+    pub fn balance_due_on(&self, hotel: &Hotel, terms: &Terms) -> Result<Option<Night>, Error> {
+        Ok(self.balance_days(hotel, terms)?.map(|days| terms.check_in.minus(days)))
+    }
+}
+
+impl OnBehalfOf<'_> {
+    /// Bookings and codes that exist keep what they were made with.
+    pub async fn set_payment_settings(
+        self,
+        hotel: HotelId,
+        version: Option<u32>,
+        (promptpay, balance_days): (Option<Payee>, Option<u16>),
+    ) -> Result<Done<Settings>, Error> {
+        let changed = self.app.transact(|transaction| {
+            transaction.by_caller(self.principal)?;
+            let hotel = self.own_hotel(hotel)?;
+            let before = Settings::of(&hotel, transaction.get(hotel.id.0)?);
+            if version.is_some_and(|version| version != before.version) {
+                return Err(Error::VersionMismatch);
+            }
+            let (version, promptpay) = (before.version + 1, promptpay.clone());
+            let after = Settings { version, partner: hotel.partner, promptpay, balance_days };
+            transaction.put(hotel.id.0, &after);
+            let note = Note::new(Topic::Payment, &hotel.id, "configured").of(hotel.partner);
+            let note = note.changed(&before.words(), &after.words());
+            transaction.note(Note { hotel: Some(hotel.id), ..note });
+            Ok(after)
+        });
+        changed.await
+    }
+}

@@ -1,0 +1,189 @@
+//! The steps for one booking: record the intent, give the order, record its end.
+//!
+//! A crash between any two leaves a ledger from which the next leader goes on. **Invariant:** a
+//! charge or refund is ordered only while the log has it as pending, always under the same number.
+
+use holdfast_engine::Night;
+use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::command::RecordStep;
+use holdfast_engine::money::Amount;
+
+use crate::payments::by_hand::{Open, record};
+use crate::payments::plan::{self, Next};
+use crate::payments::reports::reported;
+use crate::payments::{Moved, Order, PaymentProvider, Reported, STEPS, Unanswered};
+use crate::{App, Error};
+
+/// Why a booking is not settled yet.
+#[derive(Debug, thiserror::Error)]
+pub enum Stall {
+    #[error(transparent)]
+    Provider(#[from] Unanswered),
+    #[error("the log has not taken a step: {0:?}")]
+    Log(Error),
+}
+
+impl From<Error> for Stall {
+    fn from(error: Error) -> Self {
+        Self::Log(error)
+    }
+}
+
+/// What a booking needs from the worker.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    Now,
+    At(LogTimeMs),
+    Nothing,
+}
+
+pub fn need(app: &App, booking: &Booking) -> Need {
+    match next(app, booking) {
+        Next::Wait(_) | Next::Nothing if !is_listed(app, booking) => Need::Now,
+        Next::Wait(on) => {
+            let hotel = app.hotel_of(&booking.terms);
+            hotel.map_or(Need::Nothing, |it| Need::At(booking.terms.zone(&it).instant(on, 0)))
+        }
+        Next::Nothing => Need::Nothing,
+        Next::Capture | Next::Begin(_) | Next::Finish(_) => Need::Now,
+    }
+}
+
+fn next(app: &App, booking: &Booking) -> Next {
+    // Only a balance has a date.
+    let hotel = booking.balance_due_on().and_then(|_| app.hotel_of(&booking.terms).ok());
+    let today = hotel.map_or(Night(0), |hotel| booking.terms.zone(&hotel).night_at(app.now_ms()));
+    plan::next(booking, today)
+}
+
+/// Whether the hotel's list has what it must refund or collect by hand.
+fn is_listed(app: &App, booking: &Booking) -> bool {
+    let listed = app.open_payment(booking).ok().flatten();
+    listed.map_or(Amount::ZERO, |open| open.overpaid) == app.overpaid(booking)
+}
+
+/// Takes one step, from its intent to its end.
+pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
+    let provider = || {
+        let missing = || Unanswered::Unreachable("payments.providers does not name it".to_owned());
+        app.payments().provider(&booking.payment.method).ok_or_else(missing)
+    };
+    match next(app, booking) {
+        Next::Capture => capture(app, provider()?, booking).await,
+        Next::Finish(number) => finish(app, provider()?, booking, (number, true)).await,
+        Next::Begin(_) => {
+            let provider = provider()?;
+            let begun = app.transact(|transaction| {
+                let Some(now) = app.reader().booking(booking.id) else { return Ok(None) };
+                let Next::Begin(step) = next(app, &now) else { return Ok(None) };
+                record(transaction, RecordStep::next(&now, step));
+                Ok::<_, Error>(Some(now.payment.steps().len()))
+            });
+            match begun.await?.made.zip(app.reader().booking(booking.id)) {
+                Some((number, now)) => finish(app, provider, &now, (number, false)).await,
+                None => Ok(()),
+            }
+        }
+        Next::Wait(_) | Next::Nothing => {
+            let listed = app.transact(|transaction| {
+                let now = app.reader().booking(booking.id);
+                let overpaid = app.overpaid(now.as_deref().unwrap_or(booking));
+                Open::change(transaction, booking, |open| open.overpaid = overpaid)
+            });
+            listed.await?;
+            Ok(())
+        }
+    }
+}
+
+async fn capture(
+    app: &App,
+    provider: &dyn PaymentProvider,
+    booking: &Booking,
+) -> Result<(), Stall> {
+    let step = Step::new(Kind::Capture, State::Pending, booking.payment.authorised());
+    let moved = STEPS.call(provider.capture(order(booking, 0, &step))).await?;
+    let ended = ended(app, booking, step, moved).await?;
+    let recorded = app.transact(|transaction| {
+        let now = app.reader().booking(booking.id);
+        if let Some(now) = now.filter(|now| !now.payment.is_captured()) {
+            record(transaction, RecordStep::next(&now, ended.clone()));
+        }
+        Ok::<_, Error>(())
+    });
+    recorded.await?;
+    count(&ended);
+    Ok(())
+}
+
+/// `is_repeated`: somebody may have given the order already.
+async fn finish(
+    app: &App,
+    provider: &dyn PaymentProvider,
+    booking: &Booking,
+    (number, is_repeated): (usize, bool),
+) -> Result<(), Stall> {
+    let pending = |booking: &Booking| {
+        booking.payment.steps().get(number).filter(|step| step.state == State::Pending).cloned()
+    };
+    let Some(step) = pending(booking) else { return Ok(()) };
+    let (order, is_refund) = (order(booking, number, &step), step.kind == Kind::Refund);
+    let known =
+        if is_repeated { STEPS.call(provider.status(order, is_refund)).await? } else { None };
+    let moved = match known {
+        Some(moved) => moved,
+        None if is_refund => STEPS.call(provider.refund(order)).await?,
+        None => STEPS.call(provider.charge(order)).await?,
+    };
+    if is_refund && moved == Moved::Failed && app.reader().knows_who_pays() {
+        // Somebody may have refunded it at the provider, and no webhook has said so.
+        for refund in STEPS.call(provider.own_refunds(order)).await? {
+            reported(app, booking.id, Kind::ProviderRefund, &refund).await?;
+        }
+    }
+    let ended = ended(app, booking, step, moved).await?;
+    let recorded = app.transact(|transaction| {
+        if let Some(now) = app.reader().booking(booking.id).filter(|now| pending(now).is_some()) {
+            record(transaction, RecordStep::at(&now, number, ended.clone()));
+        }
+        Ok::<_, Error>(())
+    });
+    recorded.await?;
+    count(&ended);
+    Ok(())
+}
+
+fn order<'a>(booking: &'a Booking, number: usize, step: &Step) -> Order<'a> {
+    let payment = &booking.payment;
+    let paid = step.of.and_then(|of| payment.steps().get(usize::from(of)));
+    let own = paid.map(|paid| &paid.reference).filter(|reference| !reference.is_empty());
+    Order {
+        intent: payment.intent,
+        step: number,
+        reference: own.unwrap_or(&payment.provider_reference),
+        amount: step.amount,
+        currency: booking.terms.currency,
+    }
+}
+
+/// The step as it has ended. A dispute is recorded first, so that no crash can lose it.
+async fn ended(app: &App, booking: &Booking, step: Step, moved: Moved) -> Result<Step, Error> {
+    Ok(match moved {
+        Moved::Done { reference, amount } => Step { state: State::Done, amount, reference, ..step },
+        Moved::Failed => Step { state: State::Failed, ..step },
+        Moved::Disputed { dispute: reference } => {
+            let (payment, amount) = (booking.payment.provider_reference.clone(), step.amount);
+            let open = Reported { reference, payment, amount, state: State::Pending };
+            reported(app, booking.id, Kind::Dispute, &open).await?;
+            Step { state: State::Done, ..step }
+        }
+    })
+}
+
+fn count(step: &Step) {
+    let result = if step.state == State::Done { "done" } else { "failed" };
+    metrics::counter!("holdfast_payment_steps_total", "kind" => step.kind.name(), "result" => result)
+        .increment(1);
+}

@@ -1,0 +1,219 @@
+//! The leader's worker: finds the bookings whose money is not settled, and retries their steps.
+//!
+//! It stores nothing. A node that becomes leader looks at every booking in memory, and from then on
+//! at those that change. **Invariant:** the thread that applies the log never waits for it, and one
+//! booking has one step under way at a time.
+
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+use std::sync::Arc;
+
+use futures_util::StreamExt;
+use futures_util::future::BoxFuture;
+use futures_util::stream::FuturesUnordered;
+use holdfast_engine::Event;
+use holdfast_engine::booking::Booking;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::{BookingId, HotelIx};
+use holdfast_engine::state::arrivals::Dates;
+use holdfast_replication::Follower;
+use tokio::task::yield_now;
+use tokio::time::sleep_until;
+
+use crate::jobs::{Changes, Job, OnLoss};
+use crate::outbound::{Breaker, Retries};
+use crate::payments::Unanswered;
+use crate::payments::limits::{
+    BOOKINGS_AT_ONCE, BOOKINGS_PER_TURN, CHANGED_BOOKINGS_MAX, PAYMENTS_LOOK_EVERY,
+    PROVIDER_PAUSE_MAX_MS, STEP_PAUSE_FIRST_MS, STEP_PAUSE_MAX_MS,
+};
+use crate::payments::settle::{self, Need, Stall};
+use crate::{App, clock};
+
+const OF_A_STEP: Retries = Retries {
+    pause_first_ms: STEP_PAUSE_FIRST_MS,
+    pause_max_ms: STEP_PAUSE_MAX_MS,
+    patience_ms: u64::MAX,
+};
+const OF_A_PROVIDER: Retries = Retries { pause_max_ms: PROVIDER_PAUSE_MAX_MS, ..OF_A_STEP };
+
+/// Clones share the bookings that have changed.
+#[derive(Debug, Clone, Default)]
+pub struct Worker(Changes<BookingId>);
+
+impl Worker {
+    /// The function that the node calls with the events of each entry. It calls `other` too.
+    pub fn follower(&self, other: Follower) -> Follower {
+        self.0.follower(CHANGED_BOOKINGS_MAX, changed, other)
+    }
+
+    /// Works while this node leads.
+    pub fn job(self, app: App) -> Job {
+        let term = move || self.clone().lead(app.clone());
+        Job::on_leader("payments", PAYMENTS_LOOK_EVERY, OnLoss::FinishStep, term)
+    }
+
+    async fn lead(self, app: App) {
+        let mut term = Term::new(&app);
+        // New rules may have more to do for bookings that have not changed.
+        let rules = app.reader().rules();
+        while app.node().leads() && app.reader().rules() == rules {
+            match self.0.take() {
+                Some(ids) => ids.into_iter().for_each(|id| term.look_at(id)),
+                None => term.look_at_all().await,
+            }
+            term.wake();
+            show(term.busy.len(), term.failing.len());
+            let until = clock::timer() + PAYMENTS_LOOK_EVERY;
+            loop {
+                term.start();
+                tokio::select! {
+                    biased;
+                    () = sleep_until(until) => break,
+                    Some((booking, result)) = term.running.next() => term.ended(&booking, result),
+                }
+            }
+        }
+        self.0.stop_collecting();
+        show(0, 0);
+    }
+}
+
+fn changed(event: &Event) -> Option<BookingId> {
+    match event {
+        Event::Booked(booking)
+        | Event::BookingChanged(booking)
+        | Event::BookingCancelled(booking)
+        | Event::Paid { booking, .. } => Some(booking.id),
+        _ => None,
+    }
+}
+
+fn show(waiting: usize, failing: usize) {
+    metrics::gauge!("holdfast_payments_waiting").set(waiting as f64);
+    metrics::gauge!("holdfast_payments_failing").set(failing as f64);
+}
+
+type Ended = (Arc<Booking>, Result<(), Stall>);
+
+/// The work of one leadership. Every collection has at most one entry per booking, or per date of
+/// its balance.
+struct Term<'a> {
+    app: &'a App,
+    /// Those that are ready, running, or waiting for a retry. Each is looked at again afterwards.
+    busy: HashSet<BookingId>,
+    ready: VecDeque<BookingId>,
+    running: FuturesUnordered<BoxFuture<'a, Ended>>,
+    retries: BTreeSet<(LogTimeMs, BookingId)>,
+    balances: BTreeSet<(LogTimeMs, BookingId)>,
+    failing: HashMap<BookingId, Breaker>,
+    /// By method.
+    down: HashMap<String, Breaker>,
+}
+
+impl<'a> Term<'a> {
+    fn new(app: &'a App) -> Self {
+        let (busy, ready, running, retries, balances, failing, down) = Default::default();
+        Self { app, busy, ready, running, retries, balances, failing, down }
+    }
+
+    fn look_at(&mut self, id: BookingId) {
+        let booking = self.app.reader().booking(id).filter(|_| !self.busy.contains(&id));
+        match booking.map(|booking| settle::need(self.app, &booking)) {
+            Some(Need::Now) => {
+                self.busy.insert(id);
+                self.ready.push_back(id);
+            }
+            Some(Need::At(at)) => _ = self.balances.insert((at, id)),
+            Some(Need::Nothing) | None => {}
+        }
+    }
+
+    async fn look_at_all(&mut self) {
+        let (reader, mut count) = (self.app.reader(), 0usize);
+        for hotel in (0..reader.hotels_count()).map(HotelIx) {
+            let ids: Vec<_> = reader.bookings_of_hotel(hotel, Dates::ALL, None).collect();
+            for (_, id) in ids {
+                self.look_at(id);
+                count += 1;
+                if count.is_multiple_of(BOOKINGS_PER_TURN) {
+                    yield_now().await;
+                }
+            }
+        }
+    }
+
+    fn wake(&mut self) {
+        let now = self.app.now_ms();
+        let due = |set: &mut BTreeSet<(LogTimeMs, BookingId)>| {
+            set.first().filter(|(at, _)| *at <= now)?;
+            set.pop_first().map(|(_, id)| id)
+        };
+        while let Some(id) = due(&mut self.retries) {
+            self.ready.push_back(id);
+        }
+        while let Some(id) = due(&mut self.balances) {
+            self.look_at(id);
+        }
+    }
+
+    fn start(&mut self) {
+        let (app, now) = (self.app, self.app.now_ms());
+        while self.running.len() < BOOKINGS_AT_ONCE
+            && let Some(id) = self.ready.pop_front()
+        {
+            let Some(booking) = app.reader().booking(id) else {
+                self.busy.remove(&id);
+                self.failing.remove(&id);
+                tracing::error!(
+                    booking = %id,
+                    "a booking was archived before its payment was settled: its guest may have \
+                     paid too much or too little. Compare its ledger with the provider"
+                );
+                continue;
+            };
+            if let Some(down) = self.down.get_mut(&booking.payment.method) {
+                if now < down.retry_ms {
+                    self.retries.insert((down.retry_ms, id));
+                    continue;
+                }
+                // This one finds out whether the provider is back.
+                *down = Breaker::failed(Some(*down), OF_A_PROVIDER, now, 0);
+            }
+            self.running.push(Box::pin(async move {
+                let result = settle::step(app, &booking).await;
+                (booking, result)
+            }));
+        }
+    }
+
+    fn ended(&mut self, booking: &Booking, result: Result<(), Stall>) {
+        let (id, method, now) = (booking.id, &booking.payment.method, self.app.now_ms());
+        let Err(stall) = result else {
+            self.down.remove(method);
+            self.failing.remove(&id);
+            self.busy.remove(&id);
+            return self.look_at(id);
+        };
+        let before = self.failing.get(&id).copied();
+        let mut is_news = before.is_none();
+        let mut retries = OF_A_STEP;
+        if let Stall::Provider(Unanswered::Unclear(_)) = stall {
+            // It answers, so other bookings need not wait.
+            self.down.remove(method);
+        } else if let Stall::Provider(Unanswered::Unreachable(_)) = stall {
+            (is_news, retries) = (!self.down.contains_key(method), OF_A_PROVIDER);
+            let down = Breaker::failed(None, OF_A_PROVIDER, now, 0);
+            self.down.entry(method.clone()).or_insert(down);
+        }
+        if is_news {
+            tracing::warn!(
+                error = %stall, booking = %id, method,
+                "a step of a payment has no result yet, and is tried again: its guest is charged \
+                 or refunded late. Check the provider and holdfast_payments_failing if this goes on"
+            );
+        }
+        let breaker = Breaker::failed(before, retries, now, 0);
+        self.failing.insert(id, breaker);
+        self.retries.insert((breaker.retry_ms, id));
+    }
+}

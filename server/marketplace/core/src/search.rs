@@ -1,0 +1,141 @@
+//! Search: the hotels of an area with rooms for a stay, each with its cheapest offer.
+
+pub mod destinations;
+pub mod fx;
+pub mod hotel_names;
+pub mod offers;
+pub mod view;
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use holdfast_api_types::error::Error;
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::search::request::{SearchPlace, SearchRequest};
+use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::HotelId;
+use holdfast_engine::money::fx::Rates;
+use holdfast_engine::search::{Area, Comparison, Found, Page, Query, Sort};
+use holdfast_engine::stay::{self, Stay};
+use holdfast_engine::zone::{self, Zone};
+use holdfast_engine::{Code, Reader};
+
+use crate::app::App;
+use crate::limits::AROUND_HOTEL_M;
+
+/// One page of a search.
+#[derive(Debug)]
+pub struct SearchResult {
+    pub items: Vec<FoundOffer>,
+    /// Matching hotels on all pages.
+    pub total: usize,
+    /// Where the next page begins, if there is one; see [`SearchRequest::after`].
+    pub next_after: Option<(i64, HotelId)>,
+    /// Log time of the search.
+    pub now_ms: LogTimeMs,
+    /// The reference rates, if the search has met a hotel with another currency.
+    pub rates: Option<Rates>,
+}
+
+/// A hotel with its cheapest offer.
+#[derive(Debug)]
+pub struct FoundOffer {
+    pub found: Found,
+    pub hotel: Arc<Hotel>,
+    pub room_type: Arc<RoomType>,
+    pub rate_plan: Arc<RatePlan>,
+}
+
+impl App {
+    /// Refuses dates that no hotel in the area accepts, and a hotel that the caller may not see.
+    pub fn search(
+        &self,
+        principal: Option<&Principal>,
+        asked: &SearchRequest,
+    ) -> Result<SearchResult, Error> {
+        let (reader, now_ms) = (self.reader(), self.now_ms());
+        // A hotel's own maximum, and its own today, filter the answers.
+        stay::check_dates_anywhere(reader, asked.stay)
+            .map_err(|refused| Error::judged(refused, reader))?;
+        let area = self.area_of(principal, asked.place)?;
+        let usual = match asked.place {
+            SearchPlace::Area(_) => Sort::Recommended,
+            SearchPlace::Hotel(_) => Sort::Distance,
+        };
+        // Most searches meet one currency, and never read the rates. Unreadable ones are logged.
+        let (currency, used) = (asked.compared_in(), OnceCell::new());
+        let read = || asked.rates.clone().or_else(|| self.fx_rates().ok()).unwrap_or(Rates::NONE);
+        let conversion = |from| used.get_or_init(read).conversion(from, currency);
+        let query = Query {
+            area,
+            stay: asked.stay,
+            now: now_ms,
+            party: asked.party.clone(),
+            filters: asked.filters.clone(),
+            sort: asked.sort.unwrap_or(usual),
+            after: asked.after,
+            limit: asked.limit,
+        };
+        let page = reader.search_by(&query, Comparison { currency, conversion: &conversion });
+        check_past(reader, &page, asked.stay, now_ms)?;
+        let last = page.items.last().filter(|_| page.more);
+        let next_after = last.map(|last| (last.key, last.id));
+        let items = page.items.into_iter().filter_map(|found| {
+            let hotel = reader.hotel(found.hotel)?;
+            if hotel.draft.currency != currency {
+                used.get_or_init(read);
+            }
+            let room_type = reader.room_type(found.offering.room_type)?;
+            let rate_plan = reader.rate_plan(found.offering.rate_plan)?;
+            Some(FoundOffer { found, hotel, room_type, rate_plan })
+        });
+        let items = items.collect();
+        Ok(SearchResult { items, total: page.total, next_after, now_ms, rates: used.into_inner() })
+    }
+
+    /// The cheapest offer that a search finds for anyone. `None` if there is none, or if no rate
+    /// tells whether it passes the price filters.
+    pub fn cheapest(&self, asked: &SearchRequest) -> Result<Option<FoundOffer>, Error> {
+        let first =
+            SearchRequest { sort: Some(Sort::Price), after: None, limit: 1, ..asked.clone() };
+        let SearchResult { mut items, rates, .. } = self.search(None, &first)?;
+        let to = asked.compared_in();
+        Ok(items.pop().filter(|offer| {
+            let from = offer.hotel.draft.currency;
+            let has_rate = from == to || rates.is_some_and(|it| it.conversion(from, to).is_some());
+            has_rate || !asked.filters.has_price()
+        }))
+    }
+
+    /// Refuses a hotel that the caller may not see.
+    pub fn area_of(
+        &self,
+        principal: Option<&Principal>,
+        place: SearchPlace,
+    ) -> Result<Area, Error> {
+        match place {
+            SearchPlace::Area(area) => Ok(area),
+            SearchPlace::Hotel(id) => Ok(around(&self.visible_hotel(principal, id)?.0)),
+        }
+    }
+}
+
+/// The area that a search for a hotel covers.
+fn around(hotel: &Hotel) -> Area {
+    let (lat_e6, lon_e6) = (hotel.draft.lat_e6, hotel.draft.lon_e6);
+    Area::Circle { lat_e6, lon_e6, radius_m: AROUND_HOTEL_M }
+}
+
+/// Refuses a check-in before today at every hotel in the area; if there is none, before today in
+/// the default time zone.
+fn check_past(reader: &Reader, found: &Page, stay: Stay, now_ms: LogTimeMs) -> Result<(), Error> {
+    if found.ahead {
+        return Ok(());
+    }
+    let zone = Zone::find(zone::DEFAULT).ok_or(Error::Internal)?;
+    if found.past || stay.check_in < zone.night_at(now_ms) {
+        return Err(Error::judged(Code::StayInPast.into(), reader));
+    }
+    Ok(())
+}

@@ -1,0 +1,103 @@
+//! Offers: every room type and rate plan of a hotel for one stay, with its price or the reasons
+//! against it.
+
+use holdfast_api_types::error::Error;
+use holdfast_api_types::error::refused::NearestStay;
+use holdfast_api_types::explain::NearestView;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::offer::{OfferView, Offered, OffersView};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::explain::{ExplainRequest, blockers_of_each};
+use holdfast_engine::offers::{Offer, OfferState, Offers as Priced, OffersRequest, Product};
+use holdfast_engine::{Reader, stay};
+
+use crate::app::App;
+
+/// The offers of a hotel for one stay. They are priced page by page.
+pub struct Offers<'a> {
+    pub asked: OffersRequest<'a>,
+    /// Log time of the prices.
+    pub now_ms: LogTimeMs,
+    reader: &'a Reader,
+    priced: Priced<'a>,
+    /// By room type, then rate plan, the oldest first.
+    products: Vec<Product>,
+}
+
+/// One page of offers.
+pub struct OffersPage<'a> {
+    pub items: Vec<(&'a Product, Offer)>,
+    /// Whether there are more after this page.
+    pub more: bool,
+    /// The nearest stays that can be booked, if no offer is available on any page.
+    pub nearest: Vec<NearestStay>,
+}
+
+impl App {
+    /// Refuses dates that the hotel does not accept.
+    pub fn offers<'a>(&'a self, asked: OffersRequest<'a>) -> Result<Offers<'a>, Error> {
+        let (reader, now_ms) = (self.reader(), self.now_ms());
+        stay::check_dates(reader, asked.hotel, asked.stay, now_ms)
+            .map_err(|refused| Error::judged(refused, reader))?;
+        let products = reader.products_of(asked.hotel);
+        let priced = reader.offers(asked, now_ms);
+        Ok(Offers { asked, now_ms, reader, priced, products })
+    }
+}
+
+impl Offers<'_> {
+    /// At most `most` offers, without the first ones that `is_before` the page.
+    pub fn page(&self, most: usize, is_before: impl Fn(&Product) -> bool) -> OffersPage<'_> {
+        let first = self.products.partition_point(is_before);
+        let (before, rest) = self.products.split_at(first);
+        let (shown, after) = rest.split_at(most.min(rest.len()));
+        let offer = |product| self.priced.of(product);
+        let is_available = |offer: &Offer| offer.state == OfferState::Available;
+        let items: Vec<_> = shown.iter().map(|product| (product, offer(product))).collect();
+        // Checks other pages only if this one has none.
+        let finds_none = !items.iter().any(|(_, offer)| is_available(offer))
+            && !before.iter().chain(after).any(|product| is_available(&offer(product)));
+        let nearest = if finds_none { self.nearest() } else { Vec::new() };
+        OffersPage { items, more: !after.is_empty(), nearest }
+    }
+
+    fn nearest(&self) -> Vec<NearestStay> {
+        let OffersRequest { hotel, stay, party, code } = self.asked;
+        let ask = ExplainRequest {
+            hotel: hotel.ix,
+            stay,
+            party,
+            room_type: None,
+            rate_plan: None,
+            promo: code,
+        };
+        let found = self.reader.explain(&ask, self.now_ms).map(|found| found.nearest);
+        let found = found.unwrap_or_default();
+        found.iter().map(|one| NearestStay::of(one, hotel, self.reader)).collect()
+    }
+}
+
+pub fn offers_view(
+    offers: &Offers<'_>,
+    page: &OffersPage<'_>,
+    next_cursor: Option<String>,
+    reader: &Reader,
+    language: Language,
+) -> OffersView {
+    let OffersRequest { hotel, stay, party, .. } = offers.asked;
+    let named = blockers_of_each(page.items.len());
+    let items = page.items.iter().map(|(product, offer)| {
+        let about = Offered { hotel, product, stay, now: offers.now_ms, language };
+        OfferView::of(offer, about, reader, named)
+    });
+    OffersView {
+        hotel_id: hotel.id.to_string(),
+        check_in: stay.check_in.to_string(),
+        check_out: stay.check_out.to_string(),
+        nights: stay.nights(),
+        rooms: party.rooms(),
+        items: items.collect(),
+        next_cursor,
+        nearest: page.nearest.iter().map(NearestView::from).collect(),
+    }
+}

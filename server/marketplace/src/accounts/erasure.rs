@@ -1,0 +1,83 @@
+//! Removes a person from accounts, teams and invitations, as part of an erasure's transaction.
+//!
+//! Who may erase whom is decided by `holdfast-privacy`. **Invariant:** no record that is left names
+//! an erased user as a member, or holds the key of their profile.
+
+use holdfast_api_types::organisation::{Invitee, Status, StoredRank};
+use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
+
+use crate::accounts::lockout::Failures;
+use crate::accounts::teams::{Invitation, Team};
+use crate::accounts::users::{Address, Standing, User};
+use crate::accounts::{Error, Identity};
+use crate::registry::Transaction;
+
+impl Identity {
+    /// The open invitations to an address, by its digest; oldest first. Reads all invitations.
+    pub fn invitations_to(&self, address: u128) -> impl Iterator<Item = (Invitation, Invitee)> {
+        let all = self.app.rows::<Invitation>(None);
+        all.filter(move |(_, it)| it.address == address).filter_map(|(id, invitation)| {
+            let invitee = invitation.invitee.open(self.app.sealer(), id).ok()?;
+            Some((invitation, invitee))
+        })
+    }
+
+    /// Ends these invitations, and those to and from the user in their organisation, even if their
+    /// address is not verified: they could register it again.
+    pub fn erase_invitations(
+        &self,
+        transaction: &mut Transaction<'_>,
+        ids: &[InvitationId],
+        user: Option<UserId>,
+    ) -> Result<(), Error> {
+        let user = user.map(|id| transaction.get::<User>(id.0)).transpose()?.flatten();
+        let mut open = match user {
+            Some(user) => self.invitations_involving(transaction, &user)?,
+            None => Vec::new(),
+        };
+        open.retain(|it| !ids.contains(&it.id));
+        for id in ids {
+            open.extend(transaction.get::<Invitation>(id.0)?);
+        }
+        for invitation in open {
+            invitation.end(transaction, "withdrawn");
+        }
+        Ok(())
+    }
+
+    /// Refuses the only owner of an organisation, unless that still waits for approval.
+    pub fn check_dispensable(
+        &self,
+        transaction: &mut Transaction<'_>,
+        id: UserId,
+    ) -> Result<(), Error> {
+        let Standing::Member(partner, StoredRank::Owner) = User::get(transaction, id)?.standing
+        else {
+            return Ok(());
+        };
+        let members = Team::get(transaction, partner)?.members;
+        let has_other =
+            members.iter().any(|(other, rank)| *other != id && *rank == StoredRank::Owner);
+        let is_pending = self.app.partner_status(partner) == Status::Pending;
+        if has_other || is_pending { Ok(()) } else { Err(Error::LastOwner) }
+    }
+
+    /// Removes the account, if it exists, with its sessions. Returns the organisation that it has
+    /// left.
+    pub fn erase_user(
+        transaction: &mut Transaction<'_>,
+        id: UserId,
+    ) -> Result<Option<PartnerId>, Error> {
+        let Some(mut user) = transaction.get::<User>(id.0)? else { return Ok(None) };
+        if let Some(partner) = user.standing.partner() {
+            let mut team = Team::get(transaction, partner)?;
+            team.members.remove(&id);
+            transaction.put(partner.0, &team);
+        }
+        user.end_sessions(transaction, None);
+        transaction.remove::<User>(id.0);
+        transaction.remove::<Address>(user.address);
+        transaction.remove::<Failures>(user.address);
+        Ok(user.standing.partner())
+    }
+}

@@ -1,0 +1,119 @@
+//! The mails about accounts, in Thai and English, as messages in UTF-8 (RFC 5322, RFC 6532).
+//!
+//! **Invariant:** of all that a client has written, only a checked address is in a header.
+
+use holdfast_api_types::account::StoredLanguage;
+use holdfast_api_types::email_address::with_ascii_domain;
+use holdfast_api_types::{language, message};
+use holdfast_engine::codec::{Decode, Encode};
+use jiff::Timestamp;
+
+/// A mail with a token, or with the id of what it is about.
+pub struct Mail<'a> {
+    /// A UUIDv7: it begins with the time.
+    pub id: u128,
+    pub to: &'a str,
+    pub language: StoredLanguage,
+    pub kind: Kind<'a>,
+    pub token: &'a str,
+}
+
+#[derive(Clone, Copy)]
+pub enum Kind<'a> {
+    Verification,
+    Reset,
+    Invitation { organisation: &'a str },
+    WebhookDisabled,
+}
+
+/// A mail in words. The layout is stored, encrypted, while it waits to be sent.
+#[derive(Encode, Decode)]
+pub struct Written {
+    pub to: String,
+    pub language: StoredLanguage,
+    pub subject: String,
+    pub text: String,
+    pub token: String,
+    pub closing: String,
+}
+
+/// The milliseconds since 1970 in the id of a mail.
+pub const fn written_ms(id: u128) -> u64 {
+    (id >> 80) as u64
+}
+
+impl Mail<'_> {
+    pub fn written(&self) -> Written {
+        let (subject, text) = self.words();
+        let (to, token, closing) = (self.to.into(), self.token.into(), self.closing().into());
+        Written { to, language: self.language, subject: subject.into(), text, token, closing }
+    }
+
+    fn catalogue_language(&self) -> language::Language {
+        match self.language {
+            StoredLanguage::English => language::Language::En,
+            StoredLanguage::Thai => language::Language::Th,
+        }
+    }
+
+    fn t(&self, english: &'static str) -> &'static str {
+        self.catalogue_language().text_in("mail", english)
+    }
+
+    fn closing(&self) -> &'static str {
+        match self.kind {
+            Kind::WebhookDisabled => self.t(
+                "Read its delivery log, repair the receiver, and set the status to \"active\".\n\
+                 It then continues with the first undelivered event, if that is still kept.",
+            ),
+            _ => self.t("If you did not expect this mail, do not use the token."),
+        }
+    }
+
+    pub fn message(&self) -> String {
+        let id = self.id;
+        let Written { to, subject, text, token, closing, .. } = self.written();
+        let to = with_ascii_domain(&to);
+        let language = self.catalogue_language().tag();
+        let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
+        let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
+        let message = format!(
+            "From: Holdfast <no-reply@localhost>\nTo: {to}\nSubject: {subject}\nDate: {date}\n\
+             Message-ID: <{id:032x}@localhost>\nMIME-Version: 1.0\n\
+             Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\
+             Content-StoredLanguage: {language}\nAuto-Submitted: auto-generated\n\n\
+             {text}\n\n{token}\n\n{closing}\n"
+        );
+        message.replace('\n', "\r\n")
+    }
+
+    /// The subject, and the text before the token.
+    fn words(&self) -> (&'static str, String) {
+        match self.kind {
+            Kind::Verification => (
+                self.t("Verify your e-mail address"),
+                self.t("Use this token within 7 days to verify your address:").into(),
+            ),
+            Kind::Reset => (
+                self.t("Reset your password"),
+                self.t("Use this token within an hour to set a new password:").into(),
+            ),
+            Kind::Invitation { organisation } => {
+                let text = message!(
+                    "You are invited to {organisation}.\nAccept within 7 days with this token:",
+                    organisation
+                );
+                (
+                    self.t("An invitation to join an organisation"),
+                    text.in_language(self.catalogue_language()),
+                )
+            }
+            Kind::WebhookDisabled => {
+                let text = self
+                    .t("This webhook has failed for three days, or has answered 410 Gone.\n\
+                     No more events are sent to it:");
+                (self.t("A webhook was disabled"), text.into())
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! The directory in which a node leaves the mails that it has written, one file `<id>.eml` each.
+//!
+//! With a [`Courier`], they go there instead. A mail that cannot be written is logged and can be
+//! requested again; the request does not fail, because that would tell whether an address has an
+//! account.
+
+use std::path::{Path, PathBuf};
+use std::pin::Pin;
+use std::{fs, io};
+
+use crate::accounts::limits::{INVITATION_MS, OUTBOX_MAILS_MAX};
+use crate::accounts::mail::{Mail, Written, written_ms};
+use crate::accounts::private_file::{aside, if_there, replace};
+use crate::clock;
+
+/// Whoever sends mails.
+pub trait Courier: Send + Sync {
+    /// Without a mail, it takes as long and sends nothing. It logs its own failures.
+    fn take(
+        &self,
+        id: u128,
+        mail: Option<Written>,
+    ) -> Pin<Box<dyn Future<Output = ()> + Send + '_>>;
+}
+
+pub struct Outbox {
+    directory: PathBuf,
+    pub courier: Option<Box<dyn Courier>>,
+}
+
+impl Outbox {
+    pub const fn new(directory: PathBuf) -> Self {
+        Self { directory, courier: None }
+    }
+
+    pub async fn put(&self, mail: &Mail<'_>) {
+        if let Some(courier) = &self.courier {
+            return courier.take(mail.id, Some(mail.written())).await;
+        }
+        let (path, message) =
+            (self.directory.join(format!("{:032x}.eml", mail.id)), mail.message());
+        self.report(aside(move || replace(&path, message.as_bytes())).await);
+    }
+
+    /// Takes as long as [`Self::put`], and leaves no mail.
+    pub async fn rehearse(&self) {
+        if let Some(courier) = &self.courier {
+            return courier.take(0, None).await;
+        }
+        let path = self.directory.join(".rehearsal");
+        let work = move || replace(&path, b"\n").and_then(|()| if_there(fs::remove_file(path)));
+        self.report(aside(work).await);
+    }
+
+    /// Deletes mails whose tokens have expired, and the oldest beyond the limit.
+    pub async fn prune(&self) {
+        let (directory, since_ms) =
+            (self.directory.clone(), clock::wall_clock_ms() - INVITATION_MS);
+        self.report(aside(move || if_there(prune(&directory, since_ms, OUTBOX_MAILS_MAX))).await);
+    }
+
+    fn report(&self, result: io::Result<()>) {
+        if let Err(error) = result {
+            tracing::error!(
+                %error,
+                outbox = %self.directory.display(),
+                "the outbox cannot be written: guests and partners get no mails. Check its disk \
+                 and permissions"
+            );
+        }
+    }
+}
+
+fn prune(directory: &Path, since_ms: u64, most: usize) -> io::Result<()> {
+    let with_id = |entry: fs::DirEntry| {
+        let id = u128::from_str_radix(entry.file_name().to_str()?.strip_suffix(".eml")?, 16);
+        Some((id.ok()?, entry.path()))
+    };
+    let mut mails: Vec<_> = fs::read_dir(directory)?.flatten().filter_map(with_id).collect();
+    mails.sort_unstable();
+    let expired = mails.partition_point(|(id, _)| written_ms(*id) < since_ms);
+    mails.truncate(expired.max(mails.len().saturating_sub(most)));
+    mails.iter().try_for_each(|(_, path)| if_there(fs::remove_file(path)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pruning_keeps_the_newest_mails_and_all_other_files() {
+        let dir = tempfile::tempdir().unwrap();
+        let mails = [1u128, 2, 3].map(|ms| dir.path().join(format!("{:032x}.eml", ms << 80)));
+        let other = dir.path().join("notes.eml");
+        mails.iter().chain([&other]).for_each(|path| replace(path, b"").unwrap());
+        for (since_ms, most, left) in
+            [(1, 3, [true; 3]), (2, 3, [false, true, true]), (2, 1, [false, false, true])]
+        {
+            prune(dir.path(), since_ms, most).unwrap();
+            assert_eq!(mails.each_ref().map(|path| path.exists()), left);
+        }
+        assert!(other.exists());
+    }
+}

@@ -1,0 +1,231 @@
+//! Sessions: sign in, refresh, sign out.
+//!
+//! A session is a family of refresh tokens, numbered from 0. **Invariant:** each works once, on all
+//! nodes together; an earlier one ends the session, because two parties must have had it (RFC 9700,
+//! 4.14.2).
+
+use holdfast_api_types::account::Password;
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::principal::{Credential, Principal};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{SessionId, UserId};
+use holdfast_engine::registry::{Note, Topic};
+
+use crate::accounts::limits::{SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX};
+use crate::accounts::lockout::Claim;
+use crate::accounts::secret::{Purpose, Secret};
+use crate::accounts::tally::Counted;
+use crate::accounts::users::{Account, Standing, User};
+use crate::accounts::{Error, Identity, Network};
+use crate::registry::{Row, Table, Transaction};
+use crate::{Done, random};
+
+/// A sign-in on one device.
+#[derive(Clone, Encode, Decode)]
+pub struct Session {
+    pub id: SessionId,
+    pub user: UserId,
+    pub created_ms: LogTimeMs,
+    pub refreshed_ms: LogTimeMs,
+    /// Its tokens are a guest's, whatever role the user has.
+    pub(crate) as_guest: bool,
+    /// The number of the refresh token that works.
+    pub(crate) generation: u64,
+    pub(crate) salt: u128,
+}
+
+/// New tokens of a session.
+pub struct SignedIn {
+    pub access_token: String,
+    pub refresh_token: String,
+    /// For a browser, instead of the two tokens: [`Identity::resume`] takes it, and nothing else does.
+    pub cookie: String,
+    /// With the role of the tokens.
+    pub account: Account,
+}
+
+impl Row for Session {
+    const TABLE: Table = Table::Sessions;
+
+    fn expires_ms(&self) -> Option<LogTimeMs> {
+        Some(self.end_ms())
+    }
+}
+
+impl Session {
+    /// When it ends unless it is refreshed.
+    pub fn end_ms(&self) -> LogTimeMs {
+        (self.refreshed_ms + SESSION_IDLE_MS_MAX).min(self.created_ms + SESSION_MS_MAX)
+    }
+
+    fn note(&self, action: &str) -> Note {
+        Note { after: Some(self.user.to_string()), ..Note::new(Topic::Session, &self.id, action) }
+    }
+
+    fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
+        transaction.remove::<Self>(self.id.0);
+        transaction.note(self.note(action));
+    }
+}
+
+impl User {
+    pub(crate) fn end_sessions(
+        &mut self,
+        transaction: &mut Transaction<'_>,
+        but: Option<SessionId>,
+    ) {
+        for id in self.sessions.extract_if(.., |id| Some(*id) != but) {
+            transaction.remove::<Session>(id.0);
+        }
+    }
+}
+
+impl Identity {
+    /// With `as_guest`, a partner's user or an admin gets a guest's tokens, for their own stays.
+    pub async fn sign_in(
+        &self,
+        (email, password): (&str, &Password),
+        from: Network,
+        as_guest: bool,
+    ) -> Result<Done<SignedIn>, Error> {
+        let claim = Claim { address: self.address(email), password, from };
+        self.with_password(claim, |transaction, user| {
+            self.begin_session(transaction, user, from, as_guest)
+        })
+        .await
+    }
+
+    /// Exchanges a refresh token for new tokens, with the role that the user has now.
+    pub async fn refresh(&self, token: &str) -> Result<Done<SignedIn>, Error> {
+        let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
+        self.app.catch_up().await?;
+        let done = self.app.transact(|transaction| {
+            let (mut session, user) = self.session_of(transaction, &secret)?;
+            if secret.number != session.generation {
+                session.end(transaction, "revoked_for_reuse");
+                return Ok(None);
+            }
+            self.count(transaction, Counted::Refreshes(session.id))?;
+            session.generation += 1;
+            session.refreshed_ms = self.app.now_ms();
+            transaction.put(session.id.0, &session);
+            transaction.note(session.note("refreshed"));
+            self.tokens(user, &session).map(Some)
+        });
+        let mut done = done.await?;
+        let made = done.made.take().ok_or(Error::RefreshReused)?;
+        Ok(done.with(made))
+    }
+
+    /// Who has this cookie, with the role that they have now, by this node's state. It is not
+    /// used up, so a browser can send it with many requests at once. `None` if it does not work.
+    pub fn resume(&self, cookie: &str) -> Result<Option<(Principal, Account)>, Error> {
+        let Some(secret) = Purpose::Cookie.read(cookie) else { return Ok(None) };
+        let session = self.app.row::<Session>(secret.id)?.filter(|it| {
+            secret.is_genuine(self.app.sealer(), it.salt) && secret.number == it.generation
+        });
+        let Some(session) = session else { return Ok(None) };
+        let Some(mut user) = self.app.row::<User>(session.user.0)? else { return Ok(None) };
+        if session.as_guest {
+            user.standing = Standing::Guest;
+        }
+        let is_owner = user.standing.rank() == Some(StoredRank::Owner);
+        let principal = Principal {
+            role: user.standing.role(),
+            user: user.id,
+            org: user.standing.partner(),
+            subject: user.id.to_string(),
+            expires_s: session.end_ms().0 / 1_000,
+            credential: Credential::Session { id: session.id, is_owner },
+        };
+        Ok(Some((principal, self.opened(user)?)))
+    }
+
+    /// Ends the session of a refresh token, even of a used one.
+    pub async fn sign_out(&self, token: &str) -> Result<Done<()>, Error> {
+        let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
+        self.app.catch_up().await?;
+        let ended = self.app.transact(|transaction| {
+            self.session_of(transaction, &secret)?.0.end(transaction, "ended");
+            Ok(())
+        });
+        ended.await
+    }
+
+    /// Ends one of the caller's sessions.
+    pub async fn end_session(&self, caller: &Principal, id: SessionId) -> Result<Done<()>, Error> {
+        let ended = self.app.transact(|transaction| {
+            let own = transaction.get::<Session>(id.0)?.filter(|it| it.user == caller.user);
+            transaction.by_caller(caller)?;
+            own.ok_or(Thing::Session)?.end(transaction, "ended");
+            Ok(())
+        });
+        ended.await
+    }
+
+    /// A user's live sessions.
+    pub fn sessions(&self, user: UserId) -> Result<Vec<Session>, Error> {
+        let ids = self.user(user)?.sessions;
+        Ok(ids.iter().filter_map(|id| self.app.row(id.0).transpose()).collect::<Result<_, _>>()?)
+    }
+
+    /// Stores the user with one more session.
+    pub(crate) fn begin_session(
+        &self,
+        transaction: &mut Transaction<'_>,
+        mut user: User,
+        from: Network,
+        as_guest: bool,
+    ) -> Result<SignedIn, Error> {
+        let live = user.sessions.iter().filter_map(|id| transaction.get(id.0).transpose());
+        let mut live: Vec<Session> = live.collect::<Result<_, _>>()?;
+        live.sort_by_key(|session| session.refreshed_ms);
+        for unused in live.drain(..(live.len() + 1).saturating_sub(SESSIONS_PER_USER_MAX)) {
+            unused.end(transaction, "displaced");
+        }
+        let (id, now) = (SessionId(self.mint()), self.app.now_ms());
+        let session = Session {
+            id,
+            user: user.id,
+            created_ms: now,
+            refreshed_ms: now,
+            as_guest,
+            generation: 0,
+            salt: random::bits(),
+        };
+        user.sessions = live.iter().map(|session| session.id).chain([id]).collect();
+        user.remember(from);
+        user.put(transaction);
+        transaction.put(id.0, &session);
+        transaction.note(session.note("started"));
+        self.tokens(user, &session)
+    }
+
+    fn session_of(
+        &self,
+        transaction: &mut Transaction<'_>,
+        secret: &Secret<'_>,
+    ) -> Result<(Session, User), Error> {
+        let session = transaction.get::<Session>(secret.id)?;
+        let session = session.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
+        let session = session.ok_or(Error::SessionEnded)?;
+        let user = User::get(transaction, session.user)?;
+        transaction.by(user.acting(), user.id);
+        Ok((session, user))
+    }
+
+    fn tokens(&self, mut user: User, session: &Session) -> Result<SignedIn, Error> {
+        if session.as_guest {
+            user.standing = Standing::Guest;
+        }
+        let name = (session.id.0, session.generation);
+        Ok(SignedIn {
+            access_token: self.keys().access_token(&user, session.id),
+            refresh_token: Purpose::Refresh.make(self.app.sealer(), name, session.salt),
+            cookie: Purpose::Cookie.make(self.app.sealer(), name, session.salt),
+            account: self.opened(user)?,
+        })
+    }
+}

@@ -1,0 +1,72 @@
+//! Hourly limits, counted by all nodes together, on what anybody can ask for and what leaves
+//! something behind: mails, accounts, entries in the audit trail.
+
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{self, Decode, Encode};
+use holdfast_engine::ids::{PartnerId, SessionId};
+
+use crate::accounts::limits::{
+    MAILS_PER_HOUR_MAX, REFRESHES_PER_HOUR_MAX, REGISTRATIONS_PER_HOUR_MAX,
+};
+use crate::accounts::lockout::seconds_until;
+use crate::accounts::{Error, Identity, Network};
+use crate::registry::{Row, Table, Transaction};
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// What is counted. Mails name the digest of their address.
+#[derive(Clone, Copy, Encode)]
+pub enum Counted {
+    ResetMails(u128),
+    VerificationMails(u128),
+    Invitations(PartnerId, u128),
+    Registrations(Network),
+    Refreshes(SessionId),
+    /// Changes of the password that end the tokens to reset it.
+    ResetsEnded(u128),
+}
+
+/// How often it has happened in the hour that began with the first time.
+#[derive(Encode, Decode)]
+pub struct Tally {
+    pub count: u16,
+    pub until_ms: LogTimeMs,
+}
+
+impl Row for Tally {
+    const TABLE: Table = Table::Tallies;
+
+    fn expires_ms(&self) -> Option<LogTimeMs> {
+        Some(self.until_ms)
+    }
+}
+
+impl Identity {
+    /// Counts one more, or refuses it.
+    pub(crate) fn count(
+        &self,
+        transaction: &mut Transaction<'_>,
+        what: Counted,
+    ) -> Result<(), Error> {
+        let most = match what {
+            Counted::Registrations(_) => REGISTRATIONS_PER_HOUR_MAX,
+            Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
+            Counted::ResetsEnded(_) => 1,
+            _ => MAILS_PER_HOUR_MAX,
+        };
+        let (id, now) = (self.tally_id(what), self.app.now_ms());
+        let tally = transaction.get(id)?.unwrap_or(Tally { count: 0, until_ms: now + HOUR_MS });
+        if tally.count >= most {
+            return Err(Error::TooOften {
+                most,
+                retry_after_s: seconds_until(tally.until_ms, now),
+            });
+        }
+        transaction.put(id, &Tally { count: tally.count + 1, ..tally });
+        Ok(())
+    }
+
+    pub(crate) fn tally_id(&self, what: Counted) -> u128 {
+        self.app.sealer().digest(&codec::encode(&("tally", what)))
+    }
+}

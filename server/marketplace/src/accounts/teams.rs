@@ -1,0 +1,147 @@
+//! The users of a partner organisation: founding one, joining it, and leaving it.
+//!
+//! Doors check that the caller is an owner. **Invariant:** a user is in a team exactly if their
+//! standing names that organisation; only `move_user` changes either. No invitation that is older
+//! than a user's removal lets them back in.
+
+mod invitations;
+
+use std::collections::BTreeMap;
+
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::error::account::check_room;
+pub use holdfast_api_types::organisation::Invitee;
+use holdfast_api_types::organisation::{Status, StoredRank};
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::Idempotency;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
+
+pub use self::invitations::{Acceptance, Invitation};
+use crate::Done;
+use crate::accounts::limits::{MAILED_OWNERS_MAX, MEMBERS_MAX};
+use crate::accounts::mail::Kind;
+use crate::accounts::users::{Standing, User};
+use crate::accounts::{Error, Identity};
+use crate::catalogue::partners::{self, Organisation};
+use crate::registry::{Row, Table, Transaction};
+
+/// Who can act for an organisation; stored by its id.
+#[derive(Default, Encode, Decode)]
+pub(crate) struct Team {
+    pub members: BTreeMap<UserId, StoredRank>,
+    /// All open ones, and perhaps some that have ended.
+    pub invitations: Vec<InvitationId>,
+    pub api_keys: Vec<ApiKeyId>,
+}
+
+impl Row for Team {
+    const TABLE: Table = Table::Teams;
+}
+
+impl Team {
+    pub fn get(transaction: &mut Transaction<'_>, partner: PartnerId) -> Result<Self, Error> {
+        Ok(transaction.get(partner.0)?.unwrap_or_default())
+    }
+}
+
+/// The organisation that a caller acts for.
+pub(crate) fn partner_of(caller: &Principal) -> Result<PartnerId, Error> {
+    Ok(caller.org.ok_or(Thing::Partner)?)
+}
+
+impl Identity {
+    /// Gives a user another standing, and updates the teams. The caller stores the user.
+    pub(crate) fn move_user(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &mut User,
+        to: Standing,
+    ) -> Result<(), Error> {
+        if user.standing == to {
+            return Ok(());
+        }
+        for open in self.invitations_involving(transaction, user)? {
+            open.end(transaction, "withdrawn");
+        }
+        for partner in user.standing.partner().into_iter().chain(to.partner()) {
+            let mut team = Team::get(transaction, partner)?;
+            team.members.remove(&user.id);
+            if let Some(rank) = to.rank().filter(|_| to.partner() == Some(partner)) {
+                check_room(team.members.len(), MEMBERS_MAX)?;
+                team.members.insert(user.id, rank);
+            }
+            transaction.put(partner.0, &team);
+        }
+        user.set_standing(transaction, to);
+        Ok(())
+    }
+
+    /// The same for a user who must be a guest so far.
+    fn join(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &mut User,
+        to: Standing,
+    ) -> Result<(), Error> {
+        if user.standing != Standing::Guest {
+            return Err(Error::NotAGuest);
+        }
+        self.move_user(transaction, user, to)
+    }
+
+    /// Creates an organisation that waits for approval, with the caller as its owner.
+    pub async fn found(
+        &self,
+        caller: &Principal,
+        name: &str,
+        key: Idempotency,
+    ) -> Result<Done<Organisation>, Error> {
+        let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
+            let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
+            self.join(transaction, &mut user, Standing::Member(id, StoredRank::Owner))?;
+            user.put(transaction);
+            partners::apply(transaction, id, name)?;
+            transaction.answer(&id);
+            Ok::<_, Error>(())
+        });
+        let done = applied.await?.answer()?;
+        Ok(done.with(Organisation { status: Status::Pending, ..self.app.organisation(done.made)? }))
+    }
+
+    /// Makes a user of the caller's organisation a guest, and ends their sessions and invitations.
+    pub async fn remove_member(&self, caller: &Principal, id: UserId) -> Result<Done<()>, Error> {
+        let partner = partner_of(caller)?;
+        let removed = self.change_user(caller, id, |transaction, user| {
+            let mut others = Team::get(transaction, partner)?.members;
+            let rank = others.remove(&id).ok_or(Thing::User)?;
+            // A caller without a session has an owner's rights and keeps them.
+            let is_last =
+                rank == StoredRank::Owner && !others.values().any(|it| *it == StoredRank::Owner);
+            // Somebody else may have founded a pending one in this user's name.
+            let is_pending = self.app.partner_status(partner) == Status::Pending;
+            if is_last && caller.session().is_some() && !is_pending {
+                return Err(Error::LastOwner);
+            }
+            self.move_user(transaction, user, Standing::Guest)
+        });
+        Ok(removed.await?.with(()))
+    }
+
+    /// The owners who get an organisation's mails, by id. A record that cannot be read has been logged.
+    pub fn mailed_owners(&self, partner: PartnerId) -> impl Iterator<Item = UserId> + use<> {
+        let members = self.team(partner).unwrap_or_default().members;
+        let owners = members.into_iter().filter(|(_, rank)| *rank == StoredRank::Owner);
+        owners.map(|(id, _)| id).take(MAILED_OWNERS_MAX)
+    }
+
+    pub async fn tell_webhook_disabled(&self, partner: PartnerId, webhook: &str) {
+        for account in self.mailed_owners(partner).filter_map(|id| self.account(id).ok()) {
+            self.mail_to(&account, Kind::WebhookDisabled, webhook).await;
+        }
+    }
+
+    pub(crate) fn team(&self, partner: PartnerId) -> Result<Team, Error> {
+        Ok(self.app.row(partner.0)?.unwrap_or_default())
+    }
+}

@@ -1,0 +1,225 @@
+//! Invitations to an organisation.
+//!
+//! **Invariant:** an invitation works once, for its address alone, and only while the user who sent
+//! it is an owner. It never replaces the password of an existing account.
+
+use holdfast_api_types::account::{Password, Profile};
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::error::account::check_room;
+use holdfast_api_types::organisation::{Invitee, StoredRank};
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::Idempotency;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
+use holdfast_engine::registry::{Note, Topic};
+
+use super::{Team, partner_of};
+use crate::accounts::limits::{INVITATION_MS, INVITATIONS_MAX};
+use crate::accounts::lockout::Claim;
+use crate::accounts::mail::{Kind, Mail};
+use crate::accounts::sealed::Sealed;
+use crate::accounts::secret::Purpose;
+use crate::accounts::sessions::SignedIn;
+use crate::accounts::tally::Counted;
+use crate::accounts::users::{Standing, User};
+use crate::accounts::{Error, Identity, Network};
+use crate::registry::{Row, Table, Transaction};
+use crate::{Done, random};
+
+/// An open invitation.
+#[derive(Clone, Encode, Decode)]
+pub struct Invitation {
+    pub id: InvitationId,
+    pub expires_ms: LogTimeMs,
+    pub partner: PartnerId,
+    /// `None` if the sender had no session.
+    pub(crate) by: Option<UserId>,
+    /// The digest of the e-mail address.
+    pub(crate) address: u128,
+    pub(crate) invitee: Sealed,
+    pub(crate) salt: u128,
+}
+
+/// How an invitation is accepted.
+pub struct Acceptance<'a> {
+    /// If this is the invited user, no password is needed.
+    pub caller: Option<&'a Principal>,
+    /// That of the existing account, or the one for a new account.
+    pub password: Option<Password>,
+    /// For a new account.
+    pub name: Option<String>,
+    pub from: Network,
+}
+
+impl Row for Invitation {
+    const TABLE: Table = Table::Invitations;
+
+    fn expires_ms(&self) -> Option<LogTimeMs> {
+        Some(self.expires_ms)
+    }
+}
+
+impl Invitation {
+    pub(crate) fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
+        transaction.remove::<Self>(self.id.0);
+        transaction.note(Note::new(Topic::Invitation, &self.id, action).of(self.partner));
+    }
+}
+
+impl Identity {
+    /// Mails an invitation, which replaces an earlier one for the same address. The answer does not
+    /// tell whether the address has an account. A retry writes the same mail again, within the
+    /// hourly limit.
+    pub async fn invite(
+        &self,
+        caller: &Principal,
+        invitee: &Invitee,
+        key: Idempotency,
+    ) -> Result<Done<(InvitationId, LogTimeMs)>, Error> {
+        let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
+        acting.make_known(partner).await?;
+        let applied = acting.transact(Some(key), |it| self.add_invitation(it, caller, invitee));
+        let done: Done<(InvitationId, _)> = applied.await?.answer()?;
+        let id = done.made.0.0;
+        if let Some(open) = self.app.row::<Invitation>(id)? {
+            let again = Counted::Invitations(partner, open.address);
+            if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
+                return Ok(done);
+            }
+            let token = &Purpose::Invitation.make(self.app.sealer(), (id, 0), open.salt);
+            let organisation = &self.app.organisation(partner)?.partner.name;
+            let (kind, language) = (Kind::Invitation { organisation }, invitee.language);
+            self.outbox.put(&Mail { id, to: &invitee.email, language, kind, token }).await;
+        }
+        Ok(done)
+    }
+
+    fn add_invitation(
+        &self,
+        transaction: &mut Transaction<'_>,
+        caller: &Principal,
+        invitee: &Invitee,
+    ) -> Result<(), Error> {
+        let (partner, address) = (partner_of(caller)?, self.address(&invitee.email));
+        let spellings = self.app.sealer().guest_digests(&invitee.email);
+        let mut team = Team::get(transaction, partner)?;
+        for id in std::mem::take(&mut team.invitations) {
+            match transaction.get::<Invitation>(id.0)? {
+                Some(open) if spellings.contains(&open.address) => {
+                    open.end(transaction, "replaced");
+                }
+                Some(_) => team.invitations.push(id),
+                None => {}
+            }
+        }
+        check_room(team.invitations.len(), INVITATIONS_MAX)?;
+        self.count(transaction, Counted::Invitations(partner, address))?;
+        let (id, expires_ms) = (InvitationId(self.mint()), self.app.now_ms() + INVITATION_MS);
+        let invitation = Invitation {
+            id,
+            expires_ms,
+            partner,
+            by: caller.session().map(|_| caller.user),
+            address,
+            invitee: Sealed::new(self.app.sealer(), id.0, invitee),
+            salt: random::bits(),
+        };
+        team.invitations.push(id);
+        transaction.put(partner.0, &team);
+        transaction.put(id.0, &invitation);
+        let after = Some(Standing::Member(partner, invitee.rank).name().to_owned());
+        transaction.note(Note { after, ..Note::new(Topic::Invitation, &id, "sent").of(partner) });
+        transaction.answer(&(id, expires_ms));
+        Ok(())
+    }
+
+    /// An organisation's open invitations.
+    pub fn invitations(&self, partner: PartnerId) -> Result<Vec<(Invitation, Invitee)>, Error> {
+        let mut open = Vec::new();
+        for id in self.team(partner)?.invitations {
+            if let Some(invitation) = self.app.row::<Invitation>(id.0)? {
+                let invitee = invitation.invitee.open(self.app.sealer(), id.0)?;
+                open.push((invitation, invitee));
+            }
+        }
+        Ok(open)
+    }
+
+    /// The open invitations of a user's organisation that they have sent, or that are for them.
+    pub(crate) fn invitations_involving(
+        &self,
+        transaction: &mut Transaction<'_>,
+        user: &User,
+    ) -> Result<Vec<Invitation>, Error> {
+        let Some(partner) = user.standing.partner() else { return Ok(Vec::new()) };
+        let addresses = self.addresses_of(user);
+        let mut found = Vec::new();
+        for id in Team::get(transaction, partner)?.invitations {
+            let open = transaction.get::<Invitation>(id.0)?;
+            found.extend(
+                open.filter(|it| it.by == Some(user.id) || addresses.contains(&it.address)),
+            );
+        }
+        Ok(found)
+    }
+
+    pub async fn withdraw(&self, caller: &Principal, id: InvitationId) -> Result<Done<()>, Error> {
+        let withdrawn = self.app.transact(|transaction| {
+            let own =
+                transaction.get::<Invitation>(id.0)?.filter(|it| Some(it.partner) == caller.org);
+            transaction.by_caller(caller)?;
+            own.ok_or(Thing::Invitation)?.end(transaction, "withdrawn");
+            Ok(())
+        });
+        withdrawn.await
+    }
+
+    /// Adds the invited user to the organisation, with a new account if the address has none, and
+    /// signs them in.
+    pub async fn accept(&self, token: &str, how: Acceptance<'_>) -> Result<Done<SignedIn>, Error> {
+        let secret = Purpose::Invitation.read(token).ok_or(Thing::Invitation)?;
+        self.app.catch_up().await?;
+        let open = self.app.row::<Invitation>(secret.id)?;
+        let open = open.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
+        let open = open.ok_or(Thing::Invitation)?;
+        let Invitee { email, language, rank } = open.invitee.open(self.app.sealer(), secret.id)?;
+        let Acceptance { caller, password, name, from } = how;
+        let enter = |transaction: &mut Transaction<'_>, mut user: User| {
+            transaction.get::<Invitation>(secret.id)?.ok_or(Thing::Invitation)?;
+            let sender = open.by.map(|id| transaction.get::<User>(id.0)).transpose()?;
+            let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
+            let owner = Standing::Member(open.partner, StoredRank::Owner);
+            if sender.is_some_and(|sender| sender.standing != owner || sender.is_locked) {
+                return Err(Thing::Invitation.into());
+            }
+            caller.map(|caller| transaction.by_caller(caller)).transpose()?;
+            transaction.by(user.acting(), user.id);
+            open.end(transaction, "accepted");
+            user.is_verified = true;
+            self.join(transaction, &mut user, Standing::Member(open.partner, rank))?;
+            self.begin_session(transaction, user.unless_locked()?, from, false)
+        };
+        let address = self.address(&email);
+        match (self.user_at(address)?, &password) {
+            (Some(user), _) if caller.is_some_and(|caller| caller.user == user.id) => {
+                self.app
+                    .transact(|it| User::get(it, user.id).and_then(|user| enter(it, user)))
+                    .await
+            }
+            (_, None) => Err(Error::PasswordRequired),
+            (Some(_), Some(password)) => {
+                self.with_password(Claim { address, password, from }, enter).await
+            }
+            (None, Some(password)) => {
+                let (profile, hash) =
+                    (Profile { email, name, language }, self.hash(password, from).await?);
+                let entered = self.app.transact(|transaction| {
+                    let user = self.new_user(transaction, &profile, hash)?;
+                    enter(transaction, user)
+                });
+                entered.await
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Accounts, sessions, teams and API keys as replies show them.
+
+use holdfast_api_types::account::{SessionView, TokensView, UserRole, UserView};
+use holdfast_api_types::api_key::ApiKeyView;
+use holdfast_api_types::instant;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::organisation::{MemberView, Rank};
+use holdfast_api_types::principal::Role;
+
+use crate::accounts::api_keys::ApiKey;
+use crate::accounts::limits::ACCESS_TTL_S;
+use crate::accounts::sessions::{Session, SignedIn};
+use crate::accounts::users::Account;
+
+pub fn tokens_view(signed_in: &SignedIn) -> TokensView {
+    TokensView {
+        access_token: signed_in.access_token.clone(),
+        token_type: "Bearer",
+        expires_in_s: ACCESS_TTL_S,
+        refresh_token: signed_in.refresh_token.clone(),
+        user: user_view(&signed_in.account),
+    }
+}
+
+pub fn user_view(Account { user, profile }: &Account) -> UserView {
+    UserView {
+        id: user.id.to_string(),
+        email: profile.email.clone(),
+        email_verified: user.is_verified,
+        name: profile.name.clone(),
+        language: match profile.language {
+            holdfast_api_types::account::StoredLanguage::Thai => Language::Th,
+            holdfast_api_types::account::StoredLanguage::English => Language::En,
+        },
+        role: match user.standing.role() {
+            Role::Guest => UserRole::Guest,
+            Role::Partner => UserRole::Partner,
+            Role::Admin => UserRole::Admin,
+        },
+        partner_id: user.standing.partner().map(|partner| partner.to_string()),
+        partner_role: user.standing.rank().map(Into::into),
+        locked: user.is_locked,
+        version: user.version,
+        created_at: instant::utc(user.created_ms),
+    }
+}
+
+pub fn session_view(session: &Session, current: bool) -> SessionView {
+    SessionView {
+        id: session.id.to_string(),
+        current,
+        created_at: instant::utc(session.created_ms),
+        refreshed_at: instant::utc(session.refreshed_ms),
+        expires_at: instant::utc(session.end_ms()),
+    }
+}
+
+pub fn api_key_view(stored: ApiKey) -> ApiKeyView {
+    ApiKeyView {
+        id: stored.id.to_string(),
+        key: None,
+        partner_id: stored.partner.to_string(),
+        name: stored.draft.name,
+        scopes: stored.draft.scopes.into_iter().map(Into::into).collect(),
+        created_by: stored.created_by.to_string(),
+        created_at: instant::utc(stored.created_ms),
+        expires_at: stored.draft.expires_ms.map(instant::utc),
+        last_used_at: stored.used_ms.map(instant::utc),
+    }
+}
+
+pub fn member_view(Account { user, profile }: Account) -> MemberView {
+    let role = user.standing.rank().map_or(Rank::Staff, Into::into);
+    MemberView { id: user.id.to_string(), email: profile.email, name: profile.name, role }
+}

@@ -1,0 +1,118 @@
+//! A job and its report, as any node shows them.
+//!
+//! **Invariant:** another partner's job looks like none.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
+use holdfast_api_types::import::{CellChange, Fault, ImportView, ProgressView, ReportView};
+use holdfast_api_types::instant;
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::ImportId;
+use tokio::task::yield_now;
+
+use crate::imports::job::{Job, Page};
+use crate::imports::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
+use crate::imports::queue::Quota;
+use crate::imports::{Imports, files, report};
+
+const SENT: Quota =
+    Quota { per_partner: REPORTS_SENT_PER_PARTNER_MAX, all: REPORTS_SENT_MAX, bytes: 0 };
+
+impl Imports {
+    /// With English texts.
+    pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Problem> {
+        let job = self.own_job(caller, id).await?;
+        let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
+        let (end, bytes_read) = (job.end.as_ref(), job.progress.bytes_read);
+        Ok(ImportView {
+            id: id.to_string(),
+            hotel_id: job.hotel.to_string(),
+            status: job.status(),
+            dry_run: job.dry_run,
+            created_at: instant::utc(job.created_ms),
+            ended_at: end.map(|end| instant::utc(end.at_ms)),
+            progress: ProgressView { bytes: job.file.bytes, bytes_read },
+            counts: job.progress.counts.0,
+            errors: page.errors.0,
+            failure: end.and_then(|end| end.failure.0.clone()),
+            changes_total: end.filter(|_| job.dry_run).map(|end| end.report.changes),
+            changes: job.dry_run.then_some(page.changes.0),
+            report: end.map(|end| ReportView {
+                url: format!("/v1/imports/{id}/report"),
+                truncated: end.report.is_truncated,
+                expires_at: instant::utc(end.at_ms + ENDED_MS_KEPT),
+            }),
+        })
+    }
+
+    /// The length of the report, and its bytes.
+    pub async fn report(
+        self: Arc<Self>,
+        caller: &Principal,
+        id: ImportId,
+    ) -> Result<(u64, BoxStream<'static, std::io::Result<Bytes>>), Problem> {
+        let mut job = self.own_job(caller, id).await?;
+        if job.end.is_none() {
+            self.app.catch_up().await?;
+            job = self.own_job(caller, id).await?;
+        }
+        let file = job.end.ok_or(Fault::NotEnded)?.report.file;
+        let transfer = self.sending.begin(&SENT, (job.share, 0))?;
+        let (mut chunks, mut start) = (file.chunks(), vec![Bytes::from(report::HEADER)]);
+        // Before the reply begins, so that a missing report gets a status.
+        if let Some(first) = chunks.next() {
+            start.push(match self.files.read(first).await {
+                Err(files::Error::Lost) => return Err(Fault::FileLost.into()),
+                read => read.map_err(files::storage_problem)?,
+            });
+        }
+        let rest = stream::iter(chunks).then(move |chunk| {
+            let (imports, _until_the_end) = (Arc::clone(&self), &transfer);
+            async move { imports.files.read(chunk).await.map_err(std::io::Error::other) }
+        });
+        let bytes = report::HEADER.len() as u64 + file.bytes;
+        Ok((bytes, stream::iter(start).map(Ok).chain(rest).boxed()))
+    }
+
+    /// The newest jobs of a hotel that the caller manages. It reads all jobs.
+    pub fn newest(&self, hotel: &Hotel, most: usize) -> Vec<(ImportId, Job)> {
+        let is_own = |job: &Job| job.hotel == hotel.id && job.partner == hotel.partner;
+        let own = self.app.rows(None).filter(|(_, job)| is_own(job));
+        let mut own: Vec<_> = own.map(|(id, job)| (ImportId(id), job)).collect();
+        own.sort_by_key(|(_, job)| job.created_ms);
+        own.into_iter().rev().take(most).collect()
+    }
+
+    /// Some of the changes in the report of a dry run, by their position.
+    pub async fn changes(
+        self: Arc<Self>,
+        caller: &Principal,
+        id: ImportId,
+        wanted: Range<usize>,
+    ) -> Result<Vec<CellChange>, Problem> {
+        let (_, mut pieces) = self.report(caller, id).await?;
+        let mut changes = report::Changes::new(wanted);
+        while !changes.is_complete()
+            && let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)?
+        {
+            changes.read(&piece);
+            yield_now().await;
+        }
+        Ok(changes.found)
+    }
+
+    async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Problem> {
+        let is_own = |job: &Job| caller.acting().acts_for(job.partner);
+        if let Some(job) = self.app.row(id.0)?.filter(is_own) {
+            return Ok(job);
+        }
+        // Another node may have just accepted it.
+        self.app.catch_up().await?;
+        self.app.row(id.0)?.filter(is_own).ok_or_else(|| Problem::not_found("import"))
+    }
+}

@@ -1,0 +1,133 @@
+//! Imports an uploaded file after its sender has reviewed a dry run of it.
+//!
+//! **Invariant:** a file is imported at most once, and only if, when it is queued, it would change
+//! what its dry run has shown.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::TryStreamExt;
+use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::import::Fault;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::Idempotency;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::codec::encode;
+use holdfast_engine::ids::{ImportId, UploadId};
+use tokio::task::spawn_blocking;
+use tokio::time::{sleep, timeout};
+
+use crate::imports::limits::{IMPORT_WAIT_MS_MAX, JOBS_LOOK_EVERY};
+use crate::imports::{Imports, Order, Reading, Source};
+
+/// An upload for a hotel that the caller manages.
+#[derive(Clone)]
+pub struct ReviewedFile {
+    pub caller: Arc<Principal>,
+    pub hotel: Arc<Hotel>,
+    pub upload: UploadId,
+    pub dates: Option<DateOrder>,
+    pub language: Language,
+}
+
+/// A dry run, and the digest of the hotel's values that it ran against.
+pub struct Review {
+    pub job: ImportId,
+    pub digest: String,
+}
+
+pub enum Verdict {
+    Queued(ImportId),
+    /// The file would now change something else; nothing was queued.
+    ReviewAgain(Review),
+}
+
+impl Imports {
+    /// Begins a dry run of the file.
+    pub async fn review(&self, file: &ReviewedFile) -> Result<Review, Problem> {
+        let digest = self.digest_of_hotel(file).await?;
+        let job = self.queue_and_wait(file, Some(digest.clone())).await?;
+        Ok(Review { job, digest })
+    }
+
+    /// Queues the import, unless it would do something other than the dry run `shown` said.
+    pub async fn import_reviewed(
+        self: Arc<Self>,
+        file: &ReviewedFile,
+        shown: Review,
+    ) -> Result<Verdict, Problem> {
+        // An upload that is gone has been imported by an earlier click, whose job is found below.
+        if self.has_upload(file.hotel.partner, file.upload)?
+            && self.digest_of_hotel(file).await? != shown.digest
+        {
+            let again = self.review(file).await?;
+            let before = Arc::clone(&self).hash_of_report(&file.caller, shown.job).await?;
+            let now = Arc::clone(&self).hash_of_report(&file.caller, again.job).await?;
+            if now.is_none() || now != before {
+                return Ok(Verdict::ReviewAgain(again));
+            }
+        }
+        Ok(Verdict::Queued(self.queue_and_wait(file, None).await?))
+    }
+
+    async fn digest_of_hotel(&self, file: &ReviewedFile) -> Result<String, Problem> {
+        let app = self.app.clone();
+        let file = file.clone();
+        let digest =
+            spawn_blocking(move || app.on_behalf_of(&file.caller).digest_of_hotel(file.hotel.id));
+        Ok(digest.await.map_err(|_| Problem::internal())??)
+    }
+
+    /// `None` unless the dry run has ended and its report is complete.
+    async fn hash_of_report(
+        self: Arc<Self>,
+        caller: &Principal,
+        job: ImportId,
+    ) -> Result<Option<blake3::Hash>, Problem> {
+        let view = self.view(caller, job).await?;
+        if view.failure.is_some() || view.report.is_none_or(|report| report.truncated) {
+            return Ok(None);
+        }
+        let (_, mut pieces) = self.report(caller, job).await?;
+        let mut hasher = blake3::Hasher::new();
+        while let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)? {
+            hasher.update(&piece);
+        }
+        Ok(Some(hasher.finalize()))
+    }
+
+    /// Queues a job, and gives a small one the time to end. With a digest, it is a dry run.
+    async fn queue_and_wait(
+        &self,
+        file: &ReviewedFile,
+        digest: Option<String>,
+    ) -> Result<ImportId, Problem> {
+        let ReviewedFile { caller, hotel, upload, dates, language } = file;
+        let reading = Reading::new("identity", Some(hotel.draft.currency), *dates);
+        let sealer = self.app.sealer();
+        // The key is the file's, not the form's: a second tab finds the job of the first.
+        let of_file = sealer.digest(&encode(&("import", hotel.id, *upload, &digest)));
+        let key = &|meaning: &[u8]| {
+            Idempotency::of(caller.acting(), of_file, sealer.digest(meaning) >> 8)
+        };
+        let order = Order {
+            principal: caller,
+            hotel,
+            reading: reading.ok_or(Fault::Encoding)?,
+            dry_run: digest.is_some(),
+            language: *language,
+            key,
+        };
+        let id = Box::pin(self.accept(order, Source::Uploaded(*upload))).await?.made;
+        let ended = async {
+            while self.view(caller, id).await.is_ok_and(|view| view.ended_at.is_none()) {
+                sleep(JOBS_LOOK_EVERY).await;
+            }
+        };
+        // Otherwise its page shows the progress.
+        let _ = timeout(Duration::from_millis(IMPORT_WAIT_MS_MAX), ended).await;
+        Ok(id)
+    }
+}

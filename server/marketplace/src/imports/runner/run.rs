@@ -1,0 +1,226 @@
+//! One run of a job: claim it, send its lines step by step, write its report.
+//!
+//! Each step is a transaction that requires the job as this run last wrote it. **Invariant:** of
+//! two runs, such as an old and a new leader's, only the one that claimed last can write.
+
+use holdfast_api_types::error::Unavailable;
+use holdfast_api_types::import::{Failure, Fault};
+use holdfast_api_types::limits::IMPORT_LISTED_MAX;
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::Outcome;
+use holdfast_engine::ari::Line;
+use holdfast_engine::command::{Allot, Along};
+use holdfast_engine::dry_run::DryRun;
+use holdfast_engine::ids::{HotelIx, ImportId, UserId};
+use tokio::sync::Mutex;
+use tokio::task::{spawn_blocking, yield_now};
+
+use super::lines::Lines;
+use super::results::Results;
+use crate::catalogue::partners::read_status;
+use crate::imports::job::{End, Job, Outcomes, Page, Progress};
+use crate::imports::limits::{JOB_PATIENCE_MS, REPORT_ERRORS_MAX};
+use crate::imports::queue::Queue;
+use crate::imports::report::Reporter;
+use crate::imports::stored::Json;
+use crate::imports::{Imports, files};
+use crate::inventory::Source;
+use crate::registry::{Row, Transaction};
+use crate::{Error, origin};
+
+const PAGES: usize = REPORT_ERRORS_MAX.div_ceil(IMPORT_LISTED_MAX);
+
+pub struct Run<'a> {
+    imports: &'a Imports,
+    job: Job,
+    results: Results,
+    /// How many errors the registry has.
+    errors_saved: usize,
+    copy: Option<Box<DryRun>>,
+}
+
+impl<'a> Run<'a> {
+    /// Takes a job over. A dry run starts again, because its copy of the hotel is gone.
+    pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Problem> {
+        let claimed = imports.app.transact(|transaction| {
+            let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
+            let (mut job, mut results) = (job.ok_or(Error::VersionMismatch)?, Results::default());
+            if job.dry_run || job.step == 0 {
+                job.progress = Progress::default();
+                transaction.put(id, &Outcomes::default());
+            } else {
+                results.outcomes = transaction.get::<Outcomes>(id)?.unwrap_or_default().0;
+                for number in 0..PAGES {
+                    let Some(page) = transaction.get::<Page>(Page::id(id, number))? else { break };
+                    results.errors.extend(page.errors.0);
+                }
+            }
+            job.step += 1;
+            transaction.put(id, &job);
+            Ok::<_, Error>((job, results))
+        });
+        let (job, results) = claimed.await?.made;
+        Ok(Self { imports, job, errors_saved: results.errors.len(), results, copy: None })
+    }
+
+    /// Runs the job to its end. Holds `turn` while lines are on their way to the log.
+    pub async fn complete(mut self, turn: &Mutex<()>) -> Result<(), Problem> {
+        let failure = match self.job.origin {
+            Some(origin) => origin::scope(origin, self.send_all(turn)).await?,
+            None => self.send_all(turn).await?,
+        };
+        self.end(failure).await
+    }
+
+    /// Returns why the job fails, if it does. An error only interrupts it.
+    async fn send_all(&mut self, turn: &Mutex<()>) -> Result<Option<Failure>, Problem> {
+        let mut file = Lines::of(self.imports, &self.job);
+        while file.end.is_none() {
+            if !self.imports.app.node().leads() {
+                return Err(Error::Unavailable(Unavailable::NoLeader).into());
+            }
+            let rows = file.batch().await;
+            self.results.header = file.header();
+            let (rows, hotel) = match (rows, self.hotel()) {
+                (Ok(rows), Ok(hotel)) => (rows, hotel),
+                (_, Err(problem)) => return Ok(Some(problem.into())),
+                (Err(files::Error::Lost), _) => return Ok(Some(Fault::FileLost.into())),
+                (Err(_), _) if self.is_overdue() => return Ok(Some(Fault::Storage.into())),
+                (Err(error), _) => return Err(files::storage_problem(error)),
+            };
+            let progress = &mut self.job.progress;
+            let is_next_chunk = progress.bytes_read < file.bytes_read;
+            progress.bytes_read = file.bytes_read;
+            self.results.settle(progress);
+            let mut lines = self.results.note(rows, progress);
+            if self.job.dry_run {
+                self.try_out(hotel, std::mem::take(&mut lines)).await?;
+            }
+            // The errors of several batches would not fit in one command.
+            let has_errors = self.errors_saved < self.results.errors.len();
+            if is_next_chunk || has_errors || !lines.is_empty() {
+                let _turn = turn.lock().await;
+                self.step(lines).await?;
+            }
+            yield_now().await;
+        }
+        let broken = file.end.and_then(Result::err);
+        Ok(broken.map(|why| Failure { code: why.code, detail: why.detail }))
+    }
+
+    /// The hotel, while the job may write to it.
+    fn hotel(&self) -> Result<HotelIx, Problem> {
+        let app = &self.imports.app;
+        if app.partner_status(self.job.partner) == Status::Suspended {
+            return Err(Problem::suspended());
+        }
+        let hotel = app.reader().hotel_by_id(self.job.hotel);
+        let own = hotel.filter(|hotel| hotel.partner == self.job.partner);
+        own.map(|hotel| hotel.ix).ok_or_else(|| Problem::not_found("hotel"))
+    }
+
+    fn is_overdue(&self) -> bool {
+        self.imports.app.now_ms().since(self.job.created_ms) > JOB_PATIENCE_MS
+    }
+
+    fn allot(&self, lines: Vec<Line>) -> Allot {
+        Source::unnumbered(self.job.partner, self.job.principal).allot(lines)
+    }
+
+    /// Applies lines to the copy of the hotel, which the first call makes.
+    async fn try_out(&mut self, hotel: HotelIx, lines: Vec<Line>) -> Result<(), Error> {
+        let (app, copy, allot) = (self.imports.app.clone(), self.copy.take(), self.allot(lines));
+        let tried = spawn_blocking(move || {
+            let new = || DryRun::of(app.reader(), hotel, app.now_ms()).map(Box::new);
+            copy.or_else(new).map(|mut copy| (copy.apply(allot), copy))
+        });
+        match tried.await {
+            Ok(Some((Outcome::Allotted(outcomes), copy))) => {
+                (self.results.outcomes, self.copy) = (outcomes.to_vec(), Some(copy));
+                Ok(())
+            }
+            _ => Err(Error::Internal),
+        }
+    }
+
+    /// Writes lines, the progress that covers them, and the errors so far.
+    async fn step(&mut self, lines: Vec<Line>) -> Result<(), Error> {
+        self.job.step += 1;
+        let (job, errors) = (&self.job, &self.results.errors);
+        let written = self.imports.app.attempt(None, |transaction| {
+            // The next run ends the job.
+            if read_status(transaction, job.partner)? == Status::Suspended {
+                return Err(Error::PartnerStatus(Status::Suspended));
+            }
+            for (number, errors) in errors.chunks(IMPORT_LISTED_MAX).enumerate() {
+                if number * IMPORT_LISTED_MAX + errors.len() > self.errors_saved {
+                    let page = Page { errors: Json(errors.to_vec()), ..Page::default() };
+                    transaction.put(Page::id(job.file.id, number), &page);
+                }
+            }
+            if !lines.is_empty() {
+                let (allot, outcomes) = (self.allot(lines.clone()), Outcomes::key(job.file.id));
+                transaction.along(Along::Allot { allot, outcomes });
+            }
+            self.put_job(transaction)
+        });
+        if let Outcome::Allotted(outcomes) = written.await?.1.made {
+            self.results.outcomes = outcomes.to_vec();
+        }
+        self.errors_saved = errors.len();
+        Ok(())
+    }
+
+    /// The last write of a transaction: whoever sees the job also sees its errors.
+    fn put_job(&self, transaction: &mut Transaction<'_>) -> Result<(), Error> {
+        let job = &self.job;
+        let stored = transaction.get::<Job>(job.file.id)?;
+        if stored.is_none_or(|stored| stored.step + 1 != job.step) {
+            return Err(Error::VersionMismatch);
+        }
+        transaction.by(job.principal, UserId(job.origin.map_or(0, |origin| origin.actor)));
+        transaction.put(job.file.id, job);
+        Ok(())
+    }
+
+    /// Stores the report, ends the job, and deletes its file.
+    pub async fn end(mut self, failure: Option<Failure>) -> Result<(), Problem> {
+        let Imports { app, files, .. } = self.imports;
+        self.results.settle(&mut self.job.progress);
+        let (errors, language) = (&self.results.errors, self.job.language.0);
+        let lacks_errors = self.job.progress.counts.0.rejected > errors.len() as u64;
+        let mut reporter = Reporter::new(files::Writer::new(files, app.mint(0)), lacks_errors);
+        let worded = errors.clone().into_iter().map(|error| error.in_language(language));
+        if let Err(error) = reporter.write(worded, self.copy.as_deref()).await {
+            files.discard(reporter.report().file.chunks().collect()).await;
+            if !self.is_overdue() {
+                return Err(files::storage_problem(error));
+            }
+        }
+        let (id, report) = (self.job.file.id, reporter.report());
+        let errors = Json(errors.iter().take(IMPORT_LISTED_MAX).cloned().collect());
+        let first = Page { errors, changes: Json(reporter.listed) };
+        let result = if failure.is_some() { "failed" } else { "done" };
+        self.job.progress.counts.0.complete = failure.is_none();
+        self.job.end = Some(End { at_ms: app.now_ms(), failure: Json(failure), report });
+        self.job.step += 1;
+        let ended = app.transact(|transaction| {
+            transaction.put(Page::id(id, 0), &first);
+            (1..PAGES).for_each(|number| transaction.remove::<Page>(Page::id(id, number)));
+            transaction.remove::<Outcomes>(id);
+            Queue::change(transaction, app, |queue| {
+                queue.jobs.retain(|(_, file)| file.id != id);
+                Ok::<_, Error>(())
+            })?;
+            self.put_job(transaction)
+        });
+        ended.await?;
+        metrics::counter!("holdfast_imports_total", "result" => result).increment(1);
+        // With a backup, a sweep deletes it later.
+        if self.imports.backup_grace_ms.get().is_none() {
+            files.discard(self.job.file.chunks().collect()).await;
+        }
+        Ok(())
+    }
+}

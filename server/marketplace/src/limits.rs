@@ -1,0 +1,19 @@
+//! The bounds of webhooks and mail, and of what a receiver can cost.
+
+use std::time::Duration;
+
+/// Connections to receivers, if there are enough descriptors.
+pub const OUTBOUND_CONNECTIONS_MAX: usize = 4_096;
+/// The same if there are none to spare; they are part of `DESCRIPTORS_RESERVED`.
+pub const OUTBOUND_CONNECTIONS_MIN: usize = 32;
+/// How long the body of an answer is read so that its connection can be used again.
+pub const ANSWER_BODY_WAIT_MAX: Duration = Duration::from_millis(100);
+
+/// Age at which a turn begins no further attempt.
+pub const TURN_TIME_MAX: Duration = Duration::from_secs(2);
+
+/// How often it is stored if nothing was sent, and confirmed to the change feed.
+pub const PROGRESS_CONFIRM_EVERY: Duration = Duration::from_secs(5);
+
+/// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.
+pub const MAILS_WAITING_MAX: usize = 1_000_000;

@@ -1,0 +1,82 @@
+//! Dead letters as admins see them, and their return to the queue.
+//!
+//! Doors check that the caller is an admin. **Invariant:** no token or text of a mail is shown.
+
+use holdfast_api_types::instant;
+use holdfast_api_types::mail::{DeadLetterView, RetriedView};
+use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::Idempotency;
+
+use super::Mailer;
+use super::letter::{Content, Dead, Event, Fault, Letter};
+use crate::Done;
+use crate::limits::MAILS_WAITING_MAX;
+use crate::mail::limits::DEAD_LETTERS_RETRIED_MAX;
+use crate::registry::ids_of;
+
+impl Mailer {
+    /// Oldest first.
+    pub fn dead_letters(&self, paging: &Paging) -> Result<Page<DeadLetterView>, Problem> {
+        let (after, most) = paging.by_id()?;
+        let dead = self.app.rows::<Dead>(after);
+        Ok(cut(most, dead.map(|(id, dead)| (id.to_be_bytes(), self.view(id, &dead)))))
+    }
+
+    /// Queues the oldest ones again.
+    pub async fn retry_dead_letters(
+        &self,
+        caller: &Principal,
+        key: Idempotency,
+    ) -> Result<Done<RetriedView>, Problem> {
+        let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
+            transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
+            let mut queued = 0u32;
+            for id in ids_of::<Dead>(self.app.reader(), None).take(DEAD_LETTERS_RETRIED_MAX) {
+                if let Some(dead) = transaction.get::<Dead>(id)? {
+                    transaction.put(id, &Letter { breaker: None, ..dead.letter });
+                    queued += 1;
+                }
+                transaction.remove::<Dead>(id);
+            }
+            transaction.answer(&queued);
+            Ok::<_, Problem>(())
+        });
+        let done = applied.await?.answer()?;
+        Ok(done.with(RetriedView { queued: done.made }))
+    }
+
+    fn view(&self, id: u128, Dead { letter, fault, at_ms }: &Dead) -> DeadLetterView {
+        let (kind, booking) = match letter.content {
+            Content::Account(_) => ("account", None),
+            Content::Arrival(id) => ("pre_arrival", Some(id)),
+            Content::Offer { .. } => ("waitlist_offer", None),
+            Content::Payment { id, .. } | Content::Step { id, .. } | Content::Note { id, .. } => {
+                ("payment", Some(id))
+            }
+            Content::PriceFall { .. } => ("price_fall", None),
+            Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),
+            Content::Booking { id, event: Event::Changed, .. } => ("booking_changed", Some(id)),
+            Content::Booking { id, event: Event::Cancelled, .. } => ("booking_cancelled", Some(id)),
+            Content::Booking { id, event: Event::NoShow, .. } => ("booking_no_show", Some(id)),
+        };
+        let (reason, smtp_status) = match *fault {
+            Fault::Refused(status) => ("refused", Some(status)),
+            Fault::Interrupted => ("interrupted", None),
+            Fault::Address => ("address", None),
+            Fault::Unreadable => ("unreadable", None),
+        };
+        DeadLetterView {
+            id: format!("{id:032x}"),
+            kind,
+            booking_id: booking.map(|id| id.to_string()),
+            recipient: self.page(id, &letter.content).ok().flatten().map(|page| page.to),
+            reason,
+            smtp_status,
+            attempts: letter.breaker.map_or(0, |breaker| breaker.failures),
+            created_at: instant::utc(letter.queued_ms),
+            failed_at: instant::utc(*at_ms),
+        }
+    }
+}

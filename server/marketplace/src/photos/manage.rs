@@ -1,0 +1,107 @@
+//! What partners do with photos: add one with its file, change it, delete it.
+
+use bytes::Bytes;
+use futures_util::Stream;
+use holdfast_api_types::limits::PHOTO_BYTES_MAX;
+use holdfast_api_types::photo::{self, Amendment, Draft, PhotoId, PhotoView, Refusal};
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_engine::Idempotency;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::{HotelId, RoomTypeId};
+
+use crate::catalogue::check_version;
+use crate::photos::Media;
+use crate::photos::album::{Album, Entry, has_room_type};
+use crate::{Done, waits};
+
+impl Media {
+    /// Adds a photo from the pieces of its file; it is ready when this returns. A refused file is a
+    /// fault of the field `file`, and leaves nothing behind.
+    pub async fn add(
+        &self,
+        (caller, hotel): (&Principal, HotelId),
+        draft: &Draft,
+        file: impl Stream<Item = Result<Bytes, Problem>> + Send,
+        key_for_digest: impl FnOnce(u128) -> Result<Option<Idempotency>, Problem> + Send,
+    ) -> Result<Done<PhotoId>, Problem> {
+        self.app.catch_up().await?;
+        let hotel = self.app.on_behalf_of(caller).own_hotel(hotel)?;
+        self.check_room_type(&hotel, draft.room_type)?;
+        self.album(hotel.id).check_room(self.app.now_ms())?;
+        let made = waits::outside(Box::pin(async {
+            let _seat = self.seats.take(hotel.partner)?;
+            let received = self.receive(file, PHOTO_BYTES_MAX).await?.ok_or(Refusal::Size)?;
+            Ok::<_, Problem>(self.process(received).await??)
+        }));
+        let (made, id) = (made.await?, self.app.mint(hotel.id.group()));
+        let key = key_for_digest(made.sent.0)?;
+        let added = self.app.on_behalf_of(caller).transact(key, |transaction| {
+            let mut album = Album::read(transaction, hotel.id)?;
+            let entry = Entry::new(id, draft, made.record(transaction));
+            album.add(transaction, (hotel.id, entry), self.app.now_ms())?;
+            album.save(transaction, hotel.id);
+            transaction.answer(&id);
+            Ok::<_, Problem>(())
+        });
+        let done: Done<u128> = added.await?.answer()?;
+        if done.made != id {
+            self.discard(&made).await;
+        }
+        Ok(done.with(PhotoId(done.made)))
+    }
+
+    /// Changes a photo, if it still has the version that the caller has `seen`.
+    pub async fn change(
+        &self,
+        caller: &Principal,
+        (id, seen): (PhotoId, Option<u32>),
+        amendment: &Amendment,
+    ) -> Result<Done<PhotoView>, Problem> {
+        let hotel = self.own_hotel_of(caller, id)?;
+        self.check_room_type(&hotel, amendment.room_type.flatten())?;
+        let changed = self.app.transact(|transaction| {
+            transaction.by_caller(caller)?;
+            let mut album = Album::read(transaction, hotel.id)?;
+            let found = album.find(id)?;
+            check_version(seen, found.1.version)?;
+            let (at, position) = (found.0, album.position(found));
+            let before = album.entries.remove(at);
+            let room_type = amendment.room_type.unwrap_or(before.room_type);
+            let usual = if room_type == before.room_type { position } else { usize::MAX };
+            let alt = amendment.alt.clone().unwrap_or(before.alt);
+            let entry = Entry { version: before.version.wrapping_add(1), room_type, alt, ..before };
+            match amendment.position.map_or(usual, usize::from) {
+                same if same == position && room_type == before.room_type => {
+                    album.entries.insert(at, entry);
+                }
+                other => album.insert(entry, other),
+            }
+            album.save(transaction, hotel.id);
+            Ok(self.view(hotel.id, &album, album.find(id)?))
+        });
+        changed.await
+    }
+
+    /// Takes a photo off every page. Nodes no longer serve its files, but keep them for a while.
+    pub async fn delete(&self, caller: &Principal, id: PhotoId) -> Result<Done<()>, Problem> {
+        let hotel = self.own_hotel_of(caller, id)?.id;
+        let deleted = self.app.transact(|transaction| {
+            transaction.by_caller(caller)?;
+            let mut album = Album::read(transaction, hotel)?;
+            album.delete(transaction, id, self.app.now_ms())?;
+            album.save(transaction, hotel);
+            Ok(())
+        });
+        deleted.await
+    }
+
+    pub(crate) fn check_room_type(
+        &self,
+        hotel: &Hotel,
+        id: Option<RoomTypeId>,
+    ) -> Result<(), Problem> {
+        let is_known = id.is_none_or(|id| has_room_type(self.app.reader(), hotel, id));
+        is_known.then_some(()).ok_or_else(photo::other_room_type)
+    }
+}

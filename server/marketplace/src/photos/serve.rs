@@ -1,0 +1,90 @@
+//! The content of a file, by the name in its URL.
+//!
+//! **Invariant:** only names that a record has, or those of illustrations, reach a disk or a store.
+
+use std::fs;
+
+use bytes::Bytes;
+use holdfast_api_types::problem::Problem;
+use holdfast_images::drawing::{self, Drawing};
+use holdfast_images::pixels::{Format, frames};
+use tokio::task::spawn_blocking;
+
+use crate::photos::Media;
+use crate::photos::album::{Mark, Stored};
+use crate::photos::files::{self, Digest, Error, PhotoFile, Set};
+
+/// The folder of the illustrations that this node has drawn.
+const DRAWN: &str = "drawn";
+
+/// A file of a photo.
+pub struct Served {
+    pub content: Bytes,
+    pub media_type: &'static str,
+    /// A digest of the content.
+    pub tag: u128,
+}
+
+impl Media {
+    /// 404 for an unknown name, a deleted photo or a lost file; 503 if this node cannot tell.
+    pub async fn serve(&self, name: &str) -> Result<Served, Problem> {
+        let (stem, side, format) = Format::parse(name).ok_or_else(unknown)?;
+        let (content, Digest(tag)) = match Set::of(name) {
+            Some(set) => self.uploaded(set, name).await?,
+            None => {
+                let content =
+                    self.drawn(Drawing::named(stem).ok_or_else(unknown)?, side, format).await?;
+                let digest = Digest::of(&content);
+                (content, digest)
+            }
+        };
+        Ok(Served { content, media_type: format.media_type(), tag })
+    }
+
+    async fn uploaded(&self, set: Set, name: &str) -> Result<(Bytes, Digest), Problem> {
+        if !self.app.has_row::<Stored>(set.id) {
+            // Another node may have given out the URL.
+            self.app.catch_up().await?;
+        }
+        let stored = self.app.row::<Stored>(set.id)?.filter(|it| it.kept_until_ms.is_none());
+        let found = stored.and_then(|it| it.digests.into_iter().find(|(known, _)| known == name));
+        let (_, digest) = found.ok_or_else(unknown)?;
+        match self.files.read(PhotoFile { name: name.to_owned(), digest }).await {
+            Ok(content) => Ok((content, digest)),
+            Err(Error::Lost) => Err(unknown()),
+            Err(error) => Err(files::storage_problem(error)),
+        }
+    }
+
+    /// Draws an illustration at its first request, and keeps it on this node's disk.
+    async fn drawn(&self, drawing: Drawing, side: u32, format: Format) -> Result<Bytes, Problem> {
+        let frame = frames(drawing::FRAME).into_iter().find(|frame| frame.0 == side);
+        let frame =
+            frame.filter(|_| self.app.has_row::<Mark>(Mark::ILLUSTRATED)).ok_or_else(unknown)?;
+        let path = self.dir.join(DRAWN).join(format.name(&drawing.to_string(), frame));
+        let kept = spawn_blocking({
+            let path = path.clone();
+            || fs::read(path)
+        });
+        if let Ok(Ok(content)) = kept.await {
+            return Ok(content.into());
+        }
+        let has_space = files::check_space(self.app.node()).is_ok();
+        let drawn = self.drawing.run(move || {
+            // Another request may have drawn it meanwhile.
+            fs::read(&path).ok().or_else(|| {
+                let content = format.encode(&drawing.draw(frame)?)?;
+                if has_space {
+                    // If this fails, it is drawn again.
+                    let _ = files::write_whole(&path, &content);
+                }
+                Some(content)
+            })
+        });
+        drawn.await?.map(Bytes::from).ok_or_else(Problem::internal)
+    }
+}
+
+fn unknown() -> Problem {
+    Problem::not_found("photo")
+}

@@ -1,0 +1,199 @@
+//! Erases a person: decides whether that may be done, and does it in one transaction.
+//!
+//! **Invariant:** the keys, the account, its mails and the record of the erasure change in one log
+//! entry, or not at all. Only what is stored under another spelling of an international address goes
+//! in an entry before it. Booking facts never change.
+
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::command::{Along, LeaveWaitlist};
+use holdfast_engine::hold::Status as HoldStatus;
+use holdfast_engine::ids::{InvitationId, UserId};
+use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::waitlist::Entry;
+use holdfast_engine::{Command, Principal as Booker, Verb};
+
+use crate::accounts::{Error, Identity};
+use crate::erasure::Erasure;
+use crate::privacy::Privacy;
+use crate::privacy::find::Found;
+use crate::privacy::limits::ERASED_RECORDS_MAX;
+use crate::registry::Transaction;
+use crate::saved_searches::remove_saved_searches;
+use crate::{Done, Mailer};
+
+/// Who is to be erased.
+#[derive(Clone, Copy)]
+pub enum Named<'a> {
+    /// An account, and its address if that is verified.
+    User(UserId),
+    /// An e-mail address, and its account if it has one. For operators.
+    Address(&'a str),
+}
+
+/// What goes with an erasure, and has to be searched for.
+pub(crate) struct Traces {
+    letters: Vec<u128>,
+    invitations: Vec<InvitationId>,
+    /// The entries that are open.
+    waitlist: Vec<LeaveWaitlist>,
+}
+
+impl Privacy {
+    /// Refusals in order: nobody is found; then, unless `force`, [`Error::HasBookings`],
+    /// [`Error::Unverified`], [`Error::HasOpenMoney`] and [`Error::LastOwner`].
+    pub async fn erase(
+        &self,
+        by: &Principal,
+        named: Named<'_>,
+        force: bool,
+    ) -> Result<Done<Erasure>, Error> {
+        // Users cannot keep an operator waiting.
+        let turn = if *by == Principal::operator() { None } else { Some(self.turn().await?) };
+        self.app.catch_up().await?;
+        let (user, address, spellings, owns_address) = match named {
+            Named::User(id) => {
+                let user = self.identity.user(id)?;
+                (Some(id), user.address, self.identity.addresses_of(&user), user.is_verified)
+            }
+            Named::Address(email) => {
+                let address = self.identity.address(email);
+                let user = self.identity.user_at(address)?.map(|user| user.id);
+                (user, address, self.app.sealer().guest_digests(email), true)
+            }
+        };
+        let person = self.person(user, if owns_address { spellings.clone() } else { Vec::new() });
+        let erasure = Erasure { user, address, owns_address, keys: person.keys.clone() };
+        let planned = erasure.clone();
+        let is_owed_refund = !force && self.is_owed_refund(&person).await?;
+        let searched = self.search(turn, move |privacy| {
+            if !force {
+                let found = privacy.find(&person, !owns_address)?;
+                privacy.check(&planned, &spellings, &found)?;
+                if is_owed_refund || found.has_open_money {
+                    return Err(Error::HasOpenMoney);
+                }
+            }
+            Ok(privacy.steps(&planned, &person.addresses))
+        });
+        let mut done = None;
+        for (step, traces) in searched.await? {
+            let id = self.app.mint(0);
+            let erased = self.app.transact(|transaction| {
+                transaction.by_caller(by)?;
+                if let Some(user) = user.filter(|_| !force) {
+                    self.identity.check_dispensable(transaction, user)?;
+                }
+                write(&self.identity, transaction, id, &step, &traces)
+            });
+            done = Some(erased.await?);
+            self.leave_waitlists(&traces).await;
+        }
+        Ok(done.ok_or(Thing::User)?.with(erasure))
+    }
+
+    /// One erasure for each spelling that has something to erase, because a record names one digest.
+    /// The account goes last, so that its user can ask again after a failure. Blocks.
+    fn steps(&self, whole: &Erasure, owned: &[u128]) -> Vec<(Erasure, Traces)> {
+        let others = owned.iter().copied().filter(|address| *address != whole.address);
+        let mut steps = Vec::new();
+        for address in others.chain([whole.address]) {
+            let is_last = address == whole.address;
+            let mut keys = self.app.reader().guest_key_ids(address);
+            keys.retain(|key| whole.keys.contains(key));
+            let user = whole.user.filter(|_| is_last);
+            let step = Erasure { user, address, owns_address: whole.owns_address, keys };
+            let traces = self.traces(&step);
+            // Mails are found by any spelling.
+            let has_letters = is_last && !traces.letters.is_empty();
+            let has_traces = has_letters || !traces.invitations.is_empty();
+            if user.is_some() || !step.keys.is_empty() || has_traces {
+                steps.push((step, traces));
+            }
+        }
+        steps
+    }
+
+    /// Applies an erasure that a restored state lacks. It was checked when it was first made.
+    pub(crate) async fn erase_again(&self, id: u128, erasure: &Erasure) -> Result<(), Error> {
+        let planned = erasure.clone();
+        let traces = self.search(None, move |privacy| Ok(privacy.traces(&planned))).await?;
+        let erased = self.app.transact(|transaction| match transaction.get::<Erasure>(id)? {
+            // Another node was faster.
+            Some(_) => Ok(()),
+            None => write(&self.identity, transaction, id, erasure, &traces),
+        });
+        erased.await?;
+        self.leave_waitlists(&traces).await;
+        Ok(())
+    }
+
+    fn check(&self, erasure: &Erasure, spellings: &[u128], found: &Found) -> Result<(), Error> {
+        let now = self.app.now_ms();
+        let is_paying =
+            found.holds.iter().any(|hold| matches!(hold.status_at(now), HoldStatus::Confirming(_)));
+        if found.has_open_stay || is_paying {
+            return Err(Error::HasBookings);
+        }
+        // Only the account's own bookings count, so the answer tells nothing about other people's.
+        let mut sealed = found.bookings.values().map(|booking| &booking.guest);
+        let would_stay = !erasure.owns_address
+            && sealed.any(|it| {
+                spellings.contains(&it.guest)
+                    && self.app.reader().guest_key(it.guest, it.key).is_some()
+            });
+        if would_stay { Err(Error::Unverified) } else { Ok(()) }
+    }
+
+    /// Blocks.
+    fn traces(&self, erasure: &Erasure) -> Traces {
+        let owned = erasure.owns_address.then_some(erasure.address).into_iter();
+        let invitations = owned.flat_map(|address| self.identity.invitations_to(address));
+        let entries = erasure
+            .user
+            .into_iter()
+            .flat_map(|user| self.app.reader().waitlist_entries_by(Booker::Guest(user.0)));
+        let leave = |entry: &Entry| LeaveWaitlist { id: entry.id, principal: entry.wish.principal };
+        Traces {
+            letters: self.mailer.letters_to(erasure.address).take(ERASED_RECORDS_MAX).collect(),
+            invitations: invitations.map(|(it, _)| it.id).take(ERASED_RECORDS_MAX).collect(),
+            waitlist: entries.filter(|entry| entry.is_open()).map(|it| leave(&it)).collect(),
+        }
+    }
+
+    /// Spares the hotels offers that nobody can book. An entry has no personal data and ends by
+    /// itself, so a failure is ignored.
+    async fn leave_waitlists(&self, traces: &Traces) {
+        for leave in &traces.waitlist {
+            let _ = self.app.submit(Command::plain(Verb::LeaveWaitlist(*leave)), None).await;
+        }
+    }
+}
+
+/// Everything that an erasure changes, the first time and after a restore.
+fn write(
+    identity: &Identity,
+    transaction: &mut Transaction<'_>,
+    id: u128,
+    erasure: &Erasure,
+    traces: &Traces,
+) -> Result<(), Error> {
+    // The mirror and the audit trail know people by user id; a guest without one gets a new id.
+    let mut note = Note::new(Topic::User, &erasure.user.unwrap_or(UserId(id)), "erased");
+    if let Some(user) = erasure.user {
+        // All records that are kept per user are removed here.
+        remove_saved_searches(transaction, user)?;
+        note.partner = Identity::erase_user(transaction, user)?;
+    }
+    identity.erase_invitations(transaction, &traces.invitations, erasure.user)?;
+    for letter in &traces.letters {
+        Mailer::erase_letter(transaction, *letter);
+    }
+    if !erasure.keys.is_empty() {
+        transaction
+            .along(Along::DestroyKeys { guest: erasure.address, keys: erasure.keys.clone() });
+    }
+    transaction.put(id, erasure);
+    transaction.note(note);
+    Ok(())
+}

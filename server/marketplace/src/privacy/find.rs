@@ -1,0 +1,210 @@
+//! Finds what is held about a person, for an export and before an erasure.
+//!
+//! It reads whole tables, on a thread that may block, and for one user at a time. **Invariant:** a
+//! booking whose key was destroyed is no longer found by its address.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::sync::Arc;
+
+use holdfast_api_types::error::{Thing, Unavailable};
+use holdfast_api_types::organisation::Invitee;
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::Principal as Booker;
+use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::hold::Hold;
+use holdfast_engine::ids::{BookingId, UserId};
+use holdfast_engine::money::Amount;
+use holdfast_engine::waitlist::Entry;
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::timeout;
+
+use crate::Error as AppError;
+use crate::accounts::Error;
+use crate::accounts::sessions::Session;
+use crate::accounts::teams::Invitation;
+use crate::accounts::users::Account;
+use crate::payments::by_hand::Open;
+use crate::privacy::Privacy;
+use crate::privacy::limits::{EXPORT_ITEMS_MAX, PERSON_SEARCH_WAIT_MAX};
+
+/// Who is searched for.
+#[derive(Clone)]
+pub(crate) struct Person {
+    pub user: Option<UserId>,
+    /// The digests of their address's spellings, if it is known to be theirs.
+    pub addresses: Vec<u128>,
+    /// The ids of that address's keys.
+    pub keys: Vec<u128>,
+}
+
+/// What a search has found. Each list has at most [`EXPORT_ITEMS_MAX`] items.
+#[derive(Default)]
+pub struct Found {
+    /// Those that the person has made as a guest, and those under their address.
+    pub bookings: BTreeMap<BookingId, Arc<Booking>>,
+    /// The number of older bookings that are left out.
+    pub more_bookings: usize,
+    /// Newest first, like the next two.
+    pub holds: Vec<Hold>,
+    pub waitlist: Vec<Arc<Entry>>,
+    pub invitations: Vec<(Invitation, Invitee)>,
+    /// Whether a stay is not over, even one that is left out.
+    pub(crate) has_open_stay: bool,
+    /// Whether the ledger of a booking in memory is not settled.
+    pub(crate) has_open_money: bool,
+}
+
+/// Everything about a caller.
+pub struct Export {
+    /// `None` for a token of the command line or of an external issuer.
+    pub account: Option<Account>,
+    pub sessions: Vec<Session>,
+    pub found: Found,
+}
+
+impl Person {
+    fn has(&self, booking: &Booking) -> bool {
+        let sealed = &booking.guest;
+        self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
+            || (self.addresses.contains(&sealed.guest) && self.keys.contains(&sealed.key))
+    }
+}
+
+impl Privacy {
+    /// Fails with `Busy` if other searches take too long.
+    pub async fn export(&self, caller: &Principal) -> Result<Export, Error> {
+        let turn = self.turn().await?;
+        self.app.catch_up().await?;
+        let (account, sessions) = match self.identity.account(caller.user) {
+            Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
+            Err(Error::App(AppError::NotFound(Thing::User))) => (None, Vec::new()),
+            Err(error) => return Err(error),
+        };
+        let verified = account.as_ref().filter(|account| account.user.is_verified);
+        let addresses = verified.map(|it| self.identity.addresses_of(&it.user));
+        let person = self.person(Some(caller.user), addresses.unwrap_or_default());
+        let found = self.search(Some(turn), move |privacy| privacy.find(&person, true)).await?;
+        Ok(Export { account, sessions, found })
+    }
+
+    pub(crate) fn person(&self, user: Option<UserId>, addresses: Vec<u128>) -> Person {
+        let keys = addresses.iter().flat_map(|it| self.app.reader().guest_key_ids(*it)).collect();
+        Person { user, addresses, keys }
+    }
+
+    /// Waits until other users' searches have ended.
+    pub(crate) async fn turn(&self) -> Result<OwnedSemaphorePermit, AppError> {
+        let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.searching.clone().acquire_owned());
+        let turn = turn.await.ok().and_then(Result::ok);
+        turn.ok_or(AppError::Unavailable(Unavailable::Busy { retry_after_s: 1 }))
+    }
+
+    /// Runs `work` where it may block. The turn lasts until it ends, even if the caller is gone.
+    pub(crate) async fn search<T: Send + 'static>(
+        &self,
+        turn: Option<OwnedSemaphorePermit>,
+        work: impl FnOnce(&Self) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Error> {
+        let privacy = self.clone();
+        let searched = tokio::task::spawn_blocking(move || {
+            let _turn = turn;
+            work(&privacy)
+        });
+        // The panic hook has logged the cause.
+        searched.await.or(Err(AppError::Internal))?
+    }
+
+    /// Blocks.
+    pub(crate) fn find(&self, person: &Person, with_archive: bool) -> Result<Found, Error> {
+        let (reader, mut found) = (self.app.reader(), Found::default());
+        // In the direction in which bookings move, so that none is missed.
+        reader.for_each_booking(|booking| {
+            if person.has(booking) {
+                found.has_open_money |= booking.has_open_money();
+                self.add(&mut found, Arc::clone(booking));
+            }
+        });
+        if with_archive {
+            self.add_archived(&mut found, person)?;
+        }
+        if let Some(user) = person.user {
+            found.holds = reader.holds_by(Booker::Guest(user.0));
+            found.waitlist = reader.waitlist_entries_by(Booker::Guest(user.0));
+        }
+        for address in &person.addresses {
+            found.invitations.extend(self.identity.invitations_to(*address));
+        }
+        keep_newest(&mut found.holds, |hold| hold.terms.id.0);
+        keep_newest(&mut found.waitlist, |entry| entry.id.0);
+        keep_newest(&mut found.invitations, |(invitation, _)| invitation.id.0);
+        Ok(found)
+    }
+
+    /// Whether a hotel's list has a refund for the person. Only the list knows of a transfer that
+    /// has booked nothing, and of what is left to refund of an archived booking, whose ledger no
+    /// longer changes.
+    pub(crate) async fn is_owed_refund(&self, person: &Person) -> Result<bool, AppError> {
+        let owed: Vec<BookingId> = self
+            .app
+            .rows::<Open>(None)
+            .filter_map(|(_, open)| (open.to_refund() > Amount::ZERO).then_some(open.booking))
+            .collect();
+        for id in owed {
+            let mut booking = self.app.reader().booking(id);
+            if booking.is_none() {
+                booking = self.app.node().archived(id).await.map_err(unreadable_archive)?;
+            }
+            if booking.is_none() {
+                booking = self.app.transfer(id)?.map(|transfer| Arc::new(transfer.booking));
+            }
+            if booking.is_some_and(|booking| person.has(&booking)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), AppError> {
+        let read = self.app.node().for_each_archived(|booking| {
+            if person.has(&booking) {
+                self.add(found, Arc::new(booking));
+            }
+        });
+        read.map_err(unreadable_archive)
+    }
+
+    fn add(&self, found: &mut Found, booking: Arc<Booking>) {
+        found.has_open_stay |= self.is_open(&booking);
+        found.bookings.insert(booking.id, booking);
+        if found.bookings.len() > EXPORT_ITEMS_MAX {
+            found.bookings.pop_first();
+            found.more_bookings += 1;
+        }
+    }
+
+    /// Hotels do not always check guests out, so a stay also ends with its check-out day.
+    fn is_open(&self, booking: &Booking) -> bool {
+        let terms = &booking.terms;
+        matches!(booking.status, Status::Confirmed | Status::CheckedIn)
+            && self.app.reader().hotel(terms.hotel).is_some_and(|hotel| {
+                terms.zone(&hotel).night_at(self.app.now_ms()) <= terms.check_out
+            })
+    }
+}
+
+fn unreadable_archive(error: impl Display) -> AppError {
+    tracing::error!(
+        %error,
+        "the archive cannot be searched: guests get 500 for an export or an erasure at this node. \
+         Check the disk that holds the archive"
+    );
+    AppError::Internal
+}
+
+/// Ids begin with the time.
+fn keep_newest<T>(items: &mut Vec<T>, id: impl Fn(&T) -> u128) {
+    items.sort_unstable_by_key(|item| Reverse(id(item)));
+    items.truncate(EXPORT_ITEMS_MAX);
+}

@@ -1,0 +1,24 @@
+//! Receipts and credit notes: numbered records in the registry, and their forms for people (`docs/guides/receipts.md`,
+//! ADR 0050).
+//!
+//! **Invariant:** a hotel's documents are numbered from 1 without a gap, and what one says never
+//! changes. It can only be voided, and lose its buyer when the guest is erased.
+
+pub mod baht;
+mod credit;
+mod credit_worker;
+mod font;
+mod html;
+mod issue;
+mod issued;
+pub mod limits;
+mod pdf;
+mod read;
+mod seller;
+mod share;
+mod sheet;
+mod stored;
+
+pub use self::credit_worker::CreditNotes;
+pub use self::read::Receipts;
+pub use self::sheet::Sheet;

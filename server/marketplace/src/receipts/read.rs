@@ -1,0 +1,183 @@
+//! Receipts as their guests and hotels read them.
+//!
+//! **Invariant:** a view takes from the hotel only its id, and nothing from the booking.
+
+use holdfast_api_types::fx::FxUsed;
+use holdfast_api_types::instant;
+use holdfast_api_types::money::Money;
+use holdfast_api_types::page::{self, Page, Paging, cut};
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::problem::Problem;
+use holdfast_api_types::receipt::{
+    BahtView, Buyer, CorrectedView, ItemView, Kind, ListParams, ReceiptId, ReceiptView, SellerView,
+    Status, VoidView,
+};
+use holdfast_api_types::text::Text;
+use holdfast_engine::codec::decode;
+use holdfast_engine::ids::{BookingId, HotelId};
+use holdfast_engine::money::{Amount, Currency, ratio};
+use holdfast_engine::zone::Zone;
+
+use crate::App;
+use crate::receipts::stored::{
+    Item, Letterhead, OfBooking, Parts, Receipt, Supplement, hotel_of, id_of, number_of,
+};
+use crate::receipts::{baht, share};
+use crate::registry::ids_of;
+
+/// The receipts that one principal may see. Each module adds its use cases.
+#[derive(Clone, Copy)]
+pub struct Receipts<'a> {
+    pub app: &'a App,
+    pub caller: &'a Principal,
+}
+
+impl Receipts<'_> {
+    /// For who made the booking, and who manages the hotel.
+    pub fn read(self, id: ReceiptId) -> Result<ReceiptView, Problem> {
+        self.view(&self.visible(self.app.row(id.0)?)?)
+    }
+
+    /// Oldest first.
+    pub async fn of_booking(
+        self,
+        id: BookingId,
+        paging: &Paging,
+    ) -> Result<Page<ReceiptView>, Problem> {
+        self.app.on_behalf_of(self.caller).visible_booking(id).await?;
+        let (after, most) = paging.by_id()?;
+        let ids = self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids;
+        self.page(most, ids.into_iter().filter(|id| Some(*id) > after))
+    }
+
+    /// For an export: those of a booking that the caller may read, oldest first.
+    pub fn readable_of(self, id: BookingId) -> Result<Vec<ReceiptView>, Problem> {
+        let mut views = Vec::new();
+        for id in self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids {
+            if let Ok(receipt) = self.visible(self.app.row(id)?) {
+                views.push(self.view(&receipt)?);
+            }
+        }
+        Ok(views)
+    }
+
+    /// By number.
+    pub fn of_hotel(self, id: HotelId, params: &ListParams) -> Result<Page<ReceiptView>, Problem> {
+        let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?.ix;
+        let most = page::limit(params.limit)?;
+        let cursor = params.cursor.as_deref().map(page::decode_cursor).transpose()?;
+        let cursor = cursor.map(u128::from_be_bytes);
+        if cursor.is_some_and(|id| hotel_of(id) != hotel) {
+            return Err(page::foreign_cursor());
+        }
+        let after = cursor.max(Some(id_of(hotel, params.after_number.unwrap_or(0), u64::MAX)));
+        let ids = ids_of::<Receipt>(self.app.reader(), after);
+        self.page(most, ids.take_while(|id| hotel_of(*id) == hotel))
+    }
+
+    /// Fails rather than leave out a receipt that cannot be read.
+    fn page(
+        self,
+        most: usize,
+        ids: impl Iterator<Item = u128>,
+    ) -> Result<Page<ReceiptView>, Problem> {
+        let kept = ids.filter_map(|id| Some((id.to_be_bytes(), self.app.row(id).transpose()?)));
+        let Page { items, next_cursor } = cut(most, kept);
+        let items = items.into_iter().map(|receipt| self.view(&receipt?));
+        Ok(Page { items: items.collect::<Result<_, _>>()?, next_cursor })
+    }
+
+    pub(crate) fn visible(self, receipt: Option<Receipt>) -> Result<Receipt, Problem> {
+        let may_see = |receipt: &Receipt| {
+            let hotel = self.app.reader().hotel(hotel_of(receipt.id));
+            hotel.is_some_and(|it| self.caller.acting().may_touch(receipt.owner, it.partner))
+        };
+        receipt.filter(may_see).ok_or_else(|| Problem::not_found("receipt"))
+    }
+
+    /// `None` once the guest is erased.
+    pub(crate) fn buyer_of(self, receipt: &Receipt) -> Option<Buyer> {
+        decode(&self.app.open_beside(receipt.buyer.as_ref()?, receipt.id)?).ok()
+    }
+
+    pub(crate) fn view(self, receipt: &Receipt) -> Result<ReceiptView, Problem> {
+        let hotel = self.app.reader().hotel(hotel_of(receipt.id));
+        let letterhead = self.app.row::<Letterhead>(receipt.letterhead)?;
+        let Some((hotel, Letterhead { head, .. })) = hotel.zip(letterhead) else {
+            tracing::error!(
+                receipt = %ReceiptId(receipt.id),
+                "a receipt lacks its hotel or letterhead, which is a bug. A guest or partner \
+                 cannot read it. Report it"
+            );
+            return Err(Problem::internal());
+        };
+        let zone = Zone::find(&head.zone).unwrap_or_else(|| hotel.zone.clone());
+        let Supplement { credit, baht: in_baht, .. } =
+            self.app.row::<Supplement>(receipt.id)?.unwrap_or_default();
+        let signed =
+            |amount: Amount| if credit.is_some() { amount.saturating_neg() } else { amount };
+        let money = |amount: Amount| Money::new(signed(amount), receipt.currency);
+        let without_vat = |parts: &Parts| {
+            Money::new(share::total(parts).saturating_sub(share::vat(parts)), receipt.currency)
+        };
+        let (check_in, check_out) = receipt.nights;
+        let nights = check_out.0.saturating_sub(check_in.0);
+        let item = |Item { rooms, amount }: &Item| {
+            let count = rooms.as_ref().map(|(count, _)| *count);
+            let units = count.filter(|_| credit.is_none());
+            let units = units.map(|count| i64::from(count) * i64::from(nights));
+            ItemView {
+                room_type_name: rooms.as_ref().map(|(_, name)| Text::from(name)),
+                rooms_booked: count,
+                nights: count.and(Some(nights)),
+                unit_price: units.and_then(|units| ratio(*amount, 1, units)).map(money),
+                net: money(*amount),
+            }
+        };
+        let ([room, service, vat, fee], total) = (receipt.parts, share::total(&receipt.parts));
+        Ok(ReceiptView {
+            id: ReceiptId(receipt.id).to_string(),
+            number: number_of(receipt.id),
+            kind: if credit.is_some() { Kind::CreditNote } else { Kind::Receipt },
+            status: if receipt.voided.is_some() { Status::Voided } else { Status::Issued },
+            tax_invoice: receipt.is_tax_invoice,
+            issued_at: instant::local(receipt.issued_ms, &zone),
+            hotel_id: hotel.id.to_string(),
+            hotel_name: Text::from(&head.hotel),
+            seller: head.seller.as_ref().map(SellerView::from),
+            buyer: self.buyer_of(receipt),
+            booking_id: receipt.booking.to_string(),
+            booking_reference: receipt.booking.reference(),
+            check_in: receipt.nights.0.to_string(),
+            check_out: receipt.nights.1.to_string(),
+            purpose: receipt.purpose,
+            lines: receipt.items.iter().map(item).collect(),
+            net: money(room),
+            service_charge: money(service),
+            provincial_fee: money(fee),
+            vat: money(vat),
+            total: money(total),
+            total_in_words: (receipt.currency == Currency::THB)
+                .then(|| baht::words(total.0.unsigned_abs())),
+            in_baht: in_baht.map(|it| BahtView {
+                fx: FxUsed { rate: it.rate, date: it.date.to_string(), source: it.source },
+                vat: Money::new(signed(it.vat), Currency::THB),
+                total: Money::new(signed(it.total), Currency::THB),
+            }),
+            corrects: credit.map(|it| CorrectedView {
+                id: ReceiptId(it.receipt).to_string(),
+                number: number_of(it.receipt),
+                issued_at: instant::local(it.receipt_issued_ms, &zone),
+                reason: it.reason,
+                value_before: without_vat(&it.before),
+                value_after: without_vat(&share::less(&it.before, &receipt.parts)),
+            }),
+            replaces: receipt.replaces.clone(),
+            voided: receipt.voided.map(|it| VoidView {
+                at: instant::local(it.at_ms, &zone),
+                reason: it.reason,
+                replaced_by: it.replaced_by,
+            }),
+        })
+    }
+}

@@ -1,0 +1,4 @@
+//! The pages for guests.
+
+pub mod booking;
+pub mod search;

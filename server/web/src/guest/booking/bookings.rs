@@ -1,0 +1,199 @@
+//! A guest's bookings: the list, one booking, and the code of a PromptPay transfer that is awaited.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use holdfast_api::handlers::bookings::{current, view};
+use holdfast_api_types::booking::{BookingStatus, BookingView};
+use holdfast_api_types::cause::Initiator;
+use holdfast_api_types::money::Money;
+use holdfast_api_types::payment::PaymentStatus;
+use holdfast_api_types::payment::payee::Payee;
+use holdfast_api_types::receipt::ReceiptView;
+use holdfast_engine::ids::BookingId;
+use holdfast_marketplace::receipts::Receipts;
+
+use super::pay::payee;
+use super::summary::{Countdown, Facts, Summary, is_active, policy, time_of};
+use crate::ledger::{self, Entry};
+use crate::limits::OWN_BOOKINGS_PER_PAGE;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "guest/booking/bookings.html")]
+struct List<'a> {
+    ctx: &'a PageContext,
+    items: Vec<(BookingView, Summary<'a>)>,
+    older: Option<usize>,
+}
+
+#[derive(Template)]
+#[template(path = "guest/booking/booking.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    booking: &'a BookingView,
+    summary: Summary<'a>,
+    receipts: Vec<ReceiptView>,
+    policy: Vec<String>,
+    /// Whether the guest has just booked it.
+    is_new: bool,
+    may_change: bool,
+    may_cancel: bool,
+}
+
+#[derive(Template)]
+#[template(path = "guest/booking/transfer.html")]
+struct TransferPage<'a> {
+    ctx: &'a PageContext,
+    booking: &'a BookingView,
+    summary: Summary<'a>,
+    countdown: Countdown<'a>,
+    until: &'a str,
+    /// The QR code as a `data:` address, while it can be paid.
+    code: Option<String>,
+    pays_nobody: bool,
+}
+
+pub async fn list(ctx: PageContext) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/bookings").await?;
+    let (reader, before) = (ctx.state.reader(), ctx.param("before").and_then(|it| it.parse().ok()));
+    let found = reader.bookings_of(caller.acting(), before, OWN_BOOKINGS_PER_PAGE);
+    let mut items = Vec::new();
+    for booking in found.bookings.iter().filter_map(|id| reader.booking(*id)) {
+        let booking = view(&ctx.state, &*ctx.state.app.hotel_of(&booking.terms)?, &booking);
+        let summary = Summary::of_booking(&ctx, &booking)?;
+        items.push((booking, summary));
+    }
+    ctx.render(&List { ctx: &ctx, items, older: found.next })
+}
+
+pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let (booking, _) = &current(&ctx.state, &caller, id).await?;
+    let summary = Summary::of_booking(&ctx, booking)?;
+    if matches!(booking.status, BookingStatus::AwaitingPayment | BookingStatus::Expired) {
+        let until = booking.payment.expires_at.as_deref().unwrap_or_default();
+        let svg = booking.payment.qr_svg.as_ref();
+        return ctx.render(&TransferPage {
+            ctx: &ctx,
+            booking,
+            countdown: Countdown::to(&ctx, time_of(until)),
+            until,
+            code: svg.map(|svg| format!("data:image/svg+xml;base64,{}", STANDARD.encode(svg))),
+            pays_nobody: payee(&ctx, &summary.hotel)? == Some(Payee::nobody()),
+            summary,
+        });
+    }
+    let (app, found) = (&ctx.state.app, ctx.state.on_behalf_of(&caller).visible_booking(id).await?);
+    let costs = ledger::cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
+    ctx.render(&Page {
+        ctx: &ctx,
+        booking,
+        summary,
+        receipts: Receipts { app, caller: &caller }.readable_of(id)?,
+        policy: policy(&ctx, &booking.policy),
+        is_new: ctx.param("new").is_some() && booking.status == BookingStatus::Confirmed,
+        may_change: !found.archived && is_active(booking),
+        may_cancel: !found.archived && matches!(costs, Ok(Some(_))),
+    })
+}
+
+/// The class of a status's badge.
+fn tone(booking: &BookingView) -> &'static str {
+    match booking.status {
+        BookingStatus::Confirmed | BookingStatus::CheckedIn => "good",
+        BookingStatus::Cancelled | BookingStatus::NoShow => "bad",
+        _ => "",
+    }
+}
+
+impl Page<'_> {
+    fn action(&self, verb: &str) -> String {
+        format!("/bookings/{}/{verb}", self.booking.id)
+    }
+
+    /// Whether a provider is being asked, so that the state changes by itself.
+    fn is_settling(&self) -> bool {
+        matches!(self.booking.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending)
+    }
+
+    fn cause(&self) -> Vec<String> {
+        ledger::cause(self.ctx, self.booking)
+    }
+
+    fn payment_status(&self) -> String {
+        ledger::payment_status(self.ctx, &self.booking.payment)
+    }
+
+    fn entries(&self) -> Vec<Entry> {
+        ledger::entries(self.ctx, &self.booking.payment)
+    }
+
+    fn document_title(&self, document: &ReceiptView) -> String {
+        ledger::document_title(self.ctx, document)
+    }
+
+    fn money(&self) -> Facts {
+        let (ctx, booking) = (self.ctx, self.booking);
+        let mut facts = Facts::default();
+        if let Some(ended) = booking.cancellation.as_ref().or(booking.no_show.as_ref()) {
+            let amount = ended.fee.amount.saturating_sub(booking.total.amount).max(0);
+            let earlier = Money { amount, ..ended.fee.clone() };
+            facts = facts.row(ctx.t("Cancellation fee"), ctx.money(&ended.fee));
+            facts = facts.unless_zero(ctx, ctx.t("Of that, from an earlier change"), &earlier);
+        }
+        let payment = &booking.payment;
+        let by_hand = payment.to_refund.as_ref().map_or(0, |open| open.amount);
+        let amount = payment.owed_to_guest.amount.saturating_sub(by_hand).max(0);
+        let on_its_way = Money { amount, ..payment.owed_to_guest.clone() };
+        facts = facts
+            .unless_zero(ctx, ctx.t("Goodwill"), &payment.goodwill)
+            .unless_zero(ctx, ctx.t("Written off"), &payment.written_off)
+            .row(ctx.t("Paid so far"), ctx.money(&payment.captured))
+            .unless_zero(ctx, ctx.t("Refunded to you"), &payment.refunded)
+            .unless_zero(ctx, ctx.t("Taken back by the bank"), &payment.charged_back)
+            .unless_zero(ctx, ctx.t("Refund in progress"), &on_its_way);
+        if let Some(open) = &payment.to_refund {
+            facts = facts.row(ctx.t("The hotel will refund"), ctx.money(open));
+        }
+        let Some(balance) = &booking.balance else {
+            return facts.unless_zero(ctx, ctx.t("Still to pay"), &payment.owed_by_guest);
+        };
+        if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
+            facts = facts
+                .row(ctx.t("Charged to the card on {0}").with(ctx.date(on)), ctx.money(amount));
+        }
+        facts
+            .unless_zero(ctx, ctx.t("Not refunded, by the cancellation policy"), &balance.retained)
+            .unless_zero(ctx, ctx.t("To pay now"), &balance.due)
+            .unless_zero(ctx, ctx.t("To pay at the hotel"), &balance.at_hotel)
+    }
+
+    /// What the guest has to know or do about the payment.
+    fn advice(&self) -> Option<&'static str> {
+        match self.booking.payment.status {
+            PaymentStatus::Due => Some(self.ctx.t("Please pay what is due to the hotel.")),
+            PaymentStatus::Failed => {
+                Some(self.ctx.t("A part could not be charged. Please pay it to the hotel."))
+            }
+            PaymentStatus::Disputed => {
+                Some(self.ctx.t("Your bank has disputed the payment. Please contact the hotel."))
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether the guest may have paid more than the valid receipts state. Credit notes are negative.
+    fn may_ask_for_receipt(&self) -> bool {
+        let valid = self.receipts.iter().filter(|receipt| receipt.voided.is_none());
+        let stated = valid.fold(0_i64, |sum, receipt| sum.saturating_add(receipt.total.amount));
+        let payment = &self.booking.payment;
+        let paid = match payment.status {
+            PaymentStatus::Authorised => payment.amount.amount,
+            _ => {
+                let returned = payment.refunded.amount.saturating_add(payment.charged_back.amount);
+                payment.captured.amount.saturating_sub(returned)
+            }
+        };
+        paid > stated
+    }
+}

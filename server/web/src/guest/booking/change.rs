@@ -1,0 +1,233 @@
+//! Changing a booking: other dates or rooms, with the difference shown first, and the guest's details.
+//!
+//! The preview is the page's query, so it changes nothing and can be reloaded.
+
+use holdfast_api::handlers::bookings::view;
+use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::change::{ChangeBody, ChangeDraft};
+use holdfast_api_types::hold::LineView;
+use holdfast_api_types::money::Money;
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::booking::Booking;
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
+use holdfast_marketplace::bookings::Visible;
+use holdfast_marketplace::bookings::change::Change;
+
+use super::summary::{Facts, Summary, is_active, plainly, policy, refusal};
+use super::wish::{Wish, ages};
+use crate::ledger::expected_fee;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "guest/booking/change.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    booking: &'a BookingView,
+    summary: Summary<'a>,
+    /// Every rate plan of the hotel: its id, and its name with that of its room type.
+    plans: Vec<(String, String)>,
+    preview: Option<Preview<'a>>,
+}
+
+#[derive(Template)]
+#[template(path = "guest/booking/details.html")]
+struct GuestPage<'a> {
+    ctx: &'a PageContext,
+    booking: &'a BookingView,
+    summary: Summary<'a>,
+}
+
+/// The booking as it would be.
+struct Preview<'a> {
+    summary: Summary<'a>,
+    money: Facts,
+    policy: Vec<String>,
+    /// With the new total.
+    wish: Wish,
+    /// What the hotel keeps besides the new total.
+    fee: Amount,
+}
+
+/// The fields of one line, with their present values.
+struct Line {
+    name: String,
+    plan: String,
+    quantity: u16,
+    adults: u8,
+    ages: String,
+}
+
+pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let booking = &view(&ctx.state, &found.hotel, &found.booking);
+    if found.archived || !is_active(booking) {
+        return ctx.see(format!("/bookings/{id}"));
+    }
+    let wish = Wish::asked(&ctx).for_total(None);
+    let tried = (!wish.0.is_empty()).then(|| dry_run(&ctx, &caller, &found, &wish)).transpose();
+    let (ctx, after) = match tried {
+        Ok(after) => (ctx, after),
+        // A refused form says the same already.
+        Err(_) if ctx.problem().is_some() => (ctx, None),
+        Err(problem) => (ctx.with_problem(plainly(&ctx, problem)), None),
+    };
+    let preview = after.map(|after| Preview::of(&ctx, &found, &after, wish)).transpose()?;
+    let products = ctx.state.reader().products_of(&found.hotel);
+    let plans = products.iter().map(|(room, plan)| {
+        (
+            plan.id.to_string(),
+            format!("{} · {}", ctx.name(&room.draft.name), ctx.name(&plan.draft.name)),
+        )
+    });
+    let summary = Summary::of_booking(&ctx, booking)?;
+    ctx.render(&Page { ctx: &ctx, booking, summary, plans: plans.collect(), preview })
+}
+
+fn draft(ctx: &PageContext, wish: &Wish) -> Result<ChangeDraft, Problem> {
+    let body = ChangeBody {
+        check_in: wish.text("/check_in"),
+        check_out: wish.text("/check_out"),
+        lines: wish.lines(ctx)?,
+        expected_total: wish.total(ctx)?,
+        ..ChangeBody::default()
+    };
+    body.check()
+}
+
+fn dry_run(
+    ctx: &PageContext,
+    caller: &Principal,
+    found: &Visible,
+    wish: &Wish,
+) -> Result<Booking, Problem> {
+    let by = ctx.state.on_behalf_of(caller);
+    Ok(Change { by, found, version: None, draft: &draft(ctx, wish)? }.preview()?)
+}
+
+pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may_as_guest("patch /v1/bookings/{id}").await?;
+    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let mut draft = draft(&ctx, &Wish::posted(&form))?;
+    draft.cause.expected_fee = Some(expected_fee(&ctx, &form)?);
+    submit(&ctx, &caller, (&found, &form), &draft).await?;
+    ctx.done(format!("/bookings/{id}"), ctx.t("Your booking is changed."))
+}
+
+pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let booking = &view(&ctx.state, &found.hotel, &found.booking);
+    if found.archived || !is_active(booking) || booking.guest.is_none() {
+        return ctx.see(format!("/bookings/{id}"));
+    }
+    ctx.render(&GuestPage { ctx: &ctx, booking, summary: Summary::of_booking(&ctx, booking)? })
+}
+
+pub async fn guest(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may_as_guest("patch /v1/bookings/{id}").await?;
+    let body = json!({"guest": super::pay::guest(&form), "requests": form.text("/requests")});
+    let draft = form.body::<ChangeBody>(body)?.check()?;
+    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    submit(&ctx, &caller, (&found, &form), &draft).await?;
+    ctx.done(format!("/bookings/{id}"), ctx.t("The guest's details are saved."))
+}
+
+async fn submit(
+    ctx: &PageContext,
+    caller: &Principal,
+    (found, form): (&Visible, &Form),
+    draft: &ChangeDraft,
+) -> Result<(), Problem> {
+    let (by, key) = (ctx.state.on_behalf_of(caller), form.key(caller, &draft.meaning())?);
+    let change = Change { by, found, version: Some(form.version()?), draft };
+    Box::pin(change.submit(Some(key))).await.map_err(|error| refusal(ctx, error))?;
+    Ok(())
+}
+
+impl<'a> Preview<'a> {
+    fn of(
+        ctx: &'a PageContext,
+        found: &Visible,
+        changed: &Booking,
+        wish: Wish,
+    ) -> Result<Self, Problem> {
+        let [before, after] =
+            &[&*found.booking, changed].map(|it| view(&ctx.state, &found.hotel, it));
+        let more = after.total.amount.saturating_sub(before.total.amount);
+        let difference = Money { amount: more.saturating_abs(), ..after.total.clone() };
+        let difference = match more {
+            0 => ctx.t("The price stays the same").to_owned(),
+            1.. => ctx.t("Costs {0} more").with(ctx.money(&difference)),
+            _ => ctx.t("Costs {0} less").with(ctx.money(&difference)),
+        };
+        let mut money = Facts::default()
+            .row(ctx.t("Total until now"), ctx.money(&before.total))
+            .row(ctx.t("New total"), ctx.money(&after.total))
+            .row(ctx.t("Price difference"), difference);
+        if let Some(balance) = &after.balance {
+            if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
+                let name = ctx.t("Charged to the card on {0}").with(ctx.date(on));
+                money = money.row(name, ctx.money(amount));
+            }
+            money = money
+                .unless_zero(
+                    ctx,
+                    ctx.t("Not refunded, by the cancellation policy"),
+                    &balance.retained,
+                )
+                .unless_zero(ctx, ctx.t("To pay at the hotel"), &balance.at_hotel);
+            money = match (balance.due.amount, balance.refund.amount) {
+                (0, 0) => money.total(ctx.t("To pay or get back now"), ctx.t("Nothing")),
+                (0, _) => money.total(ctx.t("You get back"), ctx.money(&balance.refund)),
+                _ => money.total(ctx.t("To pay now"), ctx.money(&balance.due)),
+            };
+        }
+        let (summary, policy) = (Summary::of_booking(ctx, after)?, policy(ctx, &after.policy));
+        let wish = wish.for_total(Some(&after.total));
+        Ok(Self { summary, money, policy, wish, fee: changed.balance().retained })
+    }
+}
+
+impl Page<'_> {
+    fn earlier(&self) -> String {
+        let stay = self.summary.stay;
+        self.moved([stay.check_in.minus(1), stay.check_out.minus(1)])
+    }
+
+    fn later(&self) -> String {
+        let stay = self.summary.stay;
+        self.moved([stay.check_in.plus(1), stay.check_out.plus(1)])
+    }
+
+    fn moved(&self, [check_in, check_out]: [holdfast_engine::Night; 2]) -> String {
+        format!("{}?/check_in={check_in}&/check_out={check_out}", self.ctx.path())
+    }
+
+    fn lines(&self) -> Vec<Line> {
+        // A query has no empty values: ages that were removed must not come back.
+        let is_typed = self.ctx.param("/lines/0/rate_plan_id").is_some();
+        let line = |(at, line): (usize, &LineView)| Line {
+            name: format!("/lines/{at}"),
+            plan: line.rate_plan_id.map(|id| id.0.to_string()).unwrap_or_default(),
+            quantity: line.quantity,
+            adults: line.adults,
+            ages: if is_typed { String::new() } else { ages(&line.children_ages) },
+        };
+        self.booking.lines.iter().enumerate().map(line).collect()
+    }
+
+    /// A plan that is no longer sold can be kept.
+    fn plans_for(&self, line: &Line) -> Vec<(String, String)> {
+        let is_sold = self.plans.iter().any(|(id, _)| *id == line.plan);
+        let kept = (!is_sold).then(|| (line.plan.clone(), self.ctx.t("As booked").to_owned()));
+        kept.into_iter().chain(self.plans.iter().cloned()).collect()
+    }
+}
+
+impl Line {
+    fn field(&self, name: &str) -> String {
+        format!("{}/{name}", self.name)
+    }
+}

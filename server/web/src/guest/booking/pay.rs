@@ -1,0 +1,153 @@
+//! Paying for a hold: the ways that a page can offer, and the request to book.
+//!
+//! No page takes a card's number: the guest enters it on the provider's own page (ADR 0056).
+
+use holdfast_api_types::booking::BookingBody;
+use holdfast_api_types::error::PaymentError;
+use holdfast_api_types::payment::payee::Payee;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::Terms;
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::{Amount, Currency};
+use holdfast_marketplace::Error;
+use holdfast_marketplace::bookings::purchase::{Bought, Purchase};
+use holdfast_marketplace::payments::promptpay;
+
+use super::hold::refused;
+use super::wish::Wish;
+use crate::prelude::*;
+
+const MOCK: &str = "mock";
+
+/// How one stay can be paid.
+pub struct Ways {
+    /// The methods that work here, with their labels.
+    pub offered: Vec<(&'static str, &'static str)>,
+    /// Why each of the deployment's other methods does not.
+    pub notes: Vec<String>,
+}
+
+impl Ways {
+    pub fn of(ctx: &PageContext, hotel: &Hotel, terms: &Terms) -> Result<Self, Problem> {
+        let (mut offered, mut notes) = (Vec::new(), Vec::new());
+        let is_transferable = terms.total == Amount::ZERO
+            || (terms.currency == Currency::THB && payee(ctx, hotel)?.is_some());
+        let needs_card = terms.total != Amount::ZERO && terms.deposit_due() == Amount::ZERO;
+        for method in ctx.state.app.payments().methods() {
+            match method {
+                MOCK => offered.push((method, ctx.t("Test card"))),
+                holdfast_api_types::payment::payee::PROMPTPAY if needs_card => notes.push(
+                    ctx.t("PromptPay is not offered: nothing is due now, so a card guarantees the stay.")
+                        .to_owned(),
+                ),
+                holdfast_api_types::payment::payee::PROMPTPAY if is_transferable => {
+                    offered.push((method, ctx.t("PromptPay (scan a QR code)")));
+                }
+                holdfast_api_types::payment::payee::PROMPTPAY => {
+                    notes.push(ctx.t("This hotel does not take PromptPay.").to_owned());
+                }
+                _ if takes_card(ctx, method, terms) => {
+                    offered.push((method, ctx.t("Credit or debit card")));
+                }
+                _ => notes.push(ctx.t("This stay cannot be paid for by card.").to_owned()),
+            }
+        }
+        Ok(Self { offered, notes })
+    }
+
+    pub fn has_mock(&self) -> bool {
+        self.offered.iter().any(|(method, _)| *method == MOCK)
+    }
+
+    pub fn has_card(&self) -> bool {
+        self.offered.iter().any(|(method, _)| is_card(method))
+    }
+
+    /// The mock provider's tokens, with what they do.
+    pub fn outcomes(ctx: &PageContext) -> [(&'static str, &'static str); 7] {
+        [
+            ("tok_ok", ctx.t("The payment succeeds")),
+            ("tok_declined", ctx.t("The card is declined")),
+            ("tok_slow", ctx.t("The bank answers slowly")),
+            ("tok_lost", ctx.t("The bank's first answer is lost")),
+            ("tok_timeout", ctx.t("The bank never answers")),
+            ("tok_partial", ctx.t("Only half is paid")),
+            ("tok_dispute", ctx.t("The payment is disputed later")),
+        ]
+    }
+}
+
+/// Whether the method is a provider of real cards.
+fn is_card(method: &str) -> bool {
+    method != MOCK && method != holdfast_api_types::payment::payee::PROMPTPAY
+}
+
+fn takes_card(ctx: &PageContext, method: &str, terms: &Terms) -> bool {
+    let app = &ctx.state.app;
+    let provider = app.payments().provider(method);
+    app.has_checkouts() && provider.is_some_and(|it| it.has_page() && it.takes(terms.currency))
+}
+
+/// Who gets a hotel's PromptPay transfers.
+pub fn payee(ctx: &PageContext, hotel: &Hotel) -> Result<Option<Payee>, Problem> {
+    let app = &ctx.state.app;
+    Ok(app.payment_settings(hotel)?.promptpay.or_else(|| app.payments().promptpay()?.payee.clone()))
+}
+
+/// The fields of the guest, as a body has them.
+pub fn guest(form: &Form) -> Value {
+    json!({
+        "name": form.text("/guest/name"),
+        "email": form.text("/guest/email"),
+        "phone": form.optional("/guest/phone"),
+    })
+}
+
+pub async fn book(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may_as_guest("post /v1/bookings").await?;
+    let method = form.text("/payment/method");
+    let token = form.optional("/payment/token").filter(|_| method == MOCK);
+    let return_url =
+        is_card(method).then(|| format!("{}/holds/{}", ctx.origin, form.text("/hold_id")));
+    let body: BookingBody = form.body(json!({
+        "hold_id": form.text("/hold_id"),
+        "guest": guest(&form),
+        "requests": form.optional("/requests"),
+        "payment": {
+            "method": method,
+            "token": token,
+            "return_url": return_url,
+            "later_charges_agreed": form.flag("/payment/later_charges_agreed"),
+        },
+        "expected_total": Wish::posted(&form).total(&ctx)?,
+    }))?;
+    let mut draft = body.check()?;
+    draft.personal.reads_thai = ctx.is_thai();
+    let hold = draft.hold.ok_or_else(|| Problem::not_found("hold"))?;
+    let idempotency = form.key(&caller, &draft.meaning())?;
+    let purchase = Purchase { by: ctx.state.on_behalf_of(&caller), draft: &draft, idempotency };
+    let id = match Box::pin(purchase.run()).await.map(|done| done.made) {
+        Ok(Bought::Booked(booking)) => booking.id,
+        Ok(Bought::Awaited(transfer)) => transfer.booking.id,
+        // Browsers apply `form-action 'self'` to redirects too, so the hold's page leads on.
+        Err(Error::Payment(PaymentError::RequiresAction { .. })) => {
+            return ctx.see(format!("/holds/{hold}?pay=1"));
+        }
+        Err(error) => return refused(&ctx, hold, error),
+    };
+    ctx.see(format!("/bookings/{id}?new=1"))
+}
+
+/// Stops waiting for a transfer or a card. If the money came first, the hold's page leads to the
+/// booking.
+pub async fn abandon(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
+    let caller = ctx.may_as_guest("delete /v1/bookings/{id}").await?;
+    let by = ctx.state.on_behalf_of(&caller);
+    if let Some(checkout) = ctx.state.app.checkout(id)? {
+        Box::pin(by.abandon_checkout(&checkout)).await?;
+        return ctx.see(format!("/holds/{}", checkout.hold));
+    }
+    let (transfer, _) = by.visible_transfer(id)?;
+    by.abandon_transfer(&transfer).await?;
+    ctx.see(format!("/holds/{}", transfer.booking.terms.id))
+}

@@ -1,0 +1,121 @@
+//! A user's own account: details, password, sessions, the export of their data, and its erasure.
+
+use holdfast_api::handlers::privacy::{erased, exported};
+use holdfast_api_types::account::{Password, ProfileBody, SessionView, UserView, check_password};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::email_address::normal_form;
+use holdfast_engine::ids::{SessionId, UserId};
+use holdfast_http::pages::ClientNetwork;
+use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::accounts::views::{session_view, user_view};
+use http::header;
+
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "guest/booking/profile.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    user: UserView,
+    sessions: Vec<SessionView>,
+}
+
+/// For a user of the external issuer.
+#[derive(Template)]
+#[template(path = "guest/booking/issuer_profile.html")]
+struct IssuerPage<'a> {
+    ctx: &'a PageContext,
+    name: &'a str,
+    email: &'a str,
+    id: UserId,
+}
+
+#[derive(Template)]
+#[template(path = "guest/booking/erase.html")]
+struct ErasePage<'a> {
+    ctx: &'a PageContext,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/profile", get(page).post(change))
+        .route("/profile/password", post(change_password))
+        .route("/profile/sessions/{id}/end", post(end_session))
+        .route("/profile/export", get(export))
+        .route("/profile/erase", get(erase_page).post(erase))
+}
+
+async fn page(ctx: PageContext) -> Answer {
+    let caller = ctx.may("get /v1/me").await?;
+    if let Some(user) = ctx.user.as_ref().filter(|_| ctx.uses_issuer()) {
+        let name = user.name.as_deref().unwrap_or_default();
+        return ctx.render(&IssuerPage { ctx: &ctx, name, email: &user.email, id: caller.user });
+    }
+    let user = user_view(&ctx.state.accounts.account(caller.user)?);
+    let sessions = ctx.state.accounts.sessions(caller.user)?;
+    let sessions =
+        sessions.iter().rev().map(|it| session_view(it, Some(it.id) == caller.session()));
+    ctx.render(&Page { ctx: &ctx, user, sessions: sessions.collect() })
+}
+
+async fn change(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("patch /v1/me").await?;
+    let body: ProfileBody =
+        form.body(json!({"name": form.text("/name"), "language": form.optional("/language")}))?;
+    ctx.state.accounts.change_profile(&caller, Some(form.version()?), body.check()?).await?;
+    ctx.done("/profile", ctx.t("Your details are saved."))
+}
+
+async fn change_password(
+    ctx: PageContext,
+    ClientNetwork(from): ClientNetwork,
+    form: Form,
+) -> Answer {
+    let caller = ctx.may("post /v1/auth/password/change").await?;
+    let old = Password::new(form.raw("/old"));
+    let new = Check::one(|check| check_password("/new", form.raw("/new"), check))?;
+    match ctx.state.accounts.change_password(&caller, [&old, &new], from).await {
+        Ok(_) => {
+            ctx.done("/profile", ctx.t("Your password is changed. Other devices are signed out."))
+        }
+        Err(Error::Credentials) => Err(ctx.own_fault("/old", ctx.t("This is not your password."))),
+        Err(error) => Err(error.into()),
+    }
+}
+
+async fn end_session(ctx: PageContext, Id(id): Id<SessionId>) -> Answer {
+    let caller = ctx.may("delete /v1/me/sessions/{id}").await?;
+    ctx.state.accounts.end_session(&caller, id).await?;
+    ctx.done("/profile", ctx.t("That device is signed out."))
+}
+
+async fn export(ctx: PageContext) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/me/export").await?;
+    let file = exported(&ctx.state, (*caller).clone(), |view| {
+        serde_json::to_vec_pretty(view).map_err(|_| Problem::internal())
+    });
+    let headers = [
+        (header::CONTENT_TYPE, "application/json"),
+        (header::CONTENT_DISPOSITION, "attachment; filename=holdfast-my-data.json"),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    Ok((headers, file.await?).into_response())
+}
+
+async fn erase_page(ctx: PageContext) -> Answer {
+    ctx.may("get /v1/me").await?;
+    if ctx.uses_issuer() {
+        return ctx.see("/profile");
+    }
+    ctx.render(&ErasePage { ctx: &ctx })
+}
+
+async fn erase(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("delete /v1/me").await?;
+    let email = ctx.state.accounts.account(caller.user)?.profile.email;
+    if normal_form(form.text("/email")) != normal_form(&email) {
+        return Err(ctx.own_fault("/email", ctx.t("This is not the address of your account.")));
+    }
+    erased(&ctx.state, (*caller).clone()).await?;
+    Ok(ctx.signed_out(ctx.done("/", ctx.t("Your account is erased."))?))
+}

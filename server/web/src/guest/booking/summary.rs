@@ -1,0 +1,292 @@
+//! A stay as guests read it: hotel, dates, rooms, the parts of its price, and what cancelling costs.
+//!
+//! It words what the contract's views say, and calculates no price or fee.
+
+use std::iter::repeat_n;
+use std::sync::Arc;
+
+use askama::filters::HtmlSafe;
+use holdfast_api_types::booking::{BookingStatus, BookingView};
+use holdfast_api_types::error::PaymentError;
+use holdfast_api_types::hold::LineView;
+use holdfast_api_types::money::Money;
+use holdfast_api_types::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
+use holdfast_api_types::stay::RoomsView;
+use holdfast_engine::catalogue::{Hotel, RatePlan};
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::RatePlanId;
+use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
+use holdfast_engine::stay::Stay;
+use holdfast_marketplace::Error;
+use jiff::Timestamp;
+
+use super::wish::ages;
+use crate::ledger::fee_changed;
+use crate::limits::LINKED_ROOMS_MAX;
+use crate::prelude::*;
+
+/// The card beside a page.
+#[derive(Template)]
+#[template(path = "guest/booking/summary.html")]
+pub struct Summary<'a> {
+    pub ctx: &'a PageContext,
+    pub hotel: Arc<Hotel>,
+    pub stay: Stay,
+    pub rooms: Vec<Room>,
+}
+
+/// One line of a stay, in words.
+pub struct Room {
+    pub name: String,
+    pub plan: String,
+    pub party: String,
+    pub guests: RoomsView,
+    pub quote: Option<StayQuote>,
+}
+
+/// Names with their values. It displays as a description list.
+#[derive(Default, Template)]
+#[template(path = "guest/booking/facts.html")]
+pub struct Facts {
+    /// The last member says whether the row stands out.
+    rows: Vec<(String, String, bool)>,
+}
+
+/// The time that is left of a hold, which a script counts down.
+#[derive(Template)]
+#[template(path = "guest/booking/countdown.html")]
+pub struct Countdown<'a> {
+    ctx: &'a PageContext,
+    until_ms: u64,
+    left_ms: u64,
+}
+
+impl HtmlSafe for Summary<'_> {}
+impl HtmlSafe for Facts {}
+impl HtmlSafe for Countdown<'_> {}
+
+impl<'a> Summary<'a> {
+    pub fn of(
+        ctx: &'a PageContext,
+        hotel: Arc<Hotel>,
+        stay: Stay,
+        sold: (&[LineView], &QuoteView),
+    ) -> Self {
+        let rooms = sold.0.iter().zip(&sold.1.lines).map(|(line, priced)| {
+            let guests = (line.quantity, line.adults, line.children_ages.as_slice());
+            let room = Room::of(ctx, line.rate_plan_id.map(|id| id.0), guests);
+            Room { quote: Some(priced.quote.clone()), ..room }
+        });
+        Self { ctx, hotel, stay, rooms: rooms.collect() }
+    }
+
+    pub fn of_booking(ctx: &'a PageContext, booking: &BookingView) -> Result<Self, Problem> {
+        let hotel = booking.hotel_id.parse().ok().and_then(|id| ctx.state.reader().hotel_by_id(id));
+        let dates = booking.check_in.parse().ok().zip(booking.check_out.parse().ok());
+        let (hotel, (check_in, check_out)) = hotel.zip(dates).ok_or_else(Problem::internal)?;
+        Ok(Self::of(ctx, hotel, Stay { check_in, check_out }, (&booking.lines, &booking.quote)))
+    }
+
+    pub fn hotel_name(&self) -> &str {
+        self.ctx.name(&self.hotel.draft.name)
+    }
+
+    /// The hotel's page for these dates, and for these guests unless they are a large group.
+    pub fn hotel_address(&self) -> String {
+        let Stay { check_in, check_out } = self.stay;
+        let dates = format!("/hotels/{}?check_in={check_in}&check_out={check_out}", self.hotel.id);
+        let each = self.rooms.iter().flat_map(|it| repeat_n(&it.guests, it.guests.quantity.into()));
+        let each: Vec<_> = each.take(LINKED_ROOMS_MAX + 1).collect();
+        if each.len() > LINKED_ROOMS_MAX {
+            return dates;
+        }
+        let adults: usize = each.iter().map(|it| usize::from(it.adults)).sum();
+        let children = each.iter().flat_map(|it| &it.children_ages).map(u8::to_string);
+        let children = children.collect::<Vec<_>>().join(",");
+        let name = if children.is_empty() { "" } else { "&children_ages=" };
+        format!("{dates}&rooms={}&adults={adults}{name}{children}", each.len())
+    }
+
+    /// `Tue 13 Apr – Thu 15 Apr 2027 · 2 nights`.
+    pub fn dates(&self) -> String {
+        let (ctx, stay) = (self.ctx, self.stay);
+        format!("{} · {}", ctx.stay(stay.check_in, stay.check_out), ctx.nights(stay.nights()))
+    }
+
+    fn check_in_time(&self) -> String {
+        self.ctx.t("{0} or later").with(self.ctx.time_of_day(self.hotel.draft.check_in_minute))
+    }
+
+    fn check_out_time(&self) -> String {
+        self.ctx.t("{0} or earlier").with(self.ctx.time_of_day(self.hotel.draft.check_out_minute))
+    }
+
+    /// The nights and amounts of all rooms; `None` unless each has a price.
+    pub fn price(&self) -> Option<StayQuote> {
+        let quotes: Option<Vec<_>> = self.rooms.iter().map(|room| room.quote.clone()).collect();
+        quotes?.into_iter().reduce(StayQuote::plus)
+    }
+
+    fn parts(&self, price: &StayQuote) -> Facts {
+        let (ctx, amounts) = (self.ctx, &price.amounts);
+        Facts::default()
+            .row(ctx.t("Rooms, {0}").with(ctx.nights(self.stay.nights())), ctx.money(&amounts.room))
+            .unless_zero(ctx, ctx.t("Service charge"), &amounts.service_charge)
+            .unless_zero(ctx, ctx.t("VAT"), &amounts.vat)
+            .unless_zero(ctx, ctx.t("Provincial fee"), &amounts.provincial_fee)
+            .total(ctx.t("Total"), ctx.money(&amounts.total))
+    }
+
+    fn nightly(&self, price: &StayQuote) -> Facts {
+        let nights = price.nights.iter();
+        nights.fold(Facts::default(), |all, it| {
+            all.row(self.ctx.day(it.night.0), self.ctx.money(&it.total))
+        })
+    }
+
+    /// What cancelling would cost: each room's name, if there are several, and its sentences.
+    pub fn policies(&self) -> Vec<(Option<&str>, Vec<String>)> {
+        let priced = self.rooms.iter().filter_map(|room| Some((room, room.quote.as_ref()?)));
+        let policies = priced.map(|(room, quote)| {
+            let tiers = quote.cancellation.iter();
+            let tiers: Vec<_> =
+                tiers.map(|it| PolicyTier { until: it.until, fee: it.fee.clone() }).collect();
+            let total = quote.amounts.total.clone();
+            let fee_after = if tiers.is_empty() { Money { amount: 0, ..total } } else { total };
+            let name = (self.rooms.len() > 1).then_some(room.name.as_str());
+            (name, policy(self.ctx, &PolicyView { tiers, fee_after }))
+        });
+        policies.collect()
+    }
+}
+
+/// One sentence for each fee from now on.
+pub fn policy(ctx: &PageContext, policy: &PolicyView) -> Vec<String> {
+    let (now, after) = (ctx.state.now_ms(), &policy.fee_after);
+    let ahead = policy.tiers.iter().filter(|it| time_of(&it.until.0.to_string()) >= now);
+    let mut sentences: Vec<String> = ahead
+        .filter(|tier| tier.fee != *after)
+        .map(|PolicyTier { until, fee }| match fee.amount {
+            0 => ctx.t("Cancel for free until {0} (hotel time).").with(ctx.instant(until.0)),
+            _ => ctx
+                .t("Until {0} (hotel time), cancelling costs {1}.")
+                .with(ctx.instant(until.0))
+                .with(ctx.money(fee)),
+        })
+        .collect();
+    sentences.push(match (after.amount, sentences.is_empty()) {
+        (0, _) => ctx.t("Cancel for free until check-in.").to_owned(),
+        (_, true) => ctx.t("Not refundable: cancelling costs {0}.").with(ctx.money(after)),
+        (_, false) => ctx.t("After that, cancelling costs {0}.").with(ctx.money(after)),
+    });
+    sentences
+}
+
+/// The log time of an instant in a view.
+pub fn time_of(instant: &str) -> LogTimeMs {
+    let ms = instant.parse::<Timestamp>().map_or(0, Timestamp::as_millisecond);
+    LogTimeMs(ms.try_into().unwrap_or(0))
+}
+
+impl Room {
+    /// `guests` are the number of rooms, and the adults and the children's ages in each.
+    pub fn of(ctx: &PageContext, plan: Option<RatePlanId>, guests: (u16, u8, &[u8])) -> Self {
+        let (reader, (quantity, adults, children)) = (ctx.state.reader(), guests);
+        let plan = plan.and_then(|id| reader.rate_plan_by_id(id));
+        let room_type = plan.as_ref().and_then(|plan| reader.room_type(plan.room_type));
+        let name = room_type.as_ref().map_or("", |it| ctx.name(&it.draft.name));
+        let mut party = ctx.adults(adults);
+        if !children.is_empty() {
+            let with = ctx.t("{0}, {1} (aged {2})").with(party);
+            party = with.with(ctx.children(children.len())).with(ages(children));
+        }
+        Self {
+            name: format!("{quantity} × {name}"),
+            plan: plan.map(|plan| plan_words(ctx, &plan)).unwrap_or_default(),
+            party: if quantity > 1 { ctx.t("{0} in each room").with(party) } else { party },
+            guests: RoomsView { quantity, adults, children_ages: children.to_vec() },
+            quote: None,
+        }
+    }
+}
+
+fn plan_words(ctx: &PageContext, plan: &RatePlan) -> String {
+    let meals = ctx.meals(plan.draft.meal_plan);
+    let name = ctx.name(&plan.draft.name);
+    if name.contains(meals) { name.to_owned() } else { format!("{name} · {meals}") }
+}
+
+impl Facts {
+    #[must_use]
+    pub fn row(mut self, name: impl Into<String>, value: impl Into<String>) -> Self {
+        self.rows.push((name.into(), value.into(), false));
+        self
+    }
+
+    #[must_use]
+    pub fn total(mut self, name: impl Into<String>, value: impl Into<String>) -> Self {
+        self.rows.push((name.into(), value.into(), true));
+        self
+    }
+
+    #[must_use]
+    pub fn unless_zero(self, ctx: &PageContext, name: impl Into<String>, money: &Money) -> Self {
+        if money.amount == 0 { self } else { self.row(name, ctx.money(money)) }
+    }
+}
+
+impl<'a> Countdown<'a> {
+    pub fn to(ctx: &'a PageContext, until: LogTimeMs) -> Self {
+        Self { ctx, until_ms: until.0, left_ms: until.0.saturating_sub(ctx.state.now_ms().0) }
+    }
+
+    /// Whether an extension would add time. A waitlist's offer may have more.
+    pub fn is_short(&self) -> bool {
+        self.left_ms <= u64::from(HOLD_TTL_S_DEFAULT) * 1_000
+    }
+
+    fn text(&self) -> String {
+        let left_s = self.left_ms / 1_000;
+        match (left_s / 3_600, left_s / 60 % 60, left_s % 60) {
+            (0, minutes, seconds) => format!("{minutes}:{seconds:02}"),
+            (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
+        }
+    }
+}
+
+/// Whether the stay lies ahead or goes on, so that it can be changed.
+pub fn is_active(booking: &BookingView) -> bool {
+    matches!(booking.status, BookingStatus::Confirmed | BookingStatus::CheckedIn)
+}
+
+/// A refusal of a change or a cancellation, in a guest's words.
+pub fn refusal(ctx: &PageContext, error: Error) -> Problem {
+    match error {
+        Error::Payment(PaymentError::FeeChanged { .. }) => fee_changed(ctx),
+        other => plainly(ctx, other.into()),
+    }
+}
+
+/// A refusal of a stay without the names of the API's fields. It keeps its blockers.
+pub fn plainly(ctx: &PageContext, problem: Problem) -> Problem {
+    let sentence = match problem.code.as_str() {
+        "inventory.insufficient" => ctx.t("Not enough rooms are free on these nights."),
+        "stay.closed" | "rate.missing" => {
+            ctx.t("The hotel does not sell this room on these nights.")
+        }
+        "stay.restricted" => ctx.t("The hotel does not allow this stay."),
+        "promo.not_valid" | "promo.exhausted" => ctx.t("The promotion code cannot be used here."),
+        "price.changed" => ctx.t("The price has changed. Check the new one, and confirm again."),
+        "booking.state" => {
+            ctx.t("This is no longer possible for this booking. Please ask the hotel.")
+        }
+        "stay.too_short" => {
+            return ctx.own_fault("/check_out", ctx.t("Check-out must be after check-in."));
+        }
+        _ => return problem,
+    };
+    let mut plain = ctx.own_problem(sentence);
+    plain.status = problem.status;
+    let blockers = problem.blockers.iter().cloned();
+    plain.with_blockers(blockers.map(|it| it.in_language(ctx.language)).collect())
+}

@@ -1,0 +1,89 @@
+//! A guest's waitlist entries: joining, the list with its offers, and leaving.
+
+use std::cmp::Reverse;
+
+use holdfast_api::handlers::waitlist::{WaitlistView, view};
+use holdfast_api_types::hold::draft::HoldDraft;
+use holdfast_api_types::instant;
+use holdfast_engine::ids::WaitId;
+use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
+use holdfast_engine::waitlist::{Entry, Status};
+
+use super::reserve::sign_in_first;
+use super::summary::{Room, Summary, plainly};
+use super::wish::Wish;
+use crate::limits::OWN_WAITLIST_SHOWN_MAX;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "guest/booking/waitlist.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    items: Vec<Item<'a>>,
+}
+
+struct Item<'a> {
+    entry: WaitlistView,
+    summary: Summary<'a>,
+    is_open: bool,
+    /// The hold that is offered, and until when.
+    offer: Option<(String, String)>,
+}
+
+pub async fn list(ctx: PageContext) -> Answer {
+    let caller = ctx.may_as_guest("get /v1/waitlist/{id}").await?;
+    // The engine has no index of entries by guest, so this reads all of them.
+    let state = ctx.state.clone();
+    let search = async move { Ok(state.reader().waitlist_entries_by(caller.acting())) };
+    let mut entries = ctx.in_bulk(search).await?;
+    entries.sort_by_key(|entry| Reverse((entry.is_open(), entry.created_ms)));
+    let items = entries.iter().take(OWN_WAITLIST_SHOWN_MAX).map(|entry| Item::of(&ctx, entry));
+    ctx.render(&Page { ctx: &ctx, items: items.collect::<Result<_, _>>()? })
+}
+
+pub async fn join(ctx: PageContext, form: Form) -> Answer {
+    // The price is set with the offer.
+    let wish = Wish::posted(&form).for_total(None);
+    if ctx.user.is_none() {
+        return sign_in_first(&ctx, &wish);
+    }
+    let caller = ctx.may_as_guest("post /v1/waitlist").await?;
+    let draft = HoldDraft { ttl_s: WAITLIST_OFFER_S_MAX, ..wish.hold(&ctx)?.check()? };
+    let key = form.key(&caller, &draft.meaning())?;
+    let Err(error) = ctx.state.on_behalf_of(&caller).join_waitlist(&draft, key).await else {
+        return ctx.done("/waitlist", ctx.t("You are on the waitlist."));
+    };
+    match Problem::from(error).of_stay(&draft) {
+        problem if problem.code == "waitlist.not_needed" => ctx.see(wish.address()),
+        problem => Err(plainly(&ctx, problem)),
+    }
+}
+
+pub async fn leave(ctx: PageContext, Id(id): Id<WaitId>) -> Answer {
+    let caller = ctx.may_as_guest("delete /v1/waitlist/{id}").await?;
+    ctx.state.on_behalf_of(&caller).leave_waitlist(id).await?;
+    ctx.done("/waitlist", ctx.t("You have left the waitlist."))
+}
+
+impl<'a> Item<'a> {
+    fn of(ctx: &'a PageContext, record: &Entry) -> Result<Self, Problem> {
+        let (reader, entry) = (ctx.state.reader(), view(&ctx.state, record)?);
+        let hotel = reader.hotel(record.wish.hotel).ok_or_else(Problem::internal)?;
+        let rooms = entry.lines.iter().map(|line| {
+            let guests = (line.quantity, line.adults, line.children_ages.as_slice());
+            Room::of(ctx, line.rate_plan_id.map(|id| id.0), guests)
+        });
+        let offer = match record.status {
+            Status::Offered(id) => reader.hold(id),
+            _ => None,
+        };
+        let offer =
+            offer.map(|it| (it.terms.id.to_string(), instant::local(it.expires_ms, &hotel.zone)));
+        let summary = Summary { ctx, hotel, stay: record.wish.stay, rooms: rooms.collect() };
+        Ok(Self { entry, summary, is_open: record.is_open(), offer })
+    }
+
+    fn leave(&self) -> String {
+        format!("/waitlist/{}/leave", self.entry.id)
+    }
+}

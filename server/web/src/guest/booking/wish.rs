@@ -1,0 +1,137 @@
+//! The stay and the rooms that a guest asks for, as fields of a form or of a query.
+//!
+//! The same fields pass from a form to an address and back, so a choice outlasts signing in. The
+//! contract checks their values.
+
+use std::str::FromStr;
+
+use holdfast_api_types::hold::{HoldBody, HoldView, LineBody};
+use holdfast_api_types::money::Money;
+use holdfast_engine::limits::HOLD_LINES_MAX;
+
+use crate::prelude::*;
+
+const AMOUNT: &str = "/expected_total/amount";
+const CURRENCY: &str = "/expected_total/currency";
+
+/// The fields that are named by a JSON pointer and are not empty.
+#[derive(Clone)]
+pub struct Wish(pub Vec<(String, String)>);
+
+impl Wish {
+    pub fn posted(form: &Form) -> Self {
+        Self::of(form.fields().map(|(name, value)| (name.to_owned(), value.trim().to_owned())))
+    }
+
+    pub fn asked(ctx: &PageContext) -> Self {
+        Self::of(ctx.params())
+    }
+
+    fn of(fields: impl Iterator<Item = (String, String)>) -> Self {
+        Self(fields.filter(|(name, value)| name.starts_with('/') && !value.is_empty()).collect())
+    }
+
+    /// The same rooms again, for the same total.
+    pub fn again(hold: &HoldView) -> Self {
+        let stay = [
+            ("/hotel_id", hold.hotel_id.0.to_string()),
+            ("/check_in", hold.check_in.0.to_string()),
+            ("/check_out", hold.check_out.0.to_string()),
+            ("/promo_code", hold.promo_code.clone().unwrap_or_default()),
+        ];
+        let lines = hold.lines.iter().enumerate().flat_map(|(at, line)| {
+            [
+                ("room_type_id", line.room_type_id.map(|id| id.0.to_string()).unwrap_or_default()),
+                ("rate_plan_id", line.rate_plan_id.map(|id| id.0.to_string()).unwrap_or_default()),
+                ("quantity", line.quantity.to_string()),
+                ("adults", line.adults.to_string()),
+                ("children_ages", ages(&line.children_ages)),
+            ]
+            .map(|(name, value)| (format!("/lines/{at}/{name}"), value))
+        });
+        let stay = stay.map(|(name, value)| (name.to_owned(), value));
+        Self::of(stay.into_iter().chain(lines)).for_total(Some(&hold.quote.amounts.total))
+    }
+
+    /// The same with another expected total, or without one.
+    #[must_use]
+    pub fn for_total(mut self, total: Option<&Money>) -> Self {
+        self.0.retain(|(name, _)| name != AMOUNT && name != CURRENCY);
+        if let Some(Money { amount, currency }) = total {
+            self.0.push((AMOUNT.to_owned(), amount.to_string()));
+            self.0.push((CURRENCY.to_owned(), currency.to_string()));
+        }
+        self
+    }
+
+    /// The page that shows whether these rooms can be had now, and at what price.
+    pub fn address(&self) -> String {
+        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(&self.0).finish();
+        format!("/holds/new?{query}")
+    }
+
+    pub fn text(&self, name: &str) -> Option<String> {
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone())
+    }
+
+    pub fn hold(&self, ctx: &PageContext) -> Result<HoldBody, Problem> {
+        Ok(HoldBody {
+            hotel_id: self.text("/hotel_id").unwrap_or_default(),
+            check_in: self.text("/check_in").unwrap_or_default(),
+            check_out: self.text("/check_out").unwrap_or_default(),
+            lines: self.lines(ctx)?.unwrap_or_default(),
+            ttl_s: None,
+            promo_code: self.text("/promo_code"),
+            expected_total: self.total(ctx)?,
+            client_reference: None,
+            block_id: None,
+            channel: None,
+            complimentary: false,
+        })
+    }
+
+    pub fn total(&self, ctx: &PageContext) -> Result<Option<Money>, Problem> {
+        let currency = self.text(CURRENCY).unwrap_or_default().into();
+        Ok(self.number(ctx, AMOUNT)?.map(|amount| Money { amount, currency }))
+    }
+
+    /// `None` if no line is named. A line of no rooms is left out, and a plan implies its room type.
+    pub fn lines(&self, ctx: &PageContext) -> Result<Option<Vec<LineBody>>, Problem> {
+        let (mut lines, reader) = (None, ctx.state.reader());
+        // One more than is allowed, so that the contract refuses it.
+        for at in 0..=HOLD_LINES_MAX {
+            let field = |name: &str| format!("/lines/{at}/{name}");
+            let Some(rate_plan_id) = self.text(&field("rate_plan_id")) else { continue };
+            let room_type_id = self.text(&field("room_type_id")).or_else(|| {
+                let plan = reader.rate_plan_by_id(rate_plan_id.parse().ok()?)?;
+                Some(reader.room_type(plan.room_type)?.id.to_string())
+            });
+            let line = LineBody {
+                room_type_id: room_type_id.unwrap_or_default(),
+                rate_plan_id,
+                quantity: self.number(ctx, &field("quantity"))?.unwrap_or(1),
+                adults: self.number(ctx, &field("adults"))?.unwrap_or(0),
+                children_ages: self.ages(ctx, &field("children_ages"))?,
+            };
+            lines.get_or_insert_with(Vec::new).extend(Some(line).filter(|it| it.quantity > 0));
+        }
+        Ok(lines)
+    }
+
+    fn number<T: FromStr>(&self, ctx: &PageContext, name: &str) -> Result<Option<T>, Problem> {
+        let number = self.text(name).map(|text| text.trim().parse()).transpose();
+        number.map_err(|_| ctx.own_fault(name, ctx.t("Enter a whole number.")))
+    }
+
+    fn ages(&self, ctx: &PageContext, name: &str) -> Result<Vec<u8>, Problem> {
+        let text = self.text(name).unwrap_or_default();
+        let ages = text.split([',', ' ']).filter(|age| !age.is_empty()).map(str::parse);
+        let fault = |_| ctx.own_fault(name, ctx.t("Enter ages in years, such as 5, 8."));
+        ages.collect::<Result<_, _>>().map_err(fault)
+    }
+}
+
+/// `8, 5`.
+pub fn ages(ages: &[u8]) -> String {
+    ages.iter().map(u8::to_string).collect::<Vec<_>>().join(", ")
+}

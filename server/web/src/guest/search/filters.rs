@@ -1,0 +1,122 @@
+//! What narrows and orders a search: the fields of the form, and the API's parameters they become.
+
+use holdfast_api_types::words::{self, PROPERTY_TYPES};
+use holdfast_engine::money::{Currency, iso4217};
+
+use super::asked::Asked;
+use super::labels;
+use super::page::Search;
+use crate::prelude::*;
+
+/// The parameters that leave hotels out.
+pub const NARROWING: [&str; 7] = [
+    "min_price",
+    "max_price",
+    "stars",
+    "amenities",
+    "property_type",
+    "meal_plan",
+    "free_cancellation",
+];
+
+/// The amenities that guests ask for most.
+const AMENITIES: [&str; 9] = [
+    "pool",
+    "beachfront",
+    "family_rooms",
+    "kids_club",
+    "parking",
+    "spa",
+    "airport_shuttle",
+    "pet_friendly",
+    "wheelchair_access",
+];
+
+type Options = Vec<(&'static str, &'static str)>;
+
+#[derive(Template)]
+#[template(path = "guest/search/filters.html")]
+pub struct FilterForm<'a> {
+    ctx: &'a PageContext,
+    search: &'a Search,
+}
+
+impl askama::filters::HtmlSafe for FilterForm<'_> {}
+
+/// The filters, the order and the view of this page.
+pub fn read(ctx: &PageContext, currency: Currency) -> Result<Asked, Problem> {
+    let mut asked = Asked::of(ctx, &NARROWING).and(&Asked::of(ctx, &["sort", "view"]));
+    for (field, name) in [("star", "stars"), ("amenity", "amenities")] {
+        let ticked: Vec<String> = ctx.params().filter(|it| it.0 == field).map(|it| it.1).collect();
+        if !ticked.is_empty() {
+            asked = asked.with(name, ticked.join(","));
+        }
+    }
+    for (field, name) in [("price_from", "min_price"), ("price_to", "max_price")] {
+        let Some(text) = ctx.param(field) else { continue };
+        let major = text.trim().parse::<u32>();
+        let major = major.map_err(|_| ctx.own_fault(field, ctx.t("Enter a whole number.")))?;
+        asked = asked.with(name, i64::from(major) * minor_units(currency));
+    }
+    Ok(asked)
+}
+
+/// How many make one major unit.
+pub fn minor_units(currency: Currency) -> i64 {
+    10_i64.pow(iso4217::exponent(currency).unwrap_or(0).into())
+}
+
+impl<'a> FilterForm<'a> {
+    pub fn of(ctx: &'a PageContext, search: &'a Search) -> Self {
+        Self { ctx, search }
+    }
+
+    /// What the form has no fields for.
+    fn kept(&self) -> Asked {
+        self.search.asked().without(&NARROWING).without(&["currency"])
+    }
+
+    fn list(&self, name: &str) -> Vec<&str> {
+        self.search.filters.get(name).split(',').collect()
+    }
+
+    fn price(&self, name: &str) -> String {
+        let minor = self.search.filters.get(name).parse::<i64>();
+        minor.map(|it| (it / minor_units(self.search.currency())).to_string()).unwrap_or_default()
+    }
+
+    fn stars(&self) -> Vec<(u8, String)> {
+        (1..=5).rev().map(|stars| (stars, labels::stars(self.ctx, stars))).collect()
+    }
+
+    /// The usual ones, and any others that the address asks for.
+    fn amenities(&self) -> Vec<(&str, &str)> {
+        let asked = self.list("amenities");
+        let others = words::AMENITIES.into_iter();
+        let others = others.filter(|it| asked.contains(it) && !AMENITIES.contains(it));
+        AMENITIES.into_iter().chain(others).map(|it| (it, self.ctx.feature(it))).collect()
+    }
+
+    fn property_types(&self) -> Options {
+        let words = PROPERTY_TYPES.into_iter().filter(|word| *word != "test");
+        let words = words.map(|word| (word, self.ctx.feature(word)));
+        [("", self.ctx.t("Any kind"))].into_iter().chain(words).collect()
+    }
+
+    fn meal_plans(&self) -> Vec<(String, &'static str)> {
+        let any = (String::new(), self.ctx.t("With or without meals"));
+        [any].into_iter().chain(self.ctx.meal_plans()).collect()
+    }
+
+    /// Those that have a reference rate; only the baht until an admin sets some.
+    fn currencies(&self) -> Vec<(String, String)> {
+        let rates = self.ctx.state.app.fx_rates().ok().filter(|rates| !rates.rates.is_empty());
+        let known = rates.iter().flat_map(|it| it.rates.iter().map(|rate| rate.0).chain([it.base]));
+        let all = known.chain([self.search.currency()]).filter(|it| *it != Currency::THB);
+        let mut codes: Vec<String> = all.map(|it| it.code().to_owned()).collect();
+        codes.sort_unstable();
+        codes.dedup();
+        let baht = (String::new(), Currency::THB.code().to_owned());
+        [baht].into_iter().chain(codes.into_iter().map(|code| (code.clone(), code))).collect()
+    }
+}

@@ -1,0 +1,83 @@
+//! Short forms of counts, prices and places.
+
+use std::fmt::Display;
+
+use holdfast_api_types::destination::DestinationKind;
+use holdfast_api_types::gazetteer::{Destination, Gazetteer, Kind, distance_km};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::money::Money;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::money::iso4217;
+
+use super::filters::minor_units;
+use crate::prelude::*;
+
+/// From this number of rooms down, an offer says how many are left.
+const FEW_ROOMS: u32 = 5;
+
+pub fn hotels(ctx: &PageContext, number: impl Display) -> String {
+    ctx.plural(number, ctx.t("{0} hotel"), ctx.t("{0} hotels"))
+}
+
+pub fn stars(ctx: &PageContext, number: impl Display) -> String {
+    ctx.plural(number, ctx.t("{0} star"), ctx.t("{0} stars"))
+}
+
+pub fn left(ctx: &PageContext, rooms: u32) -> Option<String> {
+    (rooms <= FEW_ROOMS).then(|| ctx.t("{0} left").with(rooms))
+}
+
+/// `2 × Deluxe`; one stands alone.
+pub fn times(number: u16, name: &str) -> String {
+    if number == 1 { name.to_owned() } else { format!("{number} × {name}") }
+}
+
+/// `฿1,235`: rounded up to whole units, so that it never promises too little.
+pub fn rounded(ctx: &PageContext, money: &Money) -> String {
+    in_whole_units(money, ctx.language)
+}
+
+/// The same without the currency.
+pub fn whole(money: &Money) -> String {
+    let text = in_whole_units(money, Language::En);
+    text.trim_start_matches(|letter: char| !letter.is_ascii_digit()).to_owned()
+}
+
+fn in_whole_units(money: &Money, language: Language) -> String {
+    let unit = iso4217::find(&money.currency).map_or(1, minor_units);
+    let amount = money.amount.saturating_add(unit - 1) / unit * unit;
+    let text = Money { amount, ..money.clone() }.display(language);
+    text.rsplit_once('.').filter(|_| unit > 1).map_or(&*text, |(whole, _)| whole).to_owned()
+}
+
+pub fn rate_note(ctx: &PageContext, source: &str, date: impl Display) -> String {
+    let text = ctx.t("Amounts with ≈ are converted by the rates of {0} from {1}. You pay in the hotel's currency.");
+    text.with(ctx.date(date)).with(source)
+}
+
+/// `Patong, Phuket`: the nearest town or beach that the hotel lies in, and its province.
+pub fn locality(ctx: &PageContext, hotel: &Hotel) -> String {
+    let (draft, places) = (&hotel.draft, Gazetteer::get());
+    let point = (f64::from(draft.lat_e6) / 1e6, f64::from(draft.lon_e6) / 1e6);
+    let is_town = |it: &&Destination| {
+        it.province == draft.province && matches!(it.kind, Kind::City | Kind::Area)
+    };
+    let towns = places.destinations().iter().filter(is_town);
+    let towns = towns.map(|town| (distance_km(point, (town.lat, town.lon)), town));
+    let town = towns.filter(|(km, town)| *km <= town.radius_km).min_by(|a, b| a.0.total_cmp(&b.0));
+    let province = ctx.province(draft.province);
+    match town.map(|(_, town)| ctx.language.one_of(town.name_th, town.name_en)) {
+        Some(town) if town != province => format!("{town}, {province}"),
+        _ => province.to_owned(),
+    }
+}
+
+pub fn destination_kind(ctx: &PageContext, kind: &DestinationKind) -> &'static str {
+    match kind {
+        DestinationKind::Province => ctx.t("Province"),
+        DestinationKind::City => ctx.t("Town"),
+        DestinationKind::Area => ctx.t("Neighbourhood"),
+        DestinationKind::District => ctx.t("District"),
+        DestinationKind::Hotel => ctx.t("Hotel"),
+    }
+}

@@ -1,0 +1,239 @@
+//! The page of a search: its form, its filters, and the hotels as a list or on a map.
+
+use holdfast_api_types::found::FoundItem;
+use holdfast_api_types::words;
+use holdfast_engine::catalogue::MealPlan;
+use holdfast_marketplace::search::FoundOffer;
+
+use super::advice::Advice;
+use super::asked::{Asked, is_typed};
+use super::filters::{FilterForm, NARROWING};
+use super::labels;
+use super::map::Map;
+use super::meta::Meta;
+use super::page::{Found, Search};
+use super::place::AREA;
+use super::trip::Trip;
+use crate::context::encoded;
+use crate::layout::Link;
+use crate::limits::RESULTS_PER_PAGE;
+use crate::photos::Photo;
+use crate::prelude::*;
+
+/// The amenities that a card names, if the hotel has them.
+const HIGHLIGHTS: [&str; 6] = ["beachfront", "pool", "kids_club", "family_rooms", "spa", "parking"];
+
+#[derive(Template)]
+#[template(path = "guest/search/results.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    search: &'a Search,
+    trip: &'a Trip,
+    meta: Meta,
+    /// `None` while the query has a fault.
+    results: Option<Results>,
+}
+
+struct Results {
+    total: usize,
+    rooms: u16,
+    /// The link to the same search with another number of rooms, and its text.
+    other: Option<(String, String)>,
+    cards: Vec<Card>,
+    /// The number of this page, from 1.
+    number: usize,
+    next: Option<String>,
+    map: Option<Map>,
+    advice: Option<Advice>,
+    /// Says which reference rate was used.
+    rate_note: Option<String>,
+    /// Whether a price could not be converted to the currency of the search.
+    lacks_rate: bool,
+}
+
+/// A hotel with its cheapest offer.
+struct Card {
+    href: String,
+    name: String,
+    photo: Option<Photo>,
+    stars: u8,
+    about: String,
+    highlights: String,
+    room: String,
+    meals: Option<&'static str>,
+    free_until: Option<String>,
+    left: Option<String>,
+    total: String,
+    approx: Option<String>,
+    night: String,
+}
+
+pub async fn page(ctx: PageContext) -> Answer {
+    ctx.may_anyone("get /v1/search").await?;
+    if ctx.params().next().is_none() {
+        return ctx.see("/");
+    }
+    let mut search = Search::usual(&ctx);
+    let read = search.read(&ctx);
+    if read.is_ok() && is_typed(&ctx) {
+        return match search.place.hotel().filter(|_| ctx.param("q").is_some()) {
+            Some(id) => ctx.see(search.trip.asked().at(format_args!("/hotels/{id}"))),
+            None => ctx.see(search.address()),
+        };
+    }
+    let (ctx, results) = match read.and_then(|()| Results::of(&ctx, &search)) {
+        Ok(results) => (ctx, Some(results)),
+        Err(problem) if problem.status.is_server_error() => return Err(problem),
+        Err(problem) => {
+            search.forget_faults(&problem);
+            (ctx.with_problem(problem), None)
+        }
+    };
+    ctx.render(&Page {
+        ctx: &ctx,
+        search: &search,
+        trip: &search.trip,
+        meta: meta(&ctx, &search),
+        results,
+    })
+}
+
+fn meta(ctx: &PageContext, search: &Search) -> Meta {
+    let title = match &search.place.destination {
+        Some(place) if search.place.has_area() || search.place.hotel().is_some() => {
+            ctx.t("Hotels around {0}").with(&place.display_name)
+        }
+        Some(place) => ctx.t("Hotels in {0}").with(&place.display_name),
+        None if search.place.has_area() => ctx.t("Hotels in this area").to_owned(),
+        None => ctx.t("Search for a hotel").to_owned(),
+    };
+    let asked = Asked::default().with("destination", search.place.id());
+    let description = ctx.t("{0}: rooms that are available now, with the full price.").with(&title);
+    Meta::of(ctx, ("/search", asked), title, description)
+}
+
+impl Results {
+    fn of(ctx: &PageContext, search: &Search) -> Result<Self, Problem> {
+        let cursor = ctx.param("cursor").unwrap_or_default();
+        let found = search.run(ctx, RESULTS_PER_PAGE, &cursor)?;
+        let (page, trip) = (found.page(ctx), search.trip.asked());
+        let number = ctx.param("page").and_then(|it| it.parse::<u16>().ok());
+        let number = number.filter(|_| !cursor.is_empty()).map_or(1, usize::from);
+        let next = |cursor| search.asked().with("page", number + 1).with("cursor", cursor);
+        let other = found.other.map(|(rooms, hotels)| {
+            let label = ctx.t("Also {0} with {1}").with(labels::hotels(ctx, hotels));
+            (search.address_with("rooms", &rooms.to_string()), label.with(ctx.rooms(rooms)))
+        });
+        let rate = page.items.iter().find_map(|item| item.offer.fx.as_ref());
+        let both = found.result.items.iter().zip(&page.items);
+        let wants_map = search.filters.get("view") == "map";
+        Ok(Self {
+            total: page.total,
+            rooms: found.rooms,
+            other,
+            cards: both.map(|(one, item)| Card::of(ctx, (one, item), &found, &trip)).collect(),
+            number,
+            next: page.next_cursor.as_ref().map(|cursor| next(cursor).at("/search")),
+            map: if wants_map { Map::of(ctx, search, found.rooms)? } else { None },
+            advice: (page.total == 0).then(|| Advice::of(ctx, search)),
+            rate_note: rate.map(|rate| labels::rate_note(ctx, &rate.source, &rate.date)),
+            lacks_rate: page.items.iter().any(|item| item.offer.no_rate),
+        })
+    }
+
+    fn pages(&self) -> usize {
+        self.total.div_ceil(RESULTS_PER_PAGE).max(self.number)
+    }
+}
+
+impl Card {
+    fn of(
+        ctx: &PageContext,
+        (one, item): (&FoundOffer, &FoundItem<'_>),
+        found: &Found,
+        trip: &Asked,
+    ) -> Self {
+        let (hotel, offer) = (&one.hotel.draft, &item.offer);
+        let kind = ctx.feature(words::property_type_word(hotel.property_type));
+        let mut about = format!("{kind} · {}", labels::locality(ctx, &one.hotel));
+        if let Some(km) = item.distance_km {
+            about += " · ";
+            about += &ctx.t("{0} km from the centre").with(format_args!("{km:.1}"));
+        }
+        let has = |word: &&str| words::amenity_bit(word).is_some_and(|it| hotel.amenities & it > 0);
+        let highlights = HIGHLIGHTS.into_iter().filter(has).take(3);
+        let has_meals = one.rate_plan.draft.meal_plan != MealPlan::RoomOnly;
+        Self {
+            href: trip.at(format_args!("/hotels/{}", one.hotel.id)),
+            name: ctx.name(&hotel.name).to_owned(),
+            photo: ctx.cover(&one.hotel),
+            stars: hotel.stars,
+            about,
+            highlights: highlights.map(|it| ctx.feature(it)).collect::<Vec<_>>().join(" · "),
+            room: labels::times(found.rooms, offer.room_type_name),
+            meals: has_meals.then(|| ctx.meals(offer.meal_plan)),
+            free_until: offer
+                .free_cancellation_until
+                .as_ref()
+                .map(|until| format!("{}, {}", ctx.day(until.0), ctx.clock(until.0))),
+            left: labels::left(ctx, offer.available),
+            total: ctx.money(&offer.total),
+            approx: offer.fx.as_ref().and(offer.approx.as_ref()).map(|it| ctx.money(it)),
+            night: ctx.money(&offer.average_night),
+        }
+    }
+}
+
+impl Page<'_> {
+    fn filter_form(&self) -> FilterForm<'_> {
+        FilterForm::of(self.ctx, self.search)
+    }
+
+    fn filters_set(&self) -> usize {
+        NARROWING.iter().filter(|name| self.search.filters.has(name)).count()
+    }
+
+    fn sorts(&self) -> Vec<Link> {
+        let (ctx, asked) = (self.ctx, self.search.asked());
+        let usual = if self.search.place.hotel().is_some() && !self.search.place.has_area() {
+            "distance"
+        } else {
+            "recommended"
+        };
+        let current = if asked.has("sort") { asked.get("sort") } else { usual };
+        let sorts = [
+            ("recommended", ctx.t("Best value")),
+            ("price", ctx.t("Lowest price")),
+            ("price_desc", ctx.t("Highest price")),
+            ("stars", ctx.t("Most stars")),
+            ("distance", ctx.t("Nearest")),
+        ];
+        let sorts = sorts.into_iter();
+        let sorts = sorts.filter(|sort| sort.0 != "distance" || self.search.place.has_centre());
+        let link = |(word, label)| Link {
+            href: self.search.address_with("sort", word),
+            label,
+            is_current: word == current,
+        };
+        sorts.map(link).collect()
+    }
+
+    /// This page with `id` for the name that was unclear, and all else as it was typed.
+    fn choosing(&self, id: &str) -> String {
+        let is_place = |name: &str| AREA.contains(&name) || ["q", "destination"].contains(&name);
+        let rest = self.ctx.params().filter(|(name, _)| !is_place(name));
+        let rest = rest.map(|(name, value)| format!("&{}={}", encoded(&name), encoded(&value)));
+        let choice = self.search.place.choices.iter().find(|choice| choice.id == id);
+        let name = encoded(choice.map_or("", |choice| &choice.display_name));
+        format!("/search?destination={id}&q={name}{}", rest.collect::<String>())
+    }
+
+    fn saved_name(&self) -> String {
+        let (ctx, stay) = (self.ctx, self.trip.stay);
+        format!("{}, {}", self.search.place.label(ctx), ctx.stay(stay.check_in, stay.check_out))
+    }
+
+    fn saved_query(&self) -> Asked {
+        self.search.for_api(self.results.as_ref().map_or(1, |results| results.rooms))
+    }
+}

@@ -1,0 +1,5 @@
+//! The hotels' portal.
+
+pub mod calendar;
+pub mod catalogue;
+pub mod desk;

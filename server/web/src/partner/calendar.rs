@@ -1,0 +1,26 @@
+//! A hotel's rooms and prices by night: the calendar, and imports of files.
+
+mod asked;
+mod change;
+mod face;
+mod import;
+mod job;
+mod nights;
+mod page;
+mod refusals;
+mod sheet;
+mod terms;
+
+use crate::prelude::*;
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/hotels/{id}/calendar", get(page::page).post(change::save))
+        .route("/partner/hotels/{id}/calendar/nights", get(nights::read))
+        .route("/partner/hotels/{id}/calendar/undo", post(change::undo))
+        .route("/partner/hotels/{id}/import", get(import::page).post(import::apply))
+        .route("/partner/hotels/{id}/import/upload", post(import::upload))
+        .route("/partner/hotels/{id}/import/spreadsheet", get(import::spreadsheet))
+        .route("/partner/hotels/{id}/import/{job}", get(job::page))
+        .route("/partner/hotels/{id}/import/{job}/report", get(job::report))
+}

@@ -1,0 +1,76 @@
+//! Reads the range form: which rows, nights and values it asks for, and what its sender has seen.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use holdfast_api_types::calendar_edit::{CalendarEdit, Field, Nights, Precondition, Values};
+use holdfast_api_types::limits::UNDO_BYTES_MAX;
+use holdfast_engine::Night;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::civil::Weekdays;
+use holdfast_http::query::date;
+use holdfast_marketplace::inventory::Row;
+
+use crate::limits::{CALENDAR_ROWS_MAX, UNDO_BYTES_IN_ADDRESS_MAX};
+use crate::prelude::*;
+
+pub const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+
+/// Whether the calendar's script has sent the form.
+pub fn is_scripted(form: &Form) -> bool {
+    form.flag("scripted")
+}
+
+pub fn edit(ctx: &PageContext, form: &Form, hotel: &Arc<Hotel>) -> Result<CalendarEdit, Problem> {
+    Ok(CalendarEdit {
+        rows: row_ids(ctx, form, hotel),
+        nights: nights(form)?,
+        values: values(form, hotel)?,
+        precondition: Some(seen(form).ok_or_else(Problem::version_mismatch)?),
+        accept_warnings: form.flag("anyway"),
+        undo_bytes_max: if is_scripted(form) { UNDO_BYTES_MAX } else { UNDO_BYTES_IN_ADDRESS_MAX },
+    })
+}
+
+/// A key that names no row becomes the empty id, which names none either.
+fn row_ids(ctx: &PageContext, form: &Form, hotel: &Arc<Hotel>) -> HashSet<String> {
+    let rows = Row::all(ctx.state.reader(), hotel);
+    let rows: HashMap<_, _> = rows.into_iter().map(|row| (row.key(), row)).collect();
+    let keys = form.text("rows").split(' ').take(CALENDAR_ROWS_MAX + 1);
+    keys.map(|key| rows.get(key).map(Row::id).unwrap_or_default()).collect()
+}
+
+fn nights(form: &Form) -> Result<Nights, Problem> {
+    let ticked = form.all("/days");
+    let days = DAYS.iter().zip(0..).filter(|(day, _)| ticked.contains(day));
+    Ok(Nights {
+        from: date("/from", form.text("/from"))?,
+        to: date("/to", form.text("/to"))?,
+        days: Weekdays(days.fold(0, |set, (_, bit)| set | 1 << bit)),
+    })
+}
+
+fn values(form: &Form, hotel: &Hotel) -> Result<Values, Problem> {
+    let mut values = Values::new();
+    for field in Field::ALL {
+        let given = match field {
+            Field::Price => form.amount(field.pointer(), hotel.draft.currency)?,
+            _ => form.number(field.pointer())?,
+        };
+        values.extend(given.map(|value| (field, value)));
+    }
+    Ok(values)
+}
+
+/// The checksums of rows over some nights, as the sender's page had them.
+fn seen(form: &Form) -> Option<Precondition> {
+    let mut parts = form.text("seen").split(' ');
+    let nights = Nights {
+        from: Night(parts.next()?.parse().ok()?),
+        to: Night(parts.next()?.parse().ok()?),
+        days: Weekdays(parts.next()?.parse().ok()?),
+    };
+    let marks = parts.filter_map(|pair| pair.split_once(':'));
+    let marks = marks.map(|(key, mark)| (key.to_owned(), mark.to_owned())).collect();
+    Some(Precondition::Marks { nights, marks })
+}

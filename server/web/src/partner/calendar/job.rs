@@ -1,0 +1,179 @@
+//! The page of one import: its progress, its rejected rows, and what a dry run would change.
+
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::Path;
+use holdfast_api_types::import::{CellChange, ImportView, LineError};
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::ImportId;
+use holdfast_engine::money::Amount;
+use holdfast_marketplace::inventory;
+
+use super::import::{detached, download};
+use super::terms::label;
+use crate::limits::IMPORT_CHANGES_SHOWN_MAX;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "partner/calendar/job.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    hotel: &'a Hotel,
+    job: &'a ImportView,
+    /// The file of a dry run, while it can be imported.
+    file: Option<String>,
+    changes: Vec<CellChange>,
+    /// From 1.
+    page: usize,
+}
+
+/// A job of a hotel that the caller manages.
+async fn own(
+    ctx: &PageContext,
+    caller: &Principal,
+    (hotel, job): &(String, String),
+) -> Result<(Arc<Hotel>, ImportId, ImportView), Problem> {
+    let hotel = hotel.parse().map_err(|_| Problem::not_found("hotel"))?;
+    let hotel = ctx.state.on_behalf_of(caller).own_hotel(hotel)?;
+    let id = job.parse().map_err(|_| Problem::not_found("import"))?;
+    let view = ctx.state.imports.view(caller, id).await?;
+    if view.hotel_id != hotel.id.to_string() {
+        return Err(Problem::not_found("import"));
+    }
+    Ok((hotel, id, view.in_language(ctx.language)))
+}
+
+pub async fn page(ctx: PageContext, Path(ids): Path<(String, String)>) -> Answer {
+    let caller = ctx.may("get /v1/imports/{id}").await?;
+    let (hotel, id, mut job) = own(&ctx, &caller, &ids).await?;
+    let file = match ctx.param("file").and_then(|file| file.parse().ok()) {
+        Some(id) if ctx.state.imports.has_upload(hotel.partner, id)? => Some(id.to_string()),
+        _ => None,
+    };
+    let total = usize::try_from(job.changes_total.unwrap_or(0)).unwrap_or(0);
+    let pages = 1..=total.div_ceil(IMPORT_CHANGES_SHOWN_MAX);
+    let page = ctx.param("page").and_then(|it| it.parse().ok()).filter(|it| pages.contains(it));
+    let (page, mut changes) = (page.unwrap_or(1), job.changes.take().unwrap_or_default());
+    let wanted = (page - 1) * IMPORT_CHANGES_SHOWN_MAX..total.min(page * IMPORT_CHANGES_SHOWN_MAX);
+    if wanted != (0..changes.len()) && job.ended_at.is_some() {
+        let imports = Arc::clone(&ctx.state.imports);
+        let read = async move { imports.changes(&caller, id, wanted).await };
+        changes = ctx.in_bulk(Box::pin(read)).await?;
+    }
+    ctx.render(&Page { ctx: &ctx, hotel: &hotel, job: &job, file, changes, page })
+}
+
+pub async fn report(ctx: PageContext, Path(ids): Path<(String, String)>) -> Answer {
+    let caller = ctx.may("get /v1/imports/{id}/report").await?;
+    let (_, id, _) = own(&ctx, &caller, &ids).await?;
+    let imports = Arc::clone(&ctx.state.imports);
+    let (_, pieces) = detached(&ctx, async move { imports.report(&caller, id).await }).await?;
+    Ok(download(&format!("report-{id}"), Body::from_stream(pieces)))
+}
+
+impl Page<'_> {
+    fn title(&self) -> &'static str {
+        if self.job.dry_run {
+            self.ctx.t("Check of a file")
+        } else {
+            self.ctx.t("Import of a file")
+        }
+    }
+
+    fn total(&self) -> u64 {
+        self.job.changes_total.unwrap_or(0)
+    }
+
+    /// The positions of the first and the last change on this page, from 1.
+    fn shown(&self) -> (usize, usize) {
+        let before = (self.page - 1) * IMPORT_CHANGES_SHOWN_MAX;
+        (before + 1, before + self.changes.len())
+    }
+
+    fn has_next(&self) -> bool {
+        self.changes.len() == IMPORT_CHANGES_SHOWN_MAX && (self.shown().1 as u64) < self.total()
+    }
+
+    /// As a spreadsheet names it, with the name in its first row.
+    fn column(&self, error: &LineError) -> String {
+        let (mut number, mut letters) = (error.column.unwrap_or(0), String::new());
+        while number > 0 {
+            letters.insert(0, char::from(b'A' + ((number - 1) % 26) as u8));
+            number = (number - 1) / 26;
+        }
+        match (letters.as_str(), error.pointer.trim_start_matches('/')) {
+            ("", name) | (name, "") => name.to_owned(),
+            (letters, name) => format!("{letters} ({name})"),
+        }
+    }
+
+    fn place(&self, change: &CellChange) -> String {
+        let (ctx, reader) = (self.ctx, self.ctx.state.reader());
+        let room = change.room_type.parse().ok().and_then(|id| reader.room_type_by_id(id));
+        let plan =
+            change.rate_plan.as_ref().and_then(|id| reader.rate_plan_by_id(id.parse().ok()?));
+        let names =
+            [room.as_ref().map(|it| &it.draft.name), plan.as_ref().map(|it| &it.draft.name)];
+        names.into_iter().flatten().map(|name| ctx.name(name)).collect::<Vec<_>>().join(" – ")
+    }
+
+    fn what<'c>(&self, change: &'c CellChange) -> &'c str {
+        label(self.ctx, &change.field)
+    }
+
+    /// The rooms that are promised on that night, if the change leaves fewer.
+    fn shortage(&self, change: &CellChange) -> Option<u32> {
+        if !["allotment", "overbook"].contains(&change.field.as_str()) {
+            return None;
+        }
+        let (reader, night) = (self.ctx.state.reader(), change.night.parse().ok()?);
+        let room = reader.room_type_by_id(change.room_type.parse().ok()?)?;
+        let (_, cell) = reader.cells(room.ix, night, night).pop()?;
+        // A report's allotment is the cell's: without the rooms that are out of order.
+        let after = |field: &str, now: u32| {
+            let mut same = self.changes.iter().filter(|it| it.night == change.night);
+            let changed = same.find(|it| it.room_type == change.room_type && it.field == field);
+            changed.and_then(|it| it.after.as_u64()).unwrap_or(now.into())
+        };
+        let limit = after("allotment", cell.allotment()) + after("overbook", cell.overbook());
+        inventory::overbooks(cell, limit).then(|| cell.promised())
+    }
+
+    /// By the changes on this page.
+    fn overbooks(&self) -> bool {
+        self.changes.iter().any(|change| self.shortage(change).is_some())
+    }
+
+    /// The value before and after, in words.
+    fn values(&self, change: &CellChange) -> (String, String) {
+        (self.value(&change.field, &change.before), self.value(&change.field, &change.after))
+    }
+
+    fn value(&self, field: &str, value: &Value) -> String {
+        let (ctx, currency) = (self.ctx, self.hotel.draft.currency);
+        let price = |minor: &Value| ctx.amount(Amount(minor.as_i64().unwrap_or(0)), currency);
+        match value {
+            Value::Null if field == "price_minor" => ctx.t("No price").to_owned(),
+            Value::Null if field == "occupancy_prices" => "–".to_owned(),
+            Value::Null => ctx.t("As in the rate plan").to_owned(),
+            Value::String(_) => ctx.t("No limit").to_owned(),
+            Value::Bool(true) => ctx.t("Yes").to_owned(),
+            Value::Bool(false) => ctx.t("No").to_owned(),
+            Value::Number(_) if field == "price_minor" => price(value),
+            Value::Number(nights) if field.contains("_stay_") => ctx.nights(nights),
+            Value::Number(number) => number.to_string(),
+            Value::Array(prices) if prices.is_empty() => "–".to_owned(),
+            Value::Array(prices) => {
+                let one =
+                    |it: &Value| format!("{}: {}", ctx.adults(&it["adults"]), price(&it["price"]));
+                prices.iter().map(one).collect::<Vec<_>>().join(", ")
+            }
+            Value::Object(_) => {
+                let time = value["time"].as_str().unwrap_or_default();
+                ctx.t("Days before: {0}, at {1}").with(&value["days"]).with(time)
+            }
+        }
+    }
+}

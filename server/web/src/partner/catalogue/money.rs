@@ -1,0 +1,105 @@
+//! How a hotel is paid, and the business that its receipts name.
+
+use holdfast_api_types::limits::BALANCE_DAYS_MAX;
+use holdfast_api_types::payment::{PaymentSettings, PaymentSettingsView};
+use holdfast_api_types::principal::Role;
+use holdfast_api_types::receipt::{SellerBody, SellerView};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::HotelId;
+use holdfast_engine::money::Currency;
+use holdfast_marketplace::payments::view::payment_settings_view;
+use holdfast_marketplace::receipts::Receipts;
+
+use super::address;
+use super::editor::{Editor, Saved};
+use super::typed::Typed;
+use crate::prelude::*;
+
+const HEAD_OFFICE: &str = "00000";
+
+#[derive(Template)]
+#[template(path = "partner/catalogue/payments.html")]
+struct Payments<'a> {
+    ctx: &'a PageContext,
+    hotel: &'a Hotel,
+    may_set: bool,
+    settings: Editor<'a>,
+    seller: Editor<'a>,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/hotels/{id}/payments", get(page).post(set_settings))
+        .route("/partner/hotels/{id}/seller", post(set_seller))
+}
+
+async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
+    let caller = ctx.may("get /v1/hotels/{id}/payment-settings").await?;
+    let (app, hotel) = (&ctx.state.app, ctx.state.on_behalf_of(&caller).own_hotel(id)?);
+    let settings = payment_settings_view(&app.payment_settings(&hotel)?);
+    let mut saved = Saved::default();
+    saved.each("/promptpay", settings.promptpay);
+    saved.each("/balance_days", settings.balance_days);
+    let named = Receipts { app, caller: &caller }.seller(id)?;
+    let seller = saved_seller(named.seller);
+    ctx.render(&Payments {
+        ctx: &ctx,
+        hotel: &hotel,
+        may_set: ctx.is_owner() || caller.role == Role::Admin,
+        settings: Editor::new(&ctx, address(&hotel, "/payments"), saved, Some(settings.version)),
+        seller: Editor::new(&ctx, address(&hotel, "/seller"), seller, Some(named.version)),
+    })
+}
+
+fn saved_seller(seller: Option<SellerView>) -> Saved {
+    let mut saved = Saved::default();
+    saved.set("/branch", seller.as_ref().map_or(HEAD_OFFICE, |seller| &seller.branch));
+    if let Some(SellerView { name, address, tax_id, .. }) = seller {
+        saved.set("/name/th", name.th);
+        saved.set("/name/en", name.en);
+        saved.set("/address/th", address.th);
+        saved.set("/address/en", address.en);
+        saved.set("/tax_id", tax_id);
+    }
+    saved
+}
+
+async fn set_settings(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = ctx.may("put /v1/hotels/{id}/payment-settings").await?;
+    let mut typed = Typed::new(&ctx, &form, Currency::THB);
+    let body = json!({
+        "promptpay": form.optional("/promptpay").map(payee),
+        "balance_days": typed.optional("/balance_days", 0..=BALANCE_DAYS_MAX.into()),
+    });
+    let settings = typed.finish::<PaymentSettings>((), body)?.check()?;
+    ctx.state
+        .on_behalf_of(&caller)
+        .set_payment_settings(id, Some(form.version()?), settings)
+        .await?;
+    ctx.done(form.page(), ctx.t("The payment settings are saved."))
+}
+
+async fn set_seller(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = ctx.may("put /v1/hotels/{id}/seller").await?;
+    let typed = Typed::new(&ctx, &form, Currency::THB);
+    let body: SellerBody = form.body(json!({
+        "name": typed.text("/name"),
+        "address": typed.text("/address"),
+        "tax_id": form.text("/tax_id"),
+        "branch": form.text("/branch"),
+    }))?;
+    let receipts = Receipts { app: &ctx.state.app, caller: &caller };
+    receipts.set_seller((id, Some(form.version()?)), &body.check()?).await?;
+    ctx.done(form.page(), ctx.t("Your next receipts name this business."))
+}
+
+/// A mobile number as it is dialled in Thailand gets the country's code.
+fn payee(text: &str) -> String {
+    let plain = ungrouped(text);
+    let national = plain.strip_prefix('0').filter(|_| plain.len() == "0812345678".len());
+    national.map_or_else(|| plain.clone(), |number| format!("+66{number}"))
+}
+
+fn ungrouped(digits: &str) -> String {
+    digits.replace([' ', '-'], "")
+}

@@ -1,0 +1,72 @@
+//! The portal's first page: founding an organisation, its status and its hotels.
+
+use std::sync::Arc;
+
+use holdfast_api_types::organisation::{PartnerBody, Status};
+use holdfast_api_types::page::{Page, Paging, of_positions};
+use holdfast_api_types::principal::Role;
+use holdfast_engine::catalogue::{Hotel, HotelStatus};
+
+use super::labels::Labels;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "partner/catalogue/found.html")]
+struct Founding<'a> {
+    ctx: &'a PageContext,
+}
+
+#[derive(Template)]
+#[template(path = "partner/catalogue/hotels.html")]
+struct Hotels<'a> {
+    ctx: &'a PageContext,
+    say: Labels<'a>,
+    name: String,
+    status: Status,
+    hotels: Page<Arc<Hotel>>,
+}
+
+pub fn router() -> Router {
+    Router::new().route("/partner", get(page).post(found))
+}
+
+async fn page(ctx: PageContext) -> Answer {
+    match ctx.role() {
+        None | Some(Role::Guest) => return ctx.render(&Founding { ctx: &ctx }),
+        Some(Role::Admin) => return ctx.see("/admin/hotels"),
+        Some(Role::Partner) => {}
+    }
+    let caller = ctx.may("get /v1/hotels").await?;
+    let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
+    let (reader, paging) = (ctx.state.reader(), ctx.query::<Paging>(&["cursor"])?);
+    let own = reader.hotels_of(org);
+    let hotels =
+        of_positions(&paging, own.iter().filter_map(|ix| Some((ix.0, reader.hotel(*ix)?))))?;
+    // An external issuer's organisation is stored with its first write, and may have only its
+    // user's id for a name.
+    let name = reader.partner(org).map(|partner| partner.name.clone());
+    let name = name.filter(|name| *name != caller.user.to_string());
+    let name = name.unwrap_or_else(|| ctx.t("Hotels").to_owned());
+    let status = ctx.state.app.partner_status(org);
+    ctx.render(&Hotels { ctx: &ctx, say: Labels(&ctx), name, status, hotels })
+}
+
+async fn found(ctx: PageContext, form: Form) -> Answer {
+    // The second of two clicks comes from a partner.
+    if ctx.role() == Some(Role::Partner) {
+        return ctx.see("/partner");
+    }
+    let caller = ctx.may("post /v1/partner").await?;
+    let name = PartnerBody { name: form.text("/name").to_owned() }.check()?;
+    ctx.state.accounts.found(&caller, &name, form.key(&caller, &name)?).await?;
+    ctx.done("/partner", ctx.t("Your organisation is registered. Now add your first hotel."))
+}
+
+impl Hotels<'_> {
+    fn has_change(&self, hotel: &Hotel) -> Option<&'static str> {
+        Some(match self.ctx.state.app.change_of(hotel)?.verdict {
+            None => self.ctx.t("A change awaits approval"),
+            Some(_) => self.ctx.t("A change was returned"),
+        })
+    }
+}

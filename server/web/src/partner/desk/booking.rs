@@ -1,0 +1,199 @@
+//! One booking as its hotel sees it: guest, rooms, money and history.
+//!
+//! **Invariant:** a step that costs money or frees rooms is shown with its effect before it is taken.
+
+mod payment;
+
+use std::sync::Arc;
+
+use axum::extract::Path;
+use holdfast_api::handlers::bookings;
+use holdfast_api_types::booking::{BookingStatus, BookingView};
+use holdfast_api_types::cause::Initiator;
+use holdfast_api_types::principal::Principal;
+use holdfast_api_types::receipt::{ReceiptId, ReceiptView};
+use holdfast_engine::booking::{Booking, Settlement};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::Line;
+use holdfast_engine::money::Amount;
+use holdfast_marketplace::bookings::Visible;
+use holdfast_marketplace::bookings::desk::no_show_fee;
+use holdfast_marketplace::receipts::Receipts;
+
+use super::actions::initiators;
+use super::history::{self, Event};
+use super::stays::{Steps, channel, party, room_name, tone};
+use super::{in_hotel, no_page};
+use crate::guest::booking::receipts::pdf_for;
+use crate::ledger;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "partner/desk/booking.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    hotel: &'a Hotel,
+    booking: Arc<Booking>,
+    view: BookingView,
+    steps: Steps,
+    /// It is made, and not archived.
+    is_open: bool,
+    /// What cancelling costs now, by who wants it; empty if it is not possible.
+    cancelling: Vec<(Initiator, Settlement)>,
+    /// What a no-show costs, if one can be reported.
+    no_show: Option<Settlement>,
+    /// Receipts and credit notes, oldest first.
+    documents: Vec<ReceiptView>,
+    /// `None` if the audit trail cannot be read now.
+    history: Option<Vec<Event>>,
+}
+
+/// A step that cannot be undone, with what it does.
+struct Question {
+    /// The end of its action's path.
+    step: &'static str,
+    label: &'static str,
+    effect: &'static str,
+    /// What it costs, if there is nothing to choose.
+    costs: Option<Settlement>,
+    /// Who may want it, each with what it then costs.
+    choices: Vec<(String, String)>,
+    /// What the policy costs, if the step has a fee.
+    fee: Option<Amount>,
+}
+
+pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
+    let caller = ctx.may("get /v1/bookings/{id}/history").await?;
+    let (hotel, id) = in_hotel(&ctx, &caller, ids)?;
+    let (view, booking) = bookings::current(&ctx.state, &caller, id).await?;
+    if booking.terms.hotel != hotel.ix {
+        return Err(no_page());
+    }
+    let made = ctx.state.on_behalf_of(&caller).visible_booking(id).await.ok();
+    let history = match made {
+        Some(_) => Box::pin(history::of(&ctx, &caller, &hotel, id)).await.ok(),
+        None => Some(Vec::new()),
+    };
+    let open = made.filter(|it| !it.archived);
+    let steps = open.as_ref().map(|_| Steps::of(&ctx, &hotel, &booking)).unwrap_or_default();
+    let cancelling = open.as_ref().map(|it| cancelling(&ctx, &caller, it)).unwrap_or_default();
+    let missed = open.as_ref().filter(|_| steps.can_be_no_show);
+    let no_show = missed.map(|it| it.booking.settle(no_show_fee(it), ctx.state.now_ms()));
+    let documents = Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?;
+    ctx.render(&Page {
+        ctx: &ctx,
+        hotel: &hotel,
+        booking,
+        view,
+        steps,
+        is_open: open.is_some(),
+        cancelling,
+        no_show,
+        documents,
+        history,
+    })
+}
+
+pub async fn receipt(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
+    let caller = ctx.may("get /v1/receipts/{id}").await?;
+    pdf_for(&ctx, &caller, id).await
+}
+
+fn cancelling(
+    ctx: &PageContext,
+    caller: &Principal,
+    found: &Visible,
+) -> Vec<(Initiator, Settlement)> {
+    let with_costs = |initiator: Initiator| {
+        let costs = ledger::cancellation_costs(ctx, caller, found, initiator).ok().flatten();
+        costs.map(|costs| (initiator, costs))
+    };
+    initiators(caller).into_iter().filter_map(with_costs).collect()
+}
+
+impl Page<'_> {
+    fn action(&self, step: &str) -> String {
+        format!("/partner/bookings/{}/{step}", self.booking.id)
+    }
+
+    fn title(&self) -> &str {
+        let ctx = self.ctx;
+        self.view.guest.as_ref().map_or(ctx.t("Erased guest"), |guest| &guest.name)
+    }
+
+    fn tone(&self) -> &'static str {
+        tone(self.view.status)
+    }
+
+    fn channel(&self) -> String {
+        channel(self.ctx, &self.view.channel)
+    }
+
+    fn room(&self, line: &Line) -> String {
+        format!("{} × {}", line.quantity, room_name(self.ctx, line.room_type))
+    }
+
+    fn terms(&self, line: &Line) -> String {
+        let plan = self.ctx.state.reader().rate_plan(line.rate_plan);
+        let plan = plan.as_ref().map_or("", |plan| self.ctx.name(&plan.draft.name));
+        format!("{plan} · {}", party(self.ctx, line.adults, &line.children))
+    }
+
+    fn amount(&self, amount: impl std::borrow::Borrow<Amount>) -> String {
+        self.ctx.amount(amount, self.booking.terms.currency)
+    }
+
+    fn cause(&self) -> Vec<String> {
+        ledger::cause(self.ctx, &self.view)
+    }
+
+    /// The value and the label of a choice of who wants to cancel.
+    fn choice(&self, initiator: Initiator, costs: Settlement) -> (String, String) {
+        let ctx = self.ctx;
+        let (label, rest) = match costs.owed {
+            Amount::ZERO => {
+                (ctx.t("{0}: the fee is {1}, and the guest gets back {2}"), costs.refund)
+            }
+            _ => (ctx.t("{0}: the fee is {1}, and the guest still pays {2}"), costs.owed),
+        };
+        let label = label.with(ledger::initiator_name(ctx, initiator));
+        (ctx.code(initiator), label.with(self.amount(costs.fee)).with(self.amount(rest)))
+    }
+
+    fn questions(&self) -> Vec<Question> {
+        let ctx = self.ctx;
+        let is_early =
+            self.is_open && self.view.status == BookingStatus::CheckedIn && !self.steps.is_leaving;
+        let early = is_early.then(|| Question {
+            step: "check-out",
+            label: ctx.t("Check out early"),
+            effect: ctx.t("The remaining nights go back on sale. The price stays the same."),
+            costs: None,
+            choices: Vec::new(),
+            fee: None,
+        });
+        let no_show = self.no_show.map(|costs| Question {
+            step: "no-show",
+            label: ctx.t("Report a no-show"),
+            effect: ctx.t("The first night stays sold. Later nights go back on sale."),
+            costs: Some(costs),
+            choices: Vec::new(),
+            fee: Some(costs.fee),
+        });
+        let by_guest = self.cancelling.iter().find(|(who, _)| *who == Initiator::Guest);
+        let cancel = by_guest.map(|(_, by_policy)| Question {
+            step: "cancel",
+            label: ctx.t("Cancel this booking"),
+            effect: ctx.t("The rooms go back on sale. Only a guest's own wish costs a fee."),
+            costs: None,
+            choices: self.cancelling.iter().map(|(who, costs)| self.choice(*who, *costs)).collect(),
+            fee: Some(by_policy.fee),
+        });
+        [early, no_show, cancel].into_iter().flatten().collect()
+    }
+
+    fn is_asked(&self, question: &Question) -> bool {
+        self.ctx.param("ask").is_some_and(|step| step == question.step)
+            || self.ctx.form(self.action(question.step)).refused().is_some()
+    }
+}

@@ -1,0 +1,78 @@
+//! The API keys of an organisation, for its owners.
+
+use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
+use holdfast_engine::ids::ApiKeyId;
+use holdfast_marketplace::accounts::limits::API_KEYS_MAX;
+use holdfast_marketplace::accounts::views::api_key_view;
+
+use super::no_page;
+use super::secret::Secret;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "partner/desk/keys.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    /// Each with whether it has expired.
+    keys: Vec<(ApiKeyView, bool)>,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/keys", get(page).post(create))
+        .route("/partner/keys/{id}/revoke", post(revoke))
+}
+
+async fn page(ctx: PageContext) -> Answer {
+    let caller = ctx.may("get /v1/partner/api-keys").await?;
+    let org = caller.org.ok_or_else(no_page)?;
+    let keys = ctx.state.accounts.api_keys(Some(org), None, API_KEYS_MAX)?.into_iter().map(|key| {
+        let has_expired = key.draft.expires_ms.is_some_and(|at| at <= ctx.state.now_ms());
+        (api_key_view(key), has_expired)
+    });
+    ctx.render(&Page { ctx: &ctx, keys: keys.collect() })
+}
+
+async fn create(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/partner/api-keys").await?;
+    if !form.flag("/scopes") {
+        return Err(ctx.own_fault("/scopes", ctx.t("Tick at least one.")));
+    }
+    let body: ApiKeyBody = form.body(json!({
+        "name": form.text("/name"),
+        "scopes": form.all("/scopes"),
+        "expires_at": form.optional("/expires_at").map(|day| format!("{day}T23:59:59Z")),
+    }))?;
+    let draft = body.check()?;
+    let done = ctx.state.accounts.add_api_key(&caller, &draft, form.key(&caller, &draft)?).await?;
+    let usage =
+        ctx.t("Your system sends it with every request, in the header Authorization: Bearer.");
+    let (title, back) = (ctx.t("Your new API key"), form.action().to_owned());
+    Secret { ctx: &ctx, title, secret: done.made.1, usage, back }.show()
+}
+
+async fn revoke(ctx: PageContext, Id(id): Id<ApiKeyId>, form: Form) -> Answer {
+    let caller = ctx.may("delete /v1/partner/api-keys/{id}").await?;
+    ctx.state.accounts.revoke_api_key(&caller, id).await?;
+    ctx.done(form.page(), ctx.t("The key is revoked."))
+}
+
+impl Page<'_> {
+    fn scopes(&self) -> [(&'static str, &'static str); 5] {
+        let ctx = self.ctx;
+        [
+            ("ari:read", ctx.t("Read availability and prices")),
+            ("ari:write", ctx.t("Change availability and prices")),
+            ("bookings:read", ctx.t("Read bookings and reports")),
+            ("bookings:write", ctx.t("Make and change bookings")),
+            ("catalogue:write", ctx.t("Change hotels, rooms and rate plans")),
+        ]
+    }
+
+    fn rights(&self, key: &ApiKeyView) -> String {
+        let has = |code: &str| key.scopes.iter().any(|scope| self.ctx.code(scope) == code);
+        let labels =
+            self.scopes().into_iter().filter(|(code, _)| has(code)).map(|(_, label)| label);
+        labels.collect::<Vec<_>>().join(" · ")
+    }
+}

@@ -1,0 +1,77 @@
+//! The users of an organisation, and invitations to it. Staff see their colleagues; owners change.
+
+use holdfast_api::handlers::accounts;
+use holdfast_api_types::account::UserFilter;
+use holdfast_api_types::organisation::{InvitationBody, InvitationView, MemberView, Rank};
+use holdfast_api_types::page::Page as Listed;
+use holdfast_engine::ids::{InvitationId, UserId};
+use holdfast_marketplace::accounts::views::member_view;
+
+use super::no_page;
+use crate::prelude::*;
+
+#[derive(Template)]
+#[template(path = "partner/desk/users.html")]
+struct Page<'a> {
+    ctx: &'a PageContext,
+    own_id: String,
+    members: Listed<MemberView>,
+    invitations: Vec<InvitationView>,
+}
+
+pub fn router() -> Router {
+    Router::new()
+        .route("/partner/users", get(page).post(invite))
+        .route("/partner/users/{id}/remove", post(remove))
+        .route("/partner/invitations/{id}/withdraw", post(withdraw))
+}
+
+async fn page(ctx: PageContext) -> Answer {
+    let caller = ctx.may("get /v1/partner/users").await?;
+    if ctx.uses_issuer() {
+        return ctx.see("/partner");
+    }
+    let org = caller.org.ok_or_else(no_page)?;
+    let filter = UserFilter { partner: Some(org), ..UserFilter::default() };
+    let members = accounts::page(&ctx.state, &filter, &ctx.query(&["cursor"])?)?.map(member_view);
+    let mut invitations = Vec::new();
+    if ctx.may("get /v1/partner/invitations").await.is_ok() {
+        let open = ctx.state.accounts.invitations(org)?.into_iter();
+        invitations.extend(open.map(|(it, whom)| InvitationView::of((it.id, it.expires_ms), whom)));
+    }
+    ctx.render(&Page { ctx: &ctx, own_id: caller.user.to_string(), members, invitations })
+}
+
+async fn invite(ctx: PageContext, form: Form) -> Answer {
+    let caller = ctx.may("post /v1/partner/invitations").await?;
+    let body: InvitationBody = form.body(json!({
+        "email": form.text("/email"),
+        "role": form.text("/role"),
+        "language": form.optional("/language"),
+    }))?;
+    let invitee = body.check(ctx.language)?;
+    ctx.state.accounts.invite(&caller, &invitee, form.key(&caller, &invitee.meaning())?).await?;
+    ctx.done(form.page(), ctx.t("The invitation is on its way."))
+}
+
+async fn withdraw(ctx: PageContext, Id(id): Id<InvitationId>, form: Form) -> Answer {
+    let caller = ctx.may("delete /v1/partner/invitations/{id}").await?;
+    ctx.state.accounts.withdraw(&caller, id).await?;
+    ctx.done(form.page(), ctx.t("The invitation is withdrawn."))
+}
+
+async fn remove(ctx: PageContext, Id(id): Id<UserId>, form: Form) -> Answer {
+    let caller = ctx.may("delete /v1/partner/users/{id}").await?;
+    ctx.state.accounts.remove_member(&caller, id).await?;
+    ctx.done(form.page(), ctx.t("The user is no longer in your organisation."))
+}
+
+impl Page<'_> {
+    fn rank(&self, rank: impl std::borrow::Borrow<Rank>) -> &'static str {
+        let ctx = self.ctx;
+        match rank.borrow() {
+            Rank::Owner => ctx.t("Owner"),
+            Rank::Staff => ctx.t("Staff"),
+        }
+    }
+}

@@ -15,11 +15,11 @@ pub mod serve;
 pub mod telemetry;
 
 pub use holdfast_client::client;
-pub use holdfast_demo;
+pub use holdfast_demo as demo;
 pub use holdfast_demo::replay;
 pub use holdfast_http as http;
 pub use holdfast_http::{auth, state};
-pub use holdfast_marketplace::photos as media;
+pub use holdfast_images as images;
 pub use holdfast_marketplace::{App, clock, payments, random, seal};
 
 /// The backup driver, its places, and restores.

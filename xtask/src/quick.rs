@@ -11,21 +11,20 @@ use xshell::{Shell, cmd};
 use crate::stages::stage;
 use crate::{check, test, tidy};
 
-/// Crates whose tests have other names than they have.
+/// Folders whose tests have other names than they have.
 const TESTED_AS: [(&str, &[&str]); 8] = [
-    ("documents", &["receipts", "credit_notes"]),
-    ("identity", &["accounts", "auth", "teams"]),
-    ("media", &["photos"]),
-    ("objects", &["backup", "stores", "uploads"]),
-    ("outbox", &["mail", "webhooks"]),
+    ("accounts", &["auth", "teams"]),
+    ("blobs", &["backup", "stores", "uploads"]),
+    ("images", &["photos"]),
+    ("inventory", &["ari", "calendar"]),
+    ("receipts", &["credit_notes"]),
     ("payments", &["cards", "deposits", "transfers"]),
     ("telemetry", &["traces", "refusals", "metrics"]),
     ("web", &["pages"]),
 ];
 
 /// Parts of a path that name a layer, and so no test in particular.
-const LAYERS: [&str; 9] =
-    ["server", "src", "tests", "api", "app", "contract", "doors", "guest", "http"];
+const LAYERS: [&str; 7] = ["server", "src", "tests", "api", "core", "guest", "http"];
 
 /// The rules of the repository, and whether the generated files are up to date.
 const ALWAYS: &str = "package(=xtask) | test(the_checked_in_description_is)";
@@ -112,7 +111,7 @@ mod tests {
     #[test]
     fn a_change_to_payments_runs_their_own_tests_and_the_servers() {
         let expected = [
-            "(package(=holdfast-payments) - binary(=server))",
+            "(package(=holdfast-marketplace-core) - binary(=server))",
             "test(/^doors::payments::/)",
             "test(/^guest::cards::/)",
         ];

@@ -14,6 +14,7 @@ pub mod dependencies;
 pub mod error_codes;
 pub mod fuzzing;
 pub mod guarantees;
+pub mod layers;
 pub mod limits;
 pub mod messages;
 pub mod pages;

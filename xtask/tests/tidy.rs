@@ -6,8 +6,8 @@ use std::fs;
 use xtask::root;
 use xtask::tidy::dependencies::{self, Member};
 use xtask::tidy::{
-    self, codes, error_codes, fuzzing, guarantees, limits, messages, pages, read_toml, sources,
-    style, texts,
+    self, codes, error_codes, fuzzing, guarantees, layers, limits, messages, pages, read_toml,
+    sources, style, texts,
 };
 
 fn members() -> Vec<Member> {
@@ -27,6 +27,13 @@ fn none(complaints: &[String]) {
 #[test]
 fn no_crate_has_a_dependency_in_the_wrong_direction() {
     none(&dependencies::direct(&members()));
+}
+
+#[test]
+fn handlers_and_pages_build_no_command_and_use_cases_choose_no_status() {
+    let files = sources(root(), &["server".to_owned()]).expect("the sources can be read");
+    assert!(files.iter().any(|(path, _)| path.starts_with("server/web")));
+    none(&Vec::from_iter(files.iter().flat_map(|(path, text)| layers::file(path, text))));
 }
 
 #[test]

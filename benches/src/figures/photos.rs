@@ -7,8 +7,8 @@ use std::process::Command;
 use std::{env, fs};
 
 use anyhow::{Context, anyhow, ensure};
-use holdfast_server::media::drawing::{Drawing, Motif, Setting};
-use holdfast_server::media::pixels::{Format, sizes_of};
+use holdfast_server::images::drawing::{Drawing, Motif, Setting};
+use holdfast_server::images::pixels::{Format, sizes_of};
 
 use super::Scale;
 use crate::aims;

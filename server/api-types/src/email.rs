@@ -139,8 +139,8 @@ mod tests {
         let start = format!("{name}@{label}.{label}.");
         let longest = format!("{start}{}", "c".repeat(EMAIL_BYTES_MAX - start.len()));
         assert_eq!(fault(&longest), None);
-        assert_eq!(fault(&format!("{longest}c")), Some(too_long()));
-        assert_eq!(fault(&longest.replacen("ccc", "ü.", 1)), Some(too_long()));
+        assert_eq!(fault(&format!("{longest}c")), Some(too_long().to_string()));
+        assert_eq!(fault(&longest.replacen("ccc", "ü.", 1)), Some(too_long().to_string()));
         assert!(fault(&format!("a{name}@b")).unwrap().contains("before the `@`"));
     }
 

@@ -1,6 +1,6 @@
 //! The forms of an e-mail address: the normal form, the one for mail, and those that are stored.
 //!
-//! What counts as an address is decided by `holdfast-contract`; any text has these forms, because
+//! What counts as an address is decided by the validation of requests; any text has these forms, because
 //! released builds took more. **Invariant:** all spellings of an address name the same mailbox, and
 //! they include the one under which it is stored.
 

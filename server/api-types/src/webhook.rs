@@ -191,18 +191,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn types_are_partners_events_or_their_families_and_bounded() {
+    fn types_are_known_and_bounded() {
+        let is_known = |name: &str| name == "hold.*";
         let code = |name: &str, count| {
-            let checked = Check::one(|check| check_types(&vec![name.to_owned(); count], check));
+            let checked =
+                Check::one(|check| check_types(&vec![name.to_owned(); count], is_known, check));
             checked.err().map(|problem| problem.code.clone())
         };
         assert_eq!(code("hold.*", WEBHOOK_TYPES_MAX), None);
         for count in [0, WEBHOOK_TYPES_MAX + 1] {
             assert_eq!(code("hold.*", count).unwrap(), "list.length");
         }
-        for name in ["", "*", "hold", "hold.paying", "user.*", "api_key.changed"] {
-            assert_eq!(code(name, 1).unwrap(), "word.unknown", "{name}");
-        }
-        assert!(!kinds_of(&["hold.*".to_owned()]).contains(&Kind::HoldDeclined));
+        assert_eq!(code("user.*", 1).unwrap(), "word.unknown");
     }
 }

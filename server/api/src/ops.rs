@@ -14,7 +14,7 @@ mod mirror;
 pub mod progress;
 mod refusals;
 mod snapshot;
-mod verify;
+pub mod verify;
 
 use axum::Router;
 use axum::extract::{FromRequestParts, Request, State};

@@ -1,6 +1,8 @@
-//! The bounds of webhooks and mail, and of what a receiver can cost.
+//! The bounds that several features share.
 
 use std::time::Duration;
+
+pub use holdfast_marketplace_core::limits::*;
 
 /// Connections to receivers, if there are enough descriptors.
 pub const OUTBOUND_CONNECTIONS_MAX: usize = 4_096;
@@ -12,7 +14,7 @@ pub const ANSWER_BODY_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Age at which a turn begins no further attempt.
 pub const TURN_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// How often it is stored if nothing was sent, and confirmed to the change feed.
+/// How often a sender's progress is stored if nothing was sent, and confirmed to the change feed.
 pub const PROGRESS_CONFIRM_EVERY: Duration = Duration::from_secs(5);
 
 /// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.

@@ -52,7 +52,7 @@ impl Jobs {
         runner.spawn(Job::on_every_node("copies", self.copies.wait(state.clone())));
         runner.spawn(self.workers.lapsed.job(app.clone()));
         let services = state.clone();
-        let upkeep = async move { services.identity().keep_up().await };
+        let upkeep = async move { services.accounts.keep_up().await };
         runner.spawn(Job::on_every_node("identity", upkeep));
         // Not at low priority: writes wait while it reopens the log.
         let purge = state.privacy.clone().keep_purging(config.purge_within);

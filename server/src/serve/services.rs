@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use holdfast_api::handlers::audit::DOORS;
 use holdfast_api_types::found::Cards;
 use holdfast_http::auth::outside::OutsideIssuer;
 use holdfast_http::lanes::Lanes;

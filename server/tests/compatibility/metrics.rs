@@ -5,7 +5,7 @@ use std::process::Command;
 
 use holdfast_server::client::{Limits, Request};
 use holdfast_server::data_dir;
-use holdfast_server::http::recorder::{Kind, METRICS};
+use holdfast_telemetry::recorder::{Kind, METRICS};
 use holdfast_testkit::described;
 use holdfast_testkit::server::{Server, binary};
 use regex::Regex;

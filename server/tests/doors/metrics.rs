@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use holdfast_server::client::Request;
-use holdfast_server::http::recorder::{Kind, METRICS};
+use holdfast_telemetry::recorder::{Kind, METRICS};
 use http::Method;
 
 use crate::doors::house::Dir;

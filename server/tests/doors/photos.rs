@@ -9,7 +9,7 @@ use holdfast_api_types::photo::Draft;
 use holdfast_api_types::text::Text;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits, Reply, Request};
-use holdfast_server::media::drawing::Setting;
+use holdfast_server::images::drawing::Setting;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::until;
 use http::{Method, header};

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future;
 use holdfast_replication::DrivenTime;
-use holdfast_server::payment::{
+use holdfast_server::payments::{
     Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Payments,
 };
 use serde_json::json;

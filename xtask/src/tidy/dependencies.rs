@@ -1,4 +1,4 @@
-//! Which crate may depend on which: `engine ← snapshot ← replication ← server/app ← … ← server`.
+//! Which crate may depend on which: `engine ← snapshot ← replication ← server/marketplace ← … ← server`.
 //!
 //! Owns the table of allowed dependencies, and the outside crates that only one folder may use. It
 //! reads the manifests and the lock file instead of running cargo, so it needs no network and no
@@ -9,95 +9,63 @@ use std::path::Path;
 
 use toml::{Table, Value};
 
-/// The folder of each crate, with the crates it may depend on in any way, by the last part of their
-/// folders.
-pub const MAY_USE: [(&str, &[&str]); 31] = [
+/// The folder of each crate, with the crates that it may depend on in any way, by their names
+/// without `holdfast-`.
+pub const MAY_USE: [(&str, &[&str]); 26] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
     ("replication", &["engine", "snapshot"]),
     ("replication/simulation", &["engine", "snapshot"]),
-    ("server/app", &["engine", "replication"]),
-    ("server/identity", &["engine", "app"]),
-    ("server/audit", &["engine", "snapshot", "replication"]),
-    ("server/contract", &["engine", "replication", "app", "audit", "identity"]),
-    ("server/ari", &["engine", "contract"]),
-    ("server/objects", &["snapshot"]),
-    ("server/telemetry", &["engine", "replication", "app", "contract"]),
-    ("server/oidc", &["app"]),
-    ("server/imports", &["engine", "snapshot", "replication", "app", "contract", "ari", "objects"]),
+    ("server/api-types", &["engine"]),
+    ("server/http-client", &[]),
+    ("server/blobs", &["engine", "snapshot", "replication", "http-client"]),
+    ("server/marketplace/images", &["api-types"]),
+    ("server/marketplace/core", &["engine", "snapshot", "replication", "api-types", "http-client"]),
     (
-        "server/mirror",
-        &["engine", "replication", "app", "audit", "contract", "identity", "imports"],
-    ),
-    ("server/outbox", &["engine", "replication", "app", "contract", "identity", "objects"]),
-    ("server/payments", &["engine", "replication", "app"]),
-    ("server/privacy", &["engine", "app", "identity", "outbox"]),
-    ("server/documents", &["engine", "replication", "app", "contract"]),
-    ("server/media", &["engine", "replication", "app", "contract", "objects"]),
-    ("server/backup", &["engine", "snapshot", "replication", "app", "audit", "objects"]),
-    (
-        "server/http",
+        "server/marketplace",
         &[
-            "app",
-            "ari",
-            "audit",
-            "backup",
-            "contract",
             "engine",
-            "identity",
-            "imports",
-            "media",
-            "mirror",
-            "objects",
-            "oidc",
-            "outbox",
-            "payments",
-            "privacy",
-            "replication",
             "snapshot",
-            "telemetry",
+            "replication",
+            "api-types",
+            "http-client",
+            "blobs",
+            "images",
+            "marketplace-core",
         ],
     ),
+    (
+        "server/telemetry",
+        &["engine", "replication", "api-types", "http-client", "marketplace-core"],
+    ),
+    (
+        "server/backup",
+        &["engine", "snapshot", "replication", "api-types", "blobs", "marketplace-core"],
+    ),
+    ("server/mirror", &["engine", "replication", "api-types", "http-client", "marketplace"]),
+    ("server/http", &["engine", "replication", "api-types", "marketplace", "telemetry"]),
+    ("server/api/hot", &["engine", "api-types", "marketplace", "http"]),
     (
         "server/api",
         &[
-            "app",
-            "audit",
-            "backup",
-            "contract",
-            "documents",
             "engine",
-            "http",
-            "identity",
-            "imports",
-            "media",
-            "mirror",
-            "objects",
-            "payments",
-            "privacy",
+            "snapshot",
             "replication",
+            "api-types",
+            "blobs",
+            "marketplace",
             "telemetry",
-        ],
-    ),
-    (
-        "server/web",
-        &[
-            "api",
-            "app",
-            "contract",
-            "documents",
-            "engine",
+            "backup",
+            "mirror",
             "http",
-            "identity",
-            "imports",
-            "media",
-            "oidc",
-            "replication",
+            "api-hot",
         ],
     ),
-    ("server/tools", &["engine", "snapshot", "app", "contract", "ari"]),
-    ("server/testkit", &["app", "contract", "api", "tools", "postgres"]),
+    ("server/web", &["engine", "replication", "api-types", "marketplace", "http"]),
+    ("server/client", &["engine", "api-types", "http-client"]),
+    ("server/demo", &["engine", "snapshot", "api-types", "client"]),
+    ("server/testkit", &["api-types", "marketplace", "api", "client", "postgres"]),
     ("server/testkit/postgres", &[]),
     (
         "server",
@@ -105,31 +73,23 @@ pub const MAY_USE: [(&str, &[&str]); 31] = [
             "engine",
             "snapshot",
             "replication",
-            "app",
-            "identity",
-            "contract",
-            "documents",
-            "ari",
-            "objects",
-            "oidc",
-            "backup",
-            "audit",
+            "api-types",
+            "blobs",
+            "images",
+            "marketplace",
             "telemetry",
+            "backup",
+            "mirror",
             "http",
             "api",
-            "tools",
-            "imports",
-            "mirror",
-            "outbox",
-            "payments",
-            "privacy",
             "web",
+            "client",
+            "demo",
             "testkit",
-            "media",
         ],
     ),
     ("benches", &["engine", "snapshot", "replication", "server", "mirror", "postgres"]),
-    ("fuzz/harness", &["engine", "snapshot", "replication", "contract", "ari"]),
+    ("fuzz/harness", &["engine", "snapshot", "replication", "api-types"]),
     ("xtask", &[]),
 ];
 
@@ -143,7 +103,7 @@ pub const ONLY_IN: [(&str, &str); 9] = [
     ("rocksdb", "replication"),
     ("librocksdb-sys", "replication"),
     ("axum", "server/http"),
-    ("object_store", "server/objects"),
+    ("object_store", "server/blobs"),
 ];
 
 /// Crates that the engine must not depend on, even indirectly: I/O, async and JSON.
@@ -155,10 +115,11 @@ pub const NEVER_UNDER_ENGINE: [&str; 8] =
 pub const NEVER_IN_ENGINE: [&str; 4] = ["rand", "getrandom", "fastrand", "chrono"];
 
 /// Outside crates that the tests of another folder may use as well.
-const TESTED_WITH: [(&str, &str); 1] = [("axum", "server/tools")];
+const TESTED_WITH: [(&str, &str); 2] = [("axum", "server/client"), ("axum", "server/demo")];
 
 /// Outside crates that further folders may use.
-const ALSO_IN: [(&str, &str); 2] = [("axum", "server/api"), ("axum", "server/web")];
+const ALSO_IN: [(&str, &str); 3] =
+    [("axum", "server/api"), ("axum", "server/api/hot"), ("axum", "server/web")];
 
 const KINDS: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
 
@@ -304,6 +265,15 @@ mod tests {
             direct(&[turned]),
             ["engine depends on replication: this dependency is not allowed"]
         );
+    }
+
+    #[test]
+    fn pages_may_not_depend_on_the_api() {
+        for api in ["api", "api-hot"] {
+            let web =
+                member("server/web", &format!("[dependencies]\nholdfast-{api}.workspace = true"));
+            assert_eq!(direct(&[web]).len(), 1, "{api}");
+        }
     }
 
     #[test]

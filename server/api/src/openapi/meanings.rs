@@ -123,7 +123,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         }
         "post /v1/hotels/{id}/photos" => bytes(&read::<PhotoBody>(example).check().unwrap()),
         "post /v1/imports/uploads" => bytes(&read::<UploadBody>(example).meaning()),
-        "post /v1/webhooks" => bytes(&read::<WebhookBody>(example).check().unwrap().meaning()),
+        "post /v1/webhooks" => {
+            bytes(&read::<WebhookBody>(example).check(|_| true).unwrap().meaning())
+        }
         _ => {
             assert_eq!(*example, json!({}), "{operation} takes a body and a key: add it here");
             None

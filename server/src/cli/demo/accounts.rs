@@ -54,7 +54,7 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
             name: Some(name.into()),
             language: StoredLanguage::English,
         };
-        let filter = UserFilter { email: Some(email.clone()), ..Filter::default() };
+        let filter = UserFilter { email: Some(email.clone()), ..UserFilter::default() };
         let password = (renews
             || identity.accounts(&filter, None, 1).map_err(failed)?.0.is_empty())
         .then(password);

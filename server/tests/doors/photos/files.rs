@@ -4,7 +4,7 @@
 use std::io::Cursor;
 
 use holdfast_server::client::Client;
-use holdfast_server::media::pixels::Format;
+use holdfast_server::images::pixels::Format;
 use image::{DynamicImage, ImageFormat, Rgb, RgbImage, Rgba, RgbaImage};
 use serde_json::{Value, json};
 

@@ -70,6 +70,7 @@ fn open(reader: &Reader, sealer: &Sealer, booking: &Booking) -> Option<Personal>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use holdfast_api_types::booking::draft::GuestData;
 
     #[test]
     fn personal_data_survives_encryption_and_decryption() {

@@ -173,3 +173,17 @@ pub fn kinds_of(types: &[String]) -> Vec<Kind> {
     let for_partners = Kind::ALL.iter().copied().filter(|kind| Access::of(*kind).is_some());
     for_partners.filter(|kind| types.iter().any(|name| is_named(*kind, name))).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn types_are_partners_events_or_their_families() {
+        assert!(is_event_type("hold.*") && is_event_type("hold.created"));
+        for name in ["", "*", "hold", "hold.paying", "user.*", "api_key.changed"] {
+            assert!(!is_event_type(name), "{name}");
+        }
+        assert!(!kinds_of(&["hold.*".to_owned()]).contains(&Kind::HoldDeclined));
+    }
+}

@@ -106,6 +106,7 @@ fn value<'t>(mut fields: &'t str, tag: &str) -> Option<&'t str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use holdfast_api_types::payment::payee::InvalidPayee;
 
     #[test]
     fn a_payee_is_a_thai_mobile_number_in_e164_or_a_tax_id_with_its_check_digit() {

@@ -18,13 +18,13 @@ fn a_token_gives_the_same_principal_every_time() {
 #[test]
 fn another_deployment_another_key_and_a_changed_token_are_refused() {
     let token = keys("c1").mint(Role::Admin, "root", 60).unwrap();
-    assert_eq!(keys("c2").verify(&token), Err(Refused::Invalid));
-    assert_eq!(Keys::new("c1", &[8; 32]).verify(&token), Err(Refused::UnknownKey));
+    assert_eq!(keys("c2").verify(&token), Err(TokenRefusal::Invalid));
+    assert_eq!(Keys::new("c1", &[8; 32]).verify(&token), Err(TokenRefusal::UnknownKey));
     let (head, rest) = token.split_once('.').unwrap();
     let (_, signature) = rest.split_once('.').unwrap();
     let forged = URL_SAFE_NO_PAD.encode(r#"{"sub":"root","role":"admin"}"#);
     let forged = format!("{head}.{forged}.{signature}");
-    assert_eq!(keys("c1").verify(&forged), Err(Refused::Invalid));
+    assert_eq!(keys("c1").verify(&forged), Err(TokenRefusal::Invalid));
 }
 
 /// A signed token with this header and these claims.
@@ -59,12 +59,12 @@ fn other_algorithms_are_refused() {
     for alg in ["none", "None", "HS256", "ES256", "eddsa", "EdDSA ", ""] {
         let head = format!(r#"{{"typ":"JWT","alg":"{alg}","kid":"{}"}}"#, keys.ring.load().key_id);
         let forged = format!("{}.{rest}", URL_SAFE_NO_PAD.encode(&head));
-        assert_eq!(keys.verify(&forged), Err(Refused::Invalid), "{head}");
+        assert_eq!(keys.verify(&forged), Err(TokenRefusal::Invalid), "{head}");
         let unsigned = forged.rsplit_once('.').unwrap().0;
-        assert_eq!(keys.verify(&format!("{unsigned}.")), Err(Refused::Invalid), "{head}");
+        assert_eq!(keys.verify(&format!("{unsigned}.")), Err(TokenRefusal::Invalid), "{head}");
         // Not even with our signature.
         let signed = signed(&keys, &head, &claims(&keys, ""));
-        assert_eq!(keys.verify(&signed), Err(Refused::Invalid), "{head}");
+        assert_eq!(keys.verify(&signed), Err(TokenRefusal::Invalid), "{head}");
     }
 }
 
@@ -73,10 +73,10 @@ fn a_token_of_another_key_or_of_none_is_refused_by_its_id() {
     let keys = keys("c1");
     let of = |head: &str| keys.verify(&signed(&keys, head, &claims(&keys, "")));
     assert!(of(&head(&keys, "")).is_ok());
-    assert_eq!(of(r#"{"alg":"EdDSA","kid":"0123456789abcdef"}"#), Err(Refused::UnknownKey));
-    assert_eq!(of(r#"{"alg":"EdDSA","kid":""}"#), Err(Refused::UnknownKey));
-    assert_eq!(of(r#"{"alg":"EdDSA"}"#), Err(Refused::Invalid));
-    assert_eq!(of(r#"{"alg":"EdDSA","kid":1}"#), Err(Refused::Invalid));
+    assert_eq!(of(r#"{"alg":"EdDSA","kid":"0123456789abcdef"}"#), Err(TokenRefusal::UnknownKey));
+    assert_eq!(of(r#"{"alg":"EdDSA","kid":""}"#), Err(TokenRefusal::UnknownKey));
+    assert_eq!(of(r#"{"alg":"EdDSA"}"#), Err(TokenRefusal::Invalid));
+    assert_eq!(of(r#"{"alg":"EdDSA","kid":1}"#), Err(TokenRefusal::Invalid));
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn unknown_critical_extensions_of_a_token_are_not_ignored() {
     for crit in [r#"["exp"]"#, r#"["b64"]"#, "[]", "null", "1"] {
         let head = head(&keys, &format!(r#","crit":{crit},"b64":false"#));
         let token = signed(&keys, &head, &claims(&keys, ""));
-        assert_eq!(keys.verify(&token), Err(Refused::Critical), "{crit}");
+        assert_eq!(keys.verify(&token), Err(TokenRefusal::Critical), "{crit}");
     }
 }
 
@@ -98,9 +98,9 @@ fn a_token_is_valid_from_its_nbf_on() {
         keys.verify(&signed(&keys, &head(&keys, ""), &claims)).map(drop)
     };
     assert_eq!(of(&now.to_string()), Ok(()));
-    assert_eq!(of(&(now + 30).to_string()), Err(Refused::NotYetValid));
-    assert_eq!(of(r#""soon""#), Err(Refused::Invalid));
-    assert_eq!(of("-1"), Err(Refused::Invalid));
+    assert_eq!(of(&(now + 30).to_string()), Err(TokenRefusal::NotYetValid));
+    assert_eq!(of(r#""soon""#), Err(TokenRefusal::Invalid));
+    assert_eq!(of("-1"), Err(TokenRefusal::Invalid));
 }
 
 #[test]
@@ -113,10 +113,10 @@ fn a_token_for_another_audience_is_refused() {
     assert_eq!(of(r#""holdfast:c1""#), Ok(()));
     assert_eq!(of(r#"["other","holdfast:c1"]"#), Ok(()));
     for aud in [r#""holdfast:c2""#, r#"["other"]"#, "[]", r#""""#] {
-        assert_eq!(of(aud), Err(Refused::Audience), "{aud}");
+        assert_eq!(of(aud), Err(TokenRefusal::Audience), "{aud}");
     }
     for aud in ["1", "{}", r#"["holdfast:c1",1]"#] {
-        assert_eq!(of(aud), Err(Refused::Invalid), "{aud}");
+        assert_eq!(of(aud), Err(TokenRefusal::Invalid), "{aud}");
     }
 }
 
@@ -131,11 +131,11 @@ fn a_token_with_a_duplicate_field_is_refused() {
         r#","nbf":1,"nbf":2"#,
     ] {
         let token = signed(&keys, &head(&keys, ""), &claims(&keys, more));
-        assert_eq!(keys.verify(&token), Err(Refused::Invalid), "{more}");
+        assert_eq!(keys.verify(&token), Err(TokenRefusal::Invalid), "{more}");
     }
     let twice = head(&keys, r#","alg":"EdDSA""#);
     let token = signed(&keys, &twice, &claims(&keys, ""));
-    assert_eq!(keys.verify(&token), Err(Refused::Invalid));
+    assert_eq!(keys.verify(&token), Err(TokenRefusal::Invalid));
 }
 
 #[test]
@@ -143,9 +143,9 @@ fn an_expired_token_is_refused_even_if_cached() {
     let keys = keys("c1");
     let expiring = |exp| signed(&keys, &head(&keys, ""), &claims_until(&keys, exp, ""));
     let old = expiring(2);
-    assert_eq!(keys.verify(&old), Err(Refused::Expired));
+    assert_eq!(keys.verify(&old), Err(TokenRefusal::Expired));
     // `exp` is the first second in which the token is invalid.
-    assert_eq!(keys.verify(&expiring(clock::wall_clock_s())), Err(Refused::Expired));
+    assert_eq!(keys.verify(&expiring(clock::wall_clock_s())), Err(TokenRefusal::Expired));
     let remembered = Principal {
         role: Role::Guest,
         user: user_of(Role::Guest, "g"),
@@ -155,7 +155,7 @@ fn an_expired_token_is_refused_even_if_cached() {
         credential: Credential::Token,
     };
     keys.ring.load().cache.put(blake3::hash(old.as_bytes()), remembered.into());
-    assert_eq!(keys.verify(&old), Err(Refused::Expired));
+    assert_eq!(keys.verify(&old), Err(TokenRefusal::Expired));
 }
 
 #[test]
@@ -176,8 +176,8 @@ fn a_retired_key_verifies_only_what_it_signed_in_its_time() {
     let retired = |at| vec![PublicKey { retired_s: Some(at), ..first }];
     for (public, verdict) in [
         (retired(issued_s - ROTATION_GRACE_S), Ok(())),
-        (retired(issued_s - ROTATION_GRACE_S - 1), Err(Refused::UnknownKey)),
-        (Vec::new(), Err(Refused::UnknownKey)),
+        (retired(issued_s - ROTATION_GRACE_S - 1), Err(TokenRefusal::UnknownKey)),
+        (Vec::new(), Err(TokenRefusal::UnknownKey)),
     ] {
         keys.replace(None, &[8; 32], public);
         assert_eq!(keys.verify(&token).map(drop), verdict);

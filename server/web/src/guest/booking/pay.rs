@@ -11,7 +11,6 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_marketplace::Error;
 use holdfast_marketplace::bookings::purchase::{Bought, Purchase};
-use holdfast_marketplace::payments::promptpay;
 
 use super::hold::refused;
 use super::wish::Wish;

@@ -5,7 +5,7 @@
 
 use holdfast_api_types::hold::draft::{HoldDraft, LineDraft};
 use holdfast_api_types::money::Money;
-use holdfast_api_types::offer::{OfferState, OfferView, OffersView};
+use holdfast_api_types::offer::{OfferState, OfferView};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::offers::OffersRequest;
 use holdfast_engine::party::Party;

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_api_types::explain::NearestView;
-use holdfast_api_types::offer::OffersView;
 use holdfast_api_types::promo::asked_code;
 use holdfast_api_types::room_type::beds_of;
 use holdfast_api_types::words;

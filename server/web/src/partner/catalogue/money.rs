@@ -1,7 +1,7 @@
 //! How a hotel is paid, and the business that its receipts name.
 
 use holdfast_api_types::limits::BALANCE_DAYS_MAX;
-use holdfast_api_types::payment::{PaymentSettings, PaymentSettingsView};
+use holdfast_api_types::payment::PaymentSettings;
 use holdfast_api_types::principal::Role;
 use holdfast_api_types::receipt::{SellerBody, SellerView};
 use holdfast_engine::catalogue::Hotel;

@@ -7,7 +7,7 @@ use holdfast_api_types::payment::PaymentStatus;
 use holdfast_api_types::receipt::ReceiptView;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
-use holdfast_marketplace::payments::{plan, promptpay};
+use holdfast_marketplace::payments::plan;
 
 use super::Page;
 use crate::ledger::{self, Entry};

@@ -9,13 +9,11 @@ mod faults;
 mod input;
 mod pull;
 mod push;
-pub(crate) mod remote;
+mod remote;
 
 use std::fmt::Display;
 use std::io::Write;
-use std::time::Duration;
 
-use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use serde::Serialize;
 
 #[derive(Debug, clap::Subcommand)]
@@ -44,11 +42,4 @@ pub async fn run(command: Command) -> anyhow::Result<bool> {
 fn print(report: &(impl Display + Serialize), as_json: bool) -> anyhow::Result<()> {
     let text = if as_json { serde_json::to_string(report)? } else { report.to_string() };
     Ok(writeln!(std::io::stdout(), "{}", text.trim_end())?)
-}
-
-/// Hidden without a terminal; cleared when it is dropped.
-fn progress(template: &str) -> anyhow::Result<ProgressBar> {
-    let bar = ProgressBar::new_spinner().with_style(ProgressStyle::with_template(template)?);
-    bar.enable_steady_tick(Duration::from_millis(250));
-    Ok(bar.with_finish(ProgressFinish::AndClear))
 }

@@ -10,6 +10,8 @@ mod reply;
 mod request;
 mod settle;
 
+use std::error::Error as _;
+use std::iter;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +22,7 @@ use http::uri::Scheme;
 use http::{HeaderName, Uri};
 use reqwest::{Body, Response, Url};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 
 pub use lines::{Download, Upload};
 pub use observer::Observer;
@@ -144,15 +147,12 @@ impl Client {
             let response = self.open(request, request.body().cloned().map(Body::from)).await?;
             self.read_whole(response).await
         };
-        match tokio::time::timeout(self.limits.request, exchange).await {
-            Ok(done) => {
-                if let (Some(observer), Ok(reply)) = (&self.observer, &done) {
-                    observer.see(request, reply);
-                }
-                done
-            }
-            Err(_) => Err(Error::Timeout(self.limits.request)),
+        let limit = self.limits.request;
+        let reply = timeout(limit, exchange).await.map_err(|_| Error::Timeout(limit))??;
+        if let Some(observer) = &self.observer {
+            observer.see(request, &reply);
         }
+        Ok(reply)
     }
 
     /// Opens a stream that sends and receives lines at the same time. `content_type` describes the
@@ -167,8 +167,9 @@ impl Client {
     }
 
     async fn open(&self, request: &Request, body: Option<Body>) -> Result<Response, Error> {
-        let url = Url::parse(&format!("{}{}", self.base, request.path))
-            .map_err(|error| self.bad_url(&request.path, &error.to_string()))?;
+        let url = format!("{}{}", self.base, request.path);
+        let url =
+            Url::parse(&url).map_err(|error| Error::Url { url, reason: error.to_string() })?;
         let mut outgoing = reqwest::Request::new(request.method.clone(), url);
         *outgoing.body_mut() = body;
         // Firewalls refuse a request without one.
@@ -203,10 +204,6 @@ impl Client {
             Error::Broken(causes(error))
         }
     }
-
-    fn bad_url(&self, path: &str, reason: &str) -> Error {
-        Error::Url { url: format!("{}{path}", self.base), reason: reason.to_owned() }
-    }
 }
 
 /// `url` without a trailing slash, if this client supports it.
@@ -227,15 +224,9 @@ fn base_of(url: &str) -> Result<String, Error> {
 
 /// The causes of an error on one line. Its own message has only the URL, and not what happened.
 fn causes(error: &reqwest::Error) -> String {
-    let Some(first) = std::error::Error::source(error) else { return error.to_string() };
-    let mut text = first.to_string();
-    let mut next = first.source();
-    while let Some(cause) = next {
-        text.push_str(": ");
-        text.push_str(&cause.to_string());
-        next = cause.source();
-    }
-    text
+    let causes = iter::successors(error.source(), |&cause| cause.source());
+    let texts: Vec<String> = causes.map(ToString::to_string).collect();
+    if texts.is_empty() { error.to_string() } else { texts.join(": ") }
 }
 
 #[cfg(test)]

@@ -1,10 +1,13 @@
-//! A client of the API, and the commands that use it: bulk updates, health checks and the probe.
+//! A client of the API, and the commands that use it: bulk updates and the probe.
 
 pub mod ari;
 pub mod client;
 pub mod clock;
-pub mod health;
 pub mod limits;
 pub mod probe;
 mod server;
-pub mod table;
+pub mod terminal;
+
+pub use self::client::{
+    Client, Download, Error, IDEMPOTENCY_KEY, Limits, Observer, Reply, Request, Settled, Upload,
+};

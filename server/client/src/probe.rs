@@ -13,7 +13,6 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use crate::clock;
 use anyhow::{Context, anyhow};
 use holdfast_api_types::principal::Role;
 use serde_json::Value;
@@ -24,9 +23,9 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 
 use self::hotel::Stay;
 use self::tally::Tally;
-use crate::client::{Client, Error, Reply, Request};
 use crate::limits::PROBE_STEP_MAX;
 use crate::server::Server;
+use crate::{Client, Error, Reply, Request, clock};
 
 /// The subject of the tokens that the probe signs, and so the name of its organisation.
 const SUBJECT: &str = "probe";

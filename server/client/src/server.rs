@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 
-use crate::client::{Client, Limits};
+use crate::{Client, Limits};
 
 #[derive(Debug, clap::Args)]
 pub struct Server {

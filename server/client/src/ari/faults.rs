@@ -7,7 +7,7 @@ use holdfast_api_types::ari::Refusal;
 use serde::Serialize;
 
 use crate::limits::ARI_ERRORS_LISTED_MAX;
-use crate::table::table;
+use crate::terminal::table;
 
 #[derive(Debug, Default, Serialize)]
 pub struct Faults {

@@ -20,21 +20,14 @@ pub struct Input {
     /// NDJSON, CSV or a JSON list, plain or compressed with gzip or zstd; `-` for standard input
     file: PathBuf,
     /// The file's format [default: by its first character; if it is compressed, by its name]
-    #[arg(long)]
-    format: Option<Form>,
+    #[arg(long, value_parser = ["ndjson", "csv", "json"])]
+    format: Option<String>,
     /// The currency of the prices, for CSV with `price` but without a column `currency`
     #[arg(long, value_name = "CODE", value_parser = currency)]
     currency: Option<Currency>,
     /// How to read dates such as 01/04/2027: dmy or mdy
     #[arg(long, value_name = "ORDER", value_parser = date_order)]
     dates: Option<DateOrder>,
-}
-
-#[derive(Debug, Clone, Copy, clap::ValueEnum)]
-enum Form {
-    Ndjson,
-    Csv,
-    Json,
 }
 
 fn currency(code: &str) -> Result<Currency, &'static str> {
@@ -80,23 +73,19 @@ impl Input {
             [0x28, 0xB5, 0x2F, 0xFD, ..] | [0x50..=0x5F, 0x2A, 0x4D, 0x18, ..] => Encoding::Zstd,
             _ => Encoding::Identity,
         };
-        let found = if matches!(encoding, Encoding::Identity) {
-            match start.iter().find(|byte| byte.is_ascii_graphic()) {
-                Some(b'{') | None => Form::Ndjson,
-                Some(b'[') => Form::Json,
-                Some(_) => Form::Csv,
-            }
-        } else {
-            match self.file.with_extension("").extension().and_then(|it| it.to_str()) {
-                Some("csv" | "tsv") => Form::Csv,
-                Some("json") => Form::Json,
-                _ => Form::Ndjson,
-            }
+        let first = start.iter().find(|byte| byte.is_ascii_graphic());
+        let unpacked = self.file.with_extension("");
+        let name = match (self.format.as_deref(), encoding, first) {
+            (Some(name), ..) => name,
+            (None, Encoding::Identity, Some(b'{') | None) => "ndjson",
+            (None, Encoding::Identity, Some(b'[')) => "json",
+            (None, Encoding::Identity, Some(_)) => "csv",
+            (None, ..) => unpacked.extension().and_then(|it| it.to_str()).unwrap_or_default(),
         };
-        let format = match self.format.unwrap_or(found) {
-            Form::Ndjson => Format::Ndjson,
-            Form::Csv => Format::Csv,
-            Form::Json => Format::JsonArray,
+        let format = match name {
+            "csv" | "tsv" => Format::Csv,
+            "json" => Format::JsonArray,
+            _ => Format::Ndjson,
         };
         let (currency, dates, numbering) = (self.currency, self.dates, Numbering::ByCaller);
         Options { format, encoding, currency, dates, numbering, ..Options::default() }

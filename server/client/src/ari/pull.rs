@@ -11,8 +11,9 @@ use anyhow::Context;
 use holdfast_engine::Night;
 use indicatif::ProgressBar;
 
-use super::remote::{Remote, fresh};
-use crate::client::{Client, Request};
+use super::remote::Remote;
+use crate::terminal::ticking_bar;
+use crate::{Client, Request};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -68,10 +69,12 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
 pub async fn export(remote: &Remote, query: &[(&str, Option<String>)]) -> anyhow::Result<File> {
     let given = query.iter().filter_map(|(name, value)| Some((name, value.as_ref()?)));
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(given).finish();
-    let (client, mut patience) = (remote.client()?, remote.patience());
-    let progress = super::progress("{spinner} fetched {bytes}")?;
+    let (client, mut patience) = (remote.server.client()?, remote.patience());
+    let progress = ticking_bar("{spinner} fetched {bytes}", 0);
     loop {
-        match download(&client, fresh(format!("/v1/ari?{query}")), &progress).await {
+        match download(&client, Request::get_linearizable(format!("/v1/ari?{query}")), &progress)
+            .await
+        {
             Ok(file) => return Ok(file),
             Err(error) => patience.after(error.downcast()?).await?,
         }

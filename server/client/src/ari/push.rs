@@ -16,9 +16,10 @@ use self::ledger::Ledger;
 use self::numbered::Numbering;
 use self::session::Session;
 use super::input::Input;
-use super::remote::{Patience, Remote, fresh};
-use crate::client::Client;
+use super::remote::{Patience, Remote};
 use crate::limits::PUSH_AHEAD_LINES_MAX;
+use crate::terminal::ticking_bar;
+use crate::{Client, Request};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -39,7 +40,7 @@ pub struct Args {
 }
 
 pub async fn run(args: Args) -> anyhow::Result<bool> {
-    let (client, mut patience) = (args.remote.client()?, args.remote.patience());
+    let (client, mut patience) = (args.remote.server.client()?, args.remote.patience());
     let source: String = form_urlencoded::byte_serialize(args.source.as_bytes()).collect();
     let last_seq = last_seq(&client, &source, &mut patience).await?;
     let after_seq = args.after_seq.unwrap_or(last_seq);
@@ -52,7 +53,7 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
         args.input.read(|parsed| Ok(read.blocking_send(numbering.line(parsed))?))
     });
     let mut ledger = Ledger::new(last_seq, after_seq);
-    let progress = super::progress("{spinner} {human_pos} lines answered in {elapsed} {msg}")?;
+    let progress = ticking_bar("{spinner} {human_pos} lines answered in {elapsed} {msg}", 0);
     let session = Session { client, source, patience, progress };
     let sent = session.send_all(lines, &mut ledger).await;
     // After a failure, the thread may be waiting for input that never comes.
@@ -69,7 +70,7 @@ async fn last_seq(client: &Client, source: &str, patience: &mut Patience) -> any
     struct Source {
         last_seq: u64,
     }
-    let request = fresh(format!("/v1/ari/sources/{source}"));
+    let request = Request::get_linearizable(format!("/v1/ari/sources/{source}"));
     loop {
         match client.send(&request).await.and_then(|reply| reply.ok()) {
             Ok(Source { last_seq }) => {

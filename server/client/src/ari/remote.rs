@@ -2,35 +2,25 @@
 
 use std::time::{Duration, Instant};
 
-use crate::clock;
 use anyhow::bail;
-use http::HeaderName;
 
-use crate::client::{Client, Error, Request, backoff};
+use crate::client::backoff;
 use crate::server::Server;
+use crate::{Error, clock};
 
 #[derive(Debug, clap::Args)]
 pub struct Remote {
     #[command(flatten)]
-    server: Server,
+    pub server: Server,
     /// Give up after failing for this many seconds
     #[arg(long, value_name = "N", default_value_t = 120)]
     patience_s: u64,
 }
 
 impl Remote {
-    pub fn client(&self) -> anyhow::Result<Client> {
-        self.server.client()
-    }
-
     pub fn patience(&self) -> Patience {
         Patience { most: Duration::from_secs(self.patience_s), failing: None, was_reached: false }
     }
-}
-
-/// A read that sees everything that any node has acknowledged.
-pub fn fresh(path: String) -> Request {
-    Request::get(path).header(HeaderName::from_static("engine-read"), "linearizable")
 }
 
 /// Decides whether to try again.

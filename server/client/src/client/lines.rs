@@ -76,10 +76,7 @@ impl Download {
     /// success.
     pub async fn next_line(&mut self) -> Result<Option<Bytes>, Error> {
         let wait = self.client.limits.request;
-        match tokio::time::timeout(wait, self.read_line()).await {
-            Ok(line) => line,
-            Err(_) => Err(Error::Timeout(wait)),
-        }
+        tokio::time::timeout(wait, self.read_line()).await.map_err(|_| Error::Timeout(wait))?
     }
 
     /// The next bytes as they are, whether or not they end a line.
@@ -122,7 +119,10 @@ impl Download {
         match &mut self.body {
             Source::Opening(task) => {
                 let opened = task.await.map_err(|error| Error::Broken(error.to_string()))??;
-                self.body = self.accepted(opened).await?;
+                if !opened.status().is_success() {
+                    return Err(self.client.read_whole(opened).await?.refusal());
+                }
+                self.body = Source::Reading(opened);
             }
             Source::Reading(response) => match response.chunk().await {
                 Ok(Some(chunk)) => self.buffer.extend_from_slice(&chunk),
@@ -132,13 +132,6 @@ impl Download {
             Source::Ended => return Ok(false),
         }
         Ok(true)
-    }
-
-    async fn accepted(&self, response: Response) -> Result<Source, Error> {
-        if response.status().is_success() {
-            return Ok(Source::Reading(response));
-        }
-        Err(self.client.read_whole(response).await?.refusal())
     }
 
     fn line_in_buffer(&mut self) -> Option<Bytes> {

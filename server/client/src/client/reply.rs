@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 use http::HeaderMap;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::Error;
-use super::request::text;
 
 /// A complete reply with any status.
 #[derive(Clone, Debug)]
@@ -38,6 +38,15 @@ impl Reply {
         if self.is_success() { self.json() } else { Err(self.refusal()) }
     }
 
+    /// The lines of an NDJSON body, or the refusal as an error.
+    pub fn ok_lines<'a, T: Deserialize<'a>>(&'a self) -> Result<Vec<T>, Error> {
+        if !self.is_success() {
+            return Err(self.refusal());
+        }
+        let lines = serde_json::Deserializer::from_slice(&self.body).into_iter::<T>();
+        lines.map(|line| line.map_err(|error| Error::Json(error.to_string()))).collect()
+    }
+
     /// One string field of a JSON object body.
     pub fn field(&self, name: &str) -> Option<String> {
         let body: Value = self.json().ok()?;
@@ -58,7 +67,7 @@ impl Reply {
 
     /// One header as text.
     pub fn header(&self, name: &str) -> Option<&str> {
-        text(&self.headers, name)
+        self.headers.get(name)?.to_str().ok()
     }
 
     /// `Retry-After` in seconds (the API never sends a date).

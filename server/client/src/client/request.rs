@@ -1,11 +1,11 @@
 //! A request: method, path with query, headers, body. It holds no connection and no credentials.
 
 use bytes::Bytes;
+use http::Method;
 use http::header::{CONTENT_TYPE, HeaderName, IF_MATCH};
-use http::{HeaderMap, Method};
-use serde_json::Value;
+use serde::Serialize;
 
-use super::{Client, IDEMPOTENCY_KEY};
+use super::{Client, Error, IDEMPOTENCY_KEY, Reply};
 
 /// A request that can be sent repeatedly with the same bytes.
 #[derive(Clone, Debug)]
@@ -25,6 +25,11 @@ impl Request {
 
     pub fn get(path: impl Into<String>) -> Self {
         Self::new(Method::GET, path)
+    }
+
+    /// A read that sees everything that any node has acknowledged.
+    pub fn get_linearizable(path: impl Into<String>) -> Self {
+        Self::get(path).header(HeaderName::from_static("engine-read"), "linearizable")
     }
 
     pub fn post(path: impl Into<String>) -> Self {
@@ -53,8 +58,9 @@ impl Request {
         self
     }
 
-    pub fn json(self, body: &Value) -> Self {
-        self.bytes("application/json", body.to_string())
+    pub fn json(self, body: &impl Serialize) -> Self {
+        // Plain data always has a JSON form.
+        self.bytes("application/json", serde_json::to_vec(body).unwrap_or_default())
     }
 
     pub fn bytes(self, content_type: &str, body: impl Into<Bytes>) -> Self {
@@ -91,7 +97,7 @@ impl Request {
 
 /// Common requests, each repeated until there is a definite answer.
 impl Client {
-    pub async fn get(&self, path: impl Into<String>) -> Result<super::Reply, super::Error> {
+    pub async fn get(&self, path: impl Into<String>) -> Result<Reply, Error> {
         Ok(self.settle(&Request::get(path)).await?.reply)
     }
 
@@ -99,13 +105,8 @@ impl Client {
         &self,
         path: impl Into<String>,
         key: impl Into<String>,
-        body: &Value,
-    ) -> Result<super::Reply, super::Error> {
+        body: &impl Serialize,
+    ) -> Result<Reply, Error> {
         Ok(self.settle(&Request::post(path).key(key).json(body)).await?.reply)
     }
-}
-
-/// A header as text, if it exists and is text.
-pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
-    headers.get(name).and_then(|value| value.to_str().ok())
 }

@@ -6,9 +6,8 @@
 
 use std::time::Duration;
 
-use crate::clock;
-
 use super::{Client, Error, Reply, Request, Settled};
+use crate::clock;
 
 const BACKOFF_FIRST: Duration = Duration::from_millis(20);
 const BACKOFF_MAX: Duration = Duration::from_secs(1);

@@ -7,8 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{post, send};
-use crate::ari::remote::fresh;
-use crate::client::{Client, Request};
+use crate::{Client, Reply, Request};
 
 const PROPERTY_TYPE: &str = "test";
 const NAME: &str = "Holdfast probe (test hotel)";
@@ -54,7 +53,7 @@ pub async fn create(client: &Client) -> anyhow::Result<String> {
             post(client, "/v1/hotels", &body).await?
         }
     };
-    let hotel: Hotel = send(client, fresh(format!("/v1/hotels/{id}"))).await?.json()?;
+    let hotel: Hotel = read(client, format!("/v1/hotels/{id}")).await?.json()?;
     let room_type = match hotel.room_types.first() {
         Some(room_type) => room_type.id.clone(),
         None => {
@@ -76,15 +75,19 @@ pub async fn create(client: &Client) -> anyhow::Result<String> {
 /// Creates the hotel and approves it. One that an admin has suspended stays so.
 pub async fn set_up(partner: &Client, admin: &Client) -> anyhow::Result<()> {
     let id = create(partner).await?;
-    let hotel: Hotel = send(partner, fresh(format!("/v1/hotels/{id}"))).await?.json()?;
+    let hotel: Hotel = read(partner, format!("/v1/hotels/{id}")).await?.json()?;
     if hotel.status == "pending" {
         post(admin, &format!("/v1/admin/hotels/{id}/approve"), &json!({})).await?;
     }
     Ok(())
 }
 
+async fn read(client: &Client, path: String) -> anyhow::Result<Reply> {
+    send(client, Request::get_linearizable(path)).await
+}
+
 async fn find(client: &Client) -> anyhow::Result<Option<String>> {
-    let reply = send(client, fresh("/v1/hotels?limit=200".into())).await?;
+    let reply = read(client, "/v1/hotels?limit=200".into()).await?;
     let is_ours = |it: &&Value| it["property_type"] == PROPERTY_TYPE && it["name"]["en"] == NAME;
     let page: Page = reply.json()?;
     let id = page.items.iter().find(is_ours).and_then(|hotel| hotel["id"].as_str());
@@ -117,7 +120,7 @@ impl Stay {
     pub async fn prepare(client: &Client) -> anyhow::Result<Self> {
         const CREATE: &str = "this organisation has no test hotel; run `holdfast probe --create`";
         let id = find(client).await?.context(CREATE)?;
-        let reply = send(client, fresh(format!("/v1/hotels/{id}"))).await?;
+        let reply = read(client, format!("/v1/hotels/{id}")).await?;
         let hotel: Hotel = reply.json()?;
         let (room_type, rate_plan) = hotel.offering().context(CREATE)?;
         ensure!(
@@ -128,8 +131,8 @@ impl Stay {
         let now = jiff::fmt::rfc2822::parse(reply.header("date").context("a reply has no date")?)?;
         let check_in = now.date().checked_add(DAYS_AHEAD.days())?;
         let stay = Self { hotel, room_type, rate_plan, check_in, check_out: check_in.tomorrow()? };
-        let cells = fresh(format!("/v1/hotels/{id}/inventory?from={check_in}&to={check_in}"));
-        let cells: Page = send(client, cells).await?.json()?;
+        let path = format!("/v1/hotels/{id}/inventory?from={check_in}&to={check_in}");
+        let cells: Page = read(client, path).await?.json()?;
         if !cells.items.iter().any(|cell| cell["allotment"] == ROOMS) {
             stay.stock(client).await?;
         }
@@ -153,11 +156,11 @@ impl Stay {
     /// Fails unless the search offers this stay.
     pub async fn search(&self, client: &Client) -> anyhow::Result<()> {
         let Self { hotel: Hotel { id, lat, lon, .. }, check_in, check_out, .. } = self;
-        let request = fresh(format!(
+        let path = format!(
             "/v1/search?near={lat},{lon}&radius_km=1&property_type={PROPERTY_TYPE}\
              &check_in={check_in}&check_out={check_out}&adults=2&limit=100"
-        ));
-        let found: Page = send(client, request).await?.json()?;
+        );
+        let found: Page = read(client, path).await?.json()?;
         let is_found = found.items.iter().any(|item| item["hotel"]["id"] == *id);
         ensure!(is_found, "{id} is not offered on {check_in}; `/v1/hotels/{id}/explain` says why");
         Ok(())

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::Expected;
 use super::values::Key;
 use crate::ari::faults::Faults;
-use crate::table::table;
+use crate::terminal::table;
 
 #[derive(Debug, Default, Serialize)]
 pub struct Report {
@@ -50,13 +50,12 @@ impl Report {
         }
         self.different += 1;
         if self.differences.len() < self.limit {
-            let (key, file, server) = (key.clone(), file.clone(), server.clone());
             self.differences.push(Difference {
                 line: *line,
-                key,
+                key: key.clone(),
                 night: night.to_string(),
-                file,
-                server,
+                file: file.clone(),
+                server: server.clone(),
             });
         }
     }

@@ -15,8 +15,8 @@ use tokio::time::timeout;
 use super::ledger::Ledger;
 use super::numbered::Read;
 use crate::ari::remote::Patience;
-use crate::client::{Client, Download, Error, Request, Upload};
 use crate::limits::{PUSH_AHEAD_LINES_MAX, PUSH_IDLE_MAX};
+use crate::{Client, Download, Error, Request, Upload};
 
 /// Beginnings of the codes with which a stream may end although another one would succeed.
 const PASSING: [&str; 5] =

@@ -1,45 +1,20 @@
-//! Which amenities a hotel or room has, and their names.
+//! Which amenities a hotel or room has.
 //!
-//! It owns the labels (`assets/demo/amenities.csv`) and the probabilities. The words come from the
-//! API's vocabulary. **Invariant**: every amenity has a Thai and an English label; lists are in the
-//! vocabulary's order.
+//! The words come from the API's vocabulary. **Invariant**: lists are in the vocabulary's order.
 
-use std::sync::LazyLock;
+use holdfast_api_types::words::AMENITIES;
 
-use holdfast_api_types::gazetteer::rows::rows;
-
-use super::rng::Dice;
-use super::rooms::House;
+use super::rng::Rng;
+use super::rooms::Profile;
 use super::spots::Setting;
 
-const LABELS: &str = include_str!("../assets/demo/amenities.csv");
-
-/// An amenity with its labels.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Amenity {
-    pub id: &'static str,
-    pub en: &'static str,
-    pub th: &'static str,
-}
-
-/// The vocabulary, in its order.
-pub fn all() -> &'static [Amenity] {
-    static ALL: LazyLock<Vec<Amenity>> =
-        LazyLock::new(|| rows(LABELS).map(|[id, en, th]| Amenity { id, en, th }).collect());
-    &ALL
-}
-
 /// A hotel's amenities; each has its own probability in per cent.
-pub(super) fn of_house(house: House, dice: &mut Dice) -> Vec<&'static str> {
-    all()
-        .iter()
-        .map(|amenity| amenity.id)
-        .filter(|word| dice.percent(chance(word, house)))
-        .collect()
+pub(super) fn of_hotel(profile: Profile, rng: &mut Rng) -> Vec<&'static str> {
+    AMENITIES.into_iter().filter(|word| rng.percent(chance(word, profile))).collect()
 }
 
-fn chance(word: &str, house: House) -> u32 {
-    let House { property_type, stars, setting } = house;
+fn chance(word: &str, profile: Profile) -> u32 {
+    let Profile { property_type, stars, setting } = profile;
     let seaside = setting.is_seaside();
     let simple = matches!(property_type, "hostel" | "guesthouse" | "homestay" | "bungalow");
     // Probabilities by stars, from none to five.
@@ -47,13 +22,8 @@ fn chance(word: &str, house: House) -> u32 {
     match word {
         "wifi" => 100,
         "air_conditioning" => by_stars([75, 85, 95, 100, 100, 100]),
-        "parking" => {
-            if setting == Setting::City {
-                70
-            } else {
-                90
-            }
-        }
+        "parking" if setting == Setting::City => 70,
+        "parking" => 90,
         "pool" if simple => 15,
         "pool" => by_stars([5, 10, 30, 70, 95, 100]),
         "gym" if simple => 0,
@@ -70,13 +40,8 @@ fn chance(word: &str, house: House) -> u32 {
         "water_sports" if seaside => by_stars([5, 5, 10, 20, 40, 65]),
         "family_rooms" => by_stars([20, 25, 40, 60, 75, 85]),
         "kids_club" if seaside || property_type == "resort" => by_stars([0, 0, 0, 5, 30, 65]),
-        "pet_friendly" => {
-            if simple || property_type == "villa" {
-                18
-            } else {
-                6
-            }
-        }
+        "pet_friendly" if simple || property_type == "villa" => 18,
+        "pet_friendly" => 6,
         "wheelchair_access" => by_stars([3, 5, 10, 25, 55, 80]),
         "elevator" if matches!(property_type, "hotel" | "serviced_apartment") => {
             by_stars([5, 15, 40, 80, 98, 100])
@@ -112,9 +77,8 @@ fn chance(word: &str, house: House) -> u32 {
 /// A room's amenities: the standard ones of its family, and the extras of its type.
 pub(super) fn of_room(family: &str, extras: &str, view: &'static str) -> Vec<&'static str> {
     let has = |extra: &str| extras.split(' ').any(|word| word == extra);
-    all()
-        .iter()
-        .map(|amenity| amenity.id)
+    AMENITIES
+        .into_iter()
         .filter(|word| match *word {
             "wifi" | "non_smoking" => true,
             "air_conditioning" => !has("fan"),

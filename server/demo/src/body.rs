@@ -74,7 +74,7 @@ pub enum Penalty {
 }
 
 /// One line of `POST /v1/ari`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct AriLine<'a> {
     pub seq: u64,
     pub room_type: &'a str,

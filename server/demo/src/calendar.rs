@@ -20,7 +20,7 @@ const LONG_WEEKEND_DAYS: usize = 3;
 
 /// The kind of night, for its price.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mood {
+pub(super) enum NightKind {
     Weekday,
     /// Friday and Saturday.
     Weekend,
@@ -33,7 +33,7 @@ pub(super) enum Mood {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Day {
     pub date: Date,
-    pub mood: Mood,
+    pub night_kind: NightKind,
 }
 
 /// The nights on sale, and their season in each climate.
@@ -49,7 +49,10 @@ impl Calendar {
     pub fn new(today: Date, nights: u16) -> Self {
         let dates: Vec<Date> = today.series(1.day()).take(usize::from(nights)).collect();
         let off = days_off(&dates);
-        let days = dates.iter().map(|date| Day { date: *date, mood: mood(*date, &off) }).collect();
+        let days = dates
+            .iter()
+            .map(|date| Day { date: *date, night_kind: night_kind(*date, &off) })
+            .collect();
         let seasons = Climate::ALL
             .iter()
             .map(|(climate, _)| dates.iter().map(|date| season(*climate, *date)).collect())
@@ -91,18 +94,18 @@ fn days_off(dates: &[Date]) -> HashSet<Date> {
     off
 }
 
-fn mood(date: Date, off: &HashSet<Date>) -> Mood {
+fn night_kind(date: Date, off: &HashSet<Date>) -> NightKind {
     match (date.month(), date.day()) {
-        (12, 29..=31) | (1, 1..=2) => return Mood::NewYear,
-        (4, 12..=15) => return Mood::Songkran,
+        (12, 29..=31) | (1, 1..=2) => return NightKind::NewYear,
+        (4, 12..=15) => return NightKind::Songkran,
         _ => {}
     }
     // A night counts as a holiday night if the next day is free.
     let free_tomorrow = date.tomorrow().is_ok_and(|tomorrow| off.contains(&tomorrow));
     match date.weekday() {
-        _ if free_tomorrow => Mood::LongWeekend,
-        Weekday::Friday | Weekday::Saturday => Mood::Weekend,
-        _ => Mood::Weekday,
+        _ if free_tomorrow => NightKind::LongWeekend,
+        Weekday::Friday | Weekday::Saturday => NightKind::Weekend,
+        _ => NightKind::Weekday,
     }
 }
 
@@ -190,32 +193,32 @@ mod tests {
 
     use super::*;
 
-    fn mood_on(month: i8, day: i8) -> Mood {
+    fn kind_on(month: i8, day: i8) -> NightKind {
         let calendar = Calendar::new(date(2026, 11, 22), 365);
         let year = if (month, day) < (11, 22) { 2027 } else { 2026 };
-        calendar.days.iter().find(|d| d.date == date(year, month, day)).unwrap().mood
+        calendar.days.iter().find(|d| d.date == date(year, month, day)).unwrap().night_kind
     }
 
     #[test]
     fn the_kind_of_a_night_depends_on_the_next_day() {
         let cases = [
-            ((11, 24), Mood::Weekday),
-            ((11, 27), Mood::Weekend),
-            ((11, 28), Mood::Weekend),
-            ((11, 29), Mood::Weekday),
+            ((11, 24), NightKind::Weekday),
+            ((11, 27), NightKind::Weekend),
+            ((11, 28), NightKind::Weekend),
+            ((11, 29), NightKind::Weekday),
             // 5 December 2026 is a Saturday, so the Monday is a substitute holiday.
-            ((12, 4), Mood::LongWeekend),
-            ((12, 6), Mood::LongWeekend),
-            ((12, 7), Mood::Weekday),
-            ((12, 31), Mood::NewYear),
-            ((1, 2), Mood::NewYear),
-            ((4, 13), Mood::Songkran),
-            ((7, 16), Mood::LongWeekend),
-            ((7, 19), Mood::LongWeekend),
-            ((7, 20), Mood::Weekday),
+            ((12, 4), NightKind::LongWeekend),
+            ((12, 6), NightKind::LongWeekend),
+            ((12, 7), NightKind::Weekday),
+            ((12, 31), NightKind::NewYear),
+            ((1, 2), NightKind::NewYear),
+            ((4, 13), NightKind::Songkran),
+            ((7, 16), NightKind::LongWeekend),
+            ((7, 19), NightKind::LongWeekend),
+            ((7, 20), NightKind::Weekday),
         ];
         for ((month, day), expected) in cases {
-            assert_eq!(mood_on(month, day), expected, "{month}-{day}");
+            assert_eq!(kind_on(month, day), expected, "{month}-{day}");
         }
     }
 
@@ -236,7 +239,7 @@ mod tests {
         let calendar = Calendar::new(date(2044, 1, 1), 400);
         assert_eq!(calendar.days.len(), 400);
         let on = |month, day| calendar.days.iter().find(|d| d.date == date(2044, month, day));
-        assert_eq!(on(4, 13).unwrap().mood, Mood::Songkran);
-        assert_eq!(on(12, 31).unwrap().mood, Mood::NewYear);
+        assert_eq!(on(4, 13).unwrap().night_kind, NightKind::Songkran);
+        assert_eq!(on(12, 31).unwrap().night_kind, NightKind::NewYear);
     }
 }

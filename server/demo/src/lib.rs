@@ -8,7 +8,6 @@
 mod amenities;
 pub mod body;
 mod calendar;
-mod kept;
 pub mod load;
 mod names;
 mod prices;
@@ -16,23 +15,24 @@ mod progress;
 pub mod replay;
 mod rng;
 mod rooms;
+mod settings;
 pub mod showcase;
 mod spots;
 mod texts;
 
 use jiff::civil::Date;
 
-pub use self::amenities::{Amenity, all as all_amenities};
 use self::body::{AriLine, HotelBody, Text};
 use self::calendar::Calendar;
 use self::names::Namer;
 pub use self::prices::{PRICE_MAX, PRICE_MIN};
 use self::prices::{Pricing, Range, pack};
-use self::rng::Dice;
-use self::rooms::{Catalogue, House};
+use self::rng::Rng;
+use self::rooms::Profile;
 pub use self::rooms::{Plan, Room};
+pub use self::settings::Settings;
 use self::spots::{Climate, Setting, Spot};
-use self::texts::{Facts, Writer};
+use self::texts::Facts;
 
 /// How many hotels a demo may have.
 pub const HOTELS_MIN: usize = 10;
@@ -40,16 +40,6 @@ pub const HOTELS_MAX: usize = 50_000;
 pub const HOTELS_DEFAULT: usize = 2_000;
 /// Nights with a price, from today on.
 pub const NIGHTS_DEFAULT: u16 = 365;
-
-/// The settings that determine a demo.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Settings {
-    pub seed: u64,
-    pub hotels: usize,
-    /// The first night for sale.
-    pub today: Date,
-    pub nights: u16,
-}
 
 /// The market: everything decided for all hotels together. [`Demo::hotel`] generates one hotel at a
 /// time.
@@ -59,8 +49,6 @@ pub struct Demo {
     calendar: Calendar,
     spots: Vec<Spot>,
     sites: Vec<Site>,
-    catalogue: Catalogue,
-    writer: Writer,
 }
 
 /// The location of one hotel.
@@ -101,32 +89,25 @@ impl Demo {
         let settings = Settings { hotels, ..settings };
         let spots = spots::spots();
         let counts = spots::share_out(&spots, hotels);
-        let mut dice = Dice::part(settings.seed, 0);
+        let mut rng = Rng::part(settings.seed, 0);
         let mut points = Vec::with_capacity(hotels);
         for (at, (spot, count)) in spots.iter().zip(counts).enumerate() {
-            points.extend(spots::scatter(spot, count, &mut dice).into_iter().map(|p| (at, p)));
+            points.extend(spots::scatter(spot, count, &mut rng).into_iter().map(|p| (at, p)));
         }
         // Shuffled, so that all regions fill up evenly while loading.
-        dice.shuffle(&mut points);
+        rng.shuffle(&mut points);
         let mut namer = Namer::new();
         let sites = points
             .into_iter()
             .map(|(at, (lat, lon))| {
                 let spot = &spots[at];
-                let property_type = property_type(spot.setting, &mut dice);
-                let stars = stars(property_type, spot.level, &mut dice);
-                let name = namer.name(property_type, spot, &mut dice);
+                let property_type = property_type(spot.setting, &mut rng);
+                let stars = stars(property_type, spot.level, &mut rng);
+                let name = namer.name(property_type, spot, &mut rng);
                 Site { spot: at, lat, lon, property_type, stars, name }
             })
             .collect();
-        Self {
-            settings,
-            calendar: Calendar::new(settings.today, settings.nights),
-            spots,
-            sites,
-            catalogue: Catalogue::new(),
-            writer: Writer::new(),
-        }
+        Self { settings, calendar: Calendar::new(settings.today, settings.nights), spots, sites }
     }
 
     #[must_use]
@@ -154,22 +135,22 @@ impl Demo {
     #[must_use]
     pub fn hotel(&self, at: usize) -> Option<Hotel<'_>> {
         let site = self.sites.get(at)?;
-        self.hotel_on(site, None, Dice::part(self.settings.seed, 1 + at as u64))
+        self.hotel_on(site, None, Rng::part(self.settings.seed, 1 + at as u64))
     }
 
     /// A hotel with these `rooms`, or with drawn ones.
-    fn hotel_on(&self, site: &Site, rooms: Option<Vec<Room>>, mut dice: Dice) -> Option<Hotel<'_>> {
+    fn hotel_on(&self, site: &Site, rooms: Option<Vec<Room>>, mut rng: Rng) -> Option<Hotel<'_>> {
         let spot = self.spots.get(site.spot)?;
-        let house =
-            House { property_type: site.property_type, stars: site.stars, setting: spot.setting };
-        let rooms = rooms.unwrap_or_else(|| self.catalogue.rooms(house, &mut dice));
-        let amenities = amenities::of_house(house, &mut dice);
+        let profile =
+            Profile { property_type: site.property_type, stars: site.stars, setting: spot.setting };
+        let rooms = rooms.unwrap_or_else(|| rooms::draw(profile, &mut rng));
+        let amenities = amenities::of_hotel(profile, &mut rng);
         let count = rooms.iter().map(|room| u32::from(room.allotment)).sum();
-        let facts = Facts { name: &site.name, spot, house, amenities: &amenities, rooms: count };
-        let description = self.writer.describe(&facts, &mut dice);
-        let pricing = Pricing::new(house, spot, &mut dice);
-        let closed = self.monsoon_closure(house, spot, &mut dice);
-        let (check_in_time, check_out_time) = times(house, &mut dice);
+        let facts = Facts { name: &site.name, spot, profile, amenities: &amenities, rooms: count };
+        let description = facts.describe(&mut rng);
+        let pricing = Pricing::new(profile, spot, &mut rng);
+        let closed = self.monsoon_closure(profile, spot, &mut rng);
+        let (check_in_time, check_out_time) = times(profile, &mut rng);
         let body = HotelBody {
             name: site.name.clone(),
             description,
@@ -187,14 +168,19 @@ impl Demo {
     }
 
     /// Some small hotels by the sea close during the wettest weeks.
-    fn monsoon_closure(&self, house: House, spot: &Spot, dice: &mut Dice) -> Option<(Date, Date)> {
+    fn monsoon_closure(
+        &self,
+        profile: Profile,
+        spot: &Spot,
+        rng: &mut Rng,
+    ) -> Option<(Date, Date)> {
         let (chance, first, last) = match (spot.climate, spot.setting) {
             (Climate::Andaman, Setting::Island) => (25, (6, 1), (9, 30)),
             (Climate::Andaman, Setting::Beach) => (6, (9, 1), (10, 15)),
             (Climate::Gulf, Setting::Island) => (6, (11, 1), (11, 30)),
             _ => return None,
         };
-        if house.stars > 3 || !dice.percent(chance) {
+        if profile.stars > 3 || !rng.percent(chance) {
             return None;
         }
         let within = |day: &&calendar::Day| {
@@ -258,22 +244,10 @@ impl Hotel<'_> {
 }
 
 fn line(room_type: &str, from: Date, to: Date) -> AriLine<'_> {
-    AriLine {
-        seq: 0,
-        room_type,
-        rate_plan: None,
-        from: from.to_string(),
-        to: to.to_string(),
-        days: None,
-        allotment: None,
-        price: None,
-        min_stay_arrival: None,
-        closed_to_arrival: None,
-        closed: None,
-    }
+    AriLine { room_type, from: from.to_string(), to: to.to_string(), ..AriLine::default() }
 }
 
-fn property_type(setting: Setting, dice: &mut Dice) -> &'static str {
+fn property_type(setting: Setting, rng: &mut Rng) -> &'static str {
     let mix: &[(&str, u32)] = match setting {
         Setting::City => &[
             ("hotel", 48),
@@ -329,10 +303,10 @@ fn property_type(setting: Setting, dice: &mut Dice) -> &'static str {
             ("villa", 6),
         ],
     };
-    mix[dice.weighted(mix.iter().map(|(_, share)| *share))].0
+    mix[rng.weighted(mix.iter().map(|(_, share)| *share))].0
 }
 
-fn stars(property_type: &str, level: i64, dice: &mut Dice) -> u8 {
+fn stars(property_type: &str, level: i64, rng: &mut Rng) -> u8 {
     let shares: [u32; 6] = match property_type {
         "hotel" => [0, 6, 22, 42, 23, 7],
         "resort" => [0, 2, 16, 42, 30, 10],
@@ -345,20 +319,20 @@ fn stars(property_type: &str, level: i64, dice: &mut Dice) -> u8 {
         "lodge" => [0, 10, 35, 40, 15, 0],
         _ => [70, 15, 15, 0, 0, 0],
     };
-    let drawn = dice.weighted(shares.into_iter());
+    let drawn = rng.weighted(shares.into_iter());
     // Expensive places have better hotels, cheap ones simpler ones.
     let shifted = match level {
-        120.. if drawn < 5 && drawn > 2 && dice.percent(25) => drawn + 1,
-        ..=70 if drawn > 3 && dice.percent(60) => drawn - 1,
+        120.. if drawn < 5 && drawn > 2 && rng.percent(25) => drawn + 1,
+        ..=70 if drawn > 3 && rng.percent(60) => drawn - 1,
         _ => drawn,
     };
     u8::try_from(shifted).unwrap_or(3)
 }
 
-fn times(house: House, dice: &mut Dice) -> (&'static str, &'static str) {
-    let arrival = if house.stars >= 4 { &["15:00", "14:00"] } else { &["14:00", "13:00"] };
-    let departure = if house.stars >= 4 { &["12:00", "11:00"] } else { &["12:00", "11:30"] };
-    (*dice.pick(arrival), *dice.pick(departure))
+fn times(profile: Profile, rng: &mut Rng) -> (&'static str, &'static str) {
+    let arrival = if profile.stars >= 4 { &["15:00", "14:00"] } else { &["14:00", "13:00"] };
+    let departure = if profile.stars >= 4 { &["12:00", "11:00"] } else { &["12:00", "11:30"] };
+    (*rng.pick(arrival), *rng.pick(departure))
 }
 
 #[cfg(test)]

@@ -11,14 +11,14 @@ mod showcase;
 
 use std::sync::Arc;
 
-use bytes::{BufMut, Bytes, BytesMut};
-use holdfast_client::client::{self, Client, Request};
+use anyhow::{Context, bail, ensure};
+use holdfast_api_types::json::push_line;
+use holdfast_client::{Client, Reply, Request};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-pub use self::showcase::{Cast, load_showcase};
-use super::body::AriLine;
+pub use self::showcase::load_showcase;
 use super::progress::Progress;
 use super::{Demo, Hotel, RoomIds};
 
@@ -28,12 +28,20 @@ pub const LANES: usize = 8;
 /// Sequence numbers reserved for one hotel's lines.
 pub const SEQS_PER_HOTEL: u64 = 1 << 14;
 
-/// The clients that load: partners own the hotels of the lanes in turn, and the admin approves
-/// them.
+const TASK_STOPPED: &str = "a loading task stopped unexpectedly";
+
+/// Who sends the requests.
 #[derive(Clone, Debug)]
-pub struct Doors {
+pub struct Clients {
+    /// They own the hotels of the lanes in turn.
     pub partners: Vec<Client>,
     pub admin: Client,
+    /// Owns the resort of the showcase.
+    pub owner: Client,
+    /// Owns the hotel that waits for approval.
+    pub applicant: Client,
+    /// They share the bookings of the showcase.
+    pub guests: Vec<Client>,
 }
 
 /// The result of a run.
@@ -47,84 +55,42 @@ pub struct Loaded {
     pub lines: u64,
 }
 
-/// Why loading stopped. A restart continues where it stopped.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("{what}: {source}")]
-    Door { what: String, source: client::Error },
-    #[error("{what}: the reply contains no id")]
-    NoId { what: String },
-    #[error("line {seq} of {hotel} was rejected: {code} {detail}")]
-    Line { hotel: String, seq: u64, code: String, detail: String },
-    #[error("some lines of {hotel} got no answer")]
-    Unanswered { hotel: String },
-    #[error("there is no partner to load hotels for")]
-    NoPartner,
-    #[error("a loading task stopped unexpectedly: {0}")]
-    Task(#[from] tokio::task::JoinError),
-}
-
-/// Loads the missing part of `demo`. `quiet` hides the progress.
-pub async fn load(demo: Arc<Demo>, doors: &Doors, quiet: bool) -> Result<Loaded, Error> {
-    let lanes = lanes(&demo, doors).await?;
+/// Loads the missing part of `demo`. `quiet` hides the progress. After an error, another run
+/// continues where this one has stopped.
+pub async fn load(demo: Arc<Demo>, clients: &Clients, quiet: bool) -> anyhow::Result<Loaded> {
+    let lanes = lanes(&demo, clients).await?;
     let found = lanes.iter().map(|lane| lane.done).sum();
-    if found == demo.len() {
-        return Ok(Loaded { found, ..Loaded::default() });
-    }
-    let progress = Progress::start(demo.len(), found, quiet);
-    let mut running = JoinSet::new();
-    for lane in lanes {
-        running.spawn(lane.run(Arc::clone(&demo), progress.clone()));
-    }
     let mut loaded = Loaded { found, ..Loaded::default() };
+    let is_shown = !quiet && found < demo.len();
+    let progress = is_shown.then(|| Arc::new(Progress::start(demo.len(), found)));
+    let mut running = JoinSet::new();
+    for (number, lane) in lanes.into_iter().enumerate() {
+        running.spawn(lane.run(number, demo.clone(), clients.admin.clone(), progress.clone()));
+    }
     while let Some(lane) = running.join_next().await {
-        // The first failure drops the set, which stops the other lanes; a later run continues.
-        let lane = lane??;
+        // The first failure drops the set, which stops the other lanes.
+        let lane = lane.context(TASK_STOPPED)??;
         loaded.added += lane.added;
         loaded.lines += lane.lines;
     }
-    progress.finish();
     Ok(loaded)
 }
 
-/// Whether all hotels of `demo` are loaded.
-pub async fn is_complete(demo: &Demo, doors: &Doors) -> Result<bool, Error> {
-    let done: usize = lanes(demo, doors).await?.iter().map(|lane| lane.done).sum();
-    Ok(done == demo.len())
-}
-
 /// The lanes, each at the position that its source reports.
-async fn lanes(demo: &Demo, doors: &Doors) -> Result<Vec<Lane>, Error> {
+async fn lanes(demo: &Demo, clients: &Clients) -> anyhow::Result<Vec<Lane>> {
+    ensure!(!clients.partners.is_empty(), "there is no partner to load hotels for");
     let mut lanes = Vec::with_capacity(LANES);
-    for (number, partner) in (0..LANES).zip(doors.partners.iter().cycle()) {
-        let source = format!("demo-{number}");
-        let last_seq = position(partner, &source).await?;
+    for (number, partner) in (0..LANES).zip(clients.partners.iter().cycle()) {
+        let mut lane = Lane::open(partner, format!("demo-{number}")).await?;
         let hotels = (number..demo.len()).step_by(LANES).len();
-        let done = usize::try_from(last_seq / SEQS_PER_HOTEL).unwrap_or(hotels).min(hotels);
-        let (partner, admin) = (partner.clone(), doors.admin.clone());
-        lanes.push(Lane { number, partner, admin, source, last_seq, done });
+        lane.done = usize::try_from(lane.last_seq / SEQS_PER_HOTEL).unwrap_or(hotels).min(hotels);
+        lanes.push(lane);
     }
-    if lanes.is_empty() { Err(Error::NoPartner) } else { Ok(lanes) }
+    Ok(lanes)
 }
 
-/// The last line that the server has accepted from a source.
-async fn position(partner: &Client, source: &str) -> Result<u64, Error> {
-    #[derive(Deserialize)]
-    struct Source {
-        last_seq: u64,
-    }
-    let what = || format!("reading the position of source {source}");
-    match partner.get(format!("/v1/ari/sources/{source}")).await.map_err(door(what))? {
-        reply if reply.status == 404 => Ok(0),
-        reply => Ok(reply.ok::<Source>().map_err(door(what))?.last_seq),
-    }
-}
-
-#[derive(Debug)]
 struct Lane {
-    number: usize,
     partner: Client,
-    admin: Client,
     source: String,
     /// The last line that the server has accepted.
     last_seq: u64,
@@ -133,184 +99,157 @@ struct Lane {
 }
 
 impl Lane {
-    async fn run(mut self, demo: Arc<Demo>, progress: Progress) -> Result<Loaded, Error> {
+    async fn open(partner: &Client, source: String) -> anyhow::Result<Self> {
+        #[derive(Deserialize)]
+        struct Source {
+            last_seq: u64,
+        }
+        let reply = partner.get(format!("/v1/ari/sources/{source}")).await;
+        let found = reply.and_then(|reply| match reply.status {
+            404 => Ok(Source { last_seq: 0 }),
+            _ => reply.ok(),
+        });
+        let found = found.with_context(|| format!("reading the position of source {source}"))?;
+        Ok(Self { partner: partner.clone(), source, last_seq: found.last_seq, done: 0 })
+    }
+
+    async fn run(
+        mut self,
+        number: usize,
+        demo: Arc<Demo>,
+        admin: Client,
+        progress: Option<Arc<Progress>>,
+    ) -> anyhow::Result<Loaded> {
         let mut loaded = Loaded::default();
         loop {
-            let at = self.number + self.done * LANES;
+            let at = number + self.done * LANES;
             let Some(hotel) = demo.hotel(at) else { return Ok(loaded) };
-            let keys = Keys { seed: demo.settings().seed, at };
-            let (id, ids) = self.submit(&hotel, &keys).await?;
-            self.approve(&hotel, &id, &keys).await?;
-            loaded.lines += self.write_nights(&hotel, &ids, &keys).await?;
+            let hotel = NewHotel { hotel, seed: demo.settings().seed, at };
+            let (id, ids) = hotel.submit(&self.partner).await?;
+            hotel.approve(&admin, &id).await?;
+            loaded.lines += self.write_nights(&hotel, &ids).await?;
             loaded.added += 1;
             self.done += 1;
-            progress.one_more();
-        }
-    }
-
-    /// Creates the hotel with its room types and rate plans, and submits it; returns their ids.
-    async fn submit(
-        &self,
-        hotel: &Hotel<'_>,
-        keys: &Keys,
-    ) -> Result<(String, Vec<RoomIds>), Error> {
-        let name = &hotel.body.name.en;
-        let adding = |path: String, key: &str| Adding { hotel: name, path, key: keys.of(key) };
-        let id = self.create(adding("/v1/hotels".to_owned(), "hotel"), &hotel.body).await?;
-        let mut ids = Vec::with_capacity(hotel.rooms.len());
-        for (at, room) in hotel.rooms.iter().enumerate() {
-            let path = format!("/v1/hotels/{id}/room-types");
-            let step = adding(path, &format!("room-{at}"));
-            let room_type = self.create(step, &room.body).await?;
-            let mut rate_plans = Vec::with_capacity(room.plans.len());
-            for (plan_at, plan) in room.plans.iter().enumerate() {
-                let path = format!("/v1/room-types/{room_type}/rate-plans");
-                let step = adding(path, &format!("room-{at}-plan-{plan_at}"));
-                rate_plans.push(self.create(step, &plan.body).await?);
+            if let Some(progress) = &progress {
+                progress.count_hotel();
             }
-            ids.push(RoomIds { room_type, rate_plans });
         }
-        let submit = adding(format!("/v1/hotels/{id}/submit"), "submit");
-        submit.call(&self.partner, &Empty {}).await?;
-        Ok((id, ids))
-    }
-
-    async fn approve(&self, hotel: &Hotel<'_>, id: &str, keys: &Keys) -> Result<(), Error> {
-        let (path, key) = (format!("/v1/admin/hotels/{id}/approve"), keys.of("approve"));
-        let approve = Adding { hotel: &hotel.body.name.en, path, key };
-        approve.call(&self.admin, &Empty {}).await.map(drop)
-    }
-
-    async fn create<T: Serialize>(&self, adding: Adding<'_>, body: &T) -> Result<String, Error> {
-        let hotel = adding.hotel;
-        let reply = adding.call(&self.partner, body).await?;
-        let id = reply.get("id").and_then(Value::as_str).map(str::to_owned);
-        id.ok_or_else(|| Error::NoId { what: format!("adding {hotel}") })
     }
 
     /// Sends the lines that the server does not have yet; returns their number.
-    async fn write_nights(
-        &mut self,
-        hotel: &Hotel<'_>,
-        ids: &[RoomIds],
-        keys: &Keys,
-    ) -> Result<u64, Error> {
-        let name = &hotel.body.name.en;
-        let (body, sent, last) = self.lines(hotel, ids);
+    async fn write_nights(&mut self, new: &NewHotel<'_>, ids: &[RoomIds]) -> anyhow::Result<u64> {
+        let name = &new.hotel.body.name.en;
+        let before = self.done as u64 * SEQS_PER_HOTEL;
+        let mut lines: Vec<_> = new.hotel.ari(ids, before + 1).collect();
+        if let Some(line) = lines.last_mut() {
+            line.seq = before + SEQS_PER_HOTEL;
+        }
+        lines.retain(|line| line.seq > self.last_seq);
+        let mut body = Vec::new();
+        for line in &lines {
+            push_line(&mut body, line);
+        }
         let request = Request::post(format!("/v1/ari?source={}", self.source))
-            .key(keys.of(&format!("nights-{}", self.last_seq)))
+            .key(new.key(&format!("nights-{}", self.last_seq)))
             .bytes("application/x-ndjson", body);
         let what = || format!("writing the nights of {name}");
-        let settled = self.partner.settle(&request).await.map_err(door(what))?;
-        if !settled.reply.is_success() {
-            return Err(door(what)(settled.reply.refusal()));
-        }
-        // After a retry, the server reports lines it already has as stale.
-        let stale_is_well = settled.attempts > 1;
-        let answered = check_lines(&settled.reply.body, stale_is_well, name)?;
-        if answered < sent {
-            return Err(Error::Unanswered { hotel: name.clone() });
-        }
-        self.last_seq = last;
-        Ok(sent)
-    }
-
-    /// A body with all lines above `last_seq`, their number, and the last line's `seq`.
-    fn lines(&self, hotel: &Hotel<'_>, ids: &[RoomIds]) -> (Bytes, u64, u64) {
-        let before = self.done as u64 * SEQS_PER_HOTEL;
-        let last = before + SEQS_PER_HOTEL;
-        let mut body = BytesMut::new();
-        let mut sent = 0;
-        let mut push = |line: &AriLine<'_>| {
-            if line.seq <= self.last_seq {
-                return;
-            }
-            sent += 1;
-            // Cannot fail: the lines are plain structs, and the target is memory.
-            let _ = serde_json::to_writer((&mut body).writer(), line);
-            body.put_u8(b'\n');
-        };
-        let mut lines = hotel.ari(ids, before + 1).peekable();
-        while let Some(line) = lines.next() {
-            match lines.peek() {
-                Some(_) => push(&line),
-                None => push(&AriLine { seq: last, ..line }),
-            }
-        }
-        drop(lines);
-        (body.freeze(), sent, last)
+        let settled = self.partner.settle(&request).await.with_context(what)?;
+        let answered = count_accepted(&settled.reply, settled.attempts > 1, name)?;
+        ensure!(answered >= lines.len(), "some lines of {name} got no answer");
+        self.last_seq = before + SEQS_PER_HOTEL;
+        Ok(lines.len() as u64)
     }
 }
 
-/// Idempotency keys: the same for the same hotel of the same demo in every run.
-struct Keys {
+/// A hotel to add. Its idempotency keys are the same in every run of the same demo.
+struct NewHotel<'a> {
+    hotel: Hotel<'a>,
     seed: u64,
     at: usize,
 }
 
-impl Keys {
-    fn of(&self, what: &str) -> String {
-        format!("demo-{:x}-{}-{what}", self.seed, self.at)
+impl NewHotel<'_> {
+    /// Creates the hotel with its room types and rate plans, and submits it; returns their ids.
+    async fn submit(&self, partner: &Client) -> anyhow::Result<(String, Vec<RoomIds>)> {
+        let id = self.create(partner, "/v1/hotels", "hotel", &self.hotel.body).await?;
+        let mut ids = Vec::new();
+        for (at, room) in self.hotel.rooms.iter().enumerate() {
+            let path = format!("/v1/hotels/{id}/room-types");
+            let room_type = self.create(partner, &path, &format!("room-{at}"), &room.body).await?;
+            let path = format!("/v1/room-types/{room_type}/rate-plans");
+            let mut rate_plans = Vec::new();
+            for (plan_at, plan) in room.plans.iter().enumerate() {
+                let step = format!("room-{at}-plan-{plan_at}");
+                rate_plans.push(self.create(partner, &path, &step, &plan.body).await?);
+            }
+            ids.push(RoomIds { room_type, rate_plans });
+        }
+        self.post(partner, &format!("/v1/hotels/{id}/submit"), "submit", &json!({})).await?;
+        Ok((id, ids))
     }
-}
 
-#[derive(Serialize)]
-struct Empty {}
-
-/// One request of those that add a hotel.
-struct Adding<'a> {
-    /// Its name, for errors.
-    hotel: &'a str,
-    path: String,
-    key: String,
-}
-
-impl Adding<'_> {
-    async fn call<T: Serialize>(self, client: &Client, body: &T) -> Result<Value, Error> {
-        let Self { hotel, path, key } = self;
-        let what = || format!("adding {hotel} ({path})");
-        let bytes = serde_json::to_vec(body)
-            .map_err(|error| door(what)(client::Error::Json(error.to_string())))?;
-        let request = Request::post(path.as_str()).key(key).bytes("application/json", bytes);
-        let settled = client.settle(&request).await.map_err(door(what))?;
-        settled.reply.ok().map_err(door(what))
+    async fn approve(&self, admin: &Client, id: &str) -> anyhow::Result<()> {
+        let path = format!("/v1/admin/hotels/{id}/approve");
+        self.post(admin, &path, "approve", &json!({})).await.map(drop)
     }
-}
 
-fn door(what: impl Fn() -> String) -> impl Fn(client::Error) -> Error {
-    move |source| Error::Door { what: what(), source }
+    /// Returns the id of what it has created.
+    async fn create(
+        &self,
+        client: &Client,
+        path: &str,
+        step: &str,
+        body: &impl Serialize,
+    ) -> anyhow::Result<String> {
+        let reply = self.post(client, path, step, body).await?;
+        let id = reply["id"].as_str().map(str::to_owned);
+        id.with_context(|| format!("adding {}: the reply contains no id", self.hotel.body.name.en))
+    }
+
+    async fn post(
+        &self,
+        client: &Client,
+        path: &str,
+        step: &str,
+        body: &impl Serialize,
+    ) -> anyhow::Result<Value> {
+        let reply = client.post(path, self.key(step), body).await.and_then(|reply| reply.ok());
+        reply.with_context(|| format!("adding {} ({path})", self.hotel.body.name.en))
+    }
+
+    fn key(&self, step: &str) -> String {
+        format!("demo-{:x}-{}-{step}", self.seed, self.at)
+    }
 }
 
 /// Counts the answered lines; fails at the first rejected one.
-fn check_lines(answer: &Bytes, stale_is_well: bool, hotel: &str) -> Result<u64, Error> {
+fn count_accepted(reply: &Reply, was_retried: bool, hotel: &str) -> anyhow::Result<usize> {
     #[derive(Deserialize)]
-    struct Answer<'a> {
+    struct LineResult<'a> {
         seq: Option<u64>,
         status: Option<&'a str>,
         code: Option<String>,
         detail: Option<String>,
     }
-    let mut taken = 0;
-    for line in answer.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
-        let answer: Answer<'_> = serde_json::from_slice(line).map_err(|error| {
-            door(|| format!("the nights of {hotel}"))(client::Error::Json(error.to_string()))
-        })?;
-        match answer.status {
+    let results = reply.ok_lines::<LineResult<'_>>();
+    let results = results.with_context(|| format!("writing the nights of {hotel}"))?;
+    let mut accepted = 0;
+    for LineResult { seq, status, code, detail } in results {
+        match status {
             // The summary at the end.
             None => {}
-            Some("applied" | "unchanged" | "superseded") => taken += 1,
-            Some("stale") if stale_is_well => taken += 1,
-            Some(status) => {
-                return Err(Error::Line {
-                    hotel: hotel.to_owned(),
-                    seq: answer.seq.unwrap_or_default(),
-                    code: answer.code.unwrap_or_else(|| status.to_owned()),
-                    detail: answer.detail.unwrap_or_default(),
-                });
-            }
+            Some("applied" | "unchanged" | "superseded") => accepted += 1,
+            // After a retry, the server reports lines it already has as stale.
+            Some("stale") if was_retried => accepted += 1,
+            Some(status) => bail!(
+                "line {} of {hotel} was rejected: {} {}",
+                seq.unwrap_or_default(),
+                code.as_deref().unwrap_or(status),
+                detail.unwrap_or_default()
+            ),
         }
     }
-    Ok(taken)
+    Ok(accepted)
 }
 
 #[cfg(test)]

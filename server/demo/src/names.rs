@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use holdfast_api_types::gazetteer::rows::rows;
 
 use super::body::Text;
-use super::rng::Dice;
+use super::rng::Rng;
 use super::spots::{Setting, Spot};
 
 const WORDS: &str = include_str!("../assets/demo/words.csv");
@@ -57,14 +57,14 @@ impl Namer {
     }
 
     /// A name that is unused in the spot's province.
-    pub fn name(&mut self, property_type: &str, spot: &Spot, dice: &mut Dice) -> Text {
+    pub fn name(&mut self, property_type: &str, spot: &Spot, rng: &mut Rng) -> Text {
         let province = spot.place.province;
-        let mut name = self.draw(property_type, spot.setting, spot, dice);
+        let mut name = self.draw(property_type, spot, rng);
         for _ in 0..DRAWS_MAX {
             if self.is_free(province, &name) {
                 break;
             }
-            name = self.draw(property_type, spot.setting, spot, dice);
+            name = self.draw(property_type, spot, rng);
         }
         let drawn = name.clone();
         let mut branch = 2;
@@ -84,14 +84,15 @@ impl Namer {
             && !self.taken.contains(&(province, name.en.clone()))
     }
 
-    fn draw(&self, property_type: &str, setting: Setting, spot: &Spot, dice: &mut Dice) -> Text {
+    fn draw(&self, property_type: &str, spot: &Spot, rng: &mut Rng) -> Text {
+        let setting = spot.setting;
         let fitting: Vec<&Pattern> = self
             .patterns
             .iter()
             .filter(|pattern| pattern.property_type == property_type && fits(pattern, setting))
             .collect();
-        let pattern = dice.pick(&fitting);
-        let word = self.word(pattern.words, setting, dice);
+        let pattern = rng.pick(&fitting);
+        let word = self.word(pattern.words, setting, rng);
         let place = place_in_name(spot);
         Text {
             en: fill(pattern.text.en, word.en, place.en),
@@ -99,7 +100,7 @@ impl Namer {
         }
     }
 
-    fn word(&self, class: &str, setting: Setting, dice: &mut Dice) -> Pair {
+    fn word(&self, class: &str, setting: Setting, rng: &mut Rng) -> Pair {
         let local = match (class, setting) {
             ("thai", Setting::Beach | Setting::Island) => "thai_sea",
             ("thai", Setting::Mountain) => "thai_hill",
@@ -111,14 +112,10 @@ impl Namer {
             ("brand", Setting::City) => "brand_city",
             (class, _) => class,
         };
-        let wanted = if dice.percent(LOCAL_WORDS_PERCENT) { local } else { class };
-        let list: Vec<Pair> = self
-            .words
-            .iter()
-            .filter(|(kind, _)| *kind == wanted || *kind == class && wanted == class)
-            .map(|(_, pair)| *pair)
-            .collect();
-        *dice.pick(&list)
+        let wanted = if rng.percent(LOCAL_WORDS_PERCENT) { local } else { class };
+        let list: Vec<Pair> =
+            self.words.iter().filter(|(kind, _)| *kind == wanted).map(|(_, pair)| *pair).collect();
+        *rng.pick(&list)
     }
 }
 
@@ -153,13 +150,9 @@ fn fill(pattern: &str, word: &str, place: &str) -> String {
     for stutter in STUTTERS_TH {
         text = text.replace(&stutter.repeat(2), stutter);
     }
-    let mut said: Vec<&str> = Vec::new();
-    for part in text.split(' ') {
-        if said.last() != Some(&part) {
-            said.push(part);
-        }
-    }
-    said.join(" ")
+    let mut words: Vec<&str> = text.split(' ').collect();
+    words.dedup();
+    words.join(" ")
 }
 
 #[cfg(test)]

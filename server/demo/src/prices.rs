@@ -5,11 +5,11 @@
 //! **Invariant**: the ranges of one plan cover every night, and the last range that covers a night
 //! has its value.
 
-use jiff::civil::{Date, Weekday};
+use jiff::civil::Date;
 
-use super::calendar::{Calendar, Day, Mood};
-use super::rng::Dice;
-use super::rooms::{House, Plan, Room};
+use super::calendar::{Calendar, Day, NightKind};
+use super::rng::Rng;
+use super::rooms::{Plan, Profile, Room};
 use super::spots::{Setting, Spot};
 
 /// The bounds of every price, satang: 150 to 150,000 baht.
@@ -63,32 +63,32 @@ pub(super) struct Range<T> {
 }
 
 impl Pricing {
-    pub fn new(house: House, spot: &Spot, dice: &mut Dice) -> Self {
-        let leisure = house.setting.is_leisure();
-        let base = base_baht(house) * BAHT * spot.level / 100 * dice.within(76..=130) / 100;
-        let weekend_bp = match (leisure, house.setting) {
-            (true, Setting::Mountain) => dice.within(116..=135),
-            (true, _) => dice.within(106..=122),
-            (false, _) => dice.within(97..=106),
+    pub fn new(profile: Profile, spot: &Spot, rng: &mut Rng) -> Self {
+        let leisure = profile.setting.is_leisure();
+        let base = base_baht(profile) * BAHT * spot.level / 100 * rng.within(76..=130) / 100;
+        let weekend_bp = match (leisure, profile.setting) {
+            (true, Setting::Mountain) => rng.within(116..=135),
+            (true, _) => rng.within(106..=122),
+            (false, _) => rng.within(97..=106),
         } * 100;
         let holidays = if leisure { 118..=138 } else { 102..=112 };
-        let long_weekend_bp = (dice.within(holidays) * 100).max(weekend_bp);
-        let strict = house.stars >= 3 && leisure;
+        let long_weekend_bp = (rng.within(holidays) * 100).max(weekend_bp);
+        let strict = profile.stars >= 3 && leisure;
         Self {
             base,
             weekend_bp,
             long_weekend_bp,
-            songkran_bp: long_weekend_bp + dice.within(0..=15) * 100,
-            new_year_bp: if leisure { dice.within(112..=135) * 100 } else { 10_800 },
-            season_percent: if leisure { dice.within(80..=110) } else { dice.within(50..=90) },
-            new_year_stay: match (strict, house.stars) {
-                (true, 5) if dice.percent(50) => 3,
-                (true, _) if dice.percent(60) => 2,
+            songkran_bp: long_weekend_bp + rng.within(0..=15) * 100,
+            new_year_bp: if leisure { rng.within(112..=135) * 100 } else { 10_800 },
+            season_percent: if leisure { rng.within(80..=110) } else { rng.within(50..=90) },
+            new_year_stay: match (strict, profile.stars) {
+                (true, 5) if rng.percent(50) => 3,
+                (true, _) if rng.percent(60) => 2,
                 _ => 1,
             },
-            songkran_stay: if strict && dice.percent(40) { 2 } else { 1 },
-            no_arrival_on_new_year_eve: strict && dice.percent(6),
-            ending: *dice.pick(&[Ending::Tens, Ending::Fifties, Ending::Nineties]),
+            songkran_stay: if strict && rng.percent(40) { 2 } else { 1 },
+            no_arrival_on_new_year_eve: strict && rng.percent(6),
+            ending: *rng.pick(&[Ending::Tens, Ending::Fifties, Ending::Nineties]),
         }
     }
 
@@ -108,31 +108,31 @@ impl Pricing {
         calendar.days.iter().zip(seasons).map(move |(day, season)| {
             let season = WHOLE_BP + (season - WHOLE_BP) * self.season_percent / 100;
             let mut price = self.base;
-            for share in [room.price_bp, plan.price_bp, season, self.mood_bp(day.mood)] {
+            for share in [room.price_bp, plan.price_bp, season, self.surcharge_bp(day.night_kind)] {
                 price = price * share / WHOLE_BP;
             }
             let (min_stay_arrival, closed_to_arrival) = self.rules(day);
             let price = (self.ending.round(price) + plan.meals).clamp(PRICE_MIN, PRICE_MAX);
             let value = Night { price, min_stay_arrival, closed_to_arrival };
-            let special = !matches!(day.mood, Mood::Weekday | Mood::Weekend);
+            let special = !matches!(day.night_kind, NightKind::Weekday | NightKind::Weekend);
             Dated { date: day.date, special, value }
         })
     }
 
-    fn mood_bp(&self, mood: Mood) -> i64 {
-        match mood {
-            Mood::Weekday => WHOLE_BP,
-            Mood::Weekend => self.weekend_bp,
-            Mood::LongWeekend => self.long_weekend_bp,
-            Mood::Songkran => self.songkran_bp,
-            Mood::NewYear => self.new_year_bp,
+    fn surcharge_bp(&self, night_kind: NightKind) -> i64 {
+        match night_kind {
+            NightKind::Weekday => WHOLE_BP,
+            NightKind::Weekend => self.weekend_bp,
+            NightKind::LongWeekend => self.long_weekend_bp,
+            NightKind::Songkran => self.songkran_bp,
+            NightKind::NewYear => self.new_year_bp,
         }
     }
 
     fn rules(&self, day: &Day) -> (Option<u8>, Option<bool>) {
-        let stay = match (day.mood, day.date.month(), day.date.day()) {
-            (Mood::NewYear, 12, 30 | 31) => self.new_year_stay,
-            (Mood::Songkran, _, 12..=14) => self.songkran_stay,
+        let stay = match (day.night_kind, day.date.month(), day.date.day()) {
+            (NightKind::NewYear, 12, 30 | 31) => self.new_year_stay,
+            (NightKind::Songkran, _, 12..=14) => self.songkran_stay,
             _ => 1,
         };
         let eve = (day.date.month(), day.date.day()) == (12, 31);
@@ -154,8 +154,8 @@ impl Ending {
 
 /// The price in baht of the simplest room on an ordinary night, in a place of the middle price
 /// level.
-fn base_baht(house: House) -> i64 {
-    let by_stars: [i64; 6] = match house.property_type {
+fn base_baht(profile: Profile) -> i64 {
+    let by_stars: [i64; 6] = match profile.property_type {
         "resort" => [800, 850, 1_050, 1_850, 3_400, 7_800],
         "boutique" => [900, 950, 1_150, 1_900, 3_200, 6_500],
         "guesthouse" | "homestay" => [560, 520, 720, 980, 1_500, 2_400],
@@ -166,7 +166,7 @@ fn base_baht(house: House) -> i64 {
         "lodge" => [800, 850, 1_150, 1_800, 3_100, 6_000],
         _ => [550, 600, 880, 1_450, 2_700, 5_900],
     };
-    by_stars.get(usize::from(house.stars)).copied().unwrap_or(1_000)
+    by_stars.get(usize::from(profile.stars)).copied().unwrap_or(1_000)
 }
 
 /// A date with its value.
@@ -242,28 +242,20 @@ impl<T: Copy + PartialEq> Segment<T> {
 }
 
 fn weekday(date: Date) -> usize {
-    match date.weekday() {
-        Weekday::Monday => 0,
-        Weekday::Tuesday => 1,
-        Weekday::Wednesday => 2,
-        Weekday::Thursday => 3,
-        Weekday::Friday => 4,
-        Weekday::Saturday => 5,
-        Weekday::Sunday => 6,
-    }
+    date.weekday().to_monday_zero_offset() as usize
 }
 
 #[cfg(test)]
 mod tests {
     use jiff::ToSpan;
-    use jiff::civil::date;
+    use jiff::civil::{Weekday, date};
 
     use super::*;
 
     fn nights(value: impl Fn(Date, bool) -> i64) -> Vec<Dated<i64>> {
-        let mut dice = Dice::new(5);
+        let mut rng = Rng::new(5);
         let night = |date| {
-            let special = dice.percent(6);
+            let special = rng.percent(6);
             Dated { date, special, value: value(date, special) }
         };
         date(2026, 11, 22).series(1.day()).take(365).map(night).collect()

@@ -16,11 +16,10 @@ mod plan;
 mod report;
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use anyhow::Context;
-use holdfast_client::client::{Client, Limits};
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use holdfast_client::terminal::ticking_bar;
+use holdfast_client::{Client, Limits};
 
 use self::books::Books;
 use self::demand::Demand;
@@ -56,15 +55,11 @@ pub struct Args {
     #[arg(long)]
     pub rooms: Option<u32>,
     /// Number of concurrent requests
-    #[arg(long, default_value_t = 16, value_parser = within(CONCURRENCY_MAX))]
+    #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u64).range(1..=CONCURRENCY_MAX))]
     pub concurrency: u64,
     /// Print one JSON object instead of tables
     #[arg(long)]
     pub json: bool,
-}
-
-fn within(max: u64) -> clap::builder::RangedU64ValueParser {
-    clap::value_parser!(u64).range(1..=max)
 }
 
 /// Runs the replay and prints its report on standard output. `Ok(false)`: the run completed, but
@@ -89,30 +84,21 @@ async fn replay(args: &Args) -> anyhow::Result<Report> {
     let admin = client.with_token(&args.token_admin).context("--token-admin")?;
 
     let run = holdfast_client::clock::unique_name();
-    let house = hotel::open(&plan, &partner, &admin, &run).await?;
+    let listing = hotel::open(&plan, &partner, &admin, &run).await?;
+    let steps = plan.stays.len() + plan.cancellations();
     let mut driver = Driver {
         client: partner.clone(),
         run: run.as_str().into(),
         concurrency,
         books: Books::new(&plan),
         measure: Measure::new()?,
-        progress: progress(plan.stays.len() + plan.cancellations()),
+        progress: ticking_bar("{bar:40} {pos}/{len} {per_sec} {eta} left {msg}", steps as u64),
     };
-    driver.run(&plan, &house).await?;
+    driver.run(&plan, &listing).await?;
     let Driver { books, measure, progress, .. } = driver;
     progress.finish_and_clear();
-    let verdict = check::compare(&plan, &house, &books, &partner, args.rooms.is_none()).await?;
-    Ok(Report { run, demand, plan, house, books, measure, verdict })
-}
-
-/// A progress bar on standard error; hidden without a terminal.
-fn progress(steps: usize) -> ProgressBar {
-    let style = ProgressStyle::with_template("{bar:40} {pos}/{len} {per_sec} {eta} left {msg}")
-        .unwrap_or_else(|_| ProgressStyle::default_bar());
-    let bar = ProgressBar::with_draw_target(Some(steps as u64), ProgressDrawTarget::stderr());
-    bar.set_style(style);
-    bar.enable_steady_tick(Duration::from_millis(250));
-    bar
+    let verdict = check::compare(&plan, &listing, &books, &partner, args.rooms.is_none()).await?;
+    Ok(Report { run, demand, plan, listing, books, measure, verdict })
 }
 
 #[cfg(test)]

@@ -8,11 +8,11 @@
 use std::ops::RangeInclusive;
 
 #[derive(Clone, Debug)]
-pub(super) struct Dice {
+pub(super) struct Rng {
     state: [u64; 4],
 }
 
-impl Dice {
+impl Rng {
     pub fn new(seed: u64) -> Self {
         let mut mixed = seed;
         Self { state: std::array::from_fn(|_| split_mix(&mut mixed)) }
@@ -27,10 +27,10 @@ impl Dice {
 
     fn next(&mut self) -> u64 {
         let [a, b, c, d] = self.state;
-        let thrown = b.wrapping_mul(5).rotate_left(7).wrapping_mul(9);
+        let drawn = b.wrapping_mul(5).rotate_left(7).wrapping_mul(9);
         let (c, d) = (c ^ a, d ^ b);
         self.state = [a ^ d, b ^ c, c ^ (b << 17), d.rotate_left(45)];
-        thrown
+        drawn
     }
 
     /// Uniform over `0..count`; 0 if `count` is 0.
@@ -66,12 +66,12 @@ impl Dice {
     /// A random position with these relative weights; not all may be 0.
     pub fn weighted(&mut self, weights: impl Iterator<Item = u32> + Clone) -> usize {
         let total: usize = weights.clone().map(|weight| weight as usize).sum();
-        let mut thrown = self.below(total);
+        let mut drawn = self.below(total);
         for (at, weight) in weights.enumerate() {
-            if thrown < weight as usize {
+            if drawn < weight as usize {
                 return at;
             }
-            thrown -= weight as usize;
+            drawn -= weight as usize;
         }
         0
     }
@@ -103,20 +103,20 @@ mod tests {
         assert_eq!(split_mix(&mut state), 6_457_827_717_110_365_317);
         assert_eq!(split_mix(&mut state), 3_203_168_211_198_807_973);
         // xoshiro256** from the state 1, 2, 3, 4.
-        let mut dice = Dice { state: [1, 2, 3, 4] };
-        let thrown: Vec<u64> = (0..4).map(|_| dice.next()).collect();
-        assert_eq!(thrown, [11_520, 0, 1_509_978_240, 1_215_971_899_390_074_240]);
+        let mut rng = Rng { state: [1, 2, 3, 4] };
+        let drawn: Vec<u64> = (0..4).map(|_| rng.next()).collect();
+        assert_eq!(drawn, [11_520, 0, 1_509_978_240, 1_215_971_899_390_074_240]);
     }
 
     #[test]
     fn random_numbers_cover_exactly_their_range() {
-        let mut dice = Dice::part(7, 3);
-        let thrown: Vec<i64> = (0..1_000).map(|_| dice.within(2..=5)).collect();
-        assert_eq!((thrown.iter().min(), thrown.iter().max()), (Some(&2), Some(&5)));
-        assert!((0..1_000).all(|_| (-1.0..1.0).contains(&dice.signed())));
-        assert!((0..1_000).all(|_| dice.weighted([0, 3, 0, 1].into_iter()) % 2 == 1));
+        let mut rng = Rng::part(7, 3);
+        let drawn: Vec<i64> = (0..1_000).map(|_| rng.within(2..=5)).collect();
+        assert_eq!((drawn.iter().min(), drawn.iter().max()), (Some(&2), Some(&5)));
+        assert!((0..1_000).all(|_| (-1.0..1.0).contains(&rng.signed())));
+        assert!((0..1_000).all(|_| rng.weighted([0, 3, 0, 1].into_iter()) % 2 == 1));
         let mut order: Vec<u32> = (0..50).collect();
-        dice.shuffle(&mut order);
+        rng.shuffle(&mut order);
         assert_ne!(order, (0..50).collect::<Vec<_>>());
         order.sort_unstable();
         assert_eq!(order, (0..50).collect::<Vec<_>>());

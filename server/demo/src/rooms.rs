@@ -4,11 +4,13 @@
 //! It owns the table of room types (`assets/demo/rooms.csv`) and the terms below. **Invariant**:
 //! room types of one hotel have different names and rising prices, except for the beds of a dorm.
 
+use std::sync::LazyLock;
+
 use holdfast_api_types::gazetteer::rows::{number, rows};
 
 use super::amenities;
 use super::body::{Bed, Penalty, RatePlanBody, RoomTypeBody, Text, Tier};
-use super::rng::Dice;
+use super::rng::Rng;
 use super::spots::Setting;
 
 const ROOMS: &str = include_str!("../assets/demo/rooms.csv");
@@ -52,70 +54,56 @@ pub struct Plan {
 
 /// The properties of a hotel that determine its rooms.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct House {
+pub(super) struct Profile {
     pub property_type: &'static str,
     pub stars: u8,
     pub setting: Setting,
 }
 
-/// The table, read once per run.
-#[derive(Debug)]
-pub(super) struct Catalogue {
-    kinds: Vec<Kind>,
+static KINDS: LazyLock<Vec<Kind>> = LazyLock::new(|| {
+    rows(ROOMS)
+        .map(|[family, en, th, price, adults, children, people, beds, size, extras]| Kind {
+            family,
+            en,
+            th,
+            price_bp: number(price),
+            adults: number(adults),
+            children: number(children),
+            people: number(people),
+            beds,
+            size_m2: number(size),
+            extras,
+        })
+        .collect()
+});
+
+/// The 2 to 8 room types of a hotel, about 5, each with its rate plans.
+pub(super) fn draw(profile: Profile, rng: &mut Rng) -> Vec<Room> {
+    let family = family(profile.property_type);
+    let fits = |kind: &&Kind| kind.family == family && affordable(kind, profile.stars);
+    let mut kinds: Vec<Kind> = KINDS.iter().filter(fits).copied().collect();
+    let wanted = (2 + rng.weighted([6, 16, 24, 22, 16, 10, 6].into_iter())).min(kinds.len());
+    while kinds.len() > wanted {
+        kinds.remove(rng.below(kinds.len()));
+    }
+    let scale = scale_percent(profile, rng);
+    let plans = plans(profile, rng);
+    let view = view(profile.setting);
+    kinds.iter().map(|kind| room(kind, view, allotment(kind, scale, rng), &plans)).collect()
 }
 
-impl Catalogue {
-    pub fn new() -> Self {
-        let kinds = rows(ROOMS)
-            .map(|[family, en, th, price, adults, children, people, beds, size, extras]| Kind {
-                family,
-                en,
-                th,
-                price_bp: number(price),
-                adults: number(adults),
-                children: number(children),
-                people: number(people),
-                beds,
-                size_m2: number(size),
-                extras,
-            })
-            .collect();
-        Self { kinds }
-    }
-
-    /// The 2 to 8 room types of `house`, about 5, each with its rate plans.
-    pub fn rooms(&self, house: House, dice: &mut Dice) -> Vec<Room> {
-        let family = family(house.property_type);
-        let mut kinds: Vec<Kind> = self
-            .kinds
-            .iter()
-            .filter(|kind| kind.family == family && affordable(kind, house.stars))
-            .copied()
-            .collect();
-        let wanted = (2 + dice.weighted([6, 16, 24, 22, 16, 10, 6].into_iter())).min(kinds.len());
-        while kinds.len() > wanted {
-            kinds.remove(dice.below(kinds.len()));
-        }
-        let scale = scale_percent(house, dice);
-        let plans = plans(house, dice);
-        let view = view(house.setting);
-        kinds.iter().map(|kind| room(kind, view, allotment(kind, scale, dice), &plans)).collect()
-    }
-
-    /// Room types of a seaside resort, by their names in the table and with their allotments. Each
-    /// has a non-refundable plan and two that can be cancelled for free until three days before.
-    pub fn of_resort(&self, chosen: &[(&str, u16)]) -> Vec<Room> {
-        let tier = |until_days, until_time, penalty| Tier { until_days, until_time, penalty };
-        let flexible =
-            vec![tier(3, "18:00", Penalty::PercentBp(0)), tier(0, "23:59", Penalty::Nights(1))];
-        let terms = Terms { tax_inclusive: false, flexible, breakfast: 35_000, saver_bp: 9_000 };
-        let plans = [terms.room_only(), terms.with_breakfast(), terms.saver()];
-        let made = |&(name, allotment): &(&str, u16)| {
-            let kind = self.kinds.iter().find(|it| it.family == "resort" && it.en == name)?;
-            Some(room(kind, view(Setting::Beach), allotment, &plans))
-        };
-        chosen.iter().filter_map(made).collect()
-    }
+/// Room types of a seaside resort, by their names in the table and with their allotments. Each
+/// has a non-refundable plan and two that can be cancelled for free until three days before.
+pub(super) fn of_resort(chosen: &[(&str, u16)]) -> Vec<Room> {
+    let flexible =
+        vec![tier(3, "18:00", Penalty::PercentBp(0)), tier(0, "23:59", Penalty::Nights(1))];
+    let terms = Terms { tax_inclusive: false, flexible, breakfast: 35_000, saver_bp: 9_000 };
+    let plans = [terms.room_only(), terms.with_breakfast(), terms.saver()];
+    let made = |&(name, allotment): &(&str, u16)| {
+        let kind = KINDS.iter().find(|it| it.family == "resort" && it.en == name)?;
+        Some(room(kind, view(Setting::Beach), allotment, &plans))
+    };
+    chosen.iter().filter_map(made).collect()
 }
 
 fn family(property_type: &str) -> &'static str {
@@ -130,7 +118,7 @@ fn family(property_type: &str) -> &'static str {
     }
 }
 
-/// Suites with private pools belong to better houses, fans to simpler ones.
+/// Suites with private pools belong to better hotels, fans to simpler ones.
 fn affordable(kind: &Kind, stars: u8) -> bool {
     match kind.family {
         "hotel" | "resort" => match stars {
@@ -146,8 +134,8 @@ fn affordable(kind: &Kind, stars: u8) -> bool {
 
 /// The size of the hotel relative to the average, in per cent: grand hotels have many rooms,
 /// homestays few.
-fn scale_percent(house: House, dice: &mut Dice) -> i64 {
-    let (least, most) = match (house.property_type, house.stars) {
+fn scale_percent(profile: Profile, rng: &mut Rng) -> i64 {
+    let (least, most) = match (profile.property_type, profile.stars) {
         ("hotel" | "serviced_apartment", 4..) => (90, 260),
         ("hotel" | "serviced_apartment", _) => (50, 150),
         ("resort", 4..) => (70, 200),
@@ -156,17 +144,17 @@ fn scale_percent(house: House, dice: &mut Dice) -> i64 {
         ("villa" | "homestay" | "lodge", _) => (15, 40),
         _ => (20, 60),
     };
-    dice.within(least..=most)
+    rng.within(least..=most)
 }
 
 /// 2 to 40 rooms; fewer of the larger types.
-fn allotment(kind: &Kind, scale: i64, dice: &mut Dice) -> u16 {
+fn allotment(kind: &Kind, scale: i64, rng: &mut Rng) -> u16 {
     let middle = match kind.family {
         "hostel" if kind.people == 1 => 18,
         "villa" => 10,
         _ => 16 * 10_000 / kind.price_bp.max(8_000),
     };
-    let drawn = middle * scale / 100 * dice.within(70..=130) / 100;
+    let drawn = middle * scale / 100 * rng.within(70..=130) / 100;
     u16::try_from(drawn.clamp(2, 40)).unwrap_or(2)
 }
 
@@ -215,27 +203,27 @@ fn room(kind: &Kind, view: View, allotment: u16, plans: &[Plan]) -> Room {
 }
 
 /// 1 to 3 plans, the same for all rooms of a hotel; `meals` is per guest here.
-fn plans(house: House, dice: &mut Dice) -> Vec<Plan> {
+fn plans(profile: Profile, rng: &mut Rng) -> Vec<Plan> {
     // Better hotels quote prices without tax and service, as their rate cards do.
-    let tax_inclusive = house.stars < 4 || dice.percent(35);
-    let breakfast = dice.within(match house.stars {
+    let tax_inclusive = profile.stars < 4 || rng.percent(35);
+    let breakfast = rng.within(match profile.stars {
         0..=2 => 80..=150,
         3 => 150..=280,
         4 => 300..=480,
         _ => 600..=950,
     }) / 10
         * 1_000;
-    let flexible = flexible(house, dice);
-    let simple = matches!(house.property_type, "hostel" | "homestay" | "guesthouse" | "bungalow");
-    let saver_bp = dice.within(86..=92) * 100;
+    let flexible = flexible(profile, rng);
+    let simple = matches!(profile.property_type, "hostel" | "homestay" | "guesthouse" | "bungalow");
+    let saver_bp = rng.within(86..=92) * 100;
     let terms = Terms { tax_inclusive, flexible, breakfast, saver_bp };
-    match (simple, dice.below(100)) {
+    match (simple, rng.below(100)) {
         (true, 0..=54) => vec![terms.room_only()],
         (true, _) => vec![terms.room_only(), terms.saver()],
         (false, 0..=9) => vec![terms.with_breakfast()],
         (false, 10..=39) => vec![terms.room_only(), terms.with_breakfast()],
         (false, 40..=54) => vec![terms.saver(), terms.with_breakfast()],
-        (false, 55..=64) if house.stars >= 4 && house.setting.is_seaside() => {
+        (false, 55..=64) if profile.stars >= 4 && profile.setting.is_seaside() => {
             vec![terms.saver(), terms.with_breakfast(), terms.half_board()]
         }
         (false, _) => vec![terms.saver(), terms.room_only(), terms.with_breakfast()],
@@ -243,24 +231,23 @@ fn plans(house: House, dice: &mut Dice) -> Vec<Plan> {
 }
 
 /// Free cancellation until a deadline, then rising penalties.
-fn flexible(house: House, dice: &mut Dice) -> Vec<Tier> {
+fn flexible(profile: Profile, rng: &mut Rng) -> Vec<Tier> {
     let mut penalty = Penalty::PercentBp(0);
-    let mut tiers: Vec<Tier> = costs(house, dice)
+    let mut tiers: Vec<Tier> = costs(profile, rng)
         .into_iter()
         .map(|cost| Tier { penalty: std::mem::replace(&mut penalty, cost.penalty), ..cost })
         .collect();
     if penalty != Penalty::PercentBp(10_000) {
         // The last penalty applies until the end of the check-in day; after the last tier the full
         // price is due.
-        tiers.push(Tier { until_days: 0, until_time: "23:59", penalty });
+        tiers.push(tier(0, "23:59", penalty));
     }
     tiers
 }
 
 /// Cancellation penalties from the start, rising with each deadline.
-fn costs(house: House, dice: &mut Dice) -> Vec<Tier> {
-    let tier = |until_days, until_time, penalty| Tier { until_days, until_time, penalty };
-    match (house.setting.is_leisure(), house.stars, dice.below(3)) {
+fn costs(profile: Profile, rng: &mut Rng) -> Vec<Tier> {
+    match (profile.setting.is_leisure(), profile.stars, rng.below(3)) {
         (false, _, 0 | 1) => vec![tier(1, "18:00", Penalty::Nights(1))],
         (false, _, _) => vec![tier(0, "18:00", Penalty::Nights(1))],
         (true, 0..=2, _) => vec![tier(2, "14:00", Penalty::Nights(1))],
@@ -280,6 +267,10 @@ fn costs(house: House, dice: &mut Dice) -> Vec<Tier> {
     }
 }
 
+fn tier(until_days: u16, until_time: &'static str, penalty: Penalty) -> Tier {
+    Tier { until_days, until_time, penalty }
+}
+
 struct Terms {
     tax_inclusive: bool,
     flexible: Vec<Tier>,
@@ -288,9 +279,9 @@ struct Terms {
 }
 
 impl Terms {
-    fn plan(&self, name: (&str, &str), meal_plan: &'static str, meals: i64) -> Plan {
+    fn plan(&self, en: &str, th: &str, meal_plan: &'static str, meals: i64) -> Plan {
         let body = RatePlanBody {
-            name: Text { en: name.0.to_owned(), th: name.1.to_owned() },
+            name: Text { en: en.to_owned(), th: th.to_owned() },
             meal_plan,
             tax_inclusive: self.tax_inclusive,
             cancellation: self.flexible.clone(),
@@ -299,27 +290,22 @@ impl Terms {
     }
 
     fn room_only(&self) -> Plan {
-        self.plan(("Room Only", "เฉพาะห้องพัก"), "room_only", 0)
+        self.plan("Room Only", "เฉพาะห้องพัก", "room_only", 0)
     }
 
     fn with_breakfast(&self) -> Plan {
-        self.plan(("Bed & Breakfast", "ห้องพักพร้อมอาหารเช้า"), "breakfast", self.breakfast)
+        self.plan("Bed & Breakfast", "ห้องพักพร้อมอาหารเช้า", "breakfast", self.breakfast)
     }
 
     fn half_board(&self) -> Plan {
-        let name = ("Half Board", "ห้องพักพร้อมอาหารเช้าและอาหารเย็น");
-        self.plan(name, "half_board", self.breakfast * 3)
+        self.plan("Half Board", "ห้องพักพร้อมอาหารเช้าและอาหารเย็น", "half_board", self.breakfast * 3)
     }
 
     fn saver(&self) -> Plan {
-        let name = ("Saver, Non-Refundable", "ราคาประหยัด ไม่คืนเงินเมื่อยกเลิก");
-        let mut plan = self.plan(name, "room_only", 0);
+        let mut plan =
+            self.plan("Saver, Non-Refundable", "ราคาประหยัด ไม่คืนเงินเมื่อยกเลิก", "room_only", 0);
         plan.price_bp = self.saver_bp;
-        plan.body.cancellation = vec![Tier {
-            until_days: NO_REFUND_DAYS,
-            until_time: "00:00",
-            penalty: Penalty::PercentBp(10_000),
-        }];
+        plan.body.cancellation = vec![tier(NO_REFUND_DAYS, "00:00", Penalty::PercentBp(10_000))];
         plan
     }
 }

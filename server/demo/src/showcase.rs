@@ -8,8 +8,8 @@ use jiff::ToSpan;
 use jiff::civil::Date;
 
 use super::body::Text;
-use super::rng::Dice;
-use super::{Demo, HOTELS_MIN, Hotel, Settings, Site, spots};
+use super::rng::Rng;
+use super::{Demo, HOTELS_MIN, Hotel, Settings, Site, rooms, spots};
 
 /// The English name of the resort.
 pub const RESORT: &str = "Andaman Pearl Resort";
@@ -80,8 +80,8 @@ impl Showcase {
     #[must_use]
     pub fn resort(&self) -> Option<Hotel<'_>> {
         let site = self.site("cty_6941772", "resort", [RESORT, "อันดามัน เพิร์ล รีสอร์ท"])?;
-        let rooms = self.market.catalogue.of_resort(&ROOMS);
-        let mut hotel = self.market.hotel_on(&site, Some(rooms), Dice::new(1))?;
+        let rooms = rooms::of_resort(&ROOMS);
+        let mut hotel = self.market.hotel_on(&site, Some(rooms), Rng::new(1))?;
         hotel.pricing.lift_restrictions();
         Some(hotel)
     }
@@ -90,13 +90,13 @@ impl Showcase {
     pub fn applicant(&self) -> Option<Hotel<'_>> {
         let name = [APPLICANT, "ชิโน เฮาส์ เมืองเก่า"];
         let site = self.site("are_phuket-old-town", "boutique", name)?;
-        self.market.hotel_on(&site, None, Dice::new(2))
+        self.market.hotel_on(&site, None, Rng::new(2))
     }
 
     fn site(&self, place: &str, property_type: &'static str, [en, th]: [&str; 2]) -> Option<Site> {
         let mut known = self.market.spots.iter().enumerate();
         let (at, spot) = known.find(|(_, spot)| spot.place.id == place)?;
-        let (lat, lon) = spots::scatter(spot, 1, &mut Dice::new(3)).pop()?;
+        let (lat, lon) = spots::scatter(spot, 1, &mut Rng::new(3)).pop()?;
         let name = Text { th: th.to_owned(), en: en.to_owned() };
         Some(Site { spot: at, lat, lon, property_type, stars: 4, name })
     }
@@ -107,13 +107,13 @@ impl Showcase {
         let Settings { today, nights, .. } = self.market.settings;
         let nights = NIGHTS_BOOKED.min(nights.into());
         let mut free = ROOMS.map(|(_, allotment)| vec![allotment; nights]);
-        let mut dice = Dice::new(4);
+        let mut rng = Rng::new(4);
         let day = |later: usize| today.saturating_add((later as i64).days());
         let draw = |number: usize| {
-            let room = dice.weighted(ROOMS.iter().map(|(_, allotment)| u32::from(*allotment)));
-            let ahead = dice.below(nights).min(dice.below(2 * nights));
+            let room = rng.weighted(ROOMS.iter().map(|(_, allotment)| u32::from(*allotment)));
+            let ahead = rng.below(nights).min(rng.below(2 * nights));
             let first = if number < ARRIVALS_TODAY { 0 } else { ahead };
-            let end = first + 1 + dice.weighted([6, 18, 24, 20, 14, 8, 10].into_iter());
+            let end = first + 1 + rng.weighted([6, 18, 24, 20, 14, 8, 10].into_iter());
             let taken = free[room].get_mut(first..end)?;
             if taken.iter().any(|left| *left <= ROOMS_LEFT) {
                 return None;
@@ -123,15 +123,15 @@ impl Showcase {
             }
             let fate = match number {
                 ..CHECKED_IN => Fate::CheckedIn,
-                ARRIVALS_TODAY.. if dice.percent(CANCELLED_PERCENT) => Fate::Cancelled,
+                ARRIVALS_TODAY.. if rng.percent(CANCELLED_PERCENT) => Fate::Cancelled,
                 _ => Fate::Expected,
             };
-            let origin = dice.below(2);
-            let names = [&GIVEN_NAMES, &FAMILY_NAMES].map(|names| *dice.pick(&names[origin]));
+            let origin = rng.below(2);
+            let names = [&GIVEN_NAMES, &FAMILY_NAMES].map(|names| *rng.pick(&names[origin]));
             let is_for_families = room >= ROOMS.len() - 2;
             Some(Stay {
                 room,
-                plan: dice.weighted([3, 5, 2].into_iter()),
+                plan: rng.weighted([3, 5, 2].into_iter()),
                 check_in: day(first),
                 check_out: day(end),
                 children_ages: if is_for_families { &[5, 9] } else { &[] },

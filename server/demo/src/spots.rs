@@ -9,7 +9,7 @@ use std::collections::HashSet;
 use holdfast_api_types::gazetteer::rows::{number, rows};
 use holdfast_api_types::gazetteer::{Destination, Gazetteer, Kind, Province, Region};
 
-use super::rng::Dice;
+use super::rng::Rng;
 
 const SPOTS: &str = include_str!("../assets/demo/spots.csv");
 
@@ -228,19 +228,19 @@ pub(super) fn share_out(spots: &[Spot], hotels: usize) -> Vec<usize> {
 }
 
 /// Coordinates of `count` hotels at a spot, in degrees to five decimals.
-pub(super) fn scatter(spot: &Spot, count: usize, dice: &mut Dice) -> Vec<(f64, f64)> {
+pub(super) fn scatter(spot: &Spot, count: usize, rng: &mut Rng) -> Vec<(f64, f64)> {
     let area_km2 = 3.0 * spot.radius_km * spot.radius_km;
     let crowding = (count as f64 / (area_km2 * HOTELS_PER_KM2)).sqrt().clamp(1.0, 2.0);
     let mut taken = HashSet::new();
     let mut points = Vec::with_capacity(count);
     for _ in 0..count {
-        let mut point = throw(spot, crowding, dice);
+        let mut point = draw_point(spot, crowding, rng);
         for _ in 0..TRIES_MAX {
             let cell = ((point.0 / GAP_DEGREES) as i64, (point.1 / GAP_DEGREES) as i64);
             if taken.insert(cell) {
                 break;
             }
-            point = throw(spot, crowding, dice);
+            point = draw_point(spot, crowding, rng);
         }
         points.push(point);
     }
@@ -248,18 +248,18 @@ pub(super) fn scatter(spot: &Spot, count: usize, dice: &mut Dice) -> Vec<(f64, f
 }
 
 /// One point: denser towards the centre; at a beach, in a strip along the shore.
-fn throw(spot: &Spot, crowding: f64, dice: &mut Dice) -> (f64, f64) {
+fn draw_point(spot: &Spot, crowding: f64, rng: &mut Rng) -> (f64, f64) {
     let radius_km = spot.radius_km;
     let (east, north) = match spot.sea {
         Some((sea_east, sea_north)) => {
-            let along = dice.signed() * radius_km;
-            let depth = dice.signed();
+            let along = rng.signed() * radius_km;
+            let depth = rng.signed();
             let inland = (depth * depth * 0.8 - 0.08) * radius_km * crowding;
             (along * sea_north - inland * sea_east, -along * sea_east - inland * sea_north)
         }
         None => {
-            let (x, y) = disc(dice);
-            let dense = 0.3 + 0.7 * (dice.signed() + 1.0) / 2.0;
+            let (x, y) = disc(rng);
+            let dense = 0.3 + 0.7 * (rng.signed() + 1.0) / 2.0;
             (x * dense * radius_km * crowding, y * dense * radius_km * crowding)
         }
     };
@@ -269,9 +269,9 @@ fn throw(spot: &Spot, crowding: f64, dice: &mut Dice) -> (f64, f64) {
     ((lat * 1e5).round() / 1e5, (lon * 1e5).round() / 1e5)
 }
 
-fn disc(dice: &mut Dice) -> (f64, f64) {
+fn disc(rng: &mut Rng) -> (f64, f64) {
     loop {
-        let (x, y) = (dice.signed(), dice.signed());
+        let (x, y) = (rng.signed(), rng.signed());
         if x * x + y * y <= 1.0 {
             return (x, y);
         }
@@ -307,10 +307,10 @@ mod tests {
 
     #[test]
     fn seaside_hotels_are_on_land() {
-        let mut dice = Dice::new(1);
+        let mut rng = Rng::new(1);
         for spot in spots().iter().filter(|spot| spot.sea.is_some()) {
             let (sea_east, sea_north) = spot.sea.unwrap();
-            for (lat, lon) in scatter(spot, 200, &mut dice) {
+            for (lat, lon) in scatter(spot, 200, &mut rng) {
                 let north = (lat - spot.place.lat) * KM_PER_DEGREE;
                 let east = (lon - spot.place.lon) * KM_PER_DEGREE * cosine(lat);
                 assert!(east * sea_east + north * sea_north < 0.1 * spot.radius_km * 2.0);

@@ -241,8 +241,6 @@ fn prices_rise_in_high_season_and_with_stars() {
 
 #[test]
 fn words_are_valid_for_the_api() {
-    let labelled: Vec<&str> = all_amenities().iter().map(|amenity| amenity.id).collect();
-    assert_eq!(labelled, holdfast_api_types::words::AMENITIES);
     let demo = Demo::new(settings(2, 2_000));
     let types: HashSet<&str> = demo.sites.iter().map(|site| site.property_type).collect();
     assert!(types.len() >= 8);
@@ -254,9 +252,8 @@ fn words_are_valid_for_the_api() {
 
 #[test]
 fn amenities_are_words_of_the_vocabulary() {
-    let known: HashSet<&str> = all_amenities().iter().map(|amenity| amenity.id).collect();
+    let known: HashSet<&str> = holdfast_api_types::words::AMENITIES.into();
     assert!(known.len() >= 40);
-    assert!(all_amenities().iter().all(|amenity| is_thai(amenity.th) && !is_thai(amenity.en)));
     let demo = Demo::new(settings(9, 300));
     for at in 0..demo.len() {
         let hotel = demo.hotel(at).unwrap();

@@ -3,15 +3,20 @@
 //! It owns the sentences (`assets/demo/texts.csv`). **Invariant**: what a text says (number of
 //! rooms, amenities, setting) is true of the hotel it describes.
 
+use std::sync::LazyLock;
+
 use holdfast_api_types::gazetteer::rows::rows_apart;
 use holdfast_api_types::gazetteer::{Gazetteer, Province};
 
 use super::body::Text;
-use super::rng::Dice;
-use super::rooms::House;
+use super::rng::Rng;
+use super::rooms::Profile;
 use super::spots::Spot;
 
-const SENTENCES: &str = include_str!("../assets/demo/texts.csv");
+static SENTENCES: LazyLock<Vec<Sentence>> = LazyLock::new(|| {
+    let rows = rows_apart(include_str!("../assets/demo/texts.csv"), ';');
+    rows.map(|[part, when, en, th]| Sentence { part, when, en, th }).collect()
+});
 /// Amenities mentioned at most.
 const EXTRAS_MAX: usize = 2;
 
@@ -23,74 +28,36 @@ struct Sentence {
     th: &'static str,
 }
 
-/// The sentences, read once per run.
-#[derive(Debug)]
-pub(super) struct Writer {
-    sentences: Vec<Sentence>,
-}
-
 /// The facts for a description.
 #[derive(Debug)]
 pub(super) struct Facts<'a> {
     pub name: &'a Text,
     pub spot: &'a Spot,
-    pub house: House,
+    pub profile: Profile,
     pub amenities: &'a [&'static str],
     /// Rooms, or beds of a hostel.
     pub rooms: u32,
 }
 
-impl Writer {
-    pub fn new() -> Self {
-        let sentences = rows_apart(SENTENCES, ';')
-            .map(|[part, when, en, th]| Sentence { part, when, en, th })
-            .collect();
-        Self { sentences }
-    }
-
-    pub fn describe(&self, facts: &Facts<'_>, dice: &mut Dice) -> Text {
-        let mut said = vec![*dice.pick(&self.of("open", facts.spot.setting.word()))];
-        said.push(*dice.pick(&self.of("rooms", rooms_style(facts.house))));
+impl Facts<'_> {
+    pub fn describe(&self, rng: &mut Rng) -> Text {
+        let mut said = vec![*rng.pick(&sentences("open", self.spot.setting.word()))];
+        said.push(*rng.pick(&sentences("rooms", rooms_style(self.profile))));
         let mut extras: Vec<Sentence> =
-            facts.amenities.iter().flat_map(|amenity| self.of("extra", amenity)).collect();
+            self.amenities.iter().flat_map(|amenity| sentences("extra", amenity)).collect();
         while extras.len() > EXTRAS_MAX {
-            extras.remove(dice.below(extras.len()));
+            extras.remove(rng.below(extras.len()));
         }
         said.extend(extras);
-        let mut closing = self.of("close", "any");
-        closing.extend(self.of("close", closing_style(facts.house)));
-        said.push(*dice.pick(&closing));
+        let mut closing = sentences("close", "any");
+        closing.extend(sentences("close", closing_style(self.profile)));
+        said.push(*rng.pick(&closing));
         let join = |text: fn(&Sentence) -> &'static str| {
             said.iter().map(text).collect::<Vec<_>>().join(" ")
         };
-        facts.fill(join(|sentence| sentence.th), join(|sentence| sentence.en))
+        self.fill(join(|sentence| sentence.th), join(|sentence| sentence.en))
     }
 
-    fn of(&self, part: &str, when: &str) -> Vec<Sentence> {
-        let fitting = |s: &&Sentence| s.part == part && s.when == when;
-        self.sentences.iter().filter(fitting).copied().collect()
-    }
-}
-
-fn rooms_style(house: House) -> &'static str {
-    match (house.property_type, house.stars) {
-        ("hostel", _) => "beds",
-        ("serviced_apartment", _) => "flats",
-        ("villa" | "bungalow" | "lodge", _) => "houses",
-        (_, 4..) => "fine",
-        _ => "any",
-    }
-}
-
-fn closing_style(house: House) -> &'static str {
-    match (house.property_type, house.stars) {
-        ("guesthouse" | "homestay" | "hostel" | "bungalow" | "lodge", _) => "small",
-        (_, 5) => "grand",
-        _ => "none",
-    }
-}
-
-impl Facts<'_> {
     fn fill(&self, th: String, en: String) -> Text {
         let place = self.spot.place;
         let capital = Gazetteer::get().province(place.province);
@@ -106,5 +73,27 @@ impl Facts<'_> {
             th: fill(th, &self.name.th, district_th, province(|p| p.name_th)),
             en: fill(en, &self.name.en, place.name_en, province(|p| p.name_en)),
         }
+    }
+}
+
+fn sentences(part: &str, when: &str) -> Vec<Sentence> {
+    SENTENCES.iter().filter(|it| it.part == part && it.when == when).copied().collect()
+}
+
+fn rooms_style(profile: Profile) -> &'static str {
+    match (profile.property_type, profile.stars) {
+        ("hostel", _) => "beds",
+        ("serviced_apartment", _) => "flats",
+        ("villa" | "bungalow" | "lodge", _) => "houses",
+        (_, 4..) => "fine",
+        _ => "any",
+    }
+}
+
+fn closing_style(profile: Profile) -> &'static str {
+    match (profile.property_type, profile.stars) {
+        ("guesthouse" | "homestay" | "hostel" | "bungalow" | "lodge", _) => "small",
+        (_, 5) => "grand",
+        _ => "none",
     }
 }

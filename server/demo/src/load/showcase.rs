@@ -3,57 +3,40 @@
 //! **Invariant**: the nights of the waiting hotel are written last, so its source tells whether all
 //! is there. Until then, a new run repeats the requests with the same idempotency keys.
 
-use holdfast_client::client::{self, Client, Request};
+use anyhow::Context;
+use holdfast_client::{Client, Error, Request};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use super::{Error, Keys, Lane, SEQS_PER_HOTEL, door, position};
+use super::{Clients, Lane, NewHotel, SEQS_PER_HOTEL, TASK_STOPPED};
 use crate::showcase::{Fate, Showcase, Stay};
 use crate::{HOTELS_MAX, RoomIds};
 
-/// Who acts in the showcase.
-#[derive(Clone, Debug)]
-pub struct Cast {
-    /// Owns the resort.
-    pub owner: Client,
-    /// Owns the hotel that waits for approval.
-    pub applicant: Client,
-    pub admin: Client,
-    /// They share the bookings.
-    pub guests: Vec<Client>,
-}
+const SOURCE: &str = "demo-showcase";
 
 /// Loads `showcase`, unless it is there.
-pub async fn load_showcase(showcase: &Showcase, cast: &Cast) -> Result<(), Error> {
-    let mut last = lane(&cast.applicant, cast).await?;
+pub async fn load_showcase(showcase: &Showcase, clients: &Clients) -> anyhow::Result<()> {
+    let mut last = Lane::open(&clients.applicant, SOURCE.to_owned()).await?;
     if last.last_seq == SEQS_PER_HOTEL {
         return Ok(());
     }
-    if let Some(resort) = showcase.resort() {
-        let mut lane = lane(&cast.owner, cast).await?;
-        let keys = Keys { seed: 0, at: HOTELS_MAX };
-        let (hotel, rooms) = lane.submit(&resort, &keys).await?;
-        lane.approve(&resort, &hotel, &keys).await?;
+    if let Some(hotel) = showcase.resort() {
+        let mut lane = Lane::open(&clients.owner, SOURCE.to_owned()).await?;
+        let resort = NewHotel { hotel, seed: 0, at: HOTELS_MAX };
+        let (hotel, rooms) = resort.submit(&clients.owner).await?;
+        resort.approve(&clients.admin, &hotel).await?;
         if lane.last_seq < SEQS_PER_HOTEL {
-            lane.write_nights(&resort, &rooms, &keys).await?;
+            lane.write_nights(&resort, &rooms).await?;
         }
-        let desk = Desk { hotel, rooms, owner: cast.owner.clone() };
-        desk.book_all(&showcase.stays(), &cast.guests).await?;
+        let desk = Desk { hotel, rooms, owner: clients.owner.clone() };
+        desk.book_all(&showcase.stays(), &clients.guests).await?;
     }
-    if let Some(applicant) = showcase.applicant() {
-        let keys = Keys { seed: 0, at: HOTELS_MAX + 1 };
-        let (_, rooms) = last.submit(&applicant, &keys).await?;
-        last.write_nights(&applicant, &rooms, &keys).await?;
+    if let Some(hotel) = showcase.applicant() {
+        let applicant = NewHotel { hotel, seed: 0, at: HOTELS_MAX + 1 };
+        let (_, rooms) = applicant.submit(&clients.applicant).await?;
+        last.write_nights(&applicant, &rooms).await?;
     }
     Ok(())
-}
-
-/// A lane for one hotel.
-async fn lane(partner: &Client, cast: &Cast) -> Result<Lane, Error> {
-    let source = "demo-showcase".to_owned();
-    let last_seq = position(partner, &source).await?;
-    let (partner, admin) = (partner.clone(), cast.admin.clone());
-    Ok(Lane { number: 0, partner, admin, source, last_seq, done: 0 })
 }
 
 /// The resort, as the server knows it.
@@ -65,7 +48,7 @@ struct Desk {
 }
 
 impl Desk {
-    async fn book_all(&self, stays: &[Stay], guests: &[Client]) -> Result<(), Error> {
+    async fn book_all(&self, stays: &[Stay], guests: &[Client]) -> anyhow::Result<()> {
         let mut running = JoinSet::new();
         for (first, guest) in guests.iter().cloned().enumerate() {
             let share = stays.iter().cloned().enumerate().skip(first).step_by(guests.len());
@@ -74,20 +57,20 @@ impl Desk {
                 for (number, stay) in share {
                     match desk.book(&guest, number, &stay).await {
                         // After midnight, or without mock payments: the demo has fewer bookings.
-                        Ok(()) | Err(client::Error::Refused { status: 400..500, .. }) => {}
-                        Err(error) => return Err(door(|| format!("booking stay {number}"))(error)),
+                        Ok(()) | Err(Error::Refused { status: 400..500, .. }) => {}
+                        failed => failed.with_context(|| format!("booking stay {number}"))?,
                     }
                 }
-                Ok(())
+                anyhow::Ok(())
             });
         }
         while let Some(booked) = running.join_next().await {
-            booked??;
+            booked.context(TASK_STOPPED)??;
         }
         Ok(())
     }
 
-    async fn book(&self, guest: &Client, number: usize, stay: &Stay) -> Result<(), client::Error> {
+    async fn book(&self, guest: &Client, number: usize, stay: &Stay) -> Result<(), Error> {
         let key = |step: &str| format!("demo-stay-{number}-{step}");
         let room = &self.rooms[stay.room];
         let hold = json!({

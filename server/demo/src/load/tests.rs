@@ -11,7 +11,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
-use holdfast_client::client::Limits;
+use holdfast_client::Limits;
 use jiff::civil::date;
 use serde_json::json;
 
@@ -82,7 +82,7 @@ async fn ari(
     answer.into_response()
 }
 
-async fn open(market: &Arc<Market>) -> Doors {
+async fn open(market: &Arc<Market>) -> Clients {
     let router = Router::new()
         .route("/v1/hotels", post(create))
         .route("/v1/hotels/{id}/room-types", post(create))
@@ -96,7 +96,18 @@ async fn open(market: &Arc<Market>) -> Doors {
     let url = format!("http://{}", listener.local_addr().unwrap());
     tokio::spawn(async move { axum::serve(listener, router).await });
     let client = Client::new(&url, Limits::default()).unwrap();
-    Doors { partners: vec![client.clone(), client.clone()], admin: client }
+    Clients {
+        partners: vec![client.clone(), client.clone()],
+        owner: client.clone(),
+        applicant: client.clone(),
+        guests: Vec::new(),
+        admin: client,
+    }
+}
+
+async fn is_complete(demo: &Demo, clients: &Clients) -> anyhow::Result<bool> {
+    let done: usize = lanes(demo, clients).await?.iter().map(|lane| lane.done).sum();
+    Ok(done == demo.len())
 }
 
 fn demo() -> Arc<Demo> {
@@ -107,14 +118,14 @@ fn demo() -> Arc<Demo> {
 #[tokio::test]
 async fn everything_is_loaded_once_and_a_second_run_loads_nothing() {
     let market = Arc::new(Market { streams_left: 1_000.into(), ..Market::default() });
-    let (doors, demo) = (open(&market).await, demo());
-    assert!(!is_complete(&demo, &doors).await.unwrap());
-    let loaded = load(Arc::clone(&demo), &doors, true).await.unwrap();
+    let (clients, demo) = (open(&market).await, demo());
+    assert!(!is_complete(&demo, &clients).await.unwrap());
+    let loaded = load(Arc::clone(&demo), &clients, true).await.unwrap();
     assert_eq!((loaded.found, loaded.added), (0, 20));
     assert_eq!(loaded.lines, market.lines.load(SeqCst) as u64);
     assert_eq!(market.live.load(SeqCst), 20);
-    assert!(is_complete(&demo, &doors).await.unwrap());
-    let again = load(Arc::clone(&demo), &doors, true).await.unwrap();
+    assert!(is_complete(&demo, &clients).await.unwrap());
+    let again = load(Arc::clone(&demo), &clients, true).await.unwrap();
     assert_eq!(again, Loaded { found: 20, added: 0, lines: 0 });
     assert_eq!(market.live.load(SeqCst), 20);
 }
@@ -122,11 +133,11 @@ async fn everything_is_loaded_once_and_a_second_run_loads_nothing() {
 #[tokio::test]
 async fn an_interrupted_run_continues_where_it_stopped() {
     let market = Arc::new(Market { streams_left: 7.into(), ..Market::default() });
-    let (doors, demo) = (open(&market).await, demo());
-    let error = load(Arc::clone(&demo), &doors, true).await.unwrap_err();
+    let (clients, demo) = (open(&market).await, demo());
+    let error = load(Arc::clone(&demo), &clients, true).await.unwrap_err();
     assert!(error.to_string().contains("night.past"), "{error}");
     market.streams_left.store(1_000, SeqCst);
-    let rest = load(Arc::clone(&demo), &doors, true).await.unwrap();
+    let rest = load(Arc::clone(&demo), &clients, true).await.unwrap();
     assert_eq!(rest.found + rest.added, 20);
     assert!(rest.found > 0 && rest.added > 0, "{rest:?}");
 

@@ -6,12 +6,12 @@
 use std::collections::HashMap;
 
 use anyhow::{Context, bail};
-use holdfast_client::client::Client;
+use holdfast_client::Client;
 use jiff::civil::Date;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::books::Books;
-use super::hotel::House;
+use super::hotel::Listing;
 use super::plan::Plan;
 
 /// Cells per request: the most in one reply, less a margin.
@@ -38,7 +38,7 @@ struct Page {
     next_cursor: Option<String>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize)]
 pub struct Verdict {
     /// Room-type-nights compared.
     pub cells: u64,
@@ -50,6 +50,7 @@ pub struct Verdict {
     /// from the cells.
     pub oversold: Option<String>,
     /// Description of a refusal that should not have happened.
+    #[serde(rename = "unjust_refusal")]
     pub unjust: Option<String>,
 }
 
@@ -57,12 +58,21 @@ impl Verdict {
     pub fn adds_up(&self) -> bool {
         self.first_difference.is_none() && self.oversold.is_none() && self.unjust.is_none()
     }
+
+    fn enter(&mut self, own: u32, difference: Option<String>, cell: impl Fn() -> String) {
+        self.cells += 1;
+        self.room_nights_sold += u64::from(own);
+        if let Some(what) = difference {
+            self.differing += 1;
+            self.first_difference.get_or_insert_with(|| format!("night {}: {what}", cell()));
+        }
+    }
 }
 
 /// Compares every night of `plan`. `room_for_all`: every refusal is an error.
 pub async fn compare(
     plan: &Plan,
-    house: &House,
+    listing: &Listing,
     books: &Books,
     client: &Client,
     room_for_all: bool,
@@ -72,38 +82,24 @@ pub async fn compare(
         unjust: unjust(plan, books, room_for_all),
         ..Verdict::default()
     };
-    for (hotel, id) in house.hotels.iter().enumerate() {
-        let kinds = plan.room_types.iter().filter(|kind| kind.hotel == hotel).count();
-        let nights_per_call = (CELLS_PER_CALL / kinds.max(1)).max(1);
-        for from in (0..books.sold.nights()).step_by(nights_per_call) {
-            let to = (from + nights_per_call).min(books.sold.nights());
-            let cells = read(client, id, house.night(from), house.night(to - 1)).await?;
+    for (hotel, id) in listing.hotels.iter().enumerate() {
+        let mut kinds: Vec<_> = plan.room_types.iter().enumerate().collect();
+        kinds.retain(|(_, kind)| kind.hotel == hotel);
+        let nights_per_call = (CELLS_PER_CALL / kinds.len().max(1)).max(1);
+        for from in (0..plan.nights).step_by(nights_per_call) {
+            let to = (from + nights_per_call).min(plan.nights);
+            let cells = read(client, id, listing.night(from), listing.night(to - 1)).await?;
             for night in from..to {
-                for (at, kind) in plan.room_types.iter().enumerate() {
-                    if kind.hotel == hotel {
-                        let key = (house.room_types[at].room_type.clone(), house.night(night));
-                        let own = books.sold.on(at, night);
-                        let difference = difference(cells.get(&key), own, kind.rooms);
-                        verdict.enter(own, difference, || {
-                            format!("{}, room type {} ({})", key.1, kind.code, key.0)
-                        });
-                    }
+                for &(at, kind) in &kinds {
+                    let key = (listing.room_types[at].room_type.clone(), listing.night(night));
+                    let own = books.sold.on(at, night);
+                    let cell = || format!("{}, room type {} ({})", key.1, kind.code, key.0);
+                    verdict.enter(own, difference(cells.get(&key), own, kind.rooms), cell);
                 }
             }
         }
     }
     Ok(verdict)
-}
-
-impl Verdict {
-    fn enter(&mut self, own: u32, difference: Option<String>, place: impl Fn() -> String) {
-        self.cells += 1;
-        self.room_nights_sold += u64::from(own);
-        if let Some(what) = difference {
-            self.differing += 1;
-            self.first_difference.get_or_insert_with(|| format!("night {}: {what}", place()));
-        }
-    }
 }
 
 /// Describes what is wrong with `cell`, if anything; this program counts `own` of `rooms` rooms as
@@ -169,11 +165,8 @@ async fn read(
     let first = format!("/v1/hotels/{hotel}/inventory?from={from}&to={to}");
     let mut path = first.clone();
     for _ in 0..PAGES_MAX {
-        let page: Page = client
-            .get(path)
-            .await
-            .and_then(|reply| reply.ok())
-            .with_context(|| format!("reading the inventory of {from} to {to}"))?;
+        let page = client.get(path).await.and_then(|reply| reply.ok::<Page>());
+        let page = page.with_context(|| format!("reading the inventory of {from} to {to}"))?;
         for cell in page.items {
             let key = (cell.room_type_id.clone(), cell.night);
             if let Some(other) = cells.insert(key, cell.clone())

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{BufReader, Read};
+use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
 use anyhow::{Context, bail};
@@ -92,19 +92,16 @@ impl Demand {
     /// Reads `path`, plain or gzip (detected by its first bytes, not its name).
     pub fn open(path: &Path) -> anyhow::Result<Self> {
         let shown = path.display();
-        let mut file = File::open(path).with_context(|| format!("cannot open {shown}"))?;
-        let mut start = [0_u8; 2];
-        let read = file.read(&mut start).with_context(|| format!("cannot read {shown}"))?;
-        let start = start.get(..read).unwrap_or_default().to_vec();
-        if start == *b"PK" {
+        let file = File::open(path).with_context(|| format!("cannot open {shown}"))?;
+        let mut file = BufReader::new(file);
+        let start = file.fill_buf().with_context(|| format!("cannot read {shown}"))?;
+        if start.starts_with(b"PK") {
             bail!("{shown} is a zip archive: unpack it first");
         }
-        let packed = start == [0x1f, 0x8b];
-        let whole = BufReader::new(std::io::Cursor::new(start).chain(file));
-        let demand = if packed {
-            Self::read(flate2::read::MultiGzDecoder::new(whole))
+        let demand = if start.starts_with(&[0x1f, 0x8b]) {
+            Self::read(flate2::read::MultiGzDecoder::new(file))
         } else {
-            Self::read(whole)
+            Self::read(file)
         };
         demand.with_context(|| format!("{shown} is not the booking demand file"))
     }
@@ -137,31 +134,19 @@ impl Demand {
     }
 
     fn take(&mut self, line: u64, columns: &Columns, record: &StringRecord) {
-        let row = match columns.row(record) {
-            Ok(row) => row,
+        let mut stay = match columns.stay(line, record) {
+            Ok(stay) => stay,
             Err(error) => return self.put_aside(Reason::Unreadable, line, &format!("{error:#}")),
         };
-        if let Some((reason, what)) = row.refusal() {
+        if let Some((reason, what)) = stay.refusal() {
             return self.put_aside(reason, line, &what);
         }
-        self.children_unknown += u64::from(row.children.is_none());
-        let booked_on = row.arrival.saturating_sub_unsigned(row.lead_days);
-        let cancelled_on = row.cancelled_on.map(|day| {
-            self.cancelled_too_early += u64::from(day < booked_on);
-            day.max(booked_on)
-        });
-        self.stays.push(Stay {
-            line,
-            hotel: row.hotel,
-            room_type: row.room_type,
-            arrival: row.arrival,
-            nights: row.nights,
-            adults: row.adults,
-            children: row.children.unwrap_or(0),
-            babies: row.babies,
-            booked_on,
-            cancelled_on,
-        });
+        self.children_unknown += u64::from(record.get(columns.children).is_none_or(is_missing));
+        if stay.cancelled_on.is_some_and(|day| day < stay.booked_on) {
+            self.cancelled_too_early += 1;
+            stay.cancelled_on = Some(stay.booked_on);
+        }
+        self.stays.push(stay);
     }
 
     fn put_aside(&mut self, reason: Reason, line: u64, what: &str) {
@@ -176,23 +161,10 @@ fn is_of_the_row(error: &csv::Error) -> bool {
     matches!(error.kind(), csv::ErrorKind::UnequalLengths { .. } | csv::ErrorKind::Utf8 { .. })
 }
 
-/// A row before its checks.
-struct Row {
-    hotel: String,
-    room_type: String,
-    arrival: i32,
-    nights: u32,
-    lead_days: u32,
-    adults: u32,
-    children: Option<u32>,
-    babies: u32,
-    cancelled_on: Option<i32>,
-}
-
-impl Row {
+impl Stay {
     /// The first reason, in this order, why no hotel could accept the row.
     fn refusal(&self) -> Option<(Reason, String)> {
-        let minors = self.children.unwrap_or(0).saturating_add(self.babies);
+        let minors = self.children.saturating_add(self.babies);
         let people = self.adults.saturating_add(minors);
         let guests = format!("{} adults, {minors} children and babies", self.adults);
         if people == 0 {
@@ -259,7 +231,7 @@ impl Columns {
         })
     }
 
-    fn row(&self, record: &StringRecord) -> anyhow::Result<Row> {
+    fn stay(&self, line: u64, record: &StringRecord) -> anyhow::Result<Stay> {
         let field = |at: usize| record.get(at).unwrap_or_default();
         let number = |at: usize, name: &str| {
             whole_number(field(at)).with_context(|| format!("{name} is {:?}", field(at)))
@@ -269,17 +241,19 @@ impl Columns {
             bail!("reserved_room_type is {room_type:?}");
         }
         let children = match field(self.children) {
-            missing if is_missing(missing) => None,
-            _ => Some(number(self.children, "children")?),
+            missing if is_missing(missing) => 0,
+            _ => number(self.children, "children")?,
         };
         let weekend_nights = number(self.weekend_nights, "stays_in_weekend_nights")?;
         let week_nights = number(self.week_nights, "stays_in_week_nights")?;
-        Ok(Row {
+        let arrival = arrival(field(self.year), field(self.month), field(self.day))?;
+        Ok(Stay {
+            line,
             hotel: self.hotel.map_or("Hotel", field).to_owned(),
             room_type,
-            arrival: arrival(field(self.year), field(self.month), field(self.day))?,
+            arrival,
             nights: weekend_nights.saturating_add(week_nights),
-            lead_days: number(self.lead_days, "lead_time")?,
+            booked_on: arrival.saturating_sub_unsigned(number(self.lead_days, "lead_time")?),
             adults: number(self.adults, "adults")?,
             children,
             babies: number(self.babies, "babies")?,
@@ -303,24 +277,9 @@ fn cancelled_on(status: &str, date: &str) -> anyhow::Result<Option<i32>> {
 }
 
 fn arrival(year: &str, month: &str, day: &str) -> anyhow::Result<i32> {
-    const MONTHS: [&str; 12] = [
-        "January",
-        "February",
-        "March",
-        "April",
-        "May",
-        "June",
-        "July",
-        "August",
-        "September",
-        "October",
-        "November",
-        "December",
-    ];
-    let number = MONTHS.iter().zip(1_i8..).find(|(name, _)| name.eq_ignore_ascii_case(month));
-    let date = number
-        .and_then(|(_, number)| Date::new(year.parse().ok()?, number, day.parse().ok()?).ok());
-    Ok(day_number(date.with_context(|| format!("arrival is {year} {month} {day}"))?))
+    let text = format!("{year} {month} {day}");
+    let date = Date::strptime("%Y %B %d", &text).ok();
+    Ok(day_number(date.with_context(|| format!("arrival is {text}"))?))
 }
 
 /// A count; copies exported from a data frame contain `2.0`. Bounded so that sums cannot overflow.

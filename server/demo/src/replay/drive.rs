@@ -7,14 +7,14 @@
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow};
-use holdfast_client::client::{Client, Reply, Request};
+use holdfast_client::{Client, Reply, Request, clock};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
 use super::books::{Books, Fate, Refusal};
-use super::hotel::House;
-use super::measure::{Call, Measure, Step, Stopwatch};
+use super::hotel::Listing;
+use super::measure::{Call, Measure, Step};
 use super::plan::{Plan, PlannedStay};
 
 /// The age of children, which the file does not give.
@@ -32,7 +32,7 @@ pub struct Driver {
 }
 
 /// All replies for one stay in one round.
-struct Told {
+struct Outcome {
     stay: usize,
     calls: Vec<Call>,
     end: End,
@@ -45,52 +45,41 @@ enum End {
 }
 
 impl Driver {
-    pub async fn run(&mut self, plan: &Plan, house: &House) -> anyhow::Result<()> {
-        self.measure.start();
+    pub async fn run(&mut self, plan: &Plan, listing: &Listing) -> anyhow::Result<()> {
+        let started = clock::instant();
         for day in &plan.days {
             let mut bookings = Vec::with_capacity(day.booked.len());
             for &stay in &day.booked {
-                bookings.push(
-                    self.caller(stay, plan.stays[stay].line)
-                        .book(hold_body(plan, house, stay, &self.run)),
-                );
+                let hold = hold_body(plan, listing, stay, &self.run);
+                bookings.push(self.caller(plan, stay).book(hold));
             }
             self.round(plan, bookings).await?;
             self.books.round_ends(plan);
 
             let mut cancellations = Vec::with_capacity(day.cancelled.len());
             for &stay in &day.cancelled {
-                match &self.books.fates[stay] {
-                    Fate::Booked { booking } => {
-                        let caller = self.caller(stay, plan.stays[stay].line);
-                        cancellations.push(caller.cancel(booking.clone()));
-                    }
-                    _ => {
-                        self.books.cancellations_moot += 1;
-                        self.progress.inc(1);
-                    }
+                if let Fate::Booked { booking } = &self.books.fates[stay] {
+                    cancellations.push(self.caller(plan, stay).cancel(booking.clone()));
+                } else {
+                    self.books.cancellations_moot += 1;
+                    self.progress.inc(1);
                 }
             }
             self.round(plan, cancellations).await?;
         }
-        self.measure.stop();
+        self.measure.elapsed = started.elapsed();
         Ok(())
     }
 
-    fn caller(&self, stay: usize, line: u64) -> Caller {
-        Caller {
-            client: self.client.clone(),
-            run: Arc::clone(&self.run),
-            stay,
-            line,
-            calls: vec![],
-        }
+    fn caller(&self, plan: &Plan, stay: usize) -> Caller {
+        let line = plan.stays[stay].line;
+        Caller { client: self.client.clone(), run: self.run.clone(), stay, line, calls: vec![] }
     }
 
     /// Runs `tasks` in order, at most `concurrency` at once, and waits for all of them.
     async fn round<F>(&mut self, plan: &Plan, tasks: Vec<F>) -> anyhow::Result<()>
     where
-        F: Future<Output = anyhow::Result<Told>> + Send + 'static,
+        F: Future<Output = anyhow::Result<Outcome>> + Send + 'static,
     {
         let mut waiting = tasks.into_iter();
         let mut under_way = JoinSet::new();
@@ -100,17 +89,17 @@ impl Driver {
                 under_way.spawn(task);
             }
             let Some(done) = under_way.join_next().await else { return Ok(()) };
-            self.enter(plan, done.context("a worker stopped unexpectedly")??);
+            self.record(plan, done.context("a worker stopped unexpectedly")??);
         }
     }
 
-    fn enter(&mut self, plan: &Plan, told: Told) {
-        for call in &told.calls {
+    fn record(&mut self, plan: &Plan, outcome: Outcome) {
+        for call in &outcome.calls {
             self.measure.add(call);
         }
-        match told.end {
-            End::Booked { booking } => self.books.booked(plan, told.stay, booking),
-            End::Cancelled => self.books.cancelled(plan, told.stay),
+        match outcome.end {
+            End::Booked { booking } => self.books.booked(plan, outcome.stay, booking),
+            End::Cancelled => self.books.cancelled(plan, outcome.stay),
             End::Refused(refusal) => self.books.refused(refusal),
         }
         self.progress.inc(1);
@@ -127,11 +116,12 @@ struct Caller {
 }
 
 impl Caller {
-    async fn book(mut self, hold: Value) -> anyhow::Result<Told> {
+    async fn book(mut self, hold: Value) -> anyhow::Result<Outcome> {
         let request = Request::post("/v1/holds").key(self.key("hold")).json(&hold);
         let held = self.call(Step::Hold, request).await?;
         if !held.is_success() {
-            return Ok(self.refused(Step::Hold, &held));
+            let end = self.refused(Step::Hold, &held);
+            return Ok(self.finish(end));
         }
         let hold = self.id(&held)?;
         let request = Request::post("/v1/bookings").key(self.key("book")).json(&json!({
@@ -145,32 +135,31 @@ impl Caller {
         let booked = self.call(Step::Book, request).await?;
         if booked.is_success() {
             let booking = self.id(&booked)?;
-            return Ok(self.told(End::Booked { booking }));
+            return Ok(self.finish(End::Booked { booking }));
         }
-        let refusal = self.refusal(Step::Book, &booked);
+        let end = self.refused(Step::Book, &booked);
         self.call(Step::Release, Request::delete(format!("/v1/holds/{hold}"))).await?;
-        Ok(self.told(End::Refused(refusal)))
+        Ok(self.finish(end))
     }
 
-    async fn cancel(mut self, booking: String) -> anyhow::Result<Told> {
+    async fn cancel(mut self, booking: String) -> anyhow::Result<Outcome> {
         let request = Request::delete(format!("/v1/bookings/{booking}")).key(self.key("cancel"));
         let cancelled = self.call(Step::Cancel, request).await?;
-        if cancelled.is_success() {
-            return Ok(self.told(End::Cancelled));
-        }
-        Ok(self.refused(Step::Cancel, &cancelled))
+        let end = if cancelled.is_success() {
+            End::Cancelled
+        } else {
+            self.refused(Step::Cancel, &cancelled)
+        };
+        Ok(self.finish(end))
     }
 
     async fn call(&mut self, step: Step, request: Request) -> anyhow::Result<Reply> {
-        let watch = Stopwatch::start();
-        let settled = self
-            .client
-            .settle(&request)
-            .await
-            .with_context(|| format!("line {} of the file, {}", self.line, step.name()))?;
+        let started = clock::instant();
+        let what = || format!("line {} of the file, {}", self.line, step.name());
+        let settled = self.client.settle(&request).await.with_context(what)?;
         self.calls.push(Call {
             step,
-            took: watch.took(),
+            took: started.elapsed(),
             attempts: settled.attempts,
             accepted: settled.reply.is_success(),
         });
@@ -188,35 +177,30 @@ impl Caller {
         })
     }
 
-    fn told(self, end: End) -> Told {
-        Told { stay: self.stay, calls: self.calls, end }
+    fn finish(self, end: End) -> Outcome {
+        Outcome { stay: self.stay, calls: self.calls, end }
     }
 
-    fn refused(self, step: Step, reply: &Reply) -> Told {
-        let refusal = self.refusal(step, reply);
-        self.told(End::Refused(refusal))
-    }
-
-    fn refusal(&self, step: Step, reply: &Reply) -> Refusal {
-        Refusal {
+    fn refused(&self, step: Step, reply: &Reply) -> End {
+        End::Refused(Refusal {
             stay: self.stay,
             step,
             status: reply.status,
             code: reply.code(),
             detail: reply.field("detail").unwrap_or_default(),
-        }
+        })
     }
 }
 
-fn hold_body(plan: &Plan, house: &House, stay: usize, run: &str) -> Value {
+fn hold_body(plan: &Plan, listing: &Listing, stay: usize, run: &str) -> Value {
     let planned: &PlannedStay = &plan.stays[stay];
-    let kind = &house.room_types[planned.room_type];
+    let kind = &listing.room_types[planned.room_type];
     let ages = std::iter::repeat_n(CHILD_AGE, planned.children as usize)
         .chain(std::iter::repeat_n(BABY_AGE, planned.babies as usize));
     json!({
-        "hotel_id": house.hotels[plan.room_types[planned.room_type].hotel],
-        "check_in": house.night(planned.from),
-        "check_out": house.night(planned.span().end),
+        "hotel_id": listing.hotels[plan.room_types[planned.room_type].hotel],
+        "check_in": listing.night(planned.from),
+        "check_out": listing.night(planned.span().end),
         "lines": [{
             "room_type_id": kind.room_type,
             "rate_plan_id": kind.rate_plan,

@@ -5,9 +5,8 @@
 //! tomorrow by the server's clock, in the hotel's time zone. Invariant: when [`open`] returns,
 //! every night of the plan has its allotment and its price.
 
-use anyhow::{Context, bail};
-use holdfast_client::client::{Client, Reply, Request};
-use holdfast_client::clock;
+use anyhow::{Context, bail, ensure};
+use holdfast_client::{Client, Reply, Request, clock};
 use jiff::civil::Date;
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
@@ -27,7 +26,7 @@ const ZONE_OFFSET: jiff::tz::Offset = jiff::tz::offset(7);
 
 /// The server's ids for the plan's hotels and room types.
 #[derive(Debug)]
-pub struct House {
+pub struct Listing {
     /// In the order of [`Plan::hotels`].
     pub hotels: Vec<String>,
     /// In the order of [`Plan::room_types`].
@@ -44,7 +43,7 @@ pub struct OpenRoomType {
     pub price: u64,
 }
 
-impl House {
+impl Listing {
     /// The date of the plan's `night`.
     pub fn night(&self, night: usize) -> Date {
         self.tomorrow.saturating_add(i64::try_from(night).unwrap_or(i64::MAX).days())
@@ -57,60 +56,38 @@ pub async fn open(
     partner: &Client,
     admin: &Client,
     run: &str,
-) -> anyhow::Result<House> {
-    let keys = Keys { run };
-    let mut house =
-        House { hotels: vec![], room_types: vec![], tomorrow: Date::constant(1970, 1, 1) };
+) -> anyhow::Result<Listing> {
+    let key = |what: &str, at: usize| format!("replay-{run}-{what}-{at}");
+    let mut listing =
+        Listing { hotels: vec![], room_types: vec![], tomorrow: Date::constant(1970, 1, 1) };
     for (at, hotel) in plan.hotels.iter().enumerate() {
-        let key = keys.of("hotel", at);
-        let reply = partner.post("/v1/hotels", key, &hotel_body(hotel)).await?;
+        let reply = partner.post("/v1/hotels", key("hotel", at), &hotel_body(hotel)).await?;
         let id = created(&reply, &format!("hotel {}", hotel.name))?;
         if at == 0 {
-            house.tomorrow = tomorrow(&reply)?;
+            listing.tomorrow = tomorrow(&reply)?;
         }
-        house.hotels.push(id);
+        listing.hotels.push(id);
     }
     for (at, kind) in plan.room_types.iter().enumerate() {
-        let opened = open_room_type(partner, &house.hotels[kind.hotel], kind, &keys, at).await?;
-        house.room_types.push(opened);
+        let path = format!("/v1/hotels/{}/room-types", listing.hotels[kind.hotel]);
+        let reply = partner.post(path, key("room-type", at), &room_type_body(kind)).await?;
+        let room_type = created(&reply, &format!("room type {}", kind.code))?;
+        let path = format!("/v1/room-types/{room_type}/rate-plans");
+        let reply = partner.post(path, key("rate-plan", at), &rate_plan_body()).await?;
+        let rate_plan = created(&reply, &format!("the rate plan of room type {}", kind.code))?;
+        let price = PRICE_FIRST + PRICE_STEP * u64::try_from(at)?;
+        listing.room_types.push(OpenRoomType { room_type, rate_plan, price });
     }
-    for (at, id) in house.hotels.iter().enumerate() {
+    for (at, id) in listing.hotels.iter().enumerate() {
         let path = format!("/v1/hotels/{id}/submit");
-        let reply = partner.post(path, keys.of("submit", at), &json!({})).await?;
+        let reply = partner.post(path, key("submit", at), &json!({})).await?;
         reply.ok::<Value>().context("submitting the hotel")?;
         let path = format!("/v1/admin/hotels/{id}/approve");
-        let reply = admin.post(path, keys.of("approve", at), &json!({})).await?;
+        let reply = admin.post(path, key("approve", at), &json!({})).await?;
         reply.ok::<Value>().context("approving the hotel with --token-admin")?;
     }
-    fill(plan, &house, partner, run).await?;
-    Ok(house)
-}
-
-struct Keys<'a> {
-    run: &'a str,
-}
-
-impl Keys<'_> {
-    fn of(&self, what: &str, at: usize) -> String {
-        format!("replay-{}-{what}-{at}", self.run)
-    }
-}
-
-async fn open_room_type(
-    partner: &Client,
-    hotel: &str,
-    kind: &RoomTypePlan,
-    keys: &Keys<'_>,
-    at: usize,
-) -> anyhow::Result<OpenRoomType> {
-    let path = format!("/v1/hotels/{hotel}/room-types");
-    let reply = partner.post(path, keys.of("room-type", at), &room_type_body(kind)).await?;
-    let room_type = created(&reply, &format!("room type {}", kind.code))?;
-    let path = format!("/v1/room-types/{room_type}/rate-plans");
-    let reply = partner.post(path, keys.of("rate-plan", at), &rate_plan_body()).await?;
-    let rate_plan = created(&reply, &format!("the rate plan of room type {}", kind.code))?;
-    let price = PRICE_FIRST + PRICE_STEP * u64::try_from(at)?;
-    Ok(OpenRoomType { room_type, rate_plan, price })
+    write_nights(plan, &listing, partner, run).await.context("setting rooms and prices")?;
+    Ok(listing)
 }
 
 fn hotel_body(hotel: &HotelPlan) -> Value {
@@ -159,10 +136,8 @@ fn rate_plan_body() -> Value {
 
 fn created(reply: &Reply, what: &str) -> anyhow::Result<String> {
     let body: Value = reply.ok().with_context(|| format!("creating {what}"))?;
-    match body.get("id").and_then(Value::as_str) {
-        Some(id) => Ok(id.to_owned()),
-        None => bail!("creating {what}: the reply contains no id: {body}"),
-    }
+    let id = body["id"].as_str().map(str::to_owned);
+    id.with_context(|| format!("creating {what}: the reply contains no id: {body}"))
 }
 
 /// The day after the hotel's today, by the `Date` header of `reply`, because this machine's clock
@@ -177,69 +152,50 @@ fn tomorrow(reply: &Reply) -> anyhow::Result<Date> {
     Ok(now.to_zoned(ZONE_OFFSET.to_time_zone()).date().tomorrow()?)
 }
 
-/// Streams allotment and price of every night.
-async fn fill(plan: &Plan, house: &House, partner: &Client, run: &str) -> anyhow::Result<()> {
-    let lines = ari_lines(plan, house);
+/// Sets allotment and price of every night.
+async fn write_nights(
+    plan: &Plan,
+    listing: &Listing,
+    partner: &Client,
+    run: &str,
+) -> anyhow::Result<()> {
+    let lines = ari_lines(plan, listing);
+    let body: String = lines.iter().map(|line| format!("{line}\n")).collect();
     let request = Request::post(format!("/v1/ari?source=replay-{run}"))
         .key(format!("replay-{run}-ari"))
-        .content_type("application/x-ndjson");
-    let (upload, mut download) = partner.stream(request).await?;
-    let sending = async {
-        for line in &lines {
-            // The reply says why the server stopped; the other half of the join reads it.
-            if upload.send(format!("{line}\n")).await.is_err() {
-                break;
+        .bytes("application/x-ndjson", body);
+    let mut accepted = 0;
+    for result in partner.send(&request).await?.ok_lines::<Value>()? {
+        match result["status"].as_str() {
+            Some("applied" | "unchanged") => accepted += 1,
+            Some(_) if result.to_string().contains("horizon") => bail!(
+                "a line was not applied: {result}; the file spans {} nights: start the server with \
+                 a longer horizon, such as `--horizon {}`",
+                plan.nights,
+                (plan.nights + 2).next_multiple_of(100)
+            ),
+            Some(_) => bail!("a line was not applied: {result}"),
+            None => {
+                ensure!(result["summary"]["code"].is_null(), "the stream ended early: {result}")
             }
         }
-        upload.finish();
-    };
-    let receiving = async {
-        let mut accepted = 0_usize;
-        while let Some(result) = download.next_json::<Value>().await? {
-            match result.get("status").and_then(Value::as_str) {
-                Some("applied" | "unchanged") => accepted += 1,
-                Some(_) => bail!("{}", rejection(plan, &result)),
-                None if result.pointer("/summary/code").is_some_and(|code| !code.is_null()) => {
-                    bail!("the stream ended early: {result}")
-                }
-                None => {}
-            }
-        }
-        anyhow::Ok(accepted)
-    };
-    let ((), accepted) = tokio::join!(sending, receiving);
-    let accepted = accepted.context("setting rooms and prices")?;
-    if accepted != lines.len() {
-        bail!("{} lines of rooms and prices were sent, {accepted} accepted", lines.len());
     }
+    let sent = lines.len();
+    ensure!(accepted == sent, "{sent} lines of rooms and prices were sent, {accepted} accepted");
     Ok(())
 }
 
-fn rejection(plan: &Plan, result: &Value) -> String {
-    let hint = if result.to_string().contains("horizon") {
-        format!(
-            "; the file spans {} nights: start the server with a longer horizon, such as \
-             `--horizon {}`",
-            plan.nights,
-            (plan.nights + 2).next_multiple_of(100)
-        )
-    } else {
-        String::new()
-    };
-    format!("a line was not applied: {result}{hint}")
-}
-
-fn ari_lines(plan: &Plan, house: &House) -> Vec<Value> {
+fn ari_lines(plan: &Plan, listing: &Listing) -> Vec<Value> {
     let mut lines = Vec::new();
-    for (kind, open) in plan.room_types.iter().zip(&house.room_types) {
+    for (kind, open) in plan.room_types.iter().zip(&listing.room_types) {
         for from in (0..plan.nights).step_by(NIGHTS_PER_LINE) {
             let last = (from + NIGHTS_PER_LINE).min(plan.nights) - 1;
             lines.push(json!({
                 "seq": lines.len() + 1,
                 "room_type": open.room_type,
                 "rate_plan": open.rate_plan,
-                "from": house.night(from),
-                "to": house.night(last),
+                "from": listing.night(from),
+                "to": listing.night(last),
                 "allotment": kind.rooms,
                 "price": open.price,
             }));

@@ -2,10 +2,9 @@
 //!
 //! A duration runs from the first attempt to the definite answer, including retries and waits.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use hdrhistogram::Histogram;
-use holdfast_client::clock;
 use serde::Serialize;
 
 /// Kinds of requests, in the order of a booking's life.
@@ -68,7 +67,6 @@ impl Calls {
 
 #[derive(Debug)]
 pub struct Measure {
-    started: Option<Stopwatch>,
     pub elapsed: Duration,
     calls: [Calls; 4],
 }
@@ -76,15 +74,7 @@ pub struct Measure {
 impl Measure {
     pub fn new() -> anyhow::Result<Self> {
         let calls = [Calls::new()?, Calls::new()?, Calls::new()?, Calls::new()?];
-        Ok(Self { started: None, elapsed: Duration::ZERO, calls })
-    }
-
-    pub fn start(&mut self) {
-        self.started = Some(Stopwatch::start());
-    }
-
-    pub fn stop(&mut self) {
-        self.elapsed = self.started.as_ref().map_or(Duration::ZERO, Stopwatch::took);
+        Ok(Self { elapsed: Duration::ZERO, calls })
     }
 
     pub fn add(&mut self, call: &Call) {
@@ -105,19 +95,5 @@ impl Measure {
     pub fn per_second(&self, answers: u64) -> f64 {
         let seconds = self.elapsed.as_secs_f64();
         if seconds > 0.0 { answers as f64 / seconds } else { 0.0 }
-    }
-}
-
-/// Measures the time since it was created.
-#[derive(Debug)]
-pub struct Stopwatch(Instant);
-
-impl Stopwatch {
-    pub fn start() -> Self {
-        Self(clock::instant())
-    }
-
-    pub fn took(&self) -> Duration {
-        self.0.elapsed()
     }
 }

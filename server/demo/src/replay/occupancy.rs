@@ -41,10 +41,6 @@ impl Occupancy {
         nights.map(|night| self.on(room_type, night)).max().unwrap_or(0)
     }
 
-    pub fn nights(&self) -> usize {
-        self.nights
-    }
-
     fn span(&mut self, room_type: usize, nights: Range<usize>) -> &mut [u32] {
         assert!(nights.end <= self.nights, "a stay ends after the last night counted");
         let start = room_type * self.nights;

@@ -35,7 +35,7 @@ pub struct HotelPlan {
     pub longest_stay: u32,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct RoomTypePlan {
     pub hotel: usize,
     pub code: String,
@@ -81,20 +81,17 @@ impl Plan {
         let Some(first_arrival) = stays.iter().map(|stay| stay.arrival).min() else {
             bail!("the file contains no stay that a hotel could accept");
         };
-        let (hotels, mut room_types) = house(stays);
-        let hotel_at: BTreeMap<&str, usize> =
-            hotels.iter().enumerate().map(|(at, hotel)| (hotel.name.as_str(), at)).collect();
-        let type_at: BTreeMap<(usize, String), usize> = room_types
-            .iter()
-            .enumerate()
-            .map(|(at, kind)| ((kind.hotel, kind.code.clone()), at))
-            .collect();
+        let (hotels, mut room_types) = hotels_and_room_types(stays);
+        let mut type_at = BTreeMap::new();
+        for (at, kind) in room_types.iter().enumerate() {
+            type_at.insert((hotels[kind.hotel].name.as_str(), kind.code.as_str()), at);
+        }
         let planned: Vec<PlannedStay> = stays
             .iter()
             .map(|stay| PlannedStay {
                 line: stay.line,
-                room_type: type_at[&(hotel_at[stay.hotel.as_str()], stay.room_type.clone())],
-                from: nights_between(first_arrival, stay.arrival),
+                room_type: type_at[&(stay.hotel.as_str(), stay.room_type.as_str())],
+                from: stay.arrival.abs_diff(first_arrival) as usize,
                 nights: stay.nights as usize,
                 adults: stay.adults,
                 children: stay.children,
@@ -123,7 +120,7 @@ impl Plan {
 }
 
 /// The hotels and room types of `stays`, sorted by name.
-fn house(stays: &[Stay]) -> (Vec<HotelPlan>, Vec<RoomTypePlan>) {
+fn hotels_and_room_types(stays: &[Stay]) -> (Vec<HotelPlan>, Vec<RoomTypePlan>) {
     let names: BTreeSet<&str> = stays.iter().map(|stay| stay.hotel.as_str()).collect();
     let mut hotels = Vec::new();
     let mut room_types = Vec::new();
@@ -135,11 +132,7 @@ fn house(stays: &[Stay]) -> (Vec<HotelPlan>, Vec<RoomTypePlan>) {
             let kind = kinds.entry(&stay.room_type).or_insert_with(|| RoomTypePlan {
                 hotel,
                 code: stay.room_type.clone(),
-                adults_max: 0,
-                children_max: 0,
-                people_max: 0,
-                peak: 0,
-                rooms: 0,
+                ..RoomTypePlan::default()
             });
             let minors = stay.children + stay.babies;
             kind.adults_max = kind.adults_max.max(stay.adults);
@@ -224,11 +217,6 @@ fn share(total: u32, peaks: &[u32]) -> anyhow::Result<Vec<u32>> {
         shares[at] += 1;
     }
     Ok(shares)
-}
-
-/// Both come from the same file, and `to` is never earlier than `from`.
-fn nights_between(from: i32, to: i32) -> usize {
-    to.abs_diff(from) as usize
 }
 
 #[cfg(test)]

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use comfy_table::Table;
-use holdfast_client::table::table;
+use holdfast_client::terminal::table;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use serde_json::{Value, json};
 
 use super::books::{Books, Fate};
 use super::check::Verdict;
 use super::demand::{Demand, date_of};
-use super::hotel::House;
+use super::hotel::Listing;
 use super::measure::{Measure, Step};
 use super::plan::Plan;
 
@@ -19,7 +19,7 @@ pub struct Report {
     pub run: String,
     pub demand: Demand,
     pub plan: Plan,
-    pub house: House,
+    pub listing: Listing,
     pub books: Books,
     pub measure: Measure,
     pub verdict: Verdict,
@@ -32,24 +32,23 @@ impl Report {
     pub fn json(&self) -> Value {
         let hotels: Vec<Value> =
             (0..self.plan.hotels.len()).map(|hotel| self.hotel_json(hotel)).collect();
-        let reasons: BTreeMap<_, _> = self.demand.set_aside.iter().collect();
+        let set_aside = self.demand.set_aside.iter().map(|(reason, aside)| {
+            let mut set_aside = json!(aside);
+            set_aside["reason"] = json!(reason);
+            set_aside
+        });
+        let mut check = json!(self.verdict);
+        check["adds_up"] = self.verdict.adds_up().into();
         json!({
             "run": self.run,
             "hotels": hotels,
             "rooms": self.plan.rooms(),
             "rooms_for_all": self.plan.rooms_for_all(),
             "first_arrival": date_of(self.plan.first_arrival),
-            "first_night": self.house.night(0),
+            "first_night": self.listing.night(0),
             "nights": self.plan.nights,
             "rows": self.demand.rows,
-            "set_aside": reasons.iter().map(|(reason, aside)| {
-                json!({
-                    "reason": reason,
-                    "rows": aside.rows,
-                    "first_line": aside.first_line,
-                    "first": aside.first,
-                })
-            }).collect::<Vec<_>>(),
+            "set_aside": set_aside.collect::<Vec<_>>(),
             "children_unknown": self.demand.children_unknown,
             "cancelled_too_early": self.demand.cancelled_too_early,
             "sent": self.plan.stays.len(),
@@ -65,23 +64,15 @@ impl Report {
             "elapsed_s": self.measure.elapsed.as_secs_f64(),
             "rows_per_second": self.measure.per_second(self.plan.stays.len() as u64),
             "calls_per_second": self.measure.per_second(self.calls()),
-            "check": {
-                "adds_up": self.verdict.adds_up(),
-                "cells": self.verdict.cells,
-                "room_nights_sold": self.verdict.room_nights_sold,
-                "differing": self.verdict.differing,
-                "first_difference": self.verdict.first_difference,
-                "oversold": self.verdict.oversold,
-                "unjust_refusal": self.verdict.unjust,
-            },
+            "check": check,
         })
     }
 
     fn hotel_json(&self, hotel: usize) -> Value {
-        let kinds = self.plan.room_types.iter().zip(&self.house.room_types);
+        let kinds = self.plan.room_types.iter().zip(&self.listing.room_types);
         json!({
             "name": self.plan.hotels[hotel].name,
-            "hotel_id": self.house.hotels[hotel],
+            "hotel_id": self.listing.hotels[hotel],
             "max_stay": self.plan.hotels[hotel].longest_stay,
             "room_types": kinds.filter(|(kind, _)| kind.hotel == hotel).map(|(kind, open)| json!({
                 "code": kind.code,
@@ -116,7 +107,7 @@ impl Report {
     fn room_types(&self) -> Table {
         let header = ["hotel", "room type", "rooms", "rooms for all", "people", "price a night"];
         let mut table = table(&header, 2);
-        for (kind, open) in self.plan.room_types.iter().zip(&self.house.room_types) {
+        for (kind, open) in self.plan.room_types.iter().zip(&self.listing.room_types) {
             table.add_row([
                 self.plan.hotels[kind.hotel].name.clone(),
                 kind.code.clone(),
@@ -192,7 +183,7 @@ impl Report {
             "Dates are shifted so that the first arrival, {}, becomes {}; {} nights in total. Each \
              room type has one constant price: the file's adr is in euros and cannot be used.",
             date_of(self.plan.first_arrival),
-            self.house.night(0),
+            self.listing.night(0),
             self.plan.nights
         )?;
         if self.demand.children_unknown > 0 {

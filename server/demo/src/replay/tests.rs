@@ -5,7 +5,7 @@ mod endpoints;
 
 use std::path::Path;
 
-use self::endpoints::{Doors, Fault};
+use self::endpoints::{Fault, MockServer};
 use super::*;
 
 const HEADER: &str = "hotel,lead_time,arrival_date_year,arrival_date_month,\
@@ -38,7 +38,7 @@ async fn replay_at(fault: Fault, rooms: Option<u32>, concurrency: u64) -> anyhow
     let folder = tempfile::tempdir().unwrap();
     let args = Args {
         file: csv(folder.path()),
-        url: Doors::open(fault).await,
+        url: MockServer::open(fault).await,
         token_partner: "partner".into(),
         token_admin: "admin".into(),
         rooms,

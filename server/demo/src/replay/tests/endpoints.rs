@@ -39,7 +39,7 @@ struct Stay {
     nights: Vec<Date>,
 }
 
-pub struct Doors {
+pub struct MockServer {
     fault: Fault,
     made: u32,
     cells: BTreeMap<(Date, String), Cell>,
@@ -47,12 +47,12 @@ pub struct Doors {
     replies: HashMap<String, (StatusCode, Value)>,
 }
 
-type Shared = Arc<Mutex<Doors>>;
+type Shared = Arc<Mutex<MockServer>>;
 
-impl Doors {
+impl MockServer {
     /// Serves on a loopback port until the test's runtime ends.
     pub async fn open(fault: Fault) -> String {
-        let doors = Doors {
+        let server = MockServer {
             fault,
             made: 0,
             cells: BTreeMap::new(),
@@ -70,7 +70,7 @@ impl Doors {
             .route("/v1/bookings", post(command))
             .route("/v1/bookings/{id}", delete(command))
             .route("/v1/hotels/{id}/inventory", get(inventory))
-            .with_state(Arc::new(Mutex::new(doors)));
+            .with_state(Arc::new(Mutex::new(server)));
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         tokio::spawn(async move { axum::serve(listener, router).await });
@@ -152,30 +152,30 @@ impl Doors {
 }
 
 async fn command(
-    State(doors): State<Shared>,
+    State(server): State<Shared>,
     method: Method,
     uri: Uri,
     headers: HeaderMap,
     body: Bytes,
 ) -> Response {
-    let mut doors = doors.lock().unwrap();
+    let mut server = server.lock().unwrap();
     let expected = if uri.path().contains("/admin/") { "Bearer admin" } else { "Bearer partner" };
     assert_eq!(headers["authorization"], expected);
     let key = headers["idempotency-key"].to_str().unwrap().to_owned();
-    if let Some((status, reply)) = doors.replies.get(&key) {
+    if let Some((status, reply)) = server.replies.get(&key) {
         return (*status, axum::Json(reply.clone())).into_response();
     }
     let body = serde_json::from_slice(&body).unwrap_or(Value::Null);
-    let (status, reply) = doors.judge(&method, uri.path(), &body);
-    doors.replies.insert(key, (status, reply.clone()));
-    if doors.fault == Fault::LosesReplies && doors.replies.len() % 3 == 0 {
+    let (status, reply) = server.judge(&method, uri.path(), &body);
+    server.replies.insert(key, (status, reply.clone()));
+    if server.fault == Fault::LosesReplies && server.replies.len() % 3 == 0 {
         return (StatusCode::SERVICE_UNAVAILABLE, [("retry-after", "0")]).into_response();
     }
     (status, axum::Json(reply)).into_response()
 }
 
-async fn ari(State(doors): State<Shared>, body: String) -> String {
-    let mut doors = doors.lock().unwrap();
+async fn ari(State(server): State<Shared>, body: String) -> String {
+    let mut server = server.lock().unwrap();
     let mut replies = String::new();
     for line in body.lines() {
         let line: Value = serde_json::from_str(line).unwrap();
@@ -184,9 +184,9 @@ async fn ari(State(doors): State<Shared>, body: String) -> String {
         let allotment = u32::try_from(line["allotment"].as_u64().unwrap()).unwrap();
         for night in date("from").series(1.day()).take_while(|night| *night <= date("to")) {
             let cell = Cell { allotment, ..Cell::default() };
-            doors.cells.insert((night, room_type.to_owned()), cell);
+            server.cells.insert((night, room_type.to_owned()), cell);
         }
-        let reply = if doors.fault == Fault::ShortHorizon {
+        let reply = if server.fault == Fault::ShortHorizon {
             json!({"seq": line["seq"], "status": "rejected", "code": "stay.beyond_horizon"})
         } else {
             json!({"seq": line["seq"], "status": "applied"})
@@ -197,14 +197,14 @@ async fn ari(State(doors): State<Shared>, body: String) -> String {
 }
 
 async fn inventory(
-    State(doors): State<Shared>,
+    State(server): State<Shared>,
     Path(_hotel): Path<String>,
     Query(query): Query<HashMap<String, String>>,
 ) -> axum::Json<Value> {
-    let mut doors = doors.lock().unwrap();
+    let mut server = server.lock().unwrap();
     let date = |name: &str| query[name].parse::<Date>().unwrap();
-    let skip = usize::from(doors.once(Fault::HidesANight));
-    let items: Vec<Value> = doors
+    let skip = usize::from(server.once(Fault::HidesANight));
+    let items: Vec<Value> = server
         .cells
         .iter()
         .filter(|((night, _), _)| (date("from")..=date("to")).contains(night))

@@ -24,8 +24,7 @@ use std::time::Duration;
 use clap::{FromArgMatches, Parser, Subcommand};
 use holdfast_client::{ari, probe};
 use holdfast_demo::replay;
-use holdfast_replication::OnProgress;
-use indicatif::{ProgressBar, ProgressStyle};
+use holdfast_replication::{OnProgress, Progress};
 
 use crate::config::{Config, Flags, environment};
 use crate::serve::{self, Ended, Server, StopSignal};
@@ -153,23 +152,19 @@ fn run(command: Subcommands) -> anyhow::Result<bool> {
 /// first. It runs the same executable even if an upgrade has replaced the file. Returns only on
 /// failure.
 fn start_again() -> anyhow::Error {
-    // Linux marks the path of a replaced executable as deleted; this link still opens the running
-    // one.
-    let running = PathBuf::from("/proc/self/exe");
-    let program = std::env::current_exe();
-    let program = program.map(|named| if named.exists() { named } else { running });
-    match program {
-        Ok(program) => {
-            let mut arguments = std::env::args_os();
-            let mut command = Command::new(program);
-            if let Some(name) = arguments.next() {
-                command.arg0(name);
-            }
-            let error = command.args(arguments).exec();
-            anyhow::Error::new(error).context("the node cannot restart itself; start it again")
-        }
-        Err(error) => error.into(),
+    let mut command = match std::env::current_exe() {
+        Ok(program) if program.exists() => Command::new(program),
+        // Linux marks the path of a replaced executable as deleted; this link still opens the
+        // running one.
+        Ok(_) => Command::new("/proc/self/exe"),
+        Err(error) => return error.into(),
+    };
+    let mut arguments = std::env::args_os();
+    if let Some(name) = arguments.next() {
+        command.arg0(name);
     }
+    let error = command.args(arguments).exec();
+    anyhow::Error::new(error).context("the node cannot restart itself; start it again")
 }
 
 async fn serve_until_stopped(config: Config, demo_hotels: Option<u64>) -> anyhow::Result<Ended> {
@@ -231,30 +226,18 @@ fn on_runtime<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Resul
 /// Shows replay progress: a bar on a terminal, log lines otherwise. Ends the replay after a stop
 /// signal.
 fn replay_progress(asked_to_stop: Arc<AtomicBool>) -> OnProgress {
-    let bar = std::io::stderr().is_terminal().then(|| {
-        let style = ProgressStyle::with_template("replaying the log {bar:40} {pos}/{len} {eta}");
-        let bar = ProgressBar::new(0);
-        bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-        bar
-    });
-    let mut told = 0;
-    Box::new(move |progress| {
-        match &bar {
-            Some(bar) => {
-                bar.set_length(progress.last);
-                bar.set_position(progress.applied);
-                if progress.applied >= progress.last {
-                    bar.finish_and_clear();
-                }
+    let bar = std::io::stderr().is_terminal().then(|| progress::log_bar("replaying"));
+    let mut logged_tenths = 0;
+    Box::new(move |Progress { applied, last }| {
+        let tenths = applied * LOG_STEPS / last.max(1);
+        if let Some(bar) = &bar {
+            progress::show_entry(bar, applied, last);
+            if applied >= last {
+                bar.finish_and_clear();
             }
-            None => {
-                let tenths = progress.applied * LOG_STEPS / progress.last.max(1);
-                if tenths > told {
-                    told = tenths;
-                    let (applied, last) = (progress.applied, progress.last);
-                    tracing::info!(applied, last, "replaying the log");
-                }
-            }
+        } else if tenths > logged_tenths {
+            logged_tenths = tenths;
+            tracing::info!(applied, last, "replaying the log");
         }
         // Relaxed: an independent flag.
         if asked_to_stop.load(Ordering::Relaxed) {

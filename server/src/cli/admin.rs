@@ -17,7 +17,6 @@ mod status;
 mod target;
 mod time;
 mod verify;
-mod version;
 mod watch;
 
 use self::target::Target;
@@ -71,7 +70,7 @@ enum Call {
     Leader(members::LeaderCall),
     /// Put newer versions of the log in force after an upgrade
     #[command(subcommand)]
-    Version(version::Call),
+    Version(members::VersionCall),
     #[command(flatten)]
     Identity(identity::Call),
     /// Create certificates for traffic between nodes
@@ -105,7 +104,9 @@ async fn answer(Args { target, json, call }: Args) -> anyhow::Result<bool> {
         Call::Feed(call) => feed::run(&target.client()?, call, json).await?,
         Call::Member(call) => return members::run(&target, call, json).await,
         Call::Leader(call) => members::transfer(&target.client()?, call, json).await?,
-        Call::Version(call) => version::run(&target.client()?, call, json).await?,
+        Call::Version(members::VersionCall::Switch) => {
+            members::switch_versions(&target.client()?, json).await?
+        }
         Call::Identity(call) => identity::run(&target.client()?, call, json).await?,
         Call::Certs(call) => cluster::certs(call)?.show(json)?,
         Call::Cluster(call) => cluster::run(call)?.show(json)?,

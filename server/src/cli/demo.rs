@@ -13,8 +13,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::builder::RangedU64ValueParser;
-use holdfast_client::client::{Client, Limits};
-use holdfast_demo::load::{self, Cast, Doors};
+use holdfast_client::{Client, Limits};
+use holdfast_demo::load::{self, Clients};
 use holdfast_demo::showcase::Showcase;
 use holdfast_demo::{Demo, HOTELS_DEFAULT, HOTELS_MAX, HOTELS_MIN, NIGHTS_DEFAULT, Settings};
 use holdfast_engine::zone::{DEFAULT as ZONE, Zone};
@@ -138,37 +138,30 @@ async fn load_missing(
         today: today(state)?,
         nights: NIGHTS_DEFAULT.min(horizon.saturating_sub(HORIZON_SPARE)),
     };
-    let demo = Arc::new(Demo::new(settings.keep(data_dir)?));
-    let doors = doors(state, http)?;
-    load::load(Arc::clone(&demo), &doors, plan.quiet).await?;
+    let demo = Arc::new(Demo::new(settings.load_or_store(data_dir)?));
+    let clients = clients(state, http, plan.visitors)?;
+    load::load(Arc::clone(&demo), &clients, plan.quiet).await?;
     let showcase = Showcase::new(today(state)?, settings.nights);
-    load::load_showcase(&showcase, &cast(state, doors.admin, plan.visitors)?).await?;
+    load::load_showcase(&showcase, &clients).await?;
     illustrations::add(state, &demo).await?;
     Ok(demo)
 }
 
-fn cast(state: &AppState, admin: Client, visitors: usize) -> anyhow::Result<Cast> {
+fn clients(state: &AppState, http: SocketAddr, visitors: usize) -> anyhow::Result<Clients> {
+    let client = Client::new(&format!("http://{http}"), Limits::default())?;
     let acting = |role, subject: &str| -> anyhow::Result<Client> {
-        Ok(admin.with_token(&state.accounts.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
+        Ok(client.with_token(&state.accounts.keys().mint(role, subject, LOADING_TOKEN_S)?)?)
     };
+    let partners = (1..=PARTNERS).map(|number| acting(Role::Partner, &partner(number)));
     let guests =
         (1..=visitors).map(|number| acting(Role::Guest, &format!("demo-visitor-{number}")));
-    Ok(Cast {
+    Ok(Clients {
+        partners: partners.collect::<anyhow::Result<_>>()?,
+        admin: acting(Role::Admin, "demo-admin")?,
         owner: acting(Role::Partner, OWNER)?,
         applicant: acting(Role::Partner, APPLICANT)?,
         guests: guests.collect::<anyhow::Result<_>>()?,
-        admin,
     })
-}
-
-fn doors(state: &AppState, http: SocketAddr) -> anyhow::Result<Doors> {
-    let client = Client::new(&format!("http://{http}"), Limits::default())?;
-    let keys = state.accounts.keys();
-    let partners = (1..=PARTNERS).map(|number| -> anyhow::Result<Client> {
-        Ok(client.with_token(&keys.mint(Role::Partner, &partner(number), LOADING_TOKEN_S)?)?)
-    });
-    let admin = client.with_token(&keys.mint(Role::Admin, "demo-admin", LOADING_TOKEN_S)?)?;
-    Ok(Doors { partners: partners.collect::<anyhow::Result<_>>()?, admin })
 }
 
 /// The subject of the n-th demo partner, counted from 1.

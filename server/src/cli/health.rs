@@ -1,6 +1,11 @@
-//! `holdfast health`: finds the node beside this command, and asks whether it is ready.
+//! `holdfast health`: finds the node beside this command, and asks whether it is ready. It is
+//! for images that have neither a shell nor curl.
 
 use std::path::PathBuf;
+
+use anyhow::ensure;
+use holdfast_client::limits::HEALTH_WAIT_MAX;
+use holdfast_client::{Client, Limits, Request};
 
 use crate::config::environment;
 use crate::data_dir;
@@ -18,6 +23,7 @@ pub struct Args {
     live: bool,
 }
 
+/// Prints the node's phase if it is ready; otherwise the error says why it is not.
 pub async fn run(args: Args) -> anyhow::Result<()> {
     let url = match args.url {
         Some(url) => url,
@@ -26,5 +32,16 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
             format!("http://{}", addresses.ops)
         }
     };
-    holdfast_client::health::run(&url, args.live).await
+    let limits = Limits { request: HEALTH_WAIT_MAX, ..Limits::default() };
+    let path = if args.live { "/healthz" } else { "/readyz" };
+    let reply = Client::new(&url, limits)?.send(&Request::get(path)).await?;
+    let says = String::from_utf8_lossy(&reply.body);
+    ensure!(reply.status != 503, "the node is not ready: {}", says.trim());
+    ensure!(
+        reply.is_success(),
+        "{}; --url must name the operations listener",
+        reply.refusal().to_string().trim_end_matches('.')
+    );
+    println!("{}", says.trim());
+    Ok(())
 }

@@ -7,6 +7,7 @@ use std::io::{self, Write};
 use std::sync::mpsc::{self, RecvTimeoutError};
 
 use holdfast_blobs::Store;
+use holdfast_client::terminal::progress_bar;
 use indicatif::{HumanBytes, ProgressBar, ProgressState, ProgressStyle};
 
 use crate::limits::{PROGRESS_DRAW_EVERY, PROGRESS_LINE_EVERY};
@@ -66,6 +67,16 @@ impl Drop for Progress {
     fn drop(&mut self) {
         self.bar.finish_and_clear();
     }
+}
+
+/// A bar for a pass over the log; `doing` is a word such as `replaying`.
+pub fn log_bar(doing: &str) -> ProgressBar {
+    progress_bar(&format!("{doing} the log {{bar:40}} {{pos}}/{{len}} {{eta}}"), 0)
+}
+
+pub fn show_entry(bar: &ProgressBar, applied: u64, last: u64) {
+    bar.set_length(last);
+    bar.set_position(applied);
 }
 
 fn so_far(bytes: u64) -> String {

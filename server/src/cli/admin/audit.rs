@@ -1,7 +1,7 @@
 //! `holdfast admin audit`: searches and exports the audit trail.
 
 use holdfast_api_types::limits::{PAGE_DEFAULT, PAGE_MAX};
-use holdfast_client::client::Client;
+use holdfast_client::Client;
 use holdfast_marketplace::audit::view::{AuditPage, AuditRecord};
 use jiff::Timestamp;
 use serde_json::Value;

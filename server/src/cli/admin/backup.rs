@@ -13,7 +13,7 @@ use holdfast_api_types::instant;
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
 use holdfast_blobs::Store;
-use holdfast_client::client::Request;
+use holdfast_client::Request;
 use holdfast_engine::civil::LogTimeMs;
 
 use super::target::Target;
@@ -105,7 +105,7 @@ async fn write(target: &Target, mut to: Option<String>, json: bool) -> anyhow::R
         );
         *dir = std::path::absolute(&dir)?.display().to_string();
     }
-    let request = Request::post("/v1/ops/backup").json(&serde_json::to_value(Wanted { to })?);
+    let request = Request::post("/v1/ops/backup").json(&Wanted { to });
     let progress = Progress::start("writing a backup", None);
     let written = node::ask_patiently(target, request, |written| {
         let (step, bytes) = match written.snapshot_bytes {
@@ -176,37 +176,27 @@ pub async fn restore(
     let made =
         unless_stopped(Box::pin(restore::restore(&asked, |step| progress.step(step)))).await?;
     drop(progress);
-    output::show(
-        &made,
-        json,
-        |Made {
-             index,
-             log_time_ms,
-             snapshot_index,
-             entries,
-             bytes,
-             erasures,
-             files,
-             files_lost,
-         }| {
-            let dirs = asked.nodes.iter().map(|node| format!("\n  {}", node.data_dir.display()));
-            let (at, dirs) = (utc(*log_time_ms), dirs.collect::<String>());
-            let erased = (*erasures > 0).then(|| format!(", {erasures} erasures to keep"));
-            let erased = erased.unwrap_or_default();
-            let files = match (*files, *files_lost) {
-                (0, 0) => "the backup has no photos or files of imports for this point".to_owned(),
-                (files, 0) => format!("{files} files of photos and imports"),
-                (files, lost) => format!(
-                    "{files} files of photos and imports; {lost} photos or chunks are missing or \
-                     damaged, and `holdfast admin backup verify` names them"
-                ),
-            };
-            format!(
-                "restored up to entry {index} ({at}): snapshot at {snapshot_index} and {entries} \
-             entries, {bytes} bytes read{erased}{dirs}\n{files}"
-            )
-        },
-    )
+    output::show(&made, json, |made| restored_text(made, &asked.nodes))
+}
+
+fn restored_text(made: &Made, nodes: &[NewNode]) -> String {
+    let Made { index, snapshot_index, entries, bytes, erasures, .. } = made;
+    let mut text = format!(
+        "restored up to entry {index} ({}): snapshot at {snapshot_index} and {entries} entries, \
+         {bytes} bytes read",
+        utc(made.log_time_ms)
+    );
+    text.extend((*erasures > 0).then(|| format!(", {erasures} erasures to keep")));
+    text.extend(nodes.iter().map(|node| format!("\n  {}", node.data_dir.display())));
+    let files = match (made.files, made.files_lost) {
+        (0, 0) => "the backup has no photos or files of imports for this point".to_owned(),
+        (files, 0) => format!("{files} files of photos and imports"),
+        (files, lost) => format!(
+            "{files} files of photos and imports; {lost} photos or chunks are missing or damaged, \
+             and `holdfast admin backup verify` names them"
+        ),
+    };
+    format!("{text}\n{files}")
 }
 
 /// After Ctrl-C, drops `work` at the end of its step, so that its unfinished files are removed.

@@ -1,8 +1,7 @@
 //! `holdfast admin feed`: reads the change feed, and lists or removes its readers.
 
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use holdfast_marketplace::events::feed_view::{ChangeView, Changes, Feed};
-use http::Method;
 use serde_json::json;
 
 use super::node;
@@ -36,28 +35,27 @@ pub struct Tail {
 
 pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> {
     let request = match call {
-        Call::Tail(asked) => return tail(client, asked, json).await,
+        Call::Tail(args) => return tail(client, args, json).await,
         Call::Readers => Request::get("/v1/ops/feed/readers"),
         Call::Forget { reader } => {
             let reader: String = form_urlencoded::byte_serialize(reader.as_bytes()).collect();
             // In a path, `+` is not a space.
-            let path = format!("/v1/ops/feed/readers/{}", reader.replace('+', "%20"));
-            Request::new(Method::DELETE, path)
+            Request::delete(format!("/v1/ops/feed/readers/{}", reader.replace('+', "%20")))
         }
     };
     output::show(&node::ask(client, request).await?, json, table)
 }
 
-async fn tail(client: &Client, asked: Tail, json: bool) -> anyhow::Result<()> {
-    let mut after = asked.after;
+async fn tail(client: &Client, args: Tail, json: bool) -> anyhow::Result<()> {
+    let mut after = args.after;
     loop {
-        let wait = asked.follow && after.is_some();
-        let query = json!({"after": after, "type": asked.kind, "wait": wait});
+        let wait = args.follow && after.is_some();
+        let query = json!({"after": after, "type": args.kind, "wait": wait});
         let changes: Changes = node::get(client, "feed", &query).await?;
         for change in &changes.items {
             say(if json { serde_json::to_string(change)? } else { line(change) })?;
         }
-        if changes.is_newest && !asked.follow {
+        if changes.is_newest && !args.follow {
             return Ok(());
         }
         after = Some(changes.next_after);
@@ -71,17 +69,13 @@ fn line(change: &ChangeView) -> String {
 }
 
 fn table(feed: &Feed) -> String {
-    let mut rows = Vec::new();
-    let oldest_at = feed.oldest_at.clone().unwrap_or_else(|| "-".to_owned());
-    for (name, value) in [
-        ("changes", feed.changes.to_string()),
-        ("bytes", feed.bytes.to_string()),
-        ("kept after", feed.oldest.clone()),
-        ("oldest", oldest_at),
-        ("newest", feed.newest.clone()),
-    ] {
-        rows.push([name.to_owned(), value]);
-    }
+    let mut rows = vec![
+        ["changes".to_owned(), feed.changes.to_string()],
+        ["bytes".to_owned(), feed.bytes.to_string()],
+        ["kept after".to_owned(), feed.oldest.clone()],
+        ["oldest".to_owned(), feed.oldest_at.as_deref().unwrap_or("-").to_owned()],
+        ["newest".to_owned(), feed.newest.clone()],
+    ];
     for reader in &feed.readers {
         let behind = format!("{}, {} entries behind", reader.confirmed, reader.behind_entries);
         rows.push([format!("reader {}", reader.name), behind]);

@@ -1,6 +1,6 @@
 //! `holdfast admin hotel …`, through any node of the cluster.
 
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use holdfast_engine::ids::HotelId;
 use serde_json::json;
 

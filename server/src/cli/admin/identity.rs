@@ -1,7 +1,7 @@
 //! `holdfast admin user | partner | key | signing-key …`, through any node of the cluster.
 
 use anyhow::Context;
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
 use serde_json::{Value, json};
 
@@ -43,15 +43,15 @@ pub enum UserCall {
         partner: Option<PartnerId>,
     },
     /// Show one user
-    Show(Whom),
+    Show(UserArg),
     /// End a user's sessions and refuse new ones
-    Lock(Whom),
+    Lock(UserArg),
     /// Let a user sign in again, also after too many wrong passwords
-    Unlock(Whom),
+    Unlock(UserArg),
     /// Give a user another role; this is how the first admin is made
     Role {
         #[command(flatten)]
-        whom: Whom,
+        user: UserArg,
         /// The new role
         #[arg(value_parser = ["guest", "admin", "owner", "staff"])]
         role: String,
@@ -63,7 +63,7 @@ pub enum UserCall {
     /// guest without an account
     Erase {
         #[command(flatten)]
-        whom: Whom,
+        user: UserArg,
         /// Even if a stay is not over, money is not settled, or an organisation loses its last owner
         #[arg(long)]
         force: bool,
@@ -71,7 +71,7 @@ pub enum UserCall {
 }
 
 #[derive(Debug, clap::Args)]
-pub struct Whom {
+pub struct UserArg {
     /// The user's id or e-mail address
     user: String,
 }
@@ -152,15 +152,15 @@ async fn user(client: &Client, call: UserCall) -> anyhow::Result<Value> {
         UserCall::List { role, partner } => {
             return all(client, "users", json!({"role": role, "partner_id": text(partner)})).await;
         }
-        UserCall::Show(whom) => Request::get(whom.path(client).await?),
-        UserCall::Lock(whom) => Request::post(whom.path(client).await? + "/lock"),
-        UserCall::Unlock(whom) => Request::post(whom.path(client).await? + "/unlock"),
-        UserCall::Erase { whom, force } => {
-            Request::post("/v1/ops/erasures").json(&json!({"user": whom.user, "force": force}))
+        UserCall::Show(user) => Request::get(user.path(client).await?),
+        UserCall::Lock(user) => Request::post(user.path(client).await? + "/lock"),
+        UserCall::Unlock(user) => Request::post(user.path(client).await? + "/unlock"),
+        UserCall::Erase { user, force } => {
+            Request::post("/v1/ops/erasures").json(&json!({"user": user.user, "force": force}))
         }
-        UserCall::Role { whom, role, partner } => {
+        UserCall::Role { user, role, partner } => {
             let body = json!({"role": role, "partner_id": text(partner)});
-            Request::put(whom.path(client).await? + "/role").json(&body)
+            Request::put(user.path(client).await? + "/role").json(&body)
         }
     };
     ask(client, request).await
@@ -177,7 +177,7 @@ async fn partner(client: &Client, call: PartnerCall) -> anyhow::Result<Value> {
     ask(client, Request::post(path)).await
 }
 
-impl Whom {
+impl UserArg {
     async fn path(self, client: &Client) -> anyhow::Result<String> {
         let id = if self.user.contains('@') {
             let found = all(client, "users", json!({"email": self.user})).await?;

@@ -5,7 +5,7 @@ mod history;
 
 use holdfast_api_types::inspect::{Inspection, RefusalView, RequestView, Unanswered};
 use holdfast_api_types::problem::codes;
-use holdfast_client::client::Client;
+use holdfast_client::Client;
 use holdfast_engine::Night;
 use holdfast_telemetry::ids;
 use holdfast_telemetry::limits::{INSPECT_ITEMS_DEFAULT, INSPECT_ITEMS_MAX};

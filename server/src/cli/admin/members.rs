@@ -1,12 +1,12 @@
-//! `holdfast admin member …` and `holdfast admin leader transfer`, through any node of the cluster.
+//! `holdfast admin member …`, `leader transfer` and `version switch`, through any node of the
+//! cluster.
 
-use holdfast_api::ops::members::{Members, NewMember, Transfer};
-use holdfast_client::client::{Client, Request};
-use http::Method;
-use serde::Serialize;
+use holdfast_api::ops::members::{Members, NewMember, Transfer, Versions};
+use holdfast_client::{Client, Request};
 
 use super::node::ask;
 use super::safe_to_stop;
+use super::status::version_row;
 use super::target::Target;
 use crate::cli::output;
 
@@ -46,26 +46,37 @@ pub enum LeaderCall {
     },
 }
 
+#[derive(Debug, clap::Subcommand)]
+pub enum VersionCall {
+    /// Put the newest versions in force, in spite of cluster.hold_versions; afterwards no node can
+    /// go back to an older build
+    Switch,
+}
+
 /// `false` if the command ran and its answer is no.
 pub async fn run(target: &Target, call: Call, json: bool) -> anyhow::Result<bool> {
     let request = match call {
         Call::SafeToStop(args) => return safe_to_stop::run(target, args, json).await,
         Call::List => Request::get("/v1/ops/members"),
-        Call::Add { node, address } => post("/v1/ops/members", &NewMember { node, address })?,
+        Call::Add { node, address } => {
+            Request::post("/v1/ops/members").json(&NewMember { node, address })
+        }
         Call::Promote { node } => Request::post(format!("/v1/ops/members/{node}/promote")),
-        Call::Remove { node } => Request::new(Method::DELETE, format!("/v1/ops/members/{node}")),
+        Call::Remove { node } => Request::delete(format!("/v1/ops/members/{node}")),
     };
     output::show(&ask(&target.client()?, request).await?, json, table).map(|()| true)
 }
 
 pub async fn transfer(client: &Client, call: LeaderCall, json: bool) -> anyhow::Result<()> {
     let LeaderCall::Transfer { to } = call;
-    let request = post("/v1/ops/leader", &Transfer { to })?;
+    let request = Request::post("/v1/ops/leader").json(&Transfer { to });
     output::show(&ask(client, request).await?, json, table)
 }
 
-fn post(path: &str, body: &impl Serialize) -> anyhow::Result<Request> {
-    Ok(Request::post(path).json(&serde_json::to_value(body)?))
+/// Ends an upgrade that `cluster.hold_versions` keeps open.
+pub async fn switch_versions(client: &Client, json: bool) -> anyhow::Result<()> {
+    let versions: Versions = ask(client, Request::post("/v1/ops/versions/switch")).await?;
+    output::show(&versions, json, |it| output::table(&[], it.items.iter().map(version_row)))
 }
 
 fn table(members: &Members) -> String {

@@ -1,6 +1,6 @@
 //! `holdfast admin mirror`: the copy in PostgreSQL, from any node.
 
-use holdfast_client::client::Request;
+use holdfast_client::Request;
 use holdfast_mirror::{Status, Verified};
 use serde::de::DeserializeOwned;
 use serde_json::json;

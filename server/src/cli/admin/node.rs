@@ -1,7 +1,7 @@
 //! Requests to the operations listener of a node.
 
 use holdfast_api::ops::progress::Written;
-use holdfast_client::client::{Client, Limits, Request};
+use holdfast_client::{Client, Limits, Request};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use holdfast_api::ops::members::SafeToStop;
 use holdfast_backup::settings::parse_duration;
-use holdfast_client::client;
+use holdfast_client::Error;
 use holdfast_marketplace::clock;
 use serde_json::json;
 
@@ -58,11 +58,9 @@ async fn ask(target: &Target, id: Option<u64>) -> anyhow::Result<SafeToStop> {
 
 /// Whether a node that is just restarting would cause this error. Waiting does not mend the others.
 fn may_pass(error: &anyhow::Error) -> bool {
-    match error.downcast_ref::<client::Error>() {
-        Some(client::Error::Refused { status, .. }) => *status >= 500,
-        Some(
-            client::Error::Connect { .. } | client::Error::Timeout(_) | client::Error::Broken(_),
-        ) => true,
+    match error.downcast_ref::<Error>() {
+        Some(Error::Refused { status, .. }) => *status >= 500,
+        Some(Error::Connect { .. } | Error::Timeout(_) | Error::Broken(_)) => true,
         Some(_) => false,
         None => matches!(
             error.downcast_ref::<data_dir::Error>(),

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use holdfast_api::ops::verify::view::parts;
 use holdfast_api_types::snapshot::Taken;
-use holdfast_client::client::Request;
+use holdfast_client::Request;
 use holdfast_replication::{SnapshotInFile, verify_snapshot_file};
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use anyhow::{Context, ensure};
-use holdfast_client::client::{Client, Limits};
+use holdfast_client::{Client, Limits};
 use http::Uri;
 use http::uri::Scheme;
 use zeroize::Zeroizing;

@@ -3,16 +3,15 @@
 //!
 //! **Invariant:** a log is read directly only while this process holds the directory's lock.
 
-use std::io::IsTerminal;
-
 use holdfast_api::ops::verify::view::{DigestAt, Line, Report};
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
+use holdfast_replication::GroupId;
 use holdfast_replication::verify::{Scope, verify_stopped};
-use holdfast_replication::{GroupId, Progress};
-use indicatif::{ProgressBar, ProgressStyle};
 
+use super::node;
 use super::target::Target;
 use crate::cli::output;
+use crate::cli::progress::{log_bar, show_entry};
 use crate::data_dir;
 
 #[derive(Debug, Clone, Copy, clap::Args)]
@@ -42,9 +41,9 @@ pub async fn verify(target: &Target, args: Args, json: bool) -> anyhow::Result<b
             }
             let scope = Scope { from: args.from, full: args.full };
             tokio::task::spawn_blocking(move || {
-                let bar = bar();
+                let bar = log_bar("verifying");
                 let verified = verify_stopped(&held.log_dir(), GroupId(0), scope, &mut |now| {
-                    show(&bar, now);
+                    show_entry(&bar, now.applied, now.last);
                     true
                 });
                 bar.finish_and_clear();
@@ -66,8 +65,7 @@ pub async fn verify(target: &Target, args: Args, json: bool) -> anyhow::Result<b
 }
 
 pub async fn digest(target: &Target, json: bool) -> anyhow::Result<()> {
-    let client = target.client()?;
-    let digest: DigestAt = client.send(&Request::get("/v1/ops/digest")).await?.ok()?;
+    let digest = node::ask(&target.client()?, Request::get("/v1/ops/digest")).await?;
     output::show(&digest, json, |DigestAt { index, parts }| {
         let parts = parts.iter().map(|(part, value)| [part.clone(), value.clone()]);
         output::table(&[], [["index".to_owned(), index.to_string()]].into_iter().chain(parts))
@@ -80,10 +78,10 @@ async fn ask(client: &Client, args: Args) -> anyhow::Result<Report> {
     let path = format!("/v1/ops/verify?from={from}&full={full}&compare={compare}");
     let (upload, mut download) = client.stream(Request::post(path)).await?;
     upload.finish();
-    let bar = bar();
+    let bar = log_bar("verifying");
     while let Some(line) = download.next_json::<Line>().await? {
         match line {
-            Line::Progress { applied, last } => show(&bar, Progress { applied, last }),
+            Line::Progress { applied, last } => show_entry(&bar, applied, last),
             Line::Report(report) => {
                 bar.finish_and_clear();
                 return Ok(*report);
@@ -94,46 +92,27 @@ async fn ask(client: &Client, args: Args) -> anyhow::Result<Report> {
     anyhow::bail!("the node closed the connection before the verification ended")
 }
 
-/// Hidden unless standard error is a terminal.
-fn bar() -> ProgressBar {
-    if !std::io::stderr().is_terminal() {
-        return ProgressBar::hidden();
-    }
-    let style = ProgressStyle::with_template("verifying the log {bar:40} {pos}/{len} {eta}");
-    let bar = ProgressBar::new(0);
-    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-    bar
-}
-
-fn show(bar: &ProgressBar, now: Progress) {
-    bar.set_length(now.last);
-    bar.set_position(now.applied);
-}
-
 fn text(report: &Report) -> String {
     let rows = report.findings.iter().cloned().map(|it| {
         [it.index.to_string(), it.part, it.id, it.night.unwrap_or_default(), it.expected, it.found]
     });
     let header = ["entry", "part", "what", "night", "expected", "found"];
-    let table = if report.findings.is_empty() {
-        String::new()
-    } else {
-        output::table(&header, rows) + "\n"
-    };
     let Report { found, commands, checked_from, compared, .. } = *report;
     let span = match (report.first_index, report.last_index) {
         (Some(first), Some(last)) => format!("entries {first} to {last}, {commands} commands"),
         _ => "an empty log".to_owned(),
     };
-    let from =
-        if checked_from > 0 { format!(", checked from {checked_from}") } else { String::new() };
-    let compared = if compared { ", compared with the running node" } else { "" };
-    let verdict = match found {
-        0 => "no problems found".to_owned(),
-        1 => "1 finding".to_owned(),
-        many => format!("{many} findings"),
+    let mut text = match found {
+        0 => format!("no problems found: {span}"),
+        1 => format!("1 finding: {span}"),
+        many => format!("{many} findings: {span}"),
     };
-    let behind = report.snapshot.map(|index| format!(", from the snapshot up to entry {index}"));
-    let behind = behind.unwrap_or_default();
-    format!("{table}{verdict}: {span}{behind}{from}{compared}")
+    text.extend(report.snapshot.map(|index| format!(", from the snapshot up to entry {index}")));
+    text.extend((checked_from > 0).then(|| format!(", checked from {checked_from}")));
+    text.extend(compared.then_some(", compared with the running node"));
+    if report.findings.is_empty() {
+        text
+    } else {
+        format!("{}\n{text}", output::table(&header, rows))
+    }
 }

@@ -2,7 +2,7 @@
 //!
 //! The commands use real offers, which the demo finds with a search of its own.
 
-use holdfast_client::client::{Client, Limits, Request};
+use holdfast_client::{Client, Limits, Request};
 use holdfast_demo::Demo;
 use holdfast_demo::showcase::{APPLICANT, RESORT};
 use holdfast_http::auth::keys::MintError;
@@ -10,7 +10,7 @@ use holdfast_http::auth::{Keys, Role};
 use holdfast_marketplace::mail;
 use jiff::ToSpan;
 use jiff::civil::Date;
-use serde::Deserialize;
+use serde_json::{Value, json};
 
 use super::accounts::{Account, Accounts};
 use super::{ADMIN_TOKEN_HOURS, TOKEN_HOURS, partner, today};
@@ -19,28 +19,6 @@ use crate::serve::Server;
 /// Days from today to the check-in of the examples.
 const DAYS_AHEAD: i32 = 14;
 const NIGHTS: i32 = 2;
-
-#[derive(Deserialize)]
-struct Found {
-    items: Vec<Item>,
-}
-
-#[derive(Deserialize)]
-struct Item {
-    hotel: Hotel,
-    offer: Offer,
-}
-
-#[derive(Deserialize)]
-struct Hotel {
-    id: String,
-}
-
-#[derive(Deserialize)]
-struct Offer {
-    room_type_id: String,
-    rate_plan_id: String,
-}
 
 pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow::Result<()> {
     let [guest, owner, admin] = tokens(server.state().accounts.keys())?;
@@ -102,14 +80,14 @@ async fn example(url: &str, today: Date) -> anyhow::Result<Option<String>> {
     let stay = format!("check_in={check_in}&check_out={check_out}&rooms=1&adults=2");
     let search = format!("/v1/search?destination=prv_83&{stay}&sort=price&limit=3");
     let client = Client::new(url, Limits::default())?;
-    let found: Found = client.send(&Request::get(&search)).await?.ok()?;
-    let Some(Item { hotel, offer }) = found.items.into_iter().next() else { return Ok(None) };
-    let hold = serde_json::json!({
-        "hotel_id": hotel.id, "check_in": check_in.to_string(), "check_out": check_out.to_string(),
-        "lines": [{"room_type_id": offer.room_type_id, "rate_plan_id": offer.rate_plan_id,
+    let found: Value = client.send(&Request::get(&search)).await?.ok()?;
+    let Some(hotel) = found["items"][0]["hotel"]["id"].as_str() else { return Ok(None) };
+    let offer = &found["items"][0]["offer"];
+    let hold = json!({
+        "hotel_id": hotel, "check_in": check_in, "check_out": check_out,
+        "lines": [{"room_type_id": offer["room_type_id"], "rate_plan_id": offer["rate_plan_id"],
             "quantity": 1, "adults": 2, "children_ages": []}],
     });
-    let hotel = &hotel.id;
     Ok(Some(format!(
         r#"Search Phuket, look at one hotel's offers:
 
@@ -138,7 +116,6 @@ curl -s '{url}/v1/admin/hotels?status=pending' -H "Authorization: Bearer $ADMIN"
 mod tests {
     use base64::Engine as _;
     use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-    use serde_json::Value;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use holdfast_api::ops::history::{History, Step};
 use holdfast_api_types::limits::PAGE_MAX;
-use holdfast_client::client::Client;
+use holdfast_client::Client;
 use holdfast_engine::ids::{BookingId, HoldId};
 use serde_json::json;
 

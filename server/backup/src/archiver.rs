@@ -104,7 +104,7 @@ impl Archiver {
     /// For the configured place: entries stay in the log until they are backed up.
     pub fn steady(source: Source) -> Self {
         source.node.backup_log().keep_from(0);
-        Self { source, tip: None, keeps_log: true, begun_with: None, erasures: 0 }
+        Self { keeps_log: true, ..Self::once(source) }
     }
 
     /// For a place that receives a single backup.
@@ -224,19 +224,17 @@ impl Archiver {
 
     /// A new chain uses the snapshot it starts with.
     async fn log_and_snapshot(&mut self) -> Result<(Done, Manifest), Error> {
-        let before = self.round().await?;
-        let Some(snapshot) = self.begun_with.take() else {
-            let snapshot = self.source.snapshot().await?;
-            // Entries applied while the snapshot was written.
-            let Done { segments, bytes, hole } = self.round().await?;
-            let done = Done {
-                segments: before.segments + segments,
-                bytes: before.bytes + bytes,
-                hole: before.hole || hole,
-            };
+        let mut done = self.round().await?;
+        if let Some(snapshot) = self.begun_with.take() {
             return Ok((done, snapshot));
-        };
-        Ok((before, snapshot))
+        }
+        let snapshot = self.source.snapshot().await?;
+        // Entries applied while the snapshot was written.
+        let later = self.round().await?;
+        done.segments += later.segments;
+        done.bytes += later.bytes;
+        done.hole |= later.hole;
+        Ok((done, snapshot))
     }
 
     async fn cut(&self, tip: Tip) -> Result<Option<Sealed>, Error> {

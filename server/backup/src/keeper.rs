@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
-use super::archiver::{Archiver, Done, Error, Source, Tip};
+use super::archiver::{Archiver, Done, Error, Source};
 use super::retention;
 use crate::files::Copier;
 use crate::limits::{
@@ -24,7 +24,10 @@ use crate::settings::Backup;
 
 /// The state of the backup, for metrics and operators.
 #[derive(Debug, Default)]
-pub struct Told(Mutex<Report>);
+pub struct BackupStatus(Mutex<Report>);
+
+/// The earlier name of [`BackupStatus`].
+pub type Told = BackupStatus;
 
 /// A report on the backup.
 #[derive(Debug, Clone, Default)]
@@ -43,7 +46,7 @@ pub struct Report {
     pub files_failing: Option<String>,
 }
 
-impl Told {
+impl BackupStatus {
     pub fn report(&self) -> Report {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -66,61 +69,37 @@ impl Told {
             report.files_failing = why;
         });
     }
-
-    fn reached(&self, tip: Option<Tip>) {
-        self.change(|report| {
-            report.failing = None;
-            if let Some(tip) = tip {
-                report.last_index = tip.next.checked_sub(1);
-                report.to_ms = tip.to_ms;
-            }
-        });
-    }
 }
 
 /// Keeps the backup up to date until the server stops.
 pub struct Keeper {
     archiver: Archiver,
     settings: Backup,
-    told: Arc<Told>,
+    status: Arc<BackupStatus>,
     /// A snapshot being uploaded; the log backup does not wait for it.
     snapshot: Option<JoinHandle<Result<Manifest, Error>>>,
     swept: Option<Instant>,
 }
 
 impl Keeper {
-    pub fn new(source: Source, settings: Backup, told: Arc<Told>) -> Self {
+    pub fn new(source: Source, settings: Backup, status: Arc<BackupStatus>) -> Self {
         let archiver = Archiver::steady(source);
-        Self { archiver, settings, told, snapshot: None, swept: None }
+        Self { archiver, settings, status, snapshot: None, swept: None }
     }
 
     /// Runs until the server stops; a node that still leads then writes a last round.
     pub async fn run(self, stopping: watch::Receiver<bool>) {
         let source = self.archiver.source().clone();
         // A task of its own, so that the log never waits for files.
-        let files = keep_files(source, self.settings.every, self.told.clone(), stopping.clone());
+        let files = keep_files(source, self.settings.every, self.status.clone(), stopping.clone());
         let files = tokio::spawn(files);
         Box::pin(self.keep_log(stopping)).await;
         // The panic hook has logged the cause of an error.
         let _ = files.await;
     }
 
-    async fn keep_log(mut self, mut stopping: watch::Receiver<bool>) {
-        let mut next = clock::instant();
-        loop {
-            tokio::select! {
-                biased;
-                _ = stopping.wait_for(|stop| *stop) => break,
-                () = sleep(next.saturating_duration_since(clock::instant())) => {}
-            }
-            let begun = clock::instant();
-            let turned = tokio::select! {
-                biased;
-                _ = stopping.wait_for(|stop| *stop) => break,
-                turned = self.turn() => turned,
-            };
-            next = begun + if self.tell(turned) { self.settings.every } else { self.retry_after() };
-        }
+    async fn keep_log(mut self, stopping: watch::Receiver<bool>) {
+        until_stopped(stopping, Box::pin(self.repeat_turns())).await;
         if self.archiver.source().node.leads() {
             let last = timeout(BACKUP_LAST_ROUND_MAX, self.archiver.round()).await;
             if !matches!(last, Ok(Ok(_))) {
@@ -133,8 +112,19 @@ impl Keeper {
         }
     }
 
-    fn retry_after(&self) -> Duration {
-        self.settings.every.min(BACKUP_RETRY_AFTER)
+    async fn repeat_turns(&mut self) {
+        loop {
+            let begun = clock::instant();
+            let mut pause = self.settings.every;
+            match self.turn().await {
+                Ok(done) => self.succeeded(done),
+                Err(error) => {
+                    self.failed(&error);
+                    pause = pause.min(BACKUP_RETRY_AFTER);
+                }
+            }
+            sleep(pause.saturating_sub(begun.elapsed())).await;
+        }
     }
 
     async fn turn(&mut self) -> Result<Done, Error> {
@@ -160,7 +150,7 @@ impl Keeper {
         }
         let source = self.archiver.source().clone();
         let newest = source.newest_snapshot().await?;
-        self.told.change(|report| report.snapshot_ms = newest.as_ref().map(|it| it.written_ms));
+        self.status.change(|report| report.snapshot_ms = newest.as_ref().map(|it| it.written_ms));
         let age = newest.map(|newest| clock::wall_clock_ms().saturating_sub(newest.written_ms));
         if age.is_none_or(|age| u128::from(age) >= self.settings.snapshot_every.as_millis()) {
             self.snapshot = Some(tokio::spawn(async move { source.snapshot().await }));
@@ -186,22 +176,16 @@ impl Keeper {
         }
     }
 
-    /// Records the result; returns whether the round succeeded.
-    fn tell(&self, turned: Result<Done, Error>) -> bool {
-        match turned {
-            Ok(done) => {
-                self.told.reached(self.archiver.tip());
-                self.told.change(|report| {
-                    report.bytes += done.bytes;
-                    report.holes += u64::from(done.hole);
-                });
-                true
+    fn succeeded(&self, done: Done) {
+        self.status.change(|report| {
+            report.failing = None;
+            report.bytes += done.bytes;
+            report.holes += u64::from(done.hole);
+            if let Some(tip) = self.archiver.tip() {
+                report.last_index = tip.next.checked_sub(1);
+                report.to_ms = tip.to_ms;
             }
-            Err(error) => {
-                self.failed(&error);
-                false
-            }
-        }
+        });
     }
 
     fn failed(&self, error: &Error) {
@@ -213,7 +197,7 @@ impl Keeper {
             "cannot write the backup: entries after `last` would be lost if all nodes were lost. \
              Guests are not affected. Check the place, its credentials and the network"
         );
-        self.told.change(|report| {
+        self.status.change(|report| {
             report.failures += 1;
             report.failing = Some(why);
         });
@@ -224,40 +208,43 @@ impl Keeper {
 async fn keep_files(
     source: Source,
     every: Duration,
-    told: Arc<Told>,
-    mut stopping: watch::Receiver<bool>,
+    status: Arc<BackupStatus>,
+    stopping: watch::Receiver<bool>,
 ) {
     let node = source.node.clone();
     let mut copier = Copier::new(source);
     // The backup of the log has then found that the place is this cluster's.
     let may_write = || {
-        let report = told.report();
+        let report = status.report();
         node.leads() && report.last_index.is_some() && report.failing.is_none()
     };
-    loop {
-        let begun = clock::instant();
-        let mut pause = every.min(BACKUP_FILES_LOOK_EVERY);
-        if may_write() {
-            let copied = tokio::select! {
-                biased;
-                _ = stopping.wait_for(|stop| *stop) => break,
-                copied = Box::pin(copier.round(|| node.leads())) => copied,
-            };
-            pause = if copied.is_ok() { every } else { every.min(BACKUP_RETRY_AFTER) };
-            told.copied_files(copied);
-        } else if !node.leads() {
-            copier.forget();
-            told.copied_files(Ok(()));
+    let repeat_rounds = async {
+        loop {
+            let begun = clock::instant();
+            let mut pause = every.min(BACKUP_FILES_LOOK_EVERY);
+            if may_write() {
+                let copied = Box::pin(copier.round(|| node.leads())).await;
+                pause = if copied.is_ok() { every } else { every.min(BACKUP_RETRY_AFTER) };
+                status.copied_files(copied);
+            } else if !node.leads() {
+                copier.forget();
+                status.copied_files(Ok(()));
+            }
+            sleep(pause.saturating_sub(begun.elapsed())).await;
         }
-        tokio::select! {
-            biased;
-            _ = stopping.wait_for(|stop| *stop) => break,
-            () = sleep(pause.saturating_sub(begun.elapsed())) => {}
-        }
-    }
+    };
+    until_stopped(stopping, Box::pin(repeat_rounds)).await;
     if may_write()
         && let Ok(copied) = timeout(BACKUP_LAST_ROUND_MAX, Box::pin(copier.round(|| true))).await
     {
-        told.copied_files(copied);
+        status.copied_files(copied);
+    }
+}
+
+async fn until_stopped(mut stopping: watch::Receiver<bool>, work: impl Future<Output = ()>) {
+    tokio::select! {
+        biased;
+        _ = stopping.wait_for(|stop| *stop) => {}
+        () = work => {}
     }
 }

@@ -11,7 +11,7 @@ use holdfast_api_types::instant;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_snapshot::backup::Manifest;
 
-use super::survey::Survey;
+use super::survey::{Span, Survey};
 
 /// A point in a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,9 +81,7 @@ pub fn plans(survey: &Survey, at: At) -> anyhow::Result<Vec<Plan>> {
         );
     }
     let reaches = |snapshot: &Manifest| -> Option<u64> {
-        let chain = survey.chains.with(snapshot.index.saturating_add(1));
-        let last = chain.map_or(snapshot.index, |chain| chain.last);
-        let to_ms = chain.map_or(snapshot.log_time_ms, |chain| chain.to_ms);
+        let Span { to: last, to_ms, .. } = survey.span_from(snapshot);
         let does = match at {
             At::Index(index) => (snapshot.index..=last).contains(&index),
             At::TimeMs(ms) => (snapshot.log_time_ms..=to_ms).contains(&ms),

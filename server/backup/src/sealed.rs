@@ -1,4 +1,4 @@
-//! The envelope of the objects that have no checksum of their own: bundles and lists.
+//! Adds a checksum to the objects that have none of their own: bundles and lists.
 //!
 //! **Invariant**: the hash covers the object's name, so an object in another's place is damaged.
 

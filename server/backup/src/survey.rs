@@ -99,20 +99,25 @@ impl Survey {
     /// The ranges that can be restored, oldest first.
     pub fn spans(&self) -> Vec<Span> {
         let mut spans: Vec<Span> = Vec::new();
-        for snapshot in &self.snapshots {
-            let Manifest { index, log_time_ms, .. } = *snapshot;
-            let chain = self.chains.with(index.saturating_add(1));
-            let (to, to_ms) = chain.map_or((index, log_time_ms), |chain| (chain.last, chain.to_ms));
+        for span in self.snapshots.iter().map(|snapshot| self.span_from(snapshot)) {
             match spans.last_mut() {
-                Some(before) if before.to >= index => {
-                    if to > before.to {
-                        (before.to, before.to_ms) = (to, to_ms);
-                    }
+                Some(before) if before.to >= span.to => {}
+                Some(before) if before.to >= span.from => {
+                    before.to = span.to;
+                    before.to_ms = span.to_ms;
                 }
-                _ => spans.push(Span { from: index, to, from_ms: log_time_ms, to_ms }),
+                _ => spans.push(span),
             }
         }
         spans
+    }
+
+    /// What a snapshot and the log after it can restore.
+    pub(crate) fn span_from(&self, snapshot: &Manifest) -> Span {
+        let Manifest { index, log_time_ms, .. } = *snapshot;
+        let chain = self.chains.with(index.saturating_add(1));
+        let (to, to_ms) = chain.map_or((index, log_time_ms), |chain| (chain.last, chain.to_ms));
+        Span { from: index, to, from_ms: log_time_ms, to_ms }
     }
 
     /// The same as text.

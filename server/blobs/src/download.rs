@@ -21,26 +21,26 @@ use crate::limits::{STORE_RESUMPTIONS_MAX, STORE_SILENCE_MAX};
 use crate::requests::Download;
 use crate::{Store, StoreError};
 
+type Pieces = BoxStream<'static, Result<Bytes, StoreError>>;
+
 struct Transfer {
     store: Arc<dyn ObjectStore>,
     object: ObjectMeta,
     /// Only if the caller named one, because reading by version needs a permission of its own.
     version: Option<String>,
-    pieces: BoxStream<'static, Result<Bytes, StoreError>>,
+    pieces: Pieces,
     received: u64,
 }
 
 impl Store {
     pub async fn get(&self, name: &str) -> Result<Bytes, StoreError> {
-        self.download(name).await?.bytes().await.inspect(|bytes| self.count(bytes))
+        let found = self.download(&self.path(name), options()).await?;
+        found.bytes().await.inspect(|bytes| self.count(bytes))
     }
 
     /// The bytes of an object, piece by piece.
-    pub async fn stream(
-        &self,
-        name: &str,
-    ) -> Result<BoxStream<'static, Result<Bytes, StoreError>>, StoreError> {
-        Ok(self.download(name).await?.into_stream())
+    pub async fn stream(&self, name: &str) -> Result<Pieces, StoreError> {
+        Ok(self.download(&self.path(name), options()).await?.into_stream())
     }
 
     /// The header of a log segment, and its hash.
@@ -64,15 +64,23 @@ impl Store {
         Ok((bytes, hash.hash()))
     }
 
-    async fn download(&self, name: &str) -> Result<GetResult, StoreError> {
-        self.download_with(&self.path(name), options()).await
+    /// The length and the bytes of a `version`, or else of the object while it has this `e_tag`.
+    /// Somebody else has named the object, so no character of `name` is escaped.
+    pub async fn stream_version(
+        &self,
+        name: &str,
+        version: Option<&str>,
+        e_tag: Option<&str>,
+    ) -> Result<(u64, Pieces), StoreError> {
+        let path = Path::parse(format!("{}/{name}", self.prefix))?;
+        let e_tag = e_tag.filter(|_| version.is_none());
+        let e_tag = e_tag.map(|tag| format!("\"{}\"", tag.trim_matches('"')));
+        let found =
+            self.download(&path, options().with_version(version).with_if_match(e_tag)).await?;
+        Ok((found.meta.size, found.into_stream()))
     }
 
-    pub(crate) async fn download_with(
-        &self,
-        path: &Path,
-        options: GetOptions,
-    ) -> Result<GetResult, StoreError> {
+    async fn download(&self, path: &Path, options: GetOptions) -> Result<GetResult, StoreError> {
         let version = options.version.clone();
         let mut found = self.store.get_opts(path, options).await?;
         found.payload = match found.payload {
@@ -121,7 +129,7 @@ impl Transfer {
     }
 }
 
-pub(crate) fn options() -> GetOptions {
+fn options() -> GetOptions {
     let mut options = GetOptions::default();
     options.extensions.insert(Download);
     options

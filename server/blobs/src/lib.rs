@@ -18,7 +18,6 @@ mod store;
 #[cfg(test)]
 mod tests;
 mod upload;
-mod versions;
 
 pub use object_store::Error as StoreError;
 

@@ -90,8 +90,7 @@ impl Store {
     ) -> anyhow::Result<Self> {
         let rest = at.trim_start_matches("s3://");
         let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
-        // Fails if the process already has a provider, which is fine.
-        let _ = tokio_rustls::rustls::crypto::ring::default_provider().install_default();
+        holdfast_http_client::tls::install_provider();
         let store = settings
             .with_http_connector(Bounded(http))
             .with_bucket_name(bucket)
@@ -127,10 +126,9 @@ impl Store {
             Some(after) => self.store.list_with_offset(Some(&folder), &self.path(after)),
             None => self.store.list(Some(&folder)),
         };
-        let prefix = self.prefix.clone();
         let mut found: Vec<Listed> = found
             .map_ok(|meta| Listed {
-                name: below(&prefix, &meta.location),
+                name: below(&self.prefix, &meta.location),
                 bytes: meta.size,
                 written_ms: u64::try_from(meta.last_modified.timestamp_millis()).unwrap_or(0),
             })

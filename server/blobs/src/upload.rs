@@ -45,7 +45,7 @@ impl Store {
             return written
                 .map_err(|error| StoreError::Generic { store: "directory", source: error.into() });
         }
-        let (path, payload) = (self.path(name), PutPayload::from(Bytes::from(bytes)));
+        let (path, payload) = (self.path(name), PutPayload::from(bytes));
         let mut conflicts = 0;
         loop {
             let create = self.store.put_opts(&path, payload.clone(), PutMode::Create.into());
@@ -95,30 +95,26 @@ impl Store {
     pub async fn put_file(&self, name: &str, from: std::fs::File) -> anyhow::Result<(u64, Hash)> {
         if let Some(directory) = &self.directory {
             let path = directory.path_to_filesystem(&self.path(name))?;
-            let place = self.clone();
-            return spawn_blocking(move || copy(&place, from, &path)).await?;
+            let store = self.clone();
+            return spawn_blocking(move || copy(&store, from, &path)).await?;
         }
         let length = usize::try_from(from.metadata()?.len())?;
         let part_bytes = BACKUP_PART_BYTES.max(length.div_ceil(STORE_PARTS_MAX));
         let upload = self.store.put_multipart(&self.path(name)).await?;
         let mut writer = WriteMultipart::new_with_chunk_size(upload, part_bytes);
         let sent = send(self, tokio::fs::File::from_std(from), &mut writer).await;
-        match sent {
-            Ok(sent) => {
-                writer.finish().await?;
-                Ok(sent)
-            }
-            Err(error) => {
-                // Report the first failure, not this one.
-                let _ = writer.abort().await;
-                Err(error)
-            }
+        if sent.is_ok() {
+            writer.finish().await?;
+        } else {
+            // Report the first failure, not this one.
+            let _ = writer.abort().await;
         }
+        sent
     }
 }
 
 /// [`Store::put_file`] for a directory. Blocks.
-fn copy(place: &Store, mut from: std::fs::File, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
+fn copy(store: &Store, mut from: std::fs::File, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
     let mut bytes = 0;
     let mut hash = Hashing::default();
     let mut part = vec![0; BACKUP_PART_BYTES];
@@ -132,7 +128,7 @@ fn copy(place: &Store, mut from: std::fs::File, to: &FilePath) -> anyhow::Result
             hash.update(read);
             bytes += read.len() as u64;
             file.write_all(read)?;
-            place.count(read);
+            store.count(read);
         }
     });
     if written? == Written::Before {
@@ -142,7 +138,7 @@ fn copy(place: &Store, mut from: std::fs::File, to: &FilePath) -> anyhow::Result
 }
 
 async fn send(
-    place: &Store,
+    store: &Store,
     mut file: tokio::fs::File,
     writer: &mut WriteMultipart,
 ) -> anyhow::Result<(u64, Hash)> {
@@ -158,6 +154,6 @@ async fn send(
         bytes += read.len() as u64;
         writer.wait_for_capacity(BACKUP_PARTS_AHEAD_MAX).await?;
         writer.write(read);
-        place.count(read);
+        store.count(read);
     }
 }

@@ -24,6 +24,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, LazyLock};
 
 use holdfast_marketplace::audit::view::DoorNames;
+use holdfast_marketplace::jobs::feed::FeedReader;
 use holdfast_replication::Node;
 use holdfast_replication::feed::Position;
 use parking_lot::Mutex;
@@ -34,8 +35,9 @@ pub use self::settings::Settings;
 pub use self::status::Status;
 pub use self::verify::{Compared, Difference, Verified};
 
-/// The mirror's name as a reader of the change feed.
-const READER: &str = "mirror";
+/// The mirror as a reader of the change feed.
+const READER: FeedReader =
+    FeedReader { name: "mirror", pause: limits::BATCH_PAUSE, confirm_every: limits::CONFIRM_EVERY };
 
 /// The mirror, as one node takes part in it.
 pub struct Mirror {

@@ -19,8 +19,7 @@ use crate::batch::Batch;
 use crate::database::Database;
 use crate::error::within;
 use crate::limits::{
-    BATCH_PAUSE, BATCH_WAIT_MAX, CONFIRM_EVERY, LOOK_EVERY, QUERY_WAIT_MAX, RESYNC_WAIT_MAX,
-    RETRY_MAX, RETRY_MIN, SILENCE_MAX,
+    BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX, RESYNC_WAIT_MAX, RETRY_MAX, RETRY_MIN, SILENCE_MAX,
 };
 use crate::position::{Progress, Stored};
 use crate::{Error, Mirror, READER};
@@ -57,11 +56,11 @@ impl Mirror {
     /// Tells the feed which changes it need not keep for the mirror any more.
     pub(crate) async fn keep_confirming(&self) {
         loop {
-            sleep(CONFIRM_EVERY).await;
+            sleep(READER.confirm_every).await;
             let position = *self.running.lock();
             if position > self.confirmed() {
                 // The next round repeats it.
-                let _ = self.node.change_feed().confirm(READER, position).await;
+                let _ = self.node.change_feed().confirm(READER.name, position).await;
             }
         }
     }
@@ -163,7 +162,7 @@ impl Runner<'_> {
             let batch = within(BATCH_WAIT_MAX, self.database.alive_during(reading)).await???;
             // With a backlog, the next batch is read while this one is written.
             ahead = batch.is_full.then(|| read(batch.progress));
-            let next = clock::timer() + BATCH_PAUSE;
+            let next = clock::timer() + READER.pause;
             if !batch.rows.parts.is_empty() || clock::timer() >= heartbeat {
                 within(BATCH_WAIT_MAX, self.write(batch)).await?;
                 heartbeat = clock::timer() + LOOK_EVERY;

@@ -77,34 +77,39 @@ impl Chunks {
             }
             self.send_from(CHUNK_BYTES)
         })?;
-        let window = state.window().unwrap_or_default();
-        self.catalogue(&state, window)?;
+        let (first_night, end) = state.window().unwrap_or_default();
+        self.catalogue(&state, first_night, end)?;
         for id in ids_of::<User>(&state, None) {
             self.rows.user(&state, UserId(id))?;
             self.send_from(CHUNK_BYTES)?;
         }
         self.rows.imports(&state, 0)?;
         self.send_from(0)?;
-        Ok((window.0, self.rows.days))
+        Ok((first_night, self.rows.days))
     }
 
-    fn catalogue(&mut self, state: &Reader, window: (Night, Night)) -> Result<(), ScanError> {
+    fn catalogue(
+        &mut self,
+        state: &Reader,
+        first_night: Night,
+        end: Night,
+    ) -> Result<(), ScanError> {
         for hotel in (0..).map_while(|at| state.hotel(HotelIx(at))) {
             self.rows.hotel(Action::Insert, &hotel);
             self.send_from(CHUNK_BYTES)?;
         }
         let first = match self.nights {
-            Nights::Current => window.0,
+            Nights::Current => first_night,
             Nights::Remembered => state.first_reported(),
         };
         for room in (0..).map_while(|at| state.room_type(RoomTypeIx(at))) {
             self.rows.room_type(Action::Insert, state, &room);
-            self.rows.cells(state, &room, (first, window.1));
+            self.rows.cells(state, &room, first, end);
             self.send_from(CHUNK_BYTES)?;
         }
         for plan in (0..).map_while(|at| state.rate_plan(RatePlanIx(at))) {
             self.rows.rate_plan(Action::Insert, state, &plan);
-            self.rows.rates(state, &plan, window);
+            self.rows.rates(state, &plan, first_night, end);
             self.send_from(CHUNK_BYTES)?;
         }
         Ok(())

@@ -62,12 +62,11 @@ impl Mirror {
         let error = error.or_else(|| (!may_migrate).then(|| Error::Upgrading.to_string()));
         let position = position.unwrap_or_default();
         let (lag_changes, lag_seconds) = self.lag(position).await?;
-        let (schema, position) = (self.settings.schema.clone(), position.to_string());
         Ok(Status {
             state: state.into(),
             runner,
-            schema,
-            position,
+            schema: self.settings.schema.clone(),
+            position: position.to_string(),
             lag_changes,
             lag_seconds,
             error,
@@ -141,8 +140,7 @@ impl Mirror {
     }
 
     pub(crate) fn confirmed(&self) -> Option<Position> {
-        let readers = self.node.change_feed().status().readers;
-        readers.iter().find(|reader| reader.name == READER).map(|reader| reader.confirmed)
+        READER.confirmed(self.node.change_feed())
     }
 
     pub(crate) async fn keep_measuring(&self) {

@@ -132,10 +132,10 @@ impl Touched {
             rows.rate_plan(Action::Upsert, state, &*found(id, state.rate_plan_by_id(id))?);
         }
         for (id, from, to) in self.cells.merged() {
-            rows.cells(state, &*found(id, state.room_type_by_id(id))?, (from.max(first), to));
+            rows.cells(state, &*found(id, state.room_type_by_id(id))?, from.max(first), to);
         }
         for (id, from, to) in self.rates.merged() {
-            rows.rates(state, &*found(id, state.rate_plan_by_id(id))?, (from, to));
+            rows.rates(state, &*found(id, state.rate_plan_by_id(id))?, from, to);
         }
         for (id, hold) in self.holds {
             rows.hold(hold.action(), id, &hold);

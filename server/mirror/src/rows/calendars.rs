@@ -17,10 +17,10 @@ const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::
 
 table! {
     INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
-    fn cell(room: (&Hotel, &RoomType), night: Night, cell: Cell, given: Given), month = night;
-    room_type_id: Text = room.1.id,
+    fn cell(hotel: &Hotel, room: &RoomType, night: Night, cell: Cell, given: Given), month = night;
+    room_type_id: Text = room.id,
     night: Date = night,
-    hotel_id: Text = room.0.id,
+    hotel_id: Text = hotel.id,
     allotment: Int4 = cell.allotment(),
     overbook: Int4 = cell.overbook(),
     blocked: Int4 = cell.blocked(),
@@ -49,20 +49,20 @@ table! {
 impl Rows {
     /// The rooms of these nights, both included. Retired ones come without their sold rooms, which
     /// the caller must count.
-    pub fn cells(&mut self, state: &Reader, room: &RoomType, (from, to): (Night, Night)) {
+    pub fn cells(&mut self, state: &Reader, room: &RoomType, from: Night, to: Night) {
         let Some(hotel) = state.hotel(room.hotel) else { return };
         let (cells, withdrawn) = (state.cells_ever(room.ix, from, to), state.out_of_order(room.ix));
         let first = state.first_reported();
         for (night, cell) in from.until(to.plus(1)).zip(cells).filter(|it| it.0 >= first) {
             match (cell.0, withdrawn.given(night, cell)) {
                 (0, Given { rooms: 0, .. }) => self.empty_night(&INVENTORY, room.id, night),
-                (_, given) => self.cell(Action::Upsert, (&hotel, room), night, cell, given),
+                (_, given) => self.cell(Action::Upsert, &hotel, room, night, cell, given),
             }
         }
     }
 
     /// The prices of these nights, both included.
-    pub fn rates(&mut self, state: &Reader, plan: &RatePlan, (from, to): (Night, Night)) {
+    pub fn rates(&mut self, state: &Reader, plan: &RatePlan, from: Night, to: Night) {
         let hotel = state.room_type(plan.room_type).and_then(|room| state.hotel(room.hotel));
         let Some(hotel) = hotel else { return };
         for (night, rate) in still_kept(state, state.rates(plan.ix, from, to)) {

@@ -34,7 +34,9 @@ pub(crate) async fn write(
     let after = listed.iter().filter_map(|it| index_of(&it.name)).max().unwrap_or(0);
     // Entries after this one may be half applied.
     let through = state.applied_index();
-    let (mut list, mut total, mut last) = (List::default(), 0, after);
+    let mut list = List::default();
+    let mut total = 0;
+    let mut last = after;
     for id in ids_of::<Erasure>(state, None) {
         let record = state.registry().get(Erasure::key(id));
         let Some(record) = record.filter(|it| it.version.index <= through) else { continue };
@@ -57,7 +59,8 @@ pub(crate) async fn write(
 
 /// The erasures of all these places together, and the problems as text.
 pub async fn read(places: &[&Store]) -> Result<(List, Vec<String>), StoreError> {
-    let (mut all, mut wrong) = (List::default(), Vec::new());
+    let mut all = List::default();
+    let mut wrong = Vec::new();
     for place in places {
         for listed in place.list(FOLDER, None).await? {
             match List::from_bytes(&place.get(&listed.name).await?) {

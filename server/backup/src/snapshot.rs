@@ -22,7 +22,8 @@ pub(crate) async fn upload_segments(
     let listed = source.place.list(ARCHIVE, None).await?;
     let there: HashMap<_, _> = listed.into_iter().map(|it| (it.name, it.bytes)).collect();
     for &segment in segments {
-        let (name, node) = (archive_name(&segment), source.node.clone());
+        let name = archive_name(&segment);
+        let node = source.node.clone();
         if there.get(&name) != Some(&segment.bytes) {
             let file = spawn_blocking(move || node.snapshots().segment(&segment)).await??;
             if there.contains_key(&name) {

@@ -45,7 +45,8 @@ pub struct Span {
 impl fmt::Display for Span {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, from_ms, to_ms } = *self;
-        let (from_ms, to_ms) = (instant::utc(LogTimeMs(from_ms)), instant::utc(LogTimeMs(to_ms)));
+        let from_ms = instant::utc(LogTimeMs(from_ms));
+        let to_ms = instant::utc(LogTimeMs(to_ms));
         write!(out, "entries {from} ({from_ms}) to {to} ({to_ms})")
     }
 }
@@ -53,7 +54,8 @@ impl fmt::Display for Span {
 impl Survey {
     pub async fn read(place: &Store) -> anyhow::Result<Self> {
         let mut wrong = Vec::new();
-        let (mut snapshots, mut bytes) = (Vec::new(), 0);
+        let mut snapshots = Vec::new();
+        let mut bytes = 0;
         for listed in place.list(MANIFESTS, None).await? {
             match Manifest::read(&place.get(&listed.name).await?) {
                 Ok(manifest) => {
@@ -89,7 +91,8 @@ impl Survey {
             }
         }
         for other in snapshots.iter().filter(|manifest| manifest.cluster != cluster) {
-            let (index, other) = (other.index, other.cluster);
+            let index = other.index;
+            let other = other.cluster;
             wrong.push(format!("the snapshot at {index} belongs to another cluster, {other:032x}"));
         }
         snapshots.retain(|manifest| (manifest.cluster, manifest.group) == (cluster, group));

@@ -46,7 +46,8 @@ pub async fn verify(
     let snapshots_at = survey.snapshots.iter().map(|snapshot| snapshot.index).collect();
     let mut state =
         Replaying { group: GroupId(survey.group), snapshots_at, ..Replaying::default() };
-    let (mut snapshots, mut next_segment) = (0, 0);
+    let mut snapshots = 0;
+    let mut next_segment = 0;
     for (at, manifest) in survey.snapshots.iter().enumerate() {
         tell(&format!("reading the snapshot at entry {}", manifest.index));
         match fetch(place, scratch, manifest).await {
@@ -112,7 +113,8 @@ impl Replaying {
 
     /// Compares a snapshot's state with the replayed one; returns the difference as text.
     fn differs(&self, snapshot: &Replay, manifest: &Manifest) -> Option<String> {
-        let (name, index) = (&manifest.name, manifest.index);
+        let name = &manifest.name;
+        let index = manifest.index;
         let makes = self.digests.get(&index)?;
         (*makes != snapshot.digest())
             .then(|| format!("{name}: its state differs from the replayed log's at {index}"))

@@ -53,7 +53,8 @@ impl Store {
     pub async fn get_file(&self, name: &str, to: &FilePath) -> anyhow::Result<(u64, Hash)> {
         let mut file = tokio::fs::File::create(to).await?;
         let mut parts = self.stream(name).await?;
-        let (mut bytes, mut hash) = (0, Hashing::default());
+        let mut bytes = 0;
+        let mut hash = Hashing::default();
         while let Some(part) = parts.try_next().await? {
             hash.update(&part);
             self.count(&part);

@@ -45,7 +45,8 @@ impl Store {
             return written
                 .map_err(|error| StoreError::Generic { store: "directory", source: error.into() });
         }
-        let (path, payload) = (self.path(name), PutPayload::from(bytes));
+        let path = self.path(name);
+        let payload = PutPayload::from(bytes);
         let mut conflicts = 0;
         loop {
             let create = self.store.put_opts(&path, payload.clone(), PutMode::Create.into());
@@ -142,7 +143,8 @@ async fn send(
     mut file: tokio::fs::File,
     writer: &mut WriteMultipart,
 ) -> anyhow::Result<(u64, Hash)> {
-    let (mut bytes, mut hash) = (0, Hashing::default());
+    let mut bytes = 0;
+    let mut hash = Hashing::default();
     let mut part = vec![0; BACKUP_PART_BYTES];
     loop {
         let read = file.read(&mut part).await?;

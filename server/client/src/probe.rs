@@ -134,7 +134,8 @@ impl Probe {
                 admin = Some(self.client.with_token(&sign(Role::Admin, SUBJECT)?)?);
             }
         }
-        let (client, tally) = (&self.client, &mut self.tally);
+        let client = &self.client;
+        let tally = &mut self.tally;
         let prepare = Box::pin(async {
             if let Some(admin) = &admin {
                 hotel::set_up(client, admin).await?;

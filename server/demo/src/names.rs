@@ -133,7 +133,8 @@ fn fits(pattern: &Pattern, setting: Setting) -> bool {
 
 /// The place as it appears in a hotel's name; islands drop their prefix.
 fn place_in_name(spot: &Spot) -> Pair {
-    let (en, th) = (spot.place.name_en, spot.place.name_th);
+    let en = spot.place.name_en;
+    let th = spot.place.name_th;
     let th = th.strip_prefix("เขต").unwrap_or(th);
     match (en.strip_prefix("Ko "), th.strip_prefix("เกาะ")) {
         (Some(en), Some(th)) => Pair { en, th },

@@ -235,7 +235,8 @@ impl<T: Copy + PartialEq> Segment<T> {
         for value in values {
             let days = WORDS.iter().zip(&self.week);
             let days = days.filter(|(_, on)| **on == Some(value)).map(|(word, _)| *word).collect();
-            let (from, to) = (self.from, self.to);
+            let from = self.from;
+            let to = self.to;
             ranges.push(Range { from, to, days: (!single).then_some(days), value });
         }
     }

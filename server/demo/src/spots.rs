@@ -271,7 +271,8 @@ fn draw_point(spot: &Spot, crowding: f64, rng: &mut Rng) -> (f64, f64) {
 
 fn disc(rng: &mut Rng) -> (f64, f64) {
     loop {
-        let (x, y) = (rng.signed(), rng.signed());
+        let x = rng.signed();
+        let y = rng.signed();
         if x * x + y * y <= 1.0 {
             return (x, y);
         }

@@ -46,9 +46,11 @@ impl Mirror {
 
 impl Batch {
     fn read(&mut self, mirror: &Mirror) -> Result<Touched, Error> {
-        let (node, progress) = (&mirror.node, &mut self.progress);
+        let node = &mirror.node;
+        let progress = &mut self.progress;
         let viewer = Viewer { reader: node.reader().clone(), doors: mirror.doors, partner: None };
-        let (mut touched, mut bytes) = (Touched::default(), 0);
+        let mut touched = Touched::default();
+        let mut bytes = 0;
         loop {
             let block = node.change_feed().after_blocking(progress.position)?;
             for raw in block.iter() {

@@ -151,7 +151,8 @@ impl Runner<'_> {
     async fn follow(&mut self) -> Result<(), Error> {
         let mirror = self.mirror;
         *mirror.running.lock() = Some(self.stored.progress.position);
-        let (mut ahead, mut heartbeat) = (None, clock::timer());
+        let mut ahead = None;
+        let mut heartbeat = clock::timer();
         let read = |from| {
             let mirror = Arc::clone(mirror);
             tokio::spawn(async move { mirror.batch_after(from).await })

@@ -40,7 +40,8 @@ pub async fn stage(
     nights: Nights,
     database: &Database,
 ) -> Result<(Night, Days), Error> {
-    let (node, (full, mut chunks)) = (node.clone(), mpsc::channel(1));
+    let node = node.clone();
+    let (full, mut chunks) = mpsc::channel(1);
     let scan = move || Chunks { rows: Rows::default(), nights, full }.scan(&node, index);
     let scan = tokio::task::spawn_blocking(scan);
     while let Some(rows) = database.alive_during(chunks.recv()).await? {

@@ -94,7 +94,8 @@ impl Table {
 
     /// Applies the staged rows, and empties the staging table.
     pub fn merge(&self, action: Action) -> String {
-        let (name, all) = (self.name, self.all("#"));
+        let name = self.name;
+        let all = self.all("#");
         let statement = match action {
             Action::Delete => {
                 format!(
@@ -119,8 +120,11 @@ impl Table {
     /// Makes the current rows equal to the staged ones, and writes only those that differ.
     pub fn replace(&self) -> String {
         let Self { name, current, .. } = self;
-        let (all, same_key) = (self.all("#"), self.matches(self.key));
-        let (set, old, new) = (self.values("# = s.#"), self.values("t.#"), self.values("s.#"));
+        let all = self.all("#");
+        let same_key = self.matches(self.key);
+        let set = self.values("# = s.#");
+        let old = self.values("t.#");
+        let new = self.values("s.#");
         format!(
             "DELETE FROM {name} t
              WHERE ({current}) AND NOT EXISTS (SELECT FROM stage_{name} s WHERE {same_key});

@@ -93,7 +93,8 @@ impl Mirror {
 
     /// Lists the rows that have changed since `index`.
     async fn stage_moved(self: &Arc<Self>, database: &Database, index: u64) -> Result<(), Error> {
-        let (position, newest) = (Position::after_entry(index), self.catch_up().await?);
+        let position = Position::after_entry(index);
+        let newest = self.catch_up().await?;
         let mut progress = Progress { position, imports_index: index, ..Progress::default() };
         loop {
             let batch = self.batch_after(progress).await?;
@@ -129,7 +130,8 @@ impl Verified {
         if compared.engine_digest != compared.mirror_digest {
             self.ok = false;
             for row in database.client.query(&differences(table), &[]).await? {
-                let (key, problem) = (row.try_get(0)?, row.try_get(1)?);
+                let key = row.try_get(0)?;
+                let problem = row.try_get(1)?;
                 self.differences.push(Difference { table: table.name.to_owned(), key, problem });
                 compared.differing = row.try_get(2)?;
             }
@@ -158,7 +160,9 @@ fn digests(table: &Table) -> String {
         let hash = format!("hashtextextended(ROW({})::text COLLATE \"C\", 0)", table.all(side));
         format!("coalesce(bit_xor({hash}) FILTER (WHERE {} IS NOT NULL), 0)", table.first(1, side))
     });
-    let (name, rows, pairs) = (table.name, table.first(1, "count(s.#)"), pairs(table));
+    let name = table.name;
+    let rows = table.first(1, "count(s.#)");
+    let pairs = pairs(table);
     format!(
         "SELECT {rows}, (SELECT count(*) FROM stage_{name}) - {rows}, {engine}, {mirror} {pairs}"
     )
@@ -169,7 +173,9 @@ fn differences(table: &Table) -> String {
     let absent = "WHEN t.# IS NULL THEN 'missing' WHEN s.# IS NULL THEN 'not in the engine'";
     let absent = table.first(1, absent);
     let columns = table.all("CASE WHEN s.# IS DISTINCT FROM t.# THEN '#' END");
-    let (pairs, engine, mirror) = (pairs(table), table.all("s.#"), table.all("t.#"));
+    let pairs = pairs(table);
+    let engine = table.all("s.#");
+    let mirror = table.all("t.#");
     format!(
         "SELECT concat_ws(' ', {key}),
              CASE {absent} ELSE 'differs in ' || concat_ws(', ', {columns}) END, count(*) OVER ()

@@ -41,7 +41,8 @@ impl Progress {
                 }
                 bar.tick();
                 if bar.is_hidden() {
-                    let (bytes, seconds) = (so_far(bar.position()), bar.elapsed().as_secs());
+                    let bytes = so_far(bar.position());
+                    let seconds = bar.elapsed().as_secs();
                     line(&format!("{}{bytes}, {seconds}s", bar.message()));
                 }
             }

@@ -87,7 +87,9 @@ impl Input {
             "json" => Format::JsonArray,
             _ => Format::Ndjson,
         };
-        let (currency, dates, numbering) = (self.currency, self.dates, Numbering::ByCaller);
+        let currency = self.currency;
+        let dates = self.dates;
+        let numbering = Numbering::ByCaller;
         Options { format, encoding, currency, dates, numbering, ..Options::default() }
     }
 }
@@ -122,7 +124,8 @@ pub fn decode(
     options: Options,
     mut visit: impl FnMut(Parsed<'_>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let (mut decoder, mut bytes) = (Decoder::new(unbounded(options)), BufReader::new(bytes));
+    let mut decoder = Decoder::new(unbounded(options));
+    let mut bytes = BufReader::new(bytes);
     loop {
         match decoder.step() {
             Step::Line(parsed) => visit(parsed)?,

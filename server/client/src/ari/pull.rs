@@ -69,7 +69,8 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
 pub async fn export(remote: &Remote, query: &[(&str, Option<String>)]) -> anyhow::Result<File> {
     let given = query.iter().filter_map(|(name, value)| Some((name, value.as_ref()?)));
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(given).finish();
-    let (client, mut patience) = (remote.server.client()?, remote.patience());
+    let client = remote.server.client()?;
+    let mut patience = remote.patience();
     let progress = ticking_bar("{spinner} fetched {bytes}", 0);
     loop {
         match download(&client, Request::get_linearizable(format!("/v1/ari?{query}")), &progress)

@@ -40,7 +40,8 @@ pub struct Args {
 }
 
 pub async fn run(args: Args) -> anyhow::Result<bool> {
-    let (client, mut patience) = (args.remote.server.client()?, args.remote.patience());
+    let client = args.remote.server.client()?;
+    let mut patience = args.remote.patience();
     let source: String = form_urlencoded::byte_serialize(args.source.as_bytes()).collect();
     let last_seq = last_seq(&client, &source, &mut patience).await?;
     let after_seq = args.after_seq.unwrap_or(last_seq);

@@ -52,7 +52,8 @@ impl Desk {
         let mut running = JoinSet::new();
         for (first, guest) in guests.iter().cloned().enumerate() {
             let share = stays.iter().cloned().enumerate().skip(first).step_by(guests.len());
-            let (desk, share) = (self.clone(), share.collect::<Vec<_>>());
+            let desk = self.clone();
+            let share = share.collect::<Vec<_>>();
             running.spawn(async move {
                 for (number, stay) in share {
                     match desk.book(&guest, number, &stay).await {

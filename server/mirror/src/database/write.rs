@@ -44,7 +44,8 @@ impl Database {
             let known = self.partitioned.get(name).map(|&(_, from, to)| (from, to));
             let (from, to) = known.map_or((first, last), |it| (first.min(it.0), last.max(it.1)));
             if known != Some((from, to)) {
-                let (ahead, fill) = (to.plus(PARTITION_DAYS_AHEAD), table.fillfactor);
+                let ahead = to.plus(PARTITION_DAYS_AHEAD);
+                let fill = table.fillfactor;
                 self.run(&format!("SELECT make_partitions('{name}', '{from}', '{ahead}', {fill})"))
                     .await?;
                 self.partitioned.insert(name, (table, from, to));

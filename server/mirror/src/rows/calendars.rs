@@ -51,7 +51,8 @@ impl Rows {
     /// the caller must count.
     pub fn cells(&mut self, state: &Reader, room: &RoomType, from: Night, to: Night) {
         let Some(hotel) = state.hotel(room.hotel) else { return };
-        let (cells, withdrawn) = (state.cells_ever(room.ix, from, to), state.out_of_order(room.ix));
+        let cells = state.cells_ever(room.ix, from, to);
+        let withdrawn = state.out_of_order(room.ix);
         let first = state.first_reported();
         for (night, cell) in from.until(to.plus(1)).zip(cells).filter(|it| it.0 >= first) {
             match (cell.0, withdrawn.given(night, cell)) {

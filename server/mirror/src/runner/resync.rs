@@ -54,7 +54,8 @@ impl Runner<'_> {
     }
 
     pub async fn resync(&mut self, reason: Reason) -> Result<(), Error> {
-        let (node, before) = (&self.mirror.node, self.stored.progress);
+        let node = &self.mirror.node;
+        let before = self.stored.progress;
         tracing::info!(reason = reason.name(), "resynchronising the mirror");
         self.back_off.most = RESYNC_RETRY_MAX;
         // So that every node's status shows it, and a successor finishes it.
@@ -77,7 +78,8 @@ impl Runner<'_> {
         }
         self.database.drop_lost_revisions().await?;
         self.database.close_nights(Night::default(), first_night).await?;
-        let (end, feed) = (Position::after_entry(index), node.change_feed().status());
+        let end = Position::after_entry(index);
+        let feed = node.change_feed().status();
         // A feed that turns over quickly would drop its oldest changes again before they are written.
         let is_short = feed.oldest_ms.is_none_or(|ms| ms + FEED_SHORT_MS > node.now_ms().0);
         let kept = if reason == Reason::FeedGone && is_short { end } else { feed.oldest };
@@ -164,7 +166,8 @@ impl Runner<'_> {
             );
         }
         let transact = Transact { notes: vec![note], ..Transact::default() };
-        let (node, command) = (&self.mirror.node, Command::plain(Verb::Transact(transact.into())));
+        let node = &self.mirror.node;
+        let command = Command::plain(Verb::Transact(transact.into()));
         match node.submit(command.clone(), None).await {
             Err(SubmitError::NotLeader { .. }) => node.resubmit(command).await?,
             submitted => submitted?,

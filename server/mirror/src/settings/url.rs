@@ -27,7 +27,9 @@ impl Url {
         let is_url = text.starts_with("postgres://") || text.starts_with("postgresql://");
         let (start, parameters) =
             if is_url { split_url(text) } else { ("", pairs(text).ok_or(Error::Url)?) };
-        let (mut sslmode, mut sslrootcert, mut others) = (None, None, Vec::new());
+        let mut sslmode = None;
+        let mut sslrootcert = None;
+        let mut others = Vec::new();
         for parameter in parameters {
             match parameter.key {
                 "sslmode" => sslmode = Some(parameter.value),

@@ -230,7 +230,8 @@ fn configure(dir: &Path, shared: &Shared, node: u64, address: &str) -> anyhow::R
             String::new(),
         ),
     };
-    let (http, ops) = (HTTP_FIRST + node - 1, OPS_FIRST + node - 1);
+    let http = HTTP_FIRST + node - 1;
+    let ops = OPS_FIRST + node - 1;
     // A host name, such as a container's, may stand for another address at every start.
     let listen = match (address.parse::<SocketAddr>(), address.rsplit_once(':')) {
         (Err(_), Some(("localhost", port))) => format!("127.0.0.1:{port}"),
@@ -264,7 +265,8 @@ struct Authority(Issuer<'static, KeyPair>);
 impl Authority {
     /// Loads the authority in `dir`, or creates it.
     fn of(dir: &Path) -> anyhow::Result<Self> {
-        let (certificate, secret) = (dir.join("authority.pem"), dir.join("authority.key"));
+        let certificate = dir.join("authority.pem");
+        let secret = dir.join("authority.key");
         let mut params = CertificateParams::new(Vec::new())?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.distinguished_name.push(DnType::CommonName, "Holdfast development authority");

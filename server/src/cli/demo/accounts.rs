@@ -33,7 +33,8 @@ pub struct Account {
 
 /// Creates the accounts that are missing; with `renews`, the others get new passwords.
 pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> {
-    let (state, address) = (server.state(), server.http().ip());
+    let state = server.state();
+    let address = server.http().ip();
     if !address.is_loopback() {
         return Ok(Accounts::Withheld("other machines can reach this address"));
     }
@@ -45,7 +46,8 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
         ("Malee Srisuk", Standing::Member(org_of(OWNER), StoredRank::Owner)),
         ("Pim Rattanakul", Standing::Admin),
     ];
-    let (identity, mut accounts) = (&state.accounts, Vec::new());
+    let identity = &state.accounts;
+    let mut accounts = Vec::new();
     for (name, standing) in people {
         let role = standing.role().name();
         let email = format!("{role}@demo.example");

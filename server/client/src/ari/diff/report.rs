@@ -71,7 +71,8 @@ impl fmt::Display for Report {
         if !differences.is_empty() {
             let mut rows = table(&["line", "of", "night", "field", "file", "server"], 4);
             for Difference { line, key, night, file, server } in differences {
-                let (line, id) = (line.to_string(), key.id.escape_debug().to_string());
+                let line = line.to_string();
+                let id = key.id.escape_debug().to_string();
                 rows.add_row([&line, &id, night, &key.field, &shown(file), &shown(server)]);
             }
             writeln!(out, "{rows}")?;

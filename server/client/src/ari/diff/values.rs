@@ -63,7 +63,8 @@ fn nights(line: &Line<'_>) -> Result<Vec<Night>, Refusal> {
 
 /// The id of what has this field.
 fn owner<'a>(line: &'a Line<'_>, field: &str) -> Result<&'a str, LineRefusal> {
-    let (rate_plan, room_type) = (line.rate_plan.as_deref(), line.room_type.as_deref());
+    let rate_plan = line.rate_plan.as_deref();
+    let room_type = line.room_type.as_deref();
     match field {
         "closed" => {
             rate_plan.or(room_type).or(line.hotel.as_deref()).ok_or(LineRefusal::UnknownHotel)

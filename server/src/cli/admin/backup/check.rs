@@ -49,7 +49,8 @@ pub async fn verify(args: &Args, json: bool) -> anyhow::Result<bool> {
     // The directory holds only files that this command wrote.
     let _ = fs::remove_dir_all(&scratch);
     let (Verified { survey, snapshots, entries, files, last, wrong }, proof) = proved?;
-    let (is_good, survey) = (wrong.is_empty(), Survey { wrong, ..survey });
+    let is_good = wrong.is_empty();
+    let survey = Survey { wrong, ..survey };
     let digest = json!(last.map(|(_, digest)| parts(&digest)));
     if json {
         let mut report = summary(&survey);
@@ -94,7 +95,8 @@ async fn prove(
 
 fn summary(survey: &Survey) -> Value {
     let spans = survey.spans().into_iter().map(|span| {
-        let (from, to) = (utc(span.from_ms), utc(span.to_ms));
+        let from = utc(span.from_ms);
+        let to = utc(span.to_ms);
         json!({"from_index": span.from, "from": from, "to_index": span.to, "to": to})
     });
     json!({
@@ -113,7 +115,8 @@ fn text(survey: &Survey) -> String {
     let Survey { cluster, snapshots, segments, bytes, wrong, .. } = survey;
     let rows = snapshots.iter();
     let rows = rows.map(|it| [it.index.to_string(), utc(it.log_time_ms), it.bytes.to_string()]);
-    let (snapshots, segments) = (snapshots.len(), segments.len());
+    let snapshots = snapshots.len();
+    let segments = segments.len();
     let mut lines = vec![
         output::table(&["snapshot up to entry", "log time", "bytes"], rows),
         format!(

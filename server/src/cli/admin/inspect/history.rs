@@ -21,7 +21,8 @@ pub async fn read(client: &Client, args: &Args) -> anyhow::Result<Option<History
     let night = args.night.map(|night| night.to_string());
     let mut query =
         json!({kind: args.id, "night": night, "since": args.since, "until": args.until});
-    let (mut changes, limit) = (Vec::new(), usize::from(args.limit));
+    let mut changes = Vec::new();
+    let limit = usize::from(args.limit);
     loop {
         query["limit"] = (limit - changes.len()).min(PAGE_MAX).into();
         let mut page: History = node::get(client, "history", &query).await?;

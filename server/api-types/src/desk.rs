@@ -114,7 +114,7 @@ impl DeskParams {
             return Err(Problem::field("?to", "date.order", "must not be before `from`"));
         }
         let limit = page::limit(self.limit)?;
-        let after = self.cursor.as_deref().map(place_of).transpose()?;
+        let after = self.cursor.as_deref().map(position_of).transpose()?;
         Ok(DeskQuery { dates, statuses, changed_since_ms, limit, after })
     }
 }
@@ -158,15 +158,9 @@ pub fn cursor_of((check_in, id): (Night, BookingId)) -> String {
     encode_cursor(&key)
 }
 
-fn place_of(cursor: &str) -> Result<(Night, BookingId), Problem> {
-    let key = u144(decode_cursor::<18>(cursor)?);
-    Ok((Night(key.0), BookingId(key.1)))
-}
-
-/// Splits eighteen bytes into the two numbers.
-fn u144(key: [u8; 18]) -> (u16, u128) {
-    let [a, b, rest @ ..] = key;
-    (u16::from_be_bytes([a, b]), u128::from_be_bytes(rest))
+fn position_of(cursor: &str) -> Result<(Night, BookingId), Problem> {
+    let [high, low, id @ ..] = decode_cursor::<18>(cursor)?;
+    Ok((Night(u16::from_be_bytes([high, low])), BookingId(u128::from_be_bytes(id))))
 }
 
 #[cfg(test)]
@@ -180,9 +174,9 @@ mod tests {
 
     #[test]
     fn a_position_survives_its_cursor() {
-        let place = (Night(20_850), BookingId(u128::MAX - 7));
-        assert_eq!(place_of(&cursor_of(place)).unwrap(), place);
-        assert!(place_of("AAAA").is_err());
+        let position = (Night(20_850), BookingId(u128::MAX - 7));
+        assert_eq!(position_of(&cursor_of(position)).unwrap(), position);
+        assert!(position_of("AAAA").is_err());
     }
 
     #[test]

@@ -36,6 +36,8 @@ pub enum Error {
     CurrencyMismatch(Currency),
     /// A guest has named a channel, or asked for a complimentary stay.
     SaleByGuest,
+    /// The transfer has made its booking before the request to cancel could end the wait for it.
+    PaidMeanwhile,
     /// A change contains only part of the guest's data, and the rest has been erased.
     GuestErased,
     /// The guest's data exceeds the limit per booking.

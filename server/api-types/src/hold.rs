@@ -74,32 +74,6 @@ pub struct HoldBody {
     pub complimentary: bool,
 }
 
-/// A waitlist entry: the rooms, as in a hold, and how long an offer remains valid.
-#[derive(ToSchema)]
-#[schema(as = WaitlistBody)]
-#[expect(dead_code, reason = "the form of a `HoldBody` that is waited for")]
-pub struct WaitBody {
-    hotel_id: String,
-    #[schema(example = "2027-04-13", format = Date)]
-    check_in: String,
-    #[schema(example = "2027-04-15", format = Date)]
-    check_out: String,
-    /// The rooms, in 1 to 16 lines.
-    #[schema(min_items = 1, max_items = 16)]
-    lines: Vec<LineBody>,
-    /// Duration of an offer in seconds. Default and maximum: 2 hours.
-    #[schema(minimum = 1, maximum = 7_200)]
-    ttl_s: Option<u32>,
-    /// A promotion code of the hotel's partner; case does not matter.
-    promo_code: Option<String>,
-    /// The total that you have agreed to pay.
-    expected_total: Option<MoneyBody>,
-    client_reference: Option<String>,
-    channel: Option<String>,
-    #[schema(required = false)]
-    complimentary: bool,
-}
-
 /// A number of rooms of one type on one rate plan.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

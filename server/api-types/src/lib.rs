@@ -67,6 +67,7 @@ pub mod stay;
 mod stay_rules;
 pub mod tax;
 pub mod text;
+pub mod waitlist;
 pub mod webhook;
 pub mod words;
 

@@ -193,9 +193,7 @@ impl StayQuote {
             cancellation: tiers(total, &all_rooms, about),
         }
     }
-}
 
-impl StayQuote {
     /// Adds the prices of rooms with the same room type, rate plan and stay, so nights and
     /// deadlines are equal.
     #[must_use]

@@ -107,3 +107,38 @@ async fn released_rooms_are_offered_to_waiting_guests() {
     second.delete(&place).await.refuses(409, "waitlist.state");
     house.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_hotel_lists_its_own_waitlist_in_pages_with_open_entries_first() {
+    let house = House::open().await;
+    let hotel = house.hotel("Full", (1, 1), |_| {}).await;
+    let other = house.hotel("Empty", (1, 1), |_| {}).await;
+    let body = hotel.hold("2027-01-20", "2027-01-22", 1);
+    let guest = house.guest("guest");
+    guest.post("/v1/holds", "h", &body).await.expect(201);
+    let mut entries = Vec::new();
+    for name in ["first", "second", "third"] {
+        entries.push(house.guest(name).post("/v1/waitlist", "w", &body).await.expect(201).id());
+    }
+    let owner = house.partner("chain");
+    owner.delete(&format!("/v1/waitlist/{}", entries[0])).await.expect(200);
+
+    let path = format!("/v1/hotels/{}/waitlist", hotel.id);
+    let first = owner.get(&format!("{path}?limit=2")).await.expect(200).body;
+    assert_eq!(first["items"][0]["id"], json!(entries[1]));
+    assert_eq!(first["items"][1]["id"], json!(entries[2]));
+    assert_eq!(first["items"][1]["status"], "waiting");
+    let cursor = first["next_cursor"].as_str().unwrap();
+    let last = owner.get(&format!("{path}?limit=2&cursor={cursor}")).await.expect(200).body;
+    assert_eq!(last["items"].as_array().unwrap().len(), 1);
+    assert_eq!(last["items"][0]["id"], json!(entries[0]));
+    assert_eq!(last["items"][0]["status"], "cancelled");
+    assert!(last["next_cursor"].is_null());
+
+    let none = owner.get(&format!("/v1/hotels/{}/waitlist", other.id)).await.expect(200);
+    assert_eq!(none.body["items"], json!([]));
+    owner.get(&format!("{path}?cursor=x")).await.expect(422);
+    house.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
+    guest.get(&path).await.expect(403);
+    house.close().await;
+}

@@ -45,6 +45,7 @@ impl From<Error> for Problem {
             Error::SaleByGuest => {
                 Self::forbidden("Only the hotel can set `channel` or `complimentary`.")
             }
+            Error::PaidMeanwhile => Self::version_mismatch().of_request(),
             Error::GuestErased => {
                 Self::field("/guest", "field.required", "the guest's data has been erased")
             }

@@ -1,54 +1,18 @@
-//! Books a hold, and shows a booking.
-
-use std::sync::Arc;
+//! Books a hold.
 
 use axum::extract::State;
 use holdfast_api_types::booking::{BookingBody, BookingView};
-use holdfast_api_types::hold::Names;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_engine::booking::Booking;
-use holdfast_engine::catalogue::Hotel;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::language::Requested;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::Done;
-use holdfast_marketplace::bookings::purchase::{Bought, Purchase};
-use holdfast_marketplace::bookings::view::booking_view;
-use holdfast_marketplace::bookings::view::unpaid_view;
-use holdfast_marketplace::payments::transfer::Transfer;
+use holdfast_marketplace::bookings::purchase::{Purchase, PurchaseOutcome};
+use holdfast_marketplace::bookings::view::{show_booking, show_transfer};
 use http::StatusCode;
-
-/// A booking with its personal data decrypted.
-pub fn view(state: &AppState, hotel: &Hotel, booking: &Booking) -> BookingView {
-    let (personal, reason) = (state.app.personal_of(booking), state.app.reason_of(booking));
-    booking_view(booking, personal, reason, &Names::of(state.reader(), hotel, &booking.terms))
-}
-
-/// The booking that a transfer is for, while there is none.
-pub fn unpaid(
-    state: &AppState,
-    hotel: &Hotel,
-    transfer: &Transfer,
-    is_awaited: bool,
-) -> BookingView {
-    let names = Names::of(state.reader(), hotel, &transfer.booking.terms);
-    unpaid_view(view(state, hotel, &transfer.booking), transfer, is_awaited, &names)
-}
-
-/// The reply to a command whose outcome is a booking.
-pub fn reply(
-    state: &AppState,
-    status: StatusCode,
-    done: &Done<Arc<Booking>>,
-) -> Result<Reply, Problem> {
-    let booking = &done.made;
-    let hotel = state.app.hotel_of(&booking.terms)?;
-    Ok(Reply::new(status, &view(state, &hotel, booking)).etag(booking.version).done(done))
-}
 
 /// Book a hold
 ///
@@ -80,15 +44,16 @@ pub async fn create(
     let by = state.on_behalf_of(&principal);
     let booked = Purchase { by, draft: &draft, idempotency }.run().await;
     let booked = booked.map_err(|error| Problem::from(error).of_hold(draft.hold))?;
-    let (id, reply) = match &booked.made {
-        Bought::Booked(booking) => {
-            (booking.id, reply(&state, StatusCode::CREATED, &booked.with(Arc::clone(booking)))?)
+    let (status, view) = match &booked.made {
+        PurchaseOutcome::Booked(booking) => {
+            let hotel = state.hotel_of(&booking.terms)?;
+            (StatusCode::CREATED, show_booking(&state.app, &hotel, booking))
         }
-        Bought::Awaited(transfer) => {
-            let Booking { id, terms, .. } = &transfer.booking;
-            let view = unpaid(&state, &*state.app.hotel_of(terms)?, transfer, true);
-            (*id, Reply::new(StatusCode::ACCEPTED, &view).etag(view.version).done(&booked))
+        PurchaseOutcome::Awaited(transfer) => {
+            let hotel = state.hotel_of(&transfer.booking.terms)?;
+            (StatusCode::ACCEPTED, show_transfer(&state.app, &hotel, transfer, true))
         }
     };
-    Ok(reply.location(&format!("/v1/bookings/{id}")))
+    let location = format!("/v1/bookings/{}", view.id);
+    Ok(Reply::new(status, &view).etag(view.version).done(&booked).location(&location))
 }

@@ -1,17 +1,16 @@
 //! Creates a hold.
 
 use axum::extract::State;
-use holdfast_api_types::hold::{HoldBody, HoldView, Names};
+use holdfast_api_types::hold::{HoldBody, HoldView};
 use holdfast_api_types::message;
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_api_types::shown::Shown;
 use holdfast_engine::Code;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::holds::Held;
+use holdfast_marketplace::holds::view::show_new_hold;
 use http::StatusCode;
 
 /// Hold rooms
@@ -39,12 +38,9 @@ pub async fn create(
     let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
     let held = state.on_behalf_of(&principal).hold(&draft, idempotency).await;
     let held = held.map_err(|error| not_final(error.into()).of_stay(&draft))?;
-    let Held { terms, expires_ms } = &held.made;
-    let hotel = state.app.hotel_of(terms)?;
-    let mut view = HoldView::new(terms, *expires_ms, &Names::of(state.reader(), &hotel, terms));
-    view.balance_due_on = state.app.balance_due_on(&hotel, terms)?.map(Shown);
-    let place = format!("/v1/holds/{}", terms.id);
-    Ok(Reply::new(StatusCode::CREATED, &view).location(&place).done(&held))
+    let view = show_new_hold(&state.app, &held.made)?;
+    let location = format!("/v1/holds/{}", held.made.terms.id);
+    Ok(Reply::new(StatusCode::CREATED, &view).location(&location).done(&held))
 }
 
 /// Availability is checked again on each attempt, and an earlier attempt may still be in flight.

@@ -1,62 +1,27 @@
-//! Bookings: read one, and list your own.
+//! Bookings: list your own, and read, change or cancel one.
 
-pub mod cancel;
-pub mod change;
 pub mod desk;
-pub mod of_hotel;
 
 use std::sync::Arc;
 
 use axum::extract::State;
-use holdfast_api_hot::bookings::unpaid;
-pub use holdfast_api_hot::bookings::{reply, view};
 use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::cause::CancelParams;
+use holdfast_api_types::change::{ChangeBody, ChangeParams};
 use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
-use holdfast_http::auth::{AnyPrincipal, Principal};
+use holdfast_http::auth::AnyPrincipal;
+use holdfast_http::body::Json;
+use holdfast_http::etag::{IfMatch, MaybeIfMatch};
+use holdfast_http::idempotency::MaybeIdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::Error;
-use holdfast_marketplace::bookings::Visible;
-
-/// The reply with the [`current`] state of a booking.
-pub async fn as_it_is(
-    state: &AppState,
-    caller: &Principal,
-    id: BookingId,
-) -> Result<Reply, Problem> {
-    let (view, _) = current(state, caller, id).await?;
-    Ok(Reply::ok(&view).etag(view.version))
-}
-
-/// The current state of a booking, or of one that waits or has waited for a transfer, with its
-/// record.
-pub async fn current(
-    state: &AppState,
-    caller: &Principal,
-    id: BookingId,
-) -> Result<(BookingView, Arc<Booking>), Problem> {
-    let (by, app) = (state.on_behalf_of(caller), &state.app);
-    // First: it may be booked between the two reads.
-    let transfer = by.visible_transfer(id).map(|it| (app.awaits(&it.0), it));
-    let (mut view, booking) = match by.visible_booking(id).await {
-        Ok(Visible { booking, hotel, .. }) => (view(state, &hotel, &booking), booking),
-        Err(Error::NotFound(_)) => {
-            let (is_awaited, (transfer, hotel)) = transfer?;
-            (unpaid(state, &hotel, &transfer, is_awaited), Arc::new(transfer.booking))
-        }
-        Err(error) => return Err(error.into()),
-    };
-    if booking.payment.method == holdfast_api_types::payment::payee::PROMPTPAY
-        && let Some(open) = app.open_payment(&booking)?
-    {
-        view.payment.add_unbooked(open.unbooked);
-    }
-    Ok((view, booking))
-}
+use holdfast_marketplace::bookings::change::Change;
+use holdfast_marketplace::bookings::view::{current_booking, show_booking};
+use holdfast_marketplace::{Done, Error};
 
 /// List your bookings
 ///
@@ -72,24 +37,12 @@ pub async fn list(
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
     let limit = page::limit(paging.limit)?;
-    let before = match &paging.cursor {
-        None => None,
-        Some(cursor) => {
-            let position = u64::from_be_bytes(page::decode_cursor(cursor)?);
-            // A position too large for this machine comes after every booking.
-            Some(usize::try_from(position).unwrap_or(usize::MAX))
-        }
-    };
-    let reader = state.reader();
-    let found = reader.bookings_of(principal.acting(), before, limit);
-    let next_cursor =
-        found.next.map(|position| page::encode_cursor(&(position as u64).to_be_bytes()));
-    let items = found.bookings.iter().filter_map(|id| {
-        let booking = reader.booking(*id)?;
-        let hotel = reader.hotel(booking.terms.hotel)?;
-        Some(view(&state, &hotel, &booking))
-    });
-    Ok(Reply::ok(&Page { items: items.collect(), next_cursor }))
+    let position = paging.cursor.as_deref().map(page::decode_cursor::<8>).transpose()?;
+    // A position too large for this machine comes after every booking.
+    let before = position.map(|key| usize::try_from(u64::from_be_bytes(key)).unwrap_or(usize::MAX));
+    let (items, next) = state.on_behalf_of(&principal).own_bookings(before, limit);
+    let next_cursor = next.map(|position| page::encode_cursor(&(position as u64).to_be_bytes()));
+    Ok(Reply::ok(&Page { items, next_cursor }))
 }
 
 /// Read a booking
@@ -104,5 +57,86 @@ pub async fn read(
     AnyPrincipal(principal): AnyPrincipal,
     Id(id): Id<BookingId>,
 ) -> Result<Reply, Problem> {
-    as_it_is(&state, &principal, id).await
+    let (view, _) = current_booking(&state.app, &principal, id).await?;
+    Ok(Reply::ok(&view).etag(view.version))
+}
+
+/// Change a booking
+///
+/// Everything changes together or not at all. The booking's own nights count as available. Kept
+/// nights keep their price; new nights cost today's price. `balance` has the amounts to pay or
+/// refund.
+#[utoipa::path(patch, path = "/v1/bookings/{id}", tag = "guests", request_body = ChangeBody,
+    params(("id" = String, Path), ChangeParams, ("If-Match" = String, Header),
+        ("Idempotency-Key" = Option<String>, Header)),
+    security(("bearer" = [])),
+    responses((status = 200, body = BookingView),
+        (status = 409, description = "`price.changed`, `inventory.insufficient`, `booking.state` and \
+            other reasons; the booking did not change", body = Document),
+        (status = 412, description = "`precondition.failed`", body = Document),
+        (status = 428, description = "`precondition.required`", body = Document),
+        (status = "default", body = Document)))]
+pub async fn change(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<BookingId>,
+    IfMatch(version): IfMatch,
+    Query(params): Query<ChangeParams>,
+    key: MaybeIdempotencyKey,
+    Json(body): Json<ChangeBody>,
+) -> Result<Reply, Problem> {
+    let by = state.on_behalf_of(&principal);
+    let found = by.visible_booking(id).await?;
+    let draft = body.check()?;
+    let change = Change { by, found: &found, version, draft: &draft };
+    if params.dry_run {
+        let view = show_booking(&state.app, &found.hotel, &change.preview()?);
+        let view = BookingView { dry_run: true, ..view };
+        return Ok(Reply::ok(&view).etag(found.booking.version));
+    }
+    let key = key.0.map(|key| key.bind(state.sealer(), &principal, &draft.meaning()));
+    changed(&state, &change.submit(key).await?)
+}
+
+/// Cancel a booking
+///
+/// Possible before check-in. The guest's own wish costs the policy's fee; if the hotel or the
+/// marketplace cancels, the guest gets everything back. The reply contains fee and refund.
+/// Repeating the request returns the first answer. For a booking that waits for a transfer, it ends the
+/// wait, and the hold goes on.
+#[utoipa::path(delete, path = "/v1/bookings/{id}", tag = "guests",
+    params(("id" = String, Path), CancelParams, ("If-Match" = Option<String>, Header)),
+    security(("bearer" = [])),
+    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+pub async fn cancel(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<BookingId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+    Query(params): Query<CancelParams>,
+) -> Result<Reply, Problem> {
+    let draft = params.check()?;
+    let by = state.on_behalf_of(&principal);
+    let cancelled = Box::pin(by.request_cancellation(id, version, &draft, params.dry_run)).await;
+    let (view, done) = cancelled.map_err(with_fee_in_query)?;
+    let reply = Reply::ok(&view).etag(view.version);
+    Ok(match done {
+        Some(done) => reply.done(&done),
+        None => reply,
+    })
+}
+
+/// Here the fee is a parameter, and not a field of a body.
+fn with_fee_in_query(error: Error) -> Problem {
+    let problem = Problem::from(error);
+    let of_fee = problem.errors.iter().find(|field| field.pointer == "/fee");
+    let moved = of_fee.map(|field| Problem::field("?fee", &field.code, field.message.clone()));
+    moved.unwrap_or(problem)
+}
+
+/// The reply to a command that has changed a booking.
+fn changed(state: &AppState, done: &Done<Arc<Booking>>) -> Result<Reply, Problem> {
+    let hotel = state.hotel_of(&done.made.terms)?;
+    let view = show_booking(&state.app, &hotel, &done.made);
+    Ok(Reply::ok(&view).etag(view.version).done(done))
 }

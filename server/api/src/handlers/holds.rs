@@ -3,11 +3,9 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use holdfast_api_types::hold::{ExtendBody, HoldStatus, HoldView, Names};
+use holdfast_api_types::hold::{ExtendBody, HoldView};
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_api_types::shown::Shown;
-use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::hold::{Hold, Status};
+use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::HoldId;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::MaybeJson;
@@ -16,6 +14,7 @@ use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::Done;
+use holdfast_marketplace::holds::view::show_hold;
 
 /// Read a hold
 ///
@@ -30,22 +29,7 @@ pub async fn read(
     Id(id): Id<HoldId>,
 ) -> Result<Reply, Problem> {
     let (hold, hotel) = state.on_behalf_of(&principal).visible_hold(Some(id))?;
-    Ok(Reply::ok(&view(&state, &hotel, &hold, hold.status_at(state.now_ms()))?))
-}
-
-/// A hold in this status.
-pub fn view(
-    state: &AppState,
-    hotel: &Hotel,
-    hold: &Hold,
-    status: Status,
-) -> Result<HoldView, Problem> {
-    let mut view = HoldView::of(hold, status, &Names::of(state.reader(), hotel, &hold.terms));
-    view.balance_due_on = state.app.balance_due_on(hotel, &hold.terms)?.map(Shown);
-    if state.app.awaits_transfer(status) {
-        view.status = HoldStatus::AwaitingPayment;
-    }
-    Ok(view)
+    Ok(Reply::ok(&show_hold(&state.app, &hotel, &hold, hold.status_at(state.now_ms()))?))
 }
 
 /// Extend a hold
@@ -68,8 +52,7 @@ pub async fn extend(
     key: IdempotencyKey,
     MaybeJson(body): MaybeJson<ExtendBody>,
 ) -> Result<Reply, Problem> {
-    let body = body.unwrap_or_default();
-    let ttl_s = body.check()?;
+    let ttl_s = body.unwrap_or_default().check()?;
     let key = key.bind(state.sealer(), &principal, &ttl_s);
     changed(&state, &state.on_behalf_of(&principal).extend_hold(id, ttl_s, key).await?)
 }
@@ -93,5 +76,5 @@ pub async fn release(
 fn changed(state: &AppState, done: &Done<Arc<Hold>>) -> Result<Reply, Problem> {
     let hold: &Hold = &done.made;
     let hotel = state.app.hotel_of(&hold.terms)?;
-    Ok(Reply::ok(&view(state, &hotel, hold, hold.status)?).done(done))
+    Ok(Reply::ok(&show_hold(&state.app, &hotel, hold, hold.status)?).done(done))
 }

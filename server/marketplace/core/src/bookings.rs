@@ -4,6 +4,7 @@ pub mod cancel;
 pub mod cause;
 pub mod change;
 pub mod desk;
+pub mod list;
 pub mod personal;
 pub mod purchase;
 pub mod view;
@@ -11,7 +12,7 @@ pub mod view;
 use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, Thing};
-use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Code, Outcome};
@@ -28,6 +29,11 @@ pub struct Visible {
 }
 
 impl Visible {
+    /// Whether the stay lies ahead or goes on, so that it can be changed.
+    pub fn is_active(&self) -> bool {
+        !self.archived && matches!(self.booking.status, Status::Confirmed | Status::CheckedIn)
+    }
+
     /// Refuses an archived booking.
     pub fn check_open(&self, app: &App) -> Result<(), Error> {
         if self.archived {

@@ -1,7 +1,8 @@
 //! Holds: create, extend, release.
 
+pub mod preview;
 mod request;
-pub mod waitlist;
+pub mod view;
 
 use std::sync::Arc;
 
@@ -75,9 +76,8 @@ impl OnBehalfOf<'_> {
     pub fn visible_hold(self, id: Option<HoldId>) -> Result<(Hold, Arc<Hotel>), Error> {
         let reader = self.app.reader();
         id.and_then(|id| reader.hold(id))
-            .and_then(|hold| Some((reader.hotel(hold.terms.hotel)?, hold)))
-            .filter(|(hotel, hold)| self.acting().may_touch(hold.terms.principal, hotel.partner))
-            .map(|(hotel, hold)| (hold, hotel))
+            .and_then(|hold| reader.hotel(hold.terms.hotel).map(|hotel| (hold, hotel)))
+            .filter(|(hold, hotel)| self.acting().may_touch(hold.terms.principal, hotel.partner))
             .ok_or(Error::NotFound(Thing::Hold))
     }
 

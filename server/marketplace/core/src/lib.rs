@@ -24,6 +24,7 @@ pub mod seal;
 pub mod search;
 pub mod stages;
 pub mod voters;
+pub mod waitlist;
 pub mod waits;
 
 pub use holdfast_api_types::error::Error;

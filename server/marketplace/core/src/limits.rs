@@ -8,6 +8,9 @@ pub const LAPSED_PAYMENTS_MAX: usize = 65_536;
 /// Of those, how many per guest, partner or admin; beyond that, their own oldest one is dropped.
 pub const LAPSED_PER_PRINCIPAL_MAX: usize = 1_024;
 
+/// Bookings of a hotel examined for one page; the next page continues.
+pub const LISTED_BOOKINGS_MAX: usize = 10_000;
+
 /// How long a request waits for a payment provider that has no limit of its own, before it answers
 /// that the result is unknown.
 pub const PAYMENT_WAIT_MAX: Duration = Duration::from_secs(4);

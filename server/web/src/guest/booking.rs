@@ -13,11 +13,12 @@ mod profile;
 pub mod receipts;
 mod reserve;
 mod searches;
+mod stay_fields;
 mod summary;
 pub mod unsubscribe;
 mod waitlist;
-mod wish;
 
+pub use self::summary::party;
 use crate::prelude::*;
 
 pub fn router() -> Router {

@@ -1,23 +1,45 @@
-//! The front desk: check-in, check-out, no-show.
+//! The front desk: a hotel's bookings, check-in, check-out, no-show.
 //!
 //! For hotel staff. The engine decides what each costs and which rooms it frees.
 
 use axum::extract::State;
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::cause::NoShowBody;
+use holdfast_api_types::desk::DeskParams;
+use holdfast_api_types::page::Page;
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_engine::ids::BookingId;
+use holdfast_engine::ids::{BookingId, HotelId};
 use holdfast_http::auth::Manager;
 use holdfast_http::body::MaybeJson;
 use holdfast_http::etag::MaybeIfMatch;
 use holdfast_http::idempotency::IdempotencyKey;
-use holdfast_http::query::Id;
+use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use http::StatusCode;
+use holdfast_marketplace::bookings::view::show_booking;
 
-use super::reply;
+use super::changed;
 use crate::handlers::Empty;
+
+/// List a hotel's bookings
+///
+/// Sorted by check-in date, then id. Dates are the agreed ones, even if a guest has left early. A
+/// booking that does not change while you read the pages appears exactly once. Archived bookings
+/// are no longer listed, but can still be read by id.
+#[utoipa::path(get, path = "/v1/hotels/{id}/bookings", tag = "partners",
+    params(("id" = String, Path), DeskParams),
+    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+    responses((status = 200, body = Page<BookingView>), (status = "default", body = Document)))]
+pub async fn list(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    Query(params): Query<DeskParams>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
+    let found = state.hotel_bookings(&hotel, &params.check()?, "");
+    Ok(Reply::ok(&found.map(|booking| show_booking(&state.app, &hotel, &booking))))
+}
 
 /// Check a guest in
 ///
@@ -40,7 +62,7 @@ pub async fn check_in(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &caller, &());
     let recorded = state.on_behalf_of(&caller).check_in(booking, version, key).await?;
-    reply(&state, StatusCode::OK, &recorded)
+    changed(&state, &recorded)
 }
 
 /// Check a guest out
@@ -64,7 +86,7 @@ pub async fn check_out(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &caller, &());
     let recorded = state.on_behalf_of(&caller).check_out(booking, version, key).await?;
-    reply(&state, StatusCode::OK, &recorded)
+    changed(&state, &recorded)
 }
 
 /// Report a no-show
@@ -91,5 +113,5 @@ pub async fn no_show(
     let cause = body.unwrap_or_default().check()?;
     let key = key.bind(state.sealer(), &caller, &cause);
     let recorded = state.on_behalf_of(&caller).no_show(booking, version, &cause, key).await?;
-    reply(&state, StatusCode::OK, &recorded)
+    changed(&state, &recorded)
 }

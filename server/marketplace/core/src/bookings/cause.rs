@@ -37,11 +37,10 @@ impl OnBehalfOf<'_> {
         };
         // An amount in another currency is too high for any fee, and equals none.
         let amount = |it: &StatedAmount| it.of(booking.terms.currency).unwrap_or(Amount(i64::MAX));
-        let (fee, expected_fee) = (draft.fee.as_ref(), draft.expected_fee.as_ref());
         Ok(Cause {
             initiator,
-            fee: fee.map(amount),
-            expected_fee: expected_fee.map(amount),
+            fee: draft.fee.as_ref().map(amount),
+            expected_fee: draft.expected_fee.as_ref().map(amount),
             reason,
         })
     }
@@ -87,7 +86,8 @@ impl App {
     /// would refuse it.
     pub(super) fn verb(
         &self,
-        (act, cause): (Act, Cause),
+        act: Act,
+        cause: Cause,
         fee: Option<Fee>,
         currency: Currency,
     ) -> Result<Verb, Error> {

@@ -53,7 +53,7 @@ impl Change<'_> {
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let act = Act::Modify(Box::new(self.modify().await?));
         let fee = self.changed(&cause).ok().map(|(_, fee)| fee);
-        let verb = app.verb((act, cause), fee, currency)?;
+        let verb = app.verb(act, cause, fee, currency)?;
         self.keep_agreed().await?;
         changed(app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?)
     }
@@ -83,7 +83,7 @@ impl Change<'_> {
     async fn modify(&self) -> Result<Modify, Error> {
         let Self { by, found, version, draft } = *self;
         let app = by.app;
-        let (hotel, mut booking) = (&found.hotel, found.booking.clone());
+        let mut booking = found.booking.clone();
         if keeps_some_personal(draft) && version != Some(booking.version) {
             // Missing fields come from the current state, which this node may not have yet. Confirm
             // it first, so that a concurrent change is not undone.
@@ -101,7 +101,7 @@ impl Change<'_> {
             booking: booking.id,
             principal: by.acting(),
             version,
-            wanted: self.stay_request(hotel)?,
+            wanted: self.stay_request()?,
             guest,
             guest_key,
             expected_total: expected_in(draft.expected_total.as_ref(), booking.terms.currency)?,
@@ -113,7 +113,7 @@ impl Change<'_> {
         self.found.check_version(self.version)?;
         self.found.check_open(self.by.app)?;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
-        let (booking, fee) = self.changed(&cause)?;
+        let (booking, fee) = self.changed(&cause).map_err(|error| self.with_price(error))?;
         check_fee(&cause, fee, booking.terms.currency)?;
         // A dry run keeps the version, so its decision takes the place of the one that made it.
         let version = booking.version;
@@ -124,28 +124,29 @@ impl Change<'_> {
     /// The booking with its new terms, and what it then retains.
     fn changed(&self, cause: &Cause) -> Result<(Booking, Fee), Error> {
         let (reader, now) = (self.by.app.reader(), self.by.app.now_ms());
-        let (booking, hotel): (&Booking, &Hotel) = (&self.found.booking, &self.found.hotel);
-        let wanted = self.stay_request(hotel)?;
+        let booking: &Booking = &self.found.booking;
+        let hotel: &Hotel = &self.found.hotel;
+        let wanted = self.stay_request()?;
         let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
         let terms = check_change(reader, hotel, booking, &wanted, now)
-            .map_err(|refusal| self.with_price(Error::judged(refusal, reader)))?;
+            .map_err(|refusal| Error::judged(refusal, reader))?;
         if expected.is_some_and(|expected| expected != terms.total) {
             let refusal = Refusal { total: Some(terms.total), ..Code::PriceChanged.into() };
-            return Err(self.with_price(Error::judged(refusal, reader)));
+            return Err(Error::judged(refusal, reader));
         }
         let cancelling = fees::cancelling(booking, now, &booking.terms.zone(hotel));
         let (fee, fee_floor) = cause.changing(booking, terms.total, cancelling);
         Ok((Booking { terms: terms.into(), fee_floor, ..booking.clone() }, fee))
     }
 
-    fn stay_request(&self, hotel: &Hotel) -> Result<StayRequest, Error> {
+    fn stay_request(&self) -> Result<StayRequest, Error> {
         let ChangeDraft { check_in, check_out, ref lines, .. } = *self.draft;
         let Some(lines) = lines else {
             return Ok(StayRequest { check_in, check_out, lines: None });
         };
         let mut found = Vec::with_capacity(lines.len());
         for (position, line) in lines.iter().enumerate() {
-            let rate_plan = rate_plan_of(self.by.app, hotel, line, position)?;
+            let rate_plan = rate_plan_of(self.by.app, &self.found.hotel, line, position)?;
             found.push(hold_line(line, &rate_plan));
         }
         Ok(StayRequest { check_in, check_out, lines: Some(found) })

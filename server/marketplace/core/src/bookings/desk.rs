@@ -6,13 +6,15 @@ use holdfast_api_types::cause::draft::CauseDraft;
 use holdfast_api_types::error::Error;
 use holdfast_engine::booking::cause::Initiator;
 use holdfast_engine::booking::{Booking, Status, fees};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow};
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::limits::NO_SHOW_MS_MAX;
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Command, Idempotency, Verb};
 
 use super::{Visible, changed};
-use crate::app::{Done, OnBehalfOf};
+use crate::app::{App, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 
 /// If the caller names a `version`, it must match. The engine decides what each event costs and
@@ -54,7 +56,7 @@ impl OnBehalfOf<'_> {
             let cause = self.cause(found, &draft)?;
             let is_open = found.booking.status == Status::Confirmed;
             let fee = is_open.then(|| cause.ending(no_show_fee(found)));
-            self.app.verb((act, cause), fee, found.booking.terms.currency)
+            self.app.verb(act, cause, fee, found.booking.terms.currency)
         };
         self.record(booking, key, verb).await
     }
@@ -75,6 +77,40 @@ impl OnBehalfOf<'_> {
             }
         };
         changed(applied)
+    }
+}
+
+/// What the desk can do with a booking now. The engine decides when it is done.
+#[derive(Default)]
+pub struct Steps {
+    pub can_check_in: bool,
+    pub can_be_no_show: bool,
+    /// The guest is in the hotel, and this is their last day or a later one.
+    pub is_leaving: bool,
+    /// The day of the next step has passed.
+    pub is_late: bool,
+}
+
+impl Steps {
+    pub fn of(app: &App, hotel: &Hotel, booking: &Booking) -> Self {
+        let terms = &booking.terms;
+        let now = app.now_ms();
+        let zone = terms.zone(hotel);
+        let today = zone.night_at(now);
+        match booking.status {
+            Status::Confirmed if terms.check_in <= today => Self {
+                can_check_in: now < zone.instant(terms.check_out, hotel.draft.check_out_minute),
+                can_be_no_show: now <= zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX,
+                is_leaving: false,
+                is_late: terms.check_in < today,
+            },
+            Status::CheckedIn => Self {
+                is_leaving: terms.check_out <= today,
+                is_late: terms.check_out < today,
+                ..Self::default()
+            },
+            _ => Self::default(),
+        }
     }
 }
 

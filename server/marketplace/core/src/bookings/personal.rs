@@ -4,15 +4,13 @@
 //! Every guest, identified by e-mail address, has a separate key; the guest's id is a digest that
 //! only this deployment can compute. **Invariant:** nothing here is logged.
 
-mod beside;
-
 use holdfast_api_types::booking::draft::Personal;
-use holdfast_engine::Reader;
 use holdfast_engine::booking::{Booking, Sealed, WrappedKey};
 use holdfast_engine::ids::BookingId;
+use zeroize::Zeroizing;
 
 use crate::app::App;
-use crate::seal::Sealer;
+use crate::seal::GuestKey;
 
 /// An encrypted field, and its key if the state may not have it yet.
 pub(crate) struct SealedGuest {
@@ -42,33 +40,55 @@ impl App {
 
     /// A booking's personal data; `None` if its key was destroyed.
     pub fn personal_of(&self, booking: &Booking) -> Option<Personal> {
-        open(self.reader(), self.sealer(), booking)
-    }
-}
-
-fn open(reader: &Reader, sealer: &Sealer, booking: &Booking) -> Option<Personal> {
-    let sealed = &booking.guest;
-    let wrapped = reader.guest_key(sealed.guest, sealed.key)?;
-    let opened = sealer
-        .unwrap_guest_key(sealed.guest, &wrapped.bytes)
-        .and_then(|key| key.open(booking.id.0, &sealed.bytes));
-    match opened {
-        Ok(plain) => Personal::from_bytes(&plain),
-        Err(error) => {
-            // Not erased but unreadable: it was encrypted with another deployment key.
-            tracing::error!(
-                %error,
-                booking = %booking.id,
-                "a guest's personal data cannot be decrypted: the booking is shown without it. \
-                 Check that keys/deployment.key is the cluster's"
-            );
-            None
+        let sealed = &booking.guest;
+        let wrapped = self.reader().guest_key(sealed.guest, sealed.key)?;
+        let opened = self
+            .sealer()
+            .unwrap_guest_key(sealed.guest, &wrapped.bytes)
+            .and_then(|key| key.open(booking.id.0, &sealed.bytes));
+        match opened {
+            Ok(plain) => Personal::from_bytes(&plain),
+            Err(error) => {
+                // Not erased but unreadable: it was encrypted with another deployment key.
+                tracing::error!(
+                    %error,
+                    booking = %booking.id,
+                    "a guest's personal data cannot be decrypted: the booking is shown without it. \
+                     Check that keys/deployment.key is the cluster's"
+                );
+                None
+            }
         }
+    }
+
+    /// Encrypts data that is stored beside a booking, such as the buyer on its receipt, with the key
+    /// that the booking has now; it is lost with that key. `context` is the id of the record that
+    /// will have it. `None` if the key was destroyed.
+    pub fn seal_beside(&self, booking: &Booking, context: u128, plain: &[u8]) -> Option<Sealed> {
+        self.seal_like(&booking.guest, context, plain)
+    }
+
+    /// The same with the key of `other`, for a copy that must be lost together with it.
+    pub fn seal_like(&self, other: &Sealed, context: u128, plain: &[u8]) -> Option<Sealed> {
+        let Sealed { guest, key, .. } = *other;
+        Some(Sealed { guest, key, bytes: self.key_of(other)?.seal(context, plain) })
+    }
+
+    /// `None` if the key was destroyed, or does not open it.
+    pub fn open_beside(&self, sealed: &Sealed, context: u128) -> Option<Zeroizing<Vec<u8>>> {
+        self.key_of(sealed)?.open(context, &sealed.bytes).ok()
+    }
+
+    fn key_of(&self, sealed: &Sealed) -> Option<GuestKey> {
+        let wrapped = self.reader().guest_key(sealed.guest, sealed.key)?;
+        self.sealer().unwrap_guest_key(sealed.guest, &wrapped.bytes).ok()
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use holdfast_api_types::booking::draft::GuestData;
+
     use super::*;
     use holdfast_api_types::booking::draft::GuestData;
 

@@ -6,12 +6,14 @@
 
 mod by_checkout;
 mod by_transfer;
+pub mod methods;
 
 use std::sync::Arc;
 
 use holdfast_api_types::booking::draft::{BookingDraft, PaymentMeans};
 use holdfast_api_types::error::refused::{Price, Quote, Refused};
 use holdfast_api_types::error::{Error, KeyError, PaymentError};
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::booking::ledger::Ledger;
 use holdfast_engine::booking::{Booking, Payment};
 use holdfast_engine::catalogue::Hotel;
@@ -69,14 +71,14 @@ pub struct Purchase<'a> {
 
 /// The result of a request to book.
 #[derive(Debug)]
-pub enum Bought {
+pub enum PurchaseOutcome {
     Booked(Arc<Booking>),
     /// The rooms wait for the guest to pay this code.
     Awaited(Box<Transfer>),
 }
 
 #[derive(Clone, Copy)]
-enum Way<'a> {
+enum Method<'a> {
     Provider(&'a dyn PaymentProvider),
     Transfer(&'a PromptPay),
 }
@@ -91,42 +93,47 @@ enum Started {
 
 impl Purchase<'_> {
     /// Pays for the hold and confirms it. A refusal because of the price has the new one.
-    pub async fn run(&self) -> Result<Done<Bought>, Error> {
+    pub async fn run(&self) -> Result<Done<PurchaseOutcome>, Error> {
         let applied = self.pay_and_confirm().await.map_err(|error| self.with_price(error))?;
         if let Outcome::Booked(booking) = &applied.made {
-            return Ok(applied.with(Bought::Booked(Arc::clone(booking))));
+            return Ok(applied.with(PurchaseOutcome::Booked(Arc::clone(booking))));
         }
         let awaited = applied.answer::<BookingId>()?;
         let transfer = self.by.app.transfer(awaited.made)?.ok_or(Error::Internal)?;
-        Ok(awaited.with(Bought::Awaited(transfer.into())))
+        Ok(awaited.with(PurchaseOutcome::Awaited(transfer.into())))
     }
 
     async fn pay_and_confirm(&self) -> Result<Applied, Error> {
-        let way = self.way()?;
+        let method = self.method()?;
         let _claim = match self.by.app.begin(self.idempotency)? {
             Begun::Stored(applied) => return Ok(applied),
             Begun::First(claim) => claim,
         };
         let (hold, hotel) = self.by.visible_hold(self.draft.hold)?;
-        let name = self.look_at(&hold)?;
+        let name = self.name_in_hold(&hold)?;
         let expected_total = expected_in(self.draft.expected_total.as_ref(), hold.terms.currency)?;
-        match way {
-            Way::Provider(provider) if provider.takes(hold.terms.currency) => {}
-            Way::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
-            Way::Transfer(promptpay) => self.check_transfer(promptpay, &hotel, &hold.terms)?,
+        match method {
+            Method::Provider(provider) if provider.takes(hold.terms.currency) => {}
+            Method::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
+            Method::Transfer(_) => self.check_transfer(&hotel, &hold.terms)?,
         }
         let (intent, terms) = match self.start(hold.terms.id, name, expected_total).await? {
             Started::Ended(applied) => return Ok(applied),
             Started::Waiting { intent, terms } => (intent, terms),
         };
-        let (method, amount) = (self.draft.payment.method.clone(), terms.deposit_due());
-        let payment =
-            Payment { intent, method, provider_reference: String::new(), amount, ledger: None };
-        match way {
-            Way::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
+        let amount = terms.deposit_due();
+        let payment = Payment {
+            intent,
+            method: self.draft.payment.method.clone(),
+            provider_reference: String::new(),
+            amount,
+            ledger: None,
+        };
+        match method {
+            Method::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
             // A code without an amount would let the payer type any.
-            Way::Transfer(_) if amount == Amount::ZERO => self.confirm(terms.id, payment).await,
-            Way::Transfer(promptpay) => {
+            Method::Transfer(_) if amount == Amount::ZERO => self.confirm(terms.id, payment).await,
+            Method::Transfer(promptpay) => {
                 Box::pin(self.await_transfer(promptpay, &hotel, terms, payment)).await
             }
         }
@@ -177,30 +184,28 @@ impl Purchase<'_> {
     }
 
     /// Checked before anything is recorded: an unknown method or token is an invalid field.
-    fn way(&self) -> Result<Way<'_>, Error> {
+    fn method(&self) -> Result<Method<'_>, Error> {
         let PaymentMeans { method, token, return_url } = &self.draft.payment;
         let all = self.by.app.payments();
         match (all.provider(method), all.promptpay()) {
             (Some(_), _) if return_url.is_some() && !self.by.app.has_checkouts() => {
                 Err(PaymentError::MethodNotTaken.into())
             }
-            (Some(provider), _) if provider.knows(token) => Ok(Way::Provider(provider)),
+            (Some(provider), _) if provider.knows(token) => Ok(Method::Provider(provider)),
             (Some(provider), _)
                 if token.is_empty() && return_url.is_some() && provider.has_page() =>
             {
-                Ok(Way::Provider(provider))
+                Ok(Method::Provider(provider))
             }
             (Some(_), _) => Err(PaymentError::TokenUnknown { method: method.clone() }.into()),
-            (None, Some(promptpay)) if method == holdfast_api_types::payment::payee::PROMPTPAY => {
-                Ok(Way::Transfer(promptpay))
-            }
+            (None, Some(promptpay)) if method == PROMPTPAY => Ok(Method::Transfer(promptpay)),
             (None, _) => Err(PaymentError::MethodUnknown(all.methods()).into()),
         }
     }
 
     /// The name of this request in the hold, or a refusal that the hold's state already decides.
     /// Such refusals are not written to the log, so the next request is decided again.
-    fn look_at(&self, hold: &Hold) -> Result<u128, Error> {
+    fn name_in_hold(&self, hold: &Hold) -> Result<u128, Error> {
         let Status::Confirming(Confirming { key, .. }) = hold.status_at(self.by.app.now_ms())
         else {
             return Ok(name(self.idempotency));
@@ -259,12 +264,7 @@ impl Purchase<'_> {
             expected_total: None,
             revive: false,
         };
-        match self.submit(Verb::Confirm(confirm)).await {
-            // The money is reserved and the hold waits for it, whatever kept the confirmation out
-            // of the log; a retry continues from here.
-            Err(error) if is_for_now(&error) => Err(PaymentError::Unknown.into()),
-            confirmed => confirmed,
-        }
+        self.submit(Verb::Confirm(confirm)).await.map_err(unknown_if_temporary)
     }
 
     async fn decline(&self, hold: HoldId, intent: u128) -> Result<Applied, Error> {
@@ -301,6 +301,12 @@ impl Purchase<'_> {
         let quote = (total == terms.total).then(|| Quote::of(terms, &hotel, reader));
         Some(Price { total, currency: terms.currency, quote })
     }
+}
+
+/// The hold waits for its payment, whatever kept the next step out of the log; a retry continues
+/// from there.
+fn unknown_if_temporary(error: Error) -> Error {
+    if is_for_now(&error) { PaymentError::Unknown.into() } else { error }
 }
 
 /// Whether the error is temporary: this node, the cluster or the deployment accepts no more now.

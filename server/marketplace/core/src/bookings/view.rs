@@ -1,19 +1,60 @@
 //! A booking as replies show it.
 
+use std::sync::Arc;
+
 use holdfast_api_types::booking::draft::Personal;
 use holdfast_api_types::booking::{BalanceView, BookingStatus, BookingView, SettlementView};
 use holdfast_api_types::cause::ChangeView;
+use holdfast_api_types::error::Error;
 use holdfast_api_types::hold::Names;
 use holdfast_api_types::instant;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::payment::PaymentStatus;
+use holdfast_api_types::payment::payee::PROMPTPAY;
+use holdfast_api_types::principal::Principal;
 use holdfast_api_types::quote::{PolicyView, QuoteView};
 use holdfast_engine::booking::{Booking, Status as EngineStatus};
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 
+use super::Visible;
+use crate::app::App;
 use crate::payments::plan;
 use crate::payments::transfer::Transfer;
 use crate::payments::view::payment_view;
+
+/// A booking with its personal data decrypted.
+pub fn show_booking(app: &App, hotel: &Hotel, booking: &Booking) -> BookingView {
+    let names = Names::of(app.reader(), hotel, &booking.terms);
+    booking_view(booking, app.personal_of(booking), app.reason_of(booking), &names)
+}
+
+/// The current state of a booking, or of one that waits or has waited for a transfer, with its
+/// record.
+pub async fn current_booking(
+    app: &App,
+    caller: &Principal,
+    id: BookingId,
+) -> Result<(BookingView, Arc<Booking>), Error> {
+    let by = app.on_behalf_of(caller);
+    // First: it may be booked between the two reads.
+    let transfer = by.visible_transfer(id).map(|it| (app.awaits(&it.0), it));
+    let (mut view, booking) = match by.visible_booking(id).await {
+        Ok(Visible { booking, hotel, .. }) => (show_booking(app, &hotel, &booking), booking),
+        Err(Error::NotFound(_)) => {
+            let (is_awaited, (transfer, hotel)) = transfer?;
+            (show_transfer(app, &hotel, &transfer, is_awaited), Arc::new(transfer.booking))
+        }
+        Err(error) => return Err(error),
+    };
+    if booking.payment.method == PROMPTPAY
+        && let Some(open) = app.open_payment(&booking)?
+    {
+        view.payment.add_unbooked(open.unbooked);
+    }
+    Ok((view, booking))
+}
 
 /// `reason` is that of its cancellation, no-show or last change, in plain text.
 pub fn booking_view(
@@ -67,15 +108,16 @@ pub fn booking_view(
     }
 }
 
-/// Turns the view of a transfer's booking into that of one that is not made.
-#[must_use]
-pub fn unpaid_view(
-    mut view: BookingView,
+/// The booking that a transfer is for, while there is none.
+pub fn show_transfer(
+    app: &App,
+    hotel: &Hotel,
     transfer: &Transfer,
     is_awaited: bool,
-    names: &Names<'_>,
 ) -> BookingView {
-    view.payment.expires_at = Some(instant::local(transfer.expires_ms, &names.zone));
+    let mut view = show_booking(app, hotel, &transfer.booking);
+    let zone = transfer.booking.terms.zone(hotel);
+    view.payment.expires_at = Some(instant::local(transfer.expires_ms, &zone));
     view.version = 0;
     if is_awaited {
         view.payment.show_code(&transfer.code);
@@ -86,7 +128,7 @@ pub fn unpaid_view(
     BookingView { status: BookingStatus::Expired, balance: None, ..view }
 }
 
-pub fn balance_view(booking: &Booking) -> Option<BalanceView> {
+fn balance_view(booking: &Booking) -> Option<BalanceView> {
     let balance = booking.balance();
     match booking.status {
         EngineStatus::Confirmed | EngineStatus::CheckedIn => {}

@@ -17,7 +17,7 @@ use holdfast_engine::admission::{Admission, Demand, Ticket};
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan};
 use holdfast_engine::command::{Hold, HoldLine};
 use holdfast_engine::hold::Sale;
-use holdfast_engine::ids::{BlockId, HoldId};
+use holdfast_engine::ids::HoldId;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{PromoCode, PromoRequest};
 use holdfast_engine::quote::Discount;
@@ -53,7 +53,9 @@ impl OnBehalfOf<'_> {
         }
         stay::check_dates(reader, &hotel, draft.stay, app.now_ms())
             .map_err(|refused| Error::judged(refused, reader))?;
-        let block = block_of(draft).map_err(|refused| Error::judged(refused.into(), reader))?;
+        // A text that is no id gets the log's answer to an unknown block.
+        let unknown = || Error::judged(Code::NotFound.into(), reader);
+        let block = draft.block.map(|NamedBlock(id)| id.ok_or_else(unknown)).transpose()?;
         // Prefetch for admission, so that the cells are loaded when the prices have been read.
         let wanted = draft.lines.iter().zip(&rate_plans);
         let wanted =
@@ -96,16 +98,10 @@ impl OnBehalfOf<'_> {
                 EnginePrincipal::Guest(_) => {
                     matches!(hotel.status, HotelStatus::Live | HotelStatus::Suspended)
                 }
-                runs => runs.acts_for(hotel.partner),
+                staff => staff.acts_for(hotel.partner),
             })
             .ok_or(Error::NotFound(Thing::Hotel))
     }
-}
-
-/// The id of the block, if the request names one. A text that is no id gets the log's answer to an
-/// unknown block.
-fn block_of(draft: &HoldDraft) -> Result<Option<BlockId>, Code> {
-    draft.block.map(|NamedBlock(id)| id.ok_or(Code::NotFound)).transpose()
 }
 
 /// The code for the command, and its discount. The log refuses an unknown code.

@@ -2,7 +2,6 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_api::handlers::bookings::{current, view};
 use holdfast_api_types::booking::{BookingStatus, BookingView};
 use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::money::Money;
@@ -10,10 +9,10 @@ use holdfast_api_types::payment::PaymentStatus;
 use holdfast_api_types::payment::payee::Payee;
 use holdfast_api_types::receipt::ReceiptView;
 use holdfast_engine::ids::BookingId;
+use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
-use super::pay::payee;
-use super::summary::{Countdown, Facts, Summary, is_active, policy, time_of};
+use super::summary::{Countdown, Facts, Summary, policy, time_of};
 use crate::ledger::{self, Entry};
 use crate::limits::OWN_BOOKINGS_PER_PAGE;
 use crate::prelude::*;
@@ -55,20 +54,20 @@ struct TransferPage<'a> {
 
 pub async fn list(ctx: PageContext) -> Answer {
     let caller = ctx.may_as_guest("get /v1/bookings").await?;
-    let (reader, before) = (ctx.state.reader(), ctx.param("before").and_then(|it| it.parse().ok()));
-    let found = reader.bookings_of(caller.acting(), before, OWN_BOOKINGS_PER_PAGE);
+    let before = ctx.param("before").and_then(|it| it.parse().ok());
+    let (bookings, older) =
+        ctx.state.on_behalf_of(&caller).own_bookings(before, OWN_BOOKINGS_PER_PAGE);
     let mut items = Vec::new();
-    for booking in found.bookings.iter().filter_map(|id| reader.booking(*id)) {
-        let booking = view(&ctx.state, &*ctx.state.app.hotel_of(&booking.terms)?, &booking);
+    for booking in bookings {
         let summary = Summary::of_booking(&ctx, &booking)?;
         items.push((booking, summary));
     }
-    ctx.render(&List { ctx: &ctx, items, older: found.next })
+    ctx.render(&List { ctx: &ctx, items, older })
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
-    let (booking, _) = &current(&ctx.state, &caller, id).await?;
+    let (booking, _) = &current_booking(&ctx.state.app, &caller, id).await?;
     let summary = Summary::of_booking(&ctx, booking)?;
     if matches!(booking.status, BookingStatus::AwaitingPayment | BookingStatus::Expired) {
         let until = booking.payment.expires_at.as_deref().unwrap_or_default();
@@ -79,20 +78,20 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
             countdown: Countdown::to(&ctx, time_of(until)),
             until,
             code: svg.map(|svg| format!("data:image/svg+xml;base64,{}", STANDARD.encode(svg))),
-            pays_nobody: payee(&ctx, &summary.hotel)? == Some(Payee::nobody()),
+            pays_nobody: ctx.state.promptpay_payee(&summary.hotel)? == Some(Payee::nobody()),
             summary,
         });
     }
-    let (app, found) = (&ctx.state.app, ctx.state.on_behalf_of(&caller).visible_booking(id).await?);
+    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
     let costs = ledger::cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
     ctx.render(&Page {
         ctx: &ctx,
         booking,
         summary,
-        receipts: Receipts { app, caller: &caller }.readable_of(id)?,
+        receipts: Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?,
         policy: policy(&ctx, &booking.policy),
         is_new: ctx.param("new").is_some() && booking.status == BookingStatus::Confirmed,
-        may_change: !found.archived && is_active(booking),
+        may_change: found.is_active(),
         may_cancel: !found.archived && matches!(costs, Ok(Some(_))),
     })
 }
@@ -158,12 +157,8 @@ impl Page<'_> {
         let Some(balance) = &booking.balance else {
             return facts.unless_zero(ctx, ctx.t("Still to pay"), &payment.owed_by_guest);
         };
-        if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
-            facts = facts
-                .row(ctx.t("Charged to the card on {0}").with(ctx.date(on)), ctx.money(amount));
-        }
         facts
-            .unless_zero(ctx, ctx.t("Not refunded, by the cancellation policy"), &balance.retained)
+            .scheduled_and_retained(ctx, balance)
             .unless_zero(ctx, ctx.t("To pay now"), &balance.due)
             .unless_zero(ctx, ctx.t("To pay at the hotel"), &balance.at_hotel)
     }

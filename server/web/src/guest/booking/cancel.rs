@@ -1,11 +1,11 @@
 //! Cancelling a booking, with its fee shown first.
 
-use holdfast_api::handlers::bookings::view;
 use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::cause::draft::CauseDraft;
 use holdfast_engine::booking::{Settlement, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::bookings::view::show_booking;
 
 use super::summary::{Facts, Summary, plainly, refusal};
 use crate::ledger::{cancellation_costs, expected_fee};
@@ -30,13 +30,13 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let Some(Settlement { fee, refund, owed, .. }) = settled else {
         return ctx.see(format!("/bookings/{id}"));
     };
-    let booking = view(&ctx.state, &found.hotel, &found.booking);
+    let booking = show_booking(&ctx.state.app, &found.hotel, &found.booking);
     let amount = |amount: Amount| ctx.amount(amount, found.booking.terms.currency);
-    let money = Facts::default().row(ctx.t("Cancellation fee"), amount(fee));
-    let kept = booking.balance.iter().map(|balance| &balance.retained);
-    let money = kept.fold(money, |it, kept| {
-        it.unless_zero(&ctx, ctx.t("Of that, from an earlier change"), kept)
-    });
+    let mut money = Facts::default().row(ctx.t("Cancellation fee"), amount(fee));
+    if let Some(balance) = &booking.balance {
+        money =
+            money.unless_zero(&ctx, ctx.t("Of that, from an earlier change"), &balance.retained);
+    }
     let money = match owed {
         Amount::ZERO => money.total(ctx.t("You get back"), amount(refund)),
         _ => money.total(ctx.t("To pay now"), amount(owed)),

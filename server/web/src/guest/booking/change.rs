@@ -2,20 +2,21 @@
 //!
 //! The preview is the page's query, so it changes nothing and can be reloaded.
 
-use holdfast_api::handlers::bookings::view;
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::change::{ChangeBody, ChangeDraft};
 use holdfast_api_types::hold::LineView;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::principal::Principal;
+use holdfast_engine::Night;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
 use holdfast_marketplace::bookings::change::Change;
+use holdfast_marketplace::bookings::view::show_booking;
 
-use super::summary::{Facts, Summary, is_active, plainly, policy, refusal};
-use super::wish::{Wish, ages};
+use super::stay_fields::{StayFields, ages};
+use super::summary::{Facts, Summary, plainly, policy, refusal};
 use crate::ledger::expected_fee;
 use crate::prelude::*;
 
@@ -44,7 +45,7 @@ struct Preview<'a> {
     money: Facts,
     policy: Vec<String>,
     /// With the new total.
-    wish: Wish,
+    fields: StayFields,
     /// What the hotel keeps besides the new total.
     fee: Amount,
 }
@@ -61,19 +62,24 @@ struct Line {
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
-    let booking = &view(&ctx.state, &found.hotel, &found.booking);
-    if found.archived || !is_active(booking) {
+    let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
+    if !found.is_active() {
         return ctx.see(format!("/bookings/{id}"));
     }
-    let wish = Wish::asked(&ctx).for_total(None);
-    let tried = (!wish.0.is_empty()).then(|| dry_run(&ctx, &caller, &found, &wish)).transpose();
+    let fields = StayFields::of_query(&ctx).for_total(None);
+    let dry_run = || {
+        let by = ctx.state.on_behalf_of(&caller);
+        let draft = draft(&ctx, &fields)?;
+        Change { by, found: &found, version: None, draft: &draft }.preview().map_err(Problem::from)
+    };
+    let tried = (!fields.0.is_empty()).then(dry_run).transpose();
     let (ctx, after) = match tried {
         Ok(after) => (ctx, after),
         // A refused form says the same already.
         Err(_) if ctx.problem().is_some() => (ctx, None),
         Err(problem) => (ctx.with_problem(plainly(&ctx, problem)), None),
     };
-    let preview = after.map(|after| Preview::of(&ctx, &found, &after, wish)).transpose()?;
+    let preview = after.map(|after| Preview::of(&ctx, &found, &after, fields)).transpose()?;
     let products = ctx.state.reader().products_of(&found.hotel);
     let plans = products.iter().map(|(room, plan)| {
         (
@@ -85,41 +91,31 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     ctx.render(&Page { ctx: &ctx, booking, summary, plans: plans.collect(), preview })
 }
 
-fn draft(ctx: &PageContext, wish: &Wish) -> Result<ChangeDraft, Problem> {
+fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem> {
     let body = ChangeBody {
-        check_in: wish.text("/check_in"),
-        check_out: wish.text("/check_out"),
-        lines: wish.lines(ctx)?,
-        expected_total: wish.total(ctx)?,
+        check_in: fields.text("/check_in"),
+        check_out: fields.text("/check_out"),
+        lines: fields.lines(ctx)?,
+        expected_total: fields.total(ctx)?,
         ..ChangeBody::default()
     };
     body.check()
 }
 
-fn dry_run(
-    ctx: &PageContext,
-    caller: &Principal,
-    found: &Visible,
-    wish: &Wish,
-) -> Result<Booking, Problem> {
-    let by = ctx.state.on_behalf_of(caller);
-    Ok(Change { by, found, version: None, draft: &draft(ctx, wish)? }.preview()?)
-}
-
 pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may_as_guest("patch /v1/bookings/{id}").await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
-    let mut draft = draft(&ctx, &Wish::posted(&form))?;
+    let mut draft = draft(&ctx, &StayFields::of_form(&form))?;
     draft.cause.expected_fee = Some(expected_fee(&ctx, &form)?);
-    submit(&ctx, &caller, (&found, &form), &draft).await?;
+    submit(&ctx, &caller, &found, &form, &draft).await?;
     ctx.done(format!("/bookings/{id}"), ctx.t("Your booking is changed."))
 }
 
 pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
-    let booking = &view(&ctx.state, &found.hotel, &found.booking);
-    if found.archived || !is_active(booking) || booking.guest.is_none() {
+    let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
+    if !found.is_active() || booking.guest.is_none() {
         return ctx.see(format!("/bookings/{id}"));
     }
     ctx.render(&GuestPage { ctx: &ctx, booking, summary: Summary::of_booking(&ctx, booking)? })
@@ -130,14 +126,15 @@ pub async fn guest(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answe
     let body = json!({"guest": super::pay::guest(&form), "requests": form.text("/requests")});
     let draft = form.body::<ChangeBody>(body)?.check()?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
-    submit(&ctx, &caller, (&found, &form), &draft).await?;
+    submit(&ctx, &caller, &found, &form, &draft).await?;
     ctx.done(format!("/bookings/{id}"), ctx.t("The guest's details are saved."))
 }
 
 async fn submit(
     ctx: &PageContext,
     caller: &Principal,
-    (found, form): (&Visible, &Form),
+    found: &Visible,
+    form: &Form,
     draft: &ChangeDraft,
 ) -> Result<(), Problem> {
     let (by, key) = (ctx.state.on_behalf_of(caller), form.key(caller, &draft.meaning())?);
@@ -151,11 +148,11 @@ impl<'a> Preview<'a> {
         ctx: &'a PageContext,
         found: &Visible,
         changed: &Booking,
-        wish: Wish,
+        fields: StayFields,
     ) -> Result<Self, Problem> {
-        let [before, after] =
-            &[&*found.booking, changed].map(|it| view(&ctx.state, &found.hotel, it));
-        let more = after.total.amount.saturating_sub(before.total.amount);
+        let before = Money::new(found.booking.terms.total, found.booking.terms.currency);
+        let after = &show_booking(&ctx.state.app, &found.hotel, changed);
+        let more = after.total.amount.saturating_sub(before.amount);
         let difference = Money { amount: more.saturating_abs(), ..after.total.clone() };
         let difference = match more {
             0 => ctx.t("The price stays the same").to_owned(),
@@ -163,21 +160,15 @@ impl<'a> Preview<'a> {
             _ => ctx.t("Costs {0} less").with(ctx.money(&difference)),
         };
         let mut money = Facts::default()
-            .row(ctx.t("Total until now"), ctx.money(&before.total))
+            .row(ctx.t("Total until now"), ctx.money(&before))
             .row(ctx.t("New total"), ctx.money(&after.total))
             .row(ctx.t("Price difference"), difference);
         if let Some(balance) = &after.balance {
-            if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
-                let name = ctx.t("Charged to the card on {0}").with(ctx.date(on));
-                money = money.row(name, ctx.money(amount));
-            }
-            money = money
-                .unless_zero(
-                    ctx,
-                    ctx.t("Not refunded, by the cancellation policy"),
-                    &balance.retained,
-                )
-                .unless_zero(ctx, ctx.t("To pay at the hotel"), &balance.at_hotel);
+            money = money.scheduled_and_retained(ctx, balance).unless_zero(
+                ctx,
+                ctx.t("To pay at the hotel"),
+                &balance.at_hotel,
+            );
             money = match (balance.due.amount, balance.refund.amount) {
                 (0, 0) => money.total(ctx.t("To pay or get back now"), ctx.t("Nothing")),
                 (0, _) => money.total(ctx.t("You get back"), ctx.money(&balance.refund)),
@@ -185,23 +176,23 @@ impl<'a> Preview<'a> {
             };
         }
         let (summary, policy) = (Summary::of_booking(ctx, after)?, policy(ctx, &after.policy));
-        let wish = wish.for_total(Some(&after.total));
-        Ok(Self { summary, money, policy, wish, fee: changed.balance().retained })
+        let fields = fields.for_total(Some(&after.total));
+        Ok(Self { summary, money, policy, fields, fee: changed.balance().retained })
     }
 }
 
 impl Page<'_> {
     fn earlier(&self) -> String {
         let stay = self.summary.stay;
-        self.moved([stay.check_in.minus(1), stay.check_out.minus(1)])
+        self.moved(stay.check_in.minus(1), stay.check_out.minus(1))
     }
 
     fn later(&self) -> String {
         let stay = self.summary.stay;
-        self.moved([stay.check_in.plus(1), stay.check_out.plus(1)])
+        self.moved(stay.check_in.plus(1), stay.check_out.plus(1))
     }
 
-    fn moved(&self, [check_in, check_out]: [holdfast_engine::Night; 2]) -> String {
+    fn moved(&self, check_in: Night, check_out: Night) -> String {
         format!("{}?/check_in={check_in}&/check_out={check_out}", self.ctx.path())
     }
 

@@ -1,6 +1,5 @@
 //! A hold's page, where the guest gives their details and pays, and its extension and release.
 
-use holdfast_api::handlers::holds::view;
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::hold::{HoldStatus, HoldView};
 use holdfast_api_types::instant;
@@ -10,11 +9,12 @@ use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
 use holdfast_marketplace::Error;
+use holdfast_marketplace::holds::view::show_hold;
 use http::{HeaderValue, header};
 
-use super::pay::Ways;
+use super::pay::PaymentMethods;
+use super::stay_fields::StayFields;
 use super::summary::{Countdown, Facts, Summary};
-use super::wish::Wish;
 use crate::cookies::Cookie;
 use crate::limits::HOLD_S_REMEMBERED;
 use crate::prelude::*;
@@ -26,7 +26,7 @@ struct Page<'a> {
     hold: &'a HoldView,
     summary: Summary<'a>,
     countdown: Countdown<'a>,
-    ways: Ways,
+    methods: PaymentMethods,
     name: &'a str,
     email: &'a str,
 }
@@ -38,9 +38,9 @@ struct StatePage<'a> {
     ctx: &'a PageContext,
     status: HoldStatus,
     summary: Summary<'a>,
-    again: Wish,
+    again: StayFields,
     /// The form of a payment without an answer. Only the same values can continue it.
-    unanswered: Option<Wish>,
+    unanswered: Option<StayFields>,
 }
 
 /// A hold that waits for its guest to pay on the card provider's page.
@@ -79,9 +79,9 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
         }
     }
     let until = instant::local(held.expires_ms, &hotel.zone);
-    let hold = view(&ctx.state, &hotel, &held, status)?;
-    let ways = Ways::of(&ctx, &hotel, &held.terms)?;
-    let summary = Summary::of(&ctx, hotel, held.terms.stay(), (&hold.lines, &hold.quote));
+    let hold = show_hold(&ctx.state.app, &hotel, &held, status)?;
+    let methods = PaymentMethods::of(&ctx, &hotel, &held.terms)?;
+    let summary = Summary::of(&ctx, hotel, held.terms.stay(), &hold.lines, &hold.quote);
     if let Some((booking, url)) = card {
         let mut reply = ctx.render(&CardPage {
             ctx: &ctx,
@@ -110,7 +110,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
                 hold: &hold,
                 summary,
                 countdown: Countdown::to(&ctx, held.expires_ms),
-                ways,
+                methods,
                 name: user.and_then(|it| it.name.as_deref()).unwrap_or_default(),
                 email: user.map_or("", |it| &it.email),
             })?;
@@ -125,7 +125,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
         _ => {
             let is_open = ctx.problem().is_some_and(|it| it.status.is_server_error());
             let form = ctx.refused_form().filter(|form| is_open && form.action() == "/bookings");
-            let (again, unanswered) = (Wish::again(&hold), form.map(Wish::posted));
+            let (again, unanswered) = (StayFields::again(&hold), form.map(StayFields::of_form));
             ctx.render(&StatePage { ctx: &ctx, status: hold.status, summary, again, unanswered })
         }
     }

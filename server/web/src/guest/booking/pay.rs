@@ -1,54 +1,49 @@
-//! Paying for a hold: the ways that a page can offer, and the request to book.
+//! Paying for a hold: the methods that a page can offer, and the request to book.
 //!
 //! No page takes a card's number: the guest enters it on the provider's own page (ADR 0056).
 
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::error::PaymentError;
-use holdfast_api_types::payment::payee::Payee;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::money::{Amount, Currency};
 use holdfast_marketplace::Error;
-use holdfast_marketplace::bookings::purchase::{Bought, Purchase};
+use holdfast_marketplace::bookings::purchase::methods::Acceptance;
+use holdfast_marketplace::bookings::purchase::{Purchase, PurchaseOutcome};
 
 use super::hold::refused;
-use super::wish::Wish;
+use super::stay_fields::StayFields;
 use crate::prelude::*;
 
 const MOCK: &str = "mock";
 
 /// How one stay can be paid.
-pub struct Ways {
+pub struct PaymentMethods {
     /// The methods that work here, with their labels.
     pub offered: Vec<(&'static str, &'static str)>,
     /// Why each of the deployment's other methods does not.
-    pub notes: Vec<String>,
+    pub notes: Vec<&'static str>,
 }
 
-impl Ways {
+impl PaymentMethods {
     pub fn of(ctx: &PageContext, hotel: &Hotel, terms: &Terms) -> Result<Self, Problem> {
-        let (mut offered, mut notes) = (Vec::new(), Vec::new());
-        let is_transferable = terms.total == Amount::ZERO
-            || (terms.currency == Currency::THB && payee(ctx, hotel)?.is_some());
-        let needs_card = terms.total != Amount::ZERO && terms.deposit_due() == Amount::ZERO;
-        for method in ctx.state.app.payments().methods() {
+        let mut offered = Vec::new();
+        let mut notes = Vec::new();
+        for method in ctx.state.payments().methods() {
             match method {
                 MOCK => offered.push((method, ctx.t("Test card"))),
-                holdfast_api_types::payment::payee::PROMPTPAY if needs_card => notes.push(
-                    ctx.t("PromptPay is not offered: nothing is due now, so a card guarantees the stay.")
-                        .to_owned(),
-                ),
-                holdfast_api_types::payment::payee::PROMPTPAY if is_transferable => {
-                    offered.push((method, ctx.t("PromptPay (scan a QR code)")));
-                }
-                holdfast_api_types::payment::payee::PROMPTPAY => {
-                    notes.push(ctx.t("This hotel does not take PromptPay.").to_owned());
-                }
-                _ if takes_card(ctx, method, terms) => {
+                PROMPTPAY => match ctx.state.promptpay_acceptance(hotel, terms)? {
+                    Acceptance::Accepted => offered.push((method, ctx.t("PromptPay (scan a QR code)"))),
+                    Acceptance::NeedsCard => notes.push(ctx.t(
+                        "PromptPay is not offered: nothing is due now, so a card guarantees the stay.",
+                    )),
+                    Acceptance::NoPayee => notes.push(ctx.t("This hotel does not take PromptPay.")),
+                },
+                _ if ctx.state.has_card_page(method, terms.currency) => {
                     offered.push((method, ctx.t("Credit or debit card")));
                 }
-                _ => notes.push(ctx.t("This stay cannot be paid for by card.").to_owned()),
+                _ => notes.push(ctx.t("This stay cannot be paid for by card.")),
             }
         }
         Ok(Self { offered, notes })
@@ -78,19 +73,7 @@ impl Ways {
 
 /// Whether the method is a provider of real cards.
 fn is_card(method: &str) -> bool {
-    method != MOCK && method != holdfast_api_types::payment::payee::PROMPTPAY
-}
-
-fn takes_card(ctx: &PageContext, method: &str, terms: &Terms) -> bool {
-    let app = &ctx.state.app;
-    let provider = app.payments().provider(method);
-    app.has_checkouts() && provider.is_some_and(|it| it.has_page() && it.takes(terms.currency))
-}
-
-/// Who gets a hotel's PromptPay transfers.
-pub fn payee(ctx: &PageContext, hotel: &Hotel) -> Result<Option<Payee>, Problem> {
-    let app = &ctx.state.app;
-    Ok(app.payment_settings(hotel)?.promptpay.or_else(|| app.payments().promptpay()?.payee.clone()))
+    method != MOCK && method != PROMPTPAY
 }
 
 /// The fields of the guest, as a body has them.
@@ -118,7 +101,7 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
             "return_url": return_url,
             "later_charges_agreed": form.flag("/payment/later_charges_agreed"),
         },
-        "expected_total": Wish::posted(&form).total(&ctx)?,
+        "expected_total": StayFields::of_form(&form).total(&ctx)?,
     }))?;
     let mut draft = body.check()?;
     draft.personal.reads_thai = ctx.is_thai();
@@ -126,8 +109,8 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
     let idempotency = form.key(&caller, &draft.meaning())?;
     let purchase = Purchase { by: ctx.state.on_behalf_of(&caller), draft: &draft, idempotency };
     let id = match Box::pin(purchase.run()).await.map(|done| done.made) {
-        Ok(Bought::Booked(booking)) => booking.id,
-        Ok(Bought::Awaited(transfer)) => transfer.booking.id,
+        Ok(PurchaseOutcome::Booked(booking)) => booking.id,
+        Ok(PurchaseOutcome::Awaited(transfer)) => transfer.booking.id,
         // Browsers apply `form-action 'self'` to redirects too, so the hold's page leads on.
         Err(Error::Payment(PaymentError::RequiresAction { .. })) => {
             return ctx.see(format!("/holds/{hold}?pay=1"));
@@ -141,12 +124,6 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
 /// booking.
 pub async fn abandon(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest("delete /v1/bookings/{id}").await?;
-    let by = ctx.state.on_behalf_of(&caller);
-    if let Some(checkout) = ctx.state.app.checkout(id)? {
-        Box::pin(by.abandon_checkout(&checkout)).await?;
-        return ctx.see(format!("/holds/{}", checkout.hold));
-    }
-    let (transfer, _) = by.visible_transfer(id)?;
-    by.abandon_transfer(&transfer).await?;
-    ctx.see(format!("/holds/{}", transfer.booking.terms.id))
+    let hold = Box::pin(ctx.state.on_behalf_of(&caller).abandon_payment(id)).await?;
+    ctx.see(format!("/holds/{hold}"))
 }

@@ -1,12 +1,12 @@
 //! A stay as guests read it: hotel, dates, rooms, the parts of its price, and what cancelling costs.
 //!
-//! It words what the contract's views say, and calculates no price or fee.
+//! It words what the API's views say, and calculates no price or fee.
 
 use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
-use holdfast_api_types::booking::{BookingStatus, BookingView};
+use holdfast_api_types::booking::{BalanceView, BookingView};
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::hold::LineView;
 use holdfast_api_types::money::Money;
@@ -20,7 +20,7 @@ use holdfast_engine::stay::Stay;
 use holdfast_marketplace::Error;
 use jiff::Timestamp;
 
-use super::wish::ages;
+use super::stay_fields::ages;
 use crate::ledger::fee_changed;
 use crate::limits::LINKED_ROOMS_MAX;
 use crate::prelude::*;
@@ -70,11 +70,12 @@ impl<'a> Summary<'a> {
         ctx: &'a PageContext,
         hotel: Arc<Hotel>,
         stay: Stay,
-        sold: (&[LineView], &QuoteView),
+        lines: &[LineView],
+        quote: &QuoteView,
     ) -> Self {
-        let rooms = sold.0.iter().zip(&sold.1.lines).map(|(line, priced)| {
-            let guests = (line.quantity, line.adults, line.children_ages.as_slice());
-            let room = Room::of(ctx, line.rate_plan_id.map(|id| id.0), guests);
+        let rooms = lines.iter().zip(&quote.lines).map(|(line, priced)| {
+            let plan = line.rate_plan_id.map(|id| id.0);
+            let room = Room::of(ctx, plan, line.quantity, line.adults, &line.children_ages);
             Room { quote: Some(priced.quote.clone()), ..room }
         });
         Self { ctx, hotel, stay, rooms: rooms.collect() }
@@ -84,7 +85,7 @@ impl<'a> Summary<'a> {
         let hotel = booking.hotel_id.parse().ok().and_then(|id| ctx.state.reader().hotel_by_id(id));
         let dates = booking.check_in.parse().ok().zip(booking.check_out.parse().ok());
         let (hotel, (check_in, check_out)) = hotel.zip(dates).ok_or_else(Problem::internal)?;
-        Ok(Self::of(ctx, hotel, Stay { check_in, check_out }, (&booking.lines, &booking.quote)))
+        Ok(Self::of(ctx, hotel, Stay { check_in, check_out }, &booking.lines, &booking.quote))
     }
 
     pub fn hotel_name(&self) -> &str {
@@ -189,17 +190,19 @@ pub fn time_of(instant: &str) -> LogTimeMs {
 }
 
 impl Room {
-    /// `guests` are the number of rooms, and the adults and the children's ages in each.
-    pub fn of(ctx: &PageContext, plan: Option<RatePlanId>, guests: (u16, u8, &[u8])) -> Self {
-        let (reader, (quantity, adults, children)) = (ctx.state.reader(), guests);
+    /// `adults` and the ages of the `children` are those in each room.
+    pub fn of(
+        ctx: &PageContext,
+        plan: Option<RatePlanId>,
+        quantity: u16,
+        adults: u8,
+        children: &[u8],
+    ) -> Self {
+        let reader = ctx.state.reader();
         let plan = plan.and_then(|id| reader.rate_plan_by_id(id));
         let room_type = plan.as_ref().and_then(|plan| reader.room_type(plan.room_type));
         let name = room_type.as_ref().map_or("", |it| ctx.name(&it.draft.name));
-        let mut party = ctx.adults(adults);
-        if !children.is_empty() {
-            let with = ctx.t("{0}, {1} (aged {2})").with(party);
-            party = with.with(ctx.children(children.len())).with(ages(children));
-        }
+        let party = party(ctx, adults, children);
         Self {
             name: format!("{quantity} × {name}"),
             plan: plan.map(|plan| plan_words(ctx, &plan)).unwrap_or_default(),
@@ -208,6 +211,15 @@ impl Room {
             quote: None,
         }
     }
+}
+
+/// Who sleeps in one room.
+pub fn party(ctx: &PageContext, adults: u8, children: &[u8]) -> String {
+    if children.is_empty() {
+        return ctx.adults(adults);
+    }
+    let text = ctx.t("{0}, {1} (aged {2})").with(ctx.adults(adults));
+    text.with(ctx.children(children.len())).with(ages(children))
 }
 
 fn plan_words(ctx: &PageContext, plan: &RatePlan) -> String {
@@ -233,6 +245,16 @@ impl Facts {
     pub fn unless_zero(self, ctx: &PageContext, name: impl Into<String>, money: &Money) -> Self {
         if money.amount == 0 { self } else { self.row(name, ctx.money(money)) }
     }
+
+    /// Adds what a card is charged later, and what earlier changes have retained.
+    #[must_use]
+    pub fn scheduled_and_retained(mut self, ctx: &PageContext, balance: &BalanceView) -> Self {
+        if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
+            let name = ctx.t("Charged to the card on {0}").with(ctx.date(on));
+            self = self.row(name, ctx.money(amount));
+        }
+        self.unless_zero(ctx, ctx.t("Not refunded, by the cancellation policy"), &balance.retained)
+    }
 }
 
 impl<'a> Countdown<'a> {
@@ -252,11 +274,6 @@ impl<'a> Countdown<'a> {
             (hours, minutes, seconds) => format!("{hours}:{minutes:02}:{seconds:02}"),
         }
     }
-}
-
-/// Whether the stay lies ahead or goes on, so that it can be changed.
-pub fn is_active(booking: &BookingView) -> bool {
-    matches!(booking.status, BookingStatus::Confirmed | BookingStatus::CheckedIn)
 }
 
 /// A refusal of a change or a cancellation, in a guest's words.

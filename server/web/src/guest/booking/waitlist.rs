@@ -1,17 +1,16 @@
 //! A guest's waitlist entries: joining, the list with its offers, and leaving.
 
-use std::cmp::Reverse;
-
-use holdfast_api::handlers::waitlist::{WaitlistView, view};
 use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_api_types::instant;
+use holdfast_api_types::waitlist::WaitlistView;
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
 use holdfast_engine::waitlist::{Entry, Status};
+use holdfast_marketplace::waitlist::view::show_entry;
 
 use super::reserve::sign_in_first;
+use super::stay_fields::StayFields;
 use super::summary::{Room, Summary, plainly};
-use super::wish::Wish;
 use crate::limits::OWN_WAITLIST_SHOWN_MAX;
 use crate::prelude::*;
 
@@ -32,20 +31,17 @@ struct Item<'a> {
 
 pub async fn list(ctx: PageContext) -> Answer {
     let caller = ctx.may_as_guest("get /v1/waitlist/{id}").await?;
-    // The engine has no index of entries by guest, so this reads all of them.
-    let state = ctx.state.clone();
-    let search = async move { Ok(state.reader().waitlist_entries_by(caller.acting())) };
-    let mut entries = ctx.in_bulk(search).await?;
-    entries.sort_by_key(|entry| Reverse((entry.is_open(), entry.created_ms)));
+    let app = ctx.state.app.clone();
+    let entries = ctx.in_bulk(async move { Ok(app.on_behalf_of(&caller).own_waitlist()) }).await?;
     let items = entries.iter().take(OWN_WAITLIST_SHOWN_MAX).map(|entry| Item::of(&ctx, entry));
     ctx.render(&Page { ctx: &ctx, items: items.collect::<Result<_, _>>()? })
 }
 
 pub async fn join(ctx: PageContext, form: Form) -> Answer {
     // The price is set with the offer.
-    let wish = Wish::posted(&form).for_total(None);
+    let fields = StayFields::of_form(&form).for_total(None);
     if ctx.user.is_none() {
-        return sign_in_first(&ctx, &wish);
+        return sign_in_first(&ctx, &fields);
     }
     let caller = ctx.may_as_guest("post /v1/waitlist").await?;
     let draft = HoldDraft { ttl_s: WAITLIST_OFFER_S_MAX, ..wish.hold(&ctx)?.check()? };
@@ -54,7 +50,7 @@ pub async fn join(ctx: PageContext, form: Form) -> Answer {
         return ctx.done("/waitlist", ctx.t("You are on the waitlist."));
     };
     match Problem::from(error).of_stay(&draft) {
-        problem if problem.code == "waitlist.not_needed" => ctx.see(wish.address()),
+        problem if problem.code == "waitlist.not_needed" => ctx.see(fields.address()),
         problem => Err(plainly(&ctx, problem)),
     }
 }
@@ -67,11 +63,12 @@ pub async fn leave(ctx: PageContext, Id(id): Id<WaitId>) -> Answer {
 
 impl<'a> Item<'a> {
     fn of(ctx: &'a PageContext, record: &Entry) -> Result<Self, Problem> {
-        let (reader, entry) = (ctx.state.reader(), view(&ctx.state, record)?);
+        let reader = ctx.state.reader();
+        let entry = show_entry(&ctx.state.app, record)?;
         let hotel = reader.hotel(record.wish.hotel).ok_or_else(Problem::internal)?;
         let rooms = entry.lines.iter().map(|line| {
-            let guests = (line.quantity, line.adults, line.children_ages.as_slice());
-            Room::of(ctx, line.rate_plan_id.map(|id| id.0), guests)
+            let plan = line.rate_plan_id.map(|id| id.0);
+            Room::of(ctx, plan, line.quantity, line.adults, &line.children_ages)
         });
         let offer = match record.status {
             Status::Offered(id) => reader.hold(id),

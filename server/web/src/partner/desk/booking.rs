@@ -7,7 +7,6 @@ mod payment;
 use std::sync::Arc;
 
 use axum::extract::Path;
-use holdfast_api::handlers::bookings;
 use holdfast_api_types::booking::{BookingStatus, BookingView};
 use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::principal::Principal;
@@ -17,13 +16,15 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
-use holdfast_marketplace::bookings::desk::no_show_fee;
+use holdfast_marketplace::bookings::desk::{Steps, no_show_fee};
+use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
 use super::actions::initiators;
 use super::history::{self, Event};
-use super::stays::{Steps, channel, party, room_name, tone};
+use super::stays::{channel, rooms_label, tone};
 use super::{in_hotel, no_page};
+use crate::guest::booking::party;
 use crate::guest::booking::receipts::pdf_for;
 use crate::ledger;
 use crate::prelude::*;
@@ -65,7 +66,7 @@ struct Question {
 pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
     let caller = ctx.may("get /v1/bookings/{id}/history").await?;
     let (hotel, id) = in_hotel(&ctx, &caller, ids)?;
-    let (view, booking) = bookings::current(&ctx.state, &caller, id).await?;
+    let (view, booking) = current_booking(&ctx.state.app, &caller, id).await?;
     if booking.terms.hotel != hotel.ix {
         return Err(no_page());
     }
@@ -75,7 +76,8 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
         None => Some(Vec::new()),
     };
     let open = made.filter(|it| !it.archived);
-    let steps = open.as_ref().map(|_| Steps::of(&ctx, &hotel, &booking)).unwrap_or_default();
+    let steps =
+        open.as_ref().map(|_| Steps::of(&ctx.state.app, &hotel, &booking)).unwrap_or_default();
     let cancelling = open.as_ref().map(|it| cancelling(&ctx, &caller, it)).unwrap_or_default();
     let missed = open.as_ref().filter(|_| steps.can_be_no_show);
     let no_show = missed.map(|it| it.booking.settle(no_show_fee(it), ctx.state.now_ms()));
@@ -130,7 +132,7 @@ impl Page<'_> {
     }
 
     fn room(&self, line: &Line) -> String {
-        format!("{} × {}", line.quantity, room_name(self.ctx, line.room_type))
+        rooms_label(self.ctx, line.quantity, line.room_type)
     }
 
     fn terms(&self, line: &Line) -> String {

@@ -1,14 +1,12 @@
-//! A booking in a list, what the desk can do with it now, and the words for its parts.
-//!
-//! The engine decides what is allowed; this only chooses which buttons to show.
+//! A booking in a list, with the buttons for its next steps, and the words for its parts.
 
 use askama::filters::HtmlSafe;
 use holdfast_api_types::booking::BookingStatus;
-use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{BookingId, RoomTypeIx};
-use holdfast_engine::limits::NO_SHOW_MS_MAX;
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::bookings::desk::Steps;
 
 use crate::prelude::*;
 
@@ -24,38 +22,6 @@ pub struct Stay<'a> {
 
 impl HtmlSafe for Stay<'_> {}
 
-#[derive(Default)]
-pub struct Steps {
-    pub can_check_in: bool,
-    pub can_be_no_show: bool,
-    /// The guest is in the hotel, and this is their last day or a later one.
-    pub is_leaving: bool,
-    /// The day of the next step has passed.
-    pub is_late: bool,
-}
-
-impl Steps {
-    pub fn of(ctx: &PageContext, hotel: &Hotel, booking: &Booking) -> Self {
-        let (terms, now) = (&booking.terms, ctx.state.now_ms());
-        let zone = terms.zone(hotel);
-        let today = zone.night_at(now);
-        match booking.status {
-            Status::Confirmed if terms.check_in <= today => Self {
-                can_check_in: now < zone.instant(terms.check_out, hotel.draft.check_out_minute),
-                can_be_no_show: now <= zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX,
-                is_leaving: false,
-                is_late: terms.check_in < today,
-            },
-            Status::CheckedIn => Self {
-                is_leaving: terms.check_out <= today,
-                is_late: terms.check_out < today,
-                ..Self::default()
-            },
-            _ => Self::default(),
-        }
-    }
-}
-
 impl<'a> Stay<'a> {
     pub fn of(ctx: &'a PageContext, hotel: &'a Hotel, booking: &'a Booking) -> Self {
         Self {
@@ -63,7 +29,7 @@ impl<'a> Stay<'a> {
             hotel,
             booking,
             guest: guest_name(ctx, booking),
-            steps: Steps::of(ctx, hotel, booking),
+            steps: Steps::of(&ctx.state.app, hotel, booking),
         }
     }
 
@@ -73,8 +39,7 @@ impl<'a> Stay<'a> {
 
     fn rooms(&self) -> String {
         let lines = self.booking.terms.lines.iter();
-        let lines =
-            lines.map(|it| format!("{} × {}", it.quantity, room_name(self.ctx, it.room_type)));
+        let lines = lines.map(|it| rooms_label(self.ctx, it.quantity, it.room_type));
         lines.collect::<Vec<_>>().join(", ")
     }
 
@@ -101,16 +66,9 @@ pub fn room_name(ctx: &PageContext, ix: RoomTypeIx) -> String {
         .unwrap_or_default()
 }
 
-/// Who sleeps in one room.
-pub fn party(ctx: &PageContext, adults: u8, ages: &[u8]) -> String {
-    if ages.is_empty() {
-        return ctx.adults(adults);
-    }
-    let listed = ages.iter().map(u8::to_string).collect::<Vec<_>>().join(", ");
-    ctx.t("{0}, {1} (aged {2})")
-        .with(ctx.adults(adults))
-        .with(ctx.children(ages.len()))
-        .with(listed)
+/// `2 × Deluxe`.
+pub fn rooms_label(ctx: &PageContext, quantity: u16, room_type: RoomTypeIx) -> String {
+    format!("{quantity} × {}", room_name(ctx, room_type))
 }
 
 /// Partners name their own channels.

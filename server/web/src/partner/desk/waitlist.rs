@@ -1,20 +1,19 @@
 //! Who waits for a hotel's rooms.
 //!
-//! Readers of the state have no list of entries by hotel, so the audit trail names those that were
-//! made, and the state says what has become of them. An entry has no personal data.
+//! An entry has no personal data.
 
 use std::sync::Arc;
 
-use holdfast_api::handlers::audit;
 use holdfast_api_types::instant;
+use holdfast_api_types::page::{Page as Listed, Paging};
+use holdfast_api_types::waitlist::WaitlistStatus;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::HoldLine;
 use holdfast_engine::ids::{HotelId, WaitId};
 use holdfast_engine::waitlist::{Entry, Status};
-use holdfast_marketplace::audit::view::AuditParams;
-use holdfast_replication::feed::{Kind, What};
 
-use super::stays::{address, party, room_name};
+use super::stays::{address, rooms_label};
+use crate::guest::booking::party;
 use crate::limits::DESK_ROWS_MAX;
 use crate::prelude::*;
 
@@ -34,26 +33,13 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/bookings").await?;
-    let by = ctx.state.on_behalf_of(&caller);
-    let hotel = by.own_hotel(id)?;
-    let viewer = audit::viewer(&ctx.state, caller.org).await?;
-    let params = AuditParams {
-        limit: Some(DESK_ROWS_MAX),
-        cursor: ctx.param("cursor"),
-        ..AuditParams::default()
-    };
-    let mut search = params.check(viewer.doors)?;
-    search.filter.hotel = Some(id.0);
-    search.filter.kind = Some(Kind::WaitlistJoined);
-    let mut found = audit::changes(&ctx.state, search).await?;
-    let entries = found.changes.drain(..).filter_map(|change| match change.what {
-        What::WaitlistJoined(joined) => by.waitlist_entry(joined.id).ok(),
-        _ => None,
-    });
-    let mut entries: Vec<_> = entries.collect();
-    entries.sort_by_key(|entry| (!entry.is_open(), entry.number));
-    let next_cursor = viewer.page(&found).next_cursor;
+    let caller = ctx.may("get /v1/hotels/{id}/waitlist").await?;
+    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
+    let paging = Paging { limit: Some(DESK_ROWS_MAX), cursor: ctx.param("cursor"), lang: None };
+    let app = ctx.state.app.clone();
+    let work =
+        async move { app.on_behalf_of(&caller).hotel_waitlist(id, &paging).map_err(Problem::from) };
+    let Listed { items: entries, next_cursor } = ctx.in_bulk(work).await?;
     ctx.render(&Page { ctx: &ctx, hotel: &hotel, entries, next_cursor })
 }
 
@@ -66,15 +52,13 @@ async fn remove(ctx: PageContext, Id(id): Id<WaitId>, form: Form) -> Answer {
 impl Page<'_> {
     /// The label of the entry's status, and the class of its badge.
     fn badge(&self, entry: &Entry) -> (String, &'static str) {
-        let (code, tone) = match entry.status {
-            Status::Waiting => ("waiting", ""),
-            Status::Offered(_) => ("offered", "warn"),
-            Status::Used(_) => ("used", "good"),
-            Status::Lapsed => ("lapsed", "over"),
-            Status::Cancelled => ("cancelled", "over"),
-            Status::Closed => ("closed", "over"),
+        let tone = match entry.status {
+            Status::Waiting => "",
+            Status::Offered(_) => "warn",
+            Status::Used(_) => "good",
+            Status::Lapsed | Status::Cancelled | Status::Closed => "over",
         };
-        (self.ctx.status("waitlist", code), tone)
+        (self.ctx.status("waitlist", WaitlistStatus::from(entry.status)), tone)
     }
 
     fn booking(&self, entry: &Entry) -> Option<String> {
@@ -87,7 +71,7 @@ impl Page<'_> {
     }
 
     fn room(&self, line: &HoldLine) -> String {
-        format!("{} × {}", line.quantity, room_name(self.ctx, line.room_type))
+        rooms_label(self.ctx, line.quantity, line.room_type)
     }
 
     fn party(&self, line: &HoldLine) -> String {

@@ -3,12 +3,12 @@
 //! **Invariant:** the guest learns the provider's URL only once the log has the booking that the
 //! payment will make.
 
-use holdfast_api_types::error::{Error, PaymentError};
+use holdfast_api_types::error::Error;
 use holdfast_engine::booking::Payment;
 use holdfast_engine::command::{Along, AwaitTransfer, Pay};
 use holdfast_engine::ids::{BookingId, HoldId};
 
-use super::{Purchase, is_for_now};
+use super::{Purchase, unknown_if_temporary};
 use crate::limits::{CHECKOUT_MS_KEPT, CHECKOUT_WINDOW_S, CHECKOUTS_MAX};
 use crate::payments::checkout::Checkout;
 
@@ -44,10 +44,6 @@ impl Purchase<'_> {
             }
             Ok::<_, Error>(())
         });
-        match recorded.await {
-            Ok(_) => Ok(()),
-            Err(error) if is_for_now(&error) => Err(PaymentError::Unknown.into()),
-            Err(error) => Err(error),
-        }
+        recorded.await.map(drop).map_err(unknown_if_temporary)
     }
 }

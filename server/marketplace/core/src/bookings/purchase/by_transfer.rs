@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::gazetteer::Gazetteer;
-use holdfast_api_types::payment::payee::Payee;
 use holdfast_engine::booking::{Booking, Payment, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Along, AwaitTransfer, Pay};
@@ -16,6 +15,7 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::{Code as Refusal, Principal};
 
 use super::Purchase;
+use super::methods::Acceptance;
 use crate::app::Applied;
 use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX, TRANSFERS_MAX};
 use crate::payments::by_hand::Open;
@@ -25,21 +25,14 @@ use crate::payments::transfer::{Asked, Transfer};
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
 impl Purchase<'_> {
-    /// Refuses before anything is recorded. Without a deposit, only a card guarantees the stay.
-    pub(super) fn check_transfer(
-        &self,
-        promptpay: &PromptPay,
-        hotel: &Hotel,
-        terms: &Terms,
-    ) -> Result<(), Error> {
-        if terms.total == Amount::ZERO {
-            return Ok(());
+    /// Refuses before anything is recorded.
+    pub(super) fn check_transfer(&self, hotel: &Hotel, terms: &Terms) -> Result<(), Error> {
+        match self.by.app.promptpay_acceptance(hotel, terms)? {
+            // A free stay gets no code.
+            Acceptance::Accepted if terms.total == Amount::ZERO => Ok(()),
+            Acceptance::Accepted => self.one_more(self.by.app.row(self.asker())?).map(drop),
+            Acceptance::NeedsCard | Acceptance::NoPayee => Err(PaymentError::MethodNotTaken.into()),
         }
-        if terms.deposit_due() == Amount::ZERO {
-            return Err(PaymentError::MethodNotTaken.into());
-        }
-        self.payee(promptpay, hotel, terms)?;
-        self.one_more(self.by.app.row(self.asker())?).map(drop)
     }
 
     fn asker(&self) -> u128 {
@@ -60,13 +53,6 @@ impl Purchase<'_> {
         Ok(Asked { codes: asked.codes + 1, ..asked })
     }
 
-    /// The hotel's own, or else the marketplace's.
-    fn payee(&self, promptpay: &PromptPay, hotel: &Hotel, terms: &Terms) -> Result<Payee, Error> {
-        let own = self.by.app.payment_settings(hotel)?.promptpay;
-        let payee = own.or_else(|| promptpay.payee.clone());
-        payee.filter(|_| terms.currency == Currency::THB).ok_or(PaymentError::MethodNotTaken.into())
-    }
-
     /// The answer is the id that the booking will have.
     pub(super) async fn await_transfer(
         &self,
@@ -75,8 +61,12 @@ impl Purchase<'_> {
         terms: Arc<Terms>,
         payment: Payment,
     ) -> Result<Applied, Error> {
-        let (app, id, amount) = (self.by.app, BookingId(payment.intent), payment.amount);
-        let (payee, reference) = (self.payee(promptpay, hotel, &terms)?, id.reference());
+        let app = self.by.app;
+        let id = BookingId(payment.intent);
+        let amount = payment.amount;
+        let payee = app.promptpay_payee(hotel)?.filter(|_| terms.currency == Currency::THB);
+        let payee = payee.ok_or(PaymentError::MethodNotTaken)?;
+        let reference = id.reference();
         let city = Gazetteer::get().province(hotel.draft.province).map_or("", |it| it.name_en);
         let name = &hotel.draft.name.en;
         let code = Code { payee: &payee, amount, reference: &reference, name, city }.text();

@@ -1,11 +1,15 @@
-//! The waitlist: join for rooms that cannot be held now, and leave.
+//! The waitlist: join for rooms that cannot be held now, list the entries, and leave.
 
+pub mod view;
+
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::hold::draft::HoldDraft;
-use holdfast_engine::command::{Hold, JoinWaitlist, LeaveWaitlist};
-use holdfast_engine::ids::WaitId;
+use holdfast_api_types::page::{self, Page, Paging};
+use holdfast_engine::command::{JoinWaitlist, LeaveWaitlist};
+use holdfast_engine::ids::{HotelId, WaitId};
 use holdfast_engine::waitlist::Entry;
 use holdfast_engine::{Command, Idempotency, Outcome, Verb};
 
@@ -22,8 +26,7 @@ impl OnBehalfOf<'_> {
         let join = || {
             let request = self.resolve(draft)?;
             let id = WaitId(self.app.mint(request.hotel.id.group()));
-            let wish = Hold { ttl_s: draft.ttl_s, ..request.hold };
-            Ok::<_, Error>(Verb::JoinWaitlist(JoinWaitlist { id, wish }))
+            Ok::<_, Error>(Verb::JoinWaitlist(JoinWaitlist { id, wish: request.hold }))
         };
         entry_of(self.app.submit_keyed(key, join).await?)
     }
@@ -37,6 +40,22 @@ impl OnBehalfOf<'_> {
             .filter(|(hotel, entry)| self.acting().may_touch(entry.wish.principal, hotel.partner))
             .map(|(_, entry)| entry)
             .ok_or(Error::NotFound(Thing::Waitlist))
+    }
+
+    /// The caller's entries: the open ones first, and then the newest. It reads all entries, so run
+    /// it as bulk work.
+    pub fn own_waitlist(self) -> Vec<Arc<Entry>> {
+        let mut entries = self.app.reader().waitlist_entries_by(self.acting());
+        entries.sort_by_key(|entry| Reverse((entry.is_open(), entry.created_ms)));
+        entries
+    }
+
+    /// A page of the entries of a hotel that the caller manages: the open ones first, in the order
+    /// in which they are served. It reads all entries, so run it as bulk work.
+    pub fn hotel_waitlist(self, id: HotelId, paging: &Paging) -> Result<Page<Arc<Entry>>, Error> {
+        let entries = self.app.reader().waitlist_entries_of_hotel(self.own_hotel(id)?.ix);
+        let key = |entry: &Entry| (u128::from(!entry.is_open()) << 64) | u128::from(entry.number);
+        Ok(page::of_ids(paging, entries.into_iter().map(|entry| (key(&entry), entry)))?)
     }
 
     /// Leaves the waitlist; an offer that was not booked is released.

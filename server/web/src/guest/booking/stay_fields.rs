@@ -1,7 +1,7 @@
 //! The stay and the rooms that a guest asks for, as fields of a form or of a query.
 //!
 //! The same fields pass from a form to an address and back, so a choice outlasts signing in. The
-//! contract checks their values.
+//! API's types check their values.
 
 use std::str::FromStr;
 
@@ -16,14 +16,14 @@ const CURRENCY: &str = "/expected_total/currency";
 
 /// The fields that are named by a JSON pointer and are not empty.
 #[derive(Clone)]
-pub struct Wish(pub Vec<(String, String)>);
+pub struct StayFields(pub Vec<(String, String)>);
 
-impl Wish {
-    pub fn posted(form: &Form) -> Self {
+impl StayFields {
+    pub fn of_form(form: &Form) -> Self {
         Self::of(form.fields().map(|(name, value)| (name.to_owned(), value.trim().to_owned())))
     }
 
-    pub fn asked(ctx: &PageContext) -> Self {
+    pub fn of_query(ctx: &PageContext) -> Self {
         Self::of(ctx.params())
     }
 
@@ -98,7 +98,7 @@ impl Wish {
     /// `None` if no line is named. A line of no rooms is left out, and a plan implies its room type.
     pub fn lines(&self, ctx: &PageContext) -> Result<Option<Vec<LineBody>>, Problem> {
         let (mut lines, reader) = (None, ctx.state.reader());
-        // One more than is allowed, so that the contract refuses it.
+        // One more than is allowed, so that its `check` refuses it.
         for at in 0..=HOLD_LINES_MAX {
             let field = |name: &str| format!("/lines/{at}/{name}");
             let Some(rate_plan_id) = self.text(&field("rate_plan_id")) else { continue };

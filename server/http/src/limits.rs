@@ -232,9 +232,6 @@ pub const INVENTORY_PAGE_DEFAULT: usize = 20_000;
 /// Default page size of a hotel's offers.
 pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
 
-/// Bookings of a hotel examined for one page; the next page continues.
-pub const LISTED_BOOKINGS_MAX: usize = 10_000;
-
 /// Longest query for destinations, in characters.
 pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
 

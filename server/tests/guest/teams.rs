@@ -178,6 +178,7 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
         ("ari:write", Request::post(format!("/v1/hotels/{}/inventory/import", hotel.id))),
         ("ari:write", Request::post("/v1/imports/uploads")),
         ("bookings:read", of_hotel("/bookings")),
+        ("bookings:read", of_hotel("/waitlist")),
         ("bookings:write", Request::post("/v1/holds")),
         ("catalogue:write", Request::post("/v1/hotels")),
         ("any", of_hotel("/room-types")),

@@ -95,7 +95,9 @@ fn scopes(parts: &[&str], reads: bool) -> &'static [Scope] {
         ["holds" | "bookings" | "waitlist" | "blocks", ..] | ["hotels", "bookings" | "blocks"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }
-        ["hotels", "reports", _] | ["hotels", "payments"] => (&[Scope::BookingsRead], &[]),
+        ["hotels", "reports", _] | ["hotels", "payments" | "waitlist"] => {
+            (&[Scope::BookingsRead], &[])
+        }
         ["receipts", ..] | ["hotels", "receipts"] => {
             (&[Scope::BookingsRead], &[Scope::BookingsWrite])
         }

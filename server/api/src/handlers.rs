@@ -102,7 +102,7 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(waitlist::join))
         .routes(routes!(waitlist::read, waitlist::leave))
         .routes(routes!(holdfast_api_hot::bookings::create, bookings::list))
-        .routes(routes!(bookings::read, bookings::change::change, bookings::cancel::cancel))
+        .routes(routes!(bookings::read, bookings::change, bookings::cancel))
 }
 
 fn partners() -> OpenApiRouter<AppState> {
@@ -120,7 +120,8 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(calendar::edit))
         .routes(routes!(calendar::undo))
         .merge(imports::router())
-        .routes(routes!(bookings::of_hotel::list))
+        .routes(routes!(bookings::desk::list))
+        .routes(routes!(waitlist::of_hotel))
         .routes(routes!(reports::daily))
         .routes(routes!(reports::pace))
         .routes(routes!(reports::summary))

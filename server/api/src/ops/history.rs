@@ -16,11 +16,12 @@ use holdfast_http::state::AppState;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::audit::Filter;
 use holdfast_marketplace::audit::view::{AuditParams, AuditRecord};
+use holdfast_marketplace::bookings::view::show_booking;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::log;
-use crate::handlers::{audit, bookings};
+use crate::handlers::audit;
 
 pub(super) const PARAMETERS: &[&str] =
     &["hold", "booking", "room_type", "night", "since", "until", "limit", "cursor"];
@@ -118,7 +119,7 @@ async fn booking(
     };
     // The id of its hold finds the changes of both.
     filter.subjects.push(found.as_ref().map_or(id.0, |it| it.booking.terms.id.0));
-    Ok(found.map(|it| shown(&json!(bookings::view(state, &it.hotel, &it.booking)))))
+    Ok(found.map(|it| shown(&json!(show_booking(&state.app, &it.hotel, &it.booking)))))
 }
 
 fn cell(

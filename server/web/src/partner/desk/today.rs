@@ -11,9 +11,10 @@ use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::state::arrivals::Dates;
+use holdfast_marketplace::bookings::desk::Steps;
 use holdfast_marketplace::waits;
 
-use super::stays::{Stay, Steps};
+use super::stays::Stay;
 use crate::limits::DESK_ROWS_MAX;
 use crate::prelude::*;
 
@@ -80,7 +81,7 @@ fn lists(ctx: &PageContext, hotel: &Hotel, today: Night) -> [List; 3] {
         let Some(booking) = reader.booking(id).filter(|it| it.terms.check_in == check_in) else {
             continue;
         };
-        let steps = Steps::of(ctx, hotel, &booking);
+        let steps = Steps::of(&ctx.state.app, hotel, &booking);
         let list = match booking.status {
             Status::Confirmed if steps.can_be_no_show => &mut arrivals,
             Status::CheckedIn if steps.is_leaving => &mut departures,

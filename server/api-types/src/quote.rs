@@ -202,7 +202,8 @@ impl StayQuote {
             night.room.amount = night.room.amount.saturating_add(more.room.amount);
             night.total.amount = night.total.amount.saturating_add(more.total.amount);
         }
-        let (own, more) = (&mut self.amounts, other.amounts);
+        let own = &mut self.amounts;
+        let more = other.amounts;
         for (part, more) in [
             (&mut own.extras, more.extras),
             (&mut own.promo, more.promo),
@@ -253,7 +254,8 @@ impl QuoteView {
     /// The price of all lines. `ids` has the room type and rate plan of each line, in order.
     pub fn of(priced: Priced<'_>, zone: &Zone, ids: &[ProductIds]) -> Self {
         let Priced { check_in, currency, tax_version, .. } = priced;
-        let (mut sums, mut due) = ([Amount::ZERO; PARTS], Amount::ZERO);
+        let mut sums = [Amount::ZERO; PARTS];
+        let mut due = Amount::ZERO;
         let mut lines = Vec::with_capacity(priced.lines.len());
         for (line, ids) in priced.lines.iter().zip(ids) {
             due = due.saturating_add(line.deposit_due());
@@ -276,7 +278,8 @@ impl QuoteView {
                 quote: StayQuote::of(&line.quote, about),
             });
         }
-        let (amounts, deposit) = (Amounts::of(sums, currency), Money::new(due, currency));
+        let amounts = Amounts::of(sums, currency);
+        let deposit = Money::new(due, currency);
         Self { lines, amounts, deposit, tax_version }
     }
 }

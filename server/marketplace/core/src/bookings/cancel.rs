@@ -69,7 +69,8 @@ impl OnBehalfOf<'_> {
     ) -> Result<Done<Arc<Booking>>, Error> {
         let booking = &found.booking;
         found.check_open(self.app)?;
-        let (cause, currency) = (self.cause(found, draft)?, booking.terms.currency);
+        let cause = self.cause(found, draft)?;
+        let currency = booking.terms.currency;
         let act = Act::Cancel(Cancel { booking: booking.id, principal: self.acting(), version });
         let fee = || fee(self.app, found, &cause);
         let verb = self.app.verb(act, cause.clone(), fee(), currency)?;
@@ -88,7 +89,8 @@ impl OnBehalfOf<'_> {
         found: &Visible,
         draft: &CauseDraft,
     ) -> Result<Option<Booking>, Error> {
-        let (booking, cause) = (&found.booking, self.cause(found, draft)?);
+        let booking = &found.booking;
+        let cause = self.cause(found, draft)?;
         if matches!(booking.status, Status::Cancelled(_)) {
             return Ok(None);
         }
@@ -102,7 +104,8 @@ impl OnBehalfOf<'_> {
 
 /// What a cancellation would cost now; `None` if the booking cannot be cancelled.
 fn fee(app: &App, Visible { booking, hotel, .. }: &Visible, cause: &Cause) -> Option<Fee> {
-    let (zone, now) = (booking.terms.zone(hotel), app.now_ms());
+    let zone = booking.terms.zone(hotel);
+    let now = app.now_ms();
     let is_open =
         booking.status == Status::Confirmed && zone.night_at(now) <= booking.terms.check_in;
     is_open.then(|| cause.ending(fees::cancelling(booking, now, &zone)))

@@ -17,7 +17,8 @@ use crate::app::{App, OnBehalfOf};
 impl OnBehalfOf<'_> {
     /// What the draft means when this caller sends it.
     pub(super) fn cause(self, found: &Visible, draft: &CauseDraft) -> Result<Cause, Error> {
-        let (booking, caller) = (&found.booking, self.acting());
+        let booking = &found.booking;
+        let caller = self.acting();
         let is_staff = caller.acts_for(found.hotel.partner);
         let initiator = draft.initiator.unwrap_or(match caller {
             Principal::Partner(_) if caller != booking.principal => Initiator::Hotel,

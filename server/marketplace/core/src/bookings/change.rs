@@ -49,7 +49,8 @@ impl Change<'_> {
             }
         };
         self.found.check_open(self.by.app)?;
-        let (app, currency) = (self.by.app, self.found.booking.terms.currency);
+        let app = self.by.app;
+        let currency = self.found.booking.terms.currency;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let act = Act::Modify(Box::new(self.modify().await?));
         let fee = self.changed(&cause).ok().map(|(_, fee)| fee);
@@ -66,8 +67,8 @@ impl Change<'_> {
 
     /// A hotel sets its own prices, so its change of a guest's stay must not reach the guest's card.
     async fn keep_agreed(&self) -> Result<(), Error> {
-        let (booking, ChangeDraft { check_in, check_out, lines, .. }) =
-            (&self.found.booking, self.draft);
+        let booking = &self.found.booking;
+        let ChangeDraft { check_in, check_out, lines, .. } = self.draft;
         let may_cost_more = check_in.is_some() || check_out.is_some() || lines.is_some();
         let is_kept = booking.payment.ledger.as_ref().is_some_and(|it| it.agreed.is_some());
         if may_cost_more && !is_kept && self.by.acting() != booking.principal {
@@ -123,7 +124,8 @@ impl Change<'_> {
 
     /// The booking with its new terms, and what it then retains.
     fn changed(&self, cause: &Cause) -> Result<(Booking, Fee), Error> {
-        let (reader, now) = (self.by.app.reader(), self.by.app.now_ms());
+        let reader = self.by.app.reader();
+        let now = self.by.app.now_ms();
         let booking: &Booking = &self.found.booking;
         let hotel: &Hotel = &self.found.hotel;
         let wanted = self.stay_request()?;

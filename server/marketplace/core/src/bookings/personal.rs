@@ -21,7 +21,8 @@ pub(crate) struct SealedGuest {
 impl App {
     /// Encrypts the data of one booking.
     pub(crate) fn seal(&self, booking: BookingId, personal: &Personal) -> SealedGuest {
-        let (reader, sealer) = (self.reader(), self.sealer());
+        let reader = self.reader();
+        let sealer = self.sealer();
         let guest = sealer.guest_digest(&personal.guest.email);
         let known = reader
             .guest_key_newest(guest)

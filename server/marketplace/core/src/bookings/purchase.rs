@@ -146,7 +146,8 @@ impl Purchase<'_> {
         terms: &Terms,
         payment: Payment,
     ) -> Result<Applied, Error> {
-        let (intent, amount) = (payment.intent, payment.amount);
+        let intent = payment.intent;
+        let amount = payment.amount;
         if let Some(checkout) = self.by.app.checkout(BookingId(intent))? {
             return Box::pin(self.by.app.continue_checkout(&checkout)).await;
         }
@@ -250,7 +251,8 @@ impl Purchase<'_> {
 
     async fn confirm(&self, hold: HoldId, payment: Payment) -> Result<Applied, Error> {
         // So whatever a provider says about the intent finds its booking.
-        let (intent, booking) = (payment.intent, BookingId(payment.intent));
+        let intent = payment.intent;
+        let booking = BookingId(payment.intent);
         let guest = self.by.app.seal(booking, &self.draft.personal);
         let confirm = Confirm {
             hold,
@@ -295,7 +297,8 @@ impl Purchase<'_> {
 
     fn price(&self, refused: &Refused) -> Option<Price> {
         let (hold, hotel) = self.by.visible_hold(self.draft.hold).ok()?;
-        let (terms, reader) = (&hold.terms, self.by.app.reader());
+        let terms = &hold.terms;
+        let reader = self.by.app.reader();
         let total = refused.refusal.total.unwrap_or(terms.total);
         // An expired hold may have another price today.
         let quote = (total == terms.total).then(|| Quote::of(terms, &hotel, reader));

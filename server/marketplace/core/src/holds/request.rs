@@ -165,7 +165,8 @@ impl HoldRequest {
     /// Runs admission. Returns a ticket if the rooms are reserved, nothing if the log must decide,
     /// and a refusal with every short night if there are too few rooms.
     pub async fn admit(&self, app: &App, key: Idempotency) -> Result<Option<Ticket>, Error> {
-        let (reader, hold) = (app.reader(), &self.hold);
+        let reader = app.reader();
+        let hold = &self.hold;
         // The rooms available outside the block say nothing about those in the block.
         if hold.block.is_some() {
             return Ok(None);
@@ -218,14 +219,16 @@ impl HoldRequest {
 
     /// A repeated refusal repeats its own total; prices may have changed since.
     fn price(&self, app: &App, total: Option<Amount>) -> Option<Price> {
-        let (total, currency) = (total?, self.hotel.draft.currency);
+        let total = total?;
+        let currency = self.hotel.draft.currency;
         let quote = self.quote(app).filter(|(_, now)| *now == total).map(|(quote, _)| quote);
         Some(Price { total, currency, quote })
     }
 
     /// What the request would cost now, with its total.
     fn quote(&self, app: &App) -> Option<(Quote, Amount)> {
-        let (reader, hotel) = (app.reader(), &self.hotel);
+        let reader = app.reader();
+        let hotel = &self.hotel;
         let mut total = Amount::ZERO;
         let mut lines = Vec::with_capacity(self.hold.lines.len());
         for line in &self.hold.lines {

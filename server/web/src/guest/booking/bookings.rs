@@ -132,7 +132,8 @@ impl Page<'_> {
     }
 
     fn money(&self) -> Facts {
-        let (ctx, booking) = (self.ctx, self.booking);
+        let ctx = self.ctx;
+        let booking = self.booking;
         let mut facts = Facts::default();
         if let Some(ended) = booking.cancellation.as_ref().or(booking.no_show.as_ref()) {
             let amount = ended.fee.amount.saturating_sub(booking.total.amount).max(0);

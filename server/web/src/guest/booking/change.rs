@@ -137,7 +137,8 @@ async fn submit(
     form: &Form,
     draft: &ChangeDraft,
 ) -> Result<(), Problem> {
-    let (by, key) = (ctx.state.on_behalf_of(caller), form.key(caller, &draft.meaning())?);
+    let by = ctx.state.on_behalf_of(caller);
+    let key = form.key(caller, &draft.meaning())?;
     let change = Change { by, found, version: Some(form.version()?), draft };
     Box::pin(change.submit(Some(key))).await.map_err(|error| refusal(ctx, error))?;
     Ok(())
@@ -175,7 +176,8 @@ impl<'a> Preview<'a> {
                 _ => money.total(ctx.t("To pay now"), ctx.money(&balance.due)),
             };
         }
-        let (summary, policy) = (Summary::of_booking(ctx, after)?, policy(ctx, &after.policy));
+        let summary = Summary::of_booking(ctx, after)?;
+        let policy = policy(ctx, &after.policy);
         let fields = fields.for_total(Some(&after.total));
         Ok(Self { summary, money, policy, fields, fee: changed.balance().retained })
     }

@@ -125,7 +125,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
         _ => {
             let is_open = ctx.problem().is_some_and(|it| it.status.is_server_error());
             let form = ctx.refused_form().filter(|form| is_open && form.action() == "/bookings");
-            let (again, unanswered) = (StayFields::again(&hold), form.map(StayFields::of_form));
+            let again = StayFields::again(&hold);
+            let unanswered = form.map(StayFields::of_form);
             ctx.render(&StatePage { ctx: &ctx, status: hold.status, summary, again, unanswered })
         }
     }
@@ -194,7 +195,8 @@ impl Page<'_> {
 
     /// What is paid when.
     fn schedule(&self) -> Facts {
-        let (ctx, quote) = (self.ctx, &self.hold.quote);
+        let ctx = self.ctx;
+        let quote = &self.hold.quote;
         let mut rest = quote.amounts.total.clone();
         rest.amount = rest.amount.saturating_sub(quote.deposit.amount);
         let later = match self.hold.balance_due_on {

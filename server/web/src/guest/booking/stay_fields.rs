@@ -97,7 +97,8 @@ impl StayFields {
 
     /// `None` if no line is named. A line of no rooms is left out, and a plan implies its room type.
     pub fn lines(&self, ctx: &PageContext) -> Result<Option<Vec<LineBody>>, Problem> {
-        let (mut lines, reader) = (None, ctx.state.reader());
+        let mut lines = None;
+        let reader = ctx.state.reader();
         // One more than is allowed, so that its `check` refuses it.
         for at in 0..=HOLD_LINES_MAX {
             let field = |name: &str| format!("/lines/{at}/{name}");

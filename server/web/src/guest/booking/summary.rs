@@ -110,7 +110,8 @@ impl<'a> Summary<'a> {
 
     /// `Tue 13 Apr – Thu 15 Apr 2027 · 2 nights`.
     pub fn dates(&self) -> String {
-        let (ctx, stay) = (self.ctx, self.stay);
+        let ctx = self.ctx;
+        let stay = self.stay;
         format!("{} · {}", ctx.stay(stay.check_in, stay.check_out), ctx.nights(stay.nights()))
     }
 
@@ -129,7 +130,8 @@ impl<'a> Summary<'a> {
     }
 
     fn parts(&self, price: &StayQuote) -> Facts {
-        let (ctx, amounts) = (self.ctx, &price.amounts);
+        let ctx = self.ctx;
+        let amounts = &price.amounts;
         Facts::default()
             .row(ctx.t("Rooms, {0}").with(ctx.nights(self.stay.nights())), ctx.money(&amounts.room))
             .unless_zero(ctx, ctx.t("Service charge"), &amounts.service_charge)
@@ -163,7 +165,8 @@ impl<'a> Summary<'a> {
 
 /// One sentence for each fee from now on.
 pub fn policy(ctx: &PageContext, policy: &PolicyView) -> Vec<String> {
-    let (now, after) = (ctx.state.now_ms(), &policy.fee_after);
+    let now = ctx.state.now_ms();
+    let after = &policy.fee_after;
     let ahead = policy.tiers.iter().filter(|it| time_of(&it.until.0.to_string()) >= now);
     let mut sentences: Vec<String> = ahead
         .filter(|tier| tier.fee != *after)

@@ -70,7 +70,8 @@ impl Purchase<'_> {
         let city = Gazetteer::get().province(hotel.draft.province).map_or("", |it| it.name_en);
         let name = &hotel.draft.name.en;
         let code = Code { payee: &payee, amount, reference: &reference, name, city }.text();
-        let (guest, now) = (app.seal(id, &self.draft.personal), app.now_ms());
+        let guest = app.seal(id, &self.draft.personal);
+        let now = app.now_ms();
         let wait = AwaitTransfer {
             hold: terms.id,
             intent: id.0,

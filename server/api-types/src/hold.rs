@@ -33,7 +33,7 @@ use crate::message;
 use crate::problem::Problem;
 
 /// Rooms to hold: all lines on all nights, or nothing.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct HoldBody {
     #[schema(example = "htl_06f2k9d0c5xk7v8zq1m3n4p5r6")]

@@ -13,7 +13,7 @@ use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
 use super::summary::{Countdown, Facts, Summary, policy, time_of};
-use crate::ledger::{self, Entry};
+use crate::ledger;
 use crate::limits::OWN_BOOKINGS_PER_PAGE;
 use crate::prelude::*;
 
@@ -113,22 +113,6 @@ impl Page<'_> {
     /// Whether a provider is being asked, so that the state changes by itself.
     fn is_settling(&self) -> bool {
         matches!(self.booking.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending)
-    }
-
-    fn cause(&self) -> Vec<String> {
-        ledger::cause(self.ctx, self.booking)
-    }
-
-    fn payment_status(&self) -> String {
-        ledger::payment_status(self.ctx, &self.booking.payment)
-    }
-
-    fn entries(&self) -> Vec<Entry> {
-        ledger::entries(self.ctx, &self.booking.payment)
-    }
-
-    fn document_title(&self, document: &ReceiptView) -> String {
-        ledger::document_title(self.ctx, document)
     }
 
     fn money(&self) -> Facts {

@@ -80,13 +80,9 @@ impl StayFields {
             check_in: self.text("/check_in").unwrap_or_default(),
             check_out: self.text("/check_out").unwrap_or_default(),
             lines: self.lines(ctx)?.unwrap_or_default(),
-            ttl_s: None,
             promo_code: self.text("/promo_code"),
             expected_total: self.total(ctx)?,
-            client_reference: None,
-            block_id: None,
-            channel: None,
-            complimentary: false,
+            ..HoldBody::default()
         })
     }
 

@@ -127,10 +127,6 @@ impl Page<'_> {
         tone(self.view.status)
     }
 
-    fn channel(&self) -> String {
-        channel(self.ctx, &self.view.channel)
-    }
-
     fn room(&self, line: &Line) -> String {
         rooms_label(self.ctx, line.quantity, line.room_type)
     }
@@ -143,10 +139,6 @@ impl Page<'_> {
 
     fn amount(&self, amount: impl std::borrow::Borrow<Amount>) -> String {
         self.ctx.amount(amount, self.booking.terms.currency)
-    }
-
-    fn cause(&self) -> Vec<String> {
-        ledger::cause(self.ctx, &self.view)
     }
 
     /// The value and the label of a choice of who wants to cancel.

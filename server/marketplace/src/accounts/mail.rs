@@ -81,7 +81,7 @@ impl Mail<'_> {
             "From: Holdfast <no-reply@localhost>\nTo: {to}\nSubject: {subject}\nDate: {date}\n\
              Message-ID: <{id:032x}@localhost>\nMIME-Version: 1.0\n\
              Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\
-             Content-StoredLanguage: {language}\nAuto-Submitted: auto-generated\n\n\
+             Content-Language: {language}\nAuto-Submitted: auto-generated\n\n\
              {text}\n\n{token}\n\n{closing}\n"
         );
         message.replace('\n', "\r\n")

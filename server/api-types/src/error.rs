@@ -6,15 +6,20 @@
 pub mod account;
 pub mod account_status;
 pub mod calendar;
+pub mod events;
 pub mod http_status;
 pub mod refused;
+pub mod webhook;
 
 use crate::problem::Problem;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::{Reader, Refusal};
 
+use self::account::AccountError;
 use self::calendar::CalendarError;
+use self::events::EventError;
 use self::refused::{Decided, Refused};
+use self::webhook::WebhookError;
 
 /// Nothing was changed, unless the variant says that this is unknown.
 #[derive(Debug, Clone)]
@@ -46,6 +51,9 @@ pub enum Error {
     HotelStatus(Option<Decided>),
     /// The caller's session has ended since the request began.
     Revoked,
+    Account(AccountError),
+    Event(EventError),
+    Webhook(WebhookError),
     /// An organisation that waits for approval has used up its writes.
     PendingWrites,
     /// The status of the partner organisation does not allow it.
@@ -81,6 +89,8 @@ pub enum Thing {
     Session,
     Invitation,
     ApiKey,
+    Webhook,
+    Delivery,
     SavedSearch,
 }
 
@@ -102,6 +112,8 @@ impl Thing {
             Self::Session => "session",
             Self::Invitation => "invitation",
             Self::ApiKey => "api_key",
+            Self::Webhook => "webhook",
+            Self::Delivery => "delivery",
             Self::SavedSearch => "saved_search",
         }
     }
@@ -193,6 +205,13 @@ impl From<CalendarError> for Error {
 impl From<Problem> for Error {
     fn from(problem: Problem) -> Self {
         Self::Invalid(problem)
+    }
+}
+
+/// The thing was not found.
+impl From<Thing> for Error {
+    fn from(thing: Thing) -> Self {
+        Self::NotFound(thing)
     }
 }
 

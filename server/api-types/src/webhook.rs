@@ -1,6 +1,6 @@
 //! Webhooks: a partner's endpoints, and the log of what was sent to them (docs/guides/webhooks.md).
 //!
-//! It checks the form of a URL. Which addresses may be called is the outbox's decision.
+//! It checks the form of a URL. Which addresses may be called is the service layer's decision.
 
 pub(crate) mod ids;
 mod url;
@@ -170,20 +170,6 @@ fn check_types(
     types.sort_unstable();
     types.dedup();
     types
-}
-
-impl Problem {
-    /// 422 for a URL that this deployment does not call.
-    pub fn url_forbidden() -> Self {
-        let detail = "must begin with `https://` and name a host on the public internet";
-        Self::field("/url", "url.forbidden", detail).of_request()
-    }
-
-    /// 429: `most` tests and redeliveries of a webhook wait.
-    pub fn webhook_busy(most: usize) -> Self {
-        let detail = message!("{most} tests and redeliveries are waiting; try again later.", most);
-        Self::new(http::StatusCode::TOO_MANY_REQUESTS, "webhook.busy", detail).retry_after(10)
-    }
 }
 
 #[cfg(test)]

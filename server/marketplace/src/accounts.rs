@@ -33,7 +33,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 pub use holdfast_api_types::account::Password;
-pub use holdfast_api_types::error::account::Error;
+pub use holdfast_api_types::error::Error;
+pub use holdfast_api_types::error::account::AccountError;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::ApiKeyId;
 use parking_lot::Mutex;

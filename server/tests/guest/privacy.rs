@@ -1,6 +1,8 @@
 //! Export and erasure: what belongs to a person, when an erasure is refused, and what it leaves.
 
 use holdfast_api_types::principal::Principal;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::privacy::Named;
 use holdfast_marketplace::registry::Table;
 use holdfast_testkit::nodes::{free_ports, until};
@@ -184,7 +186,7 @@ async fn an_erasure_waits_for_a_refund_to_a_card_unless_an_operator_forces_it() 
 
     let (privacy, operator) = (&house.state.privacy, Principal::operator());
     let refused = privacy.erase(&operator, Named::Address(ANN), false).await;
-    assert!(matches!(refused, Err(holdfast_marketplace::accounts::Error::HasOpenMoney)));
+    assert!(matches!(refused, Err(Error::Account(AccountError::HasOpenMoney))));
     assert_eq!(read(&house, &path).await["guest"]["email"], ANN);
     assert!(privacy.erase(&operator, Named::Address(ANN), true).await.is_ok());
     assert_eq!(read(&house, &path).await["guest"], Value::Null);

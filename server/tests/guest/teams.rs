@@ -4,7 +4,7 @@ use futures_util::future::join;
 use holdfast_api_types::api_key::ApiKeyDraft;
 use holdfast_api_types::organisation::StoredRank;
 use holdfast_engine::Idempotency;
-use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
 use holdfast_marketplace::accounts::users::Standing;
 use holdfast_marketplace::limits::PENDING_WRITES_MAX;
@@ -278,7 +278,7 @@ async fn a_request_that_began_before_its_owner_was_removed_creates_no_key() {
     let draft = ApiKeyDraft { name: String::new(), scopes: Vec::new(), expires_ms: None };
     let late =
         identity.add_api_key(&admitted, &draft, Idempotency { key: 1, fingerprint: 1 }).await;
-    assert!(matches!(late, Err(Error::App(holdfast_marketplace::Error::Revoked))));
+    assert!(matches!(late, Err(Error::Revoked)));
     house.close().await;
 }
 

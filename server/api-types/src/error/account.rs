@@ -1,11 +1,10 @@
-//! Why a use case about accounts failed. The contract has the words.
+//! Why a use case about accounts failed, and why a token is refused.
 
-use crate::error::Thing;
+use crate::error::Error;
 
 /// Nothing was changed, unless the variant says so.
-#[derive(Debug, Clone)]
-pub enum Error {
-    App(crate::error::Error),
+#[derive(Debug, Clone, Copy)]
+pub enum AccountError {
     /// The address is unknown or the password is wrong. The attempt was counted.
     Credentials,
     /// Too many wrong passwords.
@@ -45,22 +44,15 @@ pub enum Error {
     },
 }
 
-impl From<crate::error::Error> for Error {
-    fn from(error: crate::error::Error) -> Self {
-        Self::App(error)
-    }
-}
-
-/// The thing was not found.
-impl From<Thing> for Error {
-    fn from(thing: Thing) -> Self {
-        Self::App(crate::error::Error::NotFound(thing))
+impl From<AccountError> for Error {
+    fn from(error: AccountError) -> Self {
+        Self::Account(error)
     }
 }
 
 /// Refuses one more if there are `most` already.
 pub fn check_room(count: usize, most: usize) -> Result<(), Error> {
-    if count < most { Ok(()) } else { Err(Error::Full { most }) }
+    if count < most { Ok(()) } else { Err(AccountError::Full { most }.into()) }
 }
 
 /// Why a token is refused.

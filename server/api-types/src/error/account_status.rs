@@ -2,7 +2,7 @@
 
 use http::StatusCode;
 
-use crate::error::account::{Error, TokenRefusal};
+use crate::error::account::{AccountError, TokenRefusal};
 use crate::language::Message;
 use crate::message;
 use crate::problem::Problem;
@@ -13,78 +13,77 @@ impl From<TokenRefusal> for Problem {
     }
 }
 
-impl From<Error> for Problem {
-    fn from(error: Error) -> Self {
+impl From<AccountError> for Problem {
+    fn from(error: AccountError) -> Self {
         let wait = |code, detail: Message, seconds| {
             Self::new(StatusCode::TOO_MANY_REQUESTS, code, detail).retry_after(seconds)
         };
         match error {
-            Error::App(error) => error.into(),
-            Error::Credentials => Self::unauthorized(
+            AccountError::Credentials => Self::unauthorized(
                 "auth.invalid_credentials",
                 "The e-mail address or the password is wrong.",
             ),
-            Error::Locked { retry_after_s } => wait(
+            AccountError::Locked { retry_after_s } => wait(
                 "auth.locked",
                 message!("Too many wrong passwords were tried. Wait, or reset the password."),
                 retry_after_s,
             ),
-            Error::Disabled => Self::new(
+            AccountError::Disabled => Self::new(
                 StatusCode::FORBIDDEN,
                 "auth.disabled",
                 "An operator has locked this account; contact the marketplace.",
             ),
-            Error::EmailTaken => Self::conflict(
+            AccountError::EmailTaken => Self::conflict(
                 "auth.email_taken",
                 "This address has an account. Sign in, or reset its password.",
             ),
-            Error::SessionEnded => Self::unauthorized(
+            AccountError::SessionEnded => Self::unauthorized(
                 "auth.revoked",
                 "The refresh token is wrong, or its session has ended; sign in again.",
             ),
-            Error::RefreshReused => Self::unauthorized(
+            AccountError::RefreshReused => Self::unauthorized(
                 "auth.refresh_reused",
                 "This refresh token was used before, so its session was ended; sign in again.",
             ),
-            Error::MailToken => Self::field(
+            AccountError::MailToken => Self::field(
                 "/token",
                 "token.invalid",
                 "is wrong, used or expired; request a new mail",
             ),
-            Error::PasswordRequired => Self::field(
+            AccountError::PasswordRequired => Self::field(
                 "/password",
                 "field.required",
                 "required unless you are signed in with the invited address",
             ),
-            Error::TooOften { most, retry_after_s } => wait(
+            AccountError::TooOften { most, retry_after_s } => wait(
                 "auth.too_often",
                 message!("This can be done at most {most} times an hour; wait.", most),
                 retry_after_s,
             ),
-            Error::NotAGuest => Self::conflict(
+            AccountError::NotAGuest => Self::conflict(
                 "user.has_role",
                 "The user is an admin or already belongs to an organisation.",
             ),
-            Error::LastOwner => Self::conflict(
+            AccountError::LastOwner => Self::conflict(
                 "partner.last_owner",
                 "An organisation needs an owner; invite another one first.",
             ),
-            Error::HasBookings => Self::conflict(
+            AccountError::HasBookings => Self::conflict(
                 "user.has_bookings",
                 "A stay is not over, or is being paid for. Cancel it, or wait until after check-out.",
             ),
-            Error::HasOpenMoney => Self::conflict(
+            AccountError::HasOpenMoney => Self::conflict(
                 "user.has_open_money",
                 "A refund, a payment or a dispute is still open. Wait until it is settled, or ask the hotel.",
             ),
-            Error::Unverified => Self::conflict(
+            AccountError::Unverified => Self::conflict(
                 "user.unverified",
                 "Verify the e-mail address first, so that the bookings made under it are erased too.",
             ),
-            Error::ExpiryPast => {
+            AccountError::ExpiryPast => {
                 Self::field("/expires_at", "instant.invalid", "must be in the future")
             }
-            Error::Full { most } => {
+            AccountError::Full { most } => {
                 let detail =
                     message!("There may be at most {most} of these; remove one first.", most);
                 Self::conflict("capacity.share_reached", detail).with("limit", most)

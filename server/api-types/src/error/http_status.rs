@@ -61,6 +61,9 @@ impl From<Error> for Problem {
                 Self::conflict("hotel.state", detail).decided(decided)
             }
             Error::Revoked => crate::error::account::TokenRefusal::Revoked.into(),
+            Error::Account(error) => error.into(),
+            Error::Event(error) => error.into(),
+            Error::Webhook(error) => error.into(),
             Error::PendingWrites => Self::new(
                 StatusCode::FORBIDDEN,
                 "partner.pending",

@@ -17,6 +17,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use holdfast_api_types::error::events::EventError;
 use holdfast_engine::ids::PartnerId;
 use holdfast_replication::feed::{FeedError, Position};
 use tokio::sync::Mutex;
@@ -27,38 +28,19 @@ pub use self::listener::{End, Interest, Listener, Rooms, Update};
 pub use self::own::{Access, Page, Selection};
 use self::seats::Seats;
 use crate::limits::{CONFIRM_WAIT, LISTENERS_PERCENT, POLLS_PER_PARTNER_MAX, POLLS_PERCENT};
-use crate::{App, clock};
+use crate::{App, Error, clock};
 
-/// Why events cannot be read.
-#[derive(Debug)]
-pub enum Error {
-    /// Events after the position are no longer kept, or the log has no such position.
-    Gone {
-        oldest: Position,
-    },
-    /// This node has not reached the position, and cannot ask a leader.
-    Behind,
-    /// The caller has its share of listeners or long polls.
-    TooMany,
-    /// The node has no room for another one.
-    Full,
-    NoHotel,
-    /// The cause is in the log.
-    Unreadable,
-}
-
-impl From<FeedError> for Error {
-    fn from(error: FeedError) -> Self {
-        if let FeedError::Gone { oldest } = error {
-            return Self::Gone { oldest };
-        }
-        tracing::error!(
-            %error,
-            "a client's events could not be read: it has to use another node. Guests can still \
-             book. Check the disk"
-        );
-        Self::Unreadable
+/// What a client is told if the feed cannot give it its events.
+fn feed_error(error: FeedError) -> Error {
+    if let FeedError::Gone { oldest } = error {
+        return EventError::Gone { oldest: oldest.to_string() }.into();
     }
+    tracing::error!(
+        %error,
+        "a client's events could not be read: it has to use another node. Guests can still book. \
+         Check the disk"
+    );
+    Error::Internal
 }
 
 /// The listeners and long polls of one node.
@@ -107,7 +89,7 @@ impl Events {
         if !is_applied() {
             let freshness = self.app.node().freshness();
             let confirmed = Box::pin(timeout(CONFIRM_WAIT, freshness.read_index())).await;
-            confirmed.ok().and_then(Result::ok).ok_or(Error::Behind)?;
+            confirmed.ok().and_then(Result::ok).ok_or(EventError::Behind)?;
         }
         Ok(is_applied())
     }

@@ -18,9 +18,9 @@ use crate::accounts::limits::{
 };
 use crate::accounts::secret::Purpose;
 use crate::accounts::teams::{Team, partner_of};
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Identity};
 use crate::registry::{Row, Table};
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 /// A key as stored.
 #[derive(Debug, Clone, Encode, Decode)]
@@ -84,7 +84,7 @@ impl Identity {
                 id = api_key_id(self.mint());
             }
             if draft.expires_ms.is_some_and(|at| at <= now) {
-                return Err(Error::ExpiryPast);
+                return Err(AccountError::ExpiryPast.into());
             }
             let mut team = Team::get(transaction, partner)?;
             check_room(team.api_keys.len(), API_KEYS_MAX)?;
@@ -103,7 +103,7 @@ impl Identity {
             transaction.put(id.0, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
             transaction.note(Note { after: Some(made.scopes()), ..made.note("created") });
             transaction.answer(&made);
-            Ok(())
+            Ok::<_, Error>(())
         });
         let done: Done<ApiKey> = applied.await?.answer()?;
         let seed =

@@ -6,10 +6,11 @@
 use holdfast_api_types::organisation::{Invitee, Status, StoredRank};
 use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 
+use crate::Error;
 use crate::accounts::lockout::Failures;
 use crate::accounts::teams::{Invitation, Team};
 use crate::accounts::users::{Address, Standing, User};
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Identity};
 use crate::registry::Transaction;
 
 impl Identity {
@@ -59,7 +60,7 @@ impl Identity {
         let has_other =
             members.iter().any(|(other, rank)| *other != id && *rank == StoredRank::Owner);
         let is_pending = self.app.partner_status(partner) == Status::Pending;
-        if has_other || is_pending { Ok(()) } else { Err(Error::LastOwner) }
+        if has_other || is_pending { Ok(()) } else { Err(AccountError::LastOwner.into()) }
     }
 
     /// Removes the account, if it exists, with its sessions. Returns the organisation that it has

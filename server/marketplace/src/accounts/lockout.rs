@@ -10,12 +10,12 @@ use holdfast_api_types::account::Password;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
 
-use crate::Done;
 use crate::accounts::limits::{FAILURE_MS_KEPT, FAILURES_MAX, FAILURES_PER_NETWORK_MAX};
 use crate::accounts::passwords::Hash;
 use crate::accounts::users::User;
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Identity};
 use crate::registry::{Row, Table, Transaction};
+use crate::{Done, Error};
 
 /// Where a request comes from: a keyed digest of the client's address.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -35,14 +35,14 @@ impl Row for Failures {
 
 impl Failures {
     /// Drops old failures, and refuses if the others lock this network out.
-    fn check(&mut self, from: Network, is_known: bool, now: LogTimeMs) -> Result<(), Error> {
+    fn check(&mut self, from: Network, is_known: bool, now: LogTimeMs) -> Result<(), AccountError> {
         self.0.retain(|(_, at)| now < *at + FAILURE_MS_KEPT);
         let newest = || self.0.iter().rev();
         let own =
             newest().filter(|(network, _)| *network == from).nth(FAILURES_PER_NETWORK_MAX - 1);
         let all = newest().nth(FAILURES_MAX - 1).filter(|_| !is_known);
         match own.into_iter().chain(all).map(|(_, at)| *at + FAILURE_MS_KEPT).max() {
-            Some(until) => Err(Error::Locked { retry_after_s: seconds_until(until, now) }),
+            Some(until) => Err(AccountError::Locked { retry_after_s: seconds_until(until, now) }),
             None => Ok(()),
         }
     }
@@ -99,7 +99,7 @@ impl Identity {
             then(transaction, user.unless_locked()?).map(Some)
         });
         let mut done = done.await?;
-        let made = done.made.take().ok_or(Error::Credentials)?;
+        let made = done.made.take().ok_or(AccountError::Credentials)?;
         Ok(done.with(made))
     }
 }
@@ -110,7 +110,7 @@ mod tests {
 
     fn wait_s(failures: &mut Failures, from: u64, is_known: bool, now: u64) -> Option<u32> {
         match failures.check(Network(from), is_known, LogTimeMs(now)) {
-            Err(Error::Locked { retry_after_s }) => Some(retry_after_s),
+            Err(AccountError::Locked { retry_after_s }) => Some(retry_after_s),
             _ => None,
         }
     }

@@ -13,9 +13,9 @@ use crate::accounts::passwords::Hash;
 use crate::accounts::secret::{Purpose, Secret};
 use crate::accounts::tally::{Counted, Tally};
 use crate::accounts::users::{Account, User};
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::Transaction;
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 impl Identity {
     /// Sends a token to reset the password, if the address has an account and few such mails. If
@@ -26,7 +26,7 @@ impl Identity {
         let address = self.address(email);
         let counted = self.app.transact(|it| self.count(it, Counted::ResetMails(address)));
         match counted.await {
-            Err(Error::TooOften { .. }) => return Ok(()),
+            Err(Error::Account(AccountError::TooOften { .. })) => return Ok(()),
             counted => counted?,
         };
         match self.user_at(address)? {
@@ -47,7 +47,7 @@ impl Identity {
         password: &Password,
         from: Network,
     ) -> Result<Done<()>, Error> {
-        let secret = Purpose::Reset.read(token).ok_or(Error::MailToken)?;
+        let secret = Purpose::Reset.read(token).ok_or(AccountError::MailToken)?;
         let password = self.hash(password, from).await?;
         let reset = self.app.transact(|transaction| {
             let user = self.addressee(transaction, &secret, |user| user.reset_salt)?;
@@ -75,11 +75,11 @@ impl Identity {
 
     /// Marks an address as verified. The token works once.
     pub async fn verify_email(&self, token: &str) -> Result<Done<()>, Error> {
-        let secret = Purpose::Verification.read(token).ok_or(Error::MailToken)?;
+        let secret = Purpose::Verification.read(token).ok_or(AccountError::MailToken)?;
         let verified = self.app.transact(|transaction| {
             let mut user = self.addressee(transaction, &secret, |user| user.address)?;
             if std::mem::replace(&mut user.is_verified, true) {
-                return Err(Error::MailToken);
+                return Err(AccountError::MailToken.into());
             }
             user.put(transaction);
             transaction.note(user.note("email_verified"));
@@ -131,7 +131,7 @@ impl Identity {
         let user = transaction.get::<User>(secret.id)?.filter(|user| {
             secret.is_genuine(self.app.sealer(), salt(user)) && self.app.now_ms().0 < secret.number
         });
-        let user = user.ok_or(Error::MailToken)?;
+        let user = user.ok_or(AccountError::MailToken)?;
         transaction.by(user.acting(), user.id);
         user.unless_locked()
     }

@@ -10,10 +10,10 @@ use crate::accounts::sealed::Sealed;
 use crate::accounts::sessions::SignedIn;
 use crate::accounts::tally::Counted;
 use crate::accounts::users::{Account, Address, Standing, User};
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::catalogue::check_version;
 use crate::registry::Transaction;
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 impl Identity {
     /// Creates a guest's account, signs it in, and sends the mail that verifies its address.
@@ -67,7 +67,7 @@ impl Identity {
         let (id, address) = (UserId(self.mint()), self.address(&profile.email));
         for spelling in self.app.sealer().guest_digests(&profile.email) {
             if transaction.get::<Address>(spelling)?.is_some() {
-                return Err(Error::EmailTaken);
+                return Err(AccountError::EmailTaken.into());
             }
         }
         let user = User {

@@ -11,13 +11,13 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::registry::{Note, Topic};
 use zeroize::Zeroizing;
 
+use crate::accounts::Identity;
 use crate::accounts::keys::{Keys, PublicKey, key_id};
 use crate::accounts::limits::SIGNING_KEYS_MAX;
 use crate::accounts::private_file::{aside, if_there, replace};
 use crate::accounts::sealed::Sealed;
-use crate::accounts::{Error, Identity};
 use crate::registry::{Row, Table};
-use crate::{clock, random};
+use crate::{Error, clock, random};
 
 /// The file in the data directory with the current key's seed as 64 hexadecimal digits. It exists
 /// once the key has been rotated.

@@ -18,9 +18,9 @@ use crate::accounts::lockout::Claim;
 use crate::accounts::secret::{Purpose, Secret};
 use crate::accounts::tally::Counted;
 use crate::accounts::users::{Account, Standing, User};
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 /// A sign-in on one device.
 #[derive(Clone, Encode, Decode)]
@@ -99,7 +99,7 @@ impl Identity {
 
     /// Exchanges a refresh token for new tokens, with the role that the user has now.
     pub async fn refresh(&self, token: &str) -> Result<Done<SignedIn>, Error> {
-        let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
+        let secret = Purpose::Refresh.read(token).ok_or(AccountError::SessionEnded)?;
         self.app.catch_up().await?;
         let done = self.app.transact(|transaction| {
             let (mut session, user) = self.session_of(transaction, &secret)?;
@@ -115,7 +115,7 @@ impl Identity {
             self.tokens(user, &session).map(Some)
         });
         let mut done = done.await?;
-        let made = done.made.take().ok_or(Error::RefreshReused)?;
+        let made = done.made.take().ok_or(AccountError::RefreshReused)?;
         Ok(done.with(made))
     }
 
@@ -145,7 +145,7 @@ impl Identity {
 
     /// Ends the session of a refresh token, even of a used one.
     pub async fn sign_out(&self, token: &str) -> Result<Done<()>, Error> {
-        let secret = Purpose::Refresh.read(token).ok_or(Error::SessionEnded)?;
+        let secret = Purpose::Refresh.read(token).ok_or(AccountError::SessionEnded)?;
         self.app.catch_up().await?;
         let ended = self.app.transact(|transaction| {
             self.session_of(transaction, &secret)?.0.end(transaction, "ended");
@@ -168,7 +168,7 @@ impl Identity {
     /// A user's live sessions.
     pub fn sessions(&self, user: UserId) -> Result<Vec<Session>, Error> {
         let ids = self.user(user)?.sessions;
-        Ok(ids.iter().filter_map(|id| self.app.row(id.0).transpose()).collect::<Result<_, _>>()?)
+        ids.iter().filter_map(|id| self.app.row(id.0).transpose()).collect()
     }
 
     /// Stores the user with one more session.
@@ -210,7 +210,7 @@ impl Identity {
     ) -> Result<(Session, User), Error> {
         let session = transaction.get::<Session>(secret.id)?;
         let session = session.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
-        let session = session.ok_or(Error::SessionEnded)?;
+        let session = session.ok_or(AccountError::SessionEnded)?;
         let user = User::get(transaction, session.user)?;
         transaction.by(user.acting(), user.id);
         Ok((session, user))

@@ -5,11 +5,12 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::ids::{PartnerId, SessionId};
 
+use crate::Error;
 use crate::accounts::limits::{
     MAILS_PER_HOUR_MAX, REFRESHES_PER_HOUR_MAX, REGISTRATIONS_PER_HOUR_MAX,
 };
 use crate::accounts::lockout::seconds_until;
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -57,10 +58,11 @@ impl Identity {
         let (id, now) = (self.tally_id(what), self.app.now_ms());
         let tally = transaction.get(id)?.unwrap_or(Tally { count: 0, until_ms: now + HOUR_MS });
         if tally.count >= most {
-            return Err(Error::TooOften {
+            return Err(AccountError::TooOften {
                 most,
                 retry_after_s: seconds_until(tally.until_ms, now),
-            });
+            }
+            .into());
         }
         transaction.put(id, &Tally { count: tally.count + 1, ..tally });
         Ok(())

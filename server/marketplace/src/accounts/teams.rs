@@ -18,13 +18,13 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
 
 pub use self::invitations::{Acceptance, Invitation};
-use crate::Done;
 use crate::accounts::limits::{MAILED_OWNERS_MAX, MEMBERS_MAX};
 use crate::accounts::mail::Kind;
 use crate::accounts::users::{Standing, User};
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Identity};
 use crate::catalogue::partners::{self, Organisation};
 use crate::registry::{Row, Table, Transaction};
+use crate::{Done, Error};
 
 /// Who can act for an organisation; stored by its id.
 #[derive(Default, Encode, Decode)]
@@ -85,7 +85,7 @@ impl Identity {
         to: Standing,
     ) -> Result<(), Error> {
         if user.standing != Standing::Guest {
-            return Err(Error::NotAGuest);
+            return Err(AccountError::NotAGuest.into());
         }
         self.move_user(transaction, user, to)
     }
@@ -121,7 +121,7 @@ impl Identity {
             // Somebody else may have founded a pending one in this user's name.
             let is_pending = self.app.partner_status(partner) == Status::Pending;
             if is_last && caller.session().is_some() && !is_pending {
-                return Err(Error::LastOwner);
+                return Err(AccountError::LastOwner.into());
             }
             self.move_user(transaction, user, Standing::Guest)
         });

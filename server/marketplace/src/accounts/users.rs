@@ -13,10 +13,11 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{PartnerId, SessionId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 
+use crate::Error;
 use crate::accounts::limits::{NETWORKS_KEPT, USERS_SCANNED_MAX};
 use crate::accounts::passwords::Hash;
 use crate::accounts::sealed::Sealed;
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
 
 /// A user's role, with its organisation.
@@ -119,7 +120,7 @@ impl User {
     }
 
     pub(crate) fn unless_locked(self) -> Result<Self, Error> {
-        if self.is_locked { Err(Error::Disabled) } else { Ok(self) }
+        if self.is_locked { Err(AccountError::Disabled.into()) } else { Ok(self) }
     }
 
     pub(crate) const fn acting(&self) -> Principal {
@@ -209,7 +210,7 @@ impl Identity {
     /// By the digest of the e-mail address.
     pub fn user_at(&self, address: u128) -> Result<Option<User>, Error> {
         let Some(Address(id)) = self.app.row(address)? else { return Ok(None) };
-        Ok(self.app.row(id.0)?)
+        self.app.row(id.0)
     }
 
     pub(crate) fn opened(&self, user: User) -> Result<Account, Error> {

@@ -1,24 +1,23 @@
 //! Dead letters as admins see them, and their return to the queue.
 //!
-//! Doors check that the caller is an admin. **Invariant:** no token or text of a mail is shown.
+//! Handlers check that the caller is an admin. **Invariant:** no token or text of a mail is shown.
 
 use holdfast_api_types::instant;
 use holdfast_api_types::mail::{DeadLetterView, RetriedView};
 use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_engine::Idempotency;
 
 use super::Mailer;
 use super::letter::{Content, Dead, Event, Fault, Letter};
-use crate::Done;
 use crate::limits::MAILS_WAITING_MAX;
 use crate::mail::limits::DEAD_LETTERS_RETRIED_MAX;
 use crate::registry::ids_of;
+use crate::{Done, Error};
 
 impl Mailer {
     /// Oldest first.
-    pub fn dead_letters(&self, paging: &Paging) -> Result<Page<DeadLetterView>, Problem> {
+    pub fn dead_letters(&self, paging: &Paging) -> Result<Page<DeadLetterView>, Error> {
         let (after, most) = paging.by_id()?;
         let dead = self.app.rows::<Dead>(after);
         Ok(cut(most, dead.map(|(id, dead)| (id.to_be_bytes(), self.view(id, &dead)))))
@@ -29,7 +28,7 @@ impl Mailer {
         &self,
         caller: &Principal,
         key: Idempotency,
-    ) -> Result<Done<RetriedView>, Problem> {
+    ) -> Result<Done<RetriedView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
             let mut queued = 0u32;
@@ -41,7 +40,7 @@ impl Mailer {
                 transaction.remove::<Dead>(id);
             }
             transaction.answer(&queued);
-            Ok::<_, Problem>(())
+            Ok::<_, Error>(())
         });
         let done = applied.await?.answer()?;
         Ok(done.with(RetriedView { queued: done.made }))

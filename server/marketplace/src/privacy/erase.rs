@@ -13,14 +13,14 @@ use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::waitlist::Entry;
 use holdfast_engine::{Command, Principal as Booker, Verb};
 
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Identity};
 use crate::erasure::Erasure;
 use crate::privacy::Privacy;
 use crate::privacy::find::Found;
 use crate::privacy::limits::ERASED_RECORDS_MAX;
 use crate::registry::Transaction;
 use crate::saved_searches::remove_saved_searches;
-use crate::{Done, Mailer};
+use crate::{Done, Error, Mailer};
 
 /// Who is to be erased.
 #[derive(Clone, Copy)]
@@ -40,8 +40,8 @@ pub(crate) struct Traces {
 }
 
 impl Privacy {
-    /// Refusals in order: nobody is found; then, unless `force`, [`Error::HasBookings`],
-    /// [`Error::Unverified`], [`Error::HasOpenMoney`] and [`Error::LastOwner`].
+    /// Refusals in order: nobody is found; then, unless `force`, [`AccountError::HasBookings`],
+    /// [`AccountError::Unverified`], [`AccountError::HasOpenMoney`] and [`AccountError::LastOwner`].
     pub async fn erase(
         &self,
         by: &Principal,
@@ -71,7 +71,7 @@ impl Privacy {
                 let found = privacy.find(&person, !owns_address)?;
                 privacy.check(&planned, &spellings, &found)?;
                 if is_owed_refund || found.has_open_money {
-                    return Err(Error::HasOpenMoney);
+                    return Err(AccountError::HasOpenMoney.into());
                 }
             }
             Ok(privacy.steps(&planned, &person.addresses))
@@ -133,7 +133,7 @@ impl Privacy {
         let is_paying =
             found.holds.iter().any(|hold| matches!(hold.status_at(now), HoldStatus::Confirming(_)));
         if found.has_open_stay || is_paying {
-            return Err(Error::HasBookings);
+            return Err(AccountError::HasBookings.into());
         }
         // Only the account's own bookings count, so the answer tells nothing about other people's.
         let mut sealed = found.bookings.values().map(|booking| &booking.guest);
@@ -142,7 +142,7 @@ impl Privacy {
                 spellings.contains(&it.guest)
                     && self.app.reader().guest_key(it.guest, it.key).is_some()
             });
-        if would_stay { Err(Error::Unverified) } else { Ok(()) }
+        if would_stay { Err(AccountError::Unverified.into()) } else { Ok(()) }
     }
 
     /// Blocks.

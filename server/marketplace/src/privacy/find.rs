@@ -20,8 +20,7 @@ use holdfast_engine::waitlist::Entry;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
-use crate::Error as AppError;
-use crate::accounts::Error;
+use crate::Error;
 use crate::accounts::sessions::Session;
 use crate::accounts::teams::Invitation;
 use crate::accounts::users::Account;
@@ -79,7 +78,7 @@ impl Privacy {
         self.app.catch_up().await?;
         let (account, sessions) = match self.identity.account(caller.user) {
             Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
-            Err(Error::App(AppError::NotFound(Thing::User))) => (None, Vec::new()),
+            Err(Error::NotFound(Thing::User)) => (None, Vec::new()),
             Err(error) => return Err(error),
         };
         let verified = account.as_ref().filter(|account| account.user.is_verified);
@@ -95,10 +94,10 @@ impl Privacy {
     }
 
     /// Waits until other users' searches have ended.
-    pub(crate) async fn turn(&self) -> Result<OwnedSemaphorePermit, AppError> {
+    pub(crate) async fn turn(&self) -> Result<OwnedSemaphorePermit, Error> {
         let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.searching.clone().acquire_owned());
         let turn = turn.await.ok().and_then(Result::ok);
-        turn.ok_or(AppError::Unavailable(Unavailable::Busy { retry_after_s: 1 }))
+        turn.ok_or(Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }))
     }
 
     /// Runs `work` where it may block. The turn lasts until it ends, even if the caller is gone.
@@ -113,7 +112,7 @@ impl Privacy {
             work(&privacy)
         });
         // The panic hook has logged the cause.
-        searched.await.or(Err(AppError::Internal))?
+        searched.await.or(Err(Error::Internal))?
     }
 
     /// Blocks.
@@ -145,7 +144,7 @@ impl Privacy {
     /// Whether a hotel's list has a refund for the person. Only the list knows of a transfer that
     /// has booked nothing, and of what is left to refund of an archived booking, whose ledger no
     /// longer changes.
-    pub(crate) async fn is_owed_refund(&self, person: &Person) -> Result<bool, AppError> {
+    pub(crate) async fn is_owed_refund(&self, person: &Person) -> Result<bool, Error> {
         let owed: Vec<BookingId> = self
             .app
             .rows::<Open>(None)
@@ -166,7 +165,7 @@ impl Privacy {
         Ok(false)
     }
 
-    fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), AppError> {
+    fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), Error> {
         let read = self.app.node().for_each_archived(|booking| {
             if person.has(&booking) {
                 self.add(found, Arc::new(booking));
@@ -194,13 +193,13 @@ impl Privacy {
     }
 }
 
-fn unreadable_archive(error: impl Display) -> AppError {
+fn unreadable_archive(error: impl Display) -> Error {
     tracing::error!(
         %error,
         "the archive cannot be searched: guests get 500 for an export or an erasure at this node. \
          Check the disk that holds the archive"
     );
-    AppError::Internal
+    Error::Internal
 }
 
 /// Ids begin with the time.

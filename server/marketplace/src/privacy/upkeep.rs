@@ -7,13 +7,12 @@ use std::io;
 
 use tokio::time::sleep;
 
-use crate::accounts::Error;
 use crate::accounts::private_file::aside;
-use crate::clock;
 use crate::erasure::{Erasure, List, PENDING_FILE};
 use crate::privacy::Privacy;
 use crate::privacy::limits::{ERASED_FILES_AGAIN_AFTER, ERASURES_LOOK_EVERY};
 use crate::registry::Table;
+use crate::{Error, clock};
 
 impl Privacy {
     /// Returns when the state has every erasure that a restore has listed; waits for a leader if

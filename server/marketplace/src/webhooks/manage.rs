@@ -1,19 +1,20 @@
 //! What an owner does with webhooks: create, read, change, rotate, remove, test and redeliver.
 //!
-//! Doors check that the caller is an owner. **Invariant:** every change carries a note, and nothing
+//! Handlers check that the caller is an owner. **Invariant:** every change carries a note, and nothing
 //! here waits for a receiver.
 
 use bincode::{Decode, Encode};
-use holdfast_api_types::error::Unavailable;
+use holdfast_api_types::error::account::check_room;
+use holdfast_api_types::error::webhook::WebhookError;
+use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_api_types::webhook::{
     Amendment, DeliveryId, DeliveryView, Draft, QueuedView, Status, Url, WebhookId, WebhookView,
 };
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{PartnerId, UserId};
+use holdfast_engine::ids::UserId;
 use holdfast_replication::feed::Position;
 
 use super::endpoint::{Endpoint, Listed, Reason, Request};
@@ -21,13 +22,15 @@ use super::progress::Progress;
 use super::secret::Secret;
 use super::{Webhooks, log, message};
 use crate::accounts::Sealed;
+use crate::accounts::teams::partner_of;
+use crate::catalogue::check_version;
 use crate::outbound::Breaker;
 use crate::registry::Transaction;
 use crate::webhooks::limits::{
     SECRET_OVERLAP_MS, SECRET_REPLAY_MS, WEBHOOK_REQUESTS_MAX, WEBHOOKS_MAX,
     WEBHOOKS_PER_PARTNER_MAX,
 };
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 /// The stored answer to a request that made a secret.
 #[derive(Encode, Decode)]
@@ -44,7 +47,7 @@ impl Webhooks {
         caller: &Principal,
         draft: &Draft,
         key: Idempotency,
-    ) -> Result<Done<WebhookView>, Problem> {
+    ) -> Result<Done<WebhookView>, Error> {
         let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
         let id = self.app.mint(partner.group());
         let url = self.sealed(id, &draft.url)?;
@@ -52,9 +55,7 @@ impl Webhooks {
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
             let mut listed = transaction.get::<Listed>(partner.0)?.unwrap_or_default();
-            if listed.0.len() >= WEBHOOKS_PER_PARTNER_MAX {
-                return Err(crate::accounts::Error::Full { most: WEBHOOKS_PER_PARTNER_MAX }.into());
-            }
+            check_room(listed.0.len(), WEBHOOKS_PER_PARTNER_MAX)?;
             transaction.check_room::<Endpoint>(WEBHOOKS_MAX)?;
             listed.0.push(id);
             listed.0.sort_unstable();
@@ -85,7 +86,7 @@ impl Webhooks {
         caller: &Principal,
         id: WebhookId,
         key: Idempotency,
-    ) -> Result<Done<WebhookView>, Problem> {
+    ) -> Result<Done<WebhookView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let mut endpoint = own(caller, transaction.get(id.0)?)?;
             endpoint.previous = Some((endpoint.salt, self.app.now_ms() + SECRET_OVERLAP_MS));
@@ -103,15 +104,13 @@ impl Webhooks {
         caller: &Principal,
         (id, version): (WebhookId, Option<u32>),
         amendment: &Amendment,
-    ) -> Result<Done<WebhookView>, Problem> {
+    ) -> Result<Done<WebhookView>, Error> {
         let url = amendment.url.as_ref().map(|url| self.sealed(id.0, url)).transpose()?;
         self.check_known(amendment.types.as_deref().unwrap_or_default())?;
         let amended = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
             let mut endpoint = own(caller, transaction.get(id.0)?)?;
-            if version.is_some_and(|version| version != endpoint.version) {
-                return Err(Problem::version_mismatch());
-            }
+            check_version(version, endpoint.version)?;
             if url.is_some() || amendment.status == Some(Status::Active) {
                 endpoint.epoch += 1;
             }
@@ -130,7 +129,7 @@ impl Webhooks {
         amended.await
     }
 
-    pub async fn remove(&self, caller: &Principal, id: WebhookId) -> Result<Done<()>, Problem> {
+    pub async fn remove(&self, caller: &Principal, id: WebhookId) -> Result<Done<()>, Error> {
         let removed = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
             let endpoint = own(caller, transaction.get(id.0)?)?;
@@ -156,7 +155,7 @@ impl Webhooks {
         caller: &Principal,
         (id, again): (WebhookId, Option<DeliveryId>),
         key: Idempotency,
-    ) -> Result<Done<QueuedView>, Problem> {
+    ) -> Result<Done<QueuedView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let mut endpoint = own(caller, transaction.get(id.0)?)?;
             let (delivery, kind) = match again {
@@ -167,7 +166,7 @@ impl Webhooks {
             let number = endpoint.requests.last().map_or(0, |last| last.number) + 1;
             endpoint.requests.retain(|request| request.number > sent);
             if endpoint.requests.len() >= WEBHOOK_REQUESTS_MAX {
-                return Err(Problem::webhook_busy(WEBHOOK_REQUESTS_MAX));
+                return Err(Error::Webhook(WebhookError::Busy { most: WEBHOOK_REQUESTS_MAX }));
             }
             endpoint.requests.push(Request { number, delivery, kind });
             transaction.put(id.0, &endpoint);
@@ -179,12 +178,12 @@ impl Webhooks {
         Ok(done.with(QueuedView { id: DeliveryId(done.made).to_string() }))
     }
 
-    pub fn read(&self, caller: &Principal, id: WebhookId) -> Result<WebhookView, Problem> {
+    pub fn read(&self, caller: &Principal, id: WebhookId) -> Result<WebhookView, Error> {
         self.view(&own(caller, self.app.row(id.0)?)?)
     }
 
     /// Oldest first.
-    pub fn list(&self, caller: &Principal, paging: &Paging) -> Result<Page<WebhookView>, Problem> {
+    pub fn list(&self, caller: &Principal, paging: &Paging) -> Result<Page<WebhookView>, Error> {
         let (after, most) = paging.by_id()?;
         let listed = self.app.row::<Listed>(partner_of(caller)?.0)?.unwrap_or_default();
         let mut views = Vec::new();
@@ -202,7 +201,7 @@ impl Webhooks {
         caller: &Principal,
         id: WebhookId,
         paging: &Paging,
-    ) -> Result<Page<DeliveryView>, Problem> {
+    ) -> Result<Page<DeliveryView>, Error> {
         let (before, most) = paging.by_id()?;
         own(caller, self.app.row(id.0)?)?;
         let attempts = log::read(&self.app, id.0)?.into_iter().map(|it| (it.number.into(), it));
@@ -210,31 +209,31 @@ impl Webhooks {
         Ok(cut(most, older.map(|(number, attempt)| (u128::to_be_bytes(number), attempt.view()))))
     }
 
-    fn sealed(&self, id: u128, url: &Url) -> Result<Sealed, Problem> {
+    fn sealed(&self, id: u128, url: &Url) -> Result<Sealed, Error> {
         let sealed = || Sealed::new(self.app.sealer(), id, &url.text);
-        self.dialer.allows(url).then(sealed).ok_or_else(Problem::url_forbidden)
+        self.dialer.allows(url).then(sealed).ok_or(Error::Webhook(WebhookError::UrlForbidden))
     }
 
     /// A leader that knows only the first rules would skip the events of payments.
-    fn check_known(&self, types: &[String]) -> Result<(), Problem> {
+    fn check_known(&self, types: &[String]) -> Result<(), Error> {
         let names_payments = types.iter().any(|name| name.starts_with("payment."));
         if names_payments && !self.app.reader().knows_who_pays() {
-            return Err(crate::Error::Unavailable(Unavailable::Upgrading).into());
+            return Err(Error::Unavailable(Unavailable::Upgrading));
         }
         Ok(())
     }
 
-    fn view(&self, endpoint: &Endpoint) -> Result<WebhookView, Problem> {
-        Ok(endpoint.view(self.app.sealer(), Progress::stored(&self.app, endpoint)?.breaker)?)
+    fn view(&self, endpoint: &Endpoint) -> Result<WebhookView, Error> {
+        endpoint.view(self.app.sealer(), Progress::stored(&self.app, endpoint)?.breaker)
     }
 
     /// The type of a message that is in the log, or waits.
-    fn kind_of(&self, endpoint: &Endpoint, id: DeliveryId) -> Result<String, Problem> {
+    fn kind_of(&self, endpoint: &Endpoint, id: DeliveryId) -> Result<String, Error> {
         let logged =
             log::read(&self.app, endpoint.id)?.into_iter().map(|it| (it.delivery, it.kind));
         let waiting = endpoint.requests.iter().map(|it| (it.delivery, it.kind.clone()));
         let found = logged.chain(waiting).find(|(delivery, _)| *delivery == id.0);
-        found.map(|(_, kind)| kind).ok_or_else(|| Problem::not_found("delivery"))
+        found.map(|(_, kind)| kind).ok_or(Error::NotFound(Thing::Delivery))
     }
 
     fn put_with_secret(
@@ -242,7 +241,7 @@ impl Webhooks {
         transaction: &mut Transaction<'_>,
         caller: &Principal,
         endpoint: Endpoint,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let (breaker, at_ms) = (Progress::stored(&self.app, &endpoint)?.breaker, self.app.now_ms());
         transaction.put(endpoint.id, &endpoint);
         transaction.answer(&WithSecret { endpoint, breaker, by: caller.user, at_ms });
@@ -254,7 +253,7 @@ impl Webhooks {
         &self,
         caller: &Principal,
         done: &Done<WithSecret>,
-    ) -> Result<Done<WebhookView>, Problem> {
+    ) -> Result<Done<WebhookView>, Error> {
         let (WithSecret { endpoint, breaker, by, at_ms }, sealer) = (&done.made, self.app.sealer());
         let is_shown = *by == caller.user && self.app.now_ms() < *at_ms + SECRET_REPLAY_MS;
         let secret = is_shown.then(|| Secret::of(sealer, endpoint.id, endpoint.salt).text());
@@ -262,11 +261,7 @@ impl Webhooks {
     }
 }
 
-fn partner_of(caller: &Principal) -> Result<PartnerId, Problem> {
-    caller.org.ok_or_else(|| Problem::not_found("partner"))
-}
-
-fn own(caller: &Principal, endpoint: Option<Endpoint>) -> Result<Endpoint, Problem> {
+fn own(caller: &Principal, endpoint: Option<Endpoint>) -> Result<Endpoint, Error> {
     let own = endpoint.filter(|endpoint| Some(endpoint.partner) == caller.org);
-    own.ok_or_else(|| Problem::not_found("webhook"))
+    own.ok_or(Error::NotFound(Thing::Webhook))
 }

@@ -6,6 +6,7 @@
 use std::collections::VecDeque;
 use std::net::IpAddr;
 
+use holdfast_api_types::error::Thing;
 use holdfast_engine::Night;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
 use holdfast_replication::feed::{FeedError, Position, Wanted};
@@ -15,9 +16,9 @@ use super::hub::Subscriber;
 use super::recent::Recent;
 use super::seats::Seat;
 use super::touch::{Span, Touch};
-use super::{Error, Events};
-use crate::App;
+use super::{Events, feed_error};
 use crate::limits::{EVENT_BLOCKS_READ_MAX, LISTENER_RESUME_MAX, LISTENER_STALE_MAX};
+use crate::{App, Error};
 
 /// What a listener wants to know.
 #[derive(Debug, Clone, Copy)]
@@ -73,7 +74,7 @@ pub struct Listener {
 }
 
 impl Events {
-    /// Starts to listen to a live hotel. May read much of the feed: not for a door's thread.
+    /// Starts to listen to a live hotel. May read much of the feed: not for a request's thread.
     pub async fn listen(&self, interest: Interest, address: IpAddr) -> Result<Listener, Error> {
         let seat = self.listeners.take(address)?;
         // First, because a node that is behind may not know the hotel yet.
@@ -81,7 +82,7 @@ impl Events {
             Some(after) if self.reach(after).await? => Some(after),
             _ => None,
         };
-        self.app.visible_hotel(None, interest.hotel).map_err(|_| Error::NoHotel)?;
+        self.app.visible_hotel(None, interest.hotel).map_err(|_| Thing::Hotel)?;
         let mut listener = Listener {
             app: self.app.clone(),
             interest,
@@ -93,7 +94,7 @@ impl Events {
         if let Some(after) = resumed {
             match listener.resume(after).await {
                 Ok(()) | Err(FeedError::Gone { .. }) => {}
-                Err(error) => return Err(error.into()),
+                Err(error) => return Err(feed_error(error)),
             }
         }
         Ok(listener)

@@ -5,15 +5,16 @@
 
 use std::time::Duration;
 
+use holdfast_api_types::error::Thing;
 use holdfast_api_types::principal::{Credential, Scope};
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_replication::feed::{Change, FeedBatch, FeedError, Kind, Position, Wanted};
 use tokio::task::{spawn_blocking, yield_now};
 use tokio::time::timeout_at;
 
-use super::{Error, Events};
-use crate::clock;
+use super::{Events, feed_error};
 use crate::limits::EVENT_BLOCKS_READ_MAX;
+use crate::{Error, clock};
 
 /// Who in an organisation may read a kind of event: the same who may read its subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,20 +72,21 @@ pub struct Page {
 }
 
 impl Events {
-    /// The next events. May read much of the feed: not for a door's thread.
+    /// The next events. May read much of the feed: not for a request's thread.
     pub async fn of(&self, partner: PartnerId, mut selection: Selection) -> Result<Page, Error> {
         let deadline = clock::instant() + selection.wait;
         if !self.reach(selection.after.unwrap_or_default()).await? {
-            return Err(Error::Gone { oldest: self.app.node().change_feed().status().oldest });
+            let oldest = self.app.node().change_feed().status().oldest;
+            return Err(feed_error(FeedError::Gone { oldest }));
         }
         let owner = |hotel| self.app.reader().hotel_by_id(hotel).map(|hotel| hotel.partner);
         if selection.hotel.is_some_and(|hotel| owner(hotel) != Some(partner)) {
-            return Err(Error::NoHotel);
+            return Err(Thing::Hotel.into());
         }
-        self.flush().await?;
+        self.flush().await.map_err(feed_error)?;
         let mut waiting = None;
         loop {
-            let page = self.page(partner, &selection).await?;
+            let page = self.page(partner, &selection).await.map_err(feed_error)?;
             if !page.changes.is_empty() || !page.is_newest || clock::instant() >= deadline {
                 return Ok(page);
             }

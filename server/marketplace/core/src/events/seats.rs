@@ -6,9 +6,8 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use holdfast_api_types::error::events::EventError;
 use parking_lot::Mutex;
-
-use super::Error;
 
 pub(super) struct Seats<K> {
     all_max: usize,
@@ -28,13 +27,13 @@ impl<K: Copy + Eq + Hash> Seats<K> {
         Arc::new(Self { all_max, each_max, taken: Mutex::default() })
     }
 
-    pub fn take(self: &Arc<Self>, caller: K) -> Result<Seat<K>, Error> {
+    pub fn take(self: &Arc<Self>, caller: K) -> Result<Seat<K>, EventError> {
         let (all, each) = &mut *self.taken.lock();
         if each.get(&caller).is_some_and(|own| *own >= self.each_max) {
-            return Err(Error::TooMany);
+            return Err(EventError::TooMany);
         }
         if *all >= self.all_max {
-            return Err(Error::Full);
+            return Err(EventError::Full);
         }
         *all += 1;
         *each.entry(caller).or_default() += 1;
@@ -65,8 +64,8 @@ mod tests {
     fn seats_are_limited_by_caller_and_in_all_until_they_are_dropped() {
         let seats = Seats::new(3, 2);
         let taken = ['a', 'a', 'b'].map(|caller| seats.take(caller).unwrap());
-        assert!(matches!(seats.take('a'), Err(Error::TooMany)));
-        assert!(matches!(seats.take('b'), Err(Error::Full)));
+        assert!(matches!(seats.take('a'), Err(EventError::TooMany)));
+        assert!(matches!(seats.take('b'), Err(EventError::Full)));
         drop(taken);
         assert_eq!(*seats.taken.lock(), (0, HashMap::new()));
     }

@@ -15,7 +15,6 @@ use holdfast_api_types::principal::Credential;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::{instant, page};
 use holdfast_replication::feed::{Change, Kind, Position};
-use http::StatusCode;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -61,16 +60,16 @@ impl EventParams {
 
     /// Those that are named, or else all that the caller may read.
     fn kinds(&self, caller: &Credential, check: &mut Check) -> Result<Vec<Kind>, Problem> {
-        let all = || Kind::ALL.iter().copied().filter(|kind| Access::of(*kind).is_some());
         let lacking = |kind: Kind| Access::of(kind)?.lacking(caller);
         let Some(names) = &self.kinds else {
-            return Ok(all().filter(|kind| lacking(*kind).is_none()).collect());
+            return Ok(partner_kinds().filter(|kind| lacking(*kind).is_none()).collect());
         };
-        if !names.split(',').all(|name| all().any(|kind| is_named(kind, name))) {
+        if !names.split(',').all(|name| partner_kinds().any(|kind| is_named(kind, name))) {
             let detail = "must be a type of change, such as `hold.created`";
             check.fault("?type", "word.unknown", detail);
         }
-        let kinds = all().filter(|kind| names.split(',').any(|name| is_named(*kind, name)));
+        let kinds =
+            partner_kinds().filter(|kind| names.split(',').any(|name| is_named(*kind, name)));
         match kinds.clone().find_map(lacking) {
             Some(scope) => Err(Problem::lacks(scope)),
             None => Ok(kinds.collect()),
@@ -78,7 +77,11 @@ impl EventParams {
     }
 }
 
-pub(crate) fn is_named(kind: Kind, name: &str) -> bool {
+fn partner_kinds() -> impl Iterator<Item = Kind> + Clone {
+    Kind::ALL.iter().copied().filter(|kind| Access::of(*kind).is_some())
+}
+
+fn is_named(kind: Kind, name: &str) -> bool {
     kind.name() == name || kind.name().split('.').next() == name.strip_suffix(".*")
 }
 
@@ -139,30 +142,6 @@ impl From<&events::Page> for EventPage {
     }
 }
 
-impl From<events::Error> for Problem {
-    fn from(error: events::Error) -> Self {
-        match error {
-            events::Error::Gone { oldest } => {
-                let detail = "The events after this position are not kept. Read the current state \
-                              again, and continue after `oldest`.";
-                Self::new(StatusCode::GONE, "events.gone", detail)
-                    .with("oldest", oldest.to_string())
-            }
-            events::Error::Behind => Self::behind(),
-            events::Error::TooMany => {
-                let detail = "Too many of your requests are waiting for events; close one first.";
-                Self::new(StatusCode::TOO_MANY_REQUESTS, "events.too_many", detail).retry_after(5)
-            }
-            events::Error::Full => {
-                let detail = "Too many requests are waiting for events at this node; try again.";
-                Self::unavailable("engine.busy", detail, 5)
-            }
-            events::Error::NoHotel => Self::not_found("hotel"),
-            events::Error::Unreadable => Self::internal(),
-        }
-    }
-}
-
 /// Whether a webhook may ask for this type, such as `hold.created` or `hold.*`.
 pub fn is_event_type(name: &str) -> bool {
     !kinds_of(&[name.to_owned()]).is_empty()
@@ -170,8 +149,7 @@ pub fn is_event_type(name: &str) -> bool {
 
 /// The kinds of events that these types name.
 pub fn kinds_of(types: &[String]) -> Vec<Kind> {
-    let for_partners = Kind::ALL.iter().copied().filter(|kind| Access::of(*kind).is_some());
-    for_partners.filter(|kind| types.iter().any(|name| is_named(*kind, name))).collect()
+    partner_kinds().filter(|kind| types.iter().any(|name| is_named(*kind, name))).collect()
 }
 
 #[cfg(test)]

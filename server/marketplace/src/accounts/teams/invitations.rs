@@ -23,9 +23,9 @@ use crate::accounts::secret::Purpose;
 use crate::accounts::sessions::SignedIn;
 use crate::accounts::tally::Counted;
 use crate::accounts::users::{Standing, User};
-use crate::accounts::{Error, Identity, Network};
+use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
-use crate::{Done, random};
+use crate::{Done, Error, random};
 
 /// An open invitation.
 #[derive(Clone, Encode, Decode)]
@@ -207,7 +207,7 @@ impl Identity {
                     .transact(|it| User::get(it, user.id).and_then(|user| enter(it, user)))
                     .await
             }
-            (_, None) => Err(Error::PasswordRequired),
+            (_, None) => Err(AccountError::PasswordRequired.into()),
             (Some(_), Some(password)) => {
                 self.with_password(Claim { address, password, from }, enter).await
             }

@@ -5,7 +5,8 @@
 use holdfast_api_types::account::{check_email, check_name, check_password};
 use holdfast_api_types::check::Check;
 use holdfast_http::pages::ClientNetwork;
-use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::accounts::teams::Acceptance;
 
 use crate::field::{Field, Fields};
@@ -81,11 +82,11 @@ async fn accept(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form
     })?;
     let session = match Box::pin(ctx.state.accounts.accept(&code(&form), how)).await {
         Ok(done) => done.made,
-        Err(Error::Credentials) => {
+        Err(Error::Account(AccountError::Credentials)) => {
             let detail = ctx.t("The invited address has an account. Enter its password.");
             return Err(ctx.own_fault("/password", detail));
         }
-        Err(Error::App(holdfast_marketplace::Error::NotFound(_))) => {
+        Err(Error::NotFound(_)) => {
             let detail = ctx.t("This code is wrong, used or expired. Ask for a new invitation.");
             return Err(ctx.own_fault("/token", detail));
         }

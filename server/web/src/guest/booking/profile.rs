@@ -6,7 +6,8 @@ use holdfast_api_types::check::Check;
 use holdfast_api_types::email_address::normal_form;
 use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_http::pages::ClientNetwork;
-use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::accounts::views::{session_view, user_view};
 use http::header;
 
@@ -78,7 +79,9 @@ async fn change_password(
         Ok(_) => {
             ctx.done("/profile", ctx.t("Your password is changed. Other devices are signed out."))
         }
-        Err(Error::Credentials) => Err(ctx.own_fault("/old", ctx.t("This is not your password."))),
+        Err(Error::Account(AccountError::Credentials)) => {
+            Err(ctx.own_fault("/old", ctx.t("This is not your password.")))
+        }
         Err(error) => Err(error.into()),
     }
 }

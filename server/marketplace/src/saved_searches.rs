@@ -105,7 +105,7 @@ impl Identity {
             transaction.answer(&(id, created_ms));
             Ok::<_, Error>(())
         });
-        Ok(applied.await?.answer()?)
+        applied.await?.answer()
     }
 
     /// Another user's search is not found.

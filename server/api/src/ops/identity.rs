@@ -18,6 +18,8 @@ use holdfast_http::body::Json;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::Error;
+use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::accounts::keys::{PublicKey, key_id};
 use holdfast_marketplace::accounts::users::Standing;
 use holdfast_marketplace::privacy::Named;
@@ -208,7 +210,7 @@ async fn signing_keys(State(state): State<AppState>) -> Reply {
 
 async fn rotate(state: State<AppState>, Json(rotation): Json<Rotation>) -> Answer {
     match state.accounts.rotate(rotation.revoke).await {
-        Err(holdfast_marketplace::accounts::Error::Full { most }) => {
+        Err(Error::Account(AccountError::Full { most })) => {
             let detail =
                 format!("{most} keys still verify tokens; rotate with --revoke to end them.");
             Err(Problem::conflict("capacity.share_reached", Message::untranslated(detail)))

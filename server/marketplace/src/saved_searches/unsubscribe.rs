@@ -11,7 +11,7 @@ use holdfast_engine::ids::UserId;
 use super::{List, Watch};
 use crate::Done;
 use crate::accounts::sealed::Sealed;
-use crate::accounts::{Error, Identity};
+use crate::accounts::{AccountError, Error, Identity};
 use crate::seal::Sealer;
 
 const PREFIX: &str = "hfn_";
@@ -34,7 +34,7 @@ impl Identity {
     /// succeeds if there are none, or if the account is locked or gone.
     pub async fn unsubscribe(&self, token: &str) -> Result<Done<()>, Error> {
         let sealer = self.app.sealer();
-        let user = user_of(sealer, token).ok_or(Error::MailToken)?;
+        let user = user_of(sealer, token).ok_or(AccountError::MailToken)?;
         let stopped = self.app.transact(|transaction| {
             let mut list: List = transaction.get(user.0)?.unwrap_or_default();
             let mut has_changed = false;

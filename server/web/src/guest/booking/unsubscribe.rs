@@ -5,7 +5,7 @@
 
 use axum::extract::Request;
 use holdfast_http::pages::read_body;
-use holdfast_marketplace::accounts::Error;
+use holdfast_marketplace::accounts::{AccountError, Error};
 
 use crate::prelude::*;
 
@@ -30,7 +30,7 @@ pub async fn stop(ctx: PageContext, request: Request) -> Answer {
     let token = ctx.param("token").unwrap_or_default();
     match ctx.state.accounts.unsubscribe(&token).await {
         Ok(_) => ctx.render(&Page { ctx: &ctx, is_done: true }),
-        Err(Error::MailToken) => {
+        Err(Error::Account(AccountError::MailToken)) => {
             Err(ctx
                 .own_problem(ctx.t("This link is not valid. Open the whole link from the mail.")))
         }

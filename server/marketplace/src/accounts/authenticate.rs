@@ -14,6 +14,9 @@ use crate::accounts::sessions::Session;
 
 impl Identity {
     /// The principal of one of our tokens or API keys, by this node's state.
+    // Inlined, like the rest of a cache hit: every request comes here, and this crate is not
+    // optimised in the demo's build, but the crate of its caller is.
+    #[inline]
     pub fn authenticate(&self, token: &str) -> Result<Arc<Principal>, TokenRefusal> {
         if token.starts_with(Purpose::ApiKey.prefix()) {
             return self.verify_api_key(token).map(Arc::new);
@@ -25,6 +28,7 @@ impl Identity {
 
     /// Whether this node may have missed a revocation for longer than is promised. Then it must
     /// [`crate::App::catch_up`] before it accepts this principal.
+    #[inline]
     pub fn is_behind_for(&self, principal: &Principal) -> bool {
         let node = self.app.node();
         principal.credential != Credential::Token

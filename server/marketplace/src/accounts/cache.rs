@@ -24,6 +24,8 @@ impl TokenCache {
         Self { slots: (0..TOKEN_CACHE_SLOTS).map(|_| ArcSwapOption::empty()).collect() }
     }
 
+    // Inlined for the reason given at `Identity::authenticate`.
+    #[inline]
     pub fn get(&self, digest: &blake3::Hash) -> Option<Arc<Principal>> {
         let entry = self.slots.get(slot(digest))?.load();
         let entry = entry.as_ref()?;
@@ -43,6 +45,7 @@ impl Default for TokenCache {
     }
 }
 
+#[inline]
 fn slot(digest: &blake3::Hash) -> usize {
     let [first, second, third, fourth, ..] = *digest.as_bytes();
     u32::from_le_bytes([first, second, third, fourth]) as usize % TOKEN_CACHE_SLOTS

@@ -229,11 +229,14 @@ impl Keys {
     }
 
     /// The principal of a token. Whether its session has ended is not checked here.
+    // Inlined for the reason given at `Identity::authenticate`.
+    #[inline]
     pub fn verify(&self, token: &str) -> Result<Arc<Principal>, TokenRefusal> {
         if token.len() > TOKEN_BYTES_MAX {
             return Err(TokenRefusal::Invalid);
         }
-        let (ring, digest) = (self.ring.load(), blake3::hash(token.as_bytes()));
+        let ring = self.ring.load();
+        let digest = blake3::hash(token.as_bytes());
         let principal = if let Some(known) = ring.cache.get(&digest) {
             known
         } else {
@@ -294,6 +297,7 @@ impl Keys {
         serde_json::json!({"keys": self.public().iter().map(jwk).collect::<Vec<_>>()})
     }
 
+    #[inline]
     pub(crate) fn version(&self) -> Option<Version> {
         self.ring.load().version
     }

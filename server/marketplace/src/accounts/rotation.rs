@@ -39,6 +39,8 @@ impl Row for SigningKeys {
 
 impl Identity {
     /// The signing keys as of this node's state.
+    // Inlined for the reason given at `Identity::authenticate`.
+    #[inline]
     pub fn keys(&self) -> &Keys {
         let version = self.app.reader().registry().version(SigningKeys::key(ONLY));
         if version != self.keys.version()

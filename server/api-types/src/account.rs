@@ -132,7 +132,7 @@ pub struct UserView {
     /// The language of mails.
     pub language: Language,
     /// What the user may do.
-    pub role: UserRole,
+    pub role: Role,
     /// The organisation of a partner's user.
     pub partner_id: Option<String>,
     /// The role within that organisation.
@@ -142,15 +142,6 @@ pub struct UserView {
     /// Increases with every change of name or language.
     pub version: u32,
     pub created_at: String,
-}
-
-/// The role of a user.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum UserRole {
-    Guest,
-    Partner,
-    Admin,
 }
 
 /// A sign-in on one device.
@@ -177,7 +168,7 @@ pub struct UsersQuery {
     pub email: Option<String>,
     /// Only users with this role.
     #[param(inline)]
-    pub role: Option<UserRole>,
+    pub role: Option<Role>,
     /// Only the users of this organisation.
     pub partner_id: Option<String>,
     pub limit: Option<usize>,
@@ -193,7 +184,7 @@ impl RegisterBody {
         let email = check_new("/email", &self.email, &mut check);
         let password = check_password("/password", &self.password, &mut check);
         let name = self.name.as_deref().and_then(|name| check_name(name, &mut check));
-        let profile = Profile { email, name, language: self.language.unwrap_or(spoken).into() };
+        let profile = Profile { email, name, language: self.language.unwrap_or(spoken) };
         check.finish().map(|()| (profile, password))
     }
 }
@@ -205,7 +196,7 @@ impl ProfileBody {
         let language = self.language;
         Ok(move |before: Profile| Profile {
             name: name.clone().unwrap_or(before.name),
-            language: language.map_or(before.language, Into::into),
+            language: language.unwrap_or(before.language),
             email: before.email,
         })
     }
@@ -213,15 +204,10 @@ impl ProfileBody {
 
 impl UsersQuery {
     pub fn check(&self) -> Result<UserFilter, Problem> {
-        let role = self.role.map(|role| match role {
-            UserRole::Guest => Role::Guest,
-            UserRole::Partner => Role::Partner,
-            UserRole::Admin => Role::Admin,
-        });
         let partner = self.partner_id.as_deref().map(partner_id).transpose()?;
         let email =
             Check::one(|check| self.email.as_deref().map(|it| check_known("?email", it, check)))?;
-        Ok(UserFilter { email, role, partner })
+        Ok(UserFilter { email, role: self.role, partner })
     }
 }
 
@@ -250,15 +236,6 @@ pub fn check_name(text: &str, check: &mut Check) -> Option<String> {
     Some(check_line("/name", text, 0..=NAME_GRAPHEMES_MAX, check)).filter(|name| !name.is_empty())
 }
 
-impl From<Language> for StoredLanguage {
-    fn from(language: Language) -> Self {
-        match language {
-            Language::Th => Self::Thai,
-            Language::En => Self::English,
-        }
-    }
-}
-
 /// A password in NFKC, so that every keyboard gives the same one (NIST SP 800-63B).
 #[derive(Clone)]
 pub struct Password(pub Zeroizing<String>);
@@ -276,13 +253,7 @@ pub struct Profile {
     pub email: String,
     pub name: Option<String>,
     /// The language of mails.
-    pub language: StoredLanguage,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum StoredLanguage {
-    Thai,
-    English,
+    pub language: Language,
 }
 
 /// Which users to list.

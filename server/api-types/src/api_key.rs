@@ -8,24 +8,8 @@ use utoipa::ToSchema;
 use crate::account::check_name;
 use crate::check::Check;
 use crate::desk::check_instant;
-use crate::principal;
+use crate::principal::Scope;
 use crate::problem::Problem;
-
-/// What an API key may do. Every key can read the organisation's catalogue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[schema(as = ApiKeyScope)]
-pub enum Scope {
-    #[serde(rename = "ari:read")]
-    AriRead,
-    #[serde(rename = "ari:write")]
-    AriWrite,
-    #[serde(rename = "bookings:read")]
-    BookingsRead,
-    #[serde(rename = "bookings:write")]
-    BookingsWrite,
-    #[serde(rename = "catalogue:write")]
-    CatalogueWrite,
-}
 
 /// A new API key.
 #[derive(Debug, Deserialize, ToSchema)]
@@ -64,23 +48,11 @@ pub struct ApiKeyView {
     pub last_used_at: Option<String>,
 }
 
-impl From<principal::Scope> for Scope {
-    fn from(scope: principal::Scope) -> Self {
-        match scope {
-            principal::Scope::AriRead => Self::AriRead,
-            principal::Scope::AriWrite => Self::AriWrite,
-            principal::Scope::BookingsRead => Self::BookingsRead,
-            principal::Scope::BookingsWrite => Self::BookingsWrite,
-            principal::Scope::CatalogueWrite => Self::CatalogueWrite,
-        }
-    }
-}
-
 impl ApiKeyBody {
     pub fn check(&self) -> Result<ApiKeyDraft, Problem> {
         Check::one(|check| {
-            let mut scopes = principal::Scope::ALL.to_vec();
-            scopes.retain(|scope| self.scopes.contains(&(*scope).into()));
+            let mut scopes = Scope::ALL.to_vec();
+            scopes.retain(|scope| self.scopes.contains(scope));
             if scopes.is_empty() {
                 check.fault("/scopes", "list.length", "must name at least one scope");
             }
@@ -97,6 +69,6 @@ impl ApiKeyBody {
 pub struct ApiKeyDraft {
     pub name: String,
     /// Sorted, each once.
-    pub scopes: Vec<principal::Scope>,
+    pub scopes: Vec<Scope>,
     pub expires_ms: Option<LogTimeMs>,
 }

@@ -11,6 +11,7 @@ pub mod states;
 use std::cmp::Reverse;
 
 use holdfast_engine::catalogue::Text;
+use holdfast_engine::codec::{Decode, Encode};
 use http::{HeaderMap, HeaderValue, header};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -20,7 +21,8 @@ pub use self::dates::buddhist_year;
 pub use self::message::{Argument, Message, ToArgument};
 
 /// A supported language.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+// The tags are stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Language {
     Th,

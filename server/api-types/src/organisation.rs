@@ -6,7 +6,6 @@ use holdfast_engine::ids::{InvitationId, PartnerId};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::account::StoredLanguage;
 use crate::check::Check;
 use crate::email::check_new;
 use crate::instant;
@@ -67,7 +66,8 @@ pub struct TransferBody {
 }
 
 /// Owners manage an organisation's users and API keys; staff do everything else.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+// The tags are stored: append only.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Rank {
     Owner,
@@ -135,20 +135,7 @@ impl InvitationBody {
     /// `spoken` is the language of the request.
     pub fn check(&self, spoken: Language) -> Result<Invitee, Problem> {
         let email = Check::one(|check| check_new("/email", &self.email, check))?;
-        let rank = match self.role {
-            Rank::Owner => StoredRank::Owner,
-            Rank::Staff => StoredRank::Staff,
-        };
-        Ok(Invitee { email, language: self.language.unwrap_or(spoken).into(), rank })
-    }
-}
-
-impl From<StoredRank> for Rank {
-    fn from(rank: StoredRank) -> Self {
-        match rank {
-            StoredRank::Owner => Self::Owner,
-            StoredRank::Staff => Self::Staff,
-        }
+        Ok(Invitee { email, language: self.language.unwrap_or(spoken), rank: self.role })
     }
 }
 
@@ -164,7 +151,7 @@ impl From<Status> for PartnerStatus {
 
 impl InvitationView {
     pub fn of((id, expires_ms): (InvitationId, LogTimeMs), invitee: Invitee) -> Self {
-        let (email, role) = (invitee.email, invitee.rank.into());
+        let (email, role) = (invitee.email, invitee.rank);
         Self { id: id.to_string(), email, role, expires_at: instant::utc(expires_ms) }
     }
 }
@@ -187,19 +174,12 @@ impl Status {
     }
 }
 
-/// Owners manage an organisation's users and API keys; staff do everything else.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum StoredRank {
-    Owner,
-    Staff,
-}
-
 /// Who is invited.
 #[derive(Clone, Encode, Decode)]
 pub struct Invitee {
     pub email: String,
-    pub language: StoredLanguage,
-    pub rank: StoredRank,
+    pub language: Language,
+    pub rank: Rank,
 }
 
 impl Invitee {

@@ -11,9 +11,12 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{ApiKeyId, PartnerId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use utoipa::ToSchema;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+/// The role of a user.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
+#[schema(as = UserRole)]
 pub enum Role {
     Guest,
     Partner,
@@ -84,13 +87,33 @@ pub enum Credential {
     ApiKey(Vec<Scope>),
 }
 
-/// What an API key may do. The tags are stored: append only.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+/// What an API key may do. Every key can read the organisation's catalogue.
+// The tags are stored: append only.
+#[derive(
+    Debug,
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Encode,
+    Decode,
+    Serialize,
+    Deserialize,
+    ToSchema,
+)]
+#[schema(as = ApiKeyScope)]
 pub enum Scope {
+    #[serde(rename = "ari:read")]
     AriRead,
+    #[serde(rename = "ari:write")]
     AriWrite,
+    #[serde(rename = "bookings:read")]
     BookingsRead,
+    #[serde(rename = "bookings:write")]
     BookingsWrite,
+    #[serde(rename = "catalogue:write")]
     CatalogueWrite,
 }
 

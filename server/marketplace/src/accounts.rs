@@ -27,7 +27,7 @@ pub mod sessions;
 mod tally;
 pub mod teams;
 pub mod users;
-pub mod views;
+pub mod view;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,7 @@
 //! E-mail addresses: every endpoint refuses the same ones, and all spellings are one person.
 
-use holdfast_api_types::account::{Password, Profile, StoredLanguage};
+use holdfast_api_types::account::{Password, Profile};
+use holdfast_api_types::language::Language;
 use holdfast_marketplace::accounts::users::Standing;
 use holdfast_server::client::Request;
 use http::Method;
@@ -113,7 +114,7 @@ async fn an_account_whose_address_is_no_longer_accepted_can_sign_in() {
     let house = House::open().await;
     let identity = &house.state.accounts;
     let email = "pat.@my_host.example";
-    let profile = Profile { email: email.into(), name: None, language: StoredLanguage::English };
+    let profile = Profile { email: email.into(), name: None, language: Language::En };
     let from = identity.network([127, 0, 0, 1].into());
     identity.provide((&profile, Standing::Guest), &Password::new(PASSWORD), from).await.unwrap();
     house.sign_in(email, PASSWORD).await.expect(200);

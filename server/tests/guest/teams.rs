@@ -2,7 +2,7 @@
 
 use futures_util::future::join;
 use holdfast_api_types::api_key::ApiKeyDraft;
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::organisation::Rank;
 use holdfast_engine::Idempotency;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
@@ -136,8 +136,8 @@ async fn invitations_do_not_return_with_their_senders_rights() {
     let id = owner.user["id"].as_str().unwrap().parse().unwrap();
     let member = |rank| Standing::Member(partner.parse().unwrap(), rank);
     let before_demotion = house.invite(&owner.caller, "a@example.com", "owner").await;
-    identity.set_role(id, member(StoredRank::Staff)).await.unwrap();
-    identity.set_role(id, member(StoredRank::Owner)).await.unwrap();
+    identity.set_role(id, member(Rank::Staff)).await.unwrap();
+    identity.set_role(id, member(Rank::Owner)).await.unwrap();
     let password = json!({"password": PASSWORD});
     let accepted = house.nobody().auth(&before_demotion, password.clone()).await;
     accepted.refuses(404, "invitation.not_found");

@@ -16,7 +16,7 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::users::Account;
-use holdfast_marketplace::accounts::views::user_view;
+use holdfast_marketplace::accounts::view::user_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;

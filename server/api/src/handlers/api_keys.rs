@@ -11,7 +11,7 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::accounts::views::api_key_view;
+use holdfast_marketplace::accounts::view::api_key_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;

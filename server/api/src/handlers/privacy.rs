@@ -17,7 +17,7 @@ use holdfast_http::auth::{AnyPrincipal, Principal};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::teams::Invitation;
-use holdfast_marketplace::accounts::views::{session_view, user_view};
+use holdfast_marketplace::accounts::view::{session_view, user_view};
 use holdfast_marketplace::privacy::limits::EXPORT_ITEMS_MAX;
 use holdfast_marketplace::privacy::{Export, Named};
 use holdfast_marketplace::receipts::Receipts;
@@ -135,7 +135,7 @@ fn view(state: &AppState, caller: &Principal, export: &Export) -> Result<ExportV
     let invited = |(invitation, invitee): &(Invitation, Invitee)| InvitedView {
         id: invitation.id.to_string(),
         partner_id: invitation.partner.to_string(),
-        role: invitee.rank.into(),
+        role: invitee.rank,
         expires_at: instant::utc(invitation.expires_ms),
     };
     let sessions = sessions.iter().map(|it| session_view(it, Some(it.id) == caller.session()));

@@ -16,7 +16,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::teams::Acceptance;
-use holdfast_marketplace::accounts::views::{member_view, tokens_view};
+use holdfast_marketplace::accounts::view::{member_view, tokens_view};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;

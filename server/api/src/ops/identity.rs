@@ -8,7 +8,7 @@ use axum::routing::{delete, get, post, put};
 use holdfast_api_types::account::UsersQuery;
 use holdfast_api_types::instant;
 use holdfast_api_types::language::Message;
-use holdfast_api_types::organisation::{PartnersQuery, StoredRank, partner_id};
+use holdfast_api_types::organisation::{PartnersQuery, Rank, partner_id};
 use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
@@ -120,8 +120,8 @@ async fn set_role(
     let standing = match (new.role.as_str(), new.partner_id.as_deref()) {
         ("guest", None) => Standing::Guest,
         ("admin", None) => Standing::Admin,
-        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, StoredRank::Owner),
-        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, StoredRank::Staff),
+        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Owner),
+        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Staff),
         _ => {
             let detail = "must be guest or admin without a partner, or owner or staff with one";
             return Err(Problem::field("/role", "field.invalid", detail));

@@ -3,7 +3,7 @@
 //! Who may erase whom is decided by `privacy`. **Invariant:** no record that is left names
 //! an erased user as a member, or holds the key of their profile.
 
-use holdfast_api_types::organisation::{Invitee, Status, StoredRank};
+use holdfast_api_types::organisation::{Invitee, Rank, Status};
 use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 
 use crate::Error;
@@ -52,13 +52,11 @@ impl Identity {
         transaction: &mut Transaction<'_>,
         id: UserId,
     ) -> Result<(), Error> {
-        let Standing::Member(partner, StoredRank::Owner) = User::get(transaction, id)?.standing
-        else {
+        let Standing::Member(partner, Rank::Owner) = User::get(transaction, id)?.standing else {
             return Ok(());
         };
         let members = Team::get(transaction, partner)?.members;
-        let has_other =
-            members.iter().any(|(other, rank)| *other != id && *rank == StoredRank::Owner);
+        let has_other = members.iter().any(|(other, rank)| *other != id && *rank == Rank::Owner);
         let is_pending = self.app.partner_status(partner) == Status::Pending;
         if has_other || is_pending { Ok(()) } else { Err(AccountError::LastOwner.into()) }
     }

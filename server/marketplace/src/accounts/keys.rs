@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ed25519_dalek::{Signature, Signer, SigningKey, Verifier, VerifyingKey};
 use holdfast_api_types::error::account::TokenRefusal;
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal, Role, org_of, user_of};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::SessionId;
@@ -196,7 +196,7 @@ impl Keys {
         self.sign(&Claims {
             org: user.standing.partner().map(|partner| partner.to_string()),
             sid: Some(session.to_string()),
-            owner: user.standing.rank() == Some(StoredRank::Owner),
+            owner: user.standing.rank() == Some(Rank::Owner),
             ..self.claims(user.standing.role(), &user.id.to_string(), ACCESS_TTL_S)
         })
     }

@@ -1,8 +1,9 @@
 //! The bytes of stored records never change: a node must read what earlier builds have written.
 
-use holdfast_api_types::account::{Profile, StoredLanguage};
+use holdfast_api_types::account::Profile;
 use holdfast_api_types::api_key::ApiKeyDraft;
-use holdfast_api_types::organisation::{Invitee, StoredRank};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::organisation::{Invitee, Rank};
 use holdfast_api_types::principal::Scope;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Encode, encode};
@@ -34,7 +35,7 @@ fn accounts_keep_their_layout() {
     let user = User {
         id: UserId(1),
         version: 2,
-        standing: Standing::Member(PartnerId(3), StoredRank::Staff),
+        standing: Standing::Member(PartnerId(3), Rank::Staff),
         is_verified: true,
         is_locked: false,
         created_ms: LogTimeMs(4),
@@ -60,14 +61,13 @@ fn accounts_keep_their_layout() {
     stored(&session, 7, (1u128, 2u128, 3u64, 4u64, true, 5u64, 6u128));
     stored(&Failures(vec![(Network(1), LogTimeMs(2))]), 8, vec![(1u64, 2u64)]);
     stored(&Tally { count: 1, until_ms: LogTimeMs(2) }, 9, (1u16, 2u64));
-    let profile =
-        Profile { email: "a".into(), name: Some("b".into()), language: StoredLanguage::English };
+    let profile = Profile { email: "a".into(), name: Some("b".into()), language: Language::En };
     assert_eq!(encode(&profile), encode(&("a", Some("b"), 1u32)));
 }
 
 #[test]
 fn teams_and_keys_keep_their_layout() {
-    let members = [(UserId(1), StoredRank::Owner)].into();
+    let members = [(UserId(1), Rank::Owner)].into();
     let team = Team { members, invitations: vec![InvitationId(2)], api_keys: vec![ApiKeyId(3)] };
     stored(&team, 10, (vec![(1u128, 0u32)], vec![2u128], vec![3u128]));
     let invitation = Invitation {
@@ -80,8 +80,7 @@ fn teams_and_keys_keep_their_layout() {
         salt: 6,
     };
     stored(&invitation, 11, (1u128, 2u64, 3u128, Some(4u128), 5u128, SEALED, 6u128));
-    let invitee =
-        Invitee { email: "a".into(), language: StoredLanguage::Thai, rank: StoredRank::Staff };
+    let invitee = Invitee { email: "a".into(), language: Language::Th, rank: Rank::Staff };
     assert_eq!(encode(&invitee), encode(&("a", 0u32, 1u32)));
     let key = ApiKey {
         id: ApiKeyId(1),

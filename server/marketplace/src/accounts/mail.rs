@@ -2,9 +2,9 @@
 //!
 //! **Invariant:** of all that a client has written, only a checked address is in a header.
 
-use holdfast_api_types::account::StoredLanguage;
 use holdfast_api_types::email_address::with_ascii_domain;
-use holdfast_api_types::{language, message};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::message;
 use holdfast_engine::codec::{Decode, Encode};
 use jiff::Timestamp;
 
@@ -13,7 +13,7 @@ pub struct Mail<'a> {
     /// A UUIDv7: it begins with the time.
     pub id: u128,
     pub to: &'a str,
-    pub language: StoredLanguage,
+    pub language: Language,
     pub kind: Kind<'a>,
     pub token: &'a str,
 }
@@ -30,7 +30,7 @@ pub enum Kind<'a> {
 #[derive(Encode, Decode)]
 pub struct Written {
     pub to: String,
-    pub language: StoredLanguage,
+    pub language: Language,
     pub subject: String,
     pub text: String,
     pub token: String,
@@ -49,15 +49,8 @@ impl Mail<'_> {
         Written { to, language: self.language, subject: subject.into(), text, token, closing }
     }
 
-    fn catalogue_language(&self) -> language::Language {
-        match self.language {
-            StoredLanguage::English => language::Language::En,
-            StoredLanguage::Thai => language::Language::Th,
-        }
-    }
-
     fn t(&self, english: &'static str) -> &'static str {
-        self.catalogue_language().text_in("mail", english)
+        self.language.text_in("mail", english)
     }
 
     fn closing(&self) -> &'static str {
@@ -74,7 +67,7 @@ impl Mail<'_> {
         let id = self.id;
         let Written { to, subject, text, token, closing, .. } = self.written();
         let to = with_ascii_domain(&to);
-        let language = self.catalogue_language().tag();
+        let language = self.language.tag();
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
         let message = format!(
@@ -103,10 +96,7 @@ impl Mail<'_> {
                     "You are invited to {organisation}.\nAccept within 7 days with this token:",
                     organisation
                 );
-                (
-                    self.t("An invitation to join an organisation"),
-                    text.in_language(self.catalogue_language()),
-                )
+                (self.t("An invitation to join an organisation"), text.in_language(self.language))
             }
             Kind::WebhookDisabled => {
                 let text = self

@@ -6,7 +6,7 @@
 
 use holdfast_api_types::account::Password;
 use holdfast_api_types::error::Thing;
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
@@ -131,7 +131,7 @@ impl Identity {
         if session.as_guest {
             user.standing = Standing::Guest;
         }
-        let is_owner = user.standing.rank() == Some(StoredRank::Owner);
+        let is_owner = user.standing.rank() == Some(Rank::Owner);
         let principal = Principal {
             role: user.standing.role(),
             user: user.id,

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::check_room;
 pub use holdfast_api_types::organisation::Invitee;
-use holdfast_api_types::organisation::{Status, StoredRank};
+use holdfast_api_types::organisation::{Rank, Status};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::codec::{Decode, Encode};
@@ -29,7 +29,7 @@ use crate::{Done, Error};
 /// Who can act for an organisation; stored by its id.
 #[derive(Default, Encode, Decode)]
 pub(crate) struct Team {
-    pub members: BTreeMap<UserId, StoredRank>,
+    pub members: BTreeMap<UserId, Rank>,
     /// All open ones, and perhaps some that have ended.
     pub invitations: Vec<InvitationId>,
     pub api_keys: Vec<ApiKeyId>,
@@ -99,7 +99,7 @@ impl Identity {
     ) -> Result<Done<Organisation>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
-            self.join(transaction, &mut user, Standing::Member(id, StoredRank::Owner))?;
+            self.join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
             user.put(transaction);
             partners::apply(transaction, id, name)?;
             transaction.answer(&id);
@@ -116,8 +116,7 @@ impl Identity {
             let mut others = Team::get(transaction, partner)?.members;
             let rank = others.remove(&id).ok_or(Thing::User)?;
             // A caller without a session has an owner's rights and keeps them.
-            let is_last =
-                rank == StoredRank::Owner && !others.values().any(|it| *it == StoredRank::Owner);
+            let is_last = rank == Rank::Owner && !others.values().any(|it| *it == Rank::Owner);
             // Somebody else may have founded a pending one in this user's name.
             let is_pending = self.app.partner_status(partner) == Status::Pending;
             if is_last && caller.session().is_some() && !is_pending {
@@ -131,7 +130,7 @@ impl Identity {
     /// The owners who get an organisation's mails, by id. A record that cannot be read has been logged.
     pub fn mailed_owners(&self, partner: PartnerId) -> impl Iterator<Item = UserId> + use<> {
         let members = self.team(partner).unwrap_or_default().members;
-        let owners = members.into_iter().filter(|(_, rank)| *rank == StoredRank::Owner);
+        let owners = members.into_iter().filter(|(_, rank)| *rank == Rank::Owner);
         owners.map(|(id, _)| id).take(MAILED_OWNERS_MAX)
     }
 

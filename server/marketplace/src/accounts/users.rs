@@ -5,7 +5,7 @@
 
 use holdfast_api_types::account::{Profile, UserFilter};
 use holdfast_api_types::error::Thing;
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::Role;
 use holdfast_engine::Principal;
 use holdfast_engine::civil::LogTimeMs;
@@ -24,7 +24,7 @@ use crate::registry::{Row, Table, Transaction};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub enum Standing {
     Guest,
-    Member(PartnerId, StoredRank),
+    Member(PartnerId, Rank),
     Admin,
 }
 
@@ -84,14 +84,14 @@ impl Standing {
         if let Self::Member(partner, _) = self { Some(partner) } else { None }
     }
 
-    pub const fn rank(self) -> Option<StoredRank> {
+    pub const fn rank(self) -> Option<Rank> {
         if let Self::Member(_, rank) = self { Some(rank) } else { None }
     }
 
     pub(crate) fn name(self) -> &'static str {
         match self.rank() {
-            Some(StoredRank::Owner) => "owner",
-            Some(StoredRank::Staff) => "staff",
+            Some(Rank::Owner) => "owner",
+            Some(Rank::Staff) => "staff",
             None => self.role().name(),
         }
     }

@@ -81,7 +81,7 @@ impl Mailer {
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
                     sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;
-                let (words, sections) = (language.into(), Vec::new());
+                let (words, sections) = (Words(language), Vec::new());
                 Some(Page { to, words, subject, text, code, sections, closing, calendar: None })
             }
         })

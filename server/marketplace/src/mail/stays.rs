@@ -135,7 +135,7 @@ impl Mailer {
 
     pub(super) fn recipient(&self, user: UserId) -> Option<(String, Words)> {
         let profile = self.identity.account(user).ok()?.profile;
-        Some((profile.email, profile.language.into()))
+        Some((profile.email, Words(profile.language)))
     }
 
     pub(super) fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {

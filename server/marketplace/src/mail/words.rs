@@ -12,15 +12,6 @@ use jiff::civil::{Date, DateTime};
 #[derive(Debug, Clone, Copy)]
 pub struct Words(pub Language);
 
-impl From<holdfast_api_types::account::StoredLanguage> for Words {
-    fn from(language: holdfast_api_types::account::StoredLanguage) -> Self {
-        Self(match language {
-            holdfast_api_types::account::StoredLanguage::Thai => Language::Th,
-            holdfast_api_types::account::StoredLanguage::English => Language::En,
-        })
-    }
-}
-
 impl Words {
     /// A text of the catalogue. The argument is always a literal, so that a test can find it.
     pub fn t(self, english: &'static str) -> &'static str {

@@ -3,8 +3,9 @@
 //! **Invariant:** passwords are random, are made only for a loopback listener, and are stored only
 //! as hashes.
 
-use holdfast_api_types::account::{Password, Profile, StoredLanguage, UserFilter};
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::account::{Password, Profile, UserFilter};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::org_of;
 use holdfast_api_types::problem::Problem;
 use holdfast_marketplace::accounts::Error;
@@ -43,7 +44,7 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
     }
     let people = [
         ("Somchai Jaidee", Standing::Guest),
-        ("Malee Srisuk", Standing::Member(org_of(OWNER), StoredRank::Owner)),
+        ("Malee Srisuk", Standing::Member(org_of(OWNER), Rank::Owner)),
         ("Pim Rattanakul", Standing::Admin),
     ];
     let identity = &state.accounts;
@@ -51,11 +52,8 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
     for (name, standing) in people {
         let role = standing.role().name();
         let email = format!("{role}@demo.example");
-        let profile = Profile {
-            email: email.clone(),
-            name: Some(name.into()),
-            language: StoredLanguage::English,
-        };
+        let profile =
+            Profile { email: email.clone(), name: Some(name.into()), language: Language::En };
         let filter = UserFilter { email: Some(email.clone()), ..UserFilter::default() };
         let password = (renews
             || identity.accounts(&filter, None, 1).map_err(failed)?.0.is_empty())

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use holdfast_api_types::account::UserFilter;
 use holdfast_api_types::hotel::Status as HotelStatus;
-use holdfast_api_types::organisation::{Status, StoredRank};
+use holdfast_api_types::organisation::{Rank, Status};
 use holdfast_api_types::page::{self, Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::PartnerId;
@@ -94,7 +94,7 @@ async fn one(ctx: PageContext, Id(id): Id<PartnerId>) -> Answer {
 pub fn owners(ctx: &PageContext, partner: PartnerId) -> Result<Vec<String>, Problem> {
     let filter = UserFilter { partner: Some(partner), ..UserFilter::default() };
     let (team, _) = ctx.state.accounts.accounts(&filter, None, page::limit(None)?)?;
-    let owners = team.into_iter().filter(|it| it.user.standing.rank() == Some(StoredRank::Owner));
+    let owners = team.into_iter().filter(|it| it.user.standing.rank() == Some(Rank::Owner));
     Ok(owners.take(CONSOLE_SHORT_LIST_MAX).map(|it| it.profile.email).collect())
 }
 

@@ -2,7 +2,7 @@
 
 use holdfast_api::handlers::accounts;
 use holdfast_api_types::account::UsersQuery;
-use holdfast_api_types::organisation::StoredRank;
+use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::page::Page as List;
 use holdfast_engine::ids::PartnerId;
 use holdfast_marketplace::accounts::users::{Account, Standing};
@@ -45,8 +45,8 @@ fn found(ctx: &PageContext) -> Result<List<Row>, Problem> {
         let standing = account.user.standing;
         let role = match standing {
             Standing::Guest => ctx.t("Guest"),
-            Standing::Member(_, StoredRank::Owner) => ctx.t("Owner"),
-            Standing::Member(_, StoredRank::Staff) => ctx.t("Staff"),
+            Standing::Member(_, Rank::Owner) => ctx.t("Owner"),
+            Standing::Member(_, Rank::Staff) => ctx.t("Staff"),
             Standing::Admin => ctx.t("Admin"),
         };
         let partner = standing.partner().map(|id| (id, labels::partner_name(ctx, id)));

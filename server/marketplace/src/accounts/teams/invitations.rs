@@ -6,7 +6,7 @@
 use holdfast_api_types::account::{Password, Profile};
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::check_room;
-use holdfast_api_types::organisation::{Invitee, StoredRank};
+use holdfast_api_types::organisation::{Invitee, Rank};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
@@ -189,7 +189,7 @@ impl Identity {
             transaction.get::<Invitation>(secret.id)?.ok_or(Thing::Invitation)?;
             let sender = open.by.map(|id| transaction.get::<User>(id.0)).transpose()?;
             let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
-            let owner = Standing::Member(open.partner, StoredRank::Owner);
+            let owner = Standing::Member(open.partner, Rank::Owner);
             if sender.is_some_and(|sender| sender.standing != owner || sender.is_locked) {
                 return Err(Thing::Invitation.into());
             }

@@ -23,7 +23,7 @@ impl Mailer {
         let searches = saved_searches_of(&self.app, user).or(Err(Fault::Unreadable))?;
         let account = self.identity.account(user).ok().filter(|it| is_mailed(&it.user));
         let Some(profile) = account.map(|account| account.profile) else { return Ok(None) };
-        let words = Words::from(profile.language);
+        let words = Words(profile.language);
         let told = falls.iter().filter_map(|&(id, before)| {
             let search = searches.iter().find(|search| search.id == id && search.draft.notify)?;
             let (name, fall) = (&search.draft.name, self.fall(search, before)?);

@@ -8,7 +8,7 @@ use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_http::pages::ClientNetwork;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::AccountError;
-use holdfast_marketplace::accounts::views::{session_view, user_view};
+use holdfast_marketplace::accounts::view::{session_view, user_view};
 use http::header;
 
 use crate::prelude::*;

@@ -3,7 +3,7 @@
 use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
 use holdfast_engine::ids::ApiKeyId;
 use holdfast_marketplace::accounts::limits::API_KEYS_MAX;
-use holdfast_marketplace::accounts::views::api_key_view;
+use holdfast_marketplace::accounts::view::api_key_view;
 
 use super::no_page;
 use super::secret::Secret;

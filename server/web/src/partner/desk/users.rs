@@ -5,7 +5,7 @@ use holdfast_api_types::account::UserFilter;
 use holdfast_api_types::organisation::{InvitationBody, InvitationView, MemberView, Rank};
 use holdfast_api_types::page::Page as Listed;
 use holdfast_engine::ids::{InvitationId, UserId};
-use holdfast_marketplace::accounts::views::member_view;
+use holdfast_marketplace::accounts::view::member_view;
 
 use super::no_page;
 use crate::prelude::*;

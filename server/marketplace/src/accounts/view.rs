@@ -1,11 +1,9 @@
 //! Accounts, sessions, teams and API keys as replies show them.
 
-use holdfast_api_types::account::{SessionView, TokensView, UserRole, UserView};
+use holdfast_api_types::account::{SessionView, TokensView, UserView};
 use holdfast_api_types::api_key::ApiKeyView;
 use holdfast_api_types::instant;
-use holdfast_api_types::language::Language;
 use holdfast_api_types::organisation::{MemberView, Rank};
-use holdfast_api_types::principal::Role;
 
 use crate::accounts::api_keys::ApiKey;
 use crate::accounts::limits::ACCESS_TTL_S;
@@ -28,17 +26,10 @@ pub fn user_view(Account { user, profile }: &Account) -> UserView {
         email: profile.email.clone(),
         email_verified: user.is_verified,
         name: profile.name.clone(),
-        language: match profile.language {
-            holdfast_api_types::account::StoredLanguage::Thai => Language::Th,
-            holdfast_api_types::account::StoredLanguage::English => Language::En,
-        },
-        role: match user.standing.role() {
-            Role::Guest => UserRole::Guest,
-            Role::Partner => UserRole::Partner,
-            Role::Admin => UserRole::Admin,
-        },
+        language: profile.language,
+        role: user.standing.role(),
         partner_id: user.standing.partner().map(|partner| partner.to_string()),
-        partner_role: user.standing.rank().map(Into::into),
+        partner_role: user.standing.rank(),
         locked: user.is_locked,
         version: user.version,
         created_at: instant::utc(user.created_ms),
@@ -61,7 +52,7 @@ pub fn api_key_view(stored: ApiKey) -> ApiKeyView {
         key: None,
         partner_id: stored.partner.to_string(),
         name: stored.draft.name,
-        scopes: stored.draft.scopes.into_iter().map(Into::into).collect(),
+        scopes: stored.draft.scopes,
         created_by: stored.created_by.to_string(),
         created_at: instant::utc(stored.created_ms),
         expires_at: stored.draft.expires_ms.map(instant::utc),
@@ -70,6 +61,6 @@ pub fn api_key_view(stored: ApiKey) -> ApiKeyView {
 }
 
 pub fn member_view(Account { user, profile }: Account) -> MemberView {
-    let role = user.standing.rank().map_or(Rank::Staff, Into::into);
+    let role = user.standing.rank().unwrap_or(Rank::Staff);
     MemberView { id: user.id.to_string(), email: profile.email, name: profile.name, role }
 }

@@ -1,9 +1,11 @@
 //! Who is asking: accounts, sessions, teams of organisations, API keys, and the keys that sign
 //! tokens.
 //!
-//! All of it is in the replicated registry, so every node knows it. It knows neither HTTP nor
-//! external issuers. **Invariant:** no password, token or API key is stored, except in a mail that
-//! waits to be sent. That, addresses and names are stored only encrypted.
+//! All of it is in the replicated registry, so every node knows it. [`oidc`] is for accounts that
+//! an external issuer keeps.
+//!
+//! **Invariant:** no password, token or API key is stored, except in a mail that waits to be sent.
+//! That, addresses and names are stored only encrypted.
 
 pub mod api_keys;
 mod authenticate;
@@ -43,7 +45,6 @@ use self::keys::Keys;
 use self::limits::{OUTBOX_PRUNE_EVERY, UPKEEP_EVERY};
 pub use self::lockout::Network;
 pub use self::mail::{Written, written_ms};
-pub use self::outbox::Courier;
 use self::outbox::Outbox;
 use self::passwords::Hasher;
 pub use self::sealed::Sealed;
@@ -77,10 +78,10 @@ impl Identity {
         }
     }
 
-    /// Gives all mails to `courier`, if there is one, instead of leaving them as files.
+    /// With `queues`, mails go to the queue that the leader sends, instead of staying as files.
     #[must_use]
-    pub fn mailing_by(mut self, courier: Option<Box<dyn Courier>>) -> Self {
-        self.outbox.courier = courier;
+    pub fn queueing_mails(mut self, queues: bool) -> Self {
+        self.outbox.queue = queues.then(|| self.app.clone());
         self
     }
 

@@ -33,7 +33,7 @@ use std::sync::Arc;
 use tokio::time::sleep;
 
 use self::limits::MAILS_LOOK_EVERY;
-pub use self::queue::Queue;
+pub(crate) use self::queue::queue_account_mail;
 use self::ses::Ses;
 pub use self::settings::Settings;
 use self::tls::Tls;
@@ -54,7 +54,7 @@ pub struct Mailer {
 }
 
 impl Mailer {
-    /// With [`Settings::queues_account_mails`], `identity` must give its mails to a [`Queue`].
+    /// With [`Settings::queues_account_mails`], `identity` must be [`Identity::queueing_mails`].
     pub fn new(
         app: App,
         identity: Arc<Identity>,

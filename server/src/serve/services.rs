@@ -15,7 +15,7 @@ use holdfast_marketplace::accounts::keys::Keys;
 use holdfast_marketplace::audit::Audit;
 use holdfast_marketplace::events::Events;
 use holdfast_marketplace::imports::Imports;
-use holdfast_marketplace::mail::{Mailer, Queue};
+use holdfast_marketplace::mail::Mailer;
 use holdfast_marketplace::payments::provider_webhooks::Inbox;
 use holdfast_marketplace::photos::{self, Media};
 use holdfast_marketplace::privacy::Privacy;
@@ -85,8 +85,8 @@ fn marketplace(
     let data_dir = &settings.data_dir;
     let keys = Keys::new(cluster_id, &secrets.signing_seed);
     let queues_mails = settings.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
-    let courier = queues_mails.then(|| Box::new(Queue(app.clone())) as _);
-    let accounts = Arc::new(Identity::new(app.clone(), keys, data_dir).mailing_by(courier));
+    let accounts =
+        Arc::new(Identity::new(app.clone(), keys, data_dir).queueing_mails(queues_mails));
     let mailer =
         Arc::new(Mailer::new(app.clone(), accounts.clone(), settings.mail.clone(), data_dir));
     let webhooks = Webhooks::new(app.clone(), accounts.clone(), settings.webhooks_allow_private);

@@ -1,41 +1,32 @@
 //! The directory in which a node leaves the mails that it has written, one file `<id>.eml` each.
 //!
-//! With a [`Courier`], they go there instead. A mail that cannot be written is logged and can be
-//! requested again; the request does not fail, because that would tell whether an address has an
-//! account.
+//! With `[mail]`, they go to the replicated queue instead. A mail that cannot be written is logged
+//! and can be requested again; the request does not fail, because that would tell whether an
+//! address has an account.
 
 use std::path::{Path, PathBuf};
-use std::pin::Pin;
 use std::{fs, io};
 
 use crate::accounts::limits::{INVITATION_MS, OUTBOX_MAILS_MAX};
-use crate::accounts::mail::{Mail, Written, written_ms};
+use crate::accounts::mail::{Mail, written_ms};
 use crate::accounts::private_file::{aside, if_there, replace};
-use crate::clock;
-
-/// Whoever sends mails.
-pub trait Courier: Send + Sync {
-    /// Without a mail, it takes as long and sends nothing. It logs its own failures.
-    fn take(
-        &self,
-        id: u128,
-        mail: Option<Written>,
-    ) -> Pin<Box<dyn Future<Output = ()> + Send + '_>>;
-}
+use crate::mail::queue_account_mail;
+use crate::{App, clock};
 
 pub struct Outbox {
     directory: PathBuf,
-    pub courier: Option<Box<dyn Courier>>,
+    /// Whose queue takes the mails; `None` if they are files.
+    pub queue: Option<App>,
 }
 
 impl Outbox {
     pub const fn new(directory: PathBuf) -> Self {
-        Self { directory, courier: None }
+        Self { directory, queue: None }
     }
 
     pub async fn put(&self, mail: &Mail<'_>) {
-        if let Some(courier) = &self.courier {
-            return courier.take(mail.id, Some(mail.written())).await;
+        if let Some(app) = &self.queue {
+            return Box::pin(queue_account_mail(app, mail.id, Some(mail.written()))).await;
         }
         let (path, message) =
             (self.directory.join(format!("{:032x}.eml", mail.id)), mail.message());
@@ -44,8 +35,8 @@ impl Outbox {
 
     /// Takes as long as [`Self::put`], and leaves no mail.
     pub async fn rehearse(&self) {
-        if let Some(courier) = &self.courier {
-            return courier.take(0, None).await;
+        if let Some(app) = &self.queue {
+            return Box::pin(queue_account_mail(app, 0, None)).await;
         }
         let path = self.directory.join(".rehearsal");
         let work = move || replace(&path, b"\n").and_then(|()| if_there(fs::remove_file(path)));

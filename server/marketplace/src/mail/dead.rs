@@ -47,18 +47,16 @@ impl Mailer {
     }
 
     fn view(&self, id: u128, Dead { letter, fault, at_ms }: &Dead) -> DeadLetterView {
-        let (kind, booking) = match letter.content {
-            Content::Account(_) => ("account", None),
-            Content::Arrival(id) => ("pre_arrival", Some(id)),
-            Content::Offer { .. } => ("waitlist_offer", None),
-            Content::Payment { id, .. } | Content::Step { id, .. } | Content::Note { id, .. } => {
-                ("payment", Some(id))
-            }
-            Content::PriceFall { .. } => ("price_fall", None),
-            Content::Booking { id, event: Event::Confirmed, .. } => ("booking_confirmed", Some(id)),
-            Content::Booking { id, event: Event::Changed, .. } => ("booking_changed", Some(id)),
-            Content::Booking { id, event: Event::Cancelled, .. } => ("booking_cancelled", Some(id)),
-            Content::Booking { id, event: Event::NoShow, .. } => ("booking_no_show", Some(id)),
+        let kind = match letter.content {
+            Content::Account(_) => "account",
+            Content::Arrival(_) => "pre_arrival",
+            Content::Offer { .. } => "waitlist_offer",
+            Content::Payment { .. } | Content::Step { .. } | Content::Note { .. } => "payment",
+            Content::PriceFall { .. } => "price_fall",
+            Content::Booking { event: Event::Confirmed, .. } => "booking_confirmed",
+            Content::Booking { event: Event::Changed, .. } => "booking_changed",
+            Content::Booking { event: Event::Cancelled, .. } => "booking_cancelled",
+            Content::Booking { event: Event::NoShow, .. } => "booking_no_show",
         };
         let (reason, smtp_status) = match *fault {
             Fault::Refused(status) => ("refused", Some(status)),
@@ -69,7 +67,7 @@ impl Mailer {
         DeadLetterView {
             id: format!("{id:032x}"),
             kind,
-            booking_id: booking.map(|id| id.to_string()),
+            booking_id: letter.content.booking().map(|id| id.to_string()),
             recipient: self.page(id, &letter.content).ok().flatten().map(|page| page.to),
             reason,
             smtp_status,

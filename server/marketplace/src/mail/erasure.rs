@@ -57,17 +57,9 @@ impl Mailer {
 
     /// The id of the key of the guest whose booking a mail is about.
     fn key_of(&self, content: &Content) -> Option<u128> {
-        match *content {
-            Content::Booking { id, .. }
-            | Content::Payment { id, .. }
-            | Content::Step { id, .. }
-            | Content::Note { id, .. }
-            | Content::Arrival(id) => {
-                let booked = self.app.reader().booking(id).map(|booking| booking.guest.key);
-                booked.or_else(|| Some(self.app.transfer(id).ok()??.booking.guest.key))
-            }
-            Content::Account(_) | Content::Offer { .. } | Content::PriceFall { .. } => None,
-        }
+        let id = content.booking()?;
+        let booked = self.app.reader().booking(id).map(|booking| booking.guest.key);
+        booked.or_else(|| Some(self.app.transfer(id).ok()??.booking.guest.key))
     }
 
     /// Deletes this node's files of mails to erased people, and about their bookings. Blocks.

@@ -122,6 +122,18 @@ impl Followed {
 }
 
 impl Content {
+    /// The booking that the mail is about.
+    pub const fn booking(&self) -> Option<BookingId> {
+        match *self {
+            Self::Booking { id, .. }
+            | Self::Payment { id, .. }
+            | Self::Step { id, .. }
+            | Self::Note { id, .. }
+            | Self::Arrival(id) => Some(id),
+            Self::Account(_) | Self::Offer { .. } | Self::PriceFall { .. } => None,
+        }
+    }
+
     /// Whether a node that knows only the first rules can read it.
     pub const fn is_of_first_rules(&self) -> bool {
         !matches!(

@@ -64,15 +64,17 @@ impl Mailer {
     /// `None` if what it is about is gone, or who it is for.
     pub(super) fn page(&self, id: u128, content: &Content) -> Result<Option<Page>, Fault> {
         Ok(match *content {
-            Content::Booking { id, .. } if self.is_unreadable(id) => return Err(Fault::Unreadable),
+            Content::Booking { id, .. }
+            | Content::Arrival(id)
+            | Content::Step { id, owner: None, .. }
+                if self.is_unreadable(id) =>
+            {
+                return Err(Fault::Unreadable);
+            }
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
-            Content::Arrival(id) if self.is_unreadable(id) => return Err(Fault::Unreadable),
             Content::Arrival(id) => self.about_arrival(id),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
-            Content::Step { id, owner: None, .. } if self.is_unreadable(id) => {
-                return Err(Fault::Unreadable);
-            }
             Content::Step { id, number, state, owner } => self.about_step(id, number, state, owner),
             Content::Note { id, hotel, action, ref amount, owner } => {
                 self.about_note(id, hotel, action, amount, owner)

@@ -5,7 +5,6 @@
 
 use std::convert::Infallible;
 
-use futures_util::future::BoxFuture;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::search::Filters;
@@ -17,7 +16,7 @@ use tokio::time::sleep;
 use super::Mailer;
 use super::letter::{Content, Event, Followed, Letter};
 use crate::App;
-use crate::accounts::{Courier, Sealed, Written};
+use crate::accounts::{Sealed, Written};
 use crate::interrupted::Error;
 use crate::jobs::feed::FeedReader;
 use crate::limits::{MAILS_WAITING_MAX, PROGRESS_CONFIRM_EVERY};
@@ -37,28 +36,21 @@ const MAILED: [Kind; 9] = [
     Kind::PaymentNoted,
 ];
 
-/// Takes the mails about accounts.
-pub struct Queue(pub App);
-
-impl Courier for Queue {
-    fn take(&self, id: u128, mail: Option<Written>) -> BoxFuture<'_, ()> {
-        Box::pin(async move {
-            let Self(app) = self;
-            let content = mail.map(|mail| Content::Account(Sealed::new(app.sealer(), id, &mail)));
-            let letter = content.map(|content| Letter::new(content, app.now_ms()));
-            let queued = app.transact(|transaction| {
-                transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
-                letter.iter().for_each(|letter| transaction.put(id, letter));
-                Ok::<_, crate::Error>(())
-            });
-            if let Err(error) = queued.await {
-                tracing::error!(
-                    ?error,
-                    "a mail about an account may not have been queued: the guest or partner has \
-                     to ask for it again. Check the cluster, and holdfast_mails_waiting"
-                );
-            }
-        })
+/// Without a mail, it takes as long and queues nothing. It logs its own failures.
+pub(crate) async fn queue_account_mail(app: &App, id: u128, mail: Option<Written>) {
+    let content = mail.map(|mail| Content::Account(Sealed::new(app.sealer(), id, &mail)));
+    let letter = content.map(|content| Letter::new(content, app.now_ms()));
+    let queued = app.transact(|transaction| {
+        transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
+        letter.iter().for_each(|letter| transaction.put(id, letter));
+        Ok::<_, crate::Error>(())
+    });
+    if let Err(error) = queued.await {
+        tracing::error!(
+            ?error,
+            "a mail about an account may not have been queued: the guest or partner has to ask \
+             for it again. Check the cluster, and holdfast_mails_waiting"
+        );
     }
 }
 

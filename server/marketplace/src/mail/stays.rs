@@ -39,10 +39,7 @@ impl Mailer {
         if has_ended && matches!(event, Event::Confirmed | Event::Changed) {
             return None;
         }
-        let (to, words) = match owner {
-            Some(owner) => self.recipient(owner)?,
-            None => self.guest_of(&booking)?,
-        };
+        let (to, words) = owner.map_or_else(|| self.guest_of(&booking), |id| self.recipient(id))?;
         let (title, text) = heading(words, event, owner.is_some());
         let (name, mut stay) = (words.name(&hotel.draft.name), self.stay(words, &hotel, terms));
         stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));

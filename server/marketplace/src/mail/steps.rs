@@ -64,10 +64,7 @@ impl Mailer {
             return None;
         }
         // The hotel's mail has no personal data, so it is also sent after the guest was erased.
-        let (to, words) = match owner {
-            Some(owner) => self.recipient(owner)?,
-            None => self.guest_of(&booking)?,
-        };
+        let (to, words) = owner.map_or_else(|| self.guest_of(&booking), |id| self.recipient(id))?;
         let [title, text] = sentences(words, step);
         let amount = words.money(&Money::new(step.amount, booking.terms.currency));
         let mut rows =

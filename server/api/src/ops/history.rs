@@ -23,9 +23,6 @@ use serde_json::{Value, json};
 use super::log;
 use crate::handlers::audit;
 
-pub(super) const PARAMETERS: &[&str] =
-    &["hold", "booking", "room_type", "night", "since", "until", "limit", "cursor"];
-
 /// What is shown of holds and bookings; a new field stays hidden until it is named here.
 #[rustfmt::skip]
 const SHOWN: &[&str] = &[

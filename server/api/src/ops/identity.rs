@@ -23,30 +23,12 @@ use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::accounts::keys::{PublicKey, key_id};
 use holdfast_marketplace::accounts::users::Standing;
 use holdfast_marketplace::privacy::Named;
-use http::Method;
 use serde::Deserialize;
 use serde_json::json;
 
 use crate::handlers::{accounts, api_keys, partners};
 
 type Answer = Result<Reply, Problem>;
-
-/// The requests and their known parameters.
-pub const CALLS: &[(&str, Method, &[&str])] = &[
-    ("/v1/ops/users", Method::GET, &["email", "role", "partner_id", "limit", "cursor"]),
-    ("/v1/ops/users/{id}", Method::GET, &[]),
-    ("/v1/ops/users/{id}/lock", Method::POST, &[]),
-    ("/v1/ops/users/{id}/unlock", Method::POST, &[]),
-    ("/v1/ops/users/{id}/role", Method::PUT, &[]),
-    ("/v1/ops/erasures", Method::POST, &[]),
-    ("/v1/ops/partners", Method::GET, &["status", "limit", "cursor"]),
-    ("/v1/ops/partners/{id}/approve", Method::POST, &[]),
-    ("/v1/ops/partners/{id}/suspend", Method::POST, &[]),
-    ("/v1/ops/api-keys", Method::GET, &["partner_id", "limit", "cursor"]),
-    ("/v1/ops/api-keys/{id}", Method::DELETE, &[]),
-    ("/v1/ops/signing-keys", Method::GET, &[]),
-    ("/v1/ops/signing-keys", Method::POST, &[]),
-];
 
 pub fn router() -> Router<AppState> {
     Router::new()

@@ -72,3 +72,9 @@ pub struct ApiKeyDraft {
     pub scopes: Vec<Scope>,
     pub expires_ms: Option<LogTimeMs>,
 }
+
+impl ApiKeyDraft {
+    pub fn has_expired(&self, now: LogTimeMs) -> bool {
+        self.expires_ms.is_some_and(|at| at <= now)
+    }
+}

@@ -50,6 +50,7 @@ pub mod photo;
 pub mod position;
 mod pricing;
 pub mod principal;
+pub mod privacy;
 pub mod problem;
 pub mod promo;
 pub mod quote;

@@ -150,8 +150,8 @@ impl From<Status> for PartnerStatus {
 }
 
 impl InvitationView {
-    pub fn of((id, expires_ms): (InvitationId, LogTimeMs), invitee: Invitee) -> Self {
-        let (email, role) = (invitee.email, invitee.rank);
+    pub fn of(id: InvitationId, expires_ms: LogTimeMs, invitee: Invitee) -> Self {
+        let Invitee { email, rank: role, .. } = invitee;
         Self { id: id.to_string(), email, role, expires_at: instant::utc(expires_ms) }
     }
 }

@@ -14,6 +14,7 @@ mod erasure;
 pub mod jwt;
 pub mod keys;
 pub mod limits;
+mod lists;
 mod lockout;
 mod mail;
 pub mod oidc;

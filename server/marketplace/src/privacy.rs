@@ -5,6 +5,7 @@
 //! for somebody who has verified that address, or by an operator who names it.
 
 mod erase;
+mod export;
 mod find;
 pub mod limits;
 mod purge;
@@ -16,7 +17,6 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 
 pub use self::erase::Named;
-pub use self::find::{Export, Found};
 use crate::accounts::Identity;
 use crate::{App, Mailer};
 

@@ -1,6 +1,6 @@
 //! Webhooks as one node takes part in them: any node manages them, and the leader sends.
 //!
-//! Doors write only an [`endpoint::Endpoint`], and the leader alone writes a
+//! Requests write only an [`endpoint::Endpoint`], and the leader alone writes a
 //! [`progress::Progress`], so that neither keeps the other's transactions from succeeding.
 
 pub mod dial;

@@ -2,11 +2,11 @@
 
 use axum::extract::State;
 use holdfast_api_types::account::{
-    ForgotBody, Password, PasswordBody, ProfileBody, ResetBody, UnsubscribeBody, UserFilter,
-    UserView, UsersQuery, VerifyBody, check_email, check_password,
+    ForgotBody, Password, PasswordBody, ProfileBody, ResetBody, UnsubscribeBody, UserView,
+    UsersQuery, VerifyBody, check_email, check_password,
 };
 use holdfast_api_types::check::Check;
-use holdfast_api_types::page::{Page, Paging, encode_cursor};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{Admin, AnyPrincipal};
@@ -172,17 +172,7 @@ pub async fn list(
 pub fn listed(state: &AppState, query: UsersQuery) -> Result<Reply, Problem> {
     let filter = query.check()?;
     let paging = Paging { limit: query.limit, cursor: query.cursor, lang: query.lang };
-    Ok(Reply::ok(&page(state, &filter, &paging)?.map(|account| user_view(&account))))
-}
-
-pub fn page(
-    state: &AppState,
-    filter: &UserFilter,
-    paging: &Paging,
-) -> Result<Page<Account>, Problem> {
-    let (after, most) = paging.by_id()?;
-    let (items, last) = state.accounts.accounts(filter, after, most)?;
-    Ok(Page { items, next_cursor: last.map(|id| encode_cursor(&id.to_be_bytes())) })
+    Ok(Reply::ok(&state.list_users(&filter, &paging)?.map(|account| user_view(&account))))
 }
 
 pub fn shown(account: &Account) -> Reply {

@@ -2,16 +2,15 @@
 
 use axum::extract::State;
 use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
-use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_engine::ids::{ApiKeyId, PartnerId};
+use holdfast_engine::ids::ApiKeyId;
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::accounts::view::api_key_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -36,8 +35,7 @@ pub async fn create(
     let draft = body.check()?;
     let key = key.bind(state.sealer(), &partner.principal, &draft);
     let done = state.accounts.add_api_key(&partner.principal, &draft, key).await?;
-    let (stored, key) = done.made.clone();
-    Ok(Reply::new(StatusCode::CREATED, &ApiKeyView { key, ..api_key_view(stored) }).done(&done))
+    Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 
 /// List API keys
@@ -51,7 +49,7 @@ pub async fn list(
     partner: Partner,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    listed(&state, Some(partner.org), &paging)
+    Ok(Reply::ok(&state.list_api_keys(Some(partner.org), &paging)?))
 }
 
 /// Revoke an API key
@@ -66,15 +64,4 @@ pub async fn revoke(
     Id(id): Id<ApiKeyId>,
 ) -> Result<Reply, Problem> {
     Ok(Reply::no_content(&state.accounts.revoke_api_key(&partner.principal, id).await?))
-}
-
-/// A page of the keys of one organisation, or of all.
-pub fn listed(
-    state: &AppState,
-    partner: Option<PartnerId>,
-    paging: &Paging,
-) -> Result<Reply, Problem> {
-    let (after, most) = paging.by_id()?;
-    let keys = state.accounts.api_keys(partner, after, most + 1)?.into_iter();
-    Ok(Reply::ok(&cut(most, keys.map(|key| (key.id.0.to_be_bytes(), api_key_view(key))))))
 }

@@ -1,4 +1,4 @@
-//! The doors of accounts and organisations, and the public keys with which others verify our tokens.
+//! The routes of accounts and organisations, and the public keys with which others verify our tokens.
 
 use axum::extract::State;
 use holdfast_api_types::jwks::KeySet;

@@ -16,7 +16,7 @@ use holdfast_http::language::Requested;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::accounts::view::{session_view, tokens_view};
+use holdfast_marketplace::accounts::view::tokens_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -116,9 +116,7 @@ pub async fn list(
     AnyPrincipal(caller): AnyPrincipal,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let sessions = state.accounts.sessions(caller.user)?;
-    let page = of_ids(&paging, sessions.iter().map(|session| (session.id.0, session)))?;
-    Ok(Reply::ok(&page.map(|it| session_view(it, Some(it.id) == caller.session()))))
+    Ok(Reply::ok(&of_ids(&paging, state.list_sessions(&caller)?.into_iter())?))
 }
 
 /// End a session

@@ -1,7 +1,7 @@
 //! The users of an organisation, and invitations to it.
 
 use axum::extract::{Path, State};
-use holdfast_api_types::account::{TokensView, UserFilter, check_name, check_password};
+use holdfast_api_types::account::{TokensView, check_name, check_password};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::organisation::{AcceptBody, InvitationBody, InvitationView, MemberView};
 use holdfast_api_types::page::{Page, Paging, of_ids};
@@ -16,12 +16,10 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::teams::Acceptance;
-use holdfast_marketplace::accounts::view::{member_view, tokens_view};
+use holdfast_marketplace::accounts::view::tokens_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
-
-use super::accounts;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -50,7 +48,7 @@ pub async fn invite(
     let invitee = body.check(language)?;
     let key = key.bind(state.sealer(), &partner.principal, &invitee.meaning());
     let done = state.accounts.invite(&partner.principal, &invitee, key).await?;
-    Ok(Reply::new(StatusCode::CREATED, &InvitationView::of(done.made, invitee)).done(&done))
+    Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 
 /// List open invitations
@@ -64,9 +62,7 @@ pub async fn invitations(
     partner: Partner,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let open = state.accounts.invitations(partner.org)?.into_iter();
-    let open = open.map(|(it, whom)| (it.id.0, InvitationView::of((it.id, it.expires_ms), whom)));
-    Ok(Reply::ok(&of_ids(&paging, open)?))
+    Ok(Reply::ok(&of_ids(&paging, state.list_invitations(partner.org)?.into_iter())?))
 }
 
 /// Withdraw an invitation
@@ -119,8 +115,7 @@ pub async fn members(
     partner: Partner,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let filter = UserFilter { partner: Some(partner.org), ..UserFilter::default() };
-    Ok(Reply::ok(&accounts::page(&state, &filter, &paging)?.map(member_view)))
+    Ok(Reply::ok(&state.list_members(partner.org, &paging)?))
 }
 
 /// Remove a user

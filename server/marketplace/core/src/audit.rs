@@ -1,7 +1,7 @@
 //! The audit trail: the change feed without personal data, kept for 400 days and searchable.
 //!
 //! It owns the files, how they follow the feed, and how a node gets what it lacks (docs/operating/audit.md).
-//! It knows neither HTTP nor who may read what. **Invariant**: an answer has every matching change
+//! Who may read what is decided outside `core/`. **Invariant**: an answer has every matching change
 //! once, or says from when on it does.
 
 mod cell;

@@ -3,7 +3,7 @@
 //! A key belongs to the organisation, not to the user who made it. **Invariant:** after its first
 //! hour, in which a retry must get it again, the state has only its hash.
 
-use holdfast_api_types::api_key::ApiKeyDraft;
+use holdfast_api_types::api_key::{ApiKeyDraft, ApiKeyView};
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::{TokenRefusal, check_room};
 use holdfast_api_types::principal::{Credential, Principal, Role, api_key_id};
@@ -18,6 +18,7 @@ use crate::accounts::limits::{
 };
 use crate::accounts::secret::Purpose;
 use crate::accounts::teams::{Team, partner_of};
+use crate::accounts::view::api_key_view;
 use crate::accounts::{AccountError, Identity};
 use crate::registry::{Row, Table};
 use crate::{Done, Error, random};
@@ -72,7 +73,7 @@ impl Identity {
         caller: &Principal,
         draft: &ApiKeyDraft,
         key: Idempotency,
-    ) -> Result<Done<(ApiKey, Option<String>)>, Error> {
+    ) -> Result<Done<ApiKeyView>, Error> {
         let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
         let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), (id.0, 0), salt);
         acting.make_known(partner).await?;
@@ -83,7 +84,7 @@ impl Identity {
             while transaction.get::<ApiKey>(id.0)?.is_some() {
                 id = api_key_id(self.mint());
             }
-            if draft.expires_ms.is_some_and(|at| at <= now) {
+            if draft.has_expired(now) {
                 return Err(AccountError::ExpiryPast.into());
             }
             let mut team = Team::get(transaction, partner)?;
@@ -108,7 +109,8 @@ impl Identity {
         let done: Done<ApiKey> = applied.await?.answer()?;
         let seed =
             self.app.row::<Seed>(done.made.id.0)?.filter(|_| done.made.created_by == caller.user);
-        Ok(done.with((done.made.clone(), seed.map(|seed| text(done.made.id, seed.salt)))))
+        let key = seed.map(|seed| text(done.made.id, seed.salt));
+        Ok(done.with(ApiKeyView { key, ..api_key_view(done.made.clone()) }))
     }
 
     /// Removes a key of the caller's organisation; an admin may remove any.
@@ -159,7 +161,7 @@ impl Identity {
         let key = self.app.row::<ApiKey>(id).ok().flatten();
         let key = key.filter(|key| blake3::hash(text.as_bytes()) == key.hash);
         let (key, now) = (key.ok_or(TokenRefusal::Revoked)?, self.app.now_ms());
-        if key.draft.expires_ms.is_some_and(|at| at <= now) {
+        if key.draft.has_expired(now) {
             return Err(TokenRefusal::Expired);
         }
         if key.used_ms.is_none_or(|at| at + API_KEY_USE_EVERY_MS <= now) {

@@ -1,6 +1,6 @@
 //! Removes a person from accounts, teams and invitations, as part of an erasure's transaction.
 //!
-//! Who may erase whom is decided by `privacy`. **Invariant:** no record that is left names
+//! Who may erase whom is decided by [`crate::privacy`]. **Invariant:** no record that is left names
 //! an erased user as a member, or holds the key of their profile.
 
 use holdfast_api_types::organisation::{Invitee, Rank, Status};

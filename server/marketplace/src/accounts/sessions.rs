@@ -165,12 +165,6 @@ impl Identity {
         ended.await
     }
 
-    /// A user's live sessions.
-    pub fn sessions(&self, user: UserId) -> Result<Vec<Session>, Error> {
-        let ids = self.user(user)?.sessions;
-        ids.iter().filter_map(|id| self.app.row(id.0).transpose()).collect()
-    }
-
     /// Stores the user with one more session.
     pub(crate) fn begin_session(
         &self,

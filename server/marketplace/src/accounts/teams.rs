@@ -1,6 +1,6 @@
 //! The users of a partner organisation: founding one, joining it, and leaving it.
 //!
-//! Doors check that the caller is an owner. **Invariant:** a user is in a team exactly if their
+//! Handlers check that the caller is an owner. **Invariant:** a user is in a team exactly if their
 //! standing names that organisation; only `move_user` changes either. No invitation that is older
 //! than a user's removal lets them back in.
 

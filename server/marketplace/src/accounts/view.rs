@@ -4,6 +4,7 @@ use holdfast_api_types::account::{SessionView, TokensView, UserView};
 use holdfast_api_types::api_key::ApiKeyView;
 use holdfast_api_types::instant;
 use holdfast_api_types::organisation::{MemberView, Rank};
+use holdfast_api_types::principal::Principal;
 
 use crate::accounts::api_keys::ApiKey;
 use crate::accounts::limits::ACCESS_TTL_S;
@@ -36,10 +37,10 @@ pub fn user_view(Account { user, profile }: &Account) -> UserView {
     }
 }
 
-pub fn session_view(session: &Session, current: bool) -> SessionView {
+pub fn session_view(session: &Session, caller: &Principal) -> SessionView {
     SessionView {
         id: session.id.to_string(),
-        current,
+        current: Some(session.id) == caller.session(),
         created_at: instant::utc(session.created_ms),
         refreshed_at: instant::utc(session.refreshed_ms),
         expires_at: instant::utc(session.end_ms()),

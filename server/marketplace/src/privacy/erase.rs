@@ -20,7 +20,7 @@ use crate::privacy::find::Found;
 use crate::privacy::limits::ERASED_RECORDS_MAX;
 use crate::registry::Transaction;
 use crate::saved_searches::remove_saved_searches;
-use crate::{Done, Error, Mailer};
+use crate::{Done, Error, Mailer, Marketplace};
 
 /// Who is to be erased.
 #[derive(Clone, Copy)]
@@ -37,6 +37,13 @@ pub(crate) struct Traces {
     invitations: Vec<InvitationId>,
     /// The entries that are open.
     waitlist: Vec<LeaveWaitlist>,
+}
+
+impl Marketplace {
+    /// Erases the caller. Searches whole tables.
+    pub async fn erase_own_data(&self, caller: &Principal) -> Result<Done<()>, Error> {
+        Ok(self.privacy.erase(caller, Named::User(caller.user), false).await?.with(()))
+    }
 }
 
 impl Privacy {

@@ -8,9 +8,8 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::sync::Arc;
 
-use holdfast_api_types::error::{Thing, Unavailable};
+use holdfast_api_types::error::Unavailable;
 use holdfast_api_types::organisation::Invitee;
-use holdfast_api_types::principal::Principal;
 use holdfast_engine::Principal as Booker;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::hold::Hold;
@@ -21,9 +20,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
 use crate::Error;
-use crate::accounts::sessions::Session;
 use crate::accounts::teams::Invitation;
-use crate::accounts::users::Account;
 use crate::payments::by_hand::Open;
 use crate::privacy::Privacy;
 use crate::privacy::limits::{EXPORT_ITEMS_MAX, PERSON_SEARCH_WAIT_MAX};
@@ -40,7 +37,7 @@ pub(crate) struct Person {
 
 /// What a search has found. Each list has at most [`EXPORT_ITEMS_MAX`] items.
 #[derive(Default)]
-pub struct Found {
+pub(crate) struct Found {
     /// Those that the person has made as a guest, and those under their address.
     pub bookings: BTreeMap<BookingId, Arc<Booking>>,
     /// The number of older bookings that are left out.
@@ -50,17 +47,9 @@ pub struct Found {
     pub waitlist: Vec<Arc<Entry>>,
     pub invitations: Vec<(Invitation, Invitee)>,
     /// Whether a stay is not over, even one that is left out.
-    pub(crate) has_open_stay: bool,
+    pub has_open_stay: bool,
     /// Whether the ledger of a booking in memory is not settled.
-    pub(crate) has_open_money: bool,
-}
-
-/// Everything about a caller.
-pub struct Export {
-    /// `None` for a token of the command line or of an external issuer.
-    pub account: Option<Account>,
-    pub sessions: Vec<Session>,
-    pub found: Found,
+    pub has_open_money: bool,
 }
 
 impl Person {
@@ -72,22 +61,6 @@ impl Person {
 }
 
 impl Privacy {
-    /// Fails with `Busy` if other searches take too long.
-    pub async fn export(&self, caller: &Principal) -> Result<Export, Error> {
-        let turn = self.turn().await?;
-        self.app.catch_up().await?;
-        let (account, sessions) = match self.identity.account(caller.user) {
-            Ok(account) => (Some(account), self.identity.sessions(caller.user)?),
-            Err(Error::NotFound(Thing::User)) => (None, Vec::new()),
-            Err(error) => return Err(error),
-        };
-        let verified = account.as_ref().filter(|account| account.user.is_verified);
-        let addresses = verified.map(|it| self.identity.addresses_of(&it.user));
-        let person = self.person(Some(caller.user), addresses.unwrap_or_default());
-        let found = self.search(Some(turn), move |privacy| privacy.find(&person, true)).await?;
-        Ok(Export { account, sessions, found })
-    }
-
     pub(crate) fn person(&self, user: Option<UserId>, addresses: Vec<u128>) -> Person {
         let keys = addresses.iter().flat_map(|it| self.app.reader().guest_key_ids(*it)).collect();
         Person { user, addresses, keys }

@@ -7,7 +7,6 @@ mod entry;
 mod words;
 
 use crate::admin::hotels::Filter;
-use holdfast_api::handlers::audit::searched;
 use holdfast_api_types::account::UserFilter;
 use holdfast_api_types::check::Check;
 use holdfast_api_types::page::Paging;
@@ -85,7 +84,7 @@ async fn search(ctx: &PageContext) -> Result<AuditPage, Problem> {
         until: end.and_then(instant),
         ..ctx.query(&[&BY_ID[..], &["type", "cursor"]].concat())?
     };
-    searched(&ctx.state, &params).await
+    Ok(ctx.state.search_audit(&params)?.run(|viewer, found| viewer.page(&found)).await?)
 }
 
 /// The searches that a text may mean, each with its label.

@@ -1,6 +1,5 @@
 //! Finding users. Locks and roles are for operators, so the page only shows them.
 
-use holdfast_api::handlers::accounts;
 use holdfast_api_types::account::UsersQuery;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::page::Page as List;
@@ -41,7 +40,7 @@ pub async fn page(ctx: PageContext) -> Answer {
 
 fn found(ctx: &PageContext) -> Result<List<Row>, Problem> {
     let filter = ctx.query::<UsersQuery>(&["email", "role", "partner_id"])?.check()?;
-    Ok(accounts::page(&ctx.state, &filter, &ctx.query(&["cursor"])?)?.map(|account| {
+    Ok(ctx.state.list_users(&filter, &ctx.query(&["cursor"])?)?.map(|account| {
         let standing = account.user.standing;
         let role = match standing {
             Standing::Guest => ctx.t("Guest"),

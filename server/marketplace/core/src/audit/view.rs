@@ -62,7 +62,7 @@ pub struct AuditPage {
     pub complete_since: Option<String>,
 }
 
-/// The names of this build's doors, by their numbers.
+/// The names of this build's operations, by their numbers.
 pub type DoorNames = BTreeMap<u32, String>;
 
 /// What it takes to show changes.
@@ -102,8 +102,9 @@ impl Viewer {
             Role::Partner => PartnerId(id).to_string(),
             _ => UserId(id).to_string(),
         });
-        // A door that this build no longer has is shown by its number.
-        let door_name = || self.doors.get(&door).cloned().unwrap_or_else(|| format!("{door:08x}"));
+        // An operation that this build no longer has is shown by its number.
+        let operation_name =
+            || self.doors.get(&door).cloned().unwrap_or_else(|| format!("{door:08x}"));
         AuditRecord {
             position: change.position.to_string(),
             kind: change.what.kind().name().to_owned(),
@@ -113,7 +114,7 @@ impl Viewer {
             role: if DoorCode(door).is_operator() { "operator" } else { role.name() }.to_owned(),
             actor: known(by.actor).map(actor_name).or_else(|| principal.clone()),
             principal,
-            door: (door != 0).then(door_name),
+            door: (door != 0).then(operation_name),
             address_class: AddressClass::of_number(by.address).map(|it| it.name().to_owned()),
             trace_id: known(u128::from_be_bytes(by.trace)).map(|id| format!("{id:032x}")),
             subject: Value::Null,

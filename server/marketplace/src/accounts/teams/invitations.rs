@@ -6,7 +6,7 @@
 use holdfast_api_types::account::{Password, Profile};
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::check_room;
-use holdfast_api_types::organisation::{Invitee, Rank};
+use holdfast_api_types::organisation::{InvitationView, Invitee, Rank};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
@@ -76,12 +76,13 @@ impl Identity {
         caller: &Principal,
         invitee: &Invitee,
         key: Idempotency,
-    ) -> Result<Done<(InvitationId, LogTimeMs)>, Error> {
+    ) -> Result<Done<InvitationView>, Error> {
         let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |it| self.add_invitation(it, caller, invitee));
-        let done: Done<(InvitationId, _)> = applied.await?.answer()?;
-        let id = done.made.0.0;
+        let stored: Done<(InvitationId, LogTimeMs)> = applied.await?.answer()?;
+        let (InvitationId(id), expires_ms) = stored.made;
+        let done = stored.with(InvitationView::of(InvitationId(id), expires_ms, invitee.clone()));
         if let Some(open) = self.app.row::<Invitation>(id)? {
             let again = Counted::Invitations(partner, open.address);
             if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
@@ -132,18 +133,6 @@ impl Identity {
         transaction.note(Note { after, ..Note::new(Topic::Invitation, &id, "sent").of(partner) });
         transaction.answer(&(id, expires_ms));
         Ok(())
-    }
-
-    /// An organisation's open invitations.
-    pub fn invitations(&self, partner: PartnerId) -> Result<Vec<(Invitation, Invitee)>, Error> {
-        let mut open = Vec::new();
-        for id in self.team(partner)?.invitations {
-            if let Some(invitation) = self.app.row::<Invitation>(id.0)? {
-                let invitee = invitation.invitee.open(self.app.sealer(), id.0)?;
-                open.push((invitation, invitee));
-            }
-        }
-        Ok(open)
     }
 
     /// The open invitations of a user's organisation that they have sent, or that are for them.

@@ -1,14 +1,13 @@
 //! A user's own account: details, password, sessions, the export of their data, and its erasure.
 
-use holdfast_api::handlers::privacy::{erased, exported};
 use holdfast_api_types::account::{Password, ProfileBody, SessionView, UserView, check_password};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::email_address::normal_form;
 use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_http::pages::ClientNetwork;
-use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::AccountError;
-use holdfast_marketplace::accounts::view::{session_view, user_view};
+use holdfast_marketplace::accounts::view::user_view;
+use holdfast_marketplace::{Error, origin, waits};
 use http::header;
 
 use crate::prelude::*;
@@ -53,9 +52,7 @@ async fn page(ctx: PageContext) -> Answer {
         return ctx.render(&IssuerPage { ctx: &ctx, name, email: &user.email, id: caller.user });
     }
     let user = user_view(&ctx.state.accounts.account(caller.user)?);
-    let sessions = ctx.state.accounts.sessions(caller.user)?;
-    let sessions =
-        sessions.iter().rev().map(|it| session_view(it, Some(it.id) == caller.session()));
+    let sessions = ctx.state.list_sessions(&caller)?.into_iter().rev().map(|(_, view)| view);
     ctx.render(&Page { ctx: &ctx, user, sessions: sessions.collect() })
 }
 
@@ -94,15 +91,18 @@ async fn end_session(ctx: PageContext, Id(id): Id<SessionId>) -> Answer {
 
 async fn export(ctx: PageContext) -> Answer {
     let caller = ctx.may_as_guest("get /v1/me/export").await?;
-    let file = exported(&ctx.state, (*caller).clone(), |view| {
-        serde_json::to_vec_pretty(view).map_err(|_| Problem::internal())
-    });
+    let node = ctx.state.clone();
+    let export = async move {
+        let view = node.export_own_data(&caller).await?;
+        serde_json::to_vec_pretty(&view).map_err(|_| Problem::internal())
+    };
+    let file = waits::outside(ctx.state.lanes.bulk().run(export)).await?;
     let headers = [
         (header::CONTENT_TYPE, "application/json"),
         (header::CONTENT_DISPOSITION, "attachment; filename=holdfast-my-data.json"),
         (header::CACHE_CONTROL, "no-store"),
     ];
-    Ok((headers, file.await?).into_response())
+    Ok((headers, file).into_response())
 }
 
 async fn erase_page(ctx: PageContext) -> Answer {
@@ -119,6 +119,8 @@ async fn erase(ctx: PageContext, form: Form) -> Answer {
     if normal_form(form.text("/email")) != normal_form(&email) {
         return Err(ctx.own_fault("/email", ctx.t("This is not the address of your account.")));
     }
-    erased(&ctx.state, (*caller).clone()).await?;
+    let node = ctx.state.clone();
+    let erase = async move { Ok(node.erase_own_data(&caller).await?) };
+    waits::outside(ctx.state.lanes.bulk().run(origin::inherit(erase))).await?;
     Ok(ctx.signed_out(ctx.done("/", ctx.t("Your account is erased."))?))
 }

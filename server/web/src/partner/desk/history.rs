@@ -1,8 +1,5 @@
 //! What has happened to a booking, from the audit trail.
-//!
-//! **Invariant:** a person is named only while they belong to the reader's organisation.
 
-use holdfast_api::handlers::audit;
 use holdfast_api_types::instant;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::Hotel;
@@ -31,9 +28,9 @@ pub async fn of(
 ) -> Result<Vec<Event>, Problem> {
     let limit = Some(BOOKING_HISTORY_ROWS_MAX);
     let params = HistoryParams { order: None, limit, cursor: None, lang: None };
-    let (search, viewer) = audit::booking_search(&ctx.state, caller, id, params).await?;
-    let changes = audit::changes(&ctx.state, search).await?.changes;
-    let events = changes.iter().filter_map(|change| {
+    let search = ctx.state.booking_history(caller, id, params).await?;
+    let (viewer, found) = search.run(|viewer, found| (viewer, found)).await?;
+    let events = found.changes.iter().filter_map(|change| {
         Some(Event {
             what: what(ctx, &change.what)?,
             at: ctx.instant(instant::local(change.at_ms, &hotel.zone)),
@@ -87,11 +84,8 @@ fn details(ctx: &PageContext, what: &What) -> Vec<String> {
 
 fn who(ctx: &PageContext, caller: &Principal, record: &AuditRecord) -> String {
     let actor = record.actor.as_deref().unwrap_or_default();
-    let account = actor.parse().ok().and_then(|id| ctx.state.accounts.account(id).ok());
-    let colleague =
-        account.filter(|it| caller.org.is_some() && it.user.standing.partner() == caller.org);
-    if let Some(account) = colleague {
-        return account.profile.name.unwrap_or(account.profile.email);
+    if let Some(name) = actor.parse().ok().and_then(|id| ctx.state.colleague_name(caller, id)) {
+        return name;
     }
     let who = match record.role.as_str() {
         "guest" => ctx.t("The guest"),

@@ -27,7 +27,7 @@ async fn page(ctx: PageContext) -> Answer {
     let caller = ctx.may("get /v1/partner/api-keys").await?;
     let org = caller.org.ok_or_else(no_page)?;
     let keys = ctx.state.accounts.api_keys(Some(org), None, API_KEYS_MAX)?.into_iter().map(|key| {
-        let has_expired = key.draft.expires_ms.is_some_and(|at| at <= ctx.state.now_ms());
+        let has_expired = key.draft.has_expired(ctx.state.now_ms());
         (api_key_view(key), has_expired)
     });
     ctx.render(&Page { ctx: &ctx, keys: keys.collect() })
@@ -48,7 +48,7 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
     let usage =
         ctx.t("Your system sends it with every request, in the header Authorization: Bearer.");
     let (title, back) = (ctx.t("Your new API key"), form.action().to_owned());
-    Secret { ctx: &ctx, title, secret: done.made.1, usage, back }.show()
+    Secret { ctx: &ctx, title, secret: done.made.key, usage, back }.show()
 }
 
 async fn revoke(ctx: PageContext, Id(id): Id<ApiKeyId>, form: Form) -> Answer {

@@ -1,11 +1,8 @@
 //! The users of an organisation, and invitations to it. Staff see their colleagues; owners change.
 
-use holdfast_api::handlers::accounts;
-use holdfast_api_types::account::UserFilter;
 use holdfast_api_types::organisation::{InvitationBody, InvitationView, MemberView, Rank};
 use holdfast_api_types::page::Page as Listed;
 use holdfast_engine::ids::{InvitationId, UserId};
-use holdfast_marketplace::accounts::view::member_view;
 
 use super::no_page;
 use crate::prelude::*;
@@ -32,12 +29,10 @@ async fn page(ctx: PageContext) -> Answer {
         return ctx.see("/partner");
     }
     let org = caller.org.ok_or_else(no_page)?;
-    let filter = UserFilter { partner: Some(org), ..UserFilter::default() };
-    let members = accounts::page(&ctx.state, &filter, &ctx.query(&["cursor"])?)?.map(member_view);
+    let members = ctx.state.list_members(org, &ctx.query(&["cursor"])?)?;
     let mut invitations = Vec::new();
     if ctx.may("get /v1/partner/invitations").await.is_ok() {
-        let open = ctx.state.accounts.invitations(org)?.into_iter();
-        invitations.extend(open.map(|(it, whom)| InvitationView::of((it.id, it.expires_ms), whom)));
+        invitations.extend(ctx.state.list_invitations(org)?.into_iter().map(|(_, view)| view));
     }
     ctx.render(&Page { ctx: &ctx, own_id: caller.user.to_string(), members, invitations })
 }

@@ -1,0 +1,7 @@
+//! The audit trail, which is kept by `core/`, and who may search it for what.
+
+mod search;
+
+pub use holdfast_marketplace_core::audit::*;
+
+pub use self::search::{AuditSearch, DOORS};

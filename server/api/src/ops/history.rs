@@ -21,7 +21,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::log;
-use crate::handlers::audit;
 
 /// What is shown of holds and bookings; a new field stays hidden until it is named here.
 #[rustfmt::skip]
@@ -68,9 +67,8 @@ pub(super) async fn read(
     State(state): State<AppState>,
     Query(params): Query<AuditParams>,
 ) -> Result<Json<History>, Problem> {
-    let viewer = audit::viewer(&state, None).await?;
-    let mut search = params.check(viewer.doors)?;
-    let filter = &mut search.filter;
+    let mut search = state.search_audit(&params)?;
+    let filter = &mut search.query.filter;
     let now = match (&*std::mem::take(&mut filter.subjects), filter.night.take()) {
         (&[id], None) if params.hold.is_some() => hold(&state, HoldId(id), filter),
         (&[id], None) if params.booking.is_some() => booking(&state, BookingId(id), filter).await?,
@@ -80,7 +78,7 @@ pub(super) async fn read(
             return Err(Problem::field("?room_type", "field.invalid", detail).of_request());
         }
     };
-    let found = state.audit.search(search, |found| found).await.map_err(audit::problem)?;
+    let (viewer, found) = search.run(|viewer, found| (viewer, found)).await?;
     let with_commands = move || {
         let page = viewer.page(&found);
         let mut changes = Vec::new();

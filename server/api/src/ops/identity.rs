@@ -26,7 +26,7 @@ use holdfast_marketplace::privacy::Named;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::handlers::{accounts, api_keys, partners};
+use crate::handlers::{accounts, partners};
 
 type Answer = Result<Reply, Problem>;
 
@@ -161,11 +161,8 @@ async fn suspend(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer
 
 async fn keys(State(state): State<AppState>, Query(query): Query<KeysQuery>) -> Answer {
     let partner = query.partner_id.as_deref().map(partner_id).transpose()?;
-    api_keys::listed(
-        &state,
-        partner,
-        &Paging { limit: query.limit, cursor: query.cursor, lang: None },
-    )
+    let paging = Paging { limit: query.limit, cursor: query.cursor, lang: None };
+    Ok(Reply::ok(&state.list_api_keys(partner, &paging)?))
 }
 
 async fn revoke(State(state): State<AppState>, Id(id): Id<ApiKeyId>) -> Answer {

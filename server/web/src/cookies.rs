@@ -59,7 +59,8 @@ impl Jar {
     }
 
     pub fn set(self, reply: &mut HeaderMap, cookie: Cookie, value: &str, kept_s: u64) {
-        let (prefix, name) = (self.prefix(), cookie.name());
+        let prefix = self.prefix();
+        let name = cookie.name();
         let secure = if self.is_secure { "; Secure" } else { "" };
         let line = format!(
             "{prefix}{name}={value}; Max-Age={kept_s}; Path=/; HttpOnly; SameSite=Lax{secure}"

@@ -55,7 +55,7 @@ async fn sign_in(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: For
     ctx.may_anyone("post /v1/auth/token").await?;
     let email = Check::one(|check| check_email(form.text("/email"), check))?;
     let password = Password::new(form.raw("/password"));
-    let session = ctx.state.accounts.sign_in((&email, &password), from, false).await?.made;
+    let session = ctx.state.accounts.sign_in(&email, &password, from, false).await?.made;
     Ok(ctx.signed_in(&session, ctx.see(next(&form, &session))?))
 }
 

@@ -78,7 +78,7 @@ pub async fn change_password(
 ) -> Result<Reply, Problem> {
     let old = Password::new(&body.old);
     let new = Check::one(|check| check_password("/new", &body.new, check))?;
-    Ok(Reply::no_content(&state.accounts.change_password(&caller, [&old, &new], from).await?))
+    Ok(Reply::no_content(&state.accounts.change_password(&caller, &old, &new, from).await?))
 }
 
 /// Ask for a new password

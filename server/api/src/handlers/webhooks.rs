@@ -95,10 +95,8 @@ pub async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<WebhookPatch>,
 ) -> Result<Reply, Problem> {
-    let done = state
-        .webhooks
-        .amend(&partner.principal, (id, version), &body.check(is_event_type)?)
-        .await?;
+    let amendment = body.check(is_event_type)?;
+    let done = state.webhooks.amend(&partner.principal, id, version, &amendment).await?;
     Ok(resource(&done.made).changed(&done))
 }
 
@@ -152,7 +150,7 @@ pub async fn test(
     key: IdempotencyKey,
     _: MaybeJson<Empty>,
 ) -> Result<Reply, Problem> {
-    queue(&state, &partner, (id, None), &key).await
+    queue(&state, &partner, id, None, &key).await
 }
 
 /// Read a webhook's delivery log
@@ -189,18 +187,19 @@ pub async fn redeliver(
     let (id, delivery) = ids.map(|Path(ids)| ids).unwrap_or_default();
     let id = id.parse().map_err(|_| Problem::not_found("webhook").of_request())?;
     let delivery = delivery.parse().map_err(|_| Problem::not_found("delivery").of_request())?;
-    queue(&state, &partner, (id, Some(delivery)), &key).await
+    queue(&state, &partner, id, Some(delivery), &key).await
 }
 
 async fn queue(
     state: &AppState,
     partner: &Partner,
-    what: (WebhookId, Option<DeliveryId>),
+    id: WebhookId,
+    again: Option<DeliveryId>,
     key: &IdempotencyKey,
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &partner.principal, &());
-    let done = state.webhooks.request(&partner.principal, what, key).await?;
-    let log = format!("/v1/webhooks/{}/deliveries", what.0);
+    let done = state.webhooks.request(&partner.principal, id, again, key).await?;
+    let log = format!("/v1/webhooks/{id}/deliveries");
     Ok(Reply::new(StatusCode::ACCEPTED, &done.made).done(&done).location(&log))
 }
 

@@ -74,11 +74,13 @@ impl Identity {
         draft: &ApiKeyDraft,
         key: Idempotency,
     ) -> Result<Done<ApiKeyView>, Error> {
-        let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
+        let partner = partner_of(caller)?;
+        let acting = self.app.on_behalf_of(caller);
         let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), (id.0, 0), salt);
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
-            let (now, salt) = (self.app.now_ms(), random::bits());
+            let now = self.app.now_ms();
+            let salt = random::bits();
             // The mark leaves few random bits.
             let mut id = api_key_id(self.mint());
             while transaction.get::<ApiKey>(id.0)?.is_some() {
@@ -160,7 +162,8 @@ impl Identity {
         let id = Purpose::ApiKey.read(text).ok_or(TokenRefusal::Invalid)?.id;
         let key = self.app.row::<ApiKey>(id).ok().flatten();
         let key = key.filter(|key| blake3::hash(text.as_bytes()) == key.hash);
-        let (key, now) = (key.ok_or(TokenRefusal::Revoked)?, self.app.now_ms());
+        let key = key.ok_or(TokenRefusal::Revoked)?;
+        let now = self.app.now_ms();
         if key.draft.has_expired(now) {
             return Err(TokenRefusal::Expired);
         }

@@ -45,7 +45,9 @@ pub const fn written_ms(id: u128) -> u64 {
 impl Mail<'_> {
     pub fn written(&self) -> Written {
         let (subject, text) = self.words();
-        let (to, token, closing) = (self.to.into(), self.token.into(), self.closing().into());
+        let to = self.to.into();
+        let token = self.token.into();
+        let closing = self.closing().into();
         Written { to, language: self.language, subject: subject.into(), text, token, closing }
     }
 

@@ -28,8 +28,8 @@ impl Outbox {
         if let Some(app) = &self.queue {
             return Box::pin(queue_account_mail(app, mail.id, Some(mail.written()))).await;
         }
-        let (path, message) =
-            (self.directory.join(format!("{:032x}.eml", mail.id)), mail.message());
+        let path = self.directory.join(format!("{:032x}.eml", mail.id));
+        let message = mail.message();
         self.report(aside(move || replace(&path, message.as_bytes())).await);
     }
 
@@ -45,8 +45,8 @@ impl Outbox {
 
     /// Deletes mails whose tokens have expired, and the oldest beyond the limit.
     pub async fn prune(&self) {
-        let (directory, since_ms) =
-            (self.directory.clone(), clock::wall_clock_ms() - INVITATION_MS);
+        let directory = self.directory.clone();
+        let since_ms = clock::wall_clock_ms() - INVITATION_MS;
         self.report(aside(move || if_there(prune(&directory, since_ms, OUTBOX_MAILS_MAX))).await);
     }
 

@@ -117,7 +117,8 @@ impl Identity {
         kind: Kind<'_>,
         token: &str,
     ) {
-        let (to, language) = (profile.email.as_str(), profile.language);
+        let to = profile.email.as_str();
+        let language = profile.language;
         self.outbox.put(&Mail { id: self.mint(), to, language, kind, token }).await;
     }
 

@@ -64,7 +64,8 @@ impl Identity {
         profile: &Profile,
         password: Hash,
     ) -> Result<User, Error> {
-        let (id, address) = (UserId(self.mint()), self.address(&profile.email));
+        let id = UserId(self.mint());
+        let address = self.address(&profile.email);
         for spelling in self.app.sealer().guest_digests(&profile.email) {
             if transaction.get::<Address>(spelling)?.is_some() {
                 return Err(AccountError::EmailTaken.into());
@@ -114,7 +115,8 @@ impl Identity {
     pub async fn change_password(
         &self,
         caller: &Principal,
-        [old, new]: [&Password; 2],
+        old: &Password,
+        new: &Password,
         from: Network,
     ) -> Result<Done<()>, Error> {
         let claim = Claim { address: self.user(caller.user)?.address, password: old, from };

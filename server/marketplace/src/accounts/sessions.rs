@@ -86,7 +86,8 @@ impl Identity {
     /// With `as_guest`, a partner's user or an admin gets a guest's tokens, for their own stays.
     pub async fn sign_in(
         &self,
-        (email, password): (&str, &Password),
+        email: &str,
+        password: &Password,
         from: Network,
         as_guest: bool,
     ) -> Result<Done<SignedIn>, Error> {
@@ -179,7 +180,8 @@ impl Identity {
         for unused in live.drain(..(live.len() + 1).saturating_sub(SESSIONS_PER_USER_MAX)) {
             unused.end(transaction, "displaced");
         }
-        let (id, now) = (SessionId(self.mint()), self.app.now_ms());
+        let id = SessionId(self.mint());
+        let now = self.app.now_ms();
         let session = Session {
             id,
             user: user.id,

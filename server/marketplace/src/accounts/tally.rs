@@ -55,7 +55,8 @@ impl Identity {
             Counted::ResetsEnded(_) => 1,
             _ => MAILS_PER_HOUR_MAX,
         };
-        let (id, now) = (self.tally_id(what), self.app.now_ms());
+        let id = self.tally_id(what);
+        let now = self.app.now_ms();
         let tally = transaction.get(id)?.unwrap_or(Tally { count: 0, until_ms: now + HOUR_MS });
         if tally.count >= most {
             return Err(AccountError::TooOften {

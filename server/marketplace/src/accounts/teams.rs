@@ -98,7 +98,8 @@ impl Identity {
         key: Idempotency,
     ) -> Result<Done<Organisation>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
-            let (id, mut user) = (PartnerId(self.mint()), User::get(transaction, caller.user)?);
+            let id = PartnerId(self.mint());
+            let mut user = User::get(transaction, caller.user)?;
             self.join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
             user.put(transaction);
             partners::apply(transaction, id, name)?;

@@ -171,7 +171,8 @@ impl Identity {
             ),
             (None, None) => Box::new(self.app.rows(after).map(|(_, user)| user)),
         };
-        let (mut found, mut last) = (Vec::new(), None);
+        let mut found = Vec::new();
+        let mut last = None;
         for (seen, user) in candidates.filter(|user| Some(user.id.0) > after).enumerate() {
             if found.len() == limit || seen == USERS_SCANNED_MAX {
                 return Ok((found, last));

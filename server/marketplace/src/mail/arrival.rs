@@ -58,8 +58,10 @@ impl Mailer {
     async fn remind(&self) -> Result<(), Error> {
         // A new leader may not have applied all bookings yet.
         self.app.confirmed().await?;
-        let (reader, now) = (self.app.reader(), self.app.now_ms());
-        let (mut due, mut steps) = (Vec::new(), 0);
+        let reader = self.app.reader();
+        let now = self.app.now_ms();
+        let mut due = Vec::new();
+        let mut steps = 0;
         for hotel in (0..reader.hotels_count()).filter_map(|ix| reader.hotel(HotelIx(ix))) {
             let arrivals = dates(&hotel, now).map(|dates| {
                 reader.bookings_of_hotel(hotel.ix, dates, None).map(|it| it.1).collect::<Vec<_>>()
@@ -132,7 +134,8 @@ impl Mailer {
             return None;
         }
         let mut page = self.about_booking(id, Event::Confirmed, None)?;
-        let (words, draft) = (page.words, &hotel.draft);
+        let words = page.words;
+        let draft = &hotel.draft;
         let [lat, lon] = [draft.lat_e6, draft.lon_e6].map(|e6| f64::from(e6) / 1e6);
         let position = (words.t("Position for maps").to_owned(), format!("{lat}, {lon}"));
         page.sections.first_mut()?.rows.push(position);
@@ -153,6 +156,7 @@ fn dates(hotel: &Hotel, now: LogTimeMs) -> Option<Dates> {
     let [first, end] =
         [ARRIVAL_HOUR_FIRST, ARRIVAL_HOUR_END].map(|hour| hotel.zone.instant(today, hour * 60));
     let is_mailed = (first..end).contains(&now) && hotel.draft.property_type != Filters::TEST_HOTEL;
-    let (from, to) = (today.plus(1), today.plus(ARRIVAL_MAILED_DAYS));
+    let from = today.plus(1);
+    let to = today.plus(ARRIVAL_MAILED_DAYS);
     is_mailed.then_some(Dates { on: On::Arrival, from, to })
 }

@@ -64,7 +64,8 @@ impl Stay<'_> {
 
 /// Breaks a long line between characters.
 fn folded(line: &str) -> String {
-    let (mut folded, mut bytes) = (String::new(), 0);
+    let mut folded = String::new();
+    let mut bytes = 0;
     for symbol in line.chars() {
         if bytes + symbol.len_utf8() > LINE_BYTES {
             folded.push_str("\r\n ");

@@ -83,7 +83,8 @@ impl Mailer {
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
                     sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;
-                let (words, sections) = (Words(language), Vec::new());
+                let words = Words(language);
+                let sections = Vec::new();
                 Some(Page { to, words, subject, text, code, sections, closing, calendar: None })
             }
         })
@@ -137,7 +138,8 @@ impl Page {
     pub fn message(
         &self,
         from: &Mailbox,
-        (id, at): (u128, LogTimeMs),
+        id: u128,
+        at: LogTimeMs,
         link: Option<&Link>,
     ) -> Result<Message, Fault> {
         let to: Address = with_ascii_domain(&self.to).parse().or(Err(Fault::Address))?;
@@ -198,7 +200,7 @@ mod tests {
         let from: Mailbox = "desk@example.com".parse().unwrap();
         let headers = |site: &str, content: &Content| {
             let link = page.link(site, content, &Sealer::new(&[1; 32]));
-            let message = page.message(&from, (1, LogTimeMs(0)), link.as_ref()).unwrap();
+            let message = page.message(&from, 1, LogTimeMs(0), link.as_ref()).unwrap();
             ["List-Unsubscribe", "List-Unsubscribe-Post"]
                 .map(|name| message.headers().get_raw(name).is_some())
         };

@@ -117,7 +117,8 @@ impl Mailer {
         session: &mut Option<Session>,
         gap: Duration,
     ) -> (Vec<(&'q Queued, Fate)>, Option<smtp::Error>) {
-        let (mut fates, end) = (Vec::new(), clock::timer() + TURN_TIME_MAX);
+        let mut fates = Vec::new();
+        let end = clock::timer() + TURN_TIME_MAX;
         for &queued in lane {
             let (id, letter) = queued;
             let message = self.page(*id, &letter.content).and_then(|page| {
@@ -126,10 +127,10 @@ impl Mailer {
                     .site
                     .as_ref()
                     .and_then(|site| page.link(site, &letter.content, self.app.sealer()));
-                page.message(&settings.from, (*id, letter.queued_ms), link.as_ref()).map(Some)
+                page.message(&settings.from, *id, letter.queued_ms, link.as_ref()).map(Some)
             });
             let fate = match message {
-                Ok(Some(message)) => self.send(settings, (*id, &message), session).await,
+                Ok(Some(message)) => self.send(settings, *id, &message, session).await,
                 Ok(None) => Ok(Fate::Obsolete),
                 Err(fault) => Ok(Fate::Dead(fault)),
             };
@@ -150,7 +151,8 @@ impl Mailer {
     async fn send(
         &self,
         settings: &Settings,
-        (id, message): (u128, &Message),
+        id: u128,
+        message: &Message,
         session: &mut Option<Session>,
     ) -> Result<Fate, smtp::Error> {
         let mut stage = Stage::Server;
@@ -214,7 +216,9 @@ impl Mailer {
         transaction: &mut Transaction<'_>,
         fates: &[(&Queued, Fate)],
     ) -> Result<Vec<&'static str>, Error> {
-        let (now, reader, mut results) = (self.app.now_ms(), self.app.reader(), Vec::new());
+        let now = self.app.now_ms();
+        let reader = self.app.reader();
+        let mut results = Vec::new();
         let mut room =
             DEAD_LETTERS_MAX.saturating_sub(reader.registry().count(Table::DeadLetters as u8));
         let mut oldest = None;

@@ -86,7 +86,8 @@ impl Session {
     }
 
     pub async fn send(&mut self, message: &Message, stage: &mut Stage) -> Result<(), Error> {
-        let (envelope, bytes) = (message.envelope(), message.formatted());
+        let envelope = message.envelope();
+        let bytes = message.formatted();
         // Bodies are encoded, so only an address is not ASCII.
         let needs = (!bytes.is_ascii()).then_some(MailParameter::SmtpUtfEight);
         if needs.is_some() && !self.offers.supports_feature(Extension::SmtpUtfEight) {
@@ -142,7 +143,8 @@ impl Session {
     async fn exchange(&mut self, bytes: &[u8], class: u16) -> Result<Response, Error> {
         self.socket.write_all(bytes).await?;
         self.socket.flush().await?;
-        let (mut bounded, mut text) = ((&mut self.socket).take(SMTP_REPLY_BYTES_MAX), Vec::new());
+        let mut bounded = (&mut self.socket).take(SMTP_REPLY_BYTES_MAX);
+        let mut text = Vec::new();
         loop {
             let begin = text.len();
             if bounded.read_until(b'\n', &mut text).await? == 0 {

@@ -30,7 +30,8 @@ impl Mailer {
         owner: Option<UserId>,
     ) -> Option<Page> {
         let booking = self.app.reader().booking(id)?;
-        let (terms, personal) = (&booking.terms, self.app.personal_of(&booking)?);
+        let terms = &booking.terms;
+        let personal = self.app.personal_of(&booking)?;
         let hotel = self.app.reader().hotel(terms.hotel)?;
         let names = Names::of(self.app.reader(), &hotel, terms);
         let view = booking_view(&booking, None, self.app.reason_of(&booking), &names);
@@ -41,7 +42,8 @@ impl Mailer {
         }
         let (to, words) = owner.map_or_else(|| self.guest_of(&booking), |id| self.recipient(id))?;
         let (title, text) = heading(words, event, owner.is_some());
-        let (name, mut stay) = (words.name(&hotel.draft.name), self.stay(words, &hotel, terms));
+        let name = words.name(&hotel.draft.name);
+        let mut stay = self.stay(words, &hotel, terms);
         stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));
         stay.rows.insert(1, row(words.t("Guest"), personal.guest.name));
         if let Some(requests) = personal.requests.filter(|it| owner.is_some() && !it.is_empty()) {
@@ -136,7 +138,8 @@ impl Mailer {
     }
 
     pub(super) fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {
-        let (draft, reader) = (&hotel.draft, self.app.reader());
+        let draft = &hotel.draft;
+        let reader = self.app.reader();
         let mut rows = vec![
             row(words.t("Hotel"), words.name(&draft.name)),
             row(words.t("Check-in from"), words.at(terms.check_in.date(), draft.check_in_minute)),
@@ -146,8 +149,10 @@ impl Mailer {
         for line in &terms.lines {
             let room = reader.room_type(line.room_type).map(|it| words.name(&it.draft.name));
             let plan = reader.rate_plan(line.rate_plan).map(|it| words.name(&it.draft.name));
-            let (room, plan) = (room.unwrap_or_default(), plan.unwrap_or_default());
-            let (adults, children) = (line.adults, line.children.len());
+            let room = room.unwrap_or_default();
+            let plan = plan.unwrap_or_default();
+            let adults = line.adults;
+            let children = line.children.len();
             let party = party(words, adults.into(), children);
             rows.push((format!("{} × {room} ({plan})", line.quantity), party));
         }
@@ -205,7 +210,8 @@ fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'s
 }
 
 fn price(words: Words, view: &BookingView) -> Section {
-    let (amounts, balance) = (&view.quote.amounts, view.balance.as_ref());
+    let amounts = &view.quote.amounts;
+    let balance = view.balance.as_ref();
     let all = [
         (words.t("Rooms"), Some(&amounts.room)),
         (words.t("Service charge"), Some(&amounts.service_charge)),

@@ -90,7 +90,8 @@ impl Privacy {
 
     /// Blocks.
     pub(crate) fn find(&self, person: &Person, with_archive: bool) -> Result<Found, Error> {
-        let (reader, mut found) = (self.app.reader(), Found::default());
+        let reader = self.app.reader();
+        let mut found = Found::default();
         // In the direction in which bookings move, so that none is missed.
         reader.for_each_booking(|booking| {
             if person.has(booking) {

@@ -48,7 +48,8 @@ impl Privacy {
 
     /// Until the node stops: deletes its files of mails after each erasure, and at its start.
     pub async fn keep_up(self) {
-        let (mut seen, mut again_at) = (0, None);
+        let mut seen = 0;
+        let mut again_at = None;
         loop {
             let count = self.app.reader().registry().count(Table::Erasures as u8);
             if count != seen || again_at.is_some_and(|at| at <= clock::timer()) {

@@ -113,7 +113,8 @@ impl Dialer {
     }
 
     async fn look_up(&self, name: String, seat: impl Send + 'static) -> Option<Vec<IpAddr>> {
-        let (thread, resolve) = (self.lookups.clone().acquire_owned().await.ok()?, self.resolve);
+        let thread = self.lookups.clone().acquire_owned().await.ok()?;
+        let resolve = self.resolve;
         let found = spawn_blocking(move || {
             let _kept = (thread, seat);
             resolve(&name)

@@ -56,7 +56,8 @@ pub fn append(
     attempts: &[Attempt],
 ) -> Result<(), Error> {
     for new in attempts.chunk_by(|one, next| one.page() == next.page()) {
-        let (first, key) = (&new[0], key(webhook, new[0].page()));
+        let first = &new[0];
+        let key = key(webhook, new[0].page());
         let mut page = transaction.get::<Page>(key)?.unwrap_or_default();
         page.0.retain(|old| old.page() == first.page() && old.number < first.number);
         page.0.extend_from_slice(new);

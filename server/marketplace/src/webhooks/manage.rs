@@ -48,7 +48,8 @@ impl Webhooks {
         draft: &Draft,
         key: Idempotency,
     ) -> Result<Done<WebhookView>, Error> {
-        let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
+        let partner = partner_of(caller)?;
+        let acting = self.app.on_behalf_of(caller);
         let id = self.app.mint(partner.group());
         let url = self.sealed(id, &draft.url)?;
         self.check_known(&draft.types)?;
@@ -102,7 +103,8 @@ impl Webhooks {
     pub async fn amend(
         &self,
         caller: &Principal,
-        (id, version): (WebhookId, Option<u32>),
+        id: WebhookId,
+        version: Option<u32>,
         amendment: &Amendment,
     ) -> Result<Done<WebhookView>, Error> {
         let url = amendment.url.as_ref().map(|url| self.sealed(id.0, url)).transpose()?;
@@ -153,7 +155,8 @@ impl Webhooks {
     pub async fn request(
         &self,
         caller: &Principal,
-        (id, again): (WebhookId, Option<DeliveryId>),
+        id: WebhookId,
+        again: Option<DeliveryId>,
         key: Idempotency,
     ) -> Result<Done<QueuedView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
@@ -242,7 +245,8 @@ impl Webhooks {
         caller: &Principal,
         endpoint: Endpoint,
     ) -> Result<(), Error> {
-        let (breaker, at_ms) = (Progress::stored(&self.app, &endpoint)?.breaker, self.app.now_ms());
+        let breaker = Progress::stored(&self.app, &endpoint)?.breaker;
+        let at_ms = self.app.now_ms();
         transaction.put(endpoint.id, &endpoint);
         transaction.answer(&WithSecret { endpoint, breaker, by: caller.user, at_ms });
         Ok(())

@@ -107,7 +107,8 @@ impl Message {
 
     /// Signed now, by the wall clock, which is what receivers compare the timestamp with.
     pub fn request(&self, url: &Url, secrets: &[Secret]) -> http::Result<Request<Full<Bytes>>> {
-        let (id, now_s) = (DeliveryId(self.id).to_string(), clock::wall_clock_s());
+        let id = DeliveryId(self.id).to_string();
+        let now_s = clock::wall_clock_s();
         let signatures: Vec<_> = secrets.iter().map(|it| it.sign(&id, now_s, &self.body)).collect();
         Request::post(&url.target)
             .header(header::HOST, &url.authority)

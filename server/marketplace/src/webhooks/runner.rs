@@ -153,7 +153,7 @@ impl Runner {
         for raw in batch.iter() {
             let raw = raw.map_err(FeedError::from)?;
             if let Some((partner, kind)) = raw.partner.zip(raw.kind()) {
-                self.slots.announce(partner, kind, (self.floor.position, raw.position));
+                self.slots.announce(partner, kind, self.floor.position, raw.position);
                 if kind == Kind::PartnerChanged
                     && let What::PartnerChanged(noted) = raw.change().map_err(FeedError::from)?.what
                 {
@@ -188,7 +188,8 @@ impl Runner {
         if !self.storing.is_empty() || now < self.stored_at + PROGRESS_STORE_EVERY {
             return;
         }
-        let (app, mut confirm) = (self.webhooks.app.clone(), None);
+        let app = self.webhooks.app.clone();
+        let mut confirm = None;
         if self.confirmed.is_none() || now >= self.confirmed_at + READER.confirm_every {
             let needed = store::needed_after(&app, self.floor, self.slots.survey());
             let both = Some((self.floor.position, needed));

@@ -14,7 +14,8 @@ pub struct Secret(Vec<u8>);
 
 impl Secret {
     pub fn of(sealer: &Sealer, webhook: u128, salt: u128) -> Self {
-        let (webhook, salt) = (webhook.to_be_bytes(), salt.to_be_bytes());
+        let webhook = webhook.to_be_bytes();
+        let salt = salt.to_be_bytes();
         let half = |name: &[u8]| sealer.digest(&[name, &webhook, &salt].concat()).to_be_bytes();
         Self([half(b"whsec 1"), half(b"whsec 2")].concat())
     }

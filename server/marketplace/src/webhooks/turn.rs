@@ -105,7 +105,8 @@ impl Turn {
         request: &Request,
         seat: Seat,
     ) -> Result<Next, Error> {
-        let (app, id) = (&caller.webhooks.app, request.delivery);
+        let app = &caller.webhooks.app;
+        let id = request.delivery;
         let message = match Subject::of(id) {
             Subject::Event(position) => reading::event(app, caller.endpoint, position).await?,
             Subject::Gap(oldest) => Some(Message::gap(self.id, oldest, app.now_ms())),
@@ -139,7 +140,8 @@ impl Turn {
         let read = reading::next(app, caller.endpoint, self.progress.after).await?;
         let lanes = self.lanes(&read.messages, seat);
         let sent = join_all(lanes.into_iter().map(|(seat, lane)| caller.send(lane, seat))).await;
-        let (mut failure, now) = (None, app.now_ms());
+        let mut failure = None;
+        let now = app.now_ms();
         for attempt in sent.into_iter().flatten() {
             match attempt.result {
                 Ok(_) => self.progress.ahead.extend(Subject::of(attempt.delivery).position()),
@@ -165,7 +167,8 @@ impl Turn {
 
     /// Shares the undelivered messages out over connections; those of a hotel stay together.
     fn lanes<'m>(&self, messages: &'m [Message], seat: Seat) -> Vec<(Seat, Vec<&'m Message>)> {
-        let (mut lanes, mut lane_of) = (vec![(seat, Vec::new())], HashMap::new());
+        let mut lanes = vec![(seat, Vec::new())];
+        let mut lane_of = HashMap::new();
         for message in messages.iter().filter(|it| !self.progress.ahead.contains(&it.position())) {
             let hotels = lane_of.len();
             let lane = *lane_of.entry(message.hotel).or_insert_with(|| {

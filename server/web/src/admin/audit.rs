@@ -144,7 +144,8 @@ impl Page<'_> {
     fn chips(&self) -> Vec<Chip> {
         let chip = |name| {
             let id = self.ctx.param(name)?;
-            let (label, without) = (label(self.ctx, name, &id), narrowed(self.ctx, name, ""));
+            let label = label(self.ctx, name, &id);
+            let without = narrowed(self.ctx, name, "");
             Some(Chip { name, id, label, without })
         };
         BY_ID.into_iter().filter_map(chip).collect()

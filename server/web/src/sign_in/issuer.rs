@@ -159,8 +159,8 @@ impl PageContext {
     pub(crate) fn sign_in_again(&self, page: &str) -> Answer {
         let ctx = &self.as_nobody();
         let href = format!("/login?next={}", encoded(local_path(page).unwrap_or_default()));
-        let (title, text) =
-            (ctx.t("That did not work"), ctx.t("Your session has ended. Sign in again."));
+        let title = ctx.t("That did not work");
+        let text = ctx.t("Your session has ended. Sign in again.");
         let mut reply =
             ctx.render(&Page { ctx, title, text, href: &href, label: ctx.t("Sign in") })?;
         *reply.status_mut() = StatusCode::UNPROCESSABLE_ENTITY;

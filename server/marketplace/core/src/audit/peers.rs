@@ -48,11 +48,13 @@ async fn fetch_one(audit: &Audit, source: &mut Option<u64>) -> Result<bool, Erro
     if audit.work(move |store, node| from_feed(store, node, span)).await? {
         return Ok(true);
     }
-    let (questions, me) = (audit.node.questions(), audit.node.status().node);
+    let questions = audit.node.questions();
+    let me = audit.node.status().node;
     let mut members = questions.nodes();
     members.sort_by_key(|member| Some(*member) != *source);
     // A node that has just started may not know its members yet.
-    let (mut all_answered, mut is_gone) = (members.contains(&me), false);
+    let mut all_answered = members.contains(&me);
+    let mut is_gone = false;
     for member in members.into_iter().filter(|member| *member != me) {
         match questions.ask(member, Topic::Audit, span.to_string().into()).await {
             Ok(answer) if answer == GONE => is_gone = true,

@@ -89,7 +89,9 @@ impl Query {
         found: &mut Vec<Change>,
     ) -> Result<bool, Error> {
         let keys = self.filter.keys();
-        let (mut filters, mut searched, mut bytes) = (0, 0, 0);
+        let mut filters = 0;
+        let mut searched = 0;
+        let mut bytes = 0;
         while let Some(head) = store.next(self.span, self.order) {
             if filters >= AUDIT_PAGE_FILTERS_MAX || searched >= AUDIT_PAGE_SEARCHED_BYTES {
                 return Ok(true);

@@ -193,7 +193,8 @@ impl Head {
     fn of_fields(mut from: &[u8]) -> Result<Self, TryGetError> {
         let after = Position { index: from.try_get_u64_le()?, ordinal: from.try_get_u32_le()? };
         let last = Position { index: from.try_get_u64_le()?, ordinal: from.try_get_u32_le()? };
-        let (first_ms, last_ms) = (from.try_get_u64_le()?, from.try_get_u64_le()?);
+        let first_ms = from.try_get_u64_le()?;
+        let last_ms = from.try_get_u64_le()?;
         Ok(Self { span: Span { after, last }, first_ms, last_ms, length: from.try_get_u32_le()? })
     }
 }

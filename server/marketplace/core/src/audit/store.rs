@@ -63,7 +63,8 @@ impl Store {
             }
         }
         found.sort_by_key(|it| (it.span.after, Reverse(it.span.last), it.head.is_some()));
-        let (mut files, mut end) = (BTreeMap::new(), Position::START);
+        let mut files = BTreeMap::new();
+        let mut end = Position::START;
         for stored in found {
             if stored.span.after < end {
                 // A crash has interrupted its deletion.
@@ -143,7 +144,8 @@ impl Store {
     /// Deletes the oldest segments while they have expired or the store is too large.
     pub fn purge(&self, now_ms: u64) -> io::Result<()> {
         let mut state = self.state.lock();
-        let (mut bytes, mut last) = (state.bytes(), None);
+        let mut bytes = state.bytes();
+        let mut last = None;
         for stored in state.files.values() {
             // A file without changes has no age, and goes with a later one.
             let Some(head) = stored.head.filter(|head| head.last_ms > 0) else { continue };

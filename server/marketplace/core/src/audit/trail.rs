@@ -76,7 +76,8 @@ impl Audit {
                 node.change_feed().lost_after().map_or(Position::START, Position::after_entry),
             )?;
         }
-        let (store, searches) = (Arc::new(store), Arc::new(Semaphore::new(AUDIT_SEARCHES_MAX)));
+        let store = Arc::new(store);
+        let searches = Arc::new(Semaphore::new(AUDIT_SEARCHES_MAX));
         let queue = Arc::new(Semaphore::new(AUDIT_SEARCHES_WAITING_MAX));
         Ok(Self { node: node.clone(), store, searches, queue, runtime: Handle::current() })
     }
@@ -182,7 +183,8 @@ impl Audit {
         &self,
         work: impl FnOnce(&Store, &Node) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
-        let (store, node) = (Arc::clone(&self.store), self.node.clone());
+        let store = Arc::clone(&self.store);
+        let node = self.node.clone();
         self.runtime.spawn_blocking(move || work(&store, &node)).await.map_err(io::Error::other)?
     }
 }

@@ -66,7 +66,8 @@ fn nights(record: &Json, mask: u8) -> Values {
     let [before, after] = ["before", "after"].map(|side| {
         let mut ranges: Vec<Json> = Vec::new();
         for edit in record["values"]["edits"].as_array().into_iter().flatten() {
-            let (from, to) = (&edit["from"], &edit["to"]);
+            let from = &edit["from"];
+            let to = &edit["to"];
             let same = ranges.pop_if(|last| last["from"] == *from && last["to"] == *to);
             let mut range = same.unwrap_or_else(|| json!({"from": from, "to": to}));
             range[edit["term"].as_str().unwrap_or_default()] = setting(&edit[side]);

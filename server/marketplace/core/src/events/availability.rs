@@ -35,7 +35,8 @@ impl AvailabilityParams {
         let mut night = |pointer, text: &Option<String>, default| {
             text.as_deref().map_or(Night(default), |text| check_night(pointer, text, &mut check))
         };
-        let (from, to) = (night("?from", &self.from, 0), night("?to", &self.to, u16::MAX));
+        let from = night("?from", &self.from, 0);
+        let to = night("?to", &self.to, u16::MAX);
         if check.faults() == 0 && to < from {
             check.fault("?to", "date.order", "must not be before `from`");
         }

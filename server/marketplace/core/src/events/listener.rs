@@ -138,7 +138,8 @@ impl Listener {
 
     /// Reads what was missed from the feed, unless that is too much.
     async fn resume(&mut self, mut after: Position) -> Result<(), FeedError> {
-        let (feed, applied) = (self.app.node().change_feed(), self.applied());
+        let feed = self.app.node().change_feed();
+        let applied = self.applied();
         let wanted = Wanted { hotel: Some(self.interest.hotel), partner: None };
         let mut missed = VecDeque::new();
         for _ in 0..EVENT_BLOCKS_READ_MAX {
@@ -165,7 +166,8 @@ impl Listener {
             return Ok(Some(missed));
         }
         self.missed.shrink_to_fit();
-        let (recent, after) = (self.subscriber.changes.borrow(), self.after.unwrap_or_default());
+        let recent = self.subscriber.changes.borrow();
+        let after = self.after.unwrap_or_default();
         if !recent.has_all_after(after) {
             return Err(End::TooSlow);
         }
@@ -175,7 +177,8 @@ impl Listener {
     /// `None` if no night is of interest. As in offers, a night that no rate plan sells has no rooms.
     fn rooms(&self, span: Span) -> Option<Rooms> {
         let reader = self.app.reader();
-        let (from, to) = (span.from.max(self.interest.from), span.to.min(self.interest.to));
+        let from = span.from.max(self.interest.from);
+        let to = span.to.min(self.interest.to);
         let room_type = reader.room_type_by_id(span.room_type).filter(|_| from <= to)?;
         let cells = reader.cells(room_type.ix, from, to);
         let from = cells.first()?.0;

@@ -109,7 +109,8 @@ impl Events {
         let arrived = clock::instant();
         let mut flushed = self.flushed.lock().await;
         if *flushed <= arrived {
-            let (began, feed) = (clock::instant(), self.app.node().change_feed().clone());
+            let began = clock::instant();
+            let feed = self.app.node().change_feed().clone();
             spawn_blocking(move || feed.flush()).await.unwrap_or(Err(FeedError::Closed))?;
             *flushed = began;
         }
@@ -119,7 +120,8 @@ impl Events {
     async fn page(&self, partner: PartnerId, selection: &Selection) -> Result<Page, FeedError> {
         let feed = self.app.node().change_feed();
         let wanted = Wanted { hotel: selection.hotel, partner: Some(partner) };
-        let (mut page, mut after) = (Page::default(), selection.after);
+        let mut page = Page::default();
+        let mut after = selection.after;
         for _ in 0..EVENT_BLOCKS_READ_MAX {
             page.add(&feed.after(after, wanted).await?, selection)?;
             if page.is_newest || page.changes.len() == selection.limit {

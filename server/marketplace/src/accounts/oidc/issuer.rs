@@ -100,7 +100,8 @@ impl Issuer {
 
     /// Keeps the keys current, until the future is dropped.
     pub async fn run(&self) {
-        let (mut was_asked, mut failed) = (false, false);
+        let mut was_asked = false;
+        let mut failed = false;
         loop {
             self.phase.send_replace(Phase::Fetching);
             let fetched = fetch::keys(&self.settings).await;

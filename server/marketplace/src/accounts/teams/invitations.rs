@@ -77,7 +77,8 @@ impl Identity {
         invitee: &Invitee,
         key: Idempotency,
     ) -> Result<Done<InvitationView>, Error> {
-        let (partner, acting) = (partner_of(caller)?, self.app.on_behalf_of(caller));
+        let partner = partner_of(caller)?;
+        let acting = self.app.on_behalf_of(caller);
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |it| self.add_invitation(it, caller, invitee));
         let stored: Done<(InvitationId, LogTimeMs)> = applied.await?.answer()?;
@@ -90,7 +91,8 @@ impl Identity {
             }
             let token = &Purpose::Invitation.make(self.app.sealer(), (id, 0), open.salt);
             let organisation = &self.app.organisation(partner)?.partner.name;
-            let (kind, language) = (Kind::Invitation { organisation }, invitee.language);
+            let kind = Kind::Invitation { organisation };
+            let language = invitee.language;
             self.outbox.put(&Mail { id, to: &invitee.email, language, kind, token }).await;
         }
         Ok(done)
@@ -102,7 +104,8 @@ impl Identity {
         caller: &Principal,
         invitee: &Invitee,
     ) -> Result<(), Error> {
-        let (partner, address) = (partner_of(caller)?, self.address(&invitee.email));
+        let partner = partner_of(caller)?;
+        let address = self.address(&invitee.email);
         let spellings = self.app.sealer().guest_digests(&invitee.email);
         let mut team = Team::get(transaction, partner)?;
         for id in std::mem::take(&mut team.invitations) {
@@ -116,7 +119,8 @@ impl Identity {
         }
         check_room(team.invitations.len(), INVITATIONS_MAX)?;
         self.count(transaction, Counted::Invitations(partner, address))?;
-        let (id, expires_ms) = (InvitationId(self.mint()), self.app.now_ms() + INVITATION_MS);
+        let id = InvitationId(self.mint());
+        let expires_ms = self.app.now_ms() + INVITATION_MS;
         let invitation = Invitation {
             id,
             expires_ms,
@@ -201,8 +205,8 @@ impl Identity {
                 self.with_password(Claim { address, password, from }, enter).await
             }
             (None, Some(password)) => {
-                let (profile, hash) =
-                    (Profile { email, name, language }, self.hash(password, from).await?);
+                let profile = Profile { email, name, language };
+                let hash = self.hash(password, from).await?;
                 let entered = self.app.transact(|transaction| {
                     let user = self.new_user(transaction, &profile, hash)?;
                     enter(transaction, user)

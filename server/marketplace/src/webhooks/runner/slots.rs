@@ -63,7 +63,9 @@ impl Slots {
         let partner = self.partners.entry(endpoint.partner);
         let (ids, seats) = partner.or_insert_with(|| (Vec::new(), self.seats.for_another()));
         ids.push(endpoint.id);
-        let (seats, unstored, next) = (seats.clone(), Vec::new(), Next::Idle);
+        let seats = seats.clone();
+        let unstored = Vec::new();
+        let next = Next::Idle;
         let slot =
             Slot { seats, kinds, progress, unstored, is_proven: false, next, is_woken: false };
         self.by_id.insert(endpoint.id, slot);
@@ -81,7 +83,7 @@ impl Slots {
     }
 
     /// A change has the position `at`; all up to `before` were announced.
-    pub fn announce(&mut self, partner: PartnerId, kind: Kind, (before, at): (Position, Position)) {
+    pub fn announce(&mut self, partner: PartnerId, kind: Kind, before: Position, at: Position) {
         let Some((ids, _)) = self.partners.get(&partner) else { return };
         let is_concerned = |slot: &Slot| {
             let is_listening = slot.next == Next::Idle || slot.next == Next::Now && !slot.is_woken;

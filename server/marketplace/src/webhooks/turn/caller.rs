@@ -42,10 +42,13 @@ impl<'a> Caller<'a> {
 
     /// Stops at the first failure, and when the turn's time is over. The attempts have no numbers.
     pub async fn send(&self, messages: Vec<&Message>, seat: Seat) -> Vec<Attempt> {
-        let (app, end) = (&self.webhooks.app, clock::timer() + TURN_TIME_MAX);
-        let (mut attempts, mut open) = (Vec::new(), None);
+        let app = &self.webhooks.app;
+        let end = clock::timer() + TURN_TIME_MAX;
+        let mut attempts = Vec::new();
+        let mut open = None;
         for message in messages {
-            let (at_ms, began) = (app.now_ms(), clock::timer());
+            let at_ms = app.now_ms();
+            let began = clock::timer();
             let version = app.reader().registry().version(Endpoint::key(self.endpoint.id));
             if began >= end || version != self.version {
                 break;

@@ -26,7 +26,8 @@ fn wanted(endpoint: &Endpoint) -> Wanted {
 
 /// As many as one turn sends.
 pub async fn next(app: &App, endpoint: &Endpoint, after: Position) -> Result<Read, FeedError> {
-    let (kinds, mut bytes) = (kinds_of(&endpoint.types), 0);
+    let kinds = kinds_of(&endpoint.types);
+    let mut bytes = 0;
     let mut read = Read { messages: Vec::new(), upto: after, is_newest: false };
     for _ in 0..TURN_BLOCKS_MAX {
         let batch = match app.node().change_feed().after(Some(read.upto), wanted(endpoint)).await {

@@ -72,7 +72,7 @@ async fn change_password(
     let caller = ctx.may("post /v1/auth/password/change").await?;
     let old = Password::new(form.raw("/old"));
     let new = Check::one(|check| check_password("/new", form.raw("/new"), check))?;
-    match ctx.state.accounts.change_password(&caller, [&old, &new], from).await {
+    match ctx.state.accounts.change_password(&caller, &old, &new, from).await {
         Ok(_) => {
             ctx.done("/profile", ctx.t("Your password is changed. Other devices are signed out."))
         }

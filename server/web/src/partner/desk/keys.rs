@@ -47,7 +47,8 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
     let done = ctx.state.accounts.add_api_key(&caller, &draft, form.key(&caller, &draft)?).await?;
     let usage =
         ctx.t("Your system sends it with every request, in the header Authorization: Bearer.");
-    let (title, back) = (ctx.t("Your new API key"), form.action().to_owned());
+    let title = ctx.t("Your new API key");
+    let back = form.action().to_owned();
     Secret { ctx: &ctx, title, secret: done.made.key, usage, back }.show()
 }
 

@@ -76,14 +76,14 @@ async fn change(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
     let url = Some(form.text("/url").to_owned()).filter(|url| *url != before);
     let amendment = WebhookPatch { url, types: Some(types(&ctx, &form)?), status: None }
         .check(is_event_type)?;
-    ctx.state.webhooks.amend(&caller, (id, Some(form.version()?)), &amendment).await?;
+    ctx.state.webhooks.amend(&caller, id, Some(form.version()?), &amendment).await?;
     ctx.done(address(id), ctx.t("The webhook is saved."))
 }
 
 async fn set_status(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
     let caller = ctx.may("patch /v1/webhooks/{id}").await?;
     let patch: WebhookPatch = form.body(json!({"status": form.text("/status")}))?;
-    ctx.state.webhooks.amend(&caller, (id, None), &patch.check(is_event_type)?).await?;
+    ctx.state.webhooks.amend(&caller, id, None, &patch.check(is_event_type)?).await?;
     ctx.done(address(id), ctx.t("The webhook is saved."))
 }
 
@@ -96,7 +96,7 @@ async fn send(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
     };
     let caller = ctx.may(operation).await?;
     let again = delivery.map(str::parse).transpose().map_err(|_| Problem::not_found("delivery"))?;
-    ctx.state.webhooks.request(&caller, (id, again), form.key(&caller, &delivery)?).await?;
+    ctx.state.webhooks.request(&caller, id, again, form.key(&caller, &delivery)?).await?;
     ctx.done(address(id), ctx.t("The message is on its way. Refresh the log to see the result."))
 }
 
@@ -168,7 +168,8 @@ impl One<'_> {
     }
 
     fn trouble(&self) -> Option<String> {
-        let (ctx, webhook) = (self.ctx, self.webhook);
+        let ctx = self.ctx;
+        let webhook = self.webhook;
         Some(match webhook.disabled_reason {
             Some("failing") => {
                 ctx.t("It was turned off because nothing could be delivered for days.").to_owned()

@@ -121,7 +121,8 @@ impl EventData {
                 Self::RoomType { id: it.after.id.to_string(), version: it.after.version }
             }
             What::RatePlanAdded(it) | What::RatePlanChanged(it) | What::RatePlanRemoved(it) => {
-                let (id, room_type_id) = (it.after.id.to_string(), it.after.room_type.to_string());
+                let id = it.after.id.to_string();
+                let room_type_id = it.after.room_type.to_string();
                 Self::RatePlan { id, room_type_id, version: it.after.version }
             }
             What::PromoAdded(it) | What::PromoChanged(it) | What::PromoRemoved(it) => {

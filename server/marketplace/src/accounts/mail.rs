@@ -109,3 +109,15 @@ impl Mail<'_> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_file_of_a_mail_names_its_language() {
+        let to = "ann@example.com";
+        let mail = Mail { id: 1, to, language: Language::Th, kind: Kind::Reset, token: "hfp_1" };
+        assert!(mail.message().contains("\r\nContent-Language: th\r\n"));
+    }
+}

@@ -1,22 +1,20 @@
 //! Block requests and replies.
 
-use std::collections::BTreeMap;
-
 use holdfast_engine::Night;
-use holdfast_engine::block::{Block, Status};
+use holdfast_engine::block::Status;
 use holdfast_engine::codec::Encode;
 use holdfast_engine::ids::RoomTypeId;
 use holdfast_engine::limits::{BLOCK_LINES_MAX, LINE_QUANTITY_MAX};
 use holdfast_engine::stay::Stay;
-use holdfast_engine::zone::Zone;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::check::Check;
 use super::stay::check_night;
 use super::text::check_line;
+use crate::message;
 use crate::problem::Problem;
-use crate::{instant, message};
+use crate::variants::same_variants;
 
 /// Whether the block takes rooms out of sale.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -29,10 +27,9 @@ pub enum BlockKind {
 }
 
 /// The status of a block.
-#[derive(ToSchema)]
-#[schema(rename_all = "snake_case")]
-#[expect(dead_code, reason = "the words of `BlockView::status`")]
-enum BlockStatus {
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum BlockStatus {
     /// Not confirmed: the rooms stay on sale.
     Tentative,
     /// The remaining rooms are out of sale.
@@ -40,6 +37,8 @@ enum BlockStatus {
     /// The remaining rooms are back on sale.
     Released,
 }
+
+same_variants!(BlockStatus, Status: Tentative, Definite, Released);
 
 /// A number of rooms of one type on every night.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -91,6 +90,24 @@ pub struct BlockPatch {
     #[serde(default, deserialize_with = "super::nullable")]
     #[schema(value_type = Option<String>, format = Date)]
     pub release_at: Option<Option<String>>,
+}
+
+impl BlockPatch {
+    /// The whole body: what is left out comes from `block`.
+    pub fn applied_to(self, block: BlockView, is_definite: bool) -> BlockBody {
+        let status = if is_definite { BlockKind::Definite } else { BlockKind::Tentative };
+        let lines = block.lines.into_iter();
+        let lines =
+            lines.map(|it| BlockLineBody { room_type_id: it.room_type_id, rooms: it.rooms });
+        BlockBody {
+            name: self.name.unwrap_or(block.name),
+            from: self.from.unwrap_or(block.from),
+            to: self.to.unwrap_or(block.to),
+            lines: self.lines.unwrap_or_else(|| lines.collect()),
+            status: self.status.unwrap_or(status),
+            release_at: self.release_at.unwrap_or(block.release_at),
+        }
+    }
 }
 
 impl BlockBody {
@@ -160,51 +177,13 @@ pub struct BlockView {
     #[schema(format = Date)]
     pub to: String,
     pub lines: Vec<BlockLineView>,
-    #[schema(value_type = BlockStatus)]
-    pub status: String,
+    pub status: BlockStatus,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(format = Date)]
     pub release_at: Option<String>,
     #[schema(format = DateTime)]
     pub created_at: String,
     pub version: u32,
-}
-
-impl BlockView {
-    pub fn of(block: &Block, hotel: (&str, &Zone), names: &BTreeMap<u32, String>) -> Self {
-        let draft = &block.draft;
-        let stay = draft.stay;
-        let lines = draft.lines.iter().map(|line| BlockLineView {
-            room_type_id: names.get(&line.room_type.0).cloned().unwrap_or_default(),
-            rooms: line.rooms,
-            nights: stay
-                .check_in
-                .until(stay.check_out)
-                .map(|night| BlockNight {
-                    night: night.to_string(),
-                    blocked: block.left(line.room_type, night),
-                    picked_up: block.picked_up(line.room_type, night),
-                })
-                .collect(),
-        });
-        let status = match block.status {
-            Status::Tentative => "tentative",
-            Status::Definite => "definite",
-            Status::Released => "released",
-        };
-        Self {
-            id: block.id.to_string(),
-            hotel_id: hotel.0.to_owned(),
-            name: draft.name.clone(),
-            from: stay.check_in.to_string(),
-            to: stay.check_out.to_string(),
-            lines: lines.collect(),
-            status: status.to_owned(),
-            release_at: draft.release_on.map(|day| day.to_string()),
-            created_at: instant::local(block.created_ms, hotel.1),
-            version: block.version,
-        }
-    }
 }
 
 /// The data of a block that a partner sets, with unresolved room type ids.

@@ -8,6 +8,7 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
+pub mod promo;
 pub mod refused;
 pub mod webhook;
 
@@ -62,6 +63,7 @@ pub enum Error {
     HotelIncomplete(Vec<Missing>),
     /// Guests could then book nothing at a hotel that is on sale.
     LastOffering,
+    Promo(promo::PromoError),
     Calendar(Box<CalendarError>),
     Key(KeyError),
     Payment(PaymentError),

@@ -1,8 +1,7 @@
 //! Hotel requests and replies.
 
 use holdfast_engine::catalogue::{
-    AgeBands, ChildCharge, Hotel as EngineHotel, HotelDraft, HotelStatus,
-    TaxProfile as EngineTaxProfile,
+    AgeBands, ChildCharge, HotelDraft, HotelStatus, TaxProfile as EngineTaxProfile,
 };
 use holdfast_engine::codec::Encode;
 use holdfast_engine::limits::{ADULT_AGE, MAX_STAY_DEFAULT, MAX_STAY_MAX};
@@ -21,6 +20,7 @@ use crate::limits::{HOTEL_TO_PROVINCE_KM_MAX, LIST_ITEMS_MAX, WORD_BYTES_MAX};
 use crate::message;
 use crate::moderation::ListingChange;
 use crate::problem::Problem;
+use crate::variants::same_variants;
 
 /// The data of a hotel that its partner sets.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -196,7 +196,7 @@ pub fn meaning_of(draft: &HotelDraft) -> impl Encode + use<> {
     draft
 }
 
-pub fn check_province(text: &str, check: &mut Check) -> u8 {
+fn check_province(text: &str, check: &mut Check) -> u8 {
     let found = Gazetteer::get().province_named(text);
     found.map_or_else(
         || {
@@ -208,10 +208,15 @@ pub fn check_province(text: &str, check: &mut Check) -> u8 {
     )
 }
 
+/// How far a point is from its province, in kilometres, if that is too far for a hotel.
+pub fn km_outside_province(province: u8, lat: f64, lon: f64) -> Option<f64> {
+    let away = Gazetteer::get().distance_to_province_km(province, (lat, lon));
+    away.filter(|away| *away > HOTEL_TO_PROVINCE_KM_MAX)
+}
+
 /// Checks that a hotel is in its province, or near it.
 fn check_point(province: u8, lat: f64, lon: f64, check: &mut Check) {
-    let away = Gazetteer::get().distance_to_province_km(province, (lat, lon));
-    if let Some(away) = away.filter(|away| *away > HOTEL_TO_PROVINCE_KM_MAX) {
+    if let Some(away) = km_outside_province(province, lat, lon) {
         let detail = message!(
             "is {away} km from the nearest known place of the province; the maximum is \
              {most} km: check `lat`, `lon` and `province`",
@@ -283,16 +288,7 @@ pub enum Status {
     Suspended,
 }
 
-impl From<HotelStatus> for Status {
-    fn from(status: HotelStatus) -> Self {
-        match status {
-            HotelStatus::Draft => Self::Draft,
-            HotelStatus::Pending => Self::Pending,
-            HotelStatus::Live => Self::Live,
-            HotelStatus::Suspended => Self::Suspended,
-        }
-    }
-}
+same_variants!(Status, HotelStatus: Draft, Pending, Live, Suspended);
 
 impl HotelBody {
     pub fn of(draft: &HotelDraft) -> Self {
@@ -312,21 +308,6 @@ impl HotelBody {
             age_bands: age_bands_of(&draft.age_bands),
             check_in_time: minute_text(draft.check_in_minute),
             check_out_time: minute_text(draft.check_out_minute),
-        }
-    }
-}
-
-impl HotelView {
-    pub fn of(hotel: &EngineHotel, room_types: Vec<String>) -> Self {
-        Self {
-            id: hotel.id.to_string(),
-            partner_id: hotel.partner.to_string(),
-            status: hotel.status.into(),
-            version: hotel.version,
-            body: HotelBody::of(&hotel.draft),
-            room_types,
-            created_at: crate::instant::local(hotel.created_ms, &hotel.zone),
-            change: None,
         }
     }
 }

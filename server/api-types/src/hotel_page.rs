@@ -1,18 +1,14 @@
 //! A hotel's page for guests, with its room types and rate plans.
 
-use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use serde::Serialize;
 use utoipa::ToSchema;
 
 use super::hotel::{HotelBody, Status};
-use super::language::Language;
 use super::moderation::ListingChange;
 use super::photo::Photo;
 use super::rate_plan::RatePlanBody;
 use super::room_type::RoomTypeBody;
 use super::text::Text;
-use crate::gazetteer::Gazetteer;
-use crate::instant;
 
 /// A rate plan of a room type.
 #[derive(Debug, Clone, Serialize, ToSchema)]
@@ -68,54 +64,4 @@ pub struct HotelOwn {
     /// A change of name, texts or place that waits for an admin, or that an admin has returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub change: Option<ListingChange>,
-}
-
-impl RatePlanPage {
-    pub fn of(rate_plan: &RatePlan, language: Language) -> Self {
-        Self {
-            id: rate_plan.id.to_string(),
-            display_name: language.of(&rate_plan.draft.name).to_owned(),
-            body: RatePlanBody {
-                price_min: None,
-                price_max: None,
-                ..RatePlanBody::of(&rate_plan.draft, None)
-            },
-        }
-    }
-}
-
-impl RoomTypePage {
-    pub fn of(room_type: &RoomType, rate_plans: Vec<RatePlanPage>, language: Language) -> Self {
-        Self {
-            id: room_type.id.to_string(),
-            display_name: language.of(&room_type.draft.name).to_owned(),
-            body: RoomTypeBody::of(&room_type.draft),
-            rate_plans,
-            photos: Vec::new(),
-        }
-    }
-}
-
-impl HotelPage {
-    pub fn of(hotel: &Hotel, room_types: Vec<RoomTypePage>, own: bool, language: Language) -> Self {
-        let province = Gazetteer::get().province(hotel.draft.province);
-        Self {
-            id: hotel.id.to_string(),
-            status: hotel.status.into(),
-            display_name: language.of(&hotel.draft.name).to_owned(),
-            province_name: province.map_or_else(Text::default, |province| Text {
-                th: province.name_th.to_owned(),
-                en: province.name_en.to_owned(),
-            }),
-            body: HotelBody::of(&hotel.draft),
-            room_types,
-            photos: Vec::new(),
-            own: own.then(|| HotelOwn {
-                partner_id: hotel.partner.to_string(),
-                version: hotel.version,
-                created_at: instant::local(hotel.created_ms, &hotel.zone),
-                change: None,
-            }),
-        }
-    }
 }

@@ -68,6 +68,7 @@ pub mod stay;
 mod stay_rules;
 pub mod tax;
 pub mod text;
+mod variants;
 pub mod waitlist;
 pub mod webhook;
 pub mod words;

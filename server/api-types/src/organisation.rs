@@ -29,14 +29,15 @@ pub struct PartnerView {
     #[schema(example = "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6")]
     pub id: String,
     pub name: String,
-    pub status: PartnerStatus,
+    pub status: Status,
     pub created_at: String,
 }
 
 /// The status of an organisation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum PartnerStatus {
+#[schema(as = PartnerStatus)]
+pub enum Status {
     /// It can prepare hotels, but none can go on sale.
     Pending,
     Approved,
@@ -51,7 +52,7 @@ pub enum PartnerStatus {
 pub struct PartnersQuery {
     /// Only organisations with this status.
     #[param(inline)]
-    pub status: Option<PartnerStatus>,
+    pub status: Option<Status>,
     pub limit: Option<usize>,
     pub cursor: Option<String>,
     #[param(inline)]
@@ -139,29 +140,11 @@ impl InvitationBody {
     }
 }
 
-impl From<Status> for PartnerStatus {
-    fn from(status: Status) -> Self {
-        match status {
-            Status::Pending => Self::Pending,
-            Status::Approved => Self::Approved,
-            Status::Suspended => Self::Suspended,
-        }
-    }
-}
-
 impl InvitationView {
     pub fn of(id: InvitationId, expires_ms: LogTimeMs, invitee: Invitee) -> Self {
         let Invitee { email, rank: role, .. } = invitee;
         Self { id: id.to_string(), email, role, expires_at: instant::utc(expires_ms) }
     }
-}
-
-/// The status of an organisation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Status {
-    Pending,
-    Approved,
-    Suspended,
 }
 
 impl Status {

@@ -1,11 +1,10 @@
 //! Promotion requests and replies.
 
-use holdfast_engine::Night;
 use holdfast_engine::codec::Encode;
-use holdfast_engine::ids::HotelId;
+use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_engine::limits::{MAX_STAY_MAX, PRICE_MAX, PROMO_HOTELS_MAX};
 use holdfast_engine::money::{Amount, Currency, WHOLE_BP};
-use holdfast_engine::promo::{Period, Promo, PromoCode, Tally};
+use holdfast_engine::promo::{Period, PromoCode};
 use holdfast_engine::quote::Discount as EngineDiscount;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -16,8 +15,8 @@ use super::money::{Money, MoneyBody, check_currency};
 use super::stay::check_night;
 use crate::language::Message;
 use crate::limits::AMOUNT_MAX;
+use crate::message;
 use crate::problem::Problem;
-use crate::{instant, message};
 
 /// Reads a promotion code, if there is one; adds an error if it is invalid.
 pub fn check_code(pointer: &str, text: Option<&str>, check: &mut Check) -> Option<PromoCode> {
@@ -32,10 +31,7 @@ pub fn check_code(pointer: &str, text: Option<&str>, check: &mut Check) -> Optio
 
 /// Reads the promotion code of a query.
 pub fn asked_code(text: Option<&str>) -> Result<Option<PromoCode>, Problem> {
-    let mut check = Check::new();
-    let code = check_code("?promo_code", text, &mut check);
-    check.finish()?;
-    Ok(code)
+    Check::one(|check| check_code("?promo_code", text, check))
 }
 
 /// Exactly one of the two; deducted per room and stay, before service charge and taxes.
@@ -130,16 +126,8 @@ impl PromoBody {
                 }
             },
             currency,
-            booking: check_period(
-                ["/book_from", "/book_until"],
-                [&self.book_from, &self.book_until],
-                &mut check,
-            ),
-            stay: check_period(
-                ["/stay_from", "/stay_until"],
-                [&self.stay_from, &self.stay_until],
-                &mut check,
-            ),
+            booking: check_period("book", &self.book_from, &self.book_until, &mut check),
+            stay: check_period("stay", &self.stay_from, &self.stay_until, &mut check),
             min_nights: check.range("/min_nights", self.min_nights.unwrap_or(1), 1..=MAX_STAY_MAX),
             hotels: self.hotel_ids.iter().map(|text| text.parse().ok()).collect(),
             uses_max: self.uses_max,
@@ -157,18 +145,33 @@ impl PromoBody {
     }
 }
 
-fn check_period(pointers: [&str; 2], dates: [&Option<String>; 2], check: &mut Check) -> Period {
-    let mut date = |at: usize, text: &Option<String>| -> Option<Night> {
-        let pointer = pointers.get(at).copied().unwrap_or_default();
-        text.as_ref().map(|text| check_night(pointer, text, check))
-    };
-    let [first, last] = dates;
-    let period = Period { first: date(0, first), last: date(1, last) };
-    if period.first.zip(period.last).is_some_and(|(first, last)| first > last) {
-        let pointer = pointers.last().copied().unwrap_or_default();
-        check.fault(pointer, "date.order", "must not be before the first date");
+/// Checks the fields `{name}_from` and `{name}_until`.
+fn check_period(
+    name: &str,
+    from: &Option<String>,
+    until: &Option<String>,
+    check: &mut Check,
+) -> Period {
+    let until_pointer = format!("/{name}_until");
+    let first = from.as_ref().map(|text| check_night(&format!("/{name}_from"), text, check));
+    let last = until.as_ref().map(|text| check_night(&until_pointer, text, check));
+    if first.zip(last).is_some_and(|(first, last)| first > last) {
+        check.fault(&until_pointer, "date.order", "must not be before the first date");
     }
-    period
+    Period { first, last }
+}
+
+/// The partner that a request names at `pointer`, or else the caller's `own`.
+pub fn check_partner(
+    pointer: &str,
+    named: Option<&str>,
+    own: Option<PartnerId>,
+) -> Result<PartnerId, Problem> {
+    let Some(named) = named else {
+        let detail = "required for admins: the promotion's partner";
+        return own.ok_or_else(|| Problem::field(pointer, "field.required", detail));
+    };
+    named.parse().map_err(|_| Problem::not_found("partner"))
 }
 
 /// Selects a partner, for admins.
@@ -203,10 +206,9 @@ pub struct TallyView {
 }
 
 /// The status of a promotion.
-#[derive(ToSchema)]
-#[schema(rename_all = "snake_case")]
-#[expect(dead_code, reason = "the words of `PromoView::status`")]
-enum PromoStatus {
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PromoStatus {
     Active,
     Removed,
 }
@@ -217,8 +219,7 @@ pub struct PromoView {
     #[schema(example = "SONGKRAN")]
     pub code: String,
     pub partner_id: String,
-    #[schema(value_type = PromoStatus)]
-    pub status: String,
+    pub status: PromoStatus,
     pub discount: Discount,
     pub currency: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -250,38 +251,6 @@ pub struct PromoView {
     pub version: u32,
 }
 
-impl PromoView {
-    /// `hotel_ids` are the ids of its hotels, in order.
-    pub fn of(promo: &Promo, hotel_ids: Vec<String>) -> Self {
-        let draft = &promo.draft;
-        let money = |amount| Money::new(amount, draft.currency);
-        let tally = |tally: Tally| TallyView { uses: tally.uses, money: money(tally.money) };
-        let date = |date: Option<Night>| date.map(|date| date.to_string());
-        Self {
-            code: promo.code.to_string(),
-            partner_id: promo.partner.to_string(),
-            status: if promo.removed { "removed" } else { "active" }.to_owned(),
-            discount: match draft.discount {
-                EngineDiscount::PercentBp(share) => Discount::PercentBp(share),
-                EngineDiscount::Fixed(amount) => Discount::Fixed(amount.0),
-            },
-            currency: draft.currency.code().to_owned(),
-            book_from: date(draft.booking.first),
-            book_until: date(draft.booking.last),
-            stay_from: date(draft.stay.first),
-            stay_until: date(draft.stay.last),
-            min_nights: draft.min_nights,
-            hotel_ids,
-            uses_max: draft.uses_max,
-            money_max: draft.money_max.map(money),
-            reserved: tally(promo.reserved),
-            committed: tally(promo.committed),
-            created_at: instant::utc(promo.created_ms),
-            version: promo.version,
-        }
-    }
-}
-
 /// The data of a promotion that a partner sets, with unresolved hotel ids.
 #[derive(Debug, Clone)]
 pub struct PromoFields {
@@ -299,6 +268,12 @@ pub struct PromoFields {
 }
 
 impl PromoFields {
+    /// The code, which a new promotion must have.
+    pub fn required_code(&self) -> Result<PromoCode, Problem> {
+        let missing = || Problem::field("/code", "field.missing", "a promotion requires a code");
+        self.code.clone().ok_or_else(missing)
+    }
+
     /// The meaning of the request, independent of the order of hotels; equal if and only if two
     /// requests ask for the same.
     pub fn meaning(&self) -> impl Encode + use<> {

@@ -2,8 +2,7 @@
 
 use holdfast_engine::catalogue::{
     Adjustment, Deposit as EngineDeposit, Derivation, MealPlan as EngineMealPlan,
-    Penalty as EnginePenalty, Policy, RatePlan as EngineRatePlan, RatePlanDraft,
-    Tier as EngineTier,
+    Penalty as EnginePenalty, Policy, RatePlanDraft, Tier as EngineTier,
 };
 use holdfast_engine::codec::Encode;
 use holdfast_engine::ids::{RatePlanId, RatePlanIx};
@@ -18,6 +17,7 @@ use super::text::{Name, Text};
 use crate::limits::AMOUNT_MAX;
 use crate::message;
 use crate::problem::Problem;
+use crate::variants::same_variants;
 
 /// The data of a rate plan that its partner sets.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
@@ -90,6 +90,8 @@ pub enum MealPlan {
     AllInclusive,
 }
 
+same_variants!(MealPlan, EngineMealPlan: RoomOnly, Breakfast, HalfBoard, FullBoard, AllInclusive);
+
 /// Cancelling until `until_time` (local to the hotel) on the day `until_days` before check-in costs
 /// `penalty`; the earliest deadline that has not passed applies. After the last deadline the whole
 /// total is due. Without tiers cancelling is free. For free cancellation, make the first tier 0
@@ -126,30 +128,6 @@ pub enum Penalty {
     Nights(u8),
     /// Minor units per line of the booking.
     Fixed(i64),
-}
-
-impl From<MealPlan> for EngineMealPlan {
-    fn from(plan: MealPlan) -> Self {
-        match plan {
-            MealPlan::RoomOnly => Self::RoomOnly,
-            MealPlan::Breakfast => Self::Breakfast,
-            MealPlan::HalfBoard => Self::HalfBoard,
-            MealPlan::FullBoard => Self::FullBoard,
-            MealPlan::AllInclusive => Self::AllInclusive,
-        }
-    }
-}
-
-impl From<EngineMealPlan> for MealPlan {
-    fn from(plan: EngineMealPlan) -> Self {
-        match plan {
-            EngineMealPlan::RoomOnly => Self::RoomOnly,
-            EngineMealPlan::Breakfast => Self::Breakfast,
-            EngineMealPlan::HalfBoard => Self::HalfBoard,
-            EngineMealPlan::FullBoard => Self::FullBoard,
-            EngineMealPlan::AllInclusive => Self::AllInclusive,
-        }
-    }
 }
 
 impl From<Penalty> for EnginePenalty {
@@ -245,6 +223,7 @@ impl RatePlanBody {
 
     /// `parent` is the id of the plan it derives from.
     pub fn of(draft: &RatePlanDraft, parent: Option<String>) -> Self {
+        let rules = draft.rules;
         Self {
             name: Text::from(&draft.name),
             meal_plan: draft.meal_plan.into(),
@@ -255,18 +234,17 @@ impl RatePlanBody {
             occupancy: occupancy_of(&draft.occupancy),
             base_occupancy: draft.occupancy.base,
             extra_adult: draft.occupancy.extra_adult.map(|price| price.0),
-            min_stay_arrival: None,
-            max_stay_arrival: None,
-            min_stay_through: None,
-            max_stay_through: None,
-            min_advance: None,
-            max_advance: None,
-            release_days: None,
-            release_time: None,
-            price_min: None,
-            price_max: None,
+            min_stay_arrival: rules.min_stay_arrival,
+            max_stay_arrival: rules.max_stay_arrival,
+            min_stay_through: rules.min_stay_through,
+            max_stay_through: rules.max_stay_through,
+            min_advance: rules.min_advance,
+            max_advance: rules.max_advance,
+            release_days: rules.cut_off.map(|cut_off| cut_off.days),
+            release_time: rules.cut_off.map(|cut_off| minute_text(cut_off.minute)),
+            price_min: draft.price_min.map(|price| price.0),
+            price_max: draft.price_max.map(|price| price.0),
         }
-        .with_rules(draft)
     }
 }
 
@@ -339,17 +317,6 @@ pub struct RatePlanView {
     pub version: u32,
     #[serde(flatten)]
     pub body: RatePlanBody,
-}
-
-impl RatePlanView {
-    pub fn of(rate_plan: &EngineRatePlan, room_type_id: String, parent: Option<String>) -> Self {
-        Self {
-            id: rate_plan.id.to_string(),
-            room_type_id,
-            version: rate_plan.version,
-            body: RatePlanBody::of(&rate_plan.draft, parent),
-        }
-    }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use holdfast_engine::catalogue::{RoomType as EngineRoomType, RoomTypeDraft};
+use holdfast_engine::catalogue::RoomTypeDraft;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -190,19 +190,6 @@ pub struct RoomTypeView {
     /// Ids of its rate plans.
     pub rate_plans: Vec<String>,
     pub photos: Vec<crate::photo::Photo>,
-}
-
-impl RoomTypeView {
-    pub fn of(room_type: &EngineRoomType, hotel_id: String, rate_plans: Vec<String>) -> Self {
-        Self {
-            id: room_type.id.to_string(),
-            hotel_id,
-            version: room_type.version,
-            body: RoomTypeBody::of(&room_type.draft),
-            rate_plans,
-            photos: Vec::new(),
-        }
-    }
 }
 
 #[cfg(test)]

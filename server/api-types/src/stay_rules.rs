@@ -1,11 +1,11 @@
 //! A rate plan's default restrictions: stay limits, advance booking, cut-off, and price limits.
 
-use holdfast_engine::catalogue::{RatePlanDraft, StayRules};
+use holdfast_engine::catalogue::StayRules;
 use holdfast_engine::limits::{ADVANCE_DAYS_MAX, PRICE_MAX, STAY_LIMIT_MAX};
 use holdfast_engine::money::Amount;
 use holdfast_engine::rates::CutOff;
 
-use super::check::{Check, minute_text};
+use super::check::Check;
 use super::rate_plan::RatePlanBody;
 
 impl RatePlanBody {
@@ -71,23 +71,5 @@ impl RatePlanBody {
             check.fault("/price_max", "field.range", "must not be below the minimum");
         }
         (self.price_min.map(Amount), self.price_max.map(Amount))
-    }
-
-    /// Adds the restrictions of an existing plan.
-    pub(super) fn with_rules(self, draft: &RatePlanDraft) -> Self {
-        let rules = draft.rules;
-        Self {
-            min_stay_arrival: rules.min_stay_arrival,
-            max_stay_arrival: rules.max_stay_arrival,
-            min_stay_through: rules.min_stay_through,
-            max_stay_through: rules.max_stay_through,
-            min_advance: rules.min_advance,
-            max_advance: rules.max_advance,
-            release_days: rules.cut_off.map(|cut_off| cut_off.days),
-            release_time: rules.cut_off.map(|cut_off| minute_text(cut_off.minute)),
-            price_min: draft.price_min.map(|price| price.0),
-            price_max: draft.price_max.map(|price| price.0),
-            ..self
-        }
     }
 }

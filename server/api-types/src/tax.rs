@@ -10,6 +10,7 @@ use super::check::Check;
 use super::page;
 use super::page::{Page, Paging};
 use super::stay::check_night;
+use crate::gazetteer::Gazetteer;
 use crate::problem::Problem;
 
 /// New tax rates; rates that are left out stay as they are, or as in the whole country.
@@ -75,6 +76,15 @@ pub struct TaxesView {
     pub entries: Vec<TaxEntryView>,
     /// `null` on the last page.
     pub next_cursor: Option<String>,
+}
+
+/// `country`, or a province by its code or name.
+pub fn scope_named(text: &str) -> Result<Scope, Problem> {
+    if text == "country" {
+        return Ok(Scope::Country);
+    }
+    let province = Gazetteer::get().province_named(text);
+    province.map(|it| Scope::Province(it.code)).ok_or_else(|| Problem::not_found("province"))
 }
 
 fn lines(vat_on: VatOn) -> Vec<TaxLine> {

@@ -5,6 +5,7 @@
 //! business rules. It reads no request and writes no reply.
 
 pub mod accounts;
+mod hotel_page;
 pub mod audit;
 pub mod imports;
 mod interrupted;

@@ -77,6 +77,7 @@ impl From<Error> for Problem {
                 ),
             ),
             Error::HotelIncomplete(missing) => incomplete::problem(&missing),
+            Error::Promo(error) => error.into(),
             Error::LastOffering => Self::conflict(
                 "hotel.incomplete",
                 "The hotel is on sale and would have nothing to book. Add a replacement first.",

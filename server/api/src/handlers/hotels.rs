@@ -1,40 +1,30 @@
 //! A partner's hotels: create, list, read, change, submit for approval.
 
 pub mod approval;
-mod page;
 
 use axum::extract::State;
 use holdfast_api_types::hotel::{HotelBody, HotelView, meaning_of};
 use holdfast_api_types::hotel_page::HotelPage;
 use holdfast_api_types::language::{Language, Spoken};
-use holdfast_api_types::page::{Page, Paging, of_positions};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
 use holdfast_http::body::{Json, MaybeJson};
+use holdfast_http::caching::Keep;
 use holdfast_http::etag::IfMatch;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::catalogue::moderation::listing_change_view;
 use http::HeaderMap;
 
 use super::{Empty, Resource};
 
-/// A hotel with the ids of its room types, as partners and admins see it.
-pub fn view(state: &AppState, hotel: &Hotel) -> HotelView {
-    let reader = state.reader();
-    let ids = hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
-    let ids = ids.filter(|room_type| !room_type.removed);
-    let view = HotelView::of(hotel, ids.map(|room_type| room_type.id.to_string()).collect());
-    HotelView { change: state.app.change_of(hotel).map(listing_change_view), ..view }
-}
-
 fn resource(state: &AppState, hotel: &Hotel) -> Resource<HotelView> {
     let place = format!("/v1/hotels/{}", hotel.id);
-    Resource { view: view(state, hotel), version: hotel.version, place }
+    Resource { view: state.hotel_view(hotel), version: hotel.version, place }
 }
 
 /// Create a hotel
@@ -67,12 +57,8 @@ pub async fn list(
     partner: Partner,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let reader = state.reader();
-    let own = reader.hotels_of(partner.org);
-    let walk = own.iter().filter_map(|ix| Some((ix.0, reader.hotel(*ix)?)));
-    let page = of_positions(&paging, walk)?;
-    let items = page.items.iter().map(|hotel| view(&state, hotel)).collect();
-    Ok(Reply::ok(&Page::<HotelView> { items, next_cursor: page.next_cursor }))
+    let page = state.hotels_of_partner(partner.org, &paging)?;
+    Ok(Reply::ok(&page.map(|hotel| state.hotel_view(&hotel))))
 }
 
 /// Read a hotel
@@ -90,7 +76,12 @@ pub async fn read(
     Query(Spoken { lang }): Query<Spoken>,
 ) -> Result<Reply, Problem> {
     let language = Language::choose(lang, &headers);
-    page::of(&state, principal.as_deref(), id, language)
+    let page = state.hotel_page(principal.as_deref(), id, language)?;
+    let reply = Reply::ok(&page).language(language).by_caller();
+    Ok(match page.own {
+        Some(own) => reply.etag(own.version).kept(Keep::Reader),
+        None => reply.etag_of_content().kept(Keep::Minute),
+    })
 }
 
 /// Change a hotel
@@ -109,8 +100,7 @@ pub async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<HotelBody>,
 ) -> Result<Reply, Problem> {
-    let caller = state.on_behalf_of(&principal);
-    let changed = caller.change_hotel(id, version, || body.check()).await?;
+    let changed = state.on_behalf_of(&principal).change_hotel(id, version, &body).await?;
     Ok(resource(&state, &changed.made).changed(&changed))
 }
 

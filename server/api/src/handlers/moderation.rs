@@ -11,7 +11,7 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::catalogue::moderation::listing_change_view;
+use holdfast_marketplace::catalogue::view::listing_change_view;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -52,7 +52,7 @@ pub async fn approve(
     key: IdempotencyKey,
     _: MaybeJson<Empty>,
 ) -> Result<Reply, Problem> {
-    decide(&state, &caller, (id, Verdict::Approved), &key).await
+    decide(&state, &caller, id, Verdict::Approved, &key).await
 }
 
 /// Return a change
@@ -70,13 +70,14 @@ pub async fn send_back(
     key: IdempotencyKey,
     Json(body): Json<ReturnBody>,
 ) -> Result<Reply, Problem> {
-    decide(&state, &caller, (id, body.check()?), &key).await
+    decide(&state, &caller, id, body.check()?, &key).await
 }
 
 async fn decide(
     state: &AppState,
     caller: &Principal,
-    (id, verdict): (ChangeId, Verdict),
+    id: ChangeId,
+    verdict: Verdict,
     key: &IdempotencyKey,
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), caller, &verdict);

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::organisation::{PartnerBody, PartnerView, PartnersQuery};
-use holdfast_api_types::page::{Page, Paging, of_ids};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::ids::PartnerId;
 use holdfast_http::auth::{Admin, Guest, Partner};
@@ -12,7 +12,8 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::Done;
-use holdfast_marketplace::catalogue::partners::{Organisation, partner_view};
+use holdfast_marketplace::catalogue::partners::Organisation;
+use holdfast_marketplace::catalogue::view::partner_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -113,12 +114,9 @@ pub async fn suspend(
 /// A page of organisations, for admins and operators.
 pub fn listed(state: &AppState, query: PartnersQuery) -> Result<Reply, Problem> {
     let PartnersQuery { status, limit, cursor, lang } = query;
-    let app = &state.app;
-    let wanted = |id: &PartnerId| status.is_none_or(|it| it == app.partner_status(*id).into());
-    let ids = state.reader().partners().filter(wanted).map(|id| (id.0, id));
-    let Page { items, next_cursor } = of_ids(&Paging { limit, cursor, lang }, ids)?;
-    let found = items.into_iter().filter_map(|id| app.organisation(id).ok());
-    Ok(Reply::ok(&Page { items: found.map(|it| partner_view(&it)).collect(), next_cursor }))
+    let is_wanted = |it: &Organisation| status.is_none_or(|status| status == it.status);
+    let page = state.find_organisations(&Paging { limit, cursor, lang }, is_wanted)?;
+    Ok(Reply::ok(&page.map(|it| partner_view(&it))))
 }
 
 pub fn decided(done: &Done<Organisation>) -> Reply {

@@ -13,20 +13,12 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::catalogue::rate_plans::parent_of;
 
 use super::Resource;
 
-fn view(state: &AppState, rate_plan: &RatePlan) -> RatePlanView {
-    let room_type = state.reader().room_type(rate_plan.room_type);
-    let room_type = room_type.map(|found| found.id.to_string()).unwrap_or_default();
-    let parent = rate_plan.draft.derived_from.and_then(|it| state.reader().rate_plan(it.parent));
-    RatePlanView::of(rate_plan, room_type, parent.map(|parent| parent.id.to_string()))
-}
-
 fn resource(state: &AppState, rate_plan: &RatePlan) -> Resource<RatePlanView> {
     let place = format!("/v1/rate-plans/{}", rate_plan.id);
-    Resource { view: view(state, rate_plan), version: rate_plan.version, place }
+    Resource { view: state.rate_plan_view(rate_plan), version: rate_plan.version, place }
 }
 
 /// Create a rate plan
@@ -45,8 +37,7 @@ pub async fn create(
     Json(body): Json<RatePlanBody>,
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &principal, &body.meaning()?);
-    let draft = |hotel| body.check(|id| parent_of(&state.app, hotel, id));
-    let added = state.on_behalf_of(&principal).add_rate_plan(id, key, draft).await?;
+    let added = state.on_behalf_of(&principal).add_rate_plan(id, &body, key).await?;
     Ok(resource(&state, &added.made).created(&added))
 }
 
@@ -64,13 +55,8 @@ pub async fn list(
     Query(paging): Query<OptionalPaging>,
 ) -> Result<Reply, Problem> {
     let (room_type, _) = state.on_behalf_of(&principal).own_room_type(id)?;
-    let reader = state.reader();
-    let found = room_type
-        .rate_plans
-        .iter()
-        .filter_map(|ix| Some((ix.0.to_be_bytes(), reader.rate_plan(*ix)?)));
-    let page = paging.page(found.filter(|(_, plan)| !plan.removed))?;
-    Ok(Reply::ok(&page.map(|plan| view(&state, &plan))))
+    let found = state.rate_plans_of(&room_type).map(|it| (it.ix.0.to_be_bytes(), it));
+    Ok(Reply::ok(&paging.page(found)?.map(|plan| state.rate_plan_view(&plan))))
 }
 
 /// Read a rate plan
@@ -102,8 +88,7 @@ pub async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<RatePlanBody>,
 ) -> Result<Reply, Problem> {
-    let draft = |hotel| body.check(|id| parent_of(&state.app, hotel, id));
-    let changed = state.on_behalf_of(&principal).change_rate_plan(id, version, draft).await?;
+    let changed = state.on_behalf_of(&principal).change_rate_plan(id, version, &body).await?;
     Ok(resource(&state, &changed.made).changed(&changed))
 }
 

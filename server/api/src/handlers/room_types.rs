@@ -16,21 +16,9 @@ use holdfast_http::state::AppState;
 
 use super::Resource;
 
-/// A room type with the ids of its rate plans.
-pub fn view(state: &AppState, room_type: &RoomType) -> RoomTypeView {
-    let reader = state.reader();
-    let hotel = reader.hotel(room_type.hotel).map(|hotel| hotel.id);
-    let gallery = hotel.map(|hotel| state.photos.gallery(hotel)).unwrap_or_default();
-    let hotel = hotel.map(|id| id.to_string());
-    let plans = room_type.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
-    let plans = plans.filter(|plan| !plan.removed).map(|plan| plan.id.to_string()).collect();
-    let view = RoomTypeView::of(room_type, hotel.unwrap_or_default(), plans);
-    RoomTypeView { photos: gallery.of_room_type(room_type.id), ..view }
-}
-
 fn resource(state: &AppState, room_type: &RoomType) -> Resource<RoomTypeView> {
     let place = format!("/v1/room-types/{}", room_type.id);
-    Resource { view: view(state, room_type), version: room_type.version, place }
+    Resource { view: state.room_type_view(room_type), version: room_type.version, place }
 }
 
 /// Create a room type
@@ -68,11 +56,8 @@ pub async fn list(
     Query(paging): Query<OptionalPaging>,
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
-    let reader = state.reader();
-    let found =
-        hotel.room_types.iter().filter_map(|ix| Some((ix.0.to_be_bytes(), reader.room_type(*ix)?)));
-    let page = paging.page(found.filter(|(_, room_type)| !room_type.removed))?;
-    Ok(Reply::ok(&page.map(|room_type| view(&state, &room_type))))
+    let found = state.room_types_of(&hotel).map(|it| (it.ix.0.to_be_bytes(), it));
+    Ok(Reply::ok(&paging.page(found)?.map(|room_type| state.room_type_view(&room_type))))
 }
 
 /// Read a room type
@@ -104,8 +89,7 @@ pub async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<RoomTypeBody>,
 ) -> Result<Reply, Problem> {
-    let caller = state.on_behalf_of(&principal);
-    let changed = caller.change_room_type(id, version, || body.check()).await?;
+    let changed = state.on_behalf_of(&principal).change_room_type(id, version, &body).await?;
     Ok(resource(&state, &changed.made).changed(&changed))
 }
 

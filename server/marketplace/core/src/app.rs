@@ -12,7 +12,8 @@ use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::{self, HotelId};
-use holdfast_engine::{Command, Outcome, Principal as EnginePrincipal, Reader, Ticket};
+use holdfast_engine::zone::{self, Zone};
+use holdfast_engine::{Command, Night, Outcome, Principal as EnginePrincipal, Reader, Ticket};
 use holdfast_replication::{Node, ReadIndex, SubmitError};
 use tokio::time::timeout;
 
@@ -106,6 +107,11 @@ impl App {
     /// Log time, in milliseconds since 1970.
     pub fn now_ms(&self) -> LogTimeMs {
         self.0.node.now_ms()
+    }
+
+    /// The date of log time in Thailand, for what concerns no single hotel.
+    pub fn today_in_thailand(&self) -> Night {
+        Zone::find(zone::DEFAULT).map_or(Night(0), |zone| zone.night_at(self.now_ms()))
     }
 
     pub fn sealer(&self) -> &Sealer {

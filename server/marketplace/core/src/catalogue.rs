@@ -4,7 +4,18 @@
 //! **Invariant:** something that belongs to another partner gets the same answer as something that
 //! does not exist.
 
+/// For `Applied::of_kind`: the content of this variant of `Outcome`.
+macro_rules! outcome_of {
+    ($variant:ident) => {
+        |outcome| match outcome {
+            holdfast_engine::Outcome::$variant(made) => Ok(made),
+            other => Err(other),
+        }
+    };
+}
+
 pub mod blocks;
+pub mod example;
 pub mod hotels;
 pub mod moderation;
 pub mod partners;
@@ -12,18 +23,38 @@ pub mod promos;
 pub mod rate_plans;
 pub mod ready;
 pub mod room_types;
+pub mod taxes;
+pub mod view;
 
 use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_engine::block::Block;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
-use holdfast_engine::command::{AddPartner, SetTaxes};
-use holdfast_engine::ids::{BlockId, HotelId, PartnerId, RatePlanId, RoomTypeId};
-use holdfast_engine::quote::tax::Table;
-use holdfast_engine::{Command, Outcome, Verb};
+use holdfast_engine::command::AddPartner;
+use holdfast_engine::ids::{BlockId, HotelId, HotelIx, PartnerId, RatePlanId, RoomTypeId};
+use holdfast_engine::{Command, Verb};
 
-use crate::app::{App, Done, OnBehalfOf};
+use crate::app::{App, OnBehalfOf};
+
+impl App {
+    /// The hotels of all partners, in every status, oldest first.
+    pub fn all_hotels(&self) -> impl Iterator<Item = Arc<Hotel>> {
+        (0..self.reader().hotels_count()).filter_map(|at| self.reader().hotel(HotelIx(at)))
+    }
+
+    /// Oldest first, without removed ones.
+    pub fn room_types_of(&self, hotel: &Hotel) -> impl Iterator<Item = Arc<RoomType>> {
+        let all = hotel.room_types.iter().filter_map(|ix| self.reader().room_type(*ix));
+        all.filter(|room_type| !room_type.removed)
+    }
+
+    /// Oldest first, without removed ones.
+    pub fn rate_plans_of(&self, room_type: &RoomType) -> impl Iterator<Item = Arc<RatePlan>> {
+        let all = room_type.rate_plans.iter().filter_map(|ix| self.reader().rate_plan(*ix));
+        all.filter(|rate_plan| !rate_plan.removed)
+    }
+}
 
 impl OnBehalfOf<'_> {
     /// The hotel, if this principal manages it.
@@ -36,39 +67,29 @@ impl OnBehalfOf<'_> {
 
     /// The room type with its hotel, if this principal manages them.
     pub fn own_room_type(self, id: RoomTypeId) -> Result<(Arc<RoomType>, Arc<Hotel>), Error> {
-        let reader = self.app.reader();
-        reader
-            .room_type_by_id(id)
-            .filter(|room_type| !room_type.removed)
-            .and_then(|room_type| Some((reader.hotel(room_type.hotel)?, room_type)))
-            .filter(|(hotel, _)| self.acting().acts_for(hotel.partner))
-            .map(|(hotel, room_type)| (room_type, hotel))
-            .ok_or(Error::NotFound(Thing::RoomType))
+        let found = self.app.reader().room_type_by_id(id).filter(|it| !it.removed);
+        let hotel = found.as_ref().and_then(|it| self.managed_hotel(it.hotel));
+        found.zip(hotel).ok_or(Error::NotFound(Thing::RoomType))
     }
 
     /// The rate plan with its room type, if this principal manages them.
     pub fn own_rate_plan(self, id: RatePlanId) -> Result<(Arc<RatePlan>, Arc<RoomType>), Error> {
-        let reader = self.app.reader();
-        let found = reader.rate_plan_by_id(id).and_then(|rate_plan| {
-            let room_type = reader.room_type(rate_plan.room_type)?;
-            if rate_plan.removed || room_type.removed {
-                return None;
-            }
-            let hotel = reader.hotel(room_type.hotel)?;
-            self.acting().acts_for(hotel.partner).then_some((rate_plan, room_type))
-        });
-        found.ok_or(Error::NotFound(Thing::RatePlan))
+        let found = self.app.reader().rate_plan_by_id(id).filter(|it| !it.removed);
+        let room_type = found.as_ref().and_then(|it| self.app.reader().room_type(it.room_type));
+        let room_type =
+            room_type.filter(|it| !it.removed && self.managed_hotel(it.hotel).is_some());
+        found.zip(room_type).ok_or(Error::NotFound(Thing::RatePlan))
     }
 
     /// The block with its hotel, if this principal manages it.
     pub fn own_block(self, id: BlockId) -> Result<(Block, Arc<Hotel>), Error> {
-        let reader = self.app.reader();
-        reader
-            .block(id)
-            .and_then(|block| Some((reader.hotel(block.hotel)?, block)))
-            .filter(|(hotel, _)| self.acting().acts_for(hotel.partner))
-            .map(|(hotel, block)| (block, hotel))
-            .ok_or(Error::NotFound(Thing::Block))
+        let found = self.app.reader().block(id);
+        let hotel = found.as_ref().and_then(|it| self.managed_hotel(it.hotel));
+        found.zip(hotel).ok_or(Error::NotFound(Thing::Block))
+    }
+
+    fn managed_hotel(self, hotel: HotelIx) -> Option<Arc<Hotel>> {
+        self.app.reader().hotel(hotel).filter(|hotel| self.acting().acts_for(hotel.partner))
     }
 
     /// Registers a partner on first use.
@@ -86,13 +107,4 @@ impl OnBehalfOf<'_> {
 /// Refuses if the caller saw another version than `now`.
 pub fn check_version(seen: Option<u32>, now: u32) -> Result<(), Error> {
     if seen.is_some_and(|seen| seen != now) { Err(Error::VersionMismatch) } else { Ok(()) }
-}
-
-/// Writes an entry of the tax table.
-pub async fn set_taxes(app: &App, taxes: SetTaxes) -> Result<Done<Arc<Table>>, Error> {
-    let applied = app.submit(Command::plain(Verb::SetTaxes(taxes)), None).await?;
-    applied.of_kind(|outcome| match outcome {
-        Outcome::Taxes(table) => Ok(table),
-        other => Err(other),
-    })
 }

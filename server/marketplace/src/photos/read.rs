@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use holdfast_api_types::found::Covers;
-use holdfast_api_types::hotel_page::HotelPage;
 use holdfast_api_types::photo::{Photo, PhotoId, PhotoView, Size};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
@@ -30,15 +29,6 @@ impl Gallery {
 
     pub fn of_room_type(&self, id: RoomTypeId) -> Vec<Photo> {
         self.of(Some(id))
-    }
-
-    /// Fills in the `photos` of a page and of its room types.
-    pub fn show_on(&self, page: &mut HotelPage) {
-        page.photos = self.of_hotel();
-        for room_type in &mut page.room_types {
-            let photos = room_type.id.parse().map(|id| self.of_room_type(id));
-            room_type.photos = photos.unwrap_or_default();
-        }
     }
 
     fn of(&self, room_type: Option<RoomTypeId>) -> Vec<Photo> {

@@ -7,11 +7,12 @@ use holdfast_api_types::moderation::{ApprovalBody, ReturnBody, Verdict};
 use holdfast_api_types::organisation::Status as PartnerStatus;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::{ChangeId, HotelId};
+use holdfast_marketplace::Error;
 use holdfast_marketplace::catalogue::moderation::Change;
 use holdfast_marketplace::catalogue::partners::Organisation;
 
 use super::{labels, partners};
-use crate::limits::CONSOLE_SHORT_LIST_MAX;
+use crate::limits::{CONSOLE_SHORT_LIST_MAX, PRICE_NIGHTS_SOUGHT};
 use crate::listing::point;
 use crate::photos::Photo;
 use crate::prelude::*;
@@ -61,14 +62,15 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 
 impl Page<'_> {
     fn waiting_change(&self) -> Option<&Change> {
-        self.change.as_ref().filter(|change| change.verdict.is_none())
+        self.change.as_ref().filter(|change| change.is_waiting())
     }
 
     fn returned_because(&self) -> Option<&str> {
-        match self.change.as_ref()?.verdict.as_ref()? {
-            Verdict::Returned { reason } => Some(reason),
-            Verdict::Approved => None,
-        }
+        self.change.as_ref()?.returned_because()
+    }
+
+    fn has_night_to_sell(&self) -> bool {
+        self.ctx.state.has_night_to_sell(self.hotel, PRICE_NIGHTS_SOUGHT)
     }
 
     fn point(&self) -> String {
@@ -76,11 +78,9 @@ impl Page<'_> {
     }
 
     fn rooms(&self) -> Vec<Room> {
-        let (ctx, reader) = (self.ctx, self.ctx.state.reader());
-        let rooms = self.hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix));
-        let rooms = rooms.filter(|room| !room.removed).map(|room| {
-            let plans = room.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
-            let plans = plans.filter(|plan| !plan.removed).take(CONSOLE_SHORT_LIST_MAX);
+        let ctx = self.ctx;
+        let rooms = ctx.state.room_types_of(self.hotel).map(|room| {
+            let plans = ctx.state.rate_plans_of(&room).take(CONSOLE_SHORT_LIST_MAX);
             let plans: Vec<_> = plans.map(|plan| ctx.name(&plan.draft.name).to_owned()).collect();
             let name = ctx.name(&room.draft.name).to_owned();
             Room { name, guests: room.draft.max_occupancy, plans: plans.join(" · ") }
@@ -96,7 +96,7 @@ async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let by = ctx.state.on_behalf_of(&caller);
     // Another admin may have been first.
     if by.own_hotel(id)?.status != HotelStatus::Live {
-        by.set_hotel_status((id, version), HotelStatus::Live, key).await?;
+        by.set_hotel_status(id, version, HotelStatus::Live, key).await?;
     }
     ctx.done(form.page(), ctx.t("The hotel is approved and on sale."))
 }
@@ -104,10 +104,8 @@ async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 async fn suspend(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/admin/hotels/{id}/suspend").await?;
     let key = Some(form.key(&caller, &())?);
-    ctx.state
-        .on_behalf_of(&caller)
-        .set_hotel_status((id, None), HotelStatus::Suspended, key)
-        .await?;
+    let by = ctx.state.on_behalf_of(&caller);
+    by.set_hotel_status(id, None, HotelStatus::Suspended, key).await?;
     ctx.done(form.page(), ctx.t("The hotel is suspended. Guests cannot find it."))
 }
 
@@ -115,7 +113,7 @@ async fn approve_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> A
     let caller = ctx.may("post /v1/admin/changes/{id}/approve").await?;
     let key = form.key(&caller, &Verdict::Approved)?;
     let done = ctx.state.on_behalf_of(&caller).moderate(id, Verdict::Approved, key).await;
-    done.map_err(|error| overtaken(&ctx, error.into()))?;
+    done.map_err(|error| overtaken(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The change is approved."))
 }
 
@@ -124,14 +122,14 @@ async fn return_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> An
     let verdict = ReturnBody { reason: form.text("/reason").to_owned() }.check()?;
     let key = form.key(&caller, &verdict)?;
     let done = ctx.state.on_behalf_of(&caller).moderate(id, verdict, key).await;
-    done.map_err(|error| overtaken(&ctx, error.into()))?;
+    done.map_err(|error| overtaken(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The change is returned to the partner, with your reason."))
 }
 
 /// A change that no longer waits is not found.
-fn overtaken(ctx: &PageContext, problem: Problem) -> Problem {
-    if problem.status != http::StatusCode::NOT_FOUND {
-        return problem;
+fn overtaken(ctx: &PageContext, error: Error) -> Problem {
+    if !matches!(error, Error::NotFound(_)) {
+        return error.into();
     }
     ctx.own_problem(
         ctx.t("This change was replaced or decided after you opened the page. Look again."),

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use holdfast_api_types::hotel::Status;
 use holdfast_api_types::organisation::partner_id;
-use holdfast_api_types::page::{self, Page as List, Paging};
+use holdfast_api_types::page::{Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::ids::{HotelIx, PartnerId};
+use holdfast_engine::ids::PartnerId;
 use holdfast_marketplace::App;
 
 use super::labels;
@@ -73,24 +73,24 @@ pub async fn found(
 ) -> Result<List<Arc<Hotel>>, Problem> {
     let app = ctx.state.app.clone();
     let read = async move {
-        let (reader, is_named) = (app.reader(), labels::containing(filter.name.as_deref()));
+        let is_named = labels::containing(filter.name.as_deref());
         let has_status = |hotel: &Hotel| match filter.status.as_deref() {
             None => true,
             Some(CHANGED) => is_changed(&app, hotel),
             Some(word) => STATUSES.contains(&(word, hotel.status.into())),
         };
-        let walk = (0..reader.hotels_count())
-            .filter_map(|at| Some((at, reader.hotel(HotelIx(at))?)))
-            .filter(|(_, hotel)| filter.partner.is_none_or(|id| id == hotel.partner))
-            .filter(|(_, hotel)| has_status(hotel))
-            .filter(|(_, hotel)| is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th));
-        page::of_positions(&paging, walk)
+        let is_wanted = |hotel: &Hotel| {
+            filter.partner.is_none_or(|id| id == hotel.partner)
+                && has_status(hotel)
+                && (is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th))
+        };
+        app.find_hotels(&paging, is_wanted).map_err(Problem::from)
     };
     ctx.in_bulk(read).await
 }
 
 fn is_changed(app: &App, hotel: &Hotel) -> bool {
-    app.change_of(hotel).is_some_and(|change| change.verdict.is_none())
+    app.change_of(hotel).is_some_and(|change| change.is_waiting())
 }
 
 impl Page<'_> {

@@ -71,19 +71,19 @@ pub async fn found(
     status: Option<String>,
     paging: Paging,
 ) -> Result<List<Row>, Problem> {
-    let (app, is_named) = (ctx.state.app.clone(), labels::containing(ctx.param("q").as_deref()));
-    let read = async move {
-        let all = app.reader().partners().filter_map(|id| app.organisation(id).ok());
-        let all = all.filter(|it| status.as_ref().is_none_or(|word| word == it.status.name()));
-        let all = all.filter(|it| is_named(&it.partner.name));
-        page::of_ids(&paging, all.map(|it| (it.partner.id.0, it)))
+    let app = ctx.state.app.clone();
+    let is_named = labels::containing(ctx.param("q").as_deref());
+    let is_wanted = move |it: &Organisation| {
+        status.as_ref().is_none_or(|word| word == it.status.name()) && is_named(&it.partner.name)
     };
+    let read = async move { app.find_organisations(&paging, is_wanted).map_err(Problem::from) };
     Ok(ctx.in_bulk(read).await?.map(|it| Row::of(ctx, it)))
 }
 
 async fn one(ctx: PageContext, Id(id): Id<PartnerId>) -> Answer {
     ctx.may("get /v1/admin/partners").await?;
-    let (row, reader) = (Row::of(&ctx, ctx.state.app.organisation(id)?), ctx.state.reader());
+    let row = Row::of(&ctx, ctx.state.organisation(id)?);
+    let reader = ctx.state.reader();
     let all = reader.hotels_of(id);
     let hotels = all.iter().take(CONSOLE_SHORT_LIST_MAX).filter_map(|ix| reader.hotel(*ix));
     let hotels = hotels.map(|hotel| (Arc::clone(&hotel), hotel.status.into())).collect();

@@ -7,7 +7,6 @@ mod edit;
 use std::fmt::Display;
 use std::sync::Arc;
 
-use holdfast_api::handlers::promos;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::page::Page as List;
 use holdfast_api_types::principal::{Principal, Role};
@@ -22,7 +21,7 @@ const CONSOLE: &str = "/admin/promotions";
 const PORTAL: &str = "/partner/promotions";
 
 /// Whose promotions a page is about.
-struct Whose {
+struct Owner {
     caller: Arc<Principal>,
     partner: PartnerId,
     /// The partner's name, in the console.
@@ -75,7 +74,7 @@ pub fn router() -> Router {
     })
 }
 
-impl Whose {
+impl Owner {
     /// By the page's path, if the user may use `operation`.
     async fn of(ctx: &PageContext, operation: &'static str) -> Result<Self, Problem> {
         let Some(rest) = ctx.path().strip_prefix(CONSOLE) else {
@@ -85,7 +84,7 @@ impl Whose {
         };
         ctx.may("get /v1/admin/partners").await?;
         let caller = ctx.may(operation).await?;
-        let partner = promos::whose(&caller, rest.split('/').nth(1), "")?;
+        let partner = ctx.state.on_behalf_of(&caller).promo_partner(rest.split('/').nth(1), "")?;
         let name = Some(ctx.state.app.organisation(partner)?.partner.name);
         Ok(Self { caller, partner, name, base: format!("{CONSOLE}/{partner}") })
     }
@@ -102,10 +101,8 @@ impl Whose {
 
 async fn choose(ctx: PageContext) -> Answer {
     ctx.may("get /v1/admin/partners").await?;
-    ctx.render(&Partners {
-        ctx: &ctx,
-        list: partners::found(&ctx, None, ctx.query(&["cursor"])?).await?,
-    })
+    let list = partners::found(&ctx, None, ctx.query(&["cursor"])?).await?;
+    ctx.render(&Partners { ctx: &ctx, list })
 }
 
 impl Partners<'_> {
@@ -122,11 +119,11 @@ async fn codes(ctx: PageContext) -> Answer {
     if ctx.path() == PORTAL && ctx.role() == Some(Role::Admin) {
         return ctx.see(CONSOLE);
     }
-    let whose = Whose::of(&ctx, "get /v1/promo-codes").await?;
-    let partner_id = Some(whose.partner.to_string());
+    let owner = Owner::of(&ctx, "get /v1/promo-codes").await?;
+    let partner_id = Some(owner.partner.to_string());
     let params = PromosParams { partner_id, ..ctx.query(&["cursor"])? };
-    let list = promos::listed(&ctx.state, &whose.caller, &params)?;
-    whose.render(&ctx, ctx.t("Promotions"), &Codes { ctx: &ctx, base: &whose.base, list })
+    let list = ctx.state.on_behalf_of(&owner.caller).list_promos(&params)?;
+    owner.render(&ctx, ctx.t("Promotions"), &Codes { ctx: &ctx, base: &owner.base, list })
 }
 
 impl Codes<'_> {

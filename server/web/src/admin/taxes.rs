@@ -1,13 +1,10 @@
 //! The taxes of the country and of each province: today's rates, their history, and a new entry.
 
-use holdfast_api::handlers::taxes::{scope_of, today};
 use holdfast_api_types::gazetteer::Province;
-use holdfast_api_types::tax::{TaxLine, TaxesBody, TaxesView};
+use holdfast_api_types::tax::{TaxLine, TaxesBody, TaxesView, scope_named};
 use holdfast_engine::Night;
-use holdfast_engine::command::SetTaxes;
 use holdfast_engine::limits::{FEE_BP_MAX, SERVICE_BP_MAX, VAT_BP_MAX};
 use holdfast_engine::quote::tax::{Scope, Table};
-use holdfast_marketplace::catalogue::set_taxes;
 
 use crate::prelude::*;
 
@@ -27,10 +24,16 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext) -> Answer {
     ctx.may("get /v1/admin/taxes/{province}").await?;
-    let scope = ctx.param("province").map_or(Ok(Scope::Country), |it| scope_of(&it))?;
-    let (table, today) = (ctx.state.reader().taxes(), today(&ctx.state));
-    let taxes = TaxesView::of(&table, scope, today, &ctx.query(&["cursor"])?)?;
-    ctx.render(&Page { ctx: &ctx, table: &table, scope, taxes, today })
+    let scope = ctx.param("province").map_or(Ok(Scope::Country), |it| scope_named(&it))?;
+    let taxes = ctx.state.read_taxes(scope, &ctx.query(&["cursor"])?)?;
+    let table = ctx.state.reader().taxes();
+    ctx.render(&Page {
+        ctx: &ctx,
+        table: &table,
+        scope,
+        taxes,
+        today: ctx.state.today_in_thailand(),
+    })
 }
 
 impl Page<'_> {
@@ -89,9 +92,8 @@ async fn save(ctx: PageContext, form: Form) -> Answer {
     if body.service_bp.or(body.vat_bp).or(body.fee_bp).is_none() && body.vat_covers.is_none() {
         return Err(ctx.own_fault("/service_bp", ctx.t("Enter at least one of the three rates.")));
     }
-    let (scope, (from, rates)) = (scope_of(form.text("province"))?, body.check()?);
-    let taxes =
-        SetTaxes { principal: caller.acting(), version: Some(form.version()?), scope, from, rates };
-    set_taxes(&ctx.state.app, taxes).await?;
-    ctx.done(form.page(), ctx.t("The new rates apply to check-ins from {0}.").with(ctx.date(from)))
+    let scope = scope_named(form.text("province"))?;
+    ctx.state.on_behalf_of(&caller).set_taxes(scope, Some(form.version()?), &body).await?;
+    let from = ctx.date(&body.from);
+    ctx.done(form.page(), ctx.t("The new rates apply to check-ins from {0}.").with(from))
 }

@@ -2,8 +2,6 @@
 
 use holdfast_api_types::organisation::Status;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
-use holdfast_engine::ids::HotelIx;
-use holdfast_marketplace::registry::Table;
 
 use super::labels::partner_name;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
@@ -27,18 +25,17 @@ pub struct Item {
 
 /// The queues that are not empty.
 pub async fn queues(ctx: &PageContext, with_partners: bool) -> Result<Vec<Queue>, Problem> {
-    let visit = ctx.clone();
+    let owned = ctx.clone();
     let read = async move {
-        let all = [hotels(&visit), changes(&visit)].into_iter();
-        let all = all.chain(with_partners.then(|| partners(&visit)));
+        let all = [hotels(&owned), changes(&owned)].into_iter();
+        let all = all.chain(with_partners.then(|| partners(&owned)));
         Ok(all.filter(|queue| queue.total > 0).collect())
     };
     ctx.in_bulk(read).await
 }
 
 fn hotels(ctx: &PageContext) -> Queue {
-    let reader = ctx.state.reader();
-    let all = (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at)));
+    let all = ctx.state.all_hotels();
     let pending: Vec<_> = all.filter(|hotel| hotel.status == HotelStatus::Pending).collect();
     Queue {
         kind: ctx.t("New hotel"),
@@ -51,14 +48,12 @@ fn hotels(ctx: &PageContext) -> Queue {
 fn changes(ctx: &PageContext) -> Queue {
     let reader = ctx.state.reader();
     let oldest = ctx.state.app.changes_waiting(None).take(CONSOLE_SHORT_LIST_MAX);
+    let hotels = oldest.filter_map(|change| reader.hotel_by_id(change.hotel));
     Queue {
         kind: ctx.t("Changed listing"),
-        total: reader.registry().count(Table::ChangesWaiting as u8),
+        total: ctx.state.count_changes_waiting(),
         all: "/admin/hotels?status=changed",
-        items: oldest
-            .filter_map(|it| reader.hotel_by_id(it.hotel))
-            .map(|it| item(ctx, &it))
-            .collect(),
+        items: hotels.map(|hotel| item(ctx, &hotel)).collect(),
     }
 }
 
@@ -81,13 +76,10 @@ fn partners(ctx: &PageContext) -> Queue {
 }
 
 fn item(ctx: &PageContext, hotel: &Hotel) -> Item {
+    let partner = partner_name(ctx, hotel.partner);
     Item {
         name: ctx.name(&hotel.draft.name).to_owned(),
-        note: format!(
-            "{} · {}",
-            ctx.province(hotel.draft.province),
-            partner_name(ctx, hotel.partner)
-        ),
+        note: format!("{} · {partner}", ctx.province(hotel.draft.province)),
         href: format!("/admin/hotels/{}", hotel.id),
     }
 }

@@ -20,7 +20,6 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use http::request::Parts;
 
-pub use self::overview::has_night_to_sell;
 use crate::prelude::*;
 
 pub fn router() -> Router {

@@ -5,10 +5,10 @@ use holdfast_api_types::hotel::{HotelView, Status};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::moderation::ApprovalBody;
 use holdfast_api_types::organisation::{TransferBody, partner_id};
-use holdfast_api_types::page::{self, Page, Paging};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::{Document, Problem};
-use holdfast_engine::catalogue::HotelStatus;
-use holdfast_engine::ids::{HotelId, HotelIx};
+use holdfast_engine::catalogue::{Hotel, HotelStatus};
+use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::idempotency::IdempotencyKey;
@@ -17,7 +17,7 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use serde::Deserialize;
 
-use super::{resource, view};
+use super::resource;
 use crate::handlers::Empty;
 
 /// Which hotels to list.
@@ -52,15 +52,9 @@ pub async fn list(
 
 /// The same for a caller whose permission was checked.
 pub fn listed(state: &AppState, filter: &Filter) -> Result<Reply, Problem> {
-    let reader = state.reader();
-    let wanted = |status: HotelStatus| filter.status.is_none_or(|it| it == status.into());
-    let walk = (0..reader.hotels_count())
-        .filter_map(|at| Some((at, reader.hotel(HotelIx(at))?)))
-        .filter(|(_, hotel)| wanted(hotel.status));
     let paging = Paging { limit: filter.limit, cursor: filter.cursor.clone(), lang: filter.lang };
-    let page = page::of_positions(&paging, walk)?;
-    let items = page.items.iter().map(|hotel| view(state, hotel)).collect();
-    Ok(Reply::ok(&Page::<HotelView> { items, next_cursor: page.next_cursor }))
+    let is_wanted = |hotel: &Hotel| filter.status.is_none_or(|it| it == Status::from(hotel.status));
+    Ok(Reply::ok(&state.find_hotels(&paging, is_wanted)?.map(|hotel| state.hotel_view(&hotel))))
 }
 
 /// Approve a hotel
@@ -81,7 +75,7 @@ pub async fn approve(
     let version = body.and_then(|body| body.version);
     let key = key.bind(state.sealer(), &principal, &version);
     let caller = state.on_behalf_of(&principal);
-    let approved = caller.set_hotel_status((id, version), HotelStatus::Live, Some(key)).await?;
+    let approved = caller.set_hotel_status(id, version, HotelStatus::Live, Some(key)).await?;
     Ok(resource(&state, &approved.made).changed(&approved))
 }
 
@@ -102,7 +96,7 @@ pub async fn suspend(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &principal, &());
     let caller = state.on_behalf_of(&principal);
-    let suspended = caller.set_hotel_status((id, None), HotelStatus::Suspended, Some(key)).await?;
+    let suspended = caller.set_hotel_status(id, None, HotelStatus::Suspended, Some(key)).await?;
     Ok(resource(&state, &suspended.made).changed(&suspended))
 }
 

@@ -1,18 +1,32 @@
-//! Group blocks: create, change, release.
+//! Group blocks: list, create, change, release.
 
 use std::sync::Arc;
 
-use holdfast_api_types::block::BlockFields;
+use holdfast_api_types::block::{BlockFields, BlockPatch, BlockView};
 use holdfast_api_types::error::{Error, Thing};
+use holdfast_api_types::page::{OptionalPaging, Page};
 use holdfast_engine::block::{Block, BlockDraft, BlockLine};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{AddBlock, ChangeBlock, ReleaseBlock};
-use holdfast_engine::ids::BlockId;
-use holdfast_engine::{Command, Idempotency, Outcome, Verb};
+use holdfast_engine::ids::{BlockId, HotelId};
+use holdfast_engine::{Command, Idempotency, Verb};
 
-use crate::app::{App, Applied, Done, OnBehalfOf};
+use super::check_version;
+use crate::app::{App, Done, OnBehalfOf};
 
 impl OnBehalfOf<'_> {
+    /// A hotel's blocks, oldest first.
+    pub fn list_blocks(
+        self,
+        hotel: HotelId,
+        paging: &OptionalPaging,
+    ) -> Result<Page<BlockView>, Error> {
+        let hotel = self.own_hotel(hotel)?;
+        let ids = self.app.reader().blocks_of(hotel.ix).into_iter();
+        let found = ids.filter_map(|id| Some((id.0.to_be_bytes(), self.app.reader().block(id)?)));
+        Ok(paging.page(found)?.map(|block| self.app.block_view(&hotel, &block)))
+    }
+
     /// Adds a block to one of the caller's hotels.
     pub async fn add_block(
         self,
@@ -23,10 +37,28 @@ impl OnBehalfOf<'_> {
         let add = || {
             let id = BlockId(self.app.mint(hotel.id.group()));
             let draft = resolve_block(fields, self.app, hotel)?;
-            let (hotel, principal) = (hotel.ix, self.acting());
-            Ok::<_, Error>(Verb::AddBlock(AddBlock { id, hotel, principal, draft }))
+            let add = AddBlock { id, hotel: hotel.ix, principal: self.acting(), draft };
+            Ok::<_, Error>(Verb::AddBlock(add))
         };
-        block(self.app.submit_keyed(key, add).await?)
+        self.app.submit_keyed(key, add).await?.of_kind(outcome_of!(Block))
+    }
+
+    /// Changes the fields that `patch` has; if the caller names a `version`, it must match.
+    pub async fn patch_block(
+        self,
+        id: BlockId,
+        version: Option<u32>,
+        patch: BlockPatch,
+    ) -> Result<Done<Arc<Block>>, Error> {
+        if version.is_none() {
+            // Fields that are left out come from the current state.
+            self.app.catch_up().await?;
+        }
+        let (block, hotel) = self.own_block(id)?;
+        check_version(version, block.version)?;
+        let body = patch.applied_to(self.app.block_view(&hotel, &block), block.draft.definite);
+        let fields = body.check()?;
+        self.change_block(&block, &hotel, &fields).await
     }
 
     /// Changes a block of this hotel based on `found`, whose version must still be current.
@@ -37,9 +69,10 @@ impl OnBehalfOf<'_> {
         fields: &BlockFields,
     ) -> Result<Done<Arc<Block>>, Error> {
         let draft = resolve_block(fields, self.app, hotel)?;
-        let (id, principal, version) = (found.id, self.acting(), Some(found.version));
-        let verb = Verb::ChangeBlock(ChangeBlock { block: id, principal, version, draft });
-        block(self.app.submit(Command::plain(verb), None).await?)
+        let version = Some(found.version);
+        let change = ChangeBlock { block: found.id, principal: self.acting(), version, draft };
+        let verb = Verb::ChangeBlock(change);
+        self.app.submit(Command::plain(verb), None).await?.of_kind(outcome_of!(Block))
     }
 
     /// Releases the remaining rooms. A repetition returns the first answer.
@@ -51,15 +84,8 @@ impl OnBehalfOf<'_> {
         self.own_block(id)?;
         let principal = self.acting();
         let verb = Verb::ReleaseBlock(ReleaseBlock { block: id, principal, version });
-        block(self.app.submit(Command::plain(verb), None).await?)
+        self.app.submit(Command::plain(verb), None).await?.of_kind(outcome_of!(Block))
     }
-}
-
-fn block(applied: Applied) -> Result<Done<Arc<Block>>, Error> {
-    applied.of_kind(|outcome| match outcome {
-        Outcome::Block(block) => Ok(block),
-        other => Err(other),
-    })
 }
 
 fn resolve_block(fields: &BlockFields, app: &App, hotel: &Hotel) -> Result<BlockDraft, Error> {
@@ -71,7 +97,6 @@ fn resolve_block(fields: &BlockFields, app: &App, hotel: &Hotel) -> Result<Block
             .ok_or(Error::NotFound(Thing::RoomType))?;
         lines.push(BlockLine { room_type: room_type.ix, rooms: *rooms });
     }
-    let (name, stay) = (fields.name.clone(), fields.stay);
-    let (definite, release_on) = (fields.definite, fields.release_on);
-    Ok(BlockDraft { name, stay, lines, definite, release_on })
+    let BlockFields { stay, definite, release_on, .. } = *fields;
+    Ok(BlockDraft { name: fields.name.clone(), stay, lines, definite, release_on })
 }

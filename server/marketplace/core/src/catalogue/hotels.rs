@@ -1,18 +1,42 @@
-//! Hotels: create, change, submit for approval, put on sale, suspend, transfer.
+//! Hotels: list, create, change, submit for approval, put on sale, suspend, transfer.
 
 use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
+use holdfast_api_types::hotel::HotelBody;
+use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
 use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_engine::registry::{Note, Topic};
-use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
+use holdfast_engine::{Code, Command, Idempotency, Verb};
 
-use super::{check_version, moderation, ready};
-use crate::app::{Applied, Done, OnBehalfOf};
-use crate::catalogue::partners;
+use super::{check_version, moderation, partners, ready};
+use crate::app::{App, Done, OnBehalfOf};
 use crate::idempotency::Begun;
+
+impl App {
+    /// A page of a partner's hotels, oldest first.
+    pub fn hotels_of_partner(
+        &self,
+        partner: PartnerId,
+        paging: &Paging,
+    ) -> Result<Page<Arc<Hotel>>, Error> {
+        let own = self.reader().hotels_of(partner);
+        let own = own.iter().filter_map(|ix| Some((ix.0, self.reader().hotel(*ix)?)));
+        Ok(page::of_positions(paging, own)?)
+    }
+
+    /// A page of the hotels that are wanted, of all partners, oldest first.
+    pub fn find_hotels(
+        &self,
+        paging: &Paging,
+        is_wanted: impl Fn(&Hotel) -> bool,
+    ) -> Result<Page<Arc<Hotel>>, Error> {
+        let wanted = self.all_hotels().filter(|hotel| is_wanted(hotel));
+        Ok(page::of_positions(paging, wanted.map(|hotel| (hotel.ix.0, hotel)))?)
+    }
+}
 
 impl OnBehalfOf<'_> {
     /// Creates a hotel of a partner as a draft.
@@ -32,31 +56,32 @@ impl OnBehalfOf<'_> {
                 self.app.submit(Command::keyed(key, verb), None).await?
             }
         };
-        hotel(applied)
+        applied.of_kind(outcome_of!(Hotel))
     }
 
-    /// Replaces the hotel's data; if the caller names a `version`, it must match. `draft` checks the
-    /// data. What a partner changes in the listing of an approved hotel waits for moderation.
-    pub async fn change_hotel<E: From<Error>>(
+    /// Replaces the hotel's data; if the caller names a `version`, it must match. What a partner
+    /// changes in the listing of an approved hotel waits for moderation.
+    pub async fn change_hotel(
         self,
         id: HotelId,
         version: Option<u32>,
-        draft: impl Fn() -> Result<HotelDraft, E>,
-    ) -> Result<Done<Arc<Hotel>>, E> {
+        body: &HotelBody,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
         let applied = self.transact(None, |transaction| {
             let found = self.own_hotel(id)?;
             check_version(version, found.version)?;
-            let draft = self.moderated(transaction, &found, draft()?)?;
+            let draft = self.moderated(transaction, &found, body.check()?)?;
             transaction.along(self.replace(&found, draft));
-            Ok::<_, E>(())
+            Ok::<_, Error>(())
         });
-        Ok(hotel(applied.await?)?)
+        applied.await?.of_kind(outcome_of!(Hotel))
     }
 
     /// Replaces the data of this version of a hotel.
     pub(super) fn replace(self, hotel: &Hotel, draft: HotelDraft) -> Along {
-        let (hotel, version, principal) = (hotel.ix, Some(hotel.version), self.acting());
-        Along::ChangeHotel(Box::new(ChangeHotel { hotel, principal, version, draft }))
+        let version = Some(hotel.version);
+        let change = ChangeHotel { hotel: hotel.ix, principal: self.acting(), version, draft };
+        Along::ChangeHotel(Box::new(change))
     }
 
     /// Submits a draft for approval if guests could book it.
@@ -67,16 +92,17 @@ impl OnBehalfOf<'_> {
     ) -> Result<Done<Arc<Hotel>>, Error> {
         let submit = || {
             let hotel = self.own_hotel(id)?;
-            ready::check(self.app.reader(), &hotel)?;
+            ready::check(self.app, &hotel)?;
             Ok::<_, Error>(Verb::SetHotelStatus(self.set_status(&hotel, HotelStatus::Pending)))
         };
-        hotel(self.app.submit_keyed(key, submit).await.map_err(of_status)?)
+        self.app.submit_keyed(key, submit).await.map_err(of_status)?.of_kind(outcome_of!(Hotel))
     }
 
     /// Puts a hotel on sale or suspends it; for admins. If they name a `version`, it must match.
     pub async fn set_hotel_status(
         self,
-        (id, version): (HotelId, Option<u32>),
+        id: HotelId,
+        version: Option<u32>,
         status: HotelStatus,
         key: Option<Idempotency>,
     ) -> Result<Done<Arc<Hotel>>, Error> {
@@ -85,15 +111,15 @@ impl OnBehalfOf<'_> {
             check_version(version, hotel.version)?;
             if status == HotelStatus::Live {
                 partners::check_approved(transaction, hotel.partner)?;
-                ready::check(self.app.reader(), &hotel)?;
+                ready::check(self.app, &hotel)?;
             } else {
                 partners::keep_off_sale(transaction, &hotel)?;
             }
-            let (set, version) = (self.set_status(&hotel, status), hotel.version);
-            transaction.along(Along::SetHotelStatus { set, version });
+            let set = self.set_status(&hotel, status);
+            transaction.along(Along::SetHotelStatus { set, version: hotel.version });
             Ok(())
         });
-        hotel(applied.await.map_err(of_status)?)
+        applied.await.map_err(of_status)?.of_kind(outcome_of!(Hotel))
     }
 
     /// Gives a hotel to another organisation, which must be approved; for admins.
@@ -116,7 +142,7 @@ impl OnBehalfOf<'_> {
             transaction.along(Along::Transfer { hotel: hotel.ix, version: hotel.version, to });
             Ok::<_, Error>(())
         });
-        hotel(applied.await?)
+        applied.await?.of_kind(outcome_of!(Hotel))
     }
 
     fn set_status(self, hotel: &Hotel, status: HotelStatus) -> SetHotelStatus {
@@ -133,11 +159,4 @@ fn of_status(error: Error) -> Error {
         }
         other => other,
     }
-}
-
-fn hotel(applied: Applied) -> Result<Done<Arc<Hotel>>, Error> {
-    applied.of_kind(|outcome| match outcome {
-        Outcome::Hotel(hotel) => Ok(hotel),
-        other => Err(other),
-    })
 }

@@ -4,8 +4,7 @@
 //! id, so an admin approves exactly what they have read.
 
 use holdfast_api_types::error::{Error, Thing};
-use holdfast_api_types::instant;
-use holdfast_api_types::moderation::{ChangeStatus, ListingChange, ListingView, Verdict};
+use holdfast_api_types::moderation::Verdict;
 use holdfast_api_types::principal::Role;
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus, Text};
@@ -57,13 +56,31 @@ impl Listing {
         Self { name, description, province, lat_e6, lon_e6 }
     }
 
-    fn put_into(self, draft: HotelDraft) -> HotelDraft {
+    pub fn put_into(self, draft: HotelDraft) -> HotelDraft {
         let Self { name, description, province, lat_e6, lon_e6 } = self;
         HotelDraft { name, description, province, lat_e6, lon_e6, ..draft }
     }
 }
 
+impl Change {
+    pub fn is_waiting(&self) -> bool {
+        self.verdict.is_none()
+    }
+
+    /// The admin's reason, if it was returned.
+    pub fn returned_because(&self) -> Option<&str> {
+        match self.verdict.as_ref()? {
+            Verdict::Returned { reason } => Some(reason),
+            Verdict::Approved => None,
+        }
+    }
+}
+
 impl App {
+    pub fn count_changes_waiting(&self) -> usize {
+        self.reader().registry().count(Table::ChangesWaiting as u8)
+    }
+
     /// The hotel's change that waits or was returned.
     pub fn change_of(&self, hotel: &Hotel) -> Option<Change> {
         let change: Change = self.row(hotel.id.0).ok()??;
@@ -95,7 +112,7 @@ impl OnBehalfOf<'_> {
         let draft = current.clone().put_into(draft);
         let known = transaction.get::<Change>(hotel.id.0)?;
         // A system that sends its data again and again keeps its place in the queue.
-        if known.is_some_and(|known| known.verdict.is_none() && known.proposed == proposed) {
+        if known.is_some_and(|known| known.is_waiting() && known.proposed == proposed) {
             return Ok(draft);
         }
         discard(transaction, hotel.id)?;
@@ -161,31 +178,4 @@ pub(super) fn discard(transaction: &mut Transaction<'_>, hotel: HotelId) -> Resu
 
 fn note(id: ChangeId, hotel: &Hotel, action: &str) -> Note {
     Note { hotel: Some(hotel.id), ..Note::new(Topic::Moderation, &id, action).of(hotel.partner) }
-}
-
-pub fn listing_change_view(change: Change) -> ListingChange {
-    let (status, reason) = match change.verdict {
-        None => (ChangeStatus::Pending, None),
-        Some(Verdict::Approved) => (ChangeStatus::Approved, None),
-        Some(Verdict::Returned { reason }) => (ChangeStatus::Returned, Some(reason)),
-    };
-    ListingChange {
-        id: change.id.to_string(),
-        hotel_id: change.hotel.to_string(),
-        status,
-        reason,
-        current: listing_view(&change.current),
-        proposed: listing_view(&change.proposed),
-        created_at: instant::utc(change.created_ms),
-    }
-}
-
-pub fn listing_view(listing: &Listing) -> ListingView {
-    ListingView {
-        name: holdfast_api_types::text::Text::from(&listing.name),
-        description: holdfast_api_types::text::Text::from(&listing.description),
-        province: format!("TH-{:02}", listing.province),
-        lat: f64::from(listing.lat_e6) / 1e6,
-        lon: f64::from(listing.lon_e6) / 1e6,
-    }
 }

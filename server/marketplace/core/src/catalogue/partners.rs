@@ -5,8 +5,8 @@
 //! approved organisation has hotels on sale.
 
 use holdfast_api_types::error::{Error, Thing};
-use holdfast_api_types::instant;
-use holdfast_api_types::organisation::{PartnerView, Status};
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::{Hotel, HotelStatus, Partner};
 use holdfast_engine::codec::{Decode, Encode};
@@ -53,6 +53,16 @@ impl App {
         Ok(Organisation { partner: Partner::clone(&partner), status: self.partner_status(id) })
     }
 
+    /// A page of the organisations that are wanted, by id.
+    pub fn find_organisations(
+        &self,
+        paging: &Paging,
+        is_wanted: impl Fn(&Organisation) -> bool,
+    ) -> Result<Page<Organisation>, Error> {
+        let all = self.reader().partners().filter_map(|id| self.organisation(id).ok());
+        Ok(page::of_ids(paging, all.filter(is_wanted).map(|it| (it.partner.id.0, it)))?)
+    }
+
     /// Counts a request of a pending organisation. Anybody can found one, so it must not be able to
     /// fill a partner's shares.
     pub async fn count_pending_write(&self, id: PartnerId) -> Result<(), Error> {
@@ -87,7 +97,7 @@ impl OnBehalfOf<'_> {
         let approved = self.set_partner_status(id, Status::Approved, key, |transaction| {
             if let Some(Suspension { mut hotels }) = transaction.get(id.0)? {
                 hotels.retain(|ix| {
-                    reader.hotel(*ix).is_some_and(|it| ready::check(reader, &it).is_ok())
+                    reader.hotel(*ix).is_some_and(|it| ready::check(self.app, &it).is_ok())
                 });
                 transaction.along(Along::Resume { partner: id, hotels });
             }
@@ -164,7 +174,7 @@ pub(crate) fn keep_off_sale(transaction: &mut Transaction<'_>, hotel: &Hotel) ->
     Ok(())
 }
 
-pub const fn status_of(has_applied: bool, is_suspended: bool) -> Status {
+const fn status_of(has_applied: bool, is_suspended: bool) -> Status {
     match (has_applied, is_suspended) {
         (_, true) => Status::Suspended,
         (true, false) => Status::Pending,
@@ -176,13 +186,4 @@ pub const fn status_of(has_applied: bool, is_suspended: bool) -> Status {
 pub fn read_status(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<Status, Error> {
     let has_applied = transaction.get::<Application>(id.0)?.is_some();
     Ok(status_of(has_applied, transaction.get::<Suspension>(id.0)?.is_some()))
-}
-
-pub fn partner_view(Organisation { partner, status }: &Organisation) -> PartnerView {
-    PartnerView {
-        id: partner.id.to_string(),
-        name: partner.name.clone(),
-        status: (*status).into(),
-        created_at: instant::utc(partner.created_ms),
-    }
 }

@@ -1,42 +1,60 @@
-//! Promotions: create, change, remove.
+//! Promotions: list, read, create, change, remove.
 
 use std::sync::Arc;
 
+use holdfast_api_types::error::promo::PromoError;
 use holdfast_api_types::error::{Error, Thing};
-use holdfast_api_types::promo::PromoFields;
+use holdfast_api_types::page::{self, Page};
+use holdfast_api_types::promo::{PromoBody, PromoFields, PromoView, PromosParams, check_partner};
 use holdfast_engine::command::{AddPromo, ChangePromo, RemovePromo};
 use holdfast_engine::ids::{HotelIx, PartnerId, PromoId};
 use holdfast_engine::promo::{Promo, PromoCode, PromoDraft};
-use holdfast_engine::{Command, Idempotency, Outcome, Principal as EnginePrincipal, Verb};
+use holdfast_engine::{Command, Idempotency, Principal as EnginePrincipal, Verb};
 
 use super::check_version;
-use crate::app::{App, Applied, Done, OnBehalfOf};
+use crate::app::{App, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 
-/// The partner's promotion with this code.
-pub fn named(app: &App, partner: PartnerId, code: &PromoCode) -> Result<Promo, Error> {
-    app.reader().promo_named(partner, code).ok_or(Error::NotFound(Thing::PromoCode))
-}
-
-/// A promotion to create for a partner.
-#[derive(Debug)]
-pub struct NewPromo<'a> {
-    pub partner: PartnerId,
-    pub code: PromoCode,
-    pub fields: &'a PromoFields,
-}
-
 impl OnBehalfOf<'_> {
+    /// The partner whose promotions are meant: the caller's, or the one that it names at `pointer`.
+    pub fn promo_partner(self, named: Option<&str>, pointer: &str) -> Result<PartnerId, Error> {
+        let own = match self.acting() {
+            EnginePrincipal::Partner(own) => Some(PartnerId(own)),
+            _ => None,
+        };
+        let partner = check_partner(pointer, named, own)?;
+        self.acting().acts_for(partner).then_some(partner).ok_or(Error::NotFound(Thing::Partner))
+    }
+
+    /// The promotion with this code, of the partner that a query names, or else of the caller.
+    pub fn own_promo(self, partner: Option<&str>, code: &PromoCode) -> Result<Promo, Error> {
+        let partner = self.promo_partner(partner, "?partner_id")?;
+        self.app.reader().promo_named(partner, code).ok_or(Error::NotFound(Thing::PromoCode))
+    }
+
+    /// A page of a partner's promotions, by code.
+    pub fn list_promos(self, params: &PromosParams) -> Result<Page<PromoView>, Error> {
+        let partner = self.promo_partner(params.partner_id.as_deref(), "?partner_id")?;
+        let most = page::limit(params.limit)?;
+        let code_in = |cursor: &str| PromoCode::new(&page::decode_named::<0>(cursor)?.1).ok();
+        let after = params.cursor.as_deref().map(|it| code_in(it).ok_or_else(page::bad_cursor));
+        let after = after.transpose()?;
+        let found = self.app.reader().promos_of(partner, after.as_ref(), most + 1);
+        let by_code = found.iter().map(|promo| (promo.code.as_str(), promo));
+        Ok(page::cut(most, by_code).map(|promo| self.app.promo_view(promo)))
+    }
+
     /// Creates a promotion for a partner that the caller acts for.
     pub async fn add_promo(
         self,
-        new: NewPromo<'_>,
+        partner: PartnerId,
+        fields: &PromoFields,
         key: Idempotency,
     ) -> Result<Done<Arc<Promo>>, Error> {
+        let code = fields.required_code()?;
         let applied = match self.app.begin(key)? {
             Begun::Stored(applied) => applied,
             Begun::First(_claim) => {
-                let NewPromo { partner, code, fields } = new;
                 let principal = self.acting();
                 if principal == EnginePrincipal::Partner(partner.0) {
                     self.make_known(partner).await?;
@@ -48,7 +66,26 @@ impl OnBehalfOf<'_> {
                 self.app.submit(Command::keyed(key, verb), None).await?
             }
         };
-        promo(applied)
+        applied.of_kind(outcome_of!(Promo))
+    }
+
+    /// As [`Self::change_promo`], with a body that may repeat the code and the partner.
+    pub async fn replace_promo(
+        self,
+        found: &Promo,
+        version: Option<u32>,
+        body: &PromoBody,
+    ) -> Result<Done<Arc<Promo>>, Error> {
+        check_version(version, found.version)?;
+        let fields = body.check()?;
+        if fields.code.as_ref().is_some_and(|code| *code != found.code) {
+            return Err(PromoError::CodeChanged.into());
+        }
+        let named = body.partner_id.as_deref();
+        if named.is_some() && self.promo_partner(named, "/partner_id")? != found.partner {
+            return Err(PromoError::PartnerChanged.into());
+        }
+        self.change_promo(found, version, &fields).await
     }
 
     /// Changes a promotion that the caller has found; `version` must match.
@@ -59,9 +96,10 @@ impl OnBehalfOf<'_> {
         fields: &PromoFields,
     ) -> Result<Done<Arc<Promo>>, Error> {
         let draft = resolve_promo(fields, self.app, found.partner)?;
-        let (partner, code, principal) = (found.partner, found.code.clone(), self.acting());
+        let Promo { partner, code, .. } = found.clone();
+        let principal = self.acting();
         let verb = Verb::ChangePromo(ChangePromo { partner, code, principal, version, draft });
-        promo(self.app.submit(Command::plain(verb), None).await?)
+        self.app.submit(Command::plain(verb), None).await?.of_kind(outcome_of!(Promo))
     }
 
     /// Removes a promotion; its code can be used again.
@@ -71,17 +109,11 @@ impl OnBehalfOf<'_> {
         version: Option<u32>,
     ) -> Result<Done<Arc<Promo>>, Error> {
         check_version(version, found.version)?;
-        let (partner, code, principal) = (found.partner, found.code.clone(), self.acting());
+        let Promo { partner, code, .. } = found.clone();
+        let principal = self.acting();
         let verb = Verb::RemovePromo(RemovePromo { partner, code, principal, version });
-        promo(self.app.submit(Command::plain(verb), None).await?)
+        self.app.submit(Command::plain(verb), None).await?.of_kind(outcome_of!(Promo))
     }
-}
-
-fn promo(applied: Applied) -> Result<Done<Arc<Promo>>, Error> {
-    applied.of_kind(|outcome| match outcome {
-        Outcome::Promo(promo) => Ok(promo),
-        other => Err(other),
-    })
 }
 
 fn resolve_promo(fields: &PromoFields, app: &App, partner: PartnerId) -> Result<PromoDraft, Error> {
@@ -93,7 +125,7 @@ fn resolve_promo(fields: &PromoFields, app: &App, partner: PartnerId) -> Result<
     let mut hotels: Vec<HotelIx> = fields.hotels.iter().map(own).collect::<Result<_, _>>()?;
     hotels.sort_unstable();
     hotels.dedup();
-    let PromoFields { discount, currency, booking, stay, min_nights, .. } = *fields;
-    let (uses_max, money_max) = (fields.uses_max, fields.money_max);
+    let PromoFields { discount, currency, booking, stay, min_nights, uses_max, money_max, .. } =
+        *fields;
     Ok(PromoDraft { discount, currency, booking, stay, min_nights, hotels, uses_max, money_max })
 }

@@ -11,10 +11,9 @@ use holdfast_engine::limits::{PRICE_MAX, PROMO_HOTELS_MAX};
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::promo::{Promo, PromoCode};
 use holdfast_engine::quote::Discount;
-use holdfast_marketplace::catalogue::promos::{NewPromo, named};
 use serde::Deserialize;
 
-use super::Whose;
+use super::Owner;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -51,34 +50,35 @@ pub struct InPath {
 }
 
 pub async fn blank(ctx: PageContext) -> Answer {
-    let whose = Whose::of(&ctx, "get /v1/promo-codes").await?;
-    whose.render(&ctx, ctx.t("New promotion"), &Page::of(&ctx, &whose, None))
+    let owner = Owner::of(&ctx, "get /v1/promo-codes").await?;
+    owner.render(&ctx, ctx.t("New promotion"), &Page::of(&ctx, &owner, None))
 }
 
 pub async fn page(ctx: PageContext, Path(path): Path<InPath>) -> Answer {
-    let whose = Whose::of(&ctx, "get /v1/promo-codes/{code}").await?;
-    let promo = path.promo(&ctx, &whose)?;
+    let owner = Owner::of(&ctx, "get /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&ctx, &owner)?;
     let title = ctx.t("Promotion {0}").with(&promo.code);
-    whose.render(&ctx, &title, &Page::of(&ctx, &whose, Some(&promo)))
+    owner.render(&ctx, &title, &Page::of(&ctx, &owner, Some(&promo)))
 }
 
 impl InPath {
-    fn promo(&self, ctx: &PageContext, whose: &Whose) -> Result<Promo, Problem> {
+    fn promo(&self, ctx: &PageContext, owner: &Owner) -> Result<Promo, Problem> {
         let code = PromoCode::new(&self.code).map_err(|_| Problem::not_found("promo_code"))?;
-        Ok(named(&ctx.state.app, whose.partner, &code)?)
+        let partner = owner.partner.to_string();
+        Ok(ctx.state.on_behalf_of(&owner.caller).own_promo(Some(&partner), &code)?)
     }
 }
 
 impl<'a> Page<'a> {
     /// Offers the partner's first hotels, and always those that the promotion has.
-    fn of(ctx: &'a PageContext, whose: &'a Whose, promo: Option<&'a Promo>) -> Self {
+    fn of(ctx: &'a PageContext, owner: &'a Owner, promo: Option<&'a Promo>) -> Self {
         let reader = ctx.state.reader();
-        let own = reader.hotels_of(whose.partner);
+        let own = reader.hotels_of(owner.partner);
         let chosen = promo.iter().flat_map(|promo| &promo.draft.hotels);
         let offered: BTreeSet<&HotelIx> = own.iter().take(PROMO_HOTELS_MAX).chain(chosen).collect();
         let offered = offered.into_iter().filter_map(|ix| reader.hotel(*ix));
         // One that it has may have gone to another partner.
-        let offered: Vec<_> = offered.filter(|hotel| hotel.partner == whose.partner).collect();
+        let offered: Vec<_> = offered.filter(|hotel| hotel.partner == owner.partner).collect();
         let usual = offered.first().map_or(Currency::THB, |hotel| hotel.draft.currency);
         let values = promo.map_or_else(|| Values::blank(usual), |promo| Values::of(ctx, promo));
         let currencies = offered.iter().map(|hotel| hotel.draft.currency.code());
@@ -88,7 +88,7 @@ impl<'a> Page<'a> {
             offered.iter().map(|it| (it.id.to_string(), ctx.name(&it.draft.name).to_owned()));
         let mut hotels: Vec<_> = hotels.collect();
         hotels.sort_by(|one, other| one.1.cmp(&other.1));
-        Self { ctx, base: &whose.base, promo, values, hotels, currencies }
+        Self { ctx, base: &owner.base, promo, values, hotels, currencies }
     }
 
     fn action(&self) -> &str {
@@ -103,10 +103,11 @@ impl Values {
 
     fn of(ctx: &PageContext, Promo { draft, .. }: &Promo) -> Self {
         let date = |date: Option<Night>| date.map(|it| it.to_string()).unwrap_or_default();
+        let major = |minor: i64| ctx.major(minor, draft.currency);
         let hotels = draft.hotels.iter().filter_map(|ix| ctx.state.reader().hotel(*ix));
         let (kind, discount) = match draft.discount {
             Discount::PercentBp(bp) => ("percent_bp", percent(bp)),
-            Discount::Fixed(amount) => ("fixed", ctx.major(amount.0, draft.currency)),
+            Discount::Fixed(amount) => ("fixed", major(amount.0)),
         };
         Self {
             kind,
@@ -119,10 +120,7 @@ impl Values {
             min_nights: draft.min_nights.to_string(),
             hotels: hotels.map(|hotel| hotel.id.to_string()).collect(),
             uses_max: draft.uses_max.map(|it| it.to_string()).unwrap_or_default(),
-            money_max: draft
-                .money_max
-                .map(|it| ctx.major(it.0, draft.currency))
-                .unwrap_or_default(),
+            money_max: draft.money_max.map(|it| major(it.0)).unwrap_or_default(),
         }
     }
 }
@@ -163,12 +161,14 @@ fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
 }
 
 pub async fn create(ctx: PageContext, form: Form) -> Answer {
-    let Whose { caller, partner, base, .. } = Whose::of(&ctx, "post /v1/promo-codes").await?;
+    let Owner { caller, partner, base, .. } = Owner::of(&ctx, "post /v1/promo-codes").await?;
     let fields = fields(&ctx, &form)?;
-    let code = fields.code.clone().ok_or_else(|| ctx.own_fault("/code", ctx.t("Enter a code.")))?;
+    if fields.code.is_none() {
+        return Err(ctx.own_fault("/code", ctx.t("Enter a code.")));
+    }
     let key = form.key(&caller, &(partner, fields.meaning()))?;
-    let new = NewPromo { partner, code, fields: &fields };
-    let added = ctx.state.on_behalf_of(&caller).add_promo(new, key).await.map_err(|error| {
+    let added = ctx.state.on_behalf_of(&caller).add_promo(partner, &fields, key).await;
+    let added = added.map_err(|error| {
         let problem = Problem::from(error);
         if problem.code != "promo.code_taken" {
             return problem;
@@ -179,10 +179,11 @@ pub async fn create(ctx: PageContext, form: Form) -> Answer {
 }
 
 pub async fn change(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
-    let whose = Whose::of(&ctx, "put /v1/promo-codes/{code}").await?;
-    let (promo, fields) = (path.promo(&ctx, &whose)?, fields(&ctx, &form)?);
+    let owner = Owner::of(&ctx, "put /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&ctx, &owner)?;
+    let fields = fields(&ctx, &form)?;
     let is_own =
-        |ix: &HotelIx| ctx.state.reader().hotel(*ix).is_some_and(|it| it.partner == whose.partner);
+        |ix: &HotelIx| ctx.state.reader().hotel(*ix).is_some_and(|it| it.partner == owner.partner);
     // Without a tick it would be for all hotels, which this form has not shown.
     let has_lost_all = !promo.draft.hotels.is_empty() && !promo.draft.hotels.iter().any(is_own);
     if has_lost_all && form.all("/hotel_ids").is_empty() {
@@ -191,14 +192,14 @@ pub async fn change(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> A
             ctx.t("Its hotels have another partner now. Choose others."),
         ));
     }
-    let caller = ctx.state.on_behalf_of(&whose.caller);
+    let caller = ctx.state.on_behalf_of(&owner.caller);
     caller.change_promo(&promo, Some(form.version()?), &fields).await?;
-    ctx.done(&whose.base, ctx.t("The promotion {0} is saved.").with(&promo.code))
+    ctx.done(&owner.base, ctx.t("The promotion {0} is saved.").with(&promo.code))
 }
 
 pub async fn remove(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
-    let whose = Whose::of(&ctx, "delete /v1/promo-codes/{code}").await?;
-    let promo = path.promo(&ctx, &whose)?;
-    ctx.state.on_behalf_of(&whose.caller).remove_promo(&promo, Some(form.version()?)).await?;
-    ctx.done(&whose.base, ctx.t("The promotion {0} is removed.").with(&promo.code))
+    let owner = Owner::of(&ctx, "delete /v1/promo-codes/{code}").await?;
+    let promo = path.promo(&ctx, &owner)?;
+    ctx.state.on_behalf_of(&owner.caller).remove_promo(&promo, Some(form.version()?)).await?;
+    ctx.done(&owner.base, ctx.t("The promotion {0} is removed.").with(&promo.code))
 }

@@ -1,15 +1,13 @@
 //! What a guest would pay for a stay under a rate plan, saved or not.
 //!
-//! It chooses the stay and a night's listed price. The engine computes every amount, as for a hold.
-
-use std::iter::repeat_n;
+//! It chooses the stay and a night's listed price, and shows the quote.
 
 use askama::filters::HtmlSafe;
-use holdfast_api_types::quote::{Priceable, StayQuote};
+use holdfast_api_types::quote::StayQuote;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::RatePlanDraft;
 use holdfast_engine::money::{Amount, Currency, iso4217};
-use holdfast_engine::quote::{self, Nights};
+use holdfast_marketplace::catalogue::example::ExampleStay;
 
 use super::rate_plans::Subject;
 use crate::form::scaled;
@@ -25,7 +23,7 @@ const SAMPLE_PRICE: &str = "1000";
 
 /// What the partner wants to try, as it is typed; empty for the usual.
 #[derive(Clone, Copy)]
-pub struct Asked<'a> {
+pub struct Trial<'a> {
     pub price: &'a str,
     pub adults: &'a str,
 }
@@ -56,10 +54,10 @@ impl<'a> Example<'a> {
         ctx: &'a PageContext,
         subject: &Subject,
         draft: Option<RatePlanDraft>,
-        asked: Asked<'_>,
+        trial: Trial<'_>,
     ) -> Self {
         let draft = draft.ok_or(ctx.t("Complete or correct the plan’s fields to see an example."));
-        let quoted = draft.and_then(|draft| quoted(ctx, subject, &draft, asked));
+        let quoted = draft.and_then(|draft| quoted(ctx, subject, &draft, trial));
         Self { ctx, currency: subject.hotel.draft.currency, quoted }
     }
 
@@ -78,32 +76,20 @@ fn quoted(
     ctx: &PageContext,
     subject: &Subject,
     draft: &RatePlanDraft,
-    asked: Asked<'_>,
+    trial: Trial<'_>,
 ) -> Result<Quoted, &'static str> {
-    let (hotel, most) = (&subject.hotel, subject.room_type.draft.max_adults);
+    let Subject { hotel, room_type, .. } = subject;
+    let most = room_type.draft.max_adults;
     let ahead = draft.policy.tiers.first().map_or(0, |tier| tier.until_days.saturating_add(1));
     let check_in = hotel.zone.night_at(ctx.state.now_ms()).plus(ahead.max(DAYS_AHEAD));
-    let adults = if asked.adults.is_empty() { Ok(ADULTS.min(most)) } else { asked.adults.parse() };
+    let adults = if trial.adults.is_empty() { Ok(ADULTS.min(most)) } else { trial.adults.parse() };
     let adults = adults.ok().filter(|adults| (1..=most).contains(adults));
     let adults = adults.ok_or(ctx.t("The room does not take this number of adults."))?;
-    let (price, source) = price(ctx, subject, draft, (asked.price, check_in))?;
+    let (price, source) = price(ctx, subject, draft, trial.price, check_in)?;
     let unsold = ctx.t("With these settings the night has no price, and cannot be booked.");
-    let listed = draft.derived_from.map_or(Some(price), |it| it.by.of(price)).ok_or(unsold)?;
-    let night =
-        draft.occupancy.price((adults, most), listed, std::iter::empty()).or(Err(unsold))?;
-    let nights = Nights { prices: repeat_n(night, NIGHTS.into()).collect(), ..Nights::default() };
-    let taxes = ctx.state.reader().taxes_of(hotel, check_in);
-    let quote = quote::room(nights, draft.tax_inclusive, taxes, None).ok_or(unsold)?;
-    let about = Priceable {
-        check_in,
-        quantity: 1,
-        currency: hotel.draft.currency,
-        policy: &draft.policy,
-        deadlines: &draft.policy.deadlines(check_in, &hotel.zone),
-        deposit: draft.deposit,
-        zone: &hotel.zone,
-    };
-    Ok(Quoted { check_in, adults, night, source, quote: StayQuote::of(&quote, about) })
+    let stay = ExampleStay { check_in, nights: NIGHTS, adults, price };
+    let (night, quote) = ctx.state.example_quote(hotel, room_type, draft, &stay).ok_or(unsold)?;
+    Ok(Quoted { check_in, adults, night, source, quote })
 }
 
 /// The price in the calendar, which for a derived plan is its parent's, and where it comes from.
@@ -111,7 +97,8 @@ fn price(
     ctx: &PageContext,
     subject: &Subject,
     draft: &RatePlanDraft,
-    (typed, from): (&str, Night),
+    typed: &str,
+    from: Night,
 ) -> Result<(Amount, &'static str), &'static str> {
     let own = subject.plan.as_ref().map(|plan| plan.ix);
     let plan = draft.derived_from.map(|it| it.parent).or(own).filter(|_| typed.is_empty());

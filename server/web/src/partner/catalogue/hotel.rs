@@ -10,7 +10,7 @@ use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::{ADULT_AGE, AGE_BANDS_MAX, MAX_STAY_MAX, PRICE_MAX};
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::quote::Taxes;
-use holdfast_marketplace::catalogue::moderation::{Change, Listing};
+use holdfast_marketplace::catalogue::moderation::Change;
 
 use super::address;
 use super::editor::{Editor, Saved};
@@ -105,12 +105,10 @@ async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> 
     if change.is_some() && draft == hotel.draft {
         return withdraw(ctx.clone(), Id(id), form.clone()).await;
     }
-    let is_repeated =
-        change.is_some_and(|it| it.verdict.is_none()) && draft == proposed(&ctx, &hotel);
+    let is_repeated = change.is_some_and(|it| it.is_waiting()) && draft == proposed(&ctx, &hotel);
     if draft != hotel.draft && !is_repeated {
-        let changed =
-            caller.change_hotel(id, Some(form.version()?), || Ok::<_, Problem>(draft.clone()));
-        hotel = changed.await.map_err(|problem| reworded(&ctx, problem))?.made;
+        let changed = caller.change_hotel(id, Some(form.version()?), &body).await;
+        hotel = changed.map_err(|error| reworded(&ctx, error.into()))?.made;
     }
     let waits = ctx.t("Your change is sent to the marketplace for approval.");
     ctx.done(address(&hotel, ""), if draft == hotel.draft { ctx.t("Saved.") } else { waits })
@@ -131,8 +129,7 @@ fn own_change(ctx: &PageContext, hotel: &Hotel) -> Option<Change> {
 fn proposed(ctx: &PageContext, hotel: &Hotel) -> HotelDraft {
     let draft = hotel.draft.clone();
     let Some(change) = own_change(ctx, hotel) else { return draft };
-    let Listing { name, description, province, lat_e6, lon_e6 } = change.proposed;
-    HotelDraft { name, description, province, lat_e6, lon_e6, ..draft }
+    change.proposed.put_into(draft)
 }
 
 fn saved(ctx: &PageContext, draft: &HotelDraft) -> Saved {
@@ -192,7 +189,7 @@ fn facilities(typed: &mut Typed<'_>) -> Value {
 
 fn terms(typed: &mut Typed<'_>) -> Value {
     let form = typed.form;
-    let age_bands = typed.rows(("/age_bands", AGE_BANDS_MAX, "up_to_age"), |typed, at| {
+    let age_bands = typed.rows("/age_bands", AGE_BANDS_MAX, "up_to_age", |typed, at| {
         let age = typed.whole(&format!("{at}/up_to_age"), 0..=i64::from(ADULT_AGE - 1));
         let is_free = form.text(&format!("{at}/kind")) == "free";
         let charge = if is_free { json!("free") } else { typed.charge(at, PRICE_MAX) };

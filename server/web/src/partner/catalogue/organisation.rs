@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_api_types::organisation::{PartnerBody, Status};
-use holdfast_api_types::page::{Page, Paging, of_positions};
+use holdfast_api_types::page::Page;
 use holdfast_api_types::principal::Role;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 
@@ -38,13 +38,10 @@ async fn page(ctx: PageContext) -> Answer {
     }
     let caller = ctx.may("get /v1/hotels").await?;
     let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
-    let (reader, paging) = (ctx.state.reader(), ctx.query::<Paging>(&["cursor"])?);
-    let own = reader.hotels_of(org);
-    let hotels =
-        of_positions(&paging, own.iter().filter_map(|ix| Some((ix.0, reader.hotel(*ix)?))))?;
+    let hotels = ctx.state.hotels_of_partner(org, &ctx.query(&["cursor"])?)?;
     // An external issuer's organisation is stored with its first write, and may have only its
     // user's id for a name.
-    let name = reader.partner(org).map(|partner| partner.name.clone());
+    let name = ctx.state.reader().partner(org).map(|partner| partner.name.clone());
     let name = name.filter(|name| *name != caller.user.to_string());
     let name = name.unwrap_or_else(|| ctx.t("Hotels").to_owned());
     let status = ctx.state.app.partner_status(org);

@@ -1,9 +1,8 @@
 //! A hotel's overview: the checklist up to its submission, and what an admin has said.
 
-use holdfast_api_types::moderation::Verdict;
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::principal::Role;
-use holdfast_engine::catalogue::{Hotel, HotelStatus, Offering};
+use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelId;
 use holdfast_marketplace::catalogue::moderation::Change;
 use holdfast_marketplace::receipts::Receipts;
@@ -99,7 +98,7 @@ fn steps(ctx: &PageContext, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
             "/calendar",
             ctx.t("Prices and rooms to sell"),
             ctx.t("A night can be booked once it has a price and rooms."),
-            has_night_to_sell(ctx, hotel),
+            ctx.state.has_night_to_sell(hotel, PRICE_NIGHTS_SOUGHT),
         ),
         step(
             "/photos",
@@ -116,17 +115,6 @@ fn steps(ctx: &PageContext, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
     ]
 }
 
-pub fn has_night_to_sell(ctx: &PageContext, hotel: &Hotel) -> bool {
-    let (reader, from) = (ctx.state.reader(), hotel.zone.night_at(ctx.state.now_ms()));
-    let to = from.plus(PRICE_NIGHTS_SOUGHT);
-    let sells = |offering: &Offering| {
-        let cells = reader.cells(offering.room_type, from, to);
-        let mut nights = cells.iter().zip(reader.rates(offering.rate_plan, from, to));
-        nights.any(|((_, cell), (_, rate))| cell.limit() > 0 && rate.price().is_some())
-    };
-    hotel.offerings.iter().any(sells)
-}
-
 impl Overview<'_> {
     fn done(&self) -> usize {
         self.steps.iter().filter(|step| step.is_done).count()
@@ -136,10 +124,11 @@ impl Overview<'_> {
         self.steps.iter().all(|step| step.is_done || !step.is_required)
     }
 
+    fn has_night_to_sell(&self) -> bool {
+        self.ctx.state.has_night_to_sell(self.hotel, PRICE_NIGHTS_SOUGHT)
+    }
+
     fn reason(&self) -> Option<&str> {
-        match self.change.as_ref()?.verdict.as_ref()? {
-            Verdict::Returned { reason } => Some(reason),
-            Verdict::Approved => None,
-        }
+        self.change.as_ref()?.returned_because()
     }
 }

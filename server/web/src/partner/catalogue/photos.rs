@@ -142,8 +142,7 @@ fn read(form: &Form) -> Result<Draft, Problem> {
 
 /// What a photo may show: the hotel, or a room type.
 fn subjects(ctx: &PageContext, hotel: &Hotel) -> Options {
-    let room_types = hotel.room_types.iter().filter_map(|ix| ctx.state.reader().room_type(*ix));
-    let named = room_types.filter(|it| !it.removed);
+    let named = ctx.state.room_types_of(hotel);
     let named = named.map(|it| (it.id.to_string(), ctx.name(&it.draft.name).to_owned()));
     std::iter::once((String::new(), ctx.t("The hotel itself").to_owned())).chain(named).collect()
 }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use holdfast_api_types::check::minute_text;
 use holdfast_api_types::limits::AMOUNT_MAX;
-use holdfast_api_types::rate_plan::{MealPlan, RatePlanBody};
+use holdfast_api_types::rate_plan::MealPlan;
 use holdfast_engine::catalogue::{
     Adjustment, Deposit, Occupancies, OccupancyPrice, Penalty, Policy, RatePlanDraft, StayRules,
     Text, Tier,
@@ -38,14 +38,9 @@ pub fn usual() -> RatePlanDraft {
     }
 }
 
-/// The plan as the contract has it.
-pub fn body_of(ctx: &PageContext, draft: &RatePlanDraft) -> RatePlanBody {
-    let parent = draft.derived_from.and_then(|it| ctx.state.reader().rate_plan(it.parent));
-    RatePlanBody::of(draft, parent.map(|parent| parent.id.to_string()))
-}
-
 pub fn saved(ctx: &PageContext, draft: &RatePlanDraft, currency: Currency) -> Saved {
-    let (mut saved, body) = (Saved::default(), body_of(ctx, draft));
+    let mut saved = Saved::default();
+    let body = ctx.state.rate_plan_body(draft);
     let major = |minor: i64| ctx.major(minor, currency);
     saved.text("/name", &draft.name);
     saved.set("/meal_plan", ctx.code(MealPlan::from(draft.meal_plan)));
@@ -117,7 +112,7 @@ fn adjustment(by: Adjustment, major: &impl Fn(i64) -> String) -> (&'static str, 
 /// The members of a plan's body that its form has.
 pub fn read(typed: &mut Typed<'_>) -> Value {
     let form = typed.form;
-    let tiers = typed.rows(("/cancellation", POLICY_TIERS_MAX, "until_days"), |typed, at| {
+    let tiers = typed.rows("/cancellation", POLICY_TIERS_MAX, "until_days", |typed, at| {
         let penalty = typed.charge(at, AMOUNT_MAX);
         let days = typed.whole(&format!("{at}/until_days"), 0..=MAX_STAY_MAX.into());
         let minute = typed.time(&format!("{at}/until_time"));
@@ -125,7 +120,7 @@ pub fn read(typed: &mut Typed<'_>) -> Value {
         let tier = json!({"until_days": days, "until_time": time, "penalty": penalty});
         (days.map(Reverse).zip(minute), tier)
     });
-    let occupancy = typed.rows(("/occupancy", OCCUPANCIES_MAX, "adults"), |typed, at| {
+    let occupancy = typed.rows("/occupancy", OCCUPANCIES_MAX, "adults", |typed, at| {
         let adults = typed.whole(&format!("{at}/adults"), 1..=*COUNT.end());
         (adults, joined(json!({"adults": adults}), typed.charge(at, PRICE_MAX)))
     });

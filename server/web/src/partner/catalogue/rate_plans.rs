@@ -10,10 +10,9 @@ use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RatePlanDraft, RoomType};
 use holdfast_engine::ids::RatePlanId;
 use holdfast_engine::limits::{OCCUPANCIES_MAX, POLICY_TIERS_MAX};
-use holdfast_marketplace::catalogue::rate_plans::parent_of;
 
 use super::editor::Editor;
-use super::example::{Asked, Example};
+use super::example::{Example, Trial};
 use super::labels::{Labels, Options};
 use super::typed::{Typed, joined};
 use super::{Within, address, plan_form, room_types};
@@ -53,7 +52,7 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
     let e = Editor::new(&ctx, ctx.path(), saved, subject.plan.as_ref().map(|plan| plan.version));
     let shown = e.form.refused().map_or(Ok(draft), |form| subject.tried(&ctx, form));
     let [price, adults] = ["price", "adults"].map(|name| ctx.param(name).unwrap_or_default());
-    let example = Example::of(&ctx, &subject, shown.ok(), Asked { price: &price, adults: &adults });
+    let example = Example::of(&ctx, &subject, shown.ok(), Trial { price: &price, adults: &adults });
     let (say, hotel) = (Labels(&ctx), &*subject.hotel);
     ctx.render(&Edit { ctx: &ctx, say, hotel, subject: &subject, e, example })
 }
@@ -62,8 +61,8 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
 async fn example(ctx: PageContext, within: Within, form: Form) -> Answer {
     let caller = ctx.may("get /v1/rate-plans/{id}").await?;
     let subject = Subject::own(&ctx, &caller, &within)?;
-    let asked = Asked { price: form.text("price"), adults: form.text("adults") };
-    ctx.render(&Example::of(&ctx, &subject, subject.tried(&ctx, &form).ok(), asked))
+    let trial = Trial { price: form.text("price"), adults: form.text("adults") };
+    ctx.render(&Example::of(&ctx, &subject, subject.tried(&ctx, &form).ok(), trial))
 }
 
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
@@ -71,19 +70,18 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let operation =
         if is_new { "post /v1/room-types/{id}/rate-plans" } else { "put /v1/rate-plans/{id}" };
     let principal = ctx.may(operation).await?;
-    let (caller, subject) =
-        (ctx.state.on_behalf_of(&principal), Subject::own(&ctx, &principal, &within)?);
+    let caller = ctx.state.on_behalf_of(&principal);
+    let subject = Subject::own(&ctx, &principal, &within)?;
     let body = subject.body(&ctx, &form, Value::Null)?;
-    let (draft, next) = (subject.check(&ctx, &body)?, address(&subject.hotel, "/rooms"));
+    let draft = ctx.state.check_rate_plan(subject.hotel.ix, &body)?;
+    let next = address(&subject.hotel, "/rooms");
     let Some(plan) = &subject.plan else {
         let key = form.key(&principal, &body.meaning()?)?;
-        caller.add_rate_plan(subject.room_type.id, key, |_| Ok::<_, Problem>(draft)).await?;
+        caller.add_rate_plan(subject.room_type.id, &body, key).await?;
         return ctx.done(next, ctx.t("The rate plan is added."));
     };
     if draft != plan.draft {
-        caller
-            .change_rate_plan(plan.id, Some(form.version()?), |_| Ok::<_, Problem>(draft))
-            .await?;
+        caller.change_rate_plan(plan.id, Some(form.version()?), &body).await?;
     }
     ctx.done(next, ctx.t("Saved."))
 }
@@ -119,16 +117,13 @@ impl Subject {
     ) -> Result<RatePlanBody, Problem> {
         let mut typed = Typed::new(ctx, form, self.hotel.draft.currency);
         let changes = joined(plan_form::read(&mut typed), instead);
-        typed.finish(self.plan.as_ref().map(|plan| plan_form::body_of(ctx, &plan.draft)), changes)
-    }
-
-    fn check(&self, ctx: &PageContext, body: &RatePlanBody) -> Result<RatePlanDraft, Problem> {
-        body.check(|id| parent_of(&ctx.state.app, self.hotel.ix, id))
+        typed.finish(self.plan.as_ref().map(|plan| ctx.state.rate_plan_body(&plan.draft)), changes)
     }
 
     /// The typed plan for an example, which does not wait for a name.
     fn tried(&self, ctx: &PageContext, form: &Form) -> Result<RatePlanDraft, Problem> {
-        self.check(ctx, &self.body(ctx, form, json!({"name": {"th": "-", "en": "-"}}))?)
+        let body = self.body(ctx, form, json!({"name": {"th": "-", "en": "-"}}))?;
+        Ok(ctx.state.check_rate_plan(self.hotel.ix, &body)?)
     }
 }
 

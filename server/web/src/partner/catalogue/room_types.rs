@@ -58,10 +58,10 @@ pub fn own(
 
 async fn list(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
-    let (reader, hotel) = (ctx.state.reader(), ctx.state.on_behalf_of(&caller).own_hotel(id)?);
+    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let paging = Paging { limit: Some(ROOM_TYPES_SHOWN_MAX), ..ctx.query(&["cursor"])? };
-    let found = hotel.room_types.iter().filter_map(|ix| Some((ix.0, reader.room_type(*ix)?)));
-    let room_types = of_positions(&paging, found.filter(|(_, it)| !it.removed))?;
+    let room_types =
+        of_positions(&paging, ctx.state.room_types_of(&hotel).map(|it| (it.ix.0, it)))?;
     ctx.render(&List { ctx: &ctx, say: Labels(&ctx), hotel: &hotel, room_types })
 }
 
@@ -82,7 +82,7 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
 async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/hotels/{id}/room-types").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let draft = read(&ctx, &form, &hotel, None)?;
+    let draft = read(&ctx, &form, &hotel, None)?.check()?;
     let key = form.key(&caller, &draft)?;
     let added = ctx.state.on_behalf_of(&caller).add_room_type(id, draft, key).await?.made;
     let next = address(&hotel, format_args!("/rooms/plans/{}", added.id));
@@ -92,10 +92,10 @@ async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let caller = ctx.may("put /v1/room-types/{id}").await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
-    let draft = read(&ctx, &form, &hotel, Some(&found.draft))?;
-    if draft != found.draft {
-        let (caller, version) = (ctx.state.on_behalf_of(&caller), Some(form.version()?));
-        caller.change_room_type(found.id, version, || Ok::<_, Problem>(draft)).await?;
+    let body = read(&ctx, &form, &hotel, Some(&found.draft))?;
+    if body.check()? != found.draft {
+        let version = Some(form.version()?);
+        ctx.state.on_behalf_of(&caller).change_room_type(found.id, version, &body).await?;
     }
     ctx.done(address(&hotel, "/rooms"), ctx.t("Saved."))
 }
@@ -136,7 +136,7 @@ fn read(
     form: &Form,
     hotel: &Hotel,
     before: Option<&RoomTypeDraft>,
-) -> Result<RoomTypeDraft, Problem> {
+) -> Result<RoomTypeBody, Problem> {
     let mut typed = Typed::new(ctx, form, hotel.draft.currency);
     let adults = typed.whole("/max_adults", 1..=*COUNT.end());
     let children = typed.whole("/max_children", 0..=COUNT.end() - 1);
@@ -158,14 +158,12 @@ fn read(
         "size_m2": typed.optional("/size_m2", 0..=10_000),
         "amenities": form.all("/amenities"),
     });
-    typed.finish::<RoomTypeBody>(before.map(RoomTypeBody::of), changes)?.check()
+    typed.finish(before.map(RoomTypeBody::of), changes)
 }
 
 impl List<'_> {
     fn plans(&self, room_type: &RoomType) -> Vec<Arc<RatePlan>> {
-        let plans =
-            room_type.rate_plans.iter().filter_map(|ix| self.ctx.state.reader().rate_plan(*ix));
-        plans.filter(|plan| !plan.removed).collect()
+        self.ctx.state.rate_plans_of(room_type).collect()
     }
 }
 

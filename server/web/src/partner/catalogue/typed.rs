@@ -92,7 +92,9 @@ impl<'a> Typed<'a> {
     /// same key are a fault of the later one's `key_field`.
     pub fn rows<K: Ord>(
         &mut self,
-        (list, most, key_field): (&str, usize, &str),
+        list: &str,
+        most: usize,
+        key_field: &str,
         read: impl Fn(&mut Self, &str) -> (Option<K>, Value),
     ) -> Vec<Value> {
         let mut rows = std::collections::BTreeMap::new();
@@ -127,20 +129,21 @@ impl<'a> Typed<'a> {
     fn amount(&mut self, name: &str, most: i64) -> Option<i64> {
         let detail = self.ctx.t("Enter an amount from 0 to {0}.");
         let detail = detail.with(self.ctx.amount(Amount(most), self.currency));
-        self.within(name, self.form.amount(name, self.currency), (most, &detail))
+        self.within(name, self.form.amount(name, self.currency), most, &detail)
     }
 
     /// Basis points, from a percentage.
     fn share(&mut self, name: &str, most: i64) -> Option<i64> {
         let detail = self.ctx.t("Enter a percentage from 0 to {0}.").with(percent(most));
-        self.within(name, self.form.decimal(name, 2), (most, &detail))
+        self.within(name, self.form.decimal(name, 2), most, &detail)
     }
 
     fn within(
         &mut self,
         name: &str,
         read: Result<Option<i64>, Problem>,
-        (most, detail): (i64, &str),
+        most: i64,
+        detail: &str,
     ) -> Option<i64> {
         match read {
             Ok(Some(number)) if (0..=most).contains(&number) => return Some(number),

@@ -173,8 +173,7 @@ impl List<'_> {
     }
 
     fn has_room_types(&self) -> bool {
-        let reader = self.ctx.state.reader();
-        self.hotel.room_types.iter().filter_map(|ix| reader.room_type(*ix)).any(|it| !it.removed)
+        self.ctx.state.room_types_of(self.hotel).next().is_some()
     }
 }
 
@@ -226,9 +225,7 @@ impl Editor<'_> {
 
     fn rooms(&self) -> Vec<Field> {
         let lines = || self.block.iter().flat_map(|block| &block.draft.lines);
-        let kinds =
-            self.hotel.room_types.iter().filter_map(|ix| self.ctx.state.reader().room_type(*ix));
-        let fields = kinds.filter(|kind| !kind.removed).map(|kind| {
+        let fields = self.ctx.state.room_types_of(self.hotel).map(|kind| {
             let rooms = lines().find(|line| line.room_type == kind.ix).map(|line| line.rooms);
             let field =
                 self.f.input(format!("/rooms/{}", kind.id), self.ctx.name(&kind.draft.name));

@@ -9,7 +9,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 
-use crate::handlers::hotels::{approval, view};
+use crate::handlers::hotels::approval;
 
 pub(super) async fn list(
     State(state): State<AppState>,
@@ -26,6 +26,6 @@ pub(super) async fn set_on_sale<const ON_SALE: bool>(
     state.app.catch_up().await?;
     let status = if ON_SALE { HotelStatus::Live } else { HotelStatus::Suspended };
     let operator = Principal::operator();
-    let done = state.on_behalf_of(&operator).set_hotel_status((id, None), status, None).await?;
-    Ok(Reply::ok(&view(&state, &done.made)))
+    let done = state.on_behalf_of(&operator).set_hotel_status(id, None, status, None).await?;
+    Ok(Reply::ok(&state.hotel_view(&done.made)))
 }

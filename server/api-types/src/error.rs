@@ -8,6 +8,7 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
+pub mod photo;
 pub mod promo;
 pub mod refused;
 pub mod webhook;
@@ -63,6 +64,7 @@ pub enum Error {
     HotelIncomplete(Vec<Missing>),
     /// Guests could then book nothing at a hotel that is on sale.
     LastOffering,
+    Photo(photo::PhotoError),
     Promo(promo::PromoError),
     Calendar(Box<CalendarError>),
     Key(KeyError),

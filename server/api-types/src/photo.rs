@@ -4,7 +4,7 @@
 use bincode::{Decode, Encode};
 use holdfast_engine::catalogue::Text as EngineText;
 use holdfast_engine::ids::RoomTypeId;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::check::Check;
@@ -12,7 +12,6 @@ use crate::import::UploadTarget;
 use crate::language::Language;
 use crate::limits::{
     PHOTO_ALT_BYTES_MAX, PHOTO_ALT_GRAPHEMES_MAX, PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX,
-    PHOTOS_PER_HOTEL_MAX,
 };
 use crate::message;
 use crate::problem::Problem;
@@ -133,17 +132,12 @@ impl PhotoBody {
 pub struct PhotoPatch {
     pub alt: Option<Text>,
     /// Moves it to the end of this room type's photos; with `null`, of the hotel's.
-    #[serde(default, deserialize_with = "present")]
+    #[serde(default, deserialize_with = "super::nullable")]
     #[schema(value_type = Option<String>)]
     pub room_type_id: Option<Option<String>>,
     /// Its new place among the photos of the hotel, or of its room type, from 0. Past the end is
     /// the last.
     pub position: Option<u16>,
-}
-
-/// Tells `null` from a field that is left out.
-fn present<'de, D: Deserializer<'de>>(field: D) -> Result<Option<Option<String>>, D::Error> {
-    Option::deserialize(field).map(Some)
 }
 
 /// A checked [`PhotoPatch`].
@@ -179,29 +173,11 @@ fn check_alt(alt: &Text, check: &mut Check) -> EngineText {
     EngineText { th: one("/alt/th", &alt.th), en: one("/alt/en", &alt.en) }
 }
 
-const OTHER_ROOM_TYPE: &str = "must be one of this hotel's room types";
+pub(crate) const OTHER_ROOM_TYPE: &str = "must be one of this hotel's room types";
 
 fn check_room_type(id: &str, check: &mut Check) -> Option<RoomTypeId> {
     let unknown = |_: &_| check.fault("/room_type_id", "room_type.not_found", OTHER_ROOM_TYPE);
     id.parse().inspect_err(unknown).ok()
-}
-
-/// 422: the room type is not the hotel's.
-pub fn other_room_type() -> Problem {
-    Problem::field("/room_type_id", "room_type.not_found", OTHER_ROOM_TYPE)
-}
-
-/// 409: the hotel has no room for another photo.
-pub fn too_many() -> Problem {
-    let detail =
-        message!("A hotel can have {most} photos; delete one first.", most = PHOTOS_PER_HOTEL_MAX);
-    Problem::conflict("photo.limit", detail)
-}
-
-/// 416: a `Range` names no byte of the file.
-pub fn bad_range() -> Problem {
-    let detail = "The range lies beyond the end of the file.";
-    Problem::new(http::StatusCode::RANGE_NOT_SATISFIABLE, "photo.range", detail)
 }
 
 /// A photo that waits for its file.
@@ -239,21 +215,6 @@ pub enum Refusal {
     TooLarge,
     Damaged,
     Polyglot,
-}
-
-/// For a form: a fault of its field `file`.
-impl From<Refusal> for Problem {
-    fn from(refusal: Refusal) -> Self {
-        let most = PHOTO_BYTES_MAX / (1024 * 1024);
-        let detail = match refusal {
-            Refusal::Size => message!("must be a file of at most {most} MiB", most),
-            Refusal::Format => message!("must be a photo in JPEG, PNG or lossy WebP"),
-            Refusal::TooLarge => message!("has too many pixels; save it as a smaller JPEG"),
-            Refusal::Damaged => message!("is damaged or incomplete; save the photo again"),
-            Refusal::Polyglot => message!("contains more than a photo; save the photo again"),
-        };
-        Self::field("file", "field.invalid", detail).of_request()
-    }
 }
 
 /// A photo as its partner sees it.

@@ -19,7 +19,6 @@ mod uploads;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use holdfast_api_types::problem::Problem;
 use holdfast_blobs::Store;
 use holdfast_blobs::presign::Tokens;
 use tokio::runtime::Handle;
@@ -29,8 +28,8 @@ use self::files::Files;
 pub use self::read::Gallery;
 use self::receive::Seats;
 pub use self::serve::Served;
-use crate::App;
 use crate::jobs::Job;
+use crate::{App, Error};
 
 /// The path under which a node serves files.
 pub const PATH: &str = "/media";
@@ -113,7 +112,7 @@ impl Turn {
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Problem> {
+    ) -> Result<T, Error> {
         let turn = self.free.clone().acquire_owned().await;
         let done = self.runtime.spawn_blocking(move || {
             // Held to the end of the work, even if nobody waits for it any more.
@@ -121,6 +120,6 @@ impl Turn {
             work()
         });
         // The panic hook has logged the cause.
-        done.await.map_err(|_| Problem::internal())
+        done.await.map_err(|_| Error::Internal)
     }
 }

@@ -209,10 +209,11 @@ async fn a_form_adds_a_photo_in_one_step_or_learns_why_not() {
     let draft = Draft::check(&Text::default(), None).unwrap();
     let add = async |file: Vec<u8>| {
         let pieces = stream::iter([Ok(Bytes::from(file))]);
-        state.photos.add((&caller, hotel.parse().unwrap()), &draft, pieces, |_| Ok(None)).await
+        state.photos.add(&caller, hotel.parse().unwrap(), &draft, pieces, |_| Ok(None)).await
     };
     for file in [b"words".to_vec(), vec![0; 20 * 1024 * 1024 + 1]] {
-        assert_eq!(add(file).await.unwrap_err().errors[0].pointer, "file");
+        let refused = holdfast_api_types::problem::Problem::from(add(file).await.unwrap_err());
+        assert_eq!(refused.errors[0].pointer, "file");
     }
     let id = add(jpeg(40, 30)).await.unwrap().made;
     let listed = read(&partner, &format!("/v1/hotels/{hotel}/photos")).await;

@@ -77,6 +77,7 @@ impl From<Error> for Problem {
                 ),
             ),
             Error::HotelIncomplete(missing) => incomplete::problem(&missing),
+            Error::Photo(error) => error.into(),
             Error::Promo(error) => error.into(),
             Error::LastOffering => Self::conflict(
                 "hotel.incomplete",

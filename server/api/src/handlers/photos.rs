@@ -31,12 +31,13 @@ pub async fn create(
     State(state): State<AppState>,
     Manager(caller): Manager,
     Id(hotel): Id<HotelId>,
-    (key, OwnUrl(url)): (IdempotencyKey, OwnUrl),
+    key: IdempotencyKey,
+    OwnUrl(url): OwnUrl,
     Json(body): Json<PhotoBody>,
 ) -> Result<Reply, Problem> {
     let photo = body.check()?;
     let key = key.bind(state.sealer(), &caller, &photo);
-    let done = state.photos.announce((&caller, hotel), &photo, &url, key).await?;
+    let done = state.photos.announce(&caller, hotel, &photo, &url, key).await?;
     Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 
@@ -54,8 +55,7 @@ pub async fn list(
     Id(hotel): Id<HotelId>,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let mut photos = state.photos.list(&caller, hotel)?;
-    photos.sort_unstable_by(|one, other| one.id.cmp(&other.id));
+    let photos = state.photos.list(&caller, hotel)?;
     let by_id = photos.into_iter().filter_map(|it| Some((it.id.parse::<PhotoId>().ok()?.0, it)));
     Ok(Reply::ok(&of_ids(&paging, by_id)?))
 }
@@ -89,7 +89,7 @@ pub async fn change(
     IfMatch(version): IfMatch,
     Json(body): Json<PhotoPatch>,
 ) -> Result<Reply, Problem> {
-    let done = state.photos.change(&caller, (id, version), &body.check()?).await?;
+    let done = state.photos.change(&caller, id, version, &body.check()?).await?;
     Ok(Reply::ok(&done.made).etag(done.made.version).done(&done))
 }
 

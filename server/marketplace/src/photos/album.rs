@@ -3,9 +3,9 @@
 //! **Invariant:** an album is written only together with the mark that tells searches so.
 
 use bincode::{Decode, Encode};
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::limits::PHOTOS_PER_HOTEL_MAX;
-use holdfast_api_types::photo::{self, Draft, PhotoId, Refusal, Status};
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::photo::{Draft, PhotoId, Refusal, Status};
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::{Hotel, Text};
 use holdfast_engine::civil::LogTimeMs;
@@ -159,23 +159,28 @@ impl Album {
     }
 
     /// The index of a photo, and the photo.
-    pub fn find(&self, id: PhotoId) -> Result<(usize, &Entry), Problem> {
+    pub fn find(&self, id: PhotoId) -> Result<(usize, &Entry), Error> {
         let found = self.entries.iter().enumerate().find(|(_, entry)| entry.id == id.0);
-        found.ok_or_else(|| Problem::not_found("photo"))
+        found.ok_or(Error::Photo(PhotoError::NotFound))
     }
 
-    pub fn check_room(&self, now_ms: LogTimeMs) -> Result<(), Problem> {
+    pub fn check_room(&self, now_ms: LogTimeMs) -> Result<(), Error> {
         let counted = self.entries.iter().filter(|entry| entry.failed_ms(now_ms).is_none());
-        if counted.count() < PHOTOS_PER_HOTEL_MAX { Ok(()) } else { Err(photo::too_many()) }
+        if counted.count() < PHOTOS_PER_HOTEL_MAX {
+            Ok(())
+        } else {
+            Err(PhotoError::AlbumFull.into())
+        }
     }
 
     /// Adds a photo at the end, and forgets failed ones that are old or in the way.
     pub fn add(
         &mut self,
         transaction: &mut Transaction<'_>,
-        (hotel, entry): (HotelId, Entry),
+        hotel: HotelId,
+        entry: Entry,
         now_ms: LogTimeMs,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         self.check_room(now_ms)?;
         let is_full = self.entries.len() >= PHOTOS_PER_HOTEL_MAX;
         let is_over = |at_ms| is_full || now_ms.since(at_ms) >= FAILED_MS_KEPT;
@@ -193,7 +198,7 @@ impl Album {
         transaction: &mut Transaction<'_>,
         id: PhotoId,
         now_ms: LogTimeMs,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let entry = self.entries.remove(self.find(id)?.0);
         transaction.remove::<Owner>(id.0);
         transaction.remove::<Open>(id.0);
@@ -219,7 +224,7 @@ impl Album {
     }
 
     /// The place of the photo at an index, as [`Self::insert`] takes it.
-    pub fn position(&self, (at, entry): (usize, &Entry)) -> usize {
+    pub fn position(&self, at: usize, entry: &Entry) -> usize {
         self.entries.iter().take(at).filter(|it| it.room_type == entry.room_type).count()
     }
 }

@@ -2,7 +2,6 @@
 
 use holdfast_api_types::words;
 use holdfast_engine::catalogue::{Hotel, Text};
-use holdfast_engine::ids::HotelIx;
 use holdfast_images::drawing::limits::DRAWING_VARIANTS;
 use holdfast_images::drawing::{Dice, Drawing, Motif, Setting};
 
@@ -17,9 +16,7 @@ impl Media {
         &self,
         setting_of: impl Fn(&Hotel) -> Option<Setting> + Sync,
     ) -> Result<(), Error> {
-        let reader = self.app.reader();
-        let hotels = (0..reader.hotels_count()).filter_map(|ix| reader.hotel(HotelIx(ix)));
-        let bare = hotels.filter(|hotel| !self.app.has_row::<Album>(hotel.id.0));
+        let bare = self.app.all_hotels().filter(|hotel| !self.app.has_row::<Album>(hotel.id.0));
         let bare: Vec<_> = bare.filter_map(|hotel| Some((setting_of(&hotel)?, hotel))).collect();
         for some in bare.chunks(ILLUSTRATED_AT_ONCE) {
             let written = self.app.transact(|transaction| {
@@ -28,10 +25,9 @@ impl Media {
                     if transaction.get::<Album>(hotel.id.0)?.is_none() {
                         let mut album = Album::default();
                         album.entries = self.illustrations(hotel, *setting);
-                        album
-                            .entries
-                            .iter()
-                            .for_each(|it| transaction.put(it.id, &Owner(hotel.id)));
+                        for entry in &album.entries {
+                            transaction.put(entry.id, &Owner(hotel.id));
+                        }
                         albums.push((hotel.id, album));
                     }
                 }
@@ -55,18 +51,15 @@ impl Media {
         // Any of the first two may be the cover, so that a page of results is varied.
         own.swap(0, dice.below(3) / 2);
         let mut motifs: Vec<_> = own.into_iter().map(|motif| (None, motif)).collect();
-        let room_types = hotel.room_types.iter().filter_map(|ix| self.app.reader().room_type(*ix));
-        for room_type in room_types.filter(|it| !it.removed) {
+        for room_type in self.app.room_types_of(hotel) {
             let is_twin =
                 ["single", "twin", "bunk"].iter().any(|it| room_type.draft.beds.contains(it));
             motifs.push((Some(room_type.id), if is_twin { Motif::Twin } else { Motif::Double }));
         }
         let entry = |(room_type, motif)| {
             let variant = dice.below(DRAWING_VARIANTS.into()) as u8;
-            let (id, state) = (
-                self.app.mint(hotel.id.group()),
-                State::Drawn(Drawing { setting, motif, variant }),
-            );
+            let id = self.app.mint(hotel.id.group());
+            let state = State::Drawn(Drawing { setting, motif, variant });
             Entry { id, version: 1, room_type, alt: Text::default(), state }
         };
         motifs.into_iter().map(entry).collect()

@@ -2,8 +2,9 @@
 
 use bytes::Bytes;
 use futures_util::Stream;
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;
-use holdfast_api_types::photo::{self, Amendment, Draft, PhotoId, PhotoView, Refusal};
+use holdfast_api_types::photo::{Amendment, Draft, PhotoId, PhotoView, Refusal};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::Idempotency;
@@ -13,36 +14,39 @@ use holdfast_engine::ids::{HotelId, RoomTypeId};
 use crate::catalogue::check_version;
 use crate::photos::Media;
 use crate::photos::album::{Album, Entry, has_room_type};
-use crate::{Done, waits};
+use crate::{Done, Error, waits};
 
 impl Media {
     /// Adds a photo from the pieces of its file; it is ready when this returns. A refused file is a
     /// fault of the field `file`, and leaves nothing behind.
     pub async fn add(
         &self,
-        (caller, hotel): (&Principal, HotelId),
+        caller: &Principal,
+        hotel: HotelId,
         draft: &Draft,
         file: impl Stream<Item = Result<Bytes, Problem>> + Send,
         key_for_digest: impl FnOnce(u128) -> Result<Option<Idempotency>, Problem> + Send,
-    ) -> Result<Done<PhotoId>, Problem> {
+    ) -> Result<Done<PhotoId>, Error> {
         self.app.catch_up().await?;
         let hotel = self.app.on_behalf_of(caller).own_hotel(hotel)?;
         self.check_room_type(&hotel, draft.room_type)?;
         self.album(hotel.id).check_room(self.app.now_ms())?;
         let made = waits::outside(Box::pin(async {
             let _seat = self.seats.take(hotel.partner)?;
-            let received = self.receive(file, PHOTO_BYTES_MAX).await?.ok_or(Refusal::Size)?;
-            Ok::<_, Problem>(self.process(received).await??)
+            let received = self.receive(file, PHOTO_BYTES_MAX).await?;
+            let received = received.ok_or(PhotoError::Refused(Refusal::Size))?;
+            Ok::<_, Error>(self.process(received).await?.map_err(PhotoError::Refused)?)
         }));
-        let (made, id) = (made.await?, self.app.mint(hotel.id.group()));
+        let made = made.await?;
+        let id = self.app.mint(hotel.id.group());
         let key = key_for_digest(made.sent.0)?;
         let added = self.app.on_behalf_of(caller).transact(key, |transaction| {
             let mut album = Album::read(transaction, hotel.id)?;
             let entry = Entry::new(id, draft, made.record(transaction));
-            album.add(transaction, (hotel.id, entry), self.app.now_ms())?;
+            album.add(transaction, hotel.id, entry, self.app.now_ms())?;
             album.save(transaction, hotel.id);
             transaction.answer(&id);
-            Ok::<_, Problem>(())
+            Ok::<_, Error>(())
         });
         let done: Done<u128> = added.await?.answer()?;
         if done.made != id {
@@ -55,17 +59,18 @@ impl Media {
     pub async fn change(
         &self,
         caller: &Principal,
-        (id, seen): (PhotoId, Option<u32>),
+        id: PhotoId,
+        seen: Option<u32>,
         amendment: &Amendment,
-    ) -> Result<Done<PhotoView>, Problem> {
+    ) -> Result<Done<PhotoView>, Error> {
         let hotel = self.own_hotel_of(caller, id)?;
         self.check_room_type(&hotel, amendment.room_type.flatten())?;
         let changed = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
             let mut album = Album::read(transaction, hotel.id)?;
-            let found = album.find(id)?;
-            check_version(seen, found.1.version)?;
-            let (at, position) = (found.0, album.position(found));
+            let (at, found) = album.find(id)?;
+            check_version(seen, found.version)?;
+            let position = album.position(at, found);
             let before = album.entries.remove(at);
             let room_type = amendment.room_type.unwrap_or(before.room_type);
             let usual = if room_type == before.room_type { position } else { usize::MAX };
@@ -78,13 +83,13 @@ impl Media {
                 other => album.insert(entry, other),
             }
             album.save(transaction, hotel.id);
-            Ok(self.view(hotel.id, &album, album.find(id)?))
+            self.view(hotel.id, &album, id)
         });
         changed.await
     }
 
     /// Takes a photo off every page. Nodes no longer serve its files, but keep them for a while.
-    pub async fn delete(&self, caller: &Principal, id: PhotoId) -> Result<Done<()>, Problem> {
+    pub async fn delete(&self, caller: &Principal, id: PhotoId) -> Result<Done<()>, Error> {
         let hotel = self.own_hotel_of(caller, id)?.id;
         let deleted = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
@@ -100,8 +105,8 @@ impl Media {
         &self,
         hotel: &Hotel,
         id: Option<RoomTypeId>,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let is_known = id.is_none_or(|id| has_room_type(self.app.reader(), hotel, id));
-        is_known.then_some(()).ok_or_else(photo::other_room_type)
+        is_known.then_some(()).ok_or(Error::Photo(PhotoError::OtherRoomType))
     }
 }

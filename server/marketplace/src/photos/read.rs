@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::found::Covers;
 use holdfast_api_types::photo::{Photo, PhotoId, PhotoView, Size};
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_api_types::text::Text;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
@@ -13,6 +13,7 @@ use holdfast_engine::registry::Version;
 use holdfast_images::drawing;
 use holdfast_images::pixels::{Format, frames};
 
+use crate::Error;
 use crate::photos::album::{Album, Entry, Mark, Owner, State, has_room_type};
 use crate::photos::{Media, PATH};
 use crate::registry::Row;
@@ -53,16 +54,15 @@ impl Media {
     }
 
     /// All photos of the caller's hotel in their order, whatever their status.
-    pub fn list(&self, caller: &Principal, hotel: HotelId) -> Result<Vec<PhotoView>, Problem> {
+    pub fn list(&self, caller: &Principal, hotel: HotelId) -> Result<Vec<PhotoView>, Error> {
         self.app.on_behalf_of(caller).own_hotel(hotel)?;
         let album = self.album(hotel);
-        Ok(album.entries.iter().enumerate().map(|found| self.view(hotel, &album, found)).collect())
+        album.entries.iter().map(|entry| self.view(hotel, &album, PhotoId(entry.id))).collect()
     }
 
-    pub fn read(&self, caller: &Principal, id: PhotoId) -> Result<PhotoView, Problem> {
+    pub fn read(&self, caller: &Principal, id: PhotoId) -> Result<PhotoView, Error> {
         let hotel = self.own_hotel_of(caller, id)?.id;
-        let album = self.album(hotel);
-        Ok(self.view(hotel, &album, album.find(id)?))
+        self.view(hotel, &self.album(hotel), id)
     }
 
     /// The hotel of a photo, if the caller manages it.
@@ -70,10 +70,10 @@ impl Media {
         &self,
         caller: &Principal,
         id: PhotoId,
-    ) -> Result<Arc<Hotel>, Problem> {
+    ) -> Result<Arc<Hotel>, Error> {
         let owner = self.app.row::<Owner>(id.0)?;
         let own = owner.and_then(|it| self.app.on_behalf_of(caller).own_hotel(it.0).ok());
-        own.ok_or_else(|| Problem::not_found("photo"))
+        own.ok_or(Error::Photo(PhotoError::NotFound))
     }
 
     /// A record that cannot be read has been logged, and must not keep guests from booking.
@@ -81,19 +81,24 @@ impl Media {
         self.app.row(hotel.0).ok().flatten().unwrap_or_default()
     }
 
-    pub(crate) fn view(&self, hotel: HotelId, album: &Album, found: (usize, &Entry)) -> PhotoView {
-        let entry = found.1;
-        PhotoView {
-            id: PhotoId(entry.id).to_string(),
+    pub(crate) fn view(
+        &self,
+        hotel: HotelId,
+        album: &Album,
+        id: PhotoId,
+    ) -> Result<PhotoView, Error> {
+        let (at, entry) = album.find(id)?;
+        Ok(PhotoView {
+            id: id.to_string(),
             hotel_id: hotel.to_string(),
             room_type_id: entry.room_type.map(|id| id.to_string()),
             version: entry.version,
-            position: album.position(found),
+            position: album.position(at, entry),
             status: entry.status(self.app.now_ms()),
             refusal: if let State::Refused { why, .. } = entry.state { Some(why) } else { None },
             alt: alt(entry),
             sizes: self.sizes(entry).unwrap_or_default(),
-        }
+        })
     }
 
     fn photo(&self, entry: &Entry) -> Option<Photo> {

@@ -10,9 +10,9 @@ use std::pin::pin;
 
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::import::Fault;
 use holdfast_api_types::photo::Refusal;
-use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use holdfast_images::pixels;
 use parking_lot::Mutex;
@@ -20,6 +20,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
+use crate::Error;
 use crate::photos::Media;
 use crate::photos::album::{State, Stored};
 use crate::photos::files::{self, Digest, Set};
@@ -35,13 +36,13 @@ pub struct Seats(Mutex<HashMap<PartnerId, usize>>);
 pub struct Seat<'a>(&'a Seats, PartnerId);
 
 impl Seats {
-    pub fn take(&self, partner: PartnerId) -> Result<Seat<'_>, Fault> {
+    pub fn take(&self, partner: PartnerId) -> Result<Seat<'_>, PhotoError> {
         let mut taken = self.0.lock();
         if taken.get(&partner).is_some_and(|own| *own >= ARRIVING_PER_PARTNER_MAX) {
-            return Err(Fault::TooMany { most: ARRIVING_PER_PARTNER_MAX });
+            return Err(PhotoError::Upload(Fault::TooMany { most: ARRIVING_PER_PARTNER_MAX }));
         }
         if taken.values().sum::<usize>() >= ARRIVING_MAX {
-            return Err(Fault::Full);
+            return Err(PhotoError::Upload(Fault::Full));
         }
         *taken.entry(partner).or_default() += 1;
         Ok(Seat(self, partner))
@@ -82,13 +83,13 @@ impl Made {
 
 impl Media {
     /// `None` as soon as the file has more than `most` bytes.
-    pub(crate) async fn receive(
+    pub(crate) async fn receive<E: Into<Error> + Send>(
         &self,
-        pieces: impl Stream<Item = Result<Bytes, Problem>> + Send,
+        pieces: impl Stream<Item = Result<Bytes, E>> + Send,
         most: u64,
-    ) -> Result<Option<Received>, Problem> {
+    ) -> Result<Option<Received>, Error> {
         if self.app.reader().registry().count(Table::PhotoFiles as u8) >= PHOTOS_MAX {
-            return Err(Fault::Full.into());
+            return Err(PhotoError::Upload(Fault::Full).into());
         }
         files::check_space(self.app.node()).map_err(on_disk)?;
         let dir = self.dir.clone();
@@ -98,7 +99,7 @@ impl Media {
         let received = async {
             let (mut pieces, mut file) = (pin!(pieces), tokio::fs::File::from_std(file));
             let (mut bytes, mut hasher) = (0, Box::new(blake3::Hasher::new()));
-            while let Some(piece) = pieces.try_next().await? {
+            while let Some(piece) = pieces.try_next().await.map_err(Into::<Error>::into)? {
                 bytes += piece.len() as u64;
                 if bytes > most {
                     return Ok(None);
@@ -110,14 +111,12 @@ impl Media {
             let digest = Digest::from(hasher.finalize());
             Ok(Some(Received { file: file.into_std().await, bytes, digest }))
         };
-        timeout(PHOTO_RECEIVE_TIMEOUT, received).await.map_err(|_| Fault::TooSlow)?
+        let received = timeout(PHOTO_RECEIVE_TIMEOUT, received).await;
+        received.map_err(|_| PhotoError::Upload(Fault::TooSlow))?
     }
 
     /// Makes and stores the sizes, or says why the file is no photo.
-    pub(crate) async fn process(
-        &self,
-        received: Received,
-    ) -> Result<Result<Made, Refusal>, Problem> {
+    pub(crate) async fn process(&self, received: Received) -> Result<Result<Made, Refusal>, Error> {
         let Received { mut file, digest: sent, bytes } = received;
         let sizes = self.decoding.run(move || {
             let mut content = vec![0; bytes as usize];
@@ -130,13 +129,13 @@ impl Media {
             Err(why) => return Ok(Err(why)),
         };
         let set = Set { origin: self.origin, id: self.app.mint(0) };
-        let (stem, frame) =
-            (set.to_string(), sizes.first().map_or((0, 0), |largest| largest.frame));
+        let stem = set.to_string();
+        let frame = sizes.first().map_or((0, 0), |largest| largest.frame);
         let named = |it: pixels::Encoded| (it.format.name(&stem, it.frame), it.content);
         let files: Vec<(String, Vec<u8>)> = sizes.into_iter().map(named).collect();
         let digests =
             files.iter().map(|(name, content)| (name.clone(), Digest::of(content))).collect();
-        self.files.write(files, &mut Vec::new()).await.map_err(files::storage_problem)?;
+        self.files.write(files, &mut Vec::new()).await.map_err(files::storage_error)?;
         let stored = Stored { digests, kept_until_ms: None };
         Ok(Ok(Made { set, frame, sent, stored }))
     }
@@ -147,6 +146,6 @@ impl Media {
     }
 }
 
-fn on_disk(error: io::Error) -> Problem {
-    files::storage_problem(error.into())
+fn on_disk(error: io::Error) -> Error {
+    files::storage_error(error.into())
 }

@@ -5,17 +5,19 @@
 use std::fs;
 
 use bytes::Bytes;
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_images::drawing::{self, Drawing};
 use holdfast_images::pixels::{Format, frames};
 use tokio::task::spawn_blocking;
 
+use crate::Error;
 use crate::photos::Media;
 use crate::photos::album::{Mark, Stored};
-use crate::photos::files::{self, Digest, Error, PhotoFile, Set};
+use crate::photos::files::{self, Digest, PhotoFile, Set};
 
 /// The folder of the illustrations that this node has drawn.
 const DRAWN: &str = "drawn";
+const NOT_FOUND: Error = Error::Photo(PhotoError::NotFound);
 
 /// A file of a photo.
 pub struct Served {
@@ -26,14 +28,14 @@ pub struct Served {
 }
 
 impl Media {
-    /// 404 for an unknown name, a deleted photo or a lost file; 503 if this node cannot tell.
-    pub async fn serve(&self, name: &str) -> Result<Served, Problem> {
-        let (stem, side, format) = Format::parse(name).ok_or_else(unknown)?;
+    /// An unknown name, a deleted photo and a lost file are not found, if this node can tell.
+    pub async fn serve(&self, name: &str) -> Result<Served, Error> {
+        let (stem, side, format) = Format::parse(name).ok_or(NOT_FOUND)?;
         let (content, Digest(tag)) = match Set::of(name) {
             Some(set) => self.uploaded(set, name).await?,
             None => {
                 let content =
-                    self.drawn(Drawing::named(stem).ok_or_else(unknown)?, side, format).await?;
+                    self.drawn(Drawing::named(stem).ok_or(NOT_FOUND)?, side, format).await?;
                 let digest = Digest::of(&content);
                 (content, digest)
             }
@@ -41,26 +43,26 @@ impl Media {
         Ok(Served { content, media_type: format.media_type(), tag })
     }
 
-    async fn uploaded(&self, set: Set, name: &str) -> Result<(Bytes, Digest), Problem> {
+    async fn uploaded(&self, set: Set, name: &str) -> Result<(Bytes, Digest), Error> {
         if !self.app.has_row::<Stored>(set.id) {
             // Another node may have given out the URL.
             self.app.catch_up().await?;
         }
         let stored = self.app.row::<Stored>(set.id)?.filter(|it| it.kept_until_ms.is_none());
         let found = stored.and_then(|it| it.digests.into_iter().find(|(known, _)| known == name));
-        let (_, digest) = found.ok_or_else(unknown)?;
+        let (_, digest) = found.ok_or(NOT_FOUND)?;
         match self.files.read(PhotoFile { name: name.to_owned(), digest }).await {
             Ok(content) => Ok((content, digest)),
-            Err(Error::Lost) => Err(unknown()),
-            Err(error) => Err(files::storage_problem(error)),
+            Err(files::Error::Lost) => Err(NOT_FOUND),
+            Err(error) => Err(files::storage_error(error)),
         }
     }
 
     /// Draws an illustration at its first request, and keeps it on this node's disk.
-    async fn drawn(&self, drawing: Drawing, side: u32, format: Format) -> Result<Bytes, Problem> {
+    async fn drawn(&self, drawing: Drawing, side: u32, format: Format) -> Result<Bytes, Error> {
         let frame = frames(drawing::FRAME).into_iter().find(|frame| frame.0 == side);
         let frame =
-            frame.filter(|_| self.app.has_row::<Mark>(Mark::ILLUSTRATED)).ok_or_else(unknown)?;
+            frame.filter(|_| self.app.has_row::<Mark>(Mark::ILLUSTRATED)).ok_or(NOT_FOUND)?;
         let path = self.dir.join(DRAWN).join(format.name(&drawing.to_string(), frame));
         let kept = spawn_blocking({
             let path = path.clone();
@@ -81,10 +83,6 @@ impl Media {
                 Some(content)
             })
         });
-        drawn.await?.map(Bytes::from).ok_or_else(Problem::internal)
+        drawn.await?.map(Bytes::from).ok_or(Error::Internal)
     }
-}
-
-fn unknown() -> Problem {
-    Problem::not_found("photo")
 }

@@ -5,15 +5,14 @@
 
 use std::collections::HashSet;
 
-use holdfast_api_types::problem::Problem;
 use holdfast_blobs::files::Sweep;
 
-use crate::clock;
 use crate::photos::Media;
 use crate::photos::album::Stored;
-use crate::photos::files::{Files, Set, storage_problem};
+use crate::photos::files::{Files, Set, storage_error};
 use crate::photos::limits::{PHOTO_RETRY_AFTER, PHOTO_SWEEP_EVERY, STRAY_MS_KEPT};
 use crate::registry::ids_of;
+use crate::{Error, clock};
 
 impl Media {
     /// Returns once this node has copies of the photos that the members which answer have.
@@ -34,14 +33,14 @@ impl Media {
         }
     }
 
-    async fn sweep(&self, sweep: &mut Sweep) -> Result<(), Problem> {
+    async fn sweep(&self, sweep: &mut Sweep) -> Result<(), Error> {
         let is_shared = matches!(self.files, Files::Store(_));
         if is_shared && !self.app.node().leads() {
             return Ok(());
         }
         let begun_before_ms = u128::from(clock::wall_clock_ms().saturating_sub(STRAY_MS_KEPT));
         let listed: HashSet<String> =
-            self.files.list().await.map_err(storage_problem)?.into_iter().collect();
+            self.files.list().await.map_err(storage_error)?.into_iter().collect();
         if !listed.is_empty() {
             self.app.catch_up().await?;
         }
@@ -51,7 +50,7 @@ impl Media {
             if own.is_some_and(|set| {
                 set.id >> 80 < begun_before_ms && !self.app.has_row::<Stored>(set.id)
             }) {
-                self.files.remove(name.clone()).await.map_err(storage_problem)?;
+                self.files.remove(name.clone()).await.map_err(storage_error)?;
             }
         }
         if is_shared { Ok(()) } else { self.fetch_all_but(&listed, sweep).await }
@@ -62,7 +61,7 @@ impl Media {
         &self,
         listed: &HashSet<String>,
         sweep: &mut Sweep,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let mut sets: Vec<u128> = ids_of::<Stored>(self.app.reader(), None).collect();
         sets.reverse();
         let missing = |set: u128| {
@@ -80,6 +79,6 @@ impl Media {
                  the data directory"
             );
         }
-        fetched.map_err(storage_problem)
+        fetched.map_err(storage_error)
     }
 }

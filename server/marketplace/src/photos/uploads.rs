@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::import::{Fault, UploadTarget};
 use holdfast_api_types::instant;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;
@@ -19,7 +20,6 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::HotelId;
 use tokio::time::sleep;
 
-use crate::Done;
 use crate::jobs::{Job, OnLoss};
 use crate::photos::Media;
 use crate::photos::album::{Album, Entry, Open, Owner, State};
@@ -29,19 +29,22 @@ use crate::photos::limits::{
 };
 use crate::photos::receive::Made;
 use crate::registry::ids_of;
+use crate::{Done, Error};
 
 /// The folder of uploads within this cluster's part of the store.
 const FOLDER: &str = "open";
+const UNKNOWN: Error = Error::Photo(PhotoError::Upload(Fault::UploadUnknown));
 
 impl Media {
     /// Adds a photo that waits for its file. Without a store, the URL is `own_url` and a token.
     pub async fn announce(
         &self,
-        (caller, hotel): (&Principal, HotelId),
+        caller: &Principal,
+        hotel: HotelId,
         photo: &Announced,
         own_url: &str,
         key: Idempotency,
-    ) -> Result<Done<PhotoUpload>, Problem> {
+    ) -> Result<Done<PhotoUpload>, Error> {
         let (id, now_ms) = (self.app.mint(hotel.group()), self.app.now_ms());
         let until_ms = now_ms + u64::from(photo.ttl_s) * 1_000;
         let added = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
@@ -50,13 +53,13 @@ impl Media {
             let mut album = Album::read(transaction, hotel)?;
             let entry =
                 Entry::new(id, &photo.draft, State::Awaited { bytes: photo.bytes, until_ms });
-            album.add(transaction, (hotel, entry), now_ms)?;
+            album.add(transaction, hotel, entry, now_ms)?;
             if self.inbox.is_some() {
                 transaction.put(id, &Open(until_ms));
             }
             album.save(transaction, hotel);
             transaction.answer(&(id, until_ms, own_url));
-            Ok::<_, Problem>(())
+            Ok::<_, Error>(())
         });
         let done: Done<(u128, LogTimeMs, String)> = added.await?.answer()?;
         let (id, mut until_ms, own_url) = done.made.clone();
@@ -67,7 +70,7 @@ impl Media {
                 let valid_ms = until_ms.since(now_ms);
                 let presigned = in_time(inbox.presign(&name, photo.bytes, valid_ms))
                     .await
-                    .map_err(files::storage_problem)?;
+                    .map_err(files::storage_error)?;
                 until_ms = until_ms.min(now_ms + presigned.valid_ms);
                 presigned.url
             }
@@ -87,26 +90,26 @@ impl Media {
         &self,
         id: PhotoId,
         file: impl Stream<Item = Result<Bytes, Problem>> + Send,
-    ) -> Result<Done<()>, Problem> {
+    ) -> Result<Done<()>, Error> {
         self.app.catch_up().await?;
-        let (hotel, state) = self.state_of(id).ok_or(Fault::UploadUnknown)?;
-        let hotel = self.app.reader().hotel_by_id(hotel).ok_or(Fault::UploadUnknown)?;
+        let (hotel, state) = self.state_of(id).ok_or(UNKNOWN)?;
+        let hotel = self.app.reader().hotel_by_id(hotel).ok_or(UNKNOWN)?;
         // A URL that was used long ago must not occupy a partner's seats.
         let made_ms = (id.0 >> 80) as u64;
         if self.app.now_ms().0.saturating_sub(made_ms) > UPLOAD_REPEAT_MS_MAX {
-            return Err(Fault::UploadUnknown.into());
+            return Err(UNKNOWN);
         }
         let _seat = self.seats.take(hotel.partner)?;
         if let Some(bytes) = self.awaited(state) {
             let received = self.receive(file, bytes).await?.filter(|it| it.bytes == bytes);
-            let received = received.ok_or(Fault::UploadSize { bytes })?;
+            let received = received.ok_or(PhotoError::Upload(Fault::UploadSize { bytes }))?;
             let sent = received.digest;
             let outcome = self.process(received).await?;
-            return self.settle((hotel.id, id), sent, outcome).await;
+            return self.settle(hotel.id, id, sent, outcome).await;
         }
-        let first = sent_of(state).ok_or(Fault::UploadUnknown)?;
+        let first = sent_of(state).ok_or(UNKNOWN)?;
         let again = self.receive(file, PHOTO_BYTES_MAX).await?;
-        again.filter(|again| again.digest == first).ok_or(Fault::UploadUnknown)?;
+        again.filter(|again| again.digest == first).ok_or(UNKNOWN)?;
         Ok(Done { made: (), index: self.app.reader().applied_index(), replayed: false })
     }
 
@@ -126,10 +129,11 @@ impl Media {
     /// Records what became of the file `sent`. Fails if the photo is gone, or has another file.
     async fn settle(
         &self,
-        (hotel, id): (HotelId, PhotoId),
+        hotel: HotelId,
+        id: PhotoId,
         sent: Digest,
         outcome: Result<Made, Refusal>,
-    ) -> Result<Done<()>, Problem> {
+    ) -> Result<Done<()>, Error> {
         let settled = self.app.transact(|transaction| {
             let mut album = Album::read(transaction, hotel)?;
             let entry = album.entries.iter_mut().find(|entry| entry.id == id.0);
@@ -144,14 +148,14 @@ impl Media {
             };
             transaction.remove::<Open>(id.0);
             album.save(transaction, hotel);
-            Ok::<_, Problem>((true, Some(sent)))
+            Ok::<_, Error>((true, Some(sent)))
         });
         let done = settled.await?;
         let (is_recorded, has) = done.made;
         if let (false, Ok(made)) = (is_recorded, &outcome) {
             self.discard(made).await;
         }
-        if has == Some(sent) { Ok(done.with(())) } else { Err(Fault::UploadUnknown.into()) }
+        if has == Some(sent) { Ok(done.with(())) } else { Err(UNKNOWN) }
     }
 
     /// Takes uploads from the object store, if there is one, while this node leads.
@@ -180,15 +184,15 @@ impl Media {
     }
 
     /// Processes and deletes what has been uploaded. One that fails does not hold up the others.
-    async fn collect(&self, inbox: &Store) -> Result<(), Problem> {
-        let listed = in_time(inbox.list(FOLDER, None)).await.map_err(files::storage_problem)?;
+    async fn collect(&self, inbox: &Store) -> Result<(), Error> {
+        let listed = in_time(inbox.list(FOLDER, None)).await.map_err(files::storage_error)?;
         if !listed.is_empty() {
             self.app.catch_up().await?;
         }
         let mut all = Ok(());
         for object in listed {
             all = all.and(match self.take(inbox, &object).await {
-                Ok(()) => in_time(inbox.remove(&object.name)).await.map_err(files::storage_problem),
+                Ok(()) => in_time(inbox.remove(&object.name)).await.map_err(files::storage_error),
                 failed => failed,
             });
         }
@@ -196,7 +200,7 @@ impl Media {
     }
 
     /// Settles the photo of an object, if one waits for it.
-    async fn take(&self, inbox: &Store, object: &Listed) -> Result<(), Problem> {
+    async fn take(&self, inbox: &Store, object: &Listed) -> Result<(), Error> {
         let id = object.name.rsplit('/').next().and_then(|id| id.parse().ok());
         let Some((id, (hotel, state))) = id.and_then(|id| Some((id, self.state_of(id)?))) else {
             return Ok(());
@@ -204,9 +208,8 @@ impl Media {
         let Some(bytes) = self.awaited(state) else { return Ok(()) };
         let mut received = None;
         if object.bytes == bytes {
-            let pieces =
-                in_time(inbox.stream(&object.name)).await.map_err(files::storage_problem)?;
-            let pieces = pieces.map_err(|error| files::storage_problem(error.into()));
+            let pieces = in_time(inbox.stream(&object.name)).await.map_err(files::storage_error)?;
+            let pieces = pieces.map_err(|error| files::storage_error(error.into()));
             // It may have been replaced since it was listed.
             received = self.receive(pieces, bytes).await?.filter(|it| it.bytes == bytes);
         }
@@ -214,7 +217,7 @@ impl Media {
             Some(received) => (received.digest, self.process(received).await?),
             None => (Digest::default(), Err(Refusal::Size)),
         };
-        self.settle((hotel, id), sent, outcome).await.map(drop)
+        self.settle(hotel, id, sent, outcome).await.map(drop)
     }
 }
 

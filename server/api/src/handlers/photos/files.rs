@@ -8,7 +8,7 @@ use axum::Router;
 use axum::extract::{Path, State};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use holdfast_api_types::photo;
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::position::digits;
 use holdfast_api_types::problem::Problem;
 use holdfast_http::state::AppState;
@@ -29,7 +29,7 @@ async fn read(
 ) -> Result<Response, Problem> {
     let Served { content, media_type, tag } = waits::outside(state.photos.serve(&name)).await?;
     let (tag, length) = (format!("\"{tag:032x}\""), content.len());
-    // The envelope answers `If-None-Match`, which goes before a range.
+    // The middleware answers `If-None-Match`, which goes before a range.
     let is_wanted = !request.contains_key(header::IF_NONE_MATCH)
         && request.get(header::IF_RANGE).is_none_or(|seen| *seen == *tag);
     let asked = request.get(header::RANGE).filter(|_| is_wanted);
@@ -43,7 +43,7 @@ async fn read(
         None => (headers, content).into_response(),
         Some(part) if part.is_empty() => {
             let whole = [(header::CONTENT_RANGE, format!("{UNIT} */{length}"))];
-            (whole, photo::bad_range()).into_response()
+            (whole, Problem::from(PhotoError::BadRange)).into_response()
         }
         Some(part) => {
             let sent = format!("{UNIT} {}-{}/{length}", part.start, part.end - 1);

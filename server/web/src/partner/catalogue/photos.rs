@@ -67,8 +67,9 @@ async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let (draft, file) = (read(&form)?, form.file()?);
     // Phones give every photo the same name.
     let key = |digest| form.key(&caller, &(&draft, digest)).map(Some);
-    let added = ctx.state.photos.add((&caller, id), &draft, file.content.pieces, key);
-    Box::pin(added).await.map_err(|mut problem| {
+    let added = ctx.state.photos.add(&caller, id, &draft, file.content.pieces, key);
+    Box::pin(added).await.map_err(|error| {
+        let mut problem = Problem::from(error);
         // The frame's name for the field.
         for error in problem.errors.iter_mut().filter(|error| error.pointer == "/file") {
             "file".clone_into(&mut error.pointer);
@@ -99,7 +100,7 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let is_moved = room_type.map(|id| id.to_string()) != photo.room_type_id;
     let room_type = is_moved.then_some(room_type);
     let amendment = Amendment { alt: Some(alt), room_type, position: None };
-    ctx.state.photos.change(&caller, (id, Some(form.version()?)), &amendment).await?;
+    ctx.state.photos.change(&caller, id, Some(form.version()?), &amendment).await?;
     ctx.done(all_photos(&within), ctx.t("Saved."))
 }
 
@@ -109,7 +110,7 @@ async fn reorder(ctx: PageContext, within: Within, form: Form) -> Answer {
     let (id, _) = own(&ctx, &caller, &within)?;
     let position = form.text("/position").parse().ok();
     let amendment = Amendment { alt: None, room_type: None, position };
-    ctx.state.photos.change(&caller, (id, None), &amendment).await?;
+    ctx.state.photos.change(&caller, id, None, &amendment).await?;
     ctx.done(format_args!("{}#{id}", all_photos(&within)), ctx.t("The photo is moved."))
 }
 

@@ -79,7 +79,9 @@ pub async fn put(
     }
     if let Some(photo) = state.photos.photo_of(&token) {
         let media = state.photos.clone();
-        let done = detached(state, async move { media.put(photo, body.content().pieces).await });
+        let put =
+            async move { media.put(photo, body.content().pieces).await.map_err(Problem::from) };
+        let done = detached(state, put);
         return Ok(Reply::no_content(&done.await?));
     }
     let done = detached(state, async move { imports.put(&token, body.content()).await });

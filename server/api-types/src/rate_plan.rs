@@ -130,32 +130,12 @@ pub enum Penalty {
     Fixed(i64),
 }
 
-impl From<Penalty> for EnginePenalty {
-    fn from(penalty: Penalty) -> Self {
-        match penalty {
-            Penalty::PercentBp(share) => Self::PercentBp(share),
-            Penalty::Nights(nights) => Self::Nights(nights),
-            Penalty::Fixed(amount) => Self::Fixed(Amount(amount)),
-        }
-    }
-}
-
 impl From<EnginePenalty> for Penalty {
     fn from(penalty: EnginePenalty) -> Self {
         match penalty {
             EnginePenalty::PercentBp(share) => Self::PercentBp(share),
             EnginePenalty::Nights(nights) => Self::Nights(nights),
             EnginePenalty::Fixed(amount) => Self::Fixed(amount.0),
-        }
-    }
-}
-
-impl From<Deposit> for EngineDeposit {
-    fn from(deposit: Deposit) -> Self {
-        match deposit {
-            Deposit::PercentBp(share) => Self::PercentBp(share),
-            Deposit::Nights(nights) => Self::Nights(nights),
-            Deposit::Fixed(amount) => Self::Fixed(Amount(amount)),
         }
     }
 }
@@ -250,15 +230,26 @@ impl RatePlanBody {
 
 fn check_deposit(deposit: Option<Deposit>, check: &mut Check) -> EngineDeposit {
     match deposit {
-        Some(Deposit::PercentBp(10_001..)) => {
-            check.fault("/deposit/percent_bp", "field.range", "must be at most 10000");
+        None => EngineDeposit::Whole,
+        Some(Deposit::PercentBp(bp)) => {
+            EngineDeposit::PercentBp(check_share("/deposit", bp, check))
         }
+        Some(Deposit::Nights(nights)) => EngineDeposit::Nights(nights),
         Some(Deposit::Fixed(amount)) => {
-            check.range("/deposit/fixed", amount, 0..=AMOUNT_MAX);
+            EngineDeposit::Fixed(check_fixed("/deposit", amount, check))
         }
-        _ => {}
     }
-    deposit.map_or(EngineDeposit::Whole, Into::into)
+}
+
+fn check_share(at: &str, bp: u16, check: &mut Check) -> u16 {
+    if i64::from(bp) > WHOLE_BP {
+        check.fault(&format!("{at}/percent_bp"), "field.range", "must be at most 10000");
+    }
+    bp
+}
+
+fn check_fixed(at: &str, amount: i64, check: &mut Check) -> Amount {
+    Amount(check.range(&format!("{at}/fixed"), amount, 0..=AMOUNT_MAX))
 }
 
 fn check_policy(tiers: &[Tier], check: &mut Check) -> Policy {
@@ -272,20 +263,13 @@ fn check_policy(tiers: &[Tier], check: &mut Check) -> Policy {
         let until_days =
             check.range(&format!("{at}/until_days"), tier.until_days, 0..=MAX_STAY_MAX);
         let until_minute = check.minute_of_day(&format!("{at}/until_time"), &tier.until_time);
-        match tier.penalty {
-            Penalty::PercentBp(10_001..) => {
-                check.fault(
-                    &format!("{at}/penalty/percent_bp"),
-                    "field.range",
-                    "must be at most 10000",
-                );
-            }
-            Penalty::Fixed(amount) => {
-                check.range(&format!("{at}/penalty/fixed"), amount, 0..=AMOUNT_MAX);
-            }
-            _ => {}
-        }
-        let tier = EngineTier { until_days, until_minute, penalty: tier.penalty.into() };
+        let field = format!("{at}/penalty");
+        let penalty = match tier.penalty {
+            Penalty::PercentBp(bp) => EnginePenalty::PercentBp(check_share(&field, bp, check)),
+            Penalty::Nights(nights) => EnginePenalty::Nights(nights),
+            Penalty::Fixed(amount) => EnginePenalty::Fixed(check_fixed(&field, amount, check)),
+        };
+        let tier = EngineTier { until_days, until_minute, penalty };
         let follows = policy.tiers.last().is_none_or(|before| {
             (before.until_days, tier.until_minute) > (tier.until_days, before.until_minute)
         });

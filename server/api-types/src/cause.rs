@@ -20,6 +20,7 @@ use crate::money::{Money, MoneyBody};
 use crate::problem::Problem;
 use crate::shape::Shaped;
 use crate::text::check_line;
+use crate::variants::same_variants;
 
 /// Whose wish a cancellation or a change is. Only the guest's own wish costs a fee.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -30,25 +31,7 @@ pub enum Initiator {
     Marketplace,
 }
 
-impl From<Initiator> for EngineInitiator {
-    fn from(initiator: Initiator) -> Self {
-        match initiator {
-            Initiator::Guest => Self::Guest,
-            Initiator::Hotel => Self::Hotel,
-            Initiator::Marketplace => Self::Marketplace,
-        }
-    }
-}
-
-impl From<EngineInitiator> for Initiator {
-    fn from(initiator: EngineInitiator) -> Self {
-        match initiator {
-            EngineInitiator::Guest => Self::Guest,
-            EngineInitiator::Hotel => Self::Hotel,
-            EngineInitiator::Marketplace => Self::Marketplace,
-        }
-    }
-}
+same_variants!(Initiator, EngineInitiator: Guest, Hotel, Marketplace);
 
 /// An amount in the booking's currency: its minor units, alone or with the currency.
 #[derive(Debug, Clone, Serialize, ToSchema)]

@@ -38,7 +38,8 @@ impl Set {
     pub fn of(name: &str) -> Option<Self> {
         let (stem, _, _) = Format::parse(name)?;
         let (origin, id) = stem.split_at_checked(8).filter(|(_, id)| id.len() == 32)?;
-        let (origin, id) = (u32::from_str_radix(origin, 16), u128::from_str_radix(id, 16));
+        let origin = u32::from_str_radix(origin, 16);
+        let id = u128::from_str_radix(id, 16);
         Some(Self { origin: origin.ok()?, id: id.ok()? })
     }
 }

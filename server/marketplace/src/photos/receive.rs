@@ -97,8 +97,10 @@ impl Media {
             spawn_blocking(|| fs::create_dir_all(&dir).and_then(|()| tempfile::tempfile_in(dir)));
         let file = file.await.map_err(io::Error::other).flatten().map_err(on_disk)?;
         let received = async {
-            let (mut pieces, mut file) = (pin!(pieces), tokio::fs::File::from_std(file));
-            let (mut bytes, mut hasher) = (0, Box::new(blake3::Hasher::new()));
+            let mut pieces = pin!(pieces);
+            let mut file = tokio::fs::File::from_std(file);
+            let mut bytes = 0;
+            let mut hasher = Box::new(blake3::Hasher::new());
             while let Some(piece) = pieces.try_next().await.map_err(Into::<Error>::into)? {
                 bytes += piece.len() as u64;
                 if bytes > most {

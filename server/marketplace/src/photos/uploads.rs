@@ -45,7 +45,8 @@ impl Media {
         own_url: &str,
         key: Idempotency,
     ) -> Result<Done<PhotoUpload>, Error> {
-        let (id, now_ms) = (self.app.mint(hotel.group()), self.app.now_ms());
+        let id = self.app.mint(hotel.group());
+        let now_ms = self.app.now_ms();
         let until_ms = now_ms + u64::from(photo.ttl_s) * 1_000;
         let added = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let own = self.app.on_behalf_of(caller).own_hotel(hotel)?;
@@ -75,7 +76,8 @@ impl Media {
                 presigned.url
             }
         };
-        let (id, upload) = (PhotoId(id).to_string(), UploadTarget::of_type(url, photo.media_type));
+        let id = PhotoId(id).to_string();
+        let upload = UploadTarget::of_type(url, photo.media_type);
         Ok(done.with(PhotoUpload { id, upload, expires_at: instant::utc(until_ms) }))
     }
 

@@ -160,7 +160,9 @@ impl Codes<'_> {
 
     /// Holds count as bookings do, as they do for the limits.
     fn used(&self, promo: &PromoView) -> [String; 2] {
-        let (ctx, held, booked) = (self.ctx, &promo.reserved, &promo.committed);
+        let ctx = self.ctx;
+        let held = &promo.reserved;
+        let booked = &promo.committed;
         let amount = held.money.amount.saturating_add(booked.money.amount);
         let given = ctx.money(&Money { amount, ..booked.money.clone() });
         let of = |used: String, most: Option<String>| match most {

@@ -28,7 +28,8 @@ async fn read(
     request: HeaderMap,
 ) -> Result<Response, Problem> {
     let Served { content, media_type, tag } = waits::outside(state.photos.serve(&name)).await?;
-    let (tag, length) = (format!("\"{tag:032x}\""), content.len());
+    let tag = format!("\"{tag:032x}\"");
+    let length = content.len();
     // The middleware answers `If-None-Match`, which goes before a range.
     let is_wanted = !request.contains_key(header::IF_NONE_MATCH)
         && request.get(header::IF_RANGE).is_none_or(|seen| *seen == *tag);
@@ -62,7 +63,8 @@ fn range(asked: &str, length: usize) -> Option<Range<usize>> {
         ("", last) => Some(length.saturating_sub(number(last)?)..length),
         (first, "") => Some(number(first)?..length),
         (first, last) => {
-            let (first, last) = (number(first)?, number(last)?);
+            let first = number(first)?;
+            let last = number(last)?;
             (first <= last).then(|| first..last.saturating_add(1).min(length))
         }
     }

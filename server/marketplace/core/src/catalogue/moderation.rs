@@ -104,7 +104,8 @@ impl OnBehalfOf<'_> {
         hotel: &Hotel,
         draft: HotelDraft,
     ) -> Result<HotelDraft, Error> {
-        let (current, proposed) = (Listing::of(&hotel.draft), Listing::of(&draft));
+        let current = Listing::of(&hotel.draft);
+        let proposed = Listing::of(&draft);
         let is_approved = matches!(hotel.status, HotelStatus::Live | HotelStatus::Suspended);
         if !is_approved || self.principal.role == Role::Admin || current == proposed {
             return Ok(draft);
@@ -116,7 +117,8 @@ impl OnBehalfOf<'_> {
             return Ok(draft);
         }
         discard(transaction, hotel.id)?;
-        let (id, created_ms) = (ChangeId(self.app.mint(hotel.id.group())), self.app.now_ms());
+        let id = ChangeId(self.app.mint(hotel.id.group()));
+        let created_ms = self.app.now_ms();
         let change = Change { id, hotel: hotel.id, current, proposed, verdict: None, created_ms };
         transaction.put(hotel.id.0, &change);
         transaction.put(id.0, &Waiting(hotel.id));

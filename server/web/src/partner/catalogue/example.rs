@@ -62,7 +62,8 @@ impl<'a> Example<'a> {
     }
 
     fn stay(&self, quoted: &Quoted) -> [String; 2] {
-        let (ctx, check_in) = (self.ctx, quoted.check_in);
+        let ctx = self.ctx;
+        let check_in = quoted.check_in;
         let dates = ctx.stay(check_in, check_in.plus(NIGHTS));
         [dates, format!("{} · {}", ctx.nights(NIGHTS), ctx.adults(quoted.adults))]
     }

@@ -133,7 +133,8 @@ fn proposed(ctx: &PageContext, hotel: &Hotel) -> HotelDraft {
 }
 
 fn saved(ctx: &PageContext, draft: &HotelDraft) -> Saved {
-    let (mut saved, body) = (Saved::default(), HotelBody::of(draft));
+    let mut saved = Saved::default();
+    let body = HotelBody::of(draft);
     saved.text("/name", &draft.name);
     saved.text("/description", &draft.description);
     saved.set("/province", body.province);
@@ -148,7 +149,8 @@ fn saved(ctx: &PageContext, draft: &HotelDraft) -> Saved {
     saved.set("/currency", body.currency);
     saved.set("/tax_profile", ctx.code(body.tax_profile));
     for number in 0..AGE_BANDS_MAX {
-        let (at, band) = (format!("/age_bands/{number}"), draft.age_bands.0.get(number));
+        let at = format!("/age_bands/{number}");
+        let band = draft.age_bands.0.get(number);
         saved.set(format_args!("{at}/counts"), band.is_none_or(|band| band.counts));
         let Some(band) = band else { continue };
         saved.set(format_args!("{at}/up_to_age"), band.up_to_age);
@@ -230,7 +232,8 @@ impl Details<'_> {
     }
 
     fn tax_rates(&self) -> String {
-        let (ctx, hotel) = (self.ctx, self.hotel);
+        let ctx = self.ctx;
+        let hotel = self.hotel;
         let today = hotel.zone.night_at(ctx.state.now_ms());
         let Taxes { service_bp, vat_bp, fee_bp, .. } =
             ctx.state.reader().taxes().now(hotel.draft.province, today);

@@ -131,7 +131,8 @@ impl Labels<'_> {
     }
 
     pub fn adjustments(self, hotel: &Hotel) -> Options {
-        let (ctx, currency) = (self.0, hotel.draft.currency.code());
+        let ctx = self.0;
+        let currency = hotel.draft.currency.code();
         options([
             ("percent_less", ctx.t("{0} less").with("%")),
             ("percent_more", ctx.t("{0} more").with("%")),
@@ -156,7 +157,8 @@ impl Labels<'_> {
     }
 
     pub fn cancellation(self, draft: &RatePlanDraft) -> String {
-        let (ctx, policy) = (self.0, &draft.policy);
+        let ctx = self.0;
+        let policy = &draft.policy;
         let is_free = |tier: &&Tier| Policy { tiers: vec![**tier] }.is_ever_free();
         match policy.tiers.iter().take_while(is_free).last() {
             _ if policy.tiers.is_empty() => ctx.t("Free cancellation until check-in").to_owned(),

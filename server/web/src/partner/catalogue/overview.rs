@@ -42,7 +42,8 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
-    let (app, hotel) = (&ctx.state.app, ctx.state.on_behalf_of(&caller).own_hotel(id)?);
+    let app = &ctx.state.app;
+    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let has_seller = Receipts { app, caller: &caller }.seller(id)?.seller.is_some();
     ctx.render(&Overview {
         ctx: &ctx,
@@ -68,7 +69,8 @@ fn steps(ctx: &PageContext, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
         is_done,
         is_required: path == "/rooms",
     };
-    let (draft, description) = (&hotel.draft, &hotel.draft.description);
+    let draft = &hotel.draft;
+    let description = &hotel.draft.description;
     vec![
         step(
             "/listing",

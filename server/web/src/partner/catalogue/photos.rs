@@ -64,7 +64,8 @@ async fn album(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/hotels/{id}/photos").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let (draft, file) = (read(&form)?, form.file()?);
+    let draft = read(&form)?;
+    let file = form.file()?;
     // Phones give every photo the same name.
     let key = |digest| form.key(&caller, &(&draft, digest)).map(Some);
     let added = ctx.state.photos.add(&caller, id, &draft, file.content.pieces, key);
@@ -96,7 +97,8 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
 
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let caller = ctx.may("patch /v1/photos/{id}").await?;
-    let ((id, photo), Draft { alt, room_type }) = (own(&ctx, &caller, &within)?, read(&form)?);
+    let (id, photo) = own(&ctx, &caller, &within)?;
+    let Draft { alt, room_type } = read(&form)?;
     let is_moved = room_type.map(|id| id.to_string()) != photo.room_type_id;
     let room_type = is_moved.then_some(room_type);
     let amendment = Amendment { alt: Some(alt), room_type, position: None };

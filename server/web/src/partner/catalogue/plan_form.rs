@@ -81,7 +81,8 @@ pub fn saved(ctx: &PageContext, draft: &RatePlanDraft, currency: Currency) -> Sa
 
 fn save_policy(saved: &mut Saved, policy: &Policy, major: &impl Fn(i64) -> String) {
     for number in 0..POLICY_TIERS_MAX {
-        let (at, tier) = (format!("/cancellation/{number}"), policy.tiers.get(number));
+        let at = format!("/cancellation/{number}");
+        let tier = policy.tiers.get(number);
         let minute = tier.map_or(USUAL_DEADLINE, |tier| tier.until_minute);
         saved.set(format_args!("{at}/until_time"), minute_text(minute));
         if let Some(tier) = tier {
@@ -127,7 +128,8 @@ pub fn read(typed: &mut Typed<'_>) -> Value {
     let derived_from = form.optional("/derived_from/rate_plan").map(|parent| {
         joined(json!({"rate_plan": parent}), typed.charge("/derived_from", PRICE_MAX))
     });
-    let (nights, days) = (|| 1..=STAY_LIMIT_MAX.into(), || 0..=ADVANCE_DAYS_MAX.into());
+    let nights = || 1..=STAY_LIMIT_MAX.into();
+    let days = || 0..=ADVANCE_DAYS_MAX.into();
     let release_days = typed.optional("/release_days", days());
     json!({
         "name": typed.text("/name"),

@@ -53,7 +53,8 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
     let shown = e.form.refused().map_or(Ok(draft), |form| subject.tried(&ctx, form));
     let [price, adults] = ["price", "adults"].map(|name| ctx.param(name).unwrap_or_default());
     let example = Example::of(&ctx, &subject, shown.ok(), Trial { price: &price, adults: &adults });
-    let (say, hotel) = (Labels(&ctx), &*subject.hotel);
+    let say = Labels(&ctx);
+    let hotel = &*subject.hotel;
     ctx.render(&Edit { ctx: &ctx, say, hotel, subject: &subject, e, example })
 }
 
@@ -101,7 +102,8 @@ impl Subject {
             return Ok(Self { hotel, room_type, plan: None });
         };
         let caller = ctx.state.on_behalf_of(caller);
-        let (hotel, (plan, room_type)) = (caller.own_hotel(within.0)?, caller.own_rate_plan(id)?);
+        let hotel = caller.own_hotel(within.0)?;
+        let (plan, room_type) = caller.own_rate_plan(id)?;
         if room_type.hotel != hotel.ix {
             return Err(Problem::not_found("rate_plan"));
         }
@@ -135,7 +137,8 @@ impl Edit<'_> {
 
     /// The hotel's other plans, as sources of prices.
     fn parents(&self) -> Options {
-        let (ctx, own) = (self.ctx, self.subject.plan.as_ref().map(|plan| plan.ix));
+        let ctx = self.ctx;
+        let own = self.subject.plan.as_ref().map(|plan| plan.ix);
         let others = self.hotel.offerings.iter().filter(|it| Some(it.rate_plan) != own);
         let options = others.filter_map(|offering| {
             let plan = ctx.state.reader().rate_plan(offering.rate_plan)?;

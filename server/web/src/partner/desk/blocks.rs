@@ -183,7 +183,9 @@ impl One<'_> {
     }
 
     fn pickup(&self) -> Table {
-        let (ctx, block, draft) = (self.ctx, self.block, &self.block.draft);
+        let ctx = self.ctx;
+        let block = self.block;
+        let draft = &self.block.draft;
         let nights = draft.stay.check_in.until(draft.stay.check_out);
         let rows = nights.flat_map(|night| {
             draft.lines.iter().map(move |line| {
@@ -212,7 +214,8 @@ impl Editor<'_> {
     }
 
     fn dates(&self) -> [Field; 3] {
-        let (ctx, draft) = (self.ctx, self.block.map(|block| &block.draft));
+        let ctx = self.ctx;
+        let draft = self.block.map(|block| &block.draft);
         let date =
             |name, label, day: Option<Night>| self.f.input(name, label).kind("date").values(day);
         [

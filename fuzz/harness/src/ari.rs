@@ -3,10 +3,10 @@
 
 use std::sync::LazyLock;
 
-use holdfast_api_types::ari::{ExportFormat, Refusal};
-use holdfast_api_types::ari_format::{
+use holdfast_api_types::ari::format::{
     Bounds, Decoder, Export, Format, Names, Options, Selection, Step,
 };
+use holdfast_api_types::ari::{ExportFormat, Refusal};
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::problem::codes;
 use holdfast_engine::Reader;

@@ -11,7 +11,7 @@ use holdfast_api_types::account::{
 use holdfast_api_types::api_key::ApiKeyBody;
 use holdfast_api_types::block::{BlockBody, BlockPatch};
 use holdfast_api_types::booking::BookingBody;
-use holdfast_api_types::calendar_edit::{CalendarEditBody, CalendarUndoBody};
+use holdfast_api_types::calendar::edit::{CalendarEditBody, CalendarUndoBody};
 use holdfast_api_types::cause::NoShowBody;
 use holdfast_api_types::change::ChangeBody;
 use holdfast_api_types::check::Check;

@@ -8,8 +8,8 @@ use std::io::{self, Read};
 
 use flate2::Compression;
 use flate2::bufread::{GzEncoder, MultiGzDecoder};
-use holdfast_api_types::ari_format::limits::ZSTD_WINDOW_LOG_MAX;
-use holdfast_api_types::ari_format::{Encoding, Options};
+use holdfast_api_types::ari::format::limits::ZSTD_WINDOW_LOG_MAX;
+use holdfast_api_types::ari::format::{Encoding, Options};
 
 use crate::ari::{BOUNDS, decode_pieces};
 use crate::input::pieces;

@@ -5,8 +5,8 @@
 //! dates may refuse a row that needed no declaration, but never gives it another meaning.
 
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::ari_format::csv::is_separator_hint;
-use holdfast_api_types::ari_format::{Format, Options};
+use holdfast_api_types::ari::format::csv::is_separator_hint;
+use holdfast_api_types::ari::format::{Format, Options};
 use holdfast_engine::money::Currency;
 
 use crate::ari::{self, BOUNDS, check_round_trip, text_lines};

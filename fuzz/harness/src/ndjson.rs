@@ -4,7 +4,7 @@
 //! as serde does.
 
 use holdfast_api_types::ari::Line;
-use holdfast_api_types::ari_format::{Format, Numbering, Options};
+use holdfast_api_types::ari::format::{Format, Numbering, Options};
 use holdfast_api_types::json::{Read, parse_text};
 use serde_json::value::RawValue;
 

@@ -1,5 +1,6 @@
 //! Lines of the bulk ARI stream: what a partner writes, and the result of each line.
 
+pub mod format;
 mod prices;
 mod read_back;
 mod refusal;
@@ -258,7 +259,7 @@ impl From<OnConflict> for EngineOnConflict {
 }
 
 impl Line<'_> {
-    /// Dates and days in the engine's types. The door resolves the ids.
+    /// Dates and days in the engine's types. [`format::Names`] resolves the ids.
     pub fn nights(&self) -> Result<(Night, Night, Weekdays), Refusal> {
         let date = |pointer: &str, text: &str| {
             text.parse::<Night>().map_err(|error| Refusal::new("date.invalid", pointer, error))

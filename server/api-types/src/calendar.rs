@@ -1,5 +1,6 @@
-//! A hotel's calendar: one object per day.
+//! A hotel's calendar as guests read it, with one object per day. Partners [`edit`] its [`rows`].
 
+pub mod edit;
 pub mod rows;
 
 use holdfast_engine::Night;

@@ -1,153 +1,117 @@
-//! The one parser of e-mail addresses: `name@domain` of RFC 5321, international ones included
-//! (RFC 6531), without quoted names and IP addresses in brackets.
+//! The forms of an e-mail address: the normal form, the one for mail, and those that are stored.
 //!
-//! [`crate::email_address`] compares them. **Invariant:** a mail can be addressed to whatever passes
-//! as a new address. Only sending it can show whether the mailbox exists.
+//! What counts as an address is decided in `email/check.rs`; any text has these forms, because
+//! released builds took more. **Invariant:** all spellings of an address name the same mailbox, and
+//! they include the one under which it is stored.
 
+mod check;
+
+use std::borrow::Cow;
+
+use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
 use unicode_normalization::UnicodeNormalization;
-use unicode_normalization::char::is_combining_mark;
 
-use crate::check::Check;
-use crate::email_address::ascii_domain;
-use crate::language::Message;
-use crate::limits::{EMAIL_BYTES_MAX, EMAIL_NAME_BYTES_MAX};
-use crate::message;
+pub(crate) use self::check::{check_known, check_new};
 
-/// Checks an address that will be stored, and returns it trimmed and in NFC.
-pub(crate) fn check_new(pointer: &str, text: &str, check: &mut Check) -> String {
-    let email: String = text.trim().nfc().collect();
-    if let Err(detail) = split(&email).and_then(|(name, domain)| check_parts(name, domain)) {
-        check.fault(pointer, "email.invalid", detail);
-    }
-    email
+/// A host name as the DNS has it: in lower case and Punycode (UTS 46). `None` if it is none.
+pub fn ascii_domain(domain: &str) -> Option<String> {
+    // As in digests. UTS 46 alone would make another domain of a final capital sigma.
+    let lower = domain.to_lowercase();
+    let idna = Uts46::new();
+    let ascii = idna.to_ascii(
+        lower.as_bytes(),
+        AsciiDenyList::STD3,
+        Hyphens::CheckFirstLast,
+        DnsLength::Verify,
+    );
+    ascii.ok().map(Cow::into_owned)
 }
 
-/// The same for an address by which an account is looked up. Its parts are not checked, because
-/// released builds made accounts without that check.
-pub(crate) fn check_known(pointer: &str, text: &str, check: &mut Check) -> String {
-    let email: String = text.trim().nfc().collect();
-    if let Err(detail) = split(&email) {
-        check.fault(pointer, "email.invalid", detail);
-    }
-    email
+/// The address for a mail's envelope and headers. Unless its name is international too, it needs
+/// no SMTPUTF8.
+pub fn with_ascii_domain(email: &str) -> String {
+    let international = email.rsplit_once('@').filter(|(_, domain)| !domain.is_ascii());
+    international
+        .and_then(|(name, domain)| Some(format!("{name}@{}", ascii_domain(domain)?)))
+        .unwrap_or_else(|| email.to_owned())
 }
 
-/// The name and the domain, or what is wrong.
-fn split(email: &str) -> Result<(&str, &str), Message> {
-    if email.len() > EMAIL_BYTES_MAX {
-        return Err(too_long());
-    }
-    if let Some(symbol) = email.chars().find(|symbol| !is_allowed(*symbol)) {
-        return Err(if symbol.is_ascii_graphic() {
-            message!("must be an e-mail address without `{symbol}`", symbol)
-        } else if symbol == ' ' {
-            message!("must be an e-mail address without spaces")
-        } else {
-            message!(
-                "must be an e-mail address without the character U+{number}",
-                number = format!("{:04X}", u32::from(symbol))
-            )
-        });
-    }
-    let (name, domain) = email.split_once('@').unwrap_or_default();
-    if name.is_empty() || domain.is_empty() || domain.contains('@') {
-        return Err(message!("must be an e-mail address with one `@` between a name and a domain"));
-    }
-    if email.contains("..") || domain.starts_with('.') || domain.ends_with('.') {
-        return Err(stray_dot());
-    }
-    Ok((name, domain))
+/// Two addresses are the same if this is: lower case, NFC, and the domain in Unicode.
+pub fn normal_form(email: &str) -> String {
+    let lower: String = email.trim().to_lowercase().nfc().collect();
+    let normal = lower.rsplit_once('@').and_then(|(name, domain)| {
+        let (unicode, _) = idna::domain_to_unicode(&ascii_domain(domain)?);
+        // UTS 46 splits the Thai vowel sara am, which people type as one character.
+        Some(format!("{name}@{}", unicode.replace("\u{e4d}\u{e32}", "\u{e33}")))
+    });
+    normal.unwrap_or(lower)
 }
 
-/// Nothing that is invisible, or that could make a list of an address (RFC 5322, 3.2.3).
-fn is_allowed(symbol: char) -> bool {
-    match symbol {
-        '(' | ')' | '<' | '>' | '[' | ']' | ':' | ';' | '\\' | ',' | '"' => false,
-        _ => symbol.is_ascii_graphic() || symbol.is_alphanumeric() || is_combining_mark(symbol),
+/// The spelling under which a new record is stored: the normal form, but a domain that was typed
+/// in Punycode stays so, because released builds look for it there.
+pub fn stored_spelling(email: &str) -> String {
+    let typed = email.trim().to_lowercase();
+    if typed.is_ascii() {
+        return typed;
     }
+    let normal = normal_form(email);
+    if typed == with_ascii_domain(&normal) { typed } else { normal }
 }
 
-fn check_parts(name: &str, domain: &str) -> Result<(), Message> {
-    if name.starts_with('.') || name.ends_with('.') {
-        return Err(stray_dot());
+/// The spellings under which records of an address may be stored, each once. The first is the one
+/// of released builds: as typed, in lower case.
+pub fn spellings(email: &str) -> Vec<String> {
+    let mut spellings = vec![email.trim().to_lowercase()];
+    let normal = normal_form(email);
+    let punycode = with_ascii_domain(&normal);
+    let decomposed: String = normal.nfd().collect();
+    for spelling in [normal, punycode, decomposed] {
+        if !spellings.contains(&spelling) {
+            spellings.push(spelling);
+        }
     }
-    if name.len() > EMAIL_NAME_BYTES_MAX {
-        return Err(message!(
-            "must have at most {most} bytes before the `@`",
-            most = EMAIL_NAME_BYTES_MAX
-        ));
-    }
-    let Some(domain) = ascii_domain(domain) else {
-        return Err(message!("must have a valid domain name after the `@`, such as `example.com`"));
-    };
-    // Punycode can be longer than what was typed.
-    if name.len() + 1 + domain.len() > EMAIL_BYTES_MAX { Err(too_long()) } else { Ok(()) }
-}
-
-fn too_long() -> Message {
-    message!("must be an e-mail address of at most {most} bytes", most = EMAIL_BYTES_MAX)
-}
-
-fn stray_dot() -> Message {
-    message!("must not have a dot at its start or end, beside the `@`, or after another dot")
+    spellings
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn fault(text: &str) -> Option<String> {
-        let problem = Check::one(|check| check_new("/email", text, check)).err()?;
-        Some(problem.errors[0].detail.clone())
-    }
-
     #[test]
-    fn usual_and_international_addresses_are_accepted() {
-        for email in [
-            "a@b",
-            " o'neil+b@c.d.e\n",
-            "line-1@replay.invalid",
-            "สมชาย@ตัวอย่าง.ไทย",
-            "anna@xn--mnchen-3ya.example",
-        ] {
-            assert_eq!(fault(email), None, "{email}");
-        }
-    }
-
-    #[test]
-    fn a_refusal_names_its_cause() {
-        for (cause, emails) in [
-            ("without `,`", &["pat@example,com", "a@b.c,d@e.f"][..]),
-            ("without `<`", &["<pat@example.com>"][..]),
-            ("without spaces", &["pat @example.com"][..]),
-            ("U+000A", &["a\n@b"][..]),
-            ("U+200B", &["a@b\u{200b}.c"][..]),
-            ("one `@`", &["", "a", "@b", "a@", "a@b@c"][..]),
-            ("a dot", &[".a@b", "a.@b", "a@.b", "a@b.", "a..b@c", "a@b..c"][..]),
-            ("domain name", &["a@b/c", "a@b_c.d", "a@-b.c", "a@b.c?", "a@xn--a.b"][..]),
-        ] {
-            for email in emails {
-                assert!(fault(email).is_some_and(|detail| detail.contains(cause)), "{email}");
+    fn every_spelling_has_the_same_normal_form_and_finds_the_others() {
+        let typed = [
+            " Anna@München.example",
+            "anna@XN--MNCHEN-3YA.example",
+            "anna@mu\u{308}nchen.example",
+            "anna@ｍünchen.example",
+        ];
+        for email in typed {
+            assert_eq!(normal_form(email), "anna@münchen.example");
+            for other in typed {
+                assert!(spellings(email).contains(&stored_spelling(other)), "{email} {other}");
             }
         }
+        assert_ne!(normal_form("a@straße.example"), normal_form("a@strasse.example"));
+        assert_eq!(normal_form(&with_ascii_domain("a@น้ำ.ไทย")), "a@น้ำ.ไทย");
     }
 
     #[test]
-    fn an_address_and_its_name_are_refused_one_past_their_limits() {
-        let name = "a".repeat(EMAIL_NAME_BYTES_MAX);
-        let label = "b".repeat(63);
-        let start = format!("{name}@{label}.{label}.");
-        let longest = format!("{start}{}", "c".repeat(EMAIL_BYTES_MAX - start.len()));
-        assert_eq!(fault(&longest), None);
-        assert_eq!(fault(&format!("{longest}c")), Some(too_long().to_string()));
-        assert_eq!(fault(&longest.replacen("ccc", "ü.", 1)), Some(too_long().to_string()));
-        assert!(fault(&format!("a{name}@b")).unwrap().contains("before the `@`"));
-    }
-
-    #[test]
-    fn an_account_of_a_released_build_can_be_looked_up() {
-        for email in ["pat.@example.com", "pat@my_host.example"] {
-            assert!(Check::one(|check| check_known("/email", email, check)).is_ok(), "{email}");
+    fn this_build_and_released_builds_find_each_others_records() {
+        for email in
+            ["Pat@Example,com", "a@München.example", "a@xn--mnchen-3ya.example", "ก@น้ำ.ไทย"]
+        {
+            assert_eq!(stored_spelling(email), email.to_lowercase());
+            assert_eq!(spellings(email)[0], email.to_lowercase());
         }
+        assert_eq!(spellings("a@ｂ.example")[0], "a@ｂ.example");
+        assert!(spellings("josé@b.example").contains(&"jose\u{301}@b.example".to_owned()));
+        assert_eq!(spellings("Pat@Example.com"), ["pat@example.com"]);
+    }
+
+    #[test]
+    fn only_an_international_domain_changes_for_mail() {
+        assert_eq!(with_ascii_domain("Anna@München.example"), "Anna@xn--mnchen-3ya.example");
+        assert_eq!(with_ascii_domain("สมชาย@a.ไทย"), "สมชาย@a.xn--o3cw4h");
+        assert_eq!(with_ascii_domain("Pat@Example.com"), "Pat@Example.com");
     }
 }

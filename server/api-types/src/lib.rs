@@ -7,11 +7,9 @@
 pub mod account;
 pub mod api_key;
 pub mod ari;
-pub mod ari_format;
 pub mod block;
 pub mod booking;
 pub mod calendar;
-pub mod calendar_edit;
 pub mod cause;
 pub mod change;
 pub mod check;
@@ -19,11 +17,9 @@ mod counted;
 pub mod desk;
 pub mod destination;
 pub mod digest;
-mod email;
-pub mod email_address;
+pub mod email;
 pub mod error;
 pub mod explain;
-pub mod found;
 pub mod fx;
 pub mod gazetteer;
 pub mod hold;
@@ -74,6 +70,10 @@ pub mod webhook;
 pub mod words;
 
 use serde::Deserialize as _;
+
+pub use self::ari::format as ari_format;
+pub use self::email as email_address;
+pub use self::search::cards as found;
 
 /// For a field in which `null` differs from leaving it out.
 fn nullable<'de, D, T>(reader: D) -> Result<Option<Option<T>>, D::Error>

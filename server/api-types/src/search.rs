@@ -3,6 +3,10 @@
 //! **Invariant:** a cursor is bound to its query; with another query it is refused. It names the
 //! reference rates that its page has used, so that new ones do not reorder the later pages.
 
+pub mod cards;
+pub mod request;
+pub mod results;
+
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
 use holdfast_engine::money::fx::Rates;
@@ -355,6 +359,5 @@ fn check_amenities(text: Option<&str>, check: &mut Check) -> u64 {
     bits
 }
 
-pub mod request;
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,7 @@
 
 use std::io::Write as _;
 
-use holdfast_api_types::ari_format::limits::LINE_BYTES_MAX;
+use holdfast_api_types::ari::format::limits::LINE_BYTES_MAX;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Request};
 use holdfast_server::http::limits::ARI_STREAMS_PER_PARTNER_MAX;

@@ -9,7 +9,7 @@ use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::rates::{Dated, RateWord};
 use holdfast_engine::{Night, Reader};
 
-use crate::calendar_edit::{Field, Nights, UNSET};
+use crate::calendar::edit::{Field, Nights, UNSET};
 
 /// What one row has on one night.
 #[derive(Debug, Clone, Copy)]

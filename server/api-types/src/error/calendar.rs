@@ -6,8 +6,8 @@ use holdfast_engine::Night;
 use holdfast_engine::ari::LineRefusal;
 use holdfast_engine::money::Amount;
 
+use crate::calendar::edit::{Field, Nights};
 use crate::calendar::rows::Row;
-use crate::calendar_edit::{Field, Nights};
 
 /// Nothing was written, except with [`Self::PartlySaved`].
 #[derive(Debug, Clone)]

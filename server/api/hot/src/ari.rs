@@ -14,8 +14,8 @@ mod read_back;
 
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
+use holdfast_api_types::ari::format::{Names, Options};
 use holdfast_api_types::ari::{DateOrder, Line, ReplyLine, SourceView};
-use holdfast_api_types::ari_format::{Names, Options};
 use holdfast_api_types::message;
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::arrival::pace_of;

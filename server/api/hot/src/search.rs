@@ -1,10 +1,10 @@
 //! Search: the engine scans the area once, and one page of the result is formatted.
 
 use axum::extract::{Request, State};
-use holdfast_api_types::found::{SearchPage, Wording};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_api_types::search::SearchParams;
+use holdfast_api_types::search::results::{SearchPage, Wording};
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::Query;

@@ -1,10 +1,10 @@
 //! A hotel's calendar: guests read up to a year of days in one request, and partners edit it.
 
 use axum::extract::State;
-use holdfast_api_types::calendar::{CalendarParams, CalendarView};
-use holdfast_api_types::calendar_edit::{
+use holdfast_api_types::calendar::edit::{
     CalendarEditBody, CalendarEditView, CalendarUndoBody, CalendarUndoView,
 };
+use holdfast_api_types::calendar::{CalendarParams, CalendarView};
 use holdfast_api_types::error::calendar::Warning;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::{Document, Problem};

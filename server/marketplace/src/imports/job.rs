@@ -4,8 +4,8 @@
 //! [`Outcomes`] has one outcome for each unsettled line that was sent.
 
 use bincode::{Decode, Encode};
+use holdfast_api_types::ari::format::{Bounds, Encoding, Format, Numbering, Options};
 use holdfast_api_types::ari::{Counts, DateOrder};
-use holdfast_api_types::ari_format::{Bounds, Encoding, Format, Numbering, Options};
 use holdfast_api_types::import::{CellChange, Failure, FileType, LineError, Status};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::limits::IMPORT_BYTES_MAX;

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use holdfast_api_types::ari_format::csv::inert;
+use holdfast_api_types::ari::format::csv::inert;
 use holdfast_api_types::check::minute_text;
 use holdfast_api_types::import::{CellChange, LineError};
 use holdfast_api_types::limits::IMPORT_LISTED_MAX;

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use holdfast_api_types::ari::Refusal;
-use holdfast_api_types::ari_format::Row;
-use holdfast_api_types::ari_format::csv::Header;
+use holdfast_api_types::ari::format::Row;
+use holdfast_api_types::ari::format::csv::Header;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 /// What the reader has found, in order.

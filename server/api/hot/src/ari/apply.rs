@@ -6,8 +6,8 @@
 
 use std::time::Duration;
 
+use holdfast_api_types::ari::format::{Row, Tally};
 use holdfast_api_types::ari::{Refusal, Summary};
-use holdfast_api_types::ari_format::{Row, Tally};
 use holdfast_api_types::json::push_line;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::position::position_text;

@@ -1,6 +1,6 @@
 //! What the head of a request says about the ARI in its body.
 
-use holdfast_api_types::ari_format::{Encoding, Format};
+use holdfast_api_types::ari::format::{Encoding, Format};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::money::{Currency, iso4217};
 use http::{HeaderMap, StatusCode, header};

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use axum::body::Body;
 use holdfast_api_types::ari::Refusal;
-use holdfast_api_types::ari_format::{Decoder, Names, Options, Row, Step};
+use holdfast_api_types::ari::format::{Decoder, Names, Options, Row, Step};
 use holdfast_api_types::problem::Problem;
 use holdfast_http::limits::{ARI_DRAIN_TIMEOUT, ARI_TURN_LINES_MAX};
 use holdfast_http::state::AppState;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
+use holdfast_api_types::ari::format::{Digest, Export};
 use holdfast_api_types::ari::{DigestParams, DigestView, ExportFormat, ExportParams, Line};
-use holdfast_api_types::ari_format::{Digest, Export};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::auth::Manager;
 use holdfast_http::middleware::streamed;

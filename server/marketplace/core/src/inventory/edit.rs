@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::ari_format::Selection;
-use holdfast_api_types::calendar::rows::{Row, Stored};
-use holdfast_api_types::calendar_edit::{
+use holdfast_api_types::ari::format::Selection;
+use holdfast_api_types::calendar::edit::{
     CalendarEdit, CalendarEditView, Field, Nights, Precondition, UNSET, Values,
 };
+use holdfast_api_types::calendar::rows::{Row, Stored};
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::calendar::{CalendarError, UnusedValue, Warning};
 use holdfast_engine::Reader;

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use holdfast_api_types::ari::format::{Digest, Selection};
 use holdfast_api_types::ari::{DigestParts, Selected};
-use holdfast_api_types::ari_format::{Digest, Selection};
+use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::calendar::{CalendarParams, CalendarView};
-use holdfast_api_types::calendar_edit::Nights;
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::inventory::CellView;
 use holdfast_api_types::language::Language;

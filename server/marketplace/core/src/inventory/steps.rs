@@ -5,8 +5,8 @@
 
 use std::collections::HashMap;
 
+use holdfast_api_types::calendar::edit::{Field, Nights, UNSET, Values};
 use holdfast_api_types::calendar::rows::{Row, Stored, mix};
-use holdfast_api_types::calendar_edit::{Field, Nights, UNSET, Values};
 use holdfast_engine::ari::{Change, Line, OnConflict};
 use holdfast_engine::civil::Weekdays;
 use holdfast_engine::{Night, Reader};

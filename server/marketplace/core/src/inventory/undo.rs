@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
+use holdfast_api_types::calendar::edit::{CalendarUndoView, Field, UNSET};
 use holdfast_api_types::calendar::rows::Row;
-use holdfast_api_types::calendar_edit::{CalendarUndoView, Field, UNSET};
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::calendar::CalendarError;
 use holdfast_engine::ari::OnConflict;

@@ -1,7 +1,7 @@
 //! What an edit of the calendar does that its author may not mean. It is saved only with consent.
 
+use holdfast_api_types::calendar::edit::Field;
 use holdfast_api_types::calendar::rows::{Row, Stored};
-use holdfast_api_types::calendar_edit::Field;
 use holdfast_api_types::error::calendar::{Shortage, Warning};
 use holdfast_engine::Reader;
 use holdfast_engine::inventory::{Cell, Given};

@@ -1,12 +1,12 @@
 //! A page of search results as replies show it.
 
-use holdfast_api_types::found::{FoundItem, FoundOffer, SearchPage, Wording};
 use holdfast_api_types::fx::FxUsed;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::quote::{average_night, free_until};
 use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::request::SearchRequest;
+use holdfast_api_types::search::results::{FoundItem, FoundOffer, SearchPage, Wording};
 use holdfast_api_types::shown::Shown;
 use holdfast_engine::money::fx::Rates;
 use holdfast_engine::money::{Amount, Currency};

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use holdfast_api_types::ari::Refusal;
-use holdfast_api_types::ari_format::csv::Header;
-use holdfast_api_types::ari_format::{Decoder, Names, Options, Row, Step, Survey, SurveyStep};
+use holdfast_api_types::ari::format::csv::Header;
+use holdfast_api_types::ari::format::{Decoder, Names, Options, Row, Step, Survey, SurveyStep};
 use tokio::task::yield_now;
 
 use crate::imports::Imports;

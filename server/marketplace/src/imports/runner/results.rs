@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
+use holdfast_api_types::ari::format::csv::Header;
+use holdfast_api_types::ari::format::{Resolved, Row};
 use holdfast_api_types::ari::{LineStatus, PriceUnit, Refusal};
-use holdfast_api_types::ari_format::csv::Header;
-use holdfast_api_types::ari_format::{Resolved, Row};
 use holdfast_api_types::import::LineError;
 use holdfast_engine::ari::{Line, LineOutcome};
 use holdfast_engine::money::Amount;

@@ -1,9 +1,9 @@
 //! A search as the pages run it: the API's search, for the number of rooms that suits the party.
 
-use holdfast_api_types::found::{FoundItem, SearchPage, Wording};
 use holdfast_api_types::money::Money;
 use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::request::SearchRequest;
+use holdfast_api_types::search::results::{FoundItem, SearchPage, Wording};
 use holdfast_engine::money::Currency;
 use holdfast_http::pages::parse_query;
 use holdfast_marketplace::search::SearchResult;

@@ -1,6 +1,6 @@
 //! The page of a search: its form, its filters, and the hotels as a list or on a map.
 
-use holdfast_api_types::found::FoundItem;
+use holdfast_api_types::search::results::FoundItem;
 use holdfast_api_types::words;
 use holdfast_engine::catalogue::MealPlan;
 use holdfast_marketplace::search::FoundOffer;

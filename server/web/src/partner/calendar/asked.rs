@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use holdfast_api_types::calendar_edit::{CalendarEdit, Field, Nights, Precondition, Values};
+use holdfast_api_types::calendar::edit::{CalendarEdit, Field, Nights, Precondition, Values};
 use holdfast_api_types::limits::UNDO_BYTES_MAX;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;

@@ -1,7 +1,7 @@
 //! The calendar's actions: change a range, and undo a change.
 
 use axum::Json;
-use holdfast_api_types::calendar_edit::{CalendarEditView, Nights};
+use holdfast_api_types::calendar::edit::{CalendarEditView, Nights};
 use holdfast_api_types::error::calendar::Warning;
 use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;

@@ -1,6 +1,6 @@
 //! What one cell of the month's table says. `assets/grid-face.js` says the same in the grid.
 
-use holdfast_api_types::calendar_edit::Field;
+use holdfast_api_types::calendar::edit::Field;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_engine::rates::RateWord;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use axum::body::Body;
+use holdfast_api_types::ari::format::Export;
 use holdfast_api_types::ari::{DateOrder, ExportFormat, Selected};
-use holdfast_api_types::ari_format::Export;
-use holdfast_api_types::calendar_edit::Nights;
+use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::import::{Fault, FileType};
 use holdfast_api_types::instant;
 use holdfast_engine::catalogue::Hotel;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use axum::Json;
-use holdfast_api_types::calendar_edit::Field;
+use holdfast_api_types::calendar::edit::Field;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::iso4217;

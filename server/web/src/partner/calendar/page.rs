@@ -1,7 +1,7 @@
 //! The calendar's page: a month's table, which a script replaces with a grid of all nights, and the
 //! form that changes a range.
 
-use holdfast_api_types::calendar_edit::{Field, Nights};
+use holdfast_api_types::calendar::edit::{Field, Nights};
 use holdfast_api_types::principal::Role;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::calendar_edit::Nights;
+use holdfast_api_types::calendar::edit::Nights;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_marketplace::inventory::Row;

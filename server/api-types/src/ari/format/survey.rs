@@ -6,10 +6,10 @@
 use bytes::Bytes;
 
 use crate::ari::Refusal;
-use crate::ari_format::csv::{self, DateEvidence, Header};
-use crate::ari_format::inflate::{Inflate, Inflated};
-use crate::ari_format::options::{Format, Options};
-use crate::ari_format::split::{Piece, Splitter};
+use crate::ari::format::csv::{self, DateEvidence, Header};
+use crate::ari::format::inflate::{Inflate, Inflated};
+use crate::ari::format::options::{Format, Options};
+use crate::ari::format::split::{Piece, Splitter};
 
 /// Checks a file's size and compression, and finds the order of its dates.
 pub struct Survey {
@@ -99,8 +99,8 @@ mod tests {
     use crate::ari::DateOrder;
 
     use super::*;
-    use crate::ari_format::decoder::tests::compress;
-    use crate::ari_format::{Bounds, Encoding};
+    use crate::ari::format::decoder::tests::compress;
+    use crate::ari::format::{Bounds, Encoding};
 
     fn survey(options: Options, file: &[u8]) -> Result<Option<DateOrder>, String> {
         let (mut survey, mut pieces) = (Survey::new(options), file.chunks(7));

@@ -4,9 +4,9 @@ use holdfast_engine::money::Currency;
 
 use super::cells::Cells;
 use super::column::Column;
+use crate::ari::format::limits::COLUMN_NAME_CHARS_MAX;
+use crate::ari::format::options::Options;
 use crate::ari::{DateOrder, PriceUnit, Refusal};
-use crate::ari_format::limits::COLUMN_NAME_CHARS_MAX;
-use crate::ari_format::options::Options;
 use crate::message;
 
 /// How to read the rows of one file.

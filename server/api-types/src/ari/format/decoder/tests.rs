@@ -6,8 +6,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use super::*;
-use crate::ari_format::limits::{LINE_BYTES_MAX, TURN_BYTES};
-use crate::ari_format::{Bounds, Encoding};
+use crate::ari::format::limits::{LINE_BYTES_MAX, TURN_BYTES};
+use crate::ari::format::{Bounds, Encoding};
 
 const LINE: &str = r#"{"seq":1,"from":"a,]\"}","to":"b","days":["mon"]}"#;
 

@@ -3,8 +3,8 @@
 use holdfast_engine::money::Currency;
 
 use crate::ari::DateOrder;
-use crate::ari_format::inflate::Encoding;
-use crate::ari_format::limits;
+use crate::ari::format::inflate::Encoding;
+use crate::ari::format::limits;
 
 /// How to read an input. The default is uncompressed NDJSON of a stream.
 #[derive(Debug, Clone, Copy, Default)]

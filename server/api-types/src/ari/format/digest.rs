@@ -8,9 +8,9 @@ use std::num::Wrapping;
 
 use sha2::{Digest as _, Sha256};
 
+use crate::ari::format::csv::Column;
+use crate::ari::format::stored::{Calendar, Nights};
 use crate::ari::{DigestParts, DigestView, Line};
-use crate::ari_format::csv::Column;
-use crate::ari_format::stored::{Calendar, Nights};
 use crate::check::parse_minute;
 use crate::message;
 use crate::problem::Problem;
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn terms_are_those_of_the_published_test_vectors() {
-        let vectors = include_str!("../../../../docs/guides/ari.md")
+        let vectors = include_str!("../../../../../docs/guides/ari.md")
             .split("### Test vectors")
             .nth(1)
             .unwrap();

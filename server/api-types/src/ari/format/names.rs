@@ -14,8 +14,8 @@ use holdfast_engine::money::Currency;
 
 use self::written::WrittenNames;
 pub(crate) use self::written::check_not_widened;
+use crate::ari::format::decoder::Parsed;
 use crate::ari::{Line, Refusal};
-use crate::ari_format::decoder::Parsed;
 use crate::message;
 
 /// What a partner's lines may name.

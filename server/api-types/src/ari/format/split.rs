@@ -6,11 +6,11 @@
 use std::ops::Range;
 
 use crate::ari::Refusal;
-use crate::ari_format::json::List;
-use crate::ari_format::options::{Bounds, Format};
+use crate::ari::format::json::List;
+use crate::ari::format::options::{Bounds, Format};
 use crate::message;
 
-const BYTE_ORDER_MARK: &[u8] = crate::ari_format::csv::BYTE_ORDER_MARK.as_bytes();
+const BYTE_ORDER_MARK: &[u8] = crate::ari::format::csv::BYTE_ORDER_MARK.as_bytes();
 
 /// A line that is not blank.
 pub enum Piece {

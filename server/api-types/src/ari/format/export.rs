@@ -2,9 +2,9 @@
 //!
 //! **Invariant:** the decoder reads an export as lines that change nothing.
 
+use crate::ari::format::csv::Sheet;
+use crate::ari::format::stored::Calendar;
 use crate::ari::{ExportFormat, Line};
-use crate::ari_format::csv::Sheet;
-use crate::ari_format::stored::Calendar;
 
 /// One export, written a calendar at a time.
 pub struct Export {

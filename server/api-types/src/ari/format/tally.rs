@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use holdfast_engine::ari::LineOutcome;
 
+use crate::ari::format::csv::Header;
+use crate::ari::format::names::{Resolved, Row};
 use crate::ari::{Counts, LineResult, LineStatus, PriceUnit, Refusal};
-use crate::ari_format::csv::Header;
-use crate::ari_format::names::{Resolved, Row};
 
 /// The results of one stream or file so far.
 #[derive(Debug, Clone, Default)]

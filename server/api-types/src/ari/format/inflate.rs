@@ -10,8 +10,8 @@ use flate2::write::MultiGzDecoder;
 use zstd::zstd_safe::{DCtx, DParameter, InBuffer, OutBuffer};
 
 use crate::ari::Refusal;
-use crate::ari_format::limits::{GZIP_STEP_BYTES, TURN_BYTES, ZSTD_WINDOW_LOG_MAX};
-use crate::ari_format::options::Bounds;
+use crate::ari::format::limits::{GZIP_STEP_BYTES, TURN_BYTES, ZSTD_WINDOW_LOG_MAX};
+use crate::ari::format::options::Bounds;
 use crate::message;
 
 /// How the input is compressed.

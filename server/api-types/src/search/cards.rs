@@ -13,7 +13,7 @@ use holdfast_engine::registry::Version;
 use serde::{Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
 
-use super::FoundHotel;
+use super::results::FoundHotel;
 use crate::language::Language;
 use crate::limits::{COVER_SIZES_MAX, HOTEL_CARDS_MAX};
 use crate::photo::Photo;

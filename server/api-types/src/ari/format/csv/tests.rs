@@ -1,9 +1,9 @@
 //! Tests of CSV as tables: what was written, and what it means or why it is refused.
 
 use super::*;
+use crate::ari::format::decoder::tests::decode;
+use crate::ari::format::{Format, Options};
 use crate::ari::{DateOrder, Line};
-use crate::ari_format::decoder::tests::decode;
-use crate::ari_format::{Format, Options};
 
 #[test]
 fn numbers_are_read_exactly_or_refused() {

@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
+use crate::ari::format::csv::{self, Header};
+use crate::ari::format::inflate::{Inflate, Inflated};
+use crate::ari::format::json;
+use crate::ari::format::names::check_not_widened;
+use crate::ari::format::options::{Format, Numbering, Options};
+use crate::ari::format::split::{Piece, Splitter};
 use crate::ari::{Line, Refusal};
-use crate::ari_format::csv::{self, Header};
-use crate::ari_format::inflate::{Inflate, Inflated};
-use crate::ari_format::json;
-use crate::ari_format::names::check_not_widened;
-use crate::ari_format::options::{Format, Numbering, Options};
-use crate::ari_format::split::{Piece, Splitter};
 use crate::message;
 
 /// Reads one stream or file. Call [`Decoder::step`] until it says [`Step::End`] or

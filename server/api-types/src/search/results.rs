@@ -3,8 +3,6 @@
 //! A page has hundreds of texts. None is copied to write it: results borrow from the catalogue, and
 //! ids and words are written straight into the reply.
 
-mod cards;
-
 use std::fmt::{self, Display, Formatter};
 
 use holdfast_engine::catalogue::{Hotel, Text as EngineText};
@@ -13,17 +11,17 @@ use holdfast_engine::party::Share;
 use serde::{Serialize, Serializer};
 use utoipa::ToSchema;
 
-pub use self::cards::{Card, Cards, Covers};
-use super::fx::FxUsed;
-use super::language::Language;
-use super::money::Money;
-use super::photo::Photo;
-use super::rate_plan::MealPlan;
-use super::shown::Shown;
-use super::stay::RoomsView;
-use super::text::Text;
-use super::words::{self, Amenity, PropertyType};
+use super::cards::{Card, Cards};
+use crate::fx::FxUsed;
 use crate::instant::Local;
+use crate::language::Language;
+use crate::money::Money;
+use crate::photo::Photo;
+use crate::rate_plan::MealPlan;
+use crate::shown::Shown;
+use crate::stay::RoomsView;
+use crate::text::Text;
+use crate::words::{self, Amenity, PropertyType};
 
 /// A hotel in a search result.
 #[derive(Debug, Clone, Serialize, ToSchema)]
@@ -111,7 +109,7 @@ pub struct Wording<'a> {
 }
 
 impl<'a> FoundHotel<'a> {
-    fn of(hotel: &'a Hotel, language: Language, cover: Option<Photo>) -> Self {
+    pub(super) fn of(hotel: &'a Hotel, language: Language, cover: Option<Photo>) -> Self {
         let draft = &hotel.draft;
         Self {
             id: Shown(hotel.id),

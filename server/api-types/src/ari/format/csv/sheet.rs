@@ -4,8 +4,8 @@ use holdfast_engine::catalogue::Text;
 use holdfast_engine::money::{Amount, iso4217};
 
 use super::{BYTE_ORDER_MARK, Column, DEFAULT, NONE, inert};
+use crate::ari::format::stored::Calendar;
 use crate::ari::{Line, OccupancyPrice};
-use crate::ari_format::stored::Calendar;
 
 pub struct Sheet {
     columns: Vec<Column>,

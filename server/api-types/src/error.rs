@@ -8,6 +8,7 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
+pub mod import;
 pub mod photo;
 pub mod promo;
 pub mod refused;
@@ -67,6 +68,7 @@ pub enum Error {
     Photo(photo::PhotoError),
     Promo(promo::PromoError),
     Calendar(Box<CalendarError>),
+    Import(import::ImportError),
     Key(KeyError),
     Payment(PaymentError),
     Unavailable(Unavailable),
@@ -86,6 +88,7 @@ pub enum Thing {
     Booking,
     Waitlist,
     Block,
+    Import,
     Partner,
     PromoCode,
     Change,
@@ -109,6 +112,7 @@ impl Thing {
             Self::Booking => "booking",
             Self::Waitlist => "waitlist",
             Self::Block => "block",
+            Self::Import => "import",
             Self::Partner => "partner",
             Self::PromoCode => "promo_code",
             Self::Change => "change",

@@ -2,17 +2,15 @@
 //!
 //! Jobs store some of these types as JSON, so a new field of those needs a default.
 
-mod fault;
-
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-pub use self::fault::Fault;
 use crate::ari::Counts;
 use crate::check::Check;
+pub use crate::error::import::ImportError as Fault;
 use crate::language::Language;
 use crate::limits::IMPORT_BYTES_MAX;
 use crate::problem::{Problem, translate};

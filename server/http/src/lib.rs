@@ -17,6 +17,7 @@ mod confirmed;
 mod connection;
 pub mod etag;
 mod export;
+pub mod file_body;
 pub mod head;
 pub mod idempotency;
 pub mod lanes;

@@ -27,12 +27,12 @@ use std::sync::{Arc, OnceLock};
 use holdfast_blobs::Store;
 use holdfast_blobs::presign::Tokens;
 
-pub use self::accept::{Content, Order, Source, meaning};
+pub use self::accept::{Content, ImportRequest, Source, meaning};
 use self::files::Files;
 pub use self::inbox::Inbox;
 pub use self::job::{Job, Reading};
 use self::queue::Transfers;
-pub use self::review::{Review, ReviewedFile, Verdict};
+pub use self::review::{Review, ReviewRequest, Verdict};
 use crate::{App, clock, jobs};
 
 /// The imports, as one node takes part in them.

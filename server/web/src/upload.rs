@@ -9,8 +9,8 @@ use std::task::Poll;
 
 use axum::extract::Request;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use holdfast_api::handlers::imports::incoming::Incoming;
-use holdfast_api_types::import::Fault;
+use holdfast_api_types::error::import::ImportError;
+use holdfast_http::file_body::FileBody;
 use holdfast_http::limits::REQUEST_TIMEOUT;
 use holdfast_marketplace::imports::Content;
 use holdfast_marketplace::waits;
@@ -31,12 +31,11 @@ pub struct Upload {
 type Read = (Vec<(String, String)>, Option<Upload>);
 
 /// Fields after the file are not read.
-pub async fn read(visit: &PageContext, request: Request) -> Result<Read, Problem> {
-    let unreadable =
-        || visit.own_problem(visit.t("The form did not arrive completely. Try again."));
+pub async fn read(ctx: &PageContext, request: Request) -> Result<Read, Problem> {
+    let unreadable = || ctx.own_problem(ctx.t("The form did not arrive completely. Try again."));
     let kind = request.headers().get(header::CONTENT_TYPE).and_then(|it| it.to_str().ok());
     let boundary = multer::parse_boundary(kind.unwrap_or_default()).map_err(|_| unreadable())?;
-    let content = Incoming::of(request)?.content();
+    let content = FileBody::of(request)?.content();
     let read = waits::outside(timeout(REQUEST_TIMEOUT, up_to_file(content, boundary))).await;
     read.ok().and_then(Result::ok).ok_or_else(unreadable)
 }
@@ -63,7 +62,7 @@ async fn up_to_file(mut body: Content<'static>, boundary: String) -> multer::Res
             Some(name) if name.is_empty() => {}
             Some(name) => {
                 has_begun.store(true, Ordering::Relaxed);
-                let pieces = field.map_err(|_| Problem::from(Fault::Form)).boxed();
+                let pieces = field.map_err(|_| Problem::from(ImportError::Form)).boxed();
                 let content = Content { pieces, announced: body.announced };
                 return Ok((fields, Some(Upload { name, content })));
             }

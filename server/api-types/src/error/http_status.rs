@@ -84,6 +84,7 @@ impl From<Error> for Problem {
                 "The hotel is on sale and would have nothing to book. Add a replacement first.",
             ),
             Error::Calendar(error) => of_calendar(*error),
+            Error::Import(error) => error.into(),
             Error::Key(error) => of_key(error),
             Error::Payment(error) => of_payment(&error),
             Error::Unavailable(error) => of_unavailable(error),

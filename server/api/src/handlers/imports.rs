@@ -1,11 +1,9 @@
 //! Imports of files, and presigned uploads.
 //!
-//! A file is too large to be kept for a second decision, so these doors catch up with the leader
+//! A file is too large to be kept for a second decision, so these handlers catch up with the leader
 //! before they decide. **Invariant:** a file is received in a task of its own, which ends in order
 //! even if the client disconnects.
 
-mod form;
-pub mod incoming;
 pub(super) mod uploads;
 
 use axum::body::Body;
@@ -13,25 +11,24 @@ use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use holdfast_api_hot::ari::options;
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::import::{Fault, ImportAccepted, ImportView, ObjectBody, Status};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::{ImportAccepted, ImportView, ObjectBody, Status};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_http::auth::Manager;
 use holdfast_http::auth::extract::Lasting;
+use holdfast_http::file_body::FileBody;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::language::{self, Requested};
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::imports::{Order, Reading};
-use holdfast_marketplace::{origin, waits};
+use holdfast_marketplace::imports::{ImportRequest, Reading};
 use http::{StatusCode, header};
 use serde::Deserialize;
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
-
-use self::incoming::Incoming;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -105,18 +102,21 @@ pub async fn create(
     request: Request,
 ) -> Result<Reply, Problem> {
     let (language, permission) = (language::asked(&request), Lasting::of(&request)?);
-    let body = Incoming::of(request)?.while_permitted(permission, &state);
+    let body = FileBody::of(request)?.while_permitted(permission, &state);
     let currency = options::currency(params.currency.as_deref())?;
-    let reading = Reading::new(body.encoding(), currency, params.dates).ok_or(Fault::Encoding)?;
-    let done = detached(state.clone(), async move {
-        state.app.catch_up().await?;
-        let hotel = &state.on_behalf_of(&principal).own_hotel(hotel)?;
-        let key = &|meaning: &[u8]| key.bind(state.sealer(), &principal, &meaning);
-        let (principal, dry_run) = (&*principal, params.dry_run);
-        let order = Order { principal, hotel, reading, dry_run, language, key };
-        state.imports.accept(order, body.source().await?).await
-    });
-    let done = done.await?;
+    let reading =
+        Reading::new(body.encoding(), currency, params.dates).ok_or(ImportError::Encoding)?;
+    let node = state.clone();
+    let work = async move {
+        node.catch_up().await?;
+        let hotel = &node.on_behalf_of(&principal).own_hotel(hotel)?;
+        let key = &|meaning: &[u8]| key.bind(node.sealer(), &principal, &meaning);
+        let dry_run = params.dry_run;
+        let import =
+            ImportRequest { principal: &principal, hotel, reading, dry_run, language, key };
+        node.imports.accept(import, body.source().await?).await
+    };
+    let done = state.detached(work).await?;
     let accepted = ImportAccepted { id: done.made.to_string(), status: Status::Pending };
     let place = format!("/v1/imports/{}", accepted.id);
     Ok(Reply::new(StatusCode::ACCEPTED, &accepted).done(&done).location(&place))
@@ -152,7 +152,7 @@ pub async fn report(
     Id(id): Id<ImportId>,
 ) -> Result<Response, Problem> {
     let imports = state.imports.clone();
-    let found = detached(state, async move { imports.report(&principal, id).await });
+    let found = state.detached(async move { imports.report(&principal, id).await });
     let (bytes, pieces) = found.await?;
     let headers = [
         (header::CONTENT_TYPE, "text/csv;charset=utf-8".to_owned()),
@@ -160,13 +160,4 @@ pub async fn report(
         (header::CONTENT_DISPOSITION, format!("attachment;filename={id}.csv")),
     ];
     Ok((headers, Body::from_stream(pieces)).into_response())
-}
-
-/// Does long work away from the door's thread, without occupying a place.
-async fn detached<T: Send + 'static>(
-    state: AppState,
-    work: impl Future<Output = Result<T, Problem>> + Send + 'static,
-) -> Result<T, Problem> {
-    let task = state.shared_runtime.spawn(origin::inherit(work));
-    waits::outside(task).await.map_err(|_| Problem::internal())?
 }

@@ -14,4 +14,4 @@ pub use holdfast_api_types::error::calendar::{CalendarError, Shortage, UnusedVal
 
 pub use self::lines::{Source, submit};
 pub use self::read::CellPlace;
-pub use self::warnings::overbooks;
+pub use self::warnings::shortage_after;

@@ -7,8 +7,7 @@
 mod chunk;
 
 use bincode::{Decode, Encode};
-use holdfast_api_types::import::Fault;
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::error::import::ImportError;
 pub use holdfast_blobs::files::{Error, in_time};
 
 pub use self::chunk::Chunk;
@@ -30,15 +29,15 @@ impl File {
     }
 }
 
-/// Logs why a file cannot be reached, and returns the answer for a client.
-pub fn storage_problem(error: Error) -> Problem {
+/// Logs why a file cannot be reached, and returns the error for a client.
+pub fn storage_error(error: Error) -> crate::Error {
     tracing::warn!(
         %error,
         "the files of imports cannot be reached: uploads are answered 503 and jobs wait. \
          Guests see the earlier prices meanwhile. Check the object store, or the members and \
          their disks"
     );
-    Fault::Storage.into()
+    ImportError::Storage.into()
 }
 
 /// A file that is being written, with at most one chunk in memory.

@@ -11,7 +11,8 @@ use std::sync::Arc;
 
 use bincode::{Decode, Encode};
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_api_types::import::Fault;
+use holdfast_api_types::error::import::{ImportError, is_temporary};
+use holdfast_api_types::import::Failure;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::limits::IMPORT_BYTES_MAX;
 use holdfast_api_types::organisation::Status;
@@ -34,11 +35,11 @@ use crate::imports::limits::{
     INBOX_POLL_S, JOBS_LOOK_EVERY,
 };
 use crate::imports::queue::{Queue, share_of};
-use crate::imports::{Content, Imports, Order};
+use crate::imports::{Content, ImportRequest, Imports};
 use crate::jobs::{Backoff, Job, OnLoss};
 use crate::outbound::Service;
-use crate::random;
 use crate::registry::{Row, Table};
+use crate::{App, Error, random};
 
 const FOLDER: &str = "inbox";
 const SQS: Service = Service { name: "imports_queue", timeout: INBOX_CALL_TIMEOUT };
@@ -70,13 +71,11 @@ enum Setback {
     Lasting(String),
 }
 
-impl From<Problem> for Setback {
-    fn from(problem: Problem) -> Self {
-        let cause = format!("{}: {}", problem.code, problem.detail);
-        match problem.status.as_u16() {
-            408 | 429 | 500.. => Self::Passing(cause),
-            _ => Self::Lasting(cause),
-        }
+impl From<Error> for Setback {
+    fn from(error: Error) -> Self {
+        let Failure { code, detail } = error.clone().into();
+        let cause = format!("{code}: {detail}");
+        if is_temporary(&error) { Self::Passing(cause) } else { Self::Lasting(cause) }
     }
 }
 
@@ -181,16 +180,16 @@ impl Inbox {
         let outside = || Setback::Lasting(format!("it is not in {}", self.url));
         let path = object.url.strip_prefix(&self.url).ok_or_else(outside)?;
         let name = Name::parse(path).map_err(|fault| Setback::Lasting(fault.to_owned()))?;
-        imports.app.catch_up().await.map_err(Problem::from)?;
+        app.catch_up().await?;
         if app.has_row::<Imported>(object.id) {
             return Ok(None);
         }
         let principal = principal_of(name.partner);
-        let hotel = admit(imports, &principal, &name).await?;
+        let hotel = admit(app, &principal, &name).await?;
         let content = self.content(path, object).await?;
         // The record of the object recognises a repeated message, for longer than a key is kept.
         let key = Idempotency::of(principal.acting(), random::bits(), 0);
-        let order = Order {
+        let request = ImportRequest {
             principal: &principal,
             hotel: &hotel,
             reading: name.reading,
@@ -198,11 +197,11 @@ impl Inbox {
             language: Language::En,
             key: &|_: &[u8]| key,
         };
-        let accepted = imports.accept_sent(&order, name.file_type, content, Some(object.id));
+        let accepted = imports.accept_sent(&request, name.file_type, content, Some(object.id));
         match Box::pin(accepted).await {
-            Ok(applied) => Ok(Some(applied.answer::<ImportId>().map_err(Problem::from)?.made)),
+            Ok(applied) => Ok(Some(applied.answer::<ImportId>()?.made)),
             Err(_) if app.has_row::<Imported>(object.id) => Ok(None),
-            Err(problem) => Err(problem.into()),
+            Err(error) => Err(error.into()),
         }
     }
 
@@ -217,12 +216,12 @@ impl Inbox {
                 Err(error) => Err(error),
             }
         };
-        let opened = in_time(opening).await.map_err(files::storage_problem)?;
+        let opened = in_time(opening).await.map_err(files::storage_error)?;
         let (bytes, pieces) = opened.map_err(|fault| Setback::Lasting(fault.to_owned()))?;
         if bytes > IMPORT_BYTES_MAX {
-            return Err(Problem::from(Fault::TooLarge).into());
+            return Err(Error::from(ImportError::TooLarge).into());
         }
-        let pieces = pieces.map_err(|error| files::storage_problem(error.into()));
+        let pieces = pieces.map_err(|error| Problem::from(files::storage_error(error.into())));
         Ok(Content { pieces: pieces.boxed(), announced: Some(bytes) })
     }
 }
@@ -240,15 +239,10 @@ fn principal_of(partner: PartnerId) -> Principal {
 }
 
 /// Checks what the API checks of a caller, and finds the hotel.
-async fn admit(
-    imports: &Imports,
-    principal: &Principal,
-    name: &Name,
-) -> Result<Arc<Hotel>, Setback> {
-    let app = &imports.app;
-    let status = app.organisation(name.partner).map_err(Problem::from)?.status;
+async fn admit(app: &App, principal: &Principal, name: &Name) -> Result<Arc<Hotel>, Setback> {
+    let status = app.organisation(name.partner)?.status;
     if status == Status::Suspended {
-        return Err(Problem::suspended().into());
+        return Err(Error::from(ImportError::Suspended).into());
     }
     let only_hotel = || match app.reader().hotels_of(name.partner).as_slice() {
         [only] => app.reader().hotel(*only).map(|hotel| hotel.id),
@@ -256,12 +250,12 @@ async fn admit(
     };
     let unnamed = || Setback::Lasting("it must be in the folder of a hotel".to_owned());
     let id = name.hotel.or_else(only_hotel).ok_or_else(unnamed)?;
-    let hotel = app.on_behalf_of(principal).own_hotel(id).map_err(Problem::from)?;
+    let hotel = app.on_behalf_of(principal).own_hotel(id)?;
     // Before a write is counted and the object is opened, because a file may wait many times.
-    let queue = Queue::of(app).map_err(Problem::from)?;
-    queue.check_room(share_of(app, name.partner), 0).map_err(Problem::from)?;
+    let queue = Queue::of(app)?;
+    queue.check_room(share_of(app, name.partner), 0).map_err(Error::from)?;
     if status == Status::Pending {
-        Box::pin(app.count_pending_write(name.partner)).await.map_err(Problem::from)?;
+        Box::pin(app.count_pending_write(name.partner)).await?;
     }
     Ok(hotel)
 }

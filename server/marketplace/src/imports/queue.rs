@@ -6,14 +6,17 @@
 use std::sync::Arc;
 
 use bincode::{Decode, Encode};
-use holdfast_api_types::import::{Fault, FileType};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::FileType;
 use holdfast_api_types::organisation::Status;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{PartnerId, UploadId};
 use parking_lot::Mutex;
 
 use crate::imports::files::File;
-use crate::imports::limits::{FILES_BYTES_MAX, FILES_MAX, FILES_PER_PARTNER_MAX};
+use crate::imports::limits::{
+    FILES_BYTES_MAX, FILES_MAX, FILES_PER_PARTNER_MAX, UPLOADS_MAX, UPLOADS_PER_PARTNER_MAX,
+};
 use crate::imports::stored::Json;
 use crate::registry::{Row, Table, Transaction};
 use crate::{App, Error};
@@ -22,6 +25,7 @@ const ID: u128 = 0;
 
 pub const FILES: Quota =
     Quota { per_partner: FILES_PER_PARTNER_MAX, all: FILES_MAX, bytes: FILES_BYTES_MAX };
+const UPLOADS: Quota = Quota { per_partner: UPLOADS_PER_PARTNER_MAX, all: UPLOADS_MAX, bytes: 0 };
 
 #[derive(Debug, Default, Encode, Decode)]
 pub struct Queue {
@@ -60,11 +64,11 @@ impl Queue {
     }
 
     /// Changes it within a transaction.
-    pub fn change<T, E: From<Error>>(
+    pub fn change<T>(
         transaction: &mut Transaction<'_>,
         app: &App,
-        change: impl FnOnce(&mut Self) -> Result<T, E>,
-    ) -> Result<T, E> {
+        change: impl FnOnce(&mut Self) -> Result<T, Error>,
+    ) -> Result<T, Error> {
         let mut queue = Self::live(transaction.get(ID)?, app);
         let changed = change(&mut queue)?;
         transaction.put(ID, &queue);
@@ -77,9 +81,9 @@ impl Queue {
         queue
     }
 
-    pub fn take_upload(&mut self, id: UploadId) -> Result<Upload, Fault> {
+    pub fn take_upload(&mut self, id: UploadId) -> Result<Upload, ImportError> {
         let at = self.uploads.iter().position(|upload| upload.id == id);
-        Ok(self.uploads.remove(at.ok_or(Fault::UploadUnknown)?))
+        Ok(self.uploads.remove(at.ok_or(ImportError::UploadUnknown)?))
     }
 
     /// Every file, with its share.
@@ -88,7 +92,17 @@ impl Queue {
         self.jobs.iter().copied().chain(uploaded)
     }
 
-    pub fn check_room(&self, share: PartnerId, bytes: u64) -> Result<(), Fault> {
+    /// Adds an upload, within the quota of open uploads.
+    pub fn open_upload(&mut self, upload: &Upload) -> Result<(), ImportError> {
+        UPLOADS.check(self.uploads.iter().map(|it| (it.share, 0)), (upload.share, 0))?;
+        if let Some(file) = upload.file {
+            self.check_room(upload.share, file.bytes)?;
+        }
+        self.uploads.push(upload.clone());
+        Ok(())
+    }
+
+    pub fn check_room(&self, share: PartnerId, bytes: u64) -> Result<(), ImportError> {
         FILES.check(self.files().map(|(share, file)| (share, file.bytes)), (share, bytes))
     }
 }
@@ -108,15 +122,15 @@ pub struct Quota {
 }
 
 impl Quota {
-    pub fn check(&self, used: impl Iterator<Item = Usage>, more: Usage) -> Result<(), Fault> {
+    pub fn check(&self, used: impl Iterator<Item = Usage>, more: Usage) -> Result<(), ImportError> {
         let (mut own, mut all, mut total) = (0, 0, 0);
         for (share, bytes) in used.chain([more]) {
             (own, all, total) = (own + usize::from(share == more.0), all + 1, total + bytes);
         }
         if own > self.per_partner {
-            return Err(Fault::TooMany { most: self.per_partner });
+            return Err(ImportError::TooMany { most: self.per_partner });
         }
-        if all > self.all || total > self.bytes { Err(Fault::Full) } else { Ok(()) }
+        if all > self.all || total > self.bytes { Err(ImportError::Full) } else { Ok(()) }
     }
 }
 
@@ -128,7 +142,7 @@ pub struct Transfers(Arc<Mutex<Vec<Usage>>>);
 pub struct Transfer(Transfers, Usage);
 
 impl Transfers {
-    pub fn begin(&self, quota: &Quota, more: Usage) -> Result<Transfer, Fault> {
+    pub fn begin(&self, quota: &Quota, more: Usage) -> Result<Transfer, ImportError> {
         let mut all = self.0.lock();
         quota.check(all.iter().copied(), more)?;
         all.push(more);
@@ -153,9 +167,9 @@ mod tests {
     #[test]
     fn each_quota_is_reached_exactly_and_freed_with_a_file() {
         for (files, partners, bytes, refusal) in [
-            (FILES_PER_PARTNER_MAX, 1, 1, Fault::TooMany { most: FILES_PER_PARTNER_MAX }),
-            (FILES_MAX, 1_000, 1, Fault::Full),
-            (16, 1_000, FILES_BYTES_MAX / 16, Fault::Full),
+            (FILES_PER_PARTNER_MAX, 1, 1, ImportError::TooMany { most: FILES_PER_PARTNER_MAX }),
+            (FILES_MAX, 1_000, 1, ImportError::Full),
+            (16, 1_000, FILES_BYTES_MAX / 16, ImportError::Full),
         ] {
             let transfers = Transfers::default();
             let begin =

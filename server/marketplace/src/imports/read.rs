@@ -7,14 +7,16 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
-use holdfast_api_types::import::{CellChange, Fault, ImportView, ProgressView, ReportView};
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::{CellChange, ImportView, ProgressView, ReportView};
 use holdfast_api_types::instant;
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::ImportId;
 use tokio::task::yield_now;
 
+use crate::Error;
 use crate::imports::job::{Job, Page};
 use crate::imports::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
 use crate::imports::queue::Quota;
@@ -25,7 +27,7 @@ const SENT: Quota =
 
 impl Imports {
     /// With English texts.
-    pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Problem> {
+    pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Error> {
         let job = self.own_job(caller, id).await?;
         let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
         let (end, bytes_read) = (job.end.as_ref(), job.progress.bytes_read);
@@ -50,25 +52,37 @@ impl Imports {
         })
     }
 
+    /// The same, but a job of another hotel is not found either.
+    pub async fn view_at_hotel(
+        &self,
+        caller: &Principal,
+        hotel: &Hotel,
+        id: ImportId,
+    ) -> Result<ImportView, Error> {
+        let view = self.view(caller, id).await?;
+        let is_its_own = view.hotel_id == hotel.id.to_string();
+        is_its_own.then_some(view).ok_or(Error::NotFound(Thing::Import))
+    }
+
     /// The length of the report, and its bytes.
     pub async fn report(
         self: Arc<Self>,
         caller: &Principal,
         id: ImportId,
-    ) -> Result<(u64, BoxStream<'static, std::io::Result<Bytes>>), Problem> {
+    ) -> Result<(u64, BoxStream<'static, std::io::Result<Bytes>>), Error> {
         let mut job = self.own_job(caller, id).await?;
         if job.end.is_none() {
             self.app.catch_up().await?;
             job = self.own_job(caller, id).await?;
         }
-        let file = job.end.ok_or(Fault::NotEnded)?.report.file;
+        let file = job.end.ok_or(ImportError::NotEnded)?.report.file;
         let transfer = self.sending.begin(&SENT, (job.share, 0))?;
         let (mut chunks, mut start) = (file.chunks(), vec![Bytes::from(report::HEADER)]);
         // Before the reply begins, so that a missing report gets a status.
         if let Some(first) = chunks.next() {
             start.push(match self.files.read(first).await {
-                Err(files::Error::Lost) => return Err(Fault::FileLost.into()),
-                read => read.map_err(files::storage_problem)?,
+                Err(files::Error::Lost) => return Err(ImportError::FileLost.into()),
+                read => read.map_err(files::storage_error)?,
             });
         }
         let rest = stream::iter(chunks).then(move |chunk| {
@@ -94,11 +108,11 @@ impl Imports {
         caller: &Principal,
         id: ImportId,
         wanted: Range<usize>,
-    ) -> Result<Vec<CellChange>, Problem> {
+    ) -> Result<Vec<CellChange>, Error> {
         let (_, mut pieces) = self.report(caller, id).await?;
         let mut changes = report::Changes::new(wanted);
         while !changes.is_complete()
-            && let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)?
+            && let Some(piece) = pieces.try_next().await.map_err(|_| ImportError::Storage)?
         {
             changes.read(&piece);
             yield_now().await;
@@ -106,13 +120,13 @@ impl Imports {
         Ok(changes.found)
     }
 
-    async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Problem> {
+    async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
         let is_own = |job: &Job| caller.acting().acts_for(job.partner);
         if let Some(job) = self.app.row(id.0)?.filter(is_own) {
             return Ok(job);
         }
         // Another node may have just accepted it.
         self.app.catch_up().await?;
-        self.app.row(id.0)?.filter(is_own).ok_or_else(|| Problem::not_found("import"))
+        self.app.row(id.0)?.filter(is_own).ok_or(Error::NotFound(Thing::Import))
     }
 }

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use futures_util::TryStreamExt;
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::import::Fault;
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::FileType;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::encode;
@@ -19,21 +19,22 @@ use holdfast_engine::ids::{ImportId, UploadId};
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
+use crate::Error;
 use crate::imports::limits::{IMPORT_WAIT_MS_MAX, JOBS_LOOK_EVERY};
-use crate::imports::{Imports, Order, Reading, Source};
+use crate::imports::{Content, ImportRequest, Imports, Reading, Source};
 
-/// An upload for a hotel that the caller manages.
+/// Who imports a file, and for which of the hotels that they manage.
 #[derive(Clone)]
-pub struct ReviewedFile {
+pub struct ReviewRequest {
     pub caller: Arc<Principal>,
     pub hotel: Arc<Hotel>,
-    pub upload: UploadId,
     pub dates: Option<DateOrder>,
     pub language: Language,
 }
 
-/// A dry run, and the digest of the hotel's values that it ran against.
+/// A dry run of an upload, and the digest of the hotel's values that it ran against.
 pub struct Review {
+    pub upload: UploadId,
     pub job: ImportId,
     pub digest: String,
 }
@@ -45,39 +46,50 @@ pub enum Verdict {
 }
 
 impl Imports {
-    /// Begins a dry run of the file.
-    pub async fn review(&self, file: &ReviewedFile) -> Result<Review, Problem> {
-        let digest = self.digest_of_hotel(file).await?;
-        let job = self.queue_and_wait(file, Some(digest.clone())).await?;
-        Ok(Review { job, digest })
+    /// Stores a file as an upload, and begins its dry run. Poll it to its end.
+    pub async fn upload_for_review(
+        &self,
+        request: &ReviewRequest,
+        file_type: FileType,
+        content: Content<'_>,
+    ) -> Result<Review, Error> {
+        let upload = Box::pin(self.keep(request.hotel.partner, file_type, content)).await?;
+        self.review(request, upload).await
+    }
+
+    async fn review(&self, request: &ReviewRequest, upload: UploadId) -> Result<Review, Error> {
+        let digest = self.digest_of_hotel(request).await?;
+        let job = self.queue_and_wait(request, upload, Some(digest.clone())).await?;
+        Ok(Review { upload, job, digest })
     }
 
     /// Queues the import, unless it would do something other than the dry run `shown` said.
     pub async fn import_reviewed(
         self: Arc<Self>,
-        file: &ReviewedFile,
+        request: &ReviewRequest,
         shown: Review,
-    ) -> Result<Verdict, Problem> {
+    ) -> Result<Verdict, Error> {
         // An upload that is gone has been imported by an earlier click, whose job is found below.
-        if self.has_upload(file.hotel.partner, file.upload)?
-            && self.digest_of_hotel(file).await? != shown.digest
+        if self.has_upload(request.hotel.partner, shown.upload)?
+            && self.digest_of_hotel(request).await? != shown.digest
         {
-            let again = self.review(file).await?;
-            let before = Arc::clone(&self).hash_of_report(&file.caller, shown.job).await?;
-            let now = Arc::clone(&self).hash_of_report(&file.caller, again.job).await?;
+            let again = self.review(request, shown.upload).await?;
+            let before = Arc::clone(&self).hash_of_report(&request.caller, shown.job).await?;
+            let now = Arc::clone(&self).hash_of_report(&request.caller, again.job).await?;
             if now.is_none() || now != before {
                 return Ok(Verdict::ReviewAgain(again));
             }
         }
-        Ok(Verdict::Queued(self.queue_and_wait(file, None).await?))
+        Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, None).await?))
     }
 
-    async fn digest_of_hotel(&self, file: &ReviewedFile) -> Result<String, Problem> {
+    async fn digest_of_hotel(&self, request: &ReviewRequest) -> Result<String, Error> {
         let app = self.app.clone();
-        let file = file.clone();
-        let digest =
-            spawn_blocking(move || app.on_behalf_of(&file.caller).digest_of_hotel(file.hotel.id));
-        Ok(digest.await.map_err(|_| Problem::internal())??)
+        let request = request.clone();
+        let digest = spawn_blocking(move || {
+            app.on_behalf_of(&request.caller).digest_of_hotel(request.hotel.id)
+        });
+        digest.await.map_err(|_| Error::Internal)?
     }
 
     /// `None` unless the dry run has ended and its report is complete.
@@ -85,14 +97,14 @@ impl Imports {
         self: Arc<Self>,
         caller: &Principal,
         job: ImportId,
-    ) -> Result<Option<blake3::Hash>, Problem> {
+    ) -> Result<Option<blake3::Hash>, Error> {
         let view = self.view(caller, job).await?;
         if view.failure.is_some() || view.report.is_none_or(|report| report.truncated) {
             return Ok(None);
         }
         let (_, mut pieces) = self.report(caller, job).await?;
         let mut hasher = blake3::Hasher::new();
-        while let Some(piece) = pieces.try_next().await.map_err(|_| Fault::Storage)? {
+        while let Some(piece) = pieces.try_next().await.map_err(|_| ImportError::Storage)? {
             hasher.update(&piece);
         }
         Ok(Some(hasher.finalize()))
@@ -101,26 +113,27 @@ impl Imports {
     /// Queues a job, and gives a small one the time to end. With a digest, it is a dry run.
     async fn queue_and_wait(
         &self,
-        file: &ReviewedFile,
+        request: &ReviewRequest,
+        upload: UploadId,
         digest: Option<String>,
-    ) -> Result<ImportId, Problem> {
-        let ReviewedFile { caller, hotel, upload, dates, language } = file;
+    ) -> Result<ImportId, Error> {
+        let ReviewRequest { caller, hotel, dates, language } = request;
         let reading = Reading::new("identity", Some(hotel.draft.currency), *dates);
         let sealer = self.app.sealer();
         // The key is the file's, not the form's: a second tab finds the job of the first.
-        let of_file = sealer.digest(&encode(&("import", hotel.id, *upload, &digest)));
+        let of_file = sealer.digest(&encode(&("import", hotel.id, upload, &digest)));
         let key = &|meaning: &[u8]| {
             Idempotency::of(caller.acting(), of_file, sealer.digest(meaning) >> 8)
         };
-        let order = Order {
+        let import = ImportRequest {
             principal: caller,
             hotel,
-            reading: reading.ok_or(Fault::Encoding)?,
+            reading: reading.ok_or(ImportError::Encoding)?,
             dry_run: digest.is_some(),
             language: *language,
             key,
         };
-        let id = Box::pin(self.accept(order, Source::Uploaded(*upload))).await?.made;
+        let id = Box::pin(self.accept(import, Source::Uploaded(upload))).await?.made;
         let ended = async {
             while self.view(caller, id).await.is_ok_and(|view| view.ended_at.is_none()) {
                 sleep(JOBS_LOOK_EVERY).await;

@@ -12,12 +12,13 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use futures_util::stream::{FuturesUnordered, StreamExt};
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::import::Failure;
 use holdfast_engine::ids::ImportId;
 use tokio::sync::Mutex;
 use tokio::time::sleep;
 
 use self::run::Run;
+use crate::Error;
 use crate::imports::Imports;
 use crate::imports::limits::{IMPORT_RETRY_AFTER, JOBS_LOOK_EVERY, JOBS_RUNNING_MAX};
 use crate::imports::queue::Queue;
@@ -59,15 +60,19 @@ impl Imports {
             let run = async { Run::claim(self, id).await?.complete(turn).await };
             match AssertUnwindSafe(Box::pin(run)).catch_unwind().await {
                 Ok(Ok(())) => {}
-                Ok(Err(problem)) if !BUGS.contains(&problem.code.as_str()) => return Err(problem),
+                Ok(Err(error)) if !BUGS.contains(&code_of(&error).as_str()) => return Err(error),
                 // A bug would happen again, and block the partner's later jobs.
-                _ => Run::claim(self, id).await?.end(Some(Problem::internal().into())).await?,
+                _ => Run::claim(self, id).await?.end(Some(Error::Internal.into())).await?,
             }
             self.forget_old().await
         };
-        if let Err(problem) = attempt.await {
-            tracing::info!(%id, code = problem.code, "an import was interrupted and will continue");
+        if let Err(error) = attempt.await {
+            tracing::info!(%id, code = code_of(&error), "an import was interrupted and will continue");
             sleep(IMPORT_RETRY_AFTER).await;
         }
     }
+}
+
+fn code_of(error: &Error) -> String {
+    Failure::from(error.clone()).code
 }

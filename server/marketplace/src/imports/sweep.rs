@@ -6,13 +6,12 @@
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use holdfast_api_types::problem::Problem;
 use holdfast_blobs::Store;
 use holdfast_blobs::files::Sweep;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::PartnerId;
 
-use crate::imports::files::{Chunk, File, Files, in_time, storage_problem};
+use crate::imports::files::{Chunk, File, Files, in_time, storage_error};
 use crate::imports::job::{Job, Page};
 use crate::imports::limits::{
     ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX, ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX,
@@ -56,7 +55,7 @@ impl Imports {
     }
 
     /// Requests that have `begun_before_ms` are over. An id starts with that time.
-    async fn sweep(&self, begun_before_ms: u64, sweep: &mut Sweep) -> Result<(), Problem> {
+    async fn sweep(&self, begun_before_ms: u64, sweep: &mut Sweep) -> Result<(), Error> {
         let leads = self.app.node().leads();
         if leads {
             self.forget_old().await?;
@@ -66,7 +65,7 @@ impl Imports {
             Files::Store(place) => self.sweep_uploads(place).await?,
             Files::Disks(_) => {}
         }
-        let listed = self.files.list().await.map_err(storage_problem)?;
+        let listed = self.files.list().await.map_err(storage_error)?;
         if !listed.is_empty() {
             self.app.catch_up().await?;
         }
@@ -76,7 +75,7 @@ impl Imports {
         for chunk in listed {
             let is_old = (chunk.file >> 80) < u128::from(begun_before_ms);
             if !lacking.remove(&chunk) && (ended.contains(&chunk.file) || is_old) {
-                self.files.remove(chunk).await.map_err(storage_problem)?;
+                self.files.remove(chunk).await.map_err(storage_error)?;
             }
         }
         if matches!(self.files, Files::Store(_)) {
@@ -86,24 +85,24 @@ impl Imports {
         // The newest first, because those that a restore has lost are the oldest.
         lacking.sort_unstable_by_key(|chunk| Reverse(chunk.file));
         let fetched = self.files.fetch_missing(lacking, |chunk: Chunk| vec![chunk], sweep);
-        fetched.await.map_err(storage_problem)
+        fetched.await.map_err(storage_error)
     }
 
     /// An upload has its record before it has a URL, so its age does not matter.
-    async fn sweep_uploads(&self, place: &Store) -> Result<(), Problem> {
-        let listed = in_time(place.list(uploads::FOLDER, None)).await.map_err(storage_problem)?;
+    async fn sweep_uploads(&self, place: &Store) -> Result<(), Error> {
+        let listed = in_time(place.list(uploads::FOLDER, None)).await.map_err(storage_error)?;
         self.app.catch_up().await?;
         let open = Queue::of(&self.app)?.uploads.into_iter();
         let open: HashMap<_, _> = open.map(|it| (uploads::name(it.id), it.bytes)).collect();
         for object in listed {
             if open.get(&object.name).is_none_or(|announced| object.bytes > *announced) {
-                in_time(place.remove(&object.name)).await.map_err(storage_problem)?;
+                in_time(place.remove(&object.name)).await.map_err(storage_error)?;
             }
         }
         Ok(())
     }
 
-    pub(crate) async fn forget_old(&self) -> Result<(), Problem> {
+    pub(crate) async fn forget_old(&self) -> Result<(), Error> {
         for Ended { id, report, .. } in surplus(self.ended(), self.app.now_ms()) {
             let forgotten = self.app.transact(|transaction| {
                 transaction.remove::<Job>(id);

@@ -1,10 +1,12 @@
 //! Presigned uploads, and the URL that takes them where there is no object store.
 
 use axum::extract::{FromRequestParts, Path, Request, State};
-use holdfast_api_types::import::{Fault, UploadBody, UploadView};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::{UploadBody, UploadView};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
+use holdfast_http::file_body::FileBody;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
@@ -12,8 +14,6 @@ use http::request::Parts;
 use http::uri::Authority;
 use http::{StatusCode, header};
 use utoipa::ToSchema;
-
-use super::{Incoming, detached};
 
 /// The start of a node's own upload URLs, by the scheme and host that the client has used. It goes
 /// only to that client, so its headers can be believed.
@@ -54,7 +54,7 @@ pub async fn presign(
 ) -> Result<Reply, Problem> {
     let file = body.check()?;
     let key = key.bind(state.sealer(), &principal, &file.meaning());
-    let done = state.imports.presign((&principal, org), file, &url, key).await?;
+    let done = state.imports.presign(&principal, org, file, &url, key).await?;
     Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 
@@ -73,17 +73,15 @@ pub async fn put(
     Path(token): Path<String>,
     request: Request,
 ) -> Result<Reply, Problem> {
-    let (imports, body) = (state.imports.clone(), Incoming::of(request)?);
+    let (imports, body) = (state.imports.clone(), FileBody::of(request)?);
     if body.is_compressed() {
-        return Err(Fault::Encoding.into());
+        return Err(ImportError::Encoding.into());
     }
     if let Some(photo) = state.photos.photo_of(&token) {
         let media = state.photos.clone();
-        let put =
-            async move { media.put(photo, body.content().pieces).await.map_err(Problem::from) };
-        let done = detached(state, put);
+        let done = state.detached(async move { media.put(photo, body.content().pieces).await });
         return Ok(Reply::no_content(&done.await?));
     }
-    let done = detached(state, async move { imports.put(&token, body.content()).await });
+    let done = state.detached(async move { imports.put(&token, body.content()).await });
     Ok(Reply::no_content(&done.await?))
 }

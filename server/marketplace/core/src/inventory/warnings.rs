@@ -1,8 +1,9 @@
-//! What an edit of the calendar does that its author may not mean. It is saved only with consent.
+//! What an edit of the calendar, or an import, does that its author may not mean.
 
 use holdfast_api_types::calendar::edit::Field;
 use holdfast_api_types::calendar::rows::{Row, Stored};
 use holdfast_api_types::error::calendar::{Shortage, Warning};
+use holdfast_api_types::import::CellChange;
 use holdfast_engine::Reader;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::Amount;
@@ -11,8 +12,26 @@ use super::steps::Edit;
 use crate::limits::CALENDAR_PRICE_FACTOR_MAX;
 
 /// Whether a new limit of a night's rooms causes a shortage, or makes one worse.
-pub fn overbooks(cell: Cell, new_limit: u64) -> bool {
+fn overbooks(cell: Cell, new_limit: u64) -> bool {
     new_limit < u64::from(cell.promised().min(cell.limit()))
+}
+
+/// The rooms that are promised on the night of one of a dry run's `changes`, if they leave fewer.
+pub fn shortage_after(reader: &Reader, change: &CellChange, changes: &[CellChange]) -> Option<u32> {
+    if !["allotment", "overbook"].contains(&change.field.as_str()) {
+        return None;
+    }
+    let night = change.night.parse().ok()?;
+    let room = reader.room_type_by_id(change.room_type.parse().ok()?)?;
+    let (_, cell) = reader.cells(room.ix, night, night).pop()?;
+    // A report's allotment is the cell's: without the rooms that are out of order.
+    let after = |field: &str, now: u32| {
+        let mut same = changes.iter().filter(|it| it.night == change.night);
+        let changed = same.find(|it| it.room_type == change.room_type && it.field == field);
+        changed.and_then(|it| it.after.as_u64()).unwrap_or(now.into())
+    };
+    let limit = after("allotment", cell.allotment()) + after("overbook", cell.overbook());
+    overbooks(cell, limit).then(|| cell.promised())
 }
 
 pub(super) fn of(reader: &Reader, edit: &Edit) -> Vec<Warning> {

@@ -3,11 +3,11 @@
 //! Each step is a transaction that requires the job as this run last wrote it. **Invariant:** of
 //! two runs, such as an old and a new leader's, only the one that claimed last can write.
 
-use holdfast_api_types::error::Unavailable;
-use holdfast_api_types::import::{Failure, Fault};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::error::{Thing, Unavailable};
+use holdfast_api_types::import::Failure;
 use holdfast_api_types::limits::IMPORT_LISTED_MAX;
 use holdfast_api_types::organisation::Status;
-use holdfast_api_types::problem::Problem;
 use holdfast_engine::Outcome;
 use holdfast_engine::ari::Line;
 use holdfast_engine::command::{Allot, Along};
@@ -42,7 +42,7 @@ pub struct Run<'a> {
 
 impl<'a> Run<'a> {
     /// Takes a job over. A dry run starts again, because its copy of the hotel is gone.
-    pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Problem> {
+    pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Error> {
         let claimed = imports.app.transact(|transaction| {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
             let (mut job, mut results) = (job.ok_or(Error::VersionMismatch)?, Results::default());
@@ -65,7 +65,7 @@ impl<'a> Run<'a> {
     }
 
     /// Runs the job to its end. Holds `turn` while lines are on their way to the log.
-    pub async fn complete(mut self, turn: &Mutex<()>) -> Result<(), Problem> {
+    pub async fn complete(mut self, turn: &Mutex<()>) -> Result<(), Error> {
         let failure = match self.job.origin {
             Some(origin) => origin::scope(origin, self.send_all(turn)).await?,
             None => self.send_all(turn).await?,
@@ -74,20 +74,20 @@ impl<'a> Run<'a> {
     }
 
     /// Returns why the job fails, if it does. An error only interrupts it.
-    async fn send_all(&mut self, turn: &Mutex<()>) -> Result<Option<Failure>, Problem> {
+    async fn send_all(&mut self, turn: &Mutex<()>) -> Result<Option<Failure>, Error> {
         let mut file = Lines::of(self.imports, &self.job);
         while file.end.is_none() {
             if !self.imports.app.node().leads() {
-                return Err(Error::Unavailable(Unavailable::NoLeader).into());
+                return Err(Error::Unavailable(Unavailable::NoLeader));
             }
             let rows = file.batch().await;
             self.results.header = file.header();
             let (rows, hotel) = match (rows, self.hotel()) {
                 (Ok(rows), Ok(hotel)) => (rows, hotel),
-                (_, Err(problem)) => return Ok(Some(problem.into())),
-                (Err(files::Error::Lost), _) => return Ok(Some(Fault::FileLost.into())),
-                (Err(_), _) if self.is_overdue() => return Ok(Some(Fault::Storage.into())),
-                (Err(error), _) => return Err(files::storage_problem(error)),
+                (_, Err(error)) => return Ok(Some(error.into())),
+                (Err(files::Error::Lost), _) => return Ok(Some(ImportError::FileLost.into())),
+                (Err(_), _) if self.is_overdue() => return Ok(Some(ImportError::Storage.into())),
+                (Err(error), _) => return Err(files::storage_error(error)),
             };
             let progress = &mut self.job.progress;
             let is_next_chunk = progress.bytes_read < file.bytes_read;
@@ -110,14 +110,14 @@ impl<'a> Run<'a> {
     }
 
     /// The hotel, while the job may write to it.
-    fn hotel(&self) -> Result<HotelIx, Problem> {
+    fn hotel(&self) -> Result<HotelIx, Error> {
         let app = &self.imports.app;
         if app.partner_status(self.job.partner) == Status::Suspended {
-            return Err(Problem::suspended());
+            return Err(ImportError::Suspended.into());
         }
         let hotel = app.reader().hotel_by_id(self.job.hotel);
         let own = hotel.filter(|hotel| hotel.partner == self.job.partner);
-        own.map(|hotel| hotel.ix).ok_or_else(|| Problem::not_found("hotel"))
+        own.map(|hotel| hotel.ix).ok_or(Error::NotFound(Thing::Hotel))
     }
 
     fn is_overdue(&self) -> bool {
@@ -185,7 +185,7 @@ impl<'a> Run<'a> {
     }
 
     /// Stores the report, ends the job, and deletes its file.
-    pub async fn end(mut self, failure: Option<Failure>) -> Result<(), Problem> {
+    pub async fn end(mut self, failure: Option<Failure>) -> Result<(), Error> {
         let Imports { app, files, .. } = self.imports;
         self.results.settle(&mut self.job.progress);
         let (errors, language) = (&self.results.errors, self.job.language.0);
@@ -195,7 +195,7 @@ impl<'a> Run<'a> {
         if let Err(error) = reporter.write(worded, self.copy.as_deref()).await {
             files.discard(reporter.report().file.chunks().collect()).await;
             if !self.is_overdue() {
-                return Err(files::storage_problem(error));
+                return Err(files::storage_error(error));
             }
         }
         let (id, report) = (self.job.file.id, reporter.report());
@@ -211,7 +211,7 @@ impl<'a> Run<'a> {
             transaction.remove::<Outcomes>(id);
             Queue::change(transaction, app, |queue| {
                 queue.jobs.retain(|(_, file)| file.id != id);
-                Ok::<_, Error>(())
+                Ok(())
             })?;
             self.put_job(transaction)
         });

@@ -6,12 +6,12 @@ use axum::body::Body;
 use holdfast_api_types::ari::format::Export;
 use holdfast_api_types::ari::{DateOrder, ExportFormat, Selected};
 use holdfast_api_types::calendar::edit::Nights;
-use holdfast_api_types::import::{Fault, FileType};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::FileType;
 use holdfast_api_types::instant;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, ImportId};
-use holdfast_marketplace::imports::{Job, Review, ReviewedFile, Verdict};
-use holdfast_marketplace::{origin, waits};
+use holdfast_marketplace::imports::{Job, Review, ReviewRequest, Verdict};
 use http::header;
 
 use super::terms::label;
@@ -68,9 +68,10 @@ pub async fn spreadsheet(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let (named, from, to) = (id.to_string(), ctx.param("from"), ctx.param("to"));
     let (from, to) = (from.as_deref(), to.as_deref());
-    let asked = Selected { hotel: Some(&named), room_type: None, from, to };
+    let selected = Selected { hotel: Some(&named), room_type: None, from, to };
     let export = Export::new(ExportFormat::Spreadsheet, ctx.param("daily").is_some(), 0);
-    let selection = ctx.state.on_behalf_of(&caller).select_calendars(asked).map_err(Problem::from);
+    let selection =
+        ctx.state.on_behalf_of(&caller).select_calendars(selected).map_err(Problem::from);
     let today = ctx.state.app.sellable_nights(&hotel).from;
     match selection.and_then(|selection| ctx.state.export_body(&caller, selection, export)) {
         Ok(body) => Ok(download(&format!("calendar-{today}"), body)),
@@ -95,48 +96,36 @@ pub async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer
     let file_type = FileType::of_file_name(&file.name).ok_or_else(|| {
         ctx.own_fault("file", ctx.t("This kind of file cannot be read. Save it as “CSV UTF-8”."))
     })?;
-    let (imports, partner) = (Arc::clone(&ctx.state.imports), hotel.partner);
-    let kept = detached(&ctx, async move { imports.keep(partner, file_type, file.content).await });
-    let upload = kept.await?;
-    let file = ReviewedFile { caller, hotel, upload, dates, language: ctx.language };
+    let request = ReviewRequest { caller, hotel, dates, language: ctx.language };
     let imports = Arc::clone(&ctx.state.imports);
-    let reviewed = file.clone();
-    let review = detached(&ctx, async move { imports.review(&reviewed).await }).await?;
-    ctx.see(address_of(&ctx, &file, &review))
+    let work = async move { imports.upload_for_review(&request, file_type, file.content).await };
+    let review = ctx.state.detached(work).await?;
+    ctx.see(address_of(&ctx, id, dates, &review))
 }
 
 /// Imports the file of a dry run.
 pub async fn apply(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/hotels/{id}/inventory/import").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let upload = form.text("file").parse().map_err(|_| Fault::UploadUnknown)?;
-    let file = ReviewedFile { caller, hotel, upload, dates: dates(&form), language: ctx.language };
+    let upload = form.text("file").parse().map_err(|_| ImportError::UploadUnknown)?;
     let job = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;
-    let shown = Review { job, digest: form.text("seen").to_owned() };
+    let shown = Review { upload, job, digest: form.text("seen").to_owned() };
+    let dates = dates(&form);
+    let request = ReviewRequest { caller, hotel, dates, language: ctx.language };
     let imports = Arc::clone(&ctx.state.imports);
-    let reviewed = file.clone();
-    match detached(&ctx, async move { imports.import_reviewed(&reviewed, shown).await }).await? {
+    match ctx.state.detached(async move { imports.import_reviewed(&request, shown).await }).await? {
         Verdict::Queued(job) => ctx.see(format!("/partner/hotels/{id}/import/{job}")),
-        Verdict::ReviewAgain(review) => ctx.see(address_of(&ctx, &file, &review) + "&again=1"),
+        Verdict::ReviewAgain(review) => ctx.see(address_of(&ctx, id, dates, &review) + "&again=1"),
     }
 }
 
 /// The address of a dry run's page.
-fn address_of(ctx: &PageContext, file: &ReviewedFile, review: &Review) -> String {
-    let query =
-        format!("file={}&dates={}&seen={}", file.upload, ctx.code(file.dates), review.digest);
-    format!("/partner/hotels/{}/import/{}?{query}", file.hotel.id, review.job)
+fn address_of(ctx: &PageContext, id: HotelId, dates: Option<DateOrder>, review: &Review) -> String {
+    let Review { upload, job, digest } = review;
+    let dates = ctx.code(dates);
+    format!("/partner/hotels/{id}/import/{job}?file={upload}&dates={dates}&seen={digest}")
 }
 
 fn dates(form: &Form) -> Option<DateOrder> {
     serde_json::from_value(form.text("dates").into()).ok()
-}
-
-/// Work with files ends in order even if the browser disconnects.
-pub async fn detached<T: Send + 'static>(
-    ctx: &PageContext,
-    work: impl Future<Output = Result<T, Problem>> + Send + 'static,
-) -> Result<T, Problem> {
-    let task = ctx.state.shared_runtime.spawn(origin::inherit(Box::pin(work)));
-    waits::outside(task).await.map_err(|_| Problem::internal())?
 }

@@ -11,7 +11,7 @@ use holdfast_engine::ids::ImportId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::inventory;
 
-use super::import::{detached, download};
+use super::import::download;
 use super::terms::label;
 use crate::limits::IMPORT_CHANGES_SHOWN_MAX;
 use crate::prelude::*;
@@ -30,24 +30,22 @@ struct Page<'a> {
 }
 
 /// A job of a hotel that the caller manages.
-async fn own(
+async fn own_job(
     ctx: &PageContext,
     caller: &Principal,
-    (hotel, job): &(String, String),
+    hotel: &str,
+    job: &str,
 ) -> Result<(Arc<Hotel>, ImportId, ImportView), Problem> {
     let hotel = hotel.parse().map_err(|_| Problem::not_found("hotel"))?;
     let hotel = ctx.state.on_behalf_of(caller).own_hotel(hotel)?;
     let id = job.parse().map_err(|_| Problem::not_found("import"))?;
-    let view = ctx.state.imports.view(caller, id).await?;
-    if view.hotel_id != hotel.id.to_string() {
-        return Err(Problem::not_found("import"));
-    }
+    let view = ctx.state.imports.view_at_hotel(caller, &hotel, id).await?;
     Ok((hotel, id, view.in_language(ctx.language)))
 }
 
-pub async fn page(ctx: PageContext, Path(ids): Path<(String, String)>) -> Answer {
+pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {
     let caller = ctx.may("get /v1/imports/{id}").await?;
-    let (hotel, id, mut job) = own(&ctx, &caller, &ids).await?;
+    let (hotel, id, mut job) = own_job(&ctx, &caller, &hotel, &job).await?;
     let file = match ctx.param("file").and_then(|file| file.parse().ok()) {
         Some(id) if ctx.state.imports.has_upload(hotel.partner, id)? => Some(id.to_string()),
         _ => None,
@@ -59,17 +57,17 @@ pub async fn page(ctx: PageContext, Path(ids): Path<(String, String)>) -> Answer
     let wanted = (page - 1) * IMPORT_CHANGES_SHOWN_MAX..total.min(page * IMPORT_CHANGES_SHOWN_MAX);
     if wanted != (0..changes.len()) && job.ended_at.is_some() {
         let imports = Arc::clone(&ctx.state.imports);
-        let read = async move { imports.changes(&caller, id, wanted).await };
+        let read = async move { imports.changes(&caller, id, wanted).await.map_err(Problem::from) };
         changes = ctx.in_bulk(Box::pin(read)).await?;
     }
     ctx.render(&Page { ctx: &ctx, hotel: &hotel, job: &job, file, changes, page })
 }
 
-pub async fn report(ctx: PageContext, Path(ids): Path<(String, String)>) -> Answer {
+pub async fn report(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {
     let caller = ctx.may("get /v1/imports/{id}/report").await?;
-    let (_, id, _) = own(&ctx, &caller, &ids).await?;
+    let (_, id, _) = own_job(&ctx, &caller, &hotel, &job).await?;
     let imports = Arc::clone(&ctx.state.imports);
-    let (_, pieces) = detached(&ctx, async move { imports.report(&caller, id).await }).await?;
+    let (_, pieces) = ctx.state.detached(async move { imports.report(&caller, id).await }).await?;
     Ok(download(&format!("report-{id}"), Body::from_stream(pieces)))
 }
 
@@ -123,22 +121,8 @@ impl Page<'_> {
         label(self.ctx, &change.field)
     }
 
-    /// The rooms that are promised on that night, if the change leaves fewer.
     fn shortage(&self, change: &CellChange) -> Option<u32> {
-        if !["allotment", "overbook"].contains(&change.field.as_str()) {
-            return None;
-        }
-        let (reader, night) = (self.ctx.state.reader(), change.night.parse().ok()?);
-        let room = reader.room_type_by_id(change.room_type.parse().ok()?)?;
-        let (_, cell) = reader.cells(room.ix, night, night).pop()?;
-        // A report's allotment is the cell's: without the rooms that are out of order.
-        let after = |field: &str, now: u32| {
-            let mut same = self.changes.iter().filter(|it| it.night == change.night);
-            let changed = same.find(|it| it.room_type == change.room_type && it.field == field);
-            changed.and_then(|it| it.after.as_u64()).unwrap_or(now.into())
-        };
-        let limit = after("allotment", cell.allotment()) + after("overbook", cell.overbook());
-        inventory::overbooks(cell, limit).then(|| cell.promised())
+        inventory::shortage_after(self.ctx.state.reader(), change, &self.changes)
     }
 
     /// By the changes on this page.

@@ -7,12 +7,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::stream::{self, StreamExt, TryStreamExt};
-use holdfast_api_types::import::{Fault, FileType};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::FileType;
 use holdfast_api_types::problem::Problem;
-use holdfast_http::limits::FORM_OVERHEAD_BYTES_MAX;
 use holdfast_marketplace::imports::{Content, Source};
 use multer::Multipart;
 use parking_lot::Mutex;
+
+use crate::limits::FORM_OVERHEAD_BYTES_MAX;
 
 /// Carries an error of the body through the parser.
 #[derive(Debug, thiserror::Error)]
@@ -28,7 +30,7 @@ pub async fn file(body: Content<'static>, boundary: String) -> Result<Source<'st
         let piece = piece?;
         let bytes = piece.len() as u64;
         let fits = taken.fetch_add(bytes, Ordering::Relaxed) + bytes <= FORM_OVERHEAD_BYTES_MAX;
-        if fits { Ok(piece) } else { Err(Problem::from(Fault::Form)) }
+        if fits { Ok(piece) } else { Err(Problem::from(ImportError::Form)) }
     });
     // The parser stops at the last boundary, but only the end of the body says that all is well.
     let pieces = Arc::new(Mutex::new(pieces));
@@ -36,26 +38,26 @@ pub async fn file(body: Content<'static>, boundary: String) -> Result<Source<'st
         .map(|pieces| stream::poll_fn(move |context| pieces.lock().poll_next_unpin(context)));
 
     let mut form = Multipart::new(parsed.map_err(Refused), boundary);
-    let field = form.next_field().await.map_err(worded)?.ok_or(Fault::Form)?;
+    let field = form.next_field().await.map_err(to_problem)?.ok_or(ImportError::Form)?;
     let declared = field.content_type().and_then(|it| FileType::of_media_type(it.as_ref()));
     let file_type = match (declared, field.file_name()) {
         (Some(declared), _) => declared,
-        (None, Some(name)) => FileType::of_file_name(name).ok_or(Fault::MediaType)?,
-        (None, None) => return Err(Fault::Form.into()),
+        (None, Some(name)) => FileType::of_file_name(name).ok_or(ImportError::MediaType)?,
+        (None, None) => return Err(ImportError::Form.into()),
     };
-    let file = field.map_err(worded).inspect_ok(move |piece| {
+    let file = field.map_err(to_problem).inspect_ok(move |piece| {
         overhead.fetch_sub(piece.len() as u64, Ordering::Relaxed);
     });
     let end = stream::once(async move {
-        if form.next_field().await.map_err(worded)?.is_some() {
-            return Err(Fault::Form.into());
+        if form.next_field().await.map_err(to_problem)?.is_some() {
+            return Err(ImportError::Form.into());
         }
         rest.try_for_each(async |_| Ok(())).await.map(|()| bytes::Bytes::new())
     });
     Ok(Source::Sent(file_type, Content { pieces: file.chain(end).boxed(), announced }))
 }
 
-fn worded(error: multer::Error) -> Problem {
-    let multer::Error::StreamReadFailed(cause) = error else { return Fault::Form.into() };
-    cause.downcast::<Refused>().map_or_else(|_| Fault::Form.into(), |refused| refused.0)
+fn to_problem(error: multer::Error) -> Problem {
+    let multer::Error::StreamReadFailed(cause) = error else { return ImportError::Form.into() };
+    cause.downcast::<Refused>().map_or_else(|_| ImportError::Form.into(), |refused| refused.0)
 }

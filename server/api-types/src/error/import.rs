@@ -1,7 +1,8 @@
-//! Why a file is not taken or not found, and the words for it.
+//! Why a file is not taken, not found or not imported, and the HTTP status of each reason.
 
 use http::StatusCode;
 
+use crate::error::Error;
 use crate::limits::IMPORT_BYTES_MAX;
 use crate::message;
 use crate::problem::Problem;
@@ -9,7 +10,7 @@ use crate::problem::Problem;
 const RETRY_AFTER_S: u32 = 5;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Fault {
+pub enum ImportError {
     MediaType,
     Encoding,
     /// A form is malformed, or has not exactly one file.
@@ -24,6 +25,8 @@ pub enum Fault {
     Full,
     /// Neither the object store nor a quorum of disks can be reached.
     Storage,
+    /// The organisation is suspended.
+    Suspended,
     FileLost,
     NotEnded,
     UploadUnknown,
@@ -33,35 +36,51 @@ pub enum Fault {
     },
 }
 
-impl From<Fault> for Problem {
-    fn from(fault: Fault) -> Self {
-        match fault {
-            Fault::MediaType => Self::new(
+/// Whether the request was refused, so that it has certainly changed nothing.
+pub fn is_refusal(error: &Error) -> bool {
+    Problem::from(error.clone()).status.is_client_error()
+}
+
+/// Whether the same request may succeed later.
+pub fn is_temporary(error: &Error) -> bool {
+    matches!(Problem::from(error.clone()).status.as_u16(), 408 | 429 | 500..)
+}
+
+impl From<ImportError> for Error {
+    fn from(error: ImportError) -> Self {
+        Self::Import(error)
+    }
+}
+
+impl From<ImportError> for Problem {
+    fn from(error: ImportError) -> Self {
+        match error {
+            ImportError::MediaType => Self::new(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,
                 "request.media_type",
                 "Send the file as `text/csv`, `application/json` or `application/x-ndjson`.",
             ),
-            Fault::Encoding => Self::new(
+            ImportError::Encoding => Self::new(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,
                 "request.content_encoding",
                 "Only a file that is the whole body of an import may be compressed, with `gzip` or \
                  `zstd`.",
             ),
-            Fault::Form => Self::bad_request(
+            ImportError::Form => Self::bad_request(
                 "request.malformed",
                 "The form must be complete and have exactly one part, the file.",
             ),
-            Fault::TooLarge => Self::new(
+            ImportError::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "request.too_large",
                 message!("The body is larger than {most} bytes.", most = IMPORT_BYTES_MAX),
             ),
-            Fault::TooSlow => Self::new(
+            ImportError::TooSlow => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "request.body_timeout",
                 "The file did not arrive in time; send it again.",
             ),
-            Fault::TooMany { most } => Self::new(
+            ImportError::TooMany { most } => Self::new(
                 StatusCode::TOO_MANY_REQUESTS,
                 "import.too_many",
                 message!(
@@ -70,31 +89,32 @@ impl From<Fault> for Problem {
                 ),
             )
             .retry_after(RETRY_AFTER_S),
-            Fault::Full => Self::unavailable(
+            ImportError::Full => Self::unavailable(
                 "import.capacity",
                 "Too many files are in progress here; try again later.",
                 RETRY_AFTER_S,
             ),
-            Fault::Storage => Self::unavailable(
+            ImportError::Storage => Self::unavailable(
                 "import.storage",
                 "The storage for files cannot be reached; try again later.",
                 RETRY_AFTER_S,
             ),
-            Fault::FileLost => Self::new(
+            ImportError::FileLost => Self::new(
                 StatusCode::GONE,
                 "import.file_lost",
                 "The stored file is gone, for example after a restore from a backup. The counts \
                  say how far the import came.",
             ),
-            Fault::NotEnded => {
+            ImportError::Suspended => Self::suspended(),
+            ImportError::NotEnded => {
                 Self::conflict("import.running", "The report is ready when the import has ended.")
                     .retry_after(1)
             }
-            Fault::UploadUnknown => Self::not_found("upload"),
-            Fault::UploadMissing => {
+            ImportError::UploadUnknown => Self::not_found("upload"),
+            ImportError::UploadMissing => {
                 Self::conflict("upload.missing", "Send the file to the upload's address first.")
             }
-            Fault::UploadSize { bytes } => Self::new(
+            ImportError::UploadSize { bytes } => Self::new(
                 StatusCode::UNPROCESSABLE_ENTITY,
                 "upload.size",
                 message!("The file must have the {bytes} bytes that were announced.", bytes),

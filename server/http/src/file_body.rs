@@ -3,30 +3,33 @@
 //! **Invariant:** it ends without an error only if the whole body has arrived and its sender is
 //! still permitted to send it.
 
+mod form;
+
 use std::time::Duration;
 
 use axum::body::{Body, BodyDataStream};
 use axum::extract::Request;
 use bytes::Bytes;
 use futures_util::stream::{self, StreamExt, TryStreamExt};
-use holdfast_api_types::import::{Fault, FileType, ObjectBody};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::{FileType, ObjectBody};
 use holdfast_api_types::json;
 use holdfast_api_types::limits::IMPORT_BYTES_MAX;
 use holdfast_api_types::problem::Problem;
-use holdfast_http::arrival::pace_of;
-use holdfast_http::auth::extract::Lasting;
-use holdfast_http::limits::{ARI_DRAIN_TIMEOUT, FILE_PIECE_BYTES, FORM_OVERHEAD_BYTES_MAX};
-use holdfast_http::state::AppState;
 use holdfast_marketplace::imports::{Content, Source};
+use holdfast_marketplace::{origin, waits};
 use http::{HeaderMap, HeaderName, header};
 use http_body::Body as _;
 use tokio::runtime::Handle;
 use tokio::task::yield_now;
 use tokio::time::timeout;
 
-use super::form;
+use crate::arrival::pace_of;
+use crate::auth::extract::Lasting;
+use crate::limits::{ARI_DRAIN_TIMEOUT, FILE_PIECE_BYTES, FORM_OVERHEAD_BYTES_MAX};
+use crate::state::AppState;
 
-pub struct Incoming {
+pub struct FileBody {
     headers: HeaderMap,
     /// `None` after its end.
     body: Option<BodyDataStream>,
@@ -38,10 +41,10 @@ pub struct Incoming {
     permission: Option<(Lasting, AppState)>,
 }
 
-impl Incoming {
+impl FileBody {
     pub fn of(request: Request<Body>) -> Result<Self, Problem> {
         let (head, body) = request.into_parts();
-        let incoming = Self {
+        let file = Self {
             patience: pace_of(&head.extensions).body,
             headers: head.headers,
             announced: body.size_hint().exact(),
@@ -49,8 +52,8 @@ impl Incoming {
             unread: Bytes::new(),
             permission: None,
         };
-        let most = IMPORT_BYTES_MAX + incoming.boundary().map_or(0, |_| FORM_OVERHEAD_BYTES_MAX);
-        if incoming.announced > Some(most) { Err(Fault::TooLarge.into()) } else { Ok(incoming) }
+        let most = IMPORT_BYTES_MAX + file.boundary().map_or(0, |_| FORM_OVERHEAD_BYTES_MAX);
+        if file.announced > Some(most) { Err(ImportError::TooLarge.into()) } else { Ok(file) }
     }
 
     pub fn while_permitted(mut self, permission: Lasting, state: &AppState) -> Self {
@@ -69,21 +72,23 @@ impl Incoming {
     /// What an import is to read: the file in a form, the upload that is named, or the body itself.
     pub async fn source(mut self) -> Result<Source<'static>, Problem> {
         match self.boundary() {
-            Some(_) if self.is_compressed() => return Err(Fault::Encoding.into()),
+            Some(_) if self.is_compressed() => return Err(ImportError::Encoding.into()),
             Some(boundary) => {
                 let found = timeout(self.patience, form::file(self.content(), boundary));
-                return found.await.map_err(|_| Fault::TooSlow)?;
+                return found.await.map_err(|_| ImportError::TooSlow)?;
             }
             None => {}
         }
         let file_type = self.header(header::CONTENT_TYPE).and_then(FileType::of_media_type);
-        let file_type = file_type.ok_or(Fault::MediaType)?;
+        let file_type = file_type.ok_or(ImportError::MediaType)?;
         if file_type == FileType::Json && !self.is_compressed() {
-            timeout(self.patience, self.look_ahead()).await.map_err(|_| Fault::TooSlow)??;
+            timeout(self.patience, self.look_ahead()).await.map_err(|_| ImportError::TooSlow)??;
             let text = self.unread.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&self.unread);
             if self.body.is_none() && !text.trim_ascii_start().starts_with(b"[") {
                 let ObjectBody { object } = json::parse(text)?;
-                return Ok(Source::Uploaded(object.parse().map_err(|_| Fault::UploadUnknown)?));
+                return Ok(Source::Uploaded(
+                    object.parse().map_err(|_| ImportError::UploadUnknown)?,
+                ));
             }
         }
         Ok(Source::Sent(file_type, self.content()))
@@ -118,7 +123,8 @@ impl Incoming {
         let Some(mut body) = self.body.take() else { return Ok(None) };
         // The first read sends `100 Continue`.
         self.headers.remove(header::EXPECT);
-        let received = timeout(self.patience, body.try_next()).await.map_err(|_| Fault::TooSlow)?;
+        let received =
+            timeout(self.patience, body.try_next()).await.map_err(|_| ImportError::TooSlow)?;
         let cut = |_| Problem::bad_request("request.malformed", "The body is incomplete.");
         let received = received.map_err(cut)?;
         if received.is_some() {
@@ -138,8 +144,20 @@ impl Incoming {
     }
 }
 
+impl AppState {
+    /// Does work with files in a task of its own, which ends in order even if the client
+    /// disconnects. Meanwhile the request does not count as in flight.
+    pub async fn detached<T: Send + 'static, E: Into<Problem> + Send + 'static>(
+        &self,
+        work: impl Future<Output = Result<T, E>> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let task = self.shared_runtime.spawn(origin::inherit(Box::pin(work)));
+        waits::outside(task).await.map_err(|_| Problem::internal())?.map_err(Into::into)
+    }
+}
+
 /// Reads a refused file on for a while: most clients see the refusal only after they have sent all.
-impl Drop for Incoming {
+impl Drop for FileBody {
     fn drop(&mut self) {
         let sent = self.body.take().filter(|_| !self.headers.contains_key(header::EXPECT));
         if let (Some(body), Ok(runtime)) = (sent, Handle::try_current()) {

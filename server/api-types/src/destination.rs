@@ -11,6 +11,8 @@ use super::language::Language;
 use super::page::{self, digest_of};
 use super::text::Text;
 use crate::gazetteer::{Destination, Gazetteer, Kind, SCORE_BYTES};
+use crate::limits::{DESTINATION_QUERY_CHARS_MAX, DESTINATIONS_DEFAULT};
+use crate::message;
 use crate::problem::Problem;
 
 /// What the user has typed so far.
@@ -44,6 +46,16 @@ impl Last {
 }
 
 impl DestinationsParams {
+    /// Checks the text, and returns the page size.
+    pub fn check(&self) -> Result<usize, Problem> {
+        let most = DESTINATION_QUERY_CHARS_MAX;
+        if self.q.chars().count() > most {
+            let detail = message!("must have at most {most} characters", most);
+            return Err(Problem::field("?q", "text.too_long", detail));
+        }
+        page::limit(self.limit.or(Some(DESTINATIONS_DEFAULT)))
+    }
+
     /// The suggestion after which the page begins.
     pub fn last(&self) -> Result<Option<Last>, Problem> {
         let Some(cursor) = &self.cursor else { return Ok(None) };
@@ -66,39 +78,13 @@ impl DestinationsParams {
     }
 }
 
-/// The kind of a suggestion.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum DestinationKind {
-    /// One of the 77 provinces, including Bangkok.
-    Province,
-    /// A town.
-    City,
-    /// A beach, island or district with a well-known name.
-    Area,
-    District,
-    Hotel,
-}
-
-impl From<Kind> for DestinationKind {
-    fn from(kind: Kind) -> Self {
-        match kind {
-            Kind::Province => Self::Province,
-            Kind::City => Self::City,
-            Kind::Area => Self::Area,
-            Kind::District => Self::District,
-            Kind::Hotel => Self::Hotel,
-        }
-    }
-}
-
 /// One suggestion.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct DestinationView {
     /// Use this for `destination=` in a search.
     #[schema(example = "prv_83")]
     pub id: String,
-    pub kind: DestinationKind,
+    pub kind: Kind,
     pub name: Text,
     /// The name in the requested language, followed by its province if that differs.
     #[schema(example = "Patong, Phuket")]
@@ -121,7 +107,7 @@ impl DestinationView {
         let name = language.one_of(place.name_th, place.name_en);
         Self {
             id: place.id.clone(),
-            kind: place.kind.into(),
+            kind: place.kind,
             name: Text { th: place.name_th.to_owned(), en: place.name_en.to_owned() },
             display_name: with_province(name, place.province, language),
             province: format!("TH-{:02}", place.province),
@@ -134,7 +120,7 @@ impl DestinationView {
         let draft = &hotel.draft;
         Self {
             id: hotel.id.to_string(),
-            kind: DestinationKind::Hotel,
+            kind: Kind::Hotel,
             name: Text::from(&draft.name),
             display_name: with_province(language.of(&draft.name), draft.province, language),
             province: format!("TH-{:02}", draft.province),

@@ -12,6 +12,7 @@ pub mod import;
 pub mod photo;
 pub mod promo;
 pub mod refused;
+pub mod search;
 pub mod webhook;
 
 use crate::problem::Problem;
@@ -69,6 +70,7 @@ pub enum Error {
     Promo(promo::PromoError),
     Calendar(Box<CalendarError>),
     Import(import::ImportError),
+    Search(search::SearchError),
     Key(KeyError),
     Payment(PaymentError),
     Unavailable(Unavailable),

@@ -4,7 +4,6 @@
 
 pub mod ecb;
 
-use holdfast_engine::Night;
 use holdfast_engine::money::fx::{Conversion, Rate, Rates};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -106,14 +105,6 @@ impl FxBody {
             Rates { version: 0, date, source, base, rates }
         })
     }
-}
-
-/// Refuses rates of a day that has begun nowhere. `today` is the date in UTC.
-pub fn check_published(rates: &Rates, today: Night) -> Result<(), Problem> {
-    if rates.date <= today.plus(1) {
-        return Ok(());
-    }
-    Err(Problem::field("/date", "date.invalid", "must not be in the future"))
 }
 
 impl FxView {

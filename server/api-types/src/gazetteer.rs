@@ -16,6 +16,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use serde::Serialize;
+use utoipa::ToSchema;
 
 pub use fold::{Key, Match, Query, fold};
 pub use suggest::{SCORE_BYTES, Score};
@@ -54,13 +55,16 @@ pub enum Region {
     West,
 }
 
-/// The kind of a destination.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+/// The kind of a suggestion.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
+#[schema(as = DestinationKind)]
 pub enum Kind {
+    /// One of the 77 provinces, including Bangkok.
     Province,
+    /// A town.
     City,
-    /// A beach, island or district with a well-known name but no administration.
+    /// A beach, island or district with a well-known name.
     Area,
     District,
     Hotel,

@@ -1,9 +1,78 @@
-//! The inventory that partners read back.
+//! The inventory that partners read back, and the range of nights that they ask for.
 
 use holdfast_engine::Night;
 use holdfast_engine::inventory::{Cell, Given};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
+
+use crate::language::Language;
+use crate::limits::{INVENTORY_NIGHTS_MAX, INVENTORY_PAGE_DEFAULT};
+use crate::problem::Problem;
+use crate::{message, page};
+
+/// A room type, by its position, and one of its nights.
+pub type CellKey = (u32, Night);
+
+/// The range of nights.
+#[derive(Debug, Deserialize, utoipa::IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct Range {
+    #[param(example = "2027-04-01", format = Date)]
+    from: String,
+    /// Inclusive.
+    #[param(example = "2027-04-30", format = Date)]
+    to: String,
+    /// Page size, 1 to 200. Default: the whole range, up to 20,000 items.
+    limit: Option<usize>,
+    /// `next_cursor` of the previous page.
+    cursor: Option<String>,
+    #[param(inline)]
+    #[expect(dead_code, reason = "accepted and without effect")]
+    lang: Option<Language>,
+}
+
+impl Range {
+    pub fn nights(&self) -> Result<(Night, Night), Problem> {
+        nights(&self.from, &self.to)
+    }
+
+    pub fn page_size(&self) -> Result<usize, Problem> {
+        self.limit.map_or(Ok(INVENTORY_PAGE_DEFAULT), |limit| page::limit(Some(limit)))
+    }
+
+    /// The last item of the previous page.
+    pub fn after(&self) -> Result<Option<CellKey>, Problem> {
+        let Some(cursor) = &self.cursor else { return Ok(None) };
+        let [a, b, c, d, night @ ..] = page::decode_cursor::<6>(cursor)?;
+        Ok(Some((u32::from_be_bytes([a, b, c, d]), Night(u16::from_be_bytes(night)))))
+    }
+}
+
+/// The bytes of a cursor at this cell.
+pub fn key((room_type, night): CellKey) -> [u8; 6] {
+    let ([a, b, c, d], [e, f]) = (room_type.to_be_bytes(), night.0.to_be_bytes());
+    [a, b, c, d, e, f]
+}
+
+/// Reads `?from` and `?to`.
+pub fn nights(from: &str, to: &str) -> Result<(Night, Night), Problem> {
+    let from = parse_night("?from", from)?;
+    let to = parse_night("?to", to)?;
+    if to < from {
+        return Err(Problem::field("?to", "date.order", "must not be before `from`"));
+    }
+    if usize::from(to.0 - from.0) >= INVENTORY_NIGHTS_MAX {
+        let detail = message!("at most {most} nights per request", most = INVENTORY_NIGHTS_MAX);
+        return Err(Problem::field("?to", "field.range", detail));
+    }
+    Ok((from, to))
+}
+
+/// Reads a date, or refuses the field at `pointer`.
+pub fn parse_night(pointer: &str, text: &str) -> Result<Night, Problem> {
+    text.parse::<Night>().map_err(|error| Problem::field(pointer, "date.invalid", error))
+}
 
 /// The inventory of one room type on one night.
 #[derive(Debug, Clone, Serialize, ToSchema)]

@@ -34,6 +34,21 @@ pub const PAGE_DEFAULT: usize = 50;
 /// Largest page size of a list.
 pub const PAGE_MAX: usize = 200;
 
+/// Longest range of an inventory request, in nights.
+pub const INVENTORY_NIGHTS_MAX: usize = 1_100;
+
+/// Default page size of the inventory, in cells: the whole range of all but the largest hotels.
+pub const INVENTORY_PAGE_DEFAULT: usize = 20_000;
+
+/// Default page size of a hotel's offers.
+pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
+
+/// Longest query for destinations, in characters.
+pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
+
+/// Default number of suggested destinations.
+pub const DESTINATIONS_DEFAULT: usize = 10;
+
 /// Longest wait for an event that a partner may ask for, in seconds.
 pub const EVENTS_WAIT_S_MAX: u32 = 30;
 

@@ -4,6 +4,7 @@
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::ids::{RatePlanIx, RoomTypeIx};
 use holdfast_engine::offers::{Offer, OfferState as EngineState, Product};
 use holdfast_engine::party::Party;
 use holdfast_engine::promo::PromoCode;
@@ -21,6 +22,8 @@ use super::stay::{PartyParams, RoomsView, check_asked};
 use super::text::Text;
 use crate::error::refused;
 use crate::instant::{self, Local};
+use crate::limits::OFFERS_PAGE_DEFAULT;
+use crate::page;
 use crate::problem::{Blocker, Problem};
 
 /// The stay.
@@ -69,6 +72,20 @@ impl OffersParams {
         let (stay, party) = check_asked(dates, params)?;
         Ok((stay, party, asked_code(self.promo_code.as_deref())?))
     }
+}
+
+/// The size of a page of offers, and the [`sort_key`] after which it begins.
+pub fn check_paging(
+    limit: Option<usize>,
+    cursor: Option<&str>,
+) -> Result<(usize, Option<[u8; 8]>), Problem> {
+    let most = page::limit(limit.or(Some(OFFERS_PAGE_DEFAULT)))?;
+    Ok((most, cursor.map(page::decode_cursor).transpose()?))
+}
+
+/// The sort key of an offer, which cursors contain.
+pub fn sort_key(room_type: RoomTypeIx, rate_plan: RatePlanIx) -> [u8; 8] {
+    (u64::from(room_type.0) << 32 | u64::from(rate_plan.0)).to_be_bytes()
 }
 
 /// Whether an offer can be booked.

@@ -85,6 +85,7 @@ impl From<Error> for Problem {
             ),
             Error::Calendar(error) => of_calendar(*error),
             Error::Import(error) => error.into(),
+            Error::Search(error) => error.into(),
             Error::Key(error) => of_key(error),
             Error::Payment(error) => of_payment(&error),
             Error::Unavailable(error) => of_unavailable(error),

@@ -24,7 +24,7 @@ impl Score {
     /// `weight` decides between equal matches: inhabitants of a town, rooms of a hotel.
     #[must_use]
     pub fn new(matched: Match, kind: Kind, weight: u32) -> Self {
-        Self { matched, kind: standing(kind), weight: Reverse(weight) }
+        Self { matched, kind: precedence(kind), weight: Reverse(weight) }
     }
 
     /// The best score among several names (Thai, English, aliases).
@@ -48,7 +48,7 @@ impl Score {
 }
 
 /// Which kind comes first if two match equally well; beaches and towns are equal.
-fn standing(kind: Kind) -> u8 {
+fn precedence(kind: Kind) -> u8 {
     match kind {
         Kind::Province => 0,
         Kind::City | Kind::Area => 1,

@@ -35,86 +35,25 @@ pub(super) struct Tables {
     pub aliases: Vec<(&'static str, &'static str)>,
 }
 
-struct ProvinceRow {
-    code: u8,
-    name_th: &'static str,
-    name_en: &'static str,
-    region: &'static str,
-    capital: u32,
-    lat: f64,
-    lon: f64,
-}
-
-struct CityRow {
-    geonameid: u32,
-    province: u8,
-    name_th: &'static str,
-    name_en: &'static str,
-    lat: f64,
-    lon: f64,
-    population: u32,
-    radius_km: f64,
-    popularity: u32,
-}
-
 struct DistrictRow {
     code: u16,
     name_th: &'static str,
     name_en: &'static str,
-    seat: Option<u32>,
-}
-
-impl ProvinceRow {
-    fn new([code, name_th, name_en, region, capital, lat, lon]: [&'static str; 7]) -> Self {
-        Self {
-            code: number(code),
-            name_th,
-            name_en,
-            region,
-            capital: number(capital),
-            lat: number(lat),
-            lon: number(lon),
-        }
-    }
-}
-
-impl CityRow {
-    fn new(row: [&'static str; 9]) -> Self {
-        let [geonameid, province, name_th, name_en, lat, lon, population, radius_km, popularity] =
-            row;
-        Self {
-            geonameid: number(geonameid),
-            province: number(province),
-            name_th,
-            name_en,
-            lat: number(lat),
-            lon: number(lon),
-            population: number(population),
-            radius_km: number(radius_km),
-            popularity: number(popularity),
-        }
-    }
-}
-
-impl DistrictRow {
-    fn new([code, name_th, name_en, seat]: [&'static str; 4]) -> Self {
-        let seat = (!seat.is_empty()).then(|| number(seat));
-        Self { code: number(code), name_th, name_en, seat }
-    }
 }
 
 pub(super) fn read() -> Tables {
-    let province_rows: Vec<_> = rows(PROVINCES).map(ProvinceRow::new).collect();
-    let city_rows: Vec<_> = rows(CITIES).map(CityRow::new).collect();
+    let provinces: Vec<_> = rows(PROVINCES).map(province).collect();
+    let cities: Vec<_> = rows(CITIES).map(city).collect();
     let mut twins = HashMap::new();
     let mut destinations: Vec<Destination> =
-        province_rows.iter().map(|row| province(row, &city_rows)).collect();
-    destinations.extend(city_rows.iter().map(city));
+        provinces.iter().map(|province| whole_province(province, &cities)).collect();
+    destinations.extend(cities.into_iter().map(|(city, _)| city));
     destinations.extend(rows(AREAS).map(area));
     let towns: HashMap<String, usize> =
         destinations.iter().enumerate().map(|(at, place)| (place.id.clone(), at)).collect();
-    for row in rows(DISTRICTS).map(DistrictRow::new) {
-        let seat = row.seat.and_then(|seat| towns.get(&format!("cty_{seat}")).copied());
+    for [code, name_th, name_en, seat] in rows(DISTRICTS) {
+        let row = DistrictRow { code: number(code), name_th, name_en };
+        let seat = towns.get(&format!("cty_{seat}")).copied();
         let named = seat.or_else(|| area_named(&destinations, &row));
         let town = named.and_then(|at| destinations.get(at));
         let (place, twin) = district(&row, town, &destinations);
@@ -122,16 +61,15 @@ pub(super) fn read() -> Tables {
         destinations.push(place);
     }
     // Bangkok is both a province and a town: suggest the province.
-    if let Some(row) = province_rows.iter().find(|row| row.code == BANGKOK) {
-        twins.insert(format!("cty_{}", row.capital), format!("prv_{BANGKOK}"));
+    if let Some(bangkok) = provinces.iter().find(|province| province.code == BANGKOK) {
+        twins.insert(bangkok.capital.clone(), format!("prv_{BANGKOK}"));
     }
-    let provinces = province_rows.into_iter().map(listed).collect();
     let aliases = rows(ALIASES).map(|[alias, destination]| (alias, destination)).collect();
     Tables { provinces, destinations, twins, aliases }
 }
 
-fn listed(row: ProvinceRow) -> Province {
-    let region = match row.region {
+fn province([code, name_th, name_en, region, capital, lat, lon]: [&'static str; 7]) -> Province {
+    let region = match region {
         "Central" => Region::Central,
         "East" => Region::East,
         "North" => Region::North,
@@ -140,42 +78,52 @@ fn listed(row: ProvinceRow) -> Province {
         "West" => Region::West,
         other => unreachable!("the table of provinces names a region {other:?}"),
     };
-    let ProvinceRow { code, name_th, name_en, capital, lat, lon, .. } = row;
-    let capital = format!("cty_{capital}");
-    Province { code, name_th, name_en, region, capital, lat, lon }
+    Province {
+        code: number(code),
+        name_th,
+        name_en,
+        region,
+        capital: format!("cty_{capital}"),
+        lat: number(lat),
+        lon: number(lon),
+    }
 }
 
-fn province(row: &ProvinceRow, cities: &[CityRow]) -> Destination {
-    let inside = cities.iter().filter(|city| city.province == row.code);
+fn whole_province(province: &Province, cities: &[(Destination, u32)]) -> Destination {
+    let inside = cities.iter().filter(|(city, _)| city.province == province.code);
     let outermost = inside
         .clone()
-        .map(|city| distance_km((row.lat, row.lon), (city.lat, city.lon)))
+        .map(|(city, _)| distance_km((province.lat, province.lon), (city.lat, city.lon)))
         .fold(0.0, f64::max);
     Destination {
-        id: format!("prv_{}", row.code),
+        id: format!("prv_{}", province.code),
         kind: Kind::Province,
-        name_th: row.name_th,
-        name_en: row.name_en,
-        province: row.code,
-        lat: row.lat,
-        lon: row.lon,
+        name_th: province.name_th,
+        name_en: province.name_en,
+        province: province.code,
+        lat: province.lat,
+        lon: province.lon,
         radius_km: (outermost * 1.1).clamp(PROVINCE_RADIUS_KM.0, PROVINCE_RADIUS_KM.1).ceil(),
-        weight: inside.map(|city| city.population).sum(),
+        weight: inside.map(|(_, population)| population).sum(),
     }
 }
 
-fn city(row: &CityRow) -> Destination {
-    Destination {
-        id: format!("cty_{}", row.geonameid),
+/// A town, and its inhabitants.
+fn city(row: [&'static str; 9]) -> (Destination, u32) {
+    let [geonameid, province, name_th, name_en, lat, lon, population, radius_km, popularity] = row;
+    let population: u32 = number(population);
+    let city = Destination {
+        id: format!("cty_{geonameid}"),
         kind: Kind::City,
-        name_th: row.name_th,
-        name_en: row.name_en,
-        province: row.province,
-        lat: row.lat,
-        lon: row.lon,
-        radius_km: row.radius_km,
-        weight: row.population.max(row.popularity * WEIGHT_PER_POPULARITY),
-    }
+        name_th,
+        name_en,
+        province: number(province),
+        lat: number(lat),
+        lon: number(lon),
+        radius_km: number(radius_km),
+        weight: population.max(number::<u32>(popularity) * WEIGHT_PER_POPULARITY),
+    };
+    (city, population)
 }
 
 fn area(row: [&'static str; 8]) -> Destination {

@@ -10,7 +10,6 @@ use holdfast_http::caching::Keep;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::search::view::rates_of_cursor;
 use holdfast_marketplace::search::view::search_page;
 
 /// Search hotels
@@ -28,10 +27,9 @@ pub async fn search(
     Query(params): Query<SearchParams>,
     request: Request,
 ) -> Result<Reply, Problem> {
-    let mut asked = params.check()?;
-    asked.rates = rates_of_cursor(&params, &state.app)?;
-    let found = state.app.search(principal.as_deref(), &asked)?;
+    let search = state.app.search_request(&params)?;
+    let found = state.app.search(principal.as_deref(), &search)?;
     let language = Language::choose(params.lang, request.headers());
-    let page = search_page(&params, &asked, &found, Wording { language, cards: &state.cards });
+    let page = search_page(&params, &search, &found, Wording { language, cards: &state.cards });
     Ok(Reply::ok(&page).language(language).by_caller().kept(Keep::Reader))
 }

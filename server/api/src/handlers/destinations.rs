@@ -2,17 +2,14 @@
 //! their names.
 
 use axum::extract::State;
-use holdfast_api_types::destination::{DestinationView, DestinationsParams, Last};
+use holdfast_api_types::destination::{DestinationView, DestinationsParams};
 use holdfast_api_types::language::Language;
-use holdfast_api_types::message;
-use holdfast_api_types::page::{self, Page};
+use holdfast_api_types::page::Page;
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::caching::Keep;
-use holdfast_http::limits::{DESTINATION_QUERY_CHARS_MAX, DESTINATIONS_DEFAULT};
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::search::destinations::SuggestRequest;
 use http::HeaderMap;
 
 /// Suggest destinations
@@ -25,19 +22,7 @@ pub async fn suggest(
     headers: HeaderMap,
     Query(params): Query<DestinationsParams>,
 ) -> Result<Reply, Problem> {
-    if params.q.chars().count() > DESTINATION_QUERY_CHARS_MAX {
-        let detail =
-            message!("must have at most {most} characters", most = DESTINATION_QUERY_CHARS_MAX);
-        return Err(Problem::field("?q", "text.too_long", detail));
-    }
-    let most = page::limit(params.limit.or(Some(DESTINATIONS_DEFAULT)))?;
-    let last = params.last()?;
-    let after = last.as_ref().map(Last::rank);
-    let found = state.app.suggest(SuggestRequest { text: &params.q, after, most });
     let language = Language::choose(params.lang, &headers);
-    let views = found
-        .iter()
-        .map(|(rank, suggested)| (params.key_of(*rank), DestinationView::of(suggested, language)));
-    let reply = Reply::ok(&page::cut(most, views)).language(language);
-    Ok(reply.etag_of_content().kept(Keep::Minute))
+    let page = state.suggest_destinations(&params, language)?;
+    Ok(Reply::ok(&page).language(language).etag_of_content().kept(Keep::Minute))
 }

@@ -1,7 +1,7 @@
 //! Reference rates: admins read them, and replace them with JSON or with the ECB's file.
 
 use axum::extract::State;
-use holdfast_api_types::fx::{FxBody, FxView, check_published, ecb};
+use holdfast_api_types::fx::{FxBody, FxView, ecb};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::auth::Admin;
 use holdfast_http::body::JsonOrCsv;
@@ -37,7 +37,6 @@ pub async fn set(
         JsonOrCsv::Json(body) => body.check()?,
         JsonOrCsv::Csv(file) => ecb::read(&file)?,
     };
-    check_published(&rates, state.now_ms().night())?;
     let set = state.app.on_behalf_of(&principal).set_fx_rates(&rates, version).await?;
     Ok(Reply::ok(&FxView::of(&set.made)).etag(set.made.version).done(&set))
 }

@@ -13,5 +13,4 @@ pub use holdfast_api_types::calendar::rows::{Row, Stored};
 pub use holdfast_api_types::error::calendar::{CalendarError, Shortage, UnusedValue, Warning};
 
 pub use self::lines::{Source, submit};
-pub use self::read::CellPlace;
 pub use self::warnings::shortage_after;

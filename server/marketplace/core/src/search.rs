@@ -1,7 +1,8 @@
 //! Search: the hotels of an area with rooms for a stay, each with its cheapest offer.
 
-pub mod destinations;
-pub mod fx;
+mod destinations;
+mod explain;
+mod fx;
 pub mod hotel_names;
 pub mod offers;
 pub mod view;
@@ -11,12 +12,13 @@ use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
 use holdfast_api_types::principal::Principal;
+use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::request::{SearchPlace, SearchRequest};
-use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
+use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan, RoomType};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::fx::Rates;
-use holdfast_engine::search::{Area, Comparison, Found, Page, Query, Sort};
+use holdfast_engine::search::{Area, Comparison, Filters, Found, Page, Query, Sort};
 use holdfast_engine::stay::{self, Stay};
 use holdfast_engine::zone::{self, Zone};
 use holdfast_engine::{Code, Reader};
@@ -48,37 +50,46 @@ pub struct FoundOffer {
 }
 
 impl App {
+    /// Checks a query, and adds the reference rates that its previous page has used.
+    pub fn search_request(&self, params: &SearchParams) -> Result<SearchRequest, Error> {
+        let mut request = params.check()?;
+        if let Some((_, Some(version))) = params.cursor()? {
+            request.rates = Some(self.fx_rates_of_version(version)?);
+        }
+        Ok(request)
+    }
+
     /// Refuses dates that no hotel in the area accepts, and a hotel that the caller may not see.
     pub fn search(
         &self,
         principal: Option<&Principal>,
-        asked: &SearchRequest,
+        request: &SearchRequest,
     ) -> Result<SearchResult, Error> {
         let (reader, now_ms) = (self.reader(), self.now_ms());
         // A hotel's own maximum, and its own today, filter the answers.
-        stay::check_dates_anywhere(reader, asked.stay)
+        stay::check_dates_anywhere(reader, request.stay)
             .map_err(|refused| Error::judged(refused, reader))?;
-        let area = self.area_of(principal, asked.place)?;
-        let usual = match asked.place {
+        let area = self.area_of(principal, request.place)?;
+        let usual = match request.place {
             SearchPlace::Area(_) => Sort::Recommended,
             SearchPlace::Hotel(_) => Sort::Distance,
         };
         // Most searches meet one currency, and never read the rates. Unreadable ones are logged.
-        let (currency, used) = (asked.compared_in(), OnceCell::new());
-        let read = || asked.rates.clone().or_else(|| self.fx_rates().ok()).unwrap_or(Rates::NONE);
+        let (currency, used) = (request.compared_in(), OnceCell::new());
+        let read = || request.rates.clone().or_else(|| self.fx_rates().ok()).unwrap_or(Rates::NONE);
         let conversion = |from| used.get_or_init(read).conversion(from, currency);
         let query = Query {
             area,
-            stay: asked.stay,
+            stay: request.stay,
             now: now_ms,
-            party: asked.party.clone(),
-            filters: asked.filters.clone(),
-            sort: asked.sort.unwrap_or(usual),
-            after: asked.after,
-            limit: asked.limit,
+            party: request.party.clone(),
+            filters: request.filters.clone(),
+            sort: request.sort.unwrap_or(usual),
+            after: request.after,
+            limit: request.limit,
         };
         let page = reader.search_by(&query, Comparison { currency, conversion: &conversion });
-        check_past(reader, &page, asked.stay, now_ms)?;
+        check_past(reader, &page, request.stay, now_ms)?;
         let last = page.items.last().filter(|_| page.more);
         let next_after = last.map(|last| (last.key, last.id));
         let items = page.items.into_iter().filter_map(|found| {
@@ -96,15 +107,15 @@ impl App {
 
     /// The cheapest offer that a search finds for anyone. `None` if there is none, or if no rate
     /// tells whether it passes the price filters.
-    pub fn cheapest(&self, asked: &SearchRequest) -> Result<Option<FoundOffer>, Error> {
+    pub fn cheapest(&self, request: &SearchRequest) -> Result<Option<FoundOffer>, Error> {
         let first =
-            SearchRequest { sort: Some(Sort::Price), after: None, limit: 1, ..asked.clone() };
+            SearchRequest { sort: Some(Sort::Price), after: None, limit: 1, ..request.clone() };
         let SearchResult { mut items, rates, .. } = self.search(None, &first)?;
-        let to = asked.compared_in();
+        let to = request.compared_in();
         Ok(items.pop().filter(|offer| {
             let from = offer.hotel.draft.currency;
             let has_rate = from == to || rates.is_some_and(|it| it.conversion(from, to).is_some());
-            has_rate || !asked.filters.has_price()
+            has_rate || !request.filters.has_price()
         }))
     }
 
@@ -119,6 +130,11 @@ impl App {
             SearchPlace::Hotel(id) => Ok(around(&self.visible_hotel(principal, id)?.0)),
         }
     }
+}
+
+/// Whether suggestions and crawlers are told of the hotel: it is on sale, and is no test.
+pub fn is_listed(hotel: &Hotel) -> bool {
+    hotel.status == HotelStatus::Live && hotel.draft.property_type != Filters::TEST_HOTEL
 }
 
 /// The area that a search for a hotel covers.

@@ -1,13 +1,12 @@
 //! The reference rates: as they are, and replaced by the ECB's file or by hand.
 
 use futures_util::TryStreamExt;
-use holdfast_api::handlers::taxes::today;
-use holdfast_api_types::fx::{FxBody, FxRate, FxView, check_published, ecb};
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::error::search::SearchError;
+use holdfast_api_types::fx::{FxBody, FxRate, FxView, ecb};
 use holdfast_engine::Night;
 use holdfast_engine::money::fx::Rates;
 use holdfast_http::limits::BODY_BYTES_MAX;
-use holdfast_marketplace::waits;
+use holdfast_marketplace::{Error, waits};
 
 use crate::limits::FX_NEW_ROWS;
 use crate::prelude::*;
@@ -29,7 +28,7 @@ async fn page(ctx: PageContext) -> Answer {
     ctx.render(&Page {
         ctx: &ctx,
         fx: FxView::of(&ctx.state.app.fx_rates()?),
-        today: today(&ctx.state),
+        today: ctx.state.today_in_thailand(),
     })
 }
 
@@ -50,8 +49,8 @@ async fn save(ctx: PageContext, form: Form) -> Answer {
         rates,
     };
     let rates = body.check().map_err(|problem| at_fields(problem, &fields))?;
-    check_published(&rates, ctx.state.now_ms().night())?;
-    replace(&ctx, &caller, &form, &rates).await
+    ctx.state.on_behalf_of(&caller).set_fx_rates(&rates, Some(form.version()?)).await?;
+    confirm(&ctx, &form, &rates)
 }
 
 /// The rows that are filled in, each with the names of its fields for the currency and the rate.
@@ -96,12 +95,15 @@ async fn upload(ctx: PageContext, form: Form) -> Answer {
     let rates = ecb::read(&file).map_err(|problem| {
         ctx.own_fault("file", problem.in_language(ctx.language).detail.replace('`', ""))
     })?;
-    check_published(&rates, ctx.state.now_ms().night())
-        .map_err(|_| ctx.own_fault("file", ctx.t("The date in this file is in the future.")))?;
-    replace(&ctx, &caller, &form, &rates).await
+    match ctx.state.on_behalf_of(&caller).set_fx_rates(&rates, Some(form.version()?)).await {
+        Ok(_) => confirm(&ctx, &form, &rates),
+        Err(Error::Search(SearchError::RatesInFuture)) => {
+            Err(ctx.own_fault("file", ctx.t("The date in this file is in the future.")))
+        }
+        Err(error) => Err(error.into()),
+    }
 }
 
-async fn replace(ctx: &PageContext, caller: &Principal, form: &Form, rates: &Rates) -> Answer {
-    ctx.state.on_behalf_of(caller).set_fx_rates(rates, Some(form.version()?)).await?;
+fn confirm(ctx: &PageContext, form: &Form, rates: &Rates) -> Answer {
     ctx.done(form.page(), ctx.t("Searches now use the rates of {0}.").with(ctx.date(rates.date)))
 }

@@ -8,20 +8,17 @@ use holdfast_api_types::ari::{DigestParts, Selected};
 use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::calendar::{CalendarParams, CalendarView};
 use holdfast_api_types::error::{Error, Thing};
-use holdfast_api_types::inventory::CellView;
+use holdfast_api_types::inventory::{CellView, Range, key, parse_night};
 use holdfast_api_types::language::Language;
+use holdfast_api_types::page::{self, Page};
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
-use holdfast_engine::Night;
 use holdfast_engine::calendar::Span;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
 use crate::app::{App, OnBehalfOf};
-
-/// A room type, by its position, and one of its nights.
-pub type CellPlace = (u32, Night);
 
 impl App {
     /// From today at the hotel to the horizon.
@@ -40,25 +37,35 @@ impl App {
     ) -> Result<CalendarView, Error> {
         let (from, to, adults) = params.check()?;
         let (hotel, _) = self.visible_hotel(principal, id)?;
-        let reader = self.reader();
-        let days = reader.calendar(Span { hotel: hotel.ix, from, to, adults }, self.now_ms());
-        let days = days.map_err(|refused| Error::judged(refused, reader))?;
-        Ok(CalendarView::of(&hotel, adults, &days, language))
+        self.calendar_of(&hotel, Span { hotel: hotel.ix, from, to, adults }, language)
     }
 
-    /// The counters of a hotel's nights after a place, by room type and then by night.
-    pub fn inventory_cells<'a>(
-        &'a self,
-        hotel: &'a Hotel,
-        from: Night,
-        to: Night,
-        after: Option<CellPlace>,
-    ) -> impl Iterator<Item = (CellPlace, CellView)> + 'a {
-        let reader = self.reader();
+    /// The same for a hotel that the caller may see, and days that are checked.
+    pub fn calendar_of(
+        &self,
+        hotel: &Hotel,
+        span: Span,
+        language: Language,
+    ) -> Result<CalendarView, Error> {
+        let adults = span.adults;
+        let days = self.reader().calendar(span, self.now_ms());
+        let days = days.map_err(|refused| Error::judged(refused, self.reader()))?;
+        Ok(CalendarView::of(hotel, adults, &days, language))
+    }
+}
+
+impl OnBehalfOf<'_> {
+    /// The counters of the nights of the caller's hotel, by room type and then by night.
+    pub fn inventory(self, id: HotelId, range: &Range) -> Result<Page<CellView>, Error> {
+        let hotel = self.own_hotel(id)?;
+        let (from, to) = range.nights()?;
+        let most = range.page_size()?;
+        let after = range.after()?;
+        let reader = self.app.reader();
         let positions = hotel.room_types.iter();
         let positions = positions.filter(move |ix| after.is_none_or(|after| ix.0 >= after.0));
         let room_types = positions.filter_map(move |ix| reader.room_type(*ix));
-        room_types.filter(|room_type| !room_type.removed).flat_map(move |room_type| {
+        let cells = room_types.filter(|room_type| !room_type.removed).flat_map(move |room_type| {
             let ix = room_type.ix;
             // Read the version before the cells: concurrent changes then make it too old, never too
             // new.
@@ -70,13 +77,12 @@ impl App {
             let withdrawn = reader.out_of_order(ix);
             cells.into_iter().map(move |(night, cell)| {
                 let rooms = (cell, withdrawn.given(night, cell));
-                ((ix.0, night), CellView::of(&id, night, rooms, &version))
+                (key((ix.0, night)), CellView::of(&id, night, rooms, &version))
             })
-        })
+        });
+        Ok(page::cut(most, cells))
     }
-}
 
-impl OnBehalfOf<'_> {
     /// The selected calendars, on the nights that can still be written at all of their hotels.
     pub fn select_calendars(self, selected: Selected<'_>) -> Result<Selection, Error> {
         let reader = self.app.reader().clone();
@@ -90,8 +96,8 @@ impl OnBehalfOf<'_> {
         };
         let room_type = selected.room_type.map(own).transpose()?;
         hotels.retain(|hotel| room_type.as_ref().is_none_or(|it| it.hotel == hotel.ix));
-        let from = parse_night("?from", selected.from)?;
-        let to = parse_night("?to", selected.to)?;
+        let from = selected.from.map(|text| parse_night("?from", text)).transpose()?;
+        let to = selected.to.map(|text| parse_night("?to", text)).transpose()?;
         if from.zip(to).is_some_and(|(from, to)| to < from) {
             return Err(Problem::field("?to", "date.order", "must not be before `from`").into());
         }
@@ -134,17 +140,4 @@ pub(super) fn digest_of(selection: &Selection) -> Result<String, Error> {
     let mut digest = Digest::new((selection.from, selection.to), DigestParts::default(), None)?;
     selection.calendars().for_each(|calendar| digest.add(&calendar));
     Ok(digest.view().digest)
-}
-
-fn parse_night(pointer: &str, text: Option<&str>) -> Result<Option<Night>, Problem> {
-    let parse = |text: &str| {
-        text.parse::<Night>().map_err(|error| {
-            Problem::field(
-                pointer,
-                "date.invalid",
-                holdfast_api_types::language::Message::rendered(error.to_string()),
-            )
-        })
-    };
-    text.map(parse).transpose()
 }

@@ -1,49 +1,74 @@
-//! Suggestions of places and hotels while typing, in one order.
+//! Places and hotels by their names: suggestions while typing, in one order.
 
-use holdfast_api_types::destination::{Named, Rank, Suggested};
-use holdfast_api_types::gazetteer::{Gazetteer, Score};
-use holdfast_engine::ids::HotelId;
+use holdfast_api_types::destination::{
+    DestinationView, DestinationsParams, Last, Named, Rank, Suggested,
+};
+use holdfast_api_types::error::Error;
+use holdfast_api_types::gazetteer::{Gazetteer, Match};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::limits::DESTINATION_QUERY_CHARS_MAX;
+use holdfast_api_types::page::{self, Page};
 
 use crate::app::App;
 
-/// What the user has typed, and how much to suggest.
-#[derive(Debug, Clone, Copy)]
-pub struct SuggestRequest<'a> {
-    /// The beginning of a name, in Thai or English.
-    pub text: &'a str,
-    /// The last suggestion of the previous page.
-    pub after: Option<Rank<'a>>,
-    /// The page size.
-    pub most: usize,
-}
-
-impl SuggestRequest<'_> {
-    fn is_due(&self, rank: &Rank<'_>) -> bool {
-        self.after.is_none_or(|after| *rank > after)
-    }
-
-    /// Whether a hotel with this score comes after the previous page.
-    pub(crate) fn is_hotel_due(&self, score: Score, hotel: HotelId) -> bool {
-        self.is_due(&(score.to_bytes(), Named::Hotel(hotel)))
-    }
-}
-
 impl App {
-    /// Places and live hotels whose Thai or English name starts with the text, best match first. If
-    /// there are more than one page, at least one more than its size.
-    pub fn suggest(&self, asked: SuggestRequest<'_>) -> Vec<(Rank<'static>, Suggested)> {
-        let places = Gazetteer::get().suggest(asked.text).into_iter().map(|(score, place)| {
+    /// Places and live hotels whose Thai or English name starts with the text, best match first.
+    pub fn suggest_destinations(
+        &self,
+        params: &DestinationsParams,
+        language: Language,
+    ) -> Result<Page<DestinationView>, Error> {
+        let most = params.check()?;
+        let last = params.last()?;
+        let found = self.ranked_destinations(&params.q, last.as_ref().map(Last::rank), most);
+        let views = found
+            .iter()
+            .map(|(rank, one)| (params.key_of(*rank), DestinationView::of(one, language)));
+        Ok(page::cut(most, views))
+    }
+
+    /// The best matches of a name as somebody has typed it, and whether the first is clearly meant.
+    /// A province after a comma is ignored.
+    pub fn match_destination(
+        &self,
+        name: &str,
+        most: usize,
+        language: Language,
+    ) -> (Vec<DestinationView>, bool) {
+        let letters = name.chars().take_while(|it| *it != ',').take(DESTINATION_QUERY_CHARS_MAX);
+        let found = self.ranked_destinations(&letters.collect::<String>(), None, most);
+        // A score begins with how well the name matches, and with the precedence of its kind.
+        let mut scores = found.iter().map(|(([matched, kind, ..], _), _)| (*matched, *kind));
+        let is_clear = match (scores.next(), scores.next()) {
+            (Some(first), Some(second)) => first.0 == Match::Exact as u8 && first < second,
+            (first, _) => first.is_some(),
+        };
+        let views = found.iter().map(|(_, one)| DestinationView::of(one, language));
+        (views.take(most).collect(), is_clear)
+    }
+
+    /// The place, or the hotel on sale, with this id.
+    pub fn destination(&self, id: &str) -> Option<Suggested> {
+        let hotel = || self.visible_hotel(None, id.parse().ok()?).ok();
+        let place = Gazetteer::get().destination(id).map(Suggested::Place);
+        place.or_else(|| hotel().map(|(hotel, _)| Suggested::Hotel(hotel)))
+    }
+
+    /// The matches after a rank. If there are more than `most`, it returns at least one more.
+    fn ranked_destinations(
+        &self,
+        text: &str,
+        after: Option<Rank<'_>>,
+        most: usize,
+    ) -> Vec<(Rank<'static>, Suggested)> {
+        let is_due = |rank: Rank<'_>| after.is_none_or(|after| rank > after);
+        let places = Gazetteer::get().suggest(text).into_iter().map(|(score, place)| {
             ((score.to_bytes(), Named::Place(&place.id)), Suggested::Place(place))
         });
         let mut found: Vec<(Rank<'static>, Suggested)> =
-            places.filter(|(rank, _)| asked.is_due(rank)).collect();
-        let hotels = self
-            .hotel_names()
-            .suggest(self.reader(), SuggestRequest { most: asked.most + 1, ..asked });
-        found.extend(hotels.into_iter().filter_map(|(score, id, ix)| {
-            let hotel = self.reader().hotel(ix)?;
-            Some(((score.to_bytes(), Named::Hotel(id)), Suggested::Hotel(hotel)))
-        }));
+            places.filter(|(rank, _)| is_due(*rank)).collect();
+        let hotels = self.hotel_names().suggest(self.reader(), text, most + 1, is_due);
+        found.extend(hotels.into_iter().map(|(rank, hotel)| (rank, Suggested::Hotel(hotel))));
         found.sort_unstable_by_key(|(rank, _)| *rank);
         found
     }

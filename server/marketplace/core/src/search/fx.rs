@@ -4,6 +4,7 @@
 //! pages of a search can use the same.
 
 use holdfast_api_types::error::Error;
+use holdfast_api_types::error::search::SearchError;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::money::fx::Rates;
@@ -36,23 +37,30 @@ impl App {
         Ok(self.row::<Stored>(CURRENT)?.map_or(Rates::NONE, |stored| stored.rates))
     }
 
-    /// Rates that have been replaced, if they are still kept.
-    pub fn replaced_fx_rates(&self, version: u32) -> Result<Option<Rates>, Error> {
-        if version == 0 {
-            return Ok(Some(Rates::NONE));
+    /// The rates that a cursor names: the current ones, or replaced ones that are still kept.
+    pub(super) fn fx_rates_of_version(&self, version: u32) -> Result<Rates, Error> {
+        let current = self.fx_rates()?;
+        match version {
+            _ if version > current.version => Err(SearchError::RatesNotApplied.into()),
+            _ if version == current.version => Ok(current),
+            0 => Ok(Rates::NONE),
+            _ => Ok(self.row::<Stored>(version.into())?.ok_or(SearchError::RatesExpired)?.rates),
         }
-        Ok(self.row::<Stored>(version.into())?.map(|stored| stored.rates))
     }
 }
 
 impl OnBehalfOf<'_> {
     /// Replaces all rates if they have version `read`, or any for `None`, and gives the new ones the
-    /// next version. Doors check that the caller is an admin.
+    /// next version. Handlers check that the caller is an admin.
     pub async fn set_fx_rates(
         self,
         rates: &Rates,
         read: Option<u32>,
     ) -> Result<Done<Rates>, Error> {
+        // Time zones are less than a day ahead of UTC.
+        if rates.date > self.app.now_ms().night().plus(1) {
+            return Err(SearchError::RatesInFuture.into());
+        }
         let set = self.app.transact(|transaction| {
             transaction.by_caller(self.principal)?;
             let before = transaction.get::<Stored>(CURRENT)?.map(|stored| stored.rates);

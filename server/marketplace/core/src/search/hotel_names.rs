@@ -6,85 +6,77 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
+use holdfast_api_types::destination::{Named, Rank};
 use holdfast_api_types::gazetteer::{Key, Kind, Query, Score};
 use holdfast_engine::Reader;
-use holdfast_engine::catalogue::{Hotel, HotelStatus};
-use holdfast_engine::ids::{HotelId, HotelIx};
-use holdfast_engine::search::Filters;
+use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::HotelIx;
 
-use crate::search::destinations::SuggestRequest;
+use super::is_listed;
 
 /// A hotel with its Thai and English names.
 #[derive(Clone)]
-struct Named {
+struct Entry {
     hotel: Arc<Hotel>,
     keys: Arc<[Key; 2]>,
 }
 
 /// All hotels, by position.
+#[derive(Default)]
 pub struct HotelNames {
-    entries: ArcSwap<Vec<Named>>,
+    entries: ArcSwap<Vec<Entry>>,
 }
 
 impl HotelNames {
     pub fn new() -> Self {
-        Self { entries: ArcSwap::from_pointee(Vec::new()) }
+        Self::default()
     }
 
-    /// Live hotels whose name may start with the text, best first, then by id; at most the requested
-    /// number.
+    /// The best `most` of the listed hotels whose name may start with the text and whose rank
+    /// `is_due`, in no order.
     pub fn suggest(
         &self,
         reader: &Reader,
-        asked: SuggestRequest<'_>,
-    ) -> Vec<(Score, HotelId, HotelIx)> {
-        let query = Query::new(asked.text);
+        text: &str,
+        most: usize,
+        is_due: impl Fn(Rank<'static>) -> bool,
+    ) -> Vec<(Rank<'static>, Arc<Hotel>)> {
+        let query = Query::new(text);
         if query.is_empty() {
             return Vec::new();
         }
         let entries = self.current(reader);
-        let live = entries.iter().filter(|entry| entry.hotel.status == HotelStatus::Live);
-        let live = live.filter(|entry| entry.hotel.draft.property_type != Filters::TEST_HOTEL);
-        let mut found: Vec<(Score, HotelId, HotelIx)> = live
-            .filter_map(|entry| {
-                let weight = u32::from(entry.hotel.draft.stars);
-                let score = Score::best(entry.keys.iter(), &query, Kind::Hotel, weight)?;
-                let (id, ix) = (entry.hotel.id, entry.hotel.ix);
-                asked.is_hotel_due(score, id).then_some((score, id, ix))
-            })
-            .collect();
-        if found.len() > asked.most {
-            found.select_nth_unstable(asked.most);
-            found.truncate(asked.most);
+        let listed = entries.iter().filter(|entry| is_listed(&entry.hotel));
+        let ranked = listed.filter_map(|Entry { hotel, keys }| {
+            let score = Score::best(keys.iter(), &query, Kind::Hotel, hotel.draft.stars.into())?;
+            Some(((score.to_bytes(), Named::Hotel(hotel.id)), hotel))
+        });
+        let mut found: Vec<_> = ranked.filter(|(rank, _)| is_due(*rank)).collect();
+        if found.len() > most {
+            found.select_nth_unstable_by_key(most, |(rank, _)| *rank);
+            found.truncate(most);
         }
-        found.sort_unstable();
-        found
+        found.into_iter().map(|(rank, hotel)| (rank, Arc::clone(hotel))).collect()
     }
 
     /// The entries, updated to the current catalogue. Two callers may both do the work; either
     /// result is complete.
-    fn current(&self, reader: &Reader) -> Arc<Vec<Named>> {
+    fn current(&self, reader: &Reader) -> Arc<Vec<Entry>> {
         let known = self.entries.load_full();
         let hotels: Vec<Arc<Hotel>> =
             (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at))).collect();
-        let stands = |(entry, hotel): (&Named, &Arc<Hotel>)| Arc::ptr_eq(&entry.hotel, hotel);
+        let stands = |(entry, hotel): (&Entry, &Arc<Hotel>)| Arc::ptr_eq(&entry.hotel, hotel);
         if known.len() == hotels.len() && known.iter().zip(&hotels).all(stands) {
             return known;
         }
         let entries = hotels.into_iter().enumerate().map(|(at, hotel)| {
             let same = known.get(at).filter(|entry| entry.hotel.draft.name == hotel.draft.name);
             let keys = same.map_or_else(|| keys_of(&hotel), |entry| Arc::clone(&entry.keys));
-            Named { hotel, keys }
+            Entry { hotel, keys }
         });
         let entries = Arc::new(entries.collect::<Vec<_>>());
         self.entries.store(Arc::clone(&entries));
         entries
-    }
-}
-
-impl Default for HotelNames {
-    fn default() -> Self {
-        Self::new()
     }
 }
 

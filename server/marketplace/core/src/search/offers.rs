@@ -5,9 +5,14 @@ use holdfast_api_types::error::Error;
 use holdfast_api_types::error::refused::NearestStay;
 use holdfast_api_types::explain::NearestView;
 use holdfast_api_types::language::Language;
-use holdfast_api_types::offer::{OfferView, Offered, OffersView};
+use holdfast_api_types::offer::{
+    OfferView, Offered, OffersParams, OffersView, check_paging, sort_key,
+};
+use holdfast_api_types::page::encode_cursor;
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::explain::{ExplainRequest, blockers_of_each};
+use holdfast_engine::ids::HotelId;
 use holdfast_engine::offers::{Offer, OfferState, Offers as Priced, OffersRequest, Product};
 use holdfast_engine::{Reader, stay};
 
@@ -15,7 +20,7 @@ use crate::app::App;
 
 /// The offers of a hotel for one stay. They are priced page by page.
 pub struct Offers<'a> {
-    pub asked: OffersRequest<'a>,
+    pub request: OffersRequest<'a>,
     /// Log time of the prices.
     pub now_ms: LogTimeMs,
     reader: &'a Reader,
@@ -34,14 +39,34 @@ pub struct OffersPage<'a> {
 }
 
 impl App {
+    /// One page of the offers of a hotel that the caller may see.
+    pub fn list_offers(
+        &self,
+        principal: Option<&Principal>,
+        id: HotelId,
+        params: &OffersParams,
+        language: Language,
+    ) -> Result<OffersView, Error> {
+        let (stay, party, code) = params.check()?;
+        let (hotel, _) = self.visible_hotel(principal, id)?;
+        let request = OffersRequest { hotel: &hotel, stay, party: &party, code: code.as_ref() };
+        let offers = self.offers(request)?;
+        let (most, after) = check_paging(params.limit, params.cursor.as_deref())?;
+        let key = |product: &Product| sort_key(product.0.ix, product.1.ix);
+        let page = offers.page(most, |product| Some(key(product)) <= after);
+        let last = page.items.last().filter(|_| page.more);
+        let next_cursor = last.map(|(product, _)| encode_cursor(&key(product)));
+        Ok(offers_view(&offers, &page, next_cursor, self.reader(), language))
+    }
+
     /// Refuses dates that the hotel does not accept.
-    pub fn offers<'a>(&'a self, asked: OffersRequest<'a>) -> Result<Offers<'a>, Error> {
+    pub fn offers<'a>(&'a self, request: OffersRequest<'a>) -> Result<Offers<'a>, Error> {
         let (reader, now_ms) = (self.reader(), self.now_ms());
-        stay::check_dates(reader, asked.hotel, asked.stay, now_ms)
+        stay::check_dates(reader, request.hotel, request.stay, now_ms)
             .map_err(|refused| Error::judged(refused, reader))?;
-        let products = reader.products_of(asked.hotel);
-        let priced = reader.offers(asked, now_ms);
-        Ok(Offers { asked, now_ms, reader, priced, products })
+        let products = reader.products_of(request.hotel);
+        let priced = reader.offers(request, now_ms);
+        Ok(Offers { request, now_ms, reader, priced, products })
     }
 }
 
@@ -62,8 +87,8 @@ impl Offers<'_> {
     }
 
     fn nearest(&self) -> Vec<NearestStay> {
-        let OffersRequest { hotel, stay, party, code } = self.asked;
-        let ask = ExplainRequest {
+        let OffersRequest { hotel, stay, party, code } = self.request;
+        let request = ExplainRequest {
             hotel: hotel.ix,
             stay,
             party,
@@ -71,7 +96,7 @@ impl Offers<'_> {
             rate_plan: None,
             promo: code,
         };
-        let found = self.reader.explain(&ask, self.now_ms).map(|found| found.nearest);
+        let found = self.reader.explain(&request, self.now_ms).map(|found| found.nearest);
         let found = found.unwrap_or_default();
         found.iter().map(|one| NearestStay::of(one, hotel, self.reader)).collect()
     }
@@ -84,7 +109,7 @@ pub fn offers_view(
     reader: &Reader,
     language: Language,
 ) -> OffersView {
-    let OffersRequest { hotel, stay, party, .. } = offers.asked;
+    let OffersRequest { hotel, stay, party, .. } = offers.request;
     let named = blockers_of_each(page.items.len());
     let items = page.items.iter().map(|(product, offer)| {
         let about = Offered { hotel, product, stay, now: offers.now_ms, language };

@@ -2,43 +2,41 @@
 
 use holdfast_api_types::fx::FxUsed;
 use holdfast_api_types::money::Money;
-use holdfast_api_types::problem::Problem;
 use holdfast_api_types::quote::{average_night, free_until};
 use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::request::SearchRequest;
 use holdfast_api_types::search::results::{FoundItem, FoundOffer, SearchPage, Wording};
 use holdfast_api_types::shown::Shown;
-use holdfast_engine::money::fx::Rates;
 use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::registry::Version;
 
-use crate::App;
 use crate::search::{FoundOffer as AppOffer, SearchResult};
 
 pub fn search_page<'a>(
     params: &SearchParams,
-    asked: &'a SearchRequest,
+    request: &'a SearchRequest,
     found: &'a SearchResult,
     wording: Wording<'_>,
 ) -> SearchPage<'a> {
     let (items, edition) = (found.items.iter(), wording.cards.edition());
     SearchPage {
-        items: items.map(|one| found_item(one, asked, found, (wording, edition))).collect(),
+        items: items.map(|one| found_item(one, request, found, wording, edition)).collect(),
         total: found.total,
         next_cursor: found.next_after.map(|last| params.cursor_after(last, found.rates.as_ref())),
     }
 }
 
-pub fn found_item<'a>(
+fn found_item<'a>(
     one: &'a AppOffer,
-    asked: &'a SearchRequest,
+    request: &'a SearchRequest,
     page: &SearchResult,
-    (Wording { language, cards }, edition): (Wording<'_>, Option<Version>),
+    Wording { language, cards }: Wording<'_>,
+    edition: Option<Version>,
 ) -> FoundItem<'a> {
     let AppOffer { found, hotel, room_type, rate_plan } = one;
-    let (draft, nights) = (&hotel.draft, asked.stay.nights());
-    let until = free_until(&rate_plan.draft.policy, hotel, asked.stay.check_in, page.now_ms);
-    let (approx, fx) = converted((found.total, draft.currency), asked, page);
+    let (draft, nights) = (&hotel.draft, request.stay.nights());
+    let until = free_until(&rate_plan.draft.policy, hotel, request.stay.check_in, page.now_ms);
+    let (approx, fx) = converted(found.total, draft.currency, request, page);
     FoundItem {
         hotel: cards.of(hotel, language, edition),
         offer: FoundOffer {
@@ -48,9 +46,9 @@ pub fn found_item<'a>(
             meal_plan: rate_plan.draft.meal_plan.into(),
             nights,
             available: found.available,
-            party: found.split.as_deref().unwrap_or(asked.party.even()),
+            party: found.split.as_deref().unwrap_or(request.party.even()),
             total: Money::new(found.total, draft.currency),
-            no_rate: approx.is_none() && draft.currency != asked.compared_in(),
+            no_rate: approx.is_none() && draft.currency != request.compared_in(),
             approx,
             fx,
             average_night: average_night(found.total, nights, draft.currency),
@@ -62,31 +60,19 @@ pub fn found_item<'a>(
 
 /// The total in the search's currency, and the rate. Neither is shown where nobody has asked for a
 /// currency and the hotel has the usual one.
-pub fn converted(
-    (total, from): (Amount, Currency),
-    asked: &SearchRequest,
+fn converted(
+    total: Amount,
+    from: Currency,
+    request: &SearchRequest,
     page: &SearchResult,
 ) -> (Option<Money>, Option<Box<FxUsed>>) {
-    let to = asked.compared_in();
+    let to = request.compared_in();
     if from == to {
-        return (asked.currency.map(|_| Money::new(total, to)), None);
+        return (request.currency.map(|_| Money::new(total, to)), None);
     }
     let converted = page.rates.as_ref().and_then(|rates| {
         let conversion = rates.conversion(from, to)?;
         Some((Money::new(conversion.of(total)?, to), Box::new(FxUsed::of(rates, &conversion))))
     });
     converted.unzip()
-}
-
-/// The reference rates that the previous page has used, if any.
-pub fn rates_of_cursor(params: &SearchParams, app: &App) -> Result<Option<Rates>, Problem> {
-    let Some((_, Some(version))) = params.cursor()? else { return Ok(None) };
-    let current = app.fx_rates()?;
-    if version > current.version {
-        return Err(Problem::behind());
-    }
-    let rates =
-        if version == current.version { Some(current) } else { app.replaced_fx_rates(version)? };
-    let detail = "has expired with its reference rates; start again without a cursor";
-    rates.map(Some).ok_or_else(|| Problem::field("?cursor", "cursor.invalid", detail))
 }

@@ -3,14 +3,13 @@
 //! Its days are the buttons of a form: the first press names the arrival, the second the departure.
 //! A script only saves the loading of the page in between.
 
-use holdfast_api_types::calendar::{CalendarView, DayView};
+use holdfast_api_types::calendar::DayView;
 use holdfast_api_types::offer::OfferState;
 use holdfast_engine::Night;
 use holdfast_engine::calendar::Span;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::CALENDAR_DAYS_MAX;
-use holdfast_marketplace::Error;
 
 use super::asked::Asked;
 use super::trip::Trip;
@@ -63,8 +62,7 @@ pub async fn part(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 
 impl<'a> Calendar<'a> {
     pub fn of(ctx: &'a PageContext, hotel: &'a Hotel, trip: &Trip) -> Result<Self, Problem> {
-        let reader = ctx.state.reader();
-        let end = reader.window().map_or(trip.today, |(_, end)| end).max(trip.today);
+        let end = ctx.state.reader().window().map_or(trip.today, |(_, end)| end).max(trip.today);
         // A button comes after the hidden field of its name.
         let night = |name| ctx.params().filter(|it| it.0 == name).last()?.1.parse::<Night>().ok();
         let arrival = night("arrive").filter(|it| (trip.today..end).contains(it));
@@ -76,9 +74,7 @@ impl<'a> Calendar<'a> {
         let adults = trip.adults.div_ceil(rooms.1.unwrap_or(rooms.0));
         let adults = u8::try_from(adults).unwrap_or(u8::MAX);
         let span = Span { hotel: hotel.ix, from, to: after.minus(1), adults };
-        let days = reader.calendar(span, ctx.state.now_ms());
-        let days = days.map_err(|refused| Error::judged(refused, reader))?;
-        let days = CalendarView::of(hotel, adults, &days, ctx.language).days;
+        let days = ctx.state.calendar_of(hotel, span, ctx.language)?.days;
         let picker = Picker { ctx, trip, from, days: &days, arrival };
         let kept = hotel::asked(ctx, trip).with("month", first);
         Ok(Self {

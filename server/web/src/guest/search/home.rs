@@ -6,7 +6,6 @@ use super::asked::Asked;
 use super::labels;
 use super::meta::Meta;
 use super::page::Search;
-use super::place::by_id;
 use super::trip::Trip;
 use crate::prelude::*;
 
@@ -44,7 +43,7 @@ pub async fn page(ctx: PageContext) -> Answer {
     ctx.may_anyone("get /v1/search").await?;
     let search = Search::usual(&ctx);
     let popular = POPULAR.iter().filter_map(|(id, scene)| {
-        let place = DestinationView::of(&by_id(&ctx, id)?, ctx.language);
+        let place = DestinationView::of(&ctx.state.destination(id)?, ctx.language);
         let name = ctx.name(&place.name).to_owned();
         let mut there = search.clone();
         there.place.destination = Some(place);

@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use holdfast_api_types::destination::DestinationKind;
 use holdfast_api_types::gazetteer::{Destination, Gazetteer, Kind, distance_km};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::money::Money;
@@ -72,12 +71,12 @@ pub fn locality(ctx: &PageContext, hotel: &Hotel) -> String {
     }
 }
 
-pub fn destination_kind(ctx: &PageContext, kind: &DestinationKind) -> &'static str {
+pub fn destination_kind(ctx: &PageContext, kind: &Kind) -> &'static str {
     match kind {
-        DestinationKind::Province => ctx.t("Province"),
-        DestinationKind::City => ctx.t("Town"),
-        DestinationKind::Area => ctx.t("Neighbourhood"),
-        DestinationKind::District => ctx.t("District"),
-        DestinationKind::Hotel => ctx.t("Hotel"),
+        Kind::Province => ctx.t("Province"),
+        Kind::City => ctx.t("Town"),
+        Kind::Area => ctx.t("Neighbourhood"),
+        Kind::District => ctx.t("District"),
+        Kind::Hotel => ctx.t("Hotel"),
     }
 }

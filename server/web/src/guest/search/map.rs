@@ -59,7 +59,7 @@ struct Pin {
 impl Map {
     /// `None` if there is neither a hotel nor an area to show.
     pub fn of(ctx: &PageContext, search: &Search, rooms: u16) -> Result<Option<Self>, Problem> {
-        let found = search.run_for(ctx, rooms, (MAP_HOTELS_MAX, ""))?;
+        let found = search.run_for(ctx, rooms, MAP_HOTELS_MAX, "")?;
         let hotels = found.result.items.iter().map(|one| &one.hotel.draft);
         let points: Vec<Point> = hotels.map(|it| degrees(it.lon_e6, it.lat_e6)).collect();
         let view = match found.request.place {

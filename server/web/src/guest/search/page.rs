@@ -7,7 +7,6 @@ use holdfast_api_types::search::results::{FoundItem, SearchPage, Wording};
 use holdfast_engine::money::Currency;
 use holdfast_http::pages::parse_query;
 use holdfast_marketplace::search::SearchResult;
-use holdfast_marketplace::search::view::rates_of_cursor;
 use holdfast_marketplace::search::view::search_page;
 
 use super::asked::Asked;
@@ -90,7 +89,7 @@ impl Search {
 
     /// Prefers fewer rooms, unless more rooms find over twice as many hotels.
     pub fn run(&self, ctx: &PageContext, limit: usize, cursor: &str) -> Result<Found, Problem> {
-        let run = |rooms| self.run_for(ctx, rooms, (limit, cursor));
+        let run = |rooms| self.run_for(ctx, rooms, limit, cursor);
         match self.trip.room_choices() {
             (rooms, None) => run(rooms),
             // A cursor is bound to its number of rooms.
@@ -109,12 +108,12 @@ impl Search {
         &self,
         ctx: &PageContext,
         rooms: u16,
-        (limit, cursor): (usize, &str),
+        limit: usize,
+        cursor: &str,
     ) -> Result<Found, Problem> {
         let asked = self.for_api(rooms).with("limit", limit).with("cursor", cursor);
         let params: SearchParams = parse_query(&asked.to_string())?;
-        let mut request = params.check()?;
-        request.rates = rates_of_cursor(&params, &ctx.state.app)?;
+        let request = ctx.state.search_request(&params)?;
         let result = ctx.state.app.search(None, &request);
         let result = result.map_err(|error| at_its_field(ctx, error.into()))?;
         Ok(Found { rooms, params, request, result, other: None })

@@ -2,11 +2,9 @@
 //!
 //! **Invariant:** a name that may mean several places is asked back, never guessed.
 
-use holdfast_api_types::destination::{DestinationKind, DestinationView, Suggested};
-use holdfast_api_types::gazetteer::{Gazetteer, Match};
+use holdfast_api_types::destination::DestinationView;
+use holdfast_api_types::gazetteer::Kind;
 use holdfast_api_types::language::Language;
-use holdfast_http::limits::DESTINATION_QUERY_CHARS_MAX;
-use holdfast_marketplace::search::destinations::SuggestRequest;
 
 use super::asked::Asked;
 use crate::limits::SUGGESTIONS_MAX;
@@ -33,7 +31,8 @@ struct Suggestions<'a> {
 /// The options of the type-ahead.
 pub async fn suggestions(ctx: PageContext) -> Answer {
     ctx.may_anyone("get /v1/destinations").await?;
-    let (found, _) = matching(&ctx, &ctx.param("q").unwrap_or_default());
+    let name = ctx.param("q").unwrap_or_default();
+    let (found, _) = ctx.state.match_destination(&name, SUGGESTIONS_MAX, ctx.language);
     ctx.render(&Suggestions { ctx: &ctx, found })
 }
 
@@ -41,7 +40,7 @@ impl Place {
     /// The form's text `q` wins over the hidden fields, unless it still names them.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
         let (id, typed) = (ctx.param("destination"), ctx.param("q"));
-        let known = id.as_deref().and_then(|id| by_id(ctx, id));
+        let known = id.as_deref().and_then(|id| ctx.state.destination(id));
         let name = typed.or(id.filter(|_| known.is_none()));
         let names = |text: &str| match &known {
             Some(known) => [Language::Th, Language::En]
@@ -63,7 +62,8 @@ impl Place {
     }
 
     fn resolve(&mut self, ctx: &PageContext, name: &str) -> Result<(), Problem> {
-        let (mut found, is_clear) = matching(ctx, name);
+        let (mut found, is_clear) =
+            ctx.state.match_destination(name, SUGGESTIONS_MAX, ctx.language);
         if is_clear {
             self.destination = found.drain(..).next();
             return Ok(());
@@ -83,14 +83,14 @@ impl Place {
 
     /// Whether results have a distance.
     pub fn has_centre(&self) -> bool {
-        let is_point = |it: &DestinationView| it.kind != DestinationKind::Province;
+        let is_point = |it: &DestinationView| it.kind != Kind::Province;
         self.area.has("near")
             || (!self.has_area() && self.destination.as_ref().is_some_and(is_point))
     }
 
     /// The id of the hotel, if the destination is one.
     pub fn hotel(&self) -> Option<&str> {
-        self.destination.as_ref().filter(|it| it.kind == DestinationKind::Hotel).map(|it| &*it.id)
+        self.destination.as_ref().filter(|it| it.kind == Kind::Hotel).map(|it| &*it.id)
     }
 
     /// The text of the form's field.
@@ -109,26 +109,4 @@ impl Place {
     pub fn asked(&self) -> Asked {
         Asked::default().with("destination", self.id()).and(&self.area)
     }
-}
-
-pub fn by_id(ctx: &PageContext, id: &str) -> Option<Suggested> {
-    let hotel = || ctx.state.app.visible_hotel(None, id.parse().ok()?).ok();
-    let place = Gazetteer::get().destination(id).map(Suggested::Place);
-    place.or_else(|| hotel().map(|(hotel, _)| Suggested::Hotel(hotel)))
-}
-
-/// The best matches, and whether the first is clearly meant. A province after a comma is ignored.
-fn matching(ctx: &PageContext, name: &str) -> (Vec<DestinationView>, bool) {
-    let letters = name.chars().take_while(|it| *it != ',').take(DESTINATION_QUERY_CHARS_MAX);
-    let text: String = letters.collect();
-    let asked = SuggestRequest { text: &text, after: None, most: SUGGESTIONS_MAX };
-    let found = ctx.state.app.suggest(asked);
-    // A score begins with how well the name matches, and with the standing of its kind.
-    let mut standings = found.iter().map(|(([matched, kind, ..], _), _)| (*matched, *kind));
-    let is_clear = match (standings.next(), standings.next()) {
-        (Some(first), Some(second)) => first.0 == Match::Exact as u8 && first < second,
-        (first, _) => first.is_some(),
-    };
-    let views = found.iter().map(|(_, one)| DestinationView::of(one, ctx.language));
-    (views.take(SUGGESTIONS_MAX).collect(), is_clear)
 }

@@ -4,9 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_api_types::words::property_type_word;
-use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::HotelIx;
+use holdfast_marketplace::search::is_listed;
 use http::header;
 
 use crate::limits::SITEMAP_HOTELS_MAX;
@@ -67,11 +66,8 @@ fn pages(ctx: &PageContext, part: u32) -> Vec<(String, char)> {
     let (reader, first) = (ctx.state.reader(), part * SITEMAP_HOTELS_MAX);
     let end = first.saturating_add(SITEMAP_HOTELS_MAX).min(reader.hotels_count());
     let hotels = (first..end).filter_map(|at| reader.hotel(HotelIx(at)));
-    let hotels = hotels.filter(|hotel| {
-        hotel.status == HotelStatus::Live && property_type_word(hotel.draft.property_type) != "test"
-    });
     let (mut pages, mut provinces) = (Vec::new(), BTreeSet::new());
-    for hotel in hotels {
+    for hotel in hotels.filter(|hotel| is_listed(hotel)) {
         pages.push((format!("/hotels/{}", hotel.id), '?'));
         provinces.insert(hotel.draft.province);
     }

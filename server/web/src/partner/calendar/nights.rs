@@ -8,7 +8,6 @@ use holdfast_engine::ids::HotelId;
 use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::iso4217;
 use holdfast_marketplace::inventory::{Row, Stored};
-use holdfast_marketplace::waits;
 use serde::Serialize;
 
 use super::sheet::Sheet;
@@ -56,7 +55,7 @@ struct RowView {
 pub async fn read(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/inventory").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let state = ctx.state.clone();
+    let outer = ctx.clone();
     let read = async move {
         let sheet = Sheet::of(&ctx, hotel);
         let calendar = Calendar {
@@ -68,7 +67,7 @@ pub async fn read(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
         };
         Ok(Json(calendar).into_response())
     };
-    waits::outside(state.lanes.bulk().run(read)).await
+    outer.in_bulk(read).await
 }
 
 fn words(ctx: &PageContext) -> BTreeMap<&'static str, &'static str> {

@@ -7,7 +7,6 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::STAY_LIMIT_MAX;
 use holdfast_marketplace::inventory::{Row, Stored};
-use holdfast_marketplace::waits;
 
 use super::asked::{DAYS, is_scripted};
 use super::face::Face;
@@ -31,7 +30,7 @@ struct Page<'a> {
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/inventory").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let state = ctx.state.clone();
+    let outer = ctx.clone();
     let render = async move {
         let sheet = &Sheet::of(&ctx, hotel);
         let (months, asked) = (&months(sheet.nights), ctx.param("month"));
@@ -44,7 +43,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
         let table = if is_read { table(&ctx, sheet, month) } else { Vec::new() };
         ctx.render(&Page { ctx: &ctx, hotel: &sheet.hotel, sheet, months, month, seen, table })
     };
-    waits::outside(state.lanes.bulk().run(render)).await
+    outer.in_bulk(render).await
 }
 
 fn seen(ctx: &PageContext, sheet: &Sheet, month: Nights) -> String {

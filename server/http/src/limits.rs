@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use holdfast_api_types::limits::PAGE_MAX;
-
 /// Largest JSON request body, in bytes; above it the reply is 413.
 pub const BODY_BYTES_MAX: usize = 256 * 1024;
 
@@ -222,21 +220,6 @@ pub const ARI_AHEAD_LINES_MAX: u32 = 4_096;
 
 /// Longest name of a bulk source, in characters.
 pub const ARI_SOURCE_CHARS_MAX: usize = 64;
-
-/// Longest range of an inventory request, in nights.
-pub const INVENTORY_NIGHTS_MAX: usize = 1_100;
-
-/// Default page size of the inventory, in cells: the whole range of all but the largest hotels.
-pub const INVENTORY_PAGE_DEFAULT: usize = 20_000;
-
-/// Default page size of a hotel's offers.
-pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
-
-/// Longest query for destinations, in characters.
-pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
-
-/// Default number of suggested destinations.
-pub const DESTINATIONS_DEFAULT: usize = 10;
 
 /// Interval of progress lines of a verification in a running node.
 pub const VERIFY_TELL_EVERY: Duration = Duration::from_millis(250);

@@ -4,6 +4,7 @@
 //! report that would lack archived bookings is refused, not answered with less.
 
 use axum::extract::State;
+use holdfast_api_types::inventory::{Range, key, nights};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_api_types::report::{
     DailyReport, PaceParams, PaceReport, SummaryParams, SummaryReport,
@@ -18,8 +19,6 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::waits;
 use serde::Serialize;
-
-use super::inventory::{Range, key, nights};
 
 /// Report occupancy and revenue by night
 ///

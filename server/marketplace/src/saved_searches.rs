@@ -11,20 +11,19 @@ mod watch;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::check_room;
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::saved_search::SavedSearchDraft;
+use holdfast_api_types::saved_search::{SavedSearchDraft, SavedSearchView};
 use holdfast_api_types::search::request::SearchRequest;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{SavedSearchId, UserId};
 
-pub use self::unsubscribe::unsubscribe_token;
+pub use self::unsubscribe::{unsubscribe, unsubscribe_token};
 pub use self::watch::{Pause, Price, Reach, Shelf, Spot, Watch};
 use crate::accounts::limits::{PRICE_WATCHES_MAX, SAVED_SEARCHES_PER_USER_MAX, SAVING_USERS_MAX};
 use crate::accounts::sealed::Sealed;
-use crate::accounts::{Error, Identity};
 use crate::registry::{Row, Table, Transaction};
-use crate::{App, Done};
+use crate::{App, Done, Error};
 
 /// A saved search, decrypted.
 #[derive(Clone)]
@@ -54,7 +53,7 @@ impl Row for List {
 }
 
 /// A user's saved searches, oldest first. The user needs no account.
-pub fn saved_searches_of(app: &App, user: UserId) -> Result<Vec<SavedSearch>, crate::Error> {
+pub fn saved_searches_of(app: &App, user: UserId) -> Result<Vec<SavedSearch>, Error> {
     let List(stored) = app.row(user.0)?.unwrap_or_default();
     let opened = stored.into_iter().map(|Stored { id, created_ms, draft, watch }| {
         Ok(SavedSearch { id, created_ms, draft: draft.open(app.sealer(), id.0)?, watch })
@@ -64,10 +63,7 @@ pub fn saved_searches_of(app: &App, user: UserId) -> Result<Vec<SavedSearch>, cr
 
 /// Removes all saved searches of a user, with their watches. A mail about them that still waits is
 /// then not sent.
-pub fn remove_saved_searches(
-    transaction: &mut Transaction<'_>,
-    user: UserId,
-) -> Result<(), crate::Error> {
+pub fn remove_saved_searches(transaction: &mut Transaction<'_>, user: UserId) -> Result<(), Error> {
     let List(stored) = transaction.get(user.0)?.unwrap_or_default();
     stored.iter().filter_map(|it| it.watch).for_each(|id| transaction.remove::<Watch>(id));
     transaction.remove::<List>(user.0);
@@ -75,62 +71,65 @@ pub fn remove_saved_searches(
     Ok(())
 }
 
-impl Identity {
-    /// `asked` is the draft's query. Refuses what a search refuses, and one more than
-    /// [`SAVED_SEARCHES_PER_USER_MAX`]. Returns the id and the time of creation.
-    pub async fn save_search(
-        &self,
-        caller: &Principal,
-        (draft, asked): (&SavedSearchDraft, &SearchRequest),
-        key: Idempotency,
-    ) -> Result<Done<(SavedSearchId, LogTimeMs)>, Error> {
-        let (app, user, id) = (&self.app, caller.user, SavedSearchId(self.mint()));
-        let applied = app.on_behalf_of(caller).transact(Some(key), |transaction| {
-            let mut list: List = transaction.get(user.0)?.unwrap_or_default();
-            check_room(list.0.len(), SAVED_SEARCHES_PER_USER_MAX)?;
-            if list.0.is_empty() {
-                transaction.check_room::<List>(SAVING_USERS_MAX)?;
-            }
-            let known = app.cheapest(asked)?.as_ref().map(Price::of);
-            let reach = Reach::of(app.area_of(None, asked.place)?);
-            let watch = draft.notify.then(|| reach.shelf().id_for(id));
-            if let Some(at) = watch {
-                transaction.check_room::<Watch>(PRICE_WATCHES_MAX)?;
-                let nights = (asked.stay.check_in, asked.stay.check_out);
-                transaction.put(at, &Watch { user, reach, nights, known });
-            }
-            let (created_ms, draft) = (app.now_ms(), Sealed::new(app.sealer(), id.0, draft));
-            list.0.push(Stored { id, created_ms, draft, watch });
-            transaction.put(user.0, &list);
-            transaction.answer(&(id, created_ms));
-            Ok::<_, Error>(())
-        });
-        applied.await?.answer()
-    }
+/// `request` is the draft's query. Refuses what a search refuses, and one more than
+/// [`SAVED_SEARCHES_PER_USER_MAX`].
+pub async fn save_search(
+    app: &App,
+    caller: &Principal,
+    draft: &SavedSearchDraft,
+    request: &SearchRequest,
+    key: Idempotency,
+) -> Result<Done<SavedSearchView>, Error> {
+    let user = caller.user;
+    let id = SavedSearchId(app.mint(0));
+    let applied = app.on_behalf_of(caller).transact(Some(key), |transaction| {
+        let mut list: List = transaction.get(user.0)?.unwrap_or_default();
+        check_room(list.0.len(), SAVED_SEARCHES_PER_USER_MAX)?;
+        if list.0.is_empty() {
+            transaction.check_room::<List>(SAVING_USERS_MAX)?;
+        }
+        let known = app.cheapest(request)?.as_ref().map(Price::of);
+        let reach = Reach::of(app.area_of(None, request.place)?);
+        let watch = draft.notify.then(|| reach.shelf().id_for(id));
+        if let Some(at) = watch {
+            transaction.check_room::<Watch>(PRICE_WATCHES_MAX)?;
+            let nights = (request.stay.check_in, request.stay.check_out);
+            transaction.put(at, &Watch { user, reach, nights, known });
+        }
+        let (created_ms, draft) = (app.now_ms(), Sealed::new(app.sealer(), id.0, draft));
+        list.0.push(Stored { id, created_ms, draft, watch });
+        transaction.put(user.0, &list);
+        transaction.answer(&(id, created_ms));
+        Ok::<_, Error>(())
+    });
+    let done: Done<(SavedSearchId, LogTimeMs)> = applied.await?.answer()?;
+    let (id, created_ms) = done.made;
+    Ok(done.with(SavedSearchView::of(id, created_ms, draft)?))
+}
 
-    /// Another user's search is not found.
-    pub async fn delete_saved_search(
-        &self,
-        caller: &Principal,
-        id: SavedSearchId,
-    ) -> Result<Done<()>, Error> {
-        let user = caller.user;
-        let deleted = self.app.transact(|transaction| {
-            transaction.by_caller(caller)?;
-            let mut list: List = transaction.get(user.0)?.unwrap_or_default();
-            let at = list.0.iter().position(|it| it.id == id).ok_or(Thing::SavedSearch)?;
-            if let Some(watch) = list.0.remove(at).watch {
-                transaction.remove::<Watch>(watch);
-            }
-            if list.0.is_empty() {
-                transaction.remove::<List>(user.0);
-            } else {
-                transaction.put(user.0, &list);
-            }
-            Ok(())
-        });
-        deleted.await
-    }
+/// Another user's search is not found.
+pub async fn delete_saved_search(
+    app: &App,
+    caller: &Principal,
+    id: SavedSearchId,
+) -> Result<Done<()>, Error> {
+    let user = caller.user;
+    let deleted = app.transact(|transaction| {
+        transaction.by_caller(caller)?;
+        let mut list: List = transaction.get(user.0)?.unwrap_or_default();
+        let at = list.0.iter().position(|it| it.id == id);
+        let at = at.ok_or(Error::NotFound(Thing::SavedSearch))?;
+        if let Some(watch) = list.0.remove(at).watch {
+            transaction.remove::<Watch>(watch);
+        }
+        if list.0.is_empty() {
+            transaction.remove::<List>(user.0);
+        } else {
+            transaction.put(user.0, &list);
+        }
+        Ok(())
+    });
+    deleted.await
 }
 
 #[cfg(test)]

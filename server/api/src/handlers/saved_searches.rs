@@ -11,7 +11,7 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::saved_searches::saved_searches_of;
+use holdfast_marketplace::saved_searches::{delete_saved_search, save_search, saved_searches_of};
 use http::StatusCode;
 
 /// Save a search
@@ -28,12 +28,11 @@ pub async fn create(
     key: IdempotencyKey,
     Json(body): Json<SavedSearchBody>,
 ) -> Result<Reply, Problem> {
-    let (draft, asked) = body.check()?;
+    let (draft, request) = body.check()?;
     // The users of an organisation share their keys, but not their searches.
     let key = key.bind(state.sealer(), &caller, &(caller.user, &draft));
-    let done = state.accounts.save_search(&caller, (&draft, &asked), key).await?;
-    let (id, created_ms) = done.made;
-    Ok(Reply::new(StatusCode::CREATED, &SavedSearchView::of(id, created_ms, &draft)?).done(&done))
+    let done = save_search(&state.app, &caller, &draft, &request, key).await?;
+    Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 
 /// List your saved searches
@@ -65,5 +64,5 @@ pub async fn delete(
     AnyPrincipal(caller): AnyPrincipal,
     Id(id): Id<SavedSearchId>,
 ) -> Result<Reply, Problem> {
-    Ok(Reply::no_content(&state.accounts.delete_saved_search(&caller, id).await?))
+    Ok(Reply::no_content(&delete_saved_search(&state.app, &caller, id).await?))
 }

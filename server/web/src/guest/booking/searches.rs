@@ -4,7 +4,9 @@ use holdfast_api_types::gazetteer::Gazetteer;
 use holdfast_api_types::saved_search::{SavedQuery, SavedSearchBody};
 use holdfast_engine::ids::SavedSearchId;
 use holdfast_http::pages::parse_query;
-use holdfast_marketplace::saved_searches::{SavedSearch, saved_searches_of};
+use holdfast_marketplace::saved_searches::{
+    SavedSearch, delete_saved_search, save_search, saved_searches_of,
+};
 
 use crate::prelude::*;
 
@@ -65,15 +67,15 @@ pub async fn save(ctx: PageContext, form: Form) -> Answer {
         search: parse_query(&saved_part(form.text("query")))?,
         notify: form.flag("/notify"),
     };
-    let (draft, asked) = body.check()?;
+    let (draft, request) = body.check()?;
     let key = form.key(&caller, &(caller.user, &draft))?;
-    ctx.state.accounts.save_search(&caller, (&draft, &asked), key).await?;
+    save_search(&ctx.state.app, &caller, &draft, &request, key).await?;
     ctx.done("/saved-searches", ctx.t("Your search is saved."))
 }
 
 pub async fn delete(ctx: PageContext, Id(id): Id<SavedSearchId>) -> Answer {
     let caller = ctx.may_as_guest("delete /v1/me/saved-searches/{id}").await?;
-    ctx.state.accounts.delete_saved_search(&caller, id).await?;
+    delete_saved_search(&ctx.state.app, &caller, id).await?;
     ctx.done("/saved-searches", ctx.t("The saved search is deleted."))
 }
 

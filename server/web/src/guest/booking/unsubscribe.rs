@@ -4,8 +4,11 @@
 //! and the reply is a page. **Invariant:** opening the page changes nothing.
 
 use axum::extract::Request;
+use holdfast_api_types::error::account::AccountError;
 use holdfast_http::pages::read_body;
-use holdfast_marketplace::accounts::{AccountError, Error};
+use holdfast_marketplace::Error;
+use holdfast_marketplace::saved_searches::unsubscribe;
+use holdfast_marketplace::accounts::AccountError;
 
 use crate::prelude::*;
 
@@ -28,7 +31,7 @@ pub async fn stop(ctx: PageContext, request: Request) -> Answer {
     // In either encoding, the body says nothing new. It is read so that the connection stays usable.
     read_body(request).await?;
     let token = ctx.param("token").unwrap_or_default();
-    match ctx.state.accounts.unsubscribe(&token).await {
+    match unsubscribe(&ctx.state.app, &token).await {
         Ok(_) => ctx.render(&Page { ctx: &ctx, is_done: true }),
         Err(Error::Account(AccountError::MailToken)) => {
             Err(ctx

@@ -41,6 +41,7 @@ use crate::App;
 use crate::accounts::Identity;
 use crate::jobs::{Job, OnLoss};
 use crate::limits::PROGRESS_CONFIRM_EVERY;
+use crate::saved_searches::price_fall::keep_watching_prices;
 
 /// Each module adds its part.
 pub struct Mailer {
@@ -91,7 +92,7 @@ impl Mailer {
             biased;
             () = Box::pin(self.keep_following()) => {}
             () = Box::pin(self.keep_reminding()) => {}
-            () = Box::pin(self.keep_watching_prices()) => {}
+            () = Box::pin(keep_watching_prices(&self.app)) => {}
             () = Box::pin(self.keep_sending(settings)) => {}
         }
     }

@@ -16,6 +16,7 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::users::Account;
+use holdfast_marketplace::saved_searches;
 use holdfast_marketplace::accounts::view::user_view;
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
@@ -136,7 +137,7 @@ pub async fn unsubscribe(
     State(state): State<AppState>,
     Json(body): Json<UnsubscribeBody>,
 ) -> Result<Reply, Problem> {
-    Ok(Reply::no_content(&state.accounts.unsubscribe(&body.token).await?))
+    Ok(Reply::no_content(&saved_searches::unsubscribe(&state.app, &body.token).await?))
 }
 
 /// Ask for another verification mail

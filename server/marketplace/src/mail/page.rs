@@ -18,6 +18,7 @@ use super::calendar::Calendar;
 use super::letter::{Content, Fault};
 use super::words::Words;
 use crate::accounts::{Purpose, Written};
+use crate::saved_searches::price_fall::about_price_fall;
 use crate::saved_searches::unsubscribe_token;
 use crate::seal::Sealer;
 
@@ -79,7 +80,9 @@ impl Mailer {
             Content::Note { id, hotel, action, ref amount, owner } => {
                 self.about_note(id, hotel, action, amount, owner)
             }
-            Content::PriceFall { user, ref falls } => self.about_price_fall(user, falls)?,
+            Content::PriceFall { user, ref falls } => {
+                about_price_fall(&self.app, &self.identity, user, falls)?
+            }
             Content::Account(ref sealed) => {
                 let Written { to, language, subject, text, token: code, closing } =
                     sealed.open(self.app.sealer(), id).or(Err(Fault::Unreadable))?;

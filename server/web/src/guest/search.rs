@@ -4,20 +4,20 @@
 //! it shows, so it can be shared.
 
 mod advice;
-mod asked;
 mod calendar;
 mod filters;
 mod home;
 mod hotel;
 mod labels;
+mod location;
 mod map;
 mod meta;
 mod offer;
 mod outlines;
-mod page;
-mod place;
+mod query_string;
 mod results;
 mod rooms;
+mod run;
 mod sitemap;
 mod trip;
 
@@ -28,7 +28,7 @@ pub fn router() -> Router {
     Router::new()
         .route("/", get(home::page))
         .route("/search", get(results::page))
-        .route("/search/suggestions", get(place::suggestions))
+        .route("/search/suggestions", get(location::suggestions))
         .route("/hotels/{id}", get(hotel::page))
         .route("/hotels/{id}/calendar", get(calendar::part))
         .route("/sitemap.xml", get(sitemap::sitemap))

@@ -1,15 +1,15 @@
 //! A hotel's rooms and prices by night: the calendar, and imports of files.
 
-mod asked;
+mod cell;
 mod change;
-mod face;
+mod form;
 mod import;
 mod job;
+mod labels;
 mod nights;
 mod page;
 mod refusals;
 mod sheet;
-mod terms;
 
 use crate::prelude::*;
 

@@ -4,10 +4,10 @@
 
 use holdfast_engine::stay::Stay;
 
-use super::asked::Asked;
 use super::filters::NARROWING;
 use super::labels;
-use super::page::Search;
+use super::query_string::QueryString;
+use super::run::Search;
 use crate::limits::OTHER_DATES_MAX;
 use crate::prelude::*;
 
@@ -88,10 +88,10 @@ fn other_dates(ctx: &PageContext, search: &Search) -> Vec<Proposal> {
 }
 
 fn nearby(ctx: &PageContext, search: &Search) -> Vec<Proposal> {
-    let Some(place) = &search.place.destination else { return Vec::new() };
+    let Some(place) = &search.location.destination else { return Vec::new() };
     let mut other = search.clone();
-    let near = Asked::default().with("near", format_args!("{},{}", place.lat, place.lon));
-    other.place.area = near.with("radius_km", NEARBY_KM);
+    let near = QueryString::default().with("near", format_args!("{},{}", place.lat, place.lon));
+    other.location.area = near.with("radius_km", NEARBY_KM);
     let label = ctx.t("Within {0} km of {1}").with(NEARBY_KM).with(ctx.name(&place.name));
     propose(ctx, &other, label).into_iter().collect()
 }

@@ -11,7 +11,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::CALENDAR_DAYS_MAX;
 
-use super::asked::Asked;
+use super::query_string::QueryString;
 use super::trip::Trip;
 use super::{hotel, labels};
 use crate::prelude::*;
@@ -22,7 +22,7 @@ pub struct Calendar<'a> {
     ctx: &'a PageContext,
     hotel: &'a Hotel,
     /// The hidden fields.
-    kept: Asked,
+    kept: QueryString,
     /// The chosen arrival, while the departure is open.
     arrival: Option<Night>,
     months: Vec<Month>,
@@ -76,7 +76,7 @@ impl<'a> Calendar<'a> {
         let span = Span { hotel: hotel.ix, from, to: after.minus(1), adults };
         let days = ctx.state.calendar_of(hotel, span, ctx.language)?.days;
         let picker = Picker { ctx, trip, from, days: &days, arrival };
-        let kept = hotel::asked(ctx, trip).with("month", first);
+        let kept = hotel::query(ctx, trip).with("month", first);
         Ok(Self {
             ctx,
             hotel,

@@ -3,9 +3,9 @@
 use holdfast_api_types::words::{self, PROPERTY_TYPES};
 use holdfast_engine::money::{Currency, iso4217};
 
-use super::asked::Asked;
 use super::labels;
-use super::page::Search;
+use super::query_string::QueryString;
+use super::run::Search;
 use crate::prelude::*;
 
 /// The parameters that leave hotels out.
@@ -44,21 +44,21 @@ pub struct FilterForm<'a> {
 impl askama::filters::HtmlSafe for FilterForm<'_> {}
 
 /// The filters, the order and the view of this page.
-pub fn read(ctx: &PageContext, currency: Currency) -> Result<Asked, Problem> {
-    let mut asked = Asked::of(ctx, &NARROWING).and(&Asked::of(ctx, &["sort", "view"]));
+pub fn read(ctx: &PageContext, currency: Currency) -> Result<QueryString, Problem> {
+    let mut query = QueryString::of(ctx, &NARROWING).and(&QueryString::of(ctx, &["sort", "view"]));
     for (field, name) in [("star", "stars"), ("amenity", "amenities")] {
         let ticked: Vec<String> = ctx.params().filter(|it| it.0 == field).map(|it| it.1).collect();
         if !ticked.is_empty() {
-            asked = asked.with(name, ticked.join(","));
+            query = query.with(name, ticked.join(","));
         }
     }
     for (field, name) in [("price_from", "min_price"), ("price_to", "max_price")] {
         let Some(text) = ctx.param(field) else { continue };
         let major = text.trim().parse::<u32>();
         let major = major.map_err(|_| ctx.own_fault(field, ctx.t("Enter a whole number.")))?;
-        asked = asked.with(name, i64::from(major) * minor_units(currency));
+        query = query.with(name, i64::from(major) * minor_units(currency));
     }
-    Ok(asked)
+    Ok(query)
 }
 
 /// How many make one major unit.
@@ -72,8 +72,8 @@ impl<'a> FilterForm<'a> {
     }
 
     /// What the form has no fields for.
-    fn kept(&self) -> Asked {
-        self.search.asked().without(&NARROWING).without(&["currency"])
+    fn kept(&self) -> QueryString {
+        self.search.query().without(&NARROWING).without(&["currency"])
     }
 
     fn list(&self, name: &str) -> Vec<&str> {
@@ -91,9 +91,9 @@ impl<'a> FilterForm<'a> {
 
     /// The usual ones, and any others that the address asks for.
     fn amenities(&self) -> Vec<(&str, &str)> {
-        let asked = self.list("amenities");
+        let chosen = self.list("amenities");
         let others = words::AMENITIES.into_iter();
-        let others = others.filter(|it| asked.contains(it) && !AMENITIES.contains(it));
+        let others = others.filter(|it| chosen.contains(it) && !AMENITIES.contains(it));
         AMENITIES.into_iter().chain(others).map(|it| (it, self.ctx.feature(it))).collect()
     }
 

@@ -2,10 +2,10 @@
 
 use holdfast_api_types::destination::DestinationView;
 
-use super::asked::Asked;
 use super::labels;
 use super::meta::Meta;
-use super::page::Search;
+use super::query_string::QueryString;
+use super::run::Search;
 use super::trip::Trip;
 use crate::prelude::*;
 
@@ -46,14 +46,14 @@ pub async fn page(ctx: PageContext) -> Answer {
         let place = DestinationView::of(&ctx.state.destination(id)?, ctx.language);
         let name = ctx.name(&place.name).to_owned();
         let mut there = search.clone();
-        there.place.destination = Some(place);
+        there.location.destination = Some(place);
         let (hotels, price) = there.probe(&ctx)?;
-        let href = there.place.asked().at("/search");
+        let href = there.location.query().at("/search");
         Some(Popular { href, name, scene, hotels: labels::hotels(&ctx, hotels), price })
     });
     let description = ctx.t("Hotels in Thailand, with live availability and the full price.");
     let title = ctx.t("Find your stay in Thailand").to_owned();
-    let mut meta = Meta::of(&ctx, ("/", Asked::default()), title, description.to_owned());
+    let mut meta = Meta::of(&ctx, "/", QueryString::default(), title, description.to_owned());
     meta.describe(&json!({
         "@context": "https://schema.org",
         "@type": "WebSite",

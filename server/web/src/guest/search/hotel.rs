@@ -9,10 +9,10 @@ use holdfast_api_types::words;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelId;
 
-use super::asked::{Asked, is_typed};
 use super::calendar::Calendar;
 use super::labels;
 use super::meta::{Meta, absolute};
+use super::query_string::{QueryString, is_typed};
 use super::rooms::Rooms;
 use super::trip::Trip;
 use crate::photos::Photo;
@@ -40,11 +40,11 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let (hotel, mut trip) = open(&ctx, id)?;
     let read = trip.read(&ctx);
     if let (Some(check_in), Some(check_out)) = (ctx.param("arrive"), ctx.param("depart")) {
-        let asked = asked(&ctx, &trip).with("check_in", check_in).with("check_out", check_out);
-        return ctx.see(asked.at(ctx.path()));
+        let query = query(&ctx, &trip).with("check_in", check_in).with("check_out", check_out);
+        return ctx.see(query.at(ctx.path()));
     }
     if read.is_ok() && is_typed(&ctx) {
-        return ctx.see(asked(&ctx, &trip).at(ctx.path()));
+        return ctx.see(query(&ctx, &trip).at(ctx.path()));
     }
     let (shown, rooms) = match read.and_then(|()| Rooms::of(&ctx, &hotel, &trip)) {
         Ok(rooms) if ctx.is_htmx => return ctx.render(&rooms),
@@ -67,8 +67,8 @@ pub fn open(ctx: &PageContext, id: HotelId) -> Result<(Arc<Hotel>, Trip), Proble
 }
 
 /// The parameters of the page.
-pub fn asked(ctx: &PageContext, trip: &Trip) -> Asked {
-    trip.asked().and(&Asked::of(ctx, &["promo_code"]))
+pub fn query(ctx: &PageContext, trip: &Trip) -> QueryString {
+    trip.query().and(&QueryString::of(ctx, &["promo_code"]))
 }
 
 fn meta(ctx: &PageContext, hotel: &Hotel, photos: &[Photo]) -> Meta {
@@ -79,7 +79,7 @@ fn meta(ctx: &PageContext, hotel: &Hotel, photos: &[Photo]) -> Meta {
         text => text.chars().take(SUMMARY_CHARS).collect(),
     };
     let path = format!("/hotels/{}", hotel.id);
-    let mut meta = Meta::of(ctx, (&path, Asked::default()), title, description);
+    let mut meta = Meta::of(ctx, &path, QueryString::default(), title, description);
     let images: Vec<String> = photos.iter().map(|photo| absolute(ctx, &photo.src)).collect();
     let feature = |word| json!({"@type": "LocationFeatureSpecification", "name": ctx.feature(word), "value": true});
     let mut thing = json!({
@@ -134,7 +134,8 @@ impl Page<'_> {
 
     /// The search around this hotel.
     fn nearby(&self) -> String {
-        let asked = Asked::default().with("destination", self.hotel.id).and(&self.trip.asked());
-        asked.with("view", "map").at("/search")
+        let query =
+            QueryString::default().with("destination", self.hotel.id).and(&self.trip.query());
+        query.with("view", "map").at("/search")
     }
 }

@@ -6,10 +6,10 @@ use holdfast_api_types::gazetteer::{Gazetteer, Kind};
 use holdfast_api_types::search::request::SearchPlace;
 use holdfast_engine::search::Area;
 
-use super::asked::Asked;
 use super::labels;
 use super::outlines::{Point, View};
-use super::page::{Found, Search, compared};
+use super::query_string::QueryString;
+use super::run::{Search, SearchRun, compared};
 use crate::limits::{MAP_HOTELS_MAX, MAP_NAMES_MAX};
 use crate::prelude::*;
 
@@ -122,8 +122,8 @@ impl Pin {
 }
 
 /// A pin for each hotel, in the order of the results.
-fn singles(ctx: &PageContext, search: &Search, found: &Found, view: View) -> Vec<Pin> {
-    let (page, trip) = (found.page(ctx), search.trip.asked());
+fn singles(ctx: &PageContext, search: &Search, found: &SearchRun, view: View) -> Vec<Pin> {
+    let (page, trip) = (found.page(ctx), search.trip.query());
     let pins = found.result.items.iter().zip(&page.items).map(|(one, item)| {
         let point = degrees(one.hotel.draft.lon_e6, one.hotel.draft.lat_e6);
         let ((x, y), total) = (view.place(point), compared(item));
@@ -193,7 +193,7 @@ fn controls(
     all.map(|(view, sign, name)| (address(search, view, "map"), sign, name)).into()
 }
 
-fn caption(ctx: &PageContext, found: &Found, view: View) -> String {
+fn caption(ctx: &PageContext, found: &SearchRun, view: View) -> String {
     let text = ctx.t("Totals in {0}; a circle counts several hotels. The map is {1} km wide, and its coasts are approximate.");
     let currency = found.request.compared_in();
     let text = text.with(currency.code()).with(format_args!("{:.0}", view.side_km()));
@@ -208,7 +208,7 @@ fn caption(ctx: &PageContext, found: &Found, view: View) -> String {
 
 fn address(search: &Search, view: View, shown_as: &str) -> String {
     let mut there = search.clone();
-    there.place.area = Asked::default().with("bbox", view.bbox());
+    there.location.area = QueryString::default().with("bbox", view.bbox());
     there.address_with("view", shown_as) + "#results"
 }
 

@@ -3,7 +3,7 @@
 //!
 //! **Invariant:** no text of a partner can end the element that holds the JSON-LD.
 
-use super::asked::Asked;
+use super::query_string::QueryString;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -25,14 +25,14 @@ impl Meta {
     /// The address has no dates or guests. Without `lang` it shows the visitor's language.
     pub fn of(
         ctx: &PageContext,
-        address: (&str, Asked),
+        path: &str,
+        query: QueryString,
         title: String,
         description: String,
     ) -> Self {
-        let (path, asked) = address;
-        let of = |language| asked.clone().with("lang", language).at(absolute(ctx, path));
-        let query = form_urlencoded::parse(ctx.uri.query().unwrap_or_default().as_bytes());
-        let names_language = query.into_iter().any(|(name, _)| name == "lang");
+        let of = |language| query.clone().with("lang", language).at(absolute(ctx, path));
+        let pairs = form_urlencoded::parse(ctx.uri.query().unwrap_or_default().as_bytes());
+        let names_language = pairs.into_iter().any(|(name, _)| name == "lang");
         Self {
             title,
             description,

@@ -6,13 +6,13 @@ use holdfast_engine::catalogue::MealPlan;
 use holdfast_marketplace::search::FoundOffer;
 
 use super::advice::Advice;
-use super::asked::{Asked, is_typed};
 use super::filters::{FilterForm, NARROWING};
 use super::labels;
+use super::location::AREA;
 use super::map::Map;
 use super::meta::Meta;
-use super::page::{Found, Search};
-use super::place::AREA;
+use super::query_string::{QueryString, is_typed};
+use super::run::{Search, SearchRun};
 use super::trip::Trip;
 use crate::context::encoded;
 use crate::layout::Link;
@@ -76,8 +76,8 @@ pub async fn page(ctx: PageContext) -> Answer {
     let mut search = Search::usual(&ctx);
     let read = search.read(&ctx);
     if read.is_ok() && is_typed(&ctx) {
-        return match search.place.hotel().filter(|_| ctx.param("q").is_some()) {
-            Some(id) => ctx.see(search.trip.asked().at(format_args!("/hotels/{id}"))),
+        return match search.location.hotel().filter(|_| ctx.param("q").is_some()) {
+            Some(id) => ctx.see(search.trip.query().at(format_args!("/hotels/{id}"))),
             None => ctx.see(search.address()),
         };
     }
@@ -99,27 +99,27 @@ pub async fn page(ctx: PageContext) -> Answer {
 }
 
 fn meta(ctx: &PageContext, search: &Search) -> Meta {
-    let title = match &search.place.destination {
-        Some(place) if search.place.has_area() || search.place.hotel().is_some() => {
+    let title = match &search.location.destination {
+        Some(place) if search.location.has_area() || search.location.hotel().is_some() => {
             ctx.t("Hotels around {0}").with(&place.display_name)
         }
         Some(place) => ctx.t("Hotels in {0}").with(&place.display_name),
-        None if search.place.has_area() => ctx.t("Hotels in this area").to_owned(),
+        None if search.location.has_area() => ctx.t("Hotels in this area").to_owned(),
         None => ctx.t("Search for a hotel").to_owned(),
     };
-    let asked = Asked::default().with("destination", search.place.id());
+    let query = QueryString::default().with("destination", search.location.id());
     let description = ctx.t("{0}: rooms that are available now, with the full price.").with(&title);
-    Meta::of(ctx, ("/search", asked), title, description)
+    Meta::of(ctx, "/search", query, title, description)
 }
 
 impl Results {
     fn of(ctx: &PageContext, search: &Search) -> Result<Self, Problem> {
         let cursor = ctx.param("cursor").unwrap_or_default();
         let found = search.run(ctx, RESULTS_PER_PAGE, &cursor)?;
-        let (page, trip) = (found.page(ctx), search.trip.asked());
+        let (page, trip) = (found.page(ctx), search.trip.query());
         let number = ctx.param("page").and_then(|it| it.parse::<u16>().ok());
         let number = number.filter(|_| !cursor.is_empty()).map_or(1, usize::from);
-        let next = |cursor| search.asked().with("page", number + 1).with("cursor", cursor);
+        let next = |cursor| search.query().with("page", number + 1).with("cursor", cursor);
         let other = found.other.map(|(rooms, hotels)| {
             let label = ctx.t("Also {0} with {1}").with(labels::hotels(ctx, hotels));
             (search.address_with("rooms", &rooms.to_string()), label.with(ctx.rooms(rooms)))
@@ -131,7 +131,7 @@ impl Results {
             total: page.total,
             rooms: found.rooms,
             other,
-            cards: both.map(|(one, item)| Card::of(ctx, (one, item), &found, &trip)).collect(),
+            cards: both.map(|(one, item)| Card::of(ctx, one, item, &found, &trip)).collect(),
             number,
             next: page.next_cursor.as_ref().map(|cursor| next(cursor).at("/search")),
             map: if wants_map { Map::of(ctx, search, found.rooms)? } else { None },
@@ -149,9 +149,10 @@ impl Results {
 impl Card {
     fn of(
         ctx: &PageContext,
-        (one, item): (&FoundOffer, &FoundItem<'_>),
-        found: &Found,
-        trip: &Asked,
+        one: &FoundOffer,
+        item: &FoundItem<'_>,
+        found: &SearchRun,
+        trip: &QueryString,
     ) -> Self {
         let (hotel, offer) = (&one.hotel.draft, &item.offer);
         let kind = ctx.feature(words::property_type_word(hotel.property_type));
@@ -194,13 +195,13 @@ impl Page<'_> {
     }
 
     fn sorts(&self) -> Vec<Link> {
-        let (ctx, asked) = (self.ctx, self.search.asked());
-        let usual = if self.search.place.hotel().is_some() && !self.search.place.has_area() {
+        let (ctx, query) = (self.ctx, self.search.query());
+        let usual = if self.search.location.hotel().is_some() && !self.search.location.has_area() {
             "distance"
         } else {
             "recommended"
         };
-        let current = if asked.has("sort") { asked.get("sort") } else { usual };
+        let current = if query.has("sort") { query.get("sort") } else { usual };
         let sorts = [
             ("recommended", ctx.t("Best value")),
             ("price", ctx.t("Lowest price")),
@@ -209,7 +210,7 @@ impl Page<'_> {
             ("distance", ctx.t("Nearest")),
         ];
         let sorts = sorts.into_iter();
-        let sorts = sorts.filter(|sort| sort.0 != "distance" || self.search.place.has_centre());
+        let sorts = sorts.filter(|sort| sort.0 != "distance" || self.search.location.has_centre());
         let link = |(word, label)| Link {
             href: self.search.address_with("sort", word),
             label,
@@ -223,17 +224,17 @@ impl Page<'_> {
         let is_place = |name: &str| AREA.contains(&name) || ["q", "destination"].contains(&name);
         let rest = self.ctx.params().filter(|(name, _)| !is_place(name));
         let rest = rest.map(|(name, value)| format!("&{}={}", encoded(&name), encoded(&value)));
-        let choice = self.search.place.choices.iter().find(|choice| choice.id == id);
+        let choice = self.search.location.choices.iter().find(|choice| choice.id == id);
         let name = encoded(choice.map_or("", |choice| &choice.display_name));
         format!("/search?destination={id}&q={name}{}", rest.collect::<String>())
     }
 
     fn saved_name(&self) -> String {
         let (ctx, stay) = (self.ctx, self.trip.stay);
-        format!("{}, {}", self.search.place.label(ctx), ctx.stay(stay.check_in, stay.check_out))
+        format!("{}, {}", self.search.location.label(ctx), ctx.stay(stay.check_in, stay.check_out))
     }
 
-    fn saved_query(&self) -> Asked {
+    fn saved_query(&self) -> QueryString {
         self.search.for_api(self.results.as_ref().map_or(1, |results| results.rooms))
     }
 }

@@ -66,7 +66,7 @@ impl<'a> Rooms<'a> {
             Some(currency) if currency != hotel.draft.currency => ctx.state.app.fx_rates()?,
             _ => Rates::NONE,
         };
-        let next = hotel::asked(ctx, trip).with("page", page.saturating_add(1)).at(ctx.path());
+        let next = hotel::query(ctx, trip).with("page", page.saturating_add(1)).at(ctx.path());
         let next = all.next().map(|_| next + "#rooms");
         let (rooms, nearest) = (Vec::new(), Vec::new());
         let (is_whole, rate_note, against_code) = (page == 1 && next.is_none(), None, None);
@@ -74,7 +74,7 @@ impl<'a> Rooms<'a> {
             Self { ctx, hotel, trip, rooms, nearest, next, rate_note, against_code, is_whole };
         let gallery = ctx.state.photos.gallery(hotel.id);
         for (quantity, room_types) in by_quantity {
-            shown.add(quantity, room_types, (&rates, &gallery))?;
+            shown.add(quantity, room_types, &rates, &gallery)?;
         }
         if let Some(why) = shown.against_code.as_ref().filter(|_| shown.has_none()) {
             return Err(ctx.own_fault("promo_code", why));
@@ -92,13 +92,14 @@ impl<'a> Rooms<'a> {
         &mut self,
         quantity: u16,
         room_types: Vec<Arc<RoomType>>,
-        (rates, gallery): (&Rates, &Gallery),
+        rates: &Rates,
+        gallery: &Gallery,
     ) -> Result<(), Problem> {
         let Self { ctx, hotel, trip, .. } = *self;
         let (party, code) = (trip.party(quantity), asked_code(ctx.param("promo_code").as_deref())?);
-        let asked = OffersRequest { hotel, stay: trip.stay, party: &party, code: code.as_ref() };
+        let request = OffersRequest { hotel, stay: trip.stay, party: &party, code: code.as_ref() };
         let offers =
-            ctx.state.app.offers(asked).map_err(|error| at_its_field(ctx, error.into()))?;
+            ctx.state.app.offers(request).map_err(|error| at_its_field(ctx, error.into()))?;
         let (Some(first), Some(last)) = (room_types.first(), room_types.last()) else {
             return Ok(());
         };
@@ -130,8 +131,8 @@ impl<'a> Rooms<'a> {
     fn proposals(&self, nearest: &[NearestView]) -> Vec<Proposal> {
         let (ctx, mut proposals) = (self.ctx, Vec::<Proposal>::new());
         for stay in nearest {
-            let asked = hotel::asked(ctx, self.trip).with("check_in", &stay.check_in);
-            let href = asked.with("check_out", &stay.check_out).at(ctx.path()) + "#rooms";
+            let query = hotel::query(ctx, self.trip).with("check_in", &stay.check_in);
+            let href = query.with("check_out", &stay.check_out).at(ctx.path()) + "#rooms";
             if proposals.iter().all(|known| known.href != href) {
                 let detail = ctx.t("{0}, from {1}").with(ctx.nights(stay.nights));
                 let label = ctx.stay(&stay.check_in, &stay.check_out);

@@ -11,7 +11,7 @@ use holdfast_engine::party::Party;
 use holdfast_engine::stay::Stay;
 use holdfast_engine::zone::{self, Zone};
 
-use super::asked::Asked;
+use super::query_string::QueryString;
 use crate::limits::{SEARCH_ADULTS_MAX, SEARCH_CHILDREN_MAX, SEARCH_ROOMS_MAX};
 use crate::prelude::*;
 
@@ -83,7 +83,7 @@ impl Trip {
 
     /// Reads the form's `children` and `age_1`…, or the API's `children_ages` or `party`.
     fn read_guests(&mut self, ctx: &PageContext) -> Result<(), Problem> {
-        let given = by_room(ctx).and(&Asked::of(ctx, &["rooms", "adults", "children_ages"]));
+        let given = by_room(ctx).and(&QueryString::of(ctx, &["rooms", "adults", "children_ages"]));
         let listed = given.get("children_ages").split(',').filter(|age| !age.is_empty());
         let listed: Vec<&str> = listed.collect();
         let children = ctx.param("children").unwrap_or_else(|| listed.len().to_string());
@@ -123,8 +123,8 @@ impl Trip {
     }
 
     /// Its parameters, as the API names them.
-    pub fn asked(&self) -> Asked {
-        Asked::default()
+    pub fn query(&self) -> QueryString {
+        QueryString::default()
             .with("check_in", self.stay.check_in)
             .with("check_out", self.stay.check_out)
             .with("adults", self.adults)
@@ -182,16 +182,16 @@ pub fn at_its_field(ctx: &PageContext, problem: Problem) -> Problem {
 }
 
 /// The sums of a party that is given room by room, as in a search that the API has saved.
-fn by_room(ctx: &PageContext) -> Asked {
+fn by_room(ctx: &PageContext) -> QueryString {
     let rooms: Vec<String> = ctx.params().filter(|it| it.0 == "party").map(|it| it.1).collect();
     if rooms.is_empty() {
-        return Asked::default();
+        return QueryString::default();
     }
     let (adults, ages): (Vec<&str>, Vec<&str>) =
         rooms.iter().map(|room| room.split_once('-').unwrap_or((room, ""))).unzip();
     let adults = adults.iter().filter_map(|it| it.parse().ok()).fold(0, u16::saturating_add);
-    let asked = Asked::default().with("rooms", rooms.len()).with("adults", adults);
-    asked.with("children_ages", ages.join(","))
+    let query = QueryString::default().with("rooms", rooms.len()).with("adults", adults);
+    query.with("children_ages", ages.join(","))
 }
 
 fn number(

@@ -7,7 +7,7 @@ use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;
 use holdfast_marketplace::origin;
 
-use super::asked::{self, is_scripted};
+use super::form::{is_scripted, read_edit};
 use super::refusals::{problem_of, warning_text};
 use super::sheet::month_of;
 use crate::prelude::*;
@@ -15,16 +15,16 @@ use crate::prelude::*;
 pub async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/ari").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let request = asked::edit(&ctx, &form, &hotel)?;
+    let request = read_edit(&ctx, &form, &hotel)?;
     let nights = request.nights;
     let warned = form.text("warned").to_owned();
-    let visit = ctx.clone();
+    let inner = ctx.clone();
     let work = async move {
         // Consent is given to the words that were shown, and to no others.
-        let were_shown = |warnings: &[Warning]| warning_text(&visit, &hotel, warnings) == warned;
+        let were_shown = |warnings: &[Warning]| warning_text(&inner, &hotel, warnings) == warned;
         let done =
-            visit.state.on_behalf_of(&caller).edit_calendar(&hotel, &request, were_shown).await;
-        done.map_err(|error| problem_of(&visit, &hotel, error))
+            inner.state.on_behalf_of(&caller).edit_calendar(&hotel, &request, were_shown).await;
+        done.map_err(|error| problem_of(&inner, &hotel, error))
     };
     let edited = ctx.in_bulk(origin::inherit(Box::pin(work))).await?.made;
     let notice = notice_of(&ctx, &form, nights, &edited);
@@ -35,10 +35,10 @@ pub async fn undo(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/ari").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let token = form.text("undo").to_owned();
-    let visit = ctx.clone();
+    let inner = ctx.clone();
     let work = async move {
-        let done = visit.state.on_behalf_of(&caller).undo_calendar_edit(&hotel, &token).await;
-        done.map_err(|error| problem_of(&visit, &hotel, error))
+        let done = inner.state.on_behalf_of(&caller).undo_calendar_edit(&hotel, &token).await;
+        done.map_err(|error| problem_of(&inner, &hotel, error))
     };
     let undone = ctx.in_bulk(origin::inherit(Box::pin(work))).await?.made;
     let notice = if undone.closed_unpriced {

@@ -14,7 +14,7 @@ use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_marketplace::imports::{Job, Review, ReviewRequest, Verdict};
 use http::header;
 
-use super::terms::label;
+use super::labels::label;
 use crate::limits::IMPORTS_LISTED_MAX;
 use crate::prelude::*;
 

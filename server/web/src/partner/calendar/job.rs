@@ -12,7 +12,7 @@ use holdfast_engine::money::Amount;
 use holdfast_marketplace::inventory;
 
 use super::import::download;
-use super::terms::label;
+use super::labels::label;
 use crate::limits::IMPORT_CHANGES_SHOWN_MAX;
 use crate::prelude::*;
 

@@ -10,8 +10,8 @@ use holdfast_engine::money::iso4217;
 use holdfast_marketplace::inventory::{Row, Stored};
 use serde::Serialize;
 
+use super::labels::{RowWords, label};
 use super::sheet::Sheet;
-use super::terms::{RowWords, label};
 use crate::prelude::*;
 
 type Counter = fn(Cell, Given) -> u32;

@@ -8,10 +8,10 @@ use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::STAY_LIMIT_MAX;
 use holdfast_marketplace::inventory::{Row, Stored};
 
-use super::asked::{DAYS, is_scripted};
-use super::face::Face;
+use super::cell::Face;
+use super::form::{DAYS, is_scripted};
+use super::labels::{RowWords, label};
 use super::sheet::{Sheet, month_of, months};
-use super::terms::{RowWords, label};
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -33,8 +33,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let outer = ctx.clone();
     let render = async move {
         let sheet = &Sheet::of(&ctx, hotel);
-        let (months, asked) = (&months(sheet.nights), ctx.param("month"));
-        let month = months.iter().find(|month| Some(month_of(month.from)) == asked);
+        let (months, chosen) = (&months(sheet.nights), ctx.param("month"));
+        let month = months.iter().find(|month| Some(month_of(month.from)) == chosen);
         let month = month.or(months.first()).copied().unwrap_or(sheet.nights);
         // Before the table, so that a change in between shows as a conflict.
         let seen = seen(&ctx, sheet, month);

@@ -7,7 +7,7 @@ use holdfast_marketplace::Error;
 use holdfast_marketplace::inventory::Shortage;
 use http::StatusCode;
 
-use super::terms::RowWords;
+use super::labels::RowWords;
 use crate::limits::CALENDAR_NIGHTS_NAMED_MAX;
 use crate::prelude::*;
 

@@ -31,10 +31,10 @@ impl Sheet {
                 None => pages.push(group.to_vec()),
             }
         }
-        let asked = ctx.param("page").and_then(|page| page.parse().ok());
+        let chosen = ctx.param("page").and_then(|page| page.parse().ok());
         let count = pages.len();
         let nights = ctx.state.app.sellable_nights(&hotel);
-        let page = asked.filter(|page| (1..=count).contains(page)).unwrap_or(1);
+        let page = chosen.filter(|page| (1..=count).contains(page)).unwrap_or(1);
         let rows =
             all.into_iter().take(1).chain(pages.into_iter().nth(page - 1).unwrap_or_default());
         Self { hotel, nights, rows: rows.collect(), page, pages: count }

@@ -6,7 +6,7 @@ use holdfast_api_types::destination::DestinationView;
 use holdfast_api_types::gazetteer::Kind;
 use holdfast_api_types::language::Language;
 
-use super::asked::Asked;
+use super::query_string::QueryString;
 use crate::limits::SUGGESTIONS_MAX;
 use crate::prelude::*;
 
@@ -14,9 +14,9 @@ use crate::prelude::*;
 pub const AREA: [&str; 3] = ["bbox", "near", "radius_km"];
 
 #[derive(Debug, Clone, Default)]
-pub struct Place {
+pub struct Location {
     pub destination: Option<DestinationView>,
-    pub area: Asked,
+    pub area: QueryString,
     /// What an unclear name may mean.
     pub choices: Vec<DestinationView>,
 }
@@ -36,7 +36,7 @@ pub async fn suggestions(ctx: PageContext) -> Answer {
     ctx.render(&Suggestions { ctx: &ctx, found })
 }
 
-impl Place {
+impl Location {
     /// The form's text `q` wins over the hidden fields, unless it still names them.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
         let (id, typed) = (ctx.param("destination"), ctx.param("q"));
@@ -52,7 +52,7 @@ impl Place {
             Some(name) if !names(&name) => self.resolve(ctx, &name)?,
             _ => {
                 self.destination = known.map(|known| DestinationView::of(&known, ctx.language));
-                self.area = Asked::of(ctx, &AREA);
+                self.area = QueryString::of(ctx, &AREA);
             }
         }
         if self.destination.is_none() && !self.has_area() {
@@ -106,7 +106,7 @@ impl Place {
         self.destination.as_ref().map_or("", |it| &it.id)
     }
 
-    pub fn asked(&self) -> Asked {
-        Asked::default().with("destination", self.id()).and(&self.area)
+    pub fn query(&self) -> QueryString {
+        QueryString::default().with("destination", self.id()).and(&self.area)
     }
 }

@@ -9,22 +9,22 @@ use holdfast_http::pages::parse_query;
 use holdfast_marketplace::search::SearchResult;
 use holdfast_marketplace::search::view::search_page;
 
-use super::asked::Asked;
-use super::place::{AREA, Place};
+use super::location::{AREA, Location};
+use super::query_string::QueryString;
 use super::trip::{Trip, at_its_field};
 use super::{filters, labels};
 use crate::prelude::*;
 
 #[derive(Debug, Clone)]
 pub struct Search {
-    pub place: Place,
+    pub location: Location,
     pub trip: Trip,
     /// With the order and the view.
-    pub filters: Asked,
+    pub filters: QueryString,
 }
 
 /// One page of one search.
-pub struct Found {
+pub struct SearchRun {
     pub rooms: u16,
     pub params: SearchParams,
     pub request: SearchRequest,
@@ -35,12 +35,16 @@ pub struct Found {
 
 impl Search {
     pub fn usual(ctx: &PageContext) -> Self {
-        Self { place: Place::default(), trip: Trip::usual_now(ctx), filters: Asked::default() }
+        Self {
+            location: Location::default(),
+            trip: Trip::usual_now(ctx),
+            filters: QueryString::default(),
+        }
     }
 
     /// Takes what it can from the query, and returns the first fault.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
-        let (place, trip) = (self.place.read(ctx), self.trip.read(ctx));
+        let (place, trip) = (self.location.read(ctx), self.trip.read(ctx));
         let filters = filters::read(ctx, self.currency()).map(|filters| self.filters = filters);
         place.and(trip).and(filters)
     }
@@ -51,7 +55,7 @@ impl Search {
         let names: Vec<&str> = names.collect();
         self.filters = std::mem::take(&mut self.filters).without(&names);
         if names.iter().any(|name| AREA.contains(name) || *name == "destination") {
-            self.place.area = Asked::default();
+            self.location.area = QueryString::default();
         }
     }
 
@@ -61,34 +65,34 @@ impl Search {
     }
 
     /// The parameters of its first page.
-    pub fn asked(&self) -> Asked {
-        let asked = self.place.asked().and(&self.trip.asked()).and(&self.filters);
-        let is_void = asked.get("sort") == "distance" && !self.place.has_centre();
-        if is_void { asked.without(&["sort"]) } else { asked }
+    pub fn query(&self) -> QueryString {
+        let query = self.location.query().and(&self.trip.query()).and(&self.filters);
+        let is_void = query.get("sort") == "distance" && !self.location.has_centre();
+        if is_void { query.without(&["sort"]) } else { query }
     }
 
     pub fn address(&self) -> String {
-        self.asked().at("/search")
+        self.query().at("/search")
     }
 
     /// Its address with one parameter replaced.
     pub fn address_with(&self, name: &'static str, value: &str) -> String {
-        self.asked().with(name, value).at("/search")
+        self.query().with(name, value).at("/search")
     }
 
     /// What the search form keeps in hidden fields.
-    pub fn kept(&self) -> Asked {
-        self.place.area.clone().and(&self.filters).with("currency", self.trip.currency_code())
+    pub fn kept(&self) -> QueryString {
+        self.location.area.clone().and(&self.filters).with("currency", self.trip.currency_code())
     }
 
     /// Exactly what the API takes.
-    pub fn for_api(&self, rooms: u16) -> Asked {
-        let asked = self.asked().with("rooms", rooms).without(&["view"]);
-        if self.place.has_area() { asked.without(&["destination"]) } else { asked }
+    pub fn for_api(&self, rooms: u16) -> QueryString {
+        let query = self.query().with("rooms", rooms).without(&["view"]);
+        if self.location.has_area() { query.without(&["destination"]) } else { query }
     }
 
     /// Prefers fewer rooms, unless more rooms find over twice as many hotels.
-    pub fn run(&self, ctx: &PageContext, limit: usize, cursor: &str) -> Result<Found, Problem> {
+    pub fn run(&self, ctx: &PageContext, limit: usize, cursor: &str) -> Result<SearchRun, Problem> {
         let run = |rooms| self.run_for(ctx, rooms, limit, cursor);
         match self.trip.room_choices() {
             (rooms, None) => run(rooms),
@@ -99,7 +103,7 @@ impl Search {
                 let is_enough = fewer.result.total * 2 >= more.result.total;
                 let (best, other) = if is_enough { (fewer, more) } else { (more, fewer) };
                 let other = Some((other.rooms, other.result.total)).filter(|it| it.1 > 0);
-                Ok(Found { other, ..best })
+                Ok(SearchRun { other, ..best })
             }
         }
     }
@@ -110,13 +114,13 @@ impl Search {
         rooms: u16,
         limit: usize,
         cursor: &str,
-    ) -> Result<Found, Problem> {
-        let asked = self.for_api(rooms).with("limit", limit).with("cursor", cursor);
-        let params: SearchParams = parse_query(&asked.to_string())?;
+    ) -> Result<SearchRun, Problem> {
+        let query = self.for_api(rooms).with("limit", limit).with("cursor", cursor);
+        let params: SearchParams = parse_query(&query.to_string())?;
         let request = ctx.state.search_request(&params)?;
         let result = ctx.state.app.search(None, &request);
         let result = result.map_err(|error| at_its_field(ctx, error.into()))?;
-        Ok(Found { rooms, params, request, result, other: None })
+        Ok(SearchRun { rooms, params, request, result, other: None })
     }
 
     /// How many hotels it finds, and the lowest total in whole units; `None` if it finds none.
@@ -128,7 +132,7 @@ impl Search {
     }
 }
 
-impl Found {
+impl SearchRun {
     /// The contract's view, with an item for each of `result`.
     pub fn page(&self, ctx: &PageContext) -> SearchPage<'_> {
         let wording = Wording { language: ctx.language, cards: &ctx.state.cards };

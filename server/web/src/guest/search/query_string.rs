@@ -8,14 +8,14 @@ use crate::context::encoded;
 use crate::prelude::*;
 
 #[derive(Debug, Clone, Default)]
-pub struct Asked(Vec<(&'static str, String)>);
+pub struct QueryString(Vec<(&'static str, String)>);
 
 /// Whether one of our forms has sent this query. The page then redirects to its tidy address.
 pub fn is_typed(ctx: &PageContext) -> bool {
     ctx.param("typed").is_some()
 }
 
-impl Asked {
+impl QueryString {
     /// The page's parameters with these names.
     pub fn of(ctx: &PageContext, names: &[&'static str]) -> Self {
         let known = |(name, value): &(String, String)| {
@@ -62,7 +62,7 @@ impl Asked {
     }
 }
 
-impl Display for Asked {
+impl Display for QueryString {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.0.iter().enumerate().try_for_each(|(at, (name, value))| {
             let between = if at == 0 { "" } else { "&" };

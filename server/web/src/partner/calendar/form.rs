@@ -21,7 +21,11 @@ pub fn is_scripted(form: &Form) -> bool {
     form.flag("scripted")
 }
 
-pub fn edit(ctx: &PageContext, form: &Form, hotel: &Arc<Hotel>) -> Result<CalendarEdit, Problem> {
+pub fn read_edit(
+    ctx: &PageContext,
+    form: &Form,
+    hotel: &Arc<Hotel>,
+) -> Result<CalendarEdit, Problem> {
     Ok(CalendarEdit {
         rows: row_ids(ctx, form, hotel),
         nights: nights(form)?,

@@ -1,4 +1,4 @@
-// What one cell of the grid says: in short, as `face.rs` does in the month's table, and in full.
+// What one cell of the grid says: in short, as `cell.rs` does in the month's table, and in full.
 
 import { UNSET } from 'asset:grid-sheet.js';
 

@@ -21,7 +21,6 @@ use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::arrival::pace_of;
 use holdfast_http::auth::Partner;
 use holdfast_http::auth::extract::Lasting;
-pub use holdfast_http::bulk_streams::Streams;
 use holdfast_http::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use holdfast_http::middleware::streamed;
 use holdfast_http::query::Query;

@@ -24,7 +24,7 @@ pub(crate) fn about_price_fall(
     let searches = saved_searches_of(app, user).or(Err(Fault::Unreadable))?;
     let account = identity.account(user).ok().filter(|it| is_mailed(&it.user));
     let Some(profile) = account.map(|account| account.profile) else { return Ok(None) };
-    let words = Words::from(profile.language);
+    let words = Words(profile.language);
     let listed = falls.iter().filter_map(|&(id, before)| {
         let search = searches.iter().find(|search| search.id == id && search.draft.notify)?;
         let (name, fall) = (&search.draft.name, find_fall(app, search, before)?);

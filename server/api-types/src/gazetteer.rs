@@ -182,7 +182,8 @@ impl Gazetteer {
 #[must_use]
 pub fn distance_km(from: (f64, f64), to: (f64, f64)) -> f64 {
     const EARTH_RADIUS_KM: f64 = 6_371.0;
-    let (lat_a, lat_b) = (from.0.to_radians(), to.0.to_radians());
+    let lat_a = from.0.to_radians();
+    let lat_b = to.0.to_radians();
     let across = (lat_b - lat_a) / 2.0;
     let along = (to.1 - from.1).to_radians() / 2.0;
     let chord = across.sin().powi(2) + lat_a.cos() * lat_b.cos() * along.sin().powi(2);

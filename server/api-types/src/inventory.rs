@@ -51,7 +51,8 @@ impl Range {
 
 /// The bytes of a cursor at this cell.
 pub fn key((room_type, night): CellKey) -> [u8; 6] {
-    let ([a, b, c, d], [e, f]) = (room_type.to_be_bytes(), night.0.to_be_bytes());
+    let [a, b, c, d] = room_type.to_be_bytes();
+    let [e, f] = night.0.to_be_bytes();
     [a, b, c, d, e, f]
 }
 

@@ -139,7 +139,9 @@ impl SearchParams {
         let everywhere = Area::Box { west: 0, south: 0, east: 0, north: 0 };
         // A missing place has already added an error, so this fallback is never searched.
         let place = place.unwrap_or(SearchPlace::Area(everywhere));
-        let (sort, limit, after) = (self.sort.map(Sort::from), limit(self.limit)?, self.after()?);
+        let sort = self.sort.map(Sort::from);
+        let limit = limit(self.limit)?;
+        let after = self.after()?;
         Ok(SearchRequest { place, stay, party, filters, sort, after, limit, currency, rates: None })
     }
 

@@ -96,7 +96,8 @@ pub async fn save_search(
             let nights = (request.stay.check_in, request.stay.check_out);
             transaction.put(at, &Watch { user, reach, nights, known });
         }
-        let (created_ms, draft) = (app.now_ms(), Sealed::new(app.sealer(), id.0, draft));
+        let created_ms = app.now_ms();
+        let draft = Sealed::new(app.sealer(), id.0, draft);
         list.0.push(Stored { id, created_ms, draft, watch });
         transaction.put(user.0, &list);
         transaction.answer(&(id, created_ms));

@@ -43,7 +43,8 @@ pub async fn read(ctx: &PageContext, request: Request) -> Result<Read, Problem> 
 async fn up_to_file(mut body: Content<'static>, boundary: String) -> multer::Result<Read> {
     // Relaxed, here and below: one task reads the form.
     let has_begun = Arc::new(AtomicBool::new(false));
-    let (is_in_file, mut bytes) = (Arc::clone(&has_begun), 0);
+    let is_in_file = Arc::clone(&has_begun);
+    let mut bytes = 0;
     let pieces = stream::poll_fn(move |context| {
         // The parser reads ahead, so the file may have begun in what it has. If not, it times out.
         if bytes >= FORM_BYTES_BEFORE_FILE_MAX && !is_in_file.load(Ordering::Relaxed) {
@@ -55,7 +56,8 @@ async fn up_to_file(mut body: Content<'static>, boundary: String) -> multer::Res
             piece
         })
     });
-    let (mut form, mut fields) = (Multipart::new(pieces, boundary), Vec::new());
+    let mut form = Multipart::new(pieces, boundary);
+    let mut fields = Vec::new();
     while let Some(field) = form.next_field().await? {
         match field.file_name().map(str::to_owned) {
             None => fields.push((field.name().unwrap_or_default().to_owned(), field.text().await?)),

@@ -60,7 +60,8 @@ fn day_of(line: usize, codes: &[&str], cells: &[&str]) -> Result<Rates, Problem>
         )));
     };
     let undated = || refused(message!("Line {line} does not begin with a date.", line));
-    let (date, mut rates) = (night_of(date).ok_or_else(undated)?, Vec::new());
+    let date = night_of(date).ok_or_else(undated)?;
+    let mut rates = Vec::new();
     for (column, (&code, &cell)) in (2_usize..).zip(codes.iter().zip(cells)) {
         let wrong = || refused(message!("Line {line} has no valid rate for {code}.", line, code));
         match iso4217::find(code) {

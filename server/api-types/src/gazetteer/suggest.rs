@@ -123,7 +123,8 @@ impl Index {
 
 /// Both names, and the official spelling. Districts of Bangkok already have "khet" in their name.
 fn names(place: &Destination) -> Vec<Key> {
-    let (th, en) = (place.name_th, place.name_en);
+    let th = place.name_th;
+    let en = place.name_en;
     let mut names = vec![Key::new(en), Key::new(th)];
     match (place.kind, th.strip_prefix("เขต")) {
         (Kind::Province, _) => {

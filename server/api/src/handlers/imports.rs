@@ -101,7 +101,8 @@ pub async fn create(
     (Id(hotel), key, Query(params)): (Id<HotelId>, IdempotencyKey, Query<Params>),
     request: Request,
 ) -> Result<Reply, Problem> {
-    let (language, permission) = (language::asked(&request), Lasting::of(&request)?);
+    let language = language::asked(&request);
+    let permission = Lasting::of(&request)?;
     let body = FileBody::of(request)?.while_permitted(permission, &state);
     let currency = options::currency(params.currency.as_deref())?;
     let reading =

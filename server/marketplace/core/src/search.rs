@@ -65,7 +65,8 @@ impl App {
         principal: Option<&Principal>,
         request: &SearchRequest,
     ) -> Result<SearchResult, Error> {
-        let (reader, now_ms) = (self.reader(), self.now_ms());
+        let reader = self.reader();
+        let now_ms = self.now_ms();
         // A hotel's own maximum, and its own today, filter the answers.
         stay::check_dates_anywhere(reader, request.stay)
             .map_err(|refused| Error::judged(refused, reader))?;
@@ -75,7 +76,8 @@ impl App {
             SearchPlace::Hotel(_) => Sort::Distance,
         };
         // Most searches meet one currency, and never read the rates. Unreadable ones are logged.
-        let (currency, used) = (request.compared_in(), OnceCell::new());
+        let currency = request.compared_in();
+        let used = OnceCell::new();
         let read = || request.rates.clone().or_else(|| self.fx_rates().ok()).unwrap_or(Rates::NONE);
         let conversion = |from| used.get_or_init(read).conversion(from, currency);
         let query = Query {
@@ -139,7 +141,8 @@ pub fn is_listed(hotel: &Hotel) -> bool {
 
 /// The area that a search for a hotel covers.
 fn around(hotel: &Hotel) -> Area {
-    let (lat_e6, lon_e6) = (hotel.draft.lat_e6, hotel.draft.lon_e6);
+    let lat_e6 = hotel.draft.lat_e6;
+    let lon_e6 = hotel.draft.lon_e6;
     Area::Circle { lat_e6, lon_e6, radius_m: AROUND_HOTEL_M }
 }
 

@@ -76,7 +76,8 @@ impl Queue {
     }
 
     fn live(stored: Option<Self>, app: &App) -> Self {
-        let (mut queue, now_ms) = (stored.unwrap_or_default(), app.now_ms());
+        let mut queue = stored.unwrap_or_default();
+        let now_ms = app.now_ms();
         queue.uploads.retain(|upload| now_ms < upload.expires_ms);
         queue
     }
@@ -123,7 +124,9 @@ pub struct Quota {
 
 impl Quota {
     pub fn check(&self, used: impl Iterator<Item = Usage>, more: Usage) -> Result<(), ImportError> {
-        let (mut own, mut all, mut total) = (0, 0, 0);
+        let mut own = 0;
+        let mut all = 0;
+        let mut total = 0;
         for (share, bytes) in used.chain([more]) {
             (own, all, total) = (own + usize::from(share == more.0), all + 1, total + bytes);
         }

@@ -30,7 +30,8 @@ impl Imports {
     pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Error> {
         let job = self.own_job(caller, id).await?;
         let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
-        let (end, bytes_read) = (job.end.as_ref(), job.progress.bytes_read);
+        let end = job.end.as_ref();
+        let bytes_read = job.progress.bytes_read;
         Ok(ImportView {
             id: id.to_string(),
             hotel_id: job.hotel.to_string(),
@@ -77,7 +78,8 @@ impl Imports {
         }
         let file = job.end.ok_or(ImportError::NotEnded)?.report.file;
         let transfer = self.sending.begin(&SENT, (job.share, 0))?;
-        let (mut chunks, mut start) = (file.chunks(), vec![Bytes::from(report::HEADER)]);
+        let mut chunks = file.chunks();
+        let mut start = vec![Bytes::from(report::HEADER)];
         // Before the reply begins, so that a missing report gets a status.
         if let Some(first) = chunks.next() {
             start.push(match self.files.read(first).await {
@@ -86,7 +88,8 @@ impl Imports {
             });
         }
         let rest = stream::iter(chunks).then(move |chunk| {
-            let (imports, _until_the_end) = (Arc::clone(&self), &transfer);
+            let imports = Arc::clone(&self);
+            let _until_the_end = &transfer;
             async move { imports.files.read(chunk).await.map_err(std::io::Error::other) }
         });
         let bytes = report::HEADER.len() as u64 + file.bytes;

@@ -46,7 +46,8 @@ impl<'a> Reporter<'a> {
         dry_run: Option<&DryRun>,
     ) -> Result<(), Error> {
         for LineError { line, column, code, pointer, detail } in errors {
-            let (line, column) = (line.to_string(), text(&column.into()));
+            let line = line.to_string();
+            let column = text(&column.into());
             let row =
                 ["rejected", &line, &column, &code, &pointer, &detail, "", "", "", "", "", ""];
             self.writer.write(&csv_row(row)).await?;
@@ -71,7 +72,9 @@ impl<'a> Reporter<'a> {
             }
             let change = change(difference, edit);
             let CellChange { room_type, rate_plan, night, field, before, after } = &change;
-            let (plan, old, new) = (rate_plan.as_deref().unwrap_or(""), text(before), text(after));
+            let plan = rate_plan.as_deref().unwrap_or("");
+            let old = text(before);
+            let new = text(after);
             let row = ["change", "", "", "", "", "", room_type, plan, night, field, &old, &new];
             self.writer.write(&csv_row(row)).await?;
             if self.listed.len() < IMPORT_LISTED_MAX {

@@ -60,7 +60,8 @@ impl Imports {
                 presigned.url
             }
         };
-        let (upload, expires_at) = (UploadTarget::put(url, body), instant::utc(expires_ms));
+        let upload = UploadTarget::put(url, body);
+        let expires_at = instant::utc(expires_ms);
         Ok(done.with(UploadView { object: id.to_string(), upload, expires_at }))
     }
 

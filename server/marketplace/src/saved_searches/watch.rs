@@ -153,7 +153,8 @@ impl Shelf {
     }
 
     fn square(lat_e6: i32, lon_e6: i32) -> Self {
-        let (row, column) = (lat_e6.div_euclid(SQUARE_E6) + 91, lon_e6.div_euclid(SQUARE_E6) + 181);
+        let row = lat_e6.div_euclid(SQUARE_E6) + 91;
+        let column = lon_e6.div_euclid(SQUARE_E6) + 181;
         Self(WIDE + 1 + (row * COLUMNS + column).unsigned_abs())
     }
 }

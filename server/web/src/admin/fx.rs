@@ -84,7 +84,8 @@ fn at_fields(mut problem: Problem, fields: &[[String; 2]]) -> Problem {
 
 async fn upload(ctx: PageContext, form: Form) -> Answer {
     let caller = ctx.may("put /v1/admin/fx").await?;
-    let (mut pieces, mut file) = (form.file()?.content.pieces, Vec::new());
+    let mut pieces = form.file()?.content.pieces;
+    let mut file = Vec::new();
     while let Some(piece) = waits::outside(pieces.try_next()).await? {
         if file.len() + piece.len() > BODY_BYTES_MAX {
             let detail = ctx.t("This file is too large. Choose eurofxref.csv, which has one day.");

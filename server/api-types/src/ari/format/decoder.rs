@@ -141,7 +141,8 @@ impl Decoder {
             Ok(text) => text,
             Err(refusal) => return self.refuse_line(refusal),
         };
-        let (number, mut line) = (self.splitter.number, Line::default());
+        let number = self.splitter.number;
+        let mut line = Line::default();
         let read = match &self.header {
             Some(header) => header.read_row(text, &mut line),
             None => json::read(text, &mut line),

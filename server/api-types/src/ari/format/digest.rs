@@ -84,7 +84,8 @@ impl Digest {
     }
 
     pub fn view(self) -> DigestView {
-        let ((from, to), mut parts) = (self.nights, self.by_id);
+        let (from, to) = self.nights;
+        let mut parts = self.by_id;
         for (night, sum) in from.until(to.plus(1)).zip(&self.by_night) {
             let mut date = night.to_string();
             match self.by {

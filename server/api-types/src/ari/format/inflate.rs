@@ -229,11 +229,12 @@ impl Read for Zstd {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         loop {
             // Also without input: the decoder may have text that did not fit before.
-            let (mut from, mut to) =
-                (InBuffer::around(self.input.offered()), OutBuffer::around(into));
+            let mut from = InBuffer::around(self.input.offered());
+            let mut to = OutBuffer::around(into);
             let wanted = self.context.decompress_stream(&mut to, &mut from);
             let wanted = wanted.map_err(|_| ErrorKind::InvalidData)?;
-            let (read, written) = (from.pos(), to.pos());
+            let read = from.pos();
+            let written = to.pos();
             self.input.consume(read);
             if read > 0 || written > 0 {
                 self.is_between_frames = wanted == 0;

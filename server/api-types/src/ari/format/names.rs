@@ -84,7 +84,8 @@ impl Names {
             return Err(Refusal::new("currency.mismatch", "/currency", detail));
         }
         let (from, to, days) = line.nights()?;
-        let (change, on_conflict) = (line.change()?, line.on_conflict.unwrap_or_default().into());
+        let change = line.change()?;
+        let on_conflict = line.on_conflict.unwrap_or_default().into();
         let line = ari::Line { seq, target, rate_plan, from, to, days, change, on_conflict };
         Ok(Resolved { line, currency, nights: self.reader.nights_written(&line) })
     }

@@ -85,7 +85,8 @@ impl Splitter {
             }
             // A spreadsheet writes any number of formatted, empty rows. Only their bytes count.
             let is_row = self.text.get(self.start).is_some_and(|byte| self.fillers.contains(byte));
-            let (piece, delimiter) = (self.take(), self.text[self.searched]);
+            let piece = self.take();
+            let delimiter = self.text[self.searched];
             self.searched += 1;
             self.start = self.searched;
             match &mut self.list {

@@ -89,7 +89,8 @@ impl Applier {
     }
 
     async fn apply_all(&mut self, mut inputs: UnboundedReceiver<Queued>) -> Result<(), Stop> {
-        let (mut waiting, mut end) = (Vec::new(), None);
+        let mut waiting = Vec::new();
+        let mut end = None;
         loop {
             // Takes the lines that are there, and waits only if there are none.
             while end.is_none() && self.batch_length(&waiting) == waiting.len() {
@@ -169,7 +170,8 @@ impl Applier {
     }
 
     fn results(&mut self, batch: &[Row], outcomes: &[LineOutcome], index: u64) -> Vec<u8> {
-        let (mut outcomes, index) = (outcomes.iter().copied(), position_text(index));
+        let mut outcomes = outcomes.iter().copied();
+        let index = position_text(index);
         let mut text = Vec::with_capacity(batch.len() * RESULT_BYTES);
         let before = self.tally.counts.by_status();
         for row in batch {

@@ -46,7 +46,8 @@ impl LineReader {
         options: Options,
         names: Names,
     ) -> Self {
-        let (decoder, deadline) = (Decoder::new(options), clock::timer() + idle);
+        let decoder = Decoder::new(options);
+        let deadline = clock::timer() + idle;
         Self { state, body, decoder, names, idle, deadline, is_confirmed: false }
     }
 

@@ -73,7 +73,8 @@ pub async fn put(
     Path(token): Path<String>,
     request: Request,
 ) -> Result<Reply, Problem> {
-    let (imports, body) = (state.imports.clone(), FileBody::of(request)?);
+    let imports = state.imports.clone();
+    let body = FileBody::of(request)?;
     if body.is_compressed() {
         return Err(ImportError::Encoding.into());
     }

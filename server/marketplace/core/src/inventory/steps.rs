@@ -104,7 +104,8 @@ impl Edit {
         let line = |(step, seq): (&Step, u64)| {
             let mut change = Change::default();
             step.values.iter().for_each(|(field, value)| field.write(*value, &mut change));
-            let ((target, rate_plan), Nights { from, to, days }) = (step.row.target(), step.nights);
+            let (target, rate_plan) = step.row.target();
+            let Nights { from, to, days } = step.nights;
             Line { seq, target, rate_plan, from, to, days, change, on_conflict }
         };
         self.0.iter().zip(1..).map(line).collect()

@@ -61,7 +61,8 @@ impl App {
 
     /// Refuses dates that the hotel does not accept.
     pub fn offers<'a>(&'a self, request: OffersRequest<'a>) -> Result<Offers<'a>, Error> {
-        let (reader, now_ms) = (self.reader(), self.now_ms());
+        let reader = self.reader();
+        let now_ms = self.now_ms();
         stay::check_dates(reader, request.hotel, request.stay, now_ms)
             .map_err(|refused| Error::judged(refused, reader))?;
         let products = reader.products_of(request.hotel);

@@ -18,7 +18,8 @@ pub fn search_page<'a>(
     found: &'a SearchResult,
     wording: Wording<'_>,
 ) -> SearchPage<'a> {
-    let (items, edition) = (found.items.iter(), wording.cards.edition());
+    let items = found.items.iter();
+    let edition = wording.cards.edition();
     SearchPage {
         items: items.map(|one| found_item(one, request, found, wording, edition)).collect(),
         total: found.total,
@@ -34,7 +35,8 @@ fn found_item<'a>(
     edition: Option<Version>,
 ) -> FoundItem<'a> {
     let AppOffer { found, hotel, room_type, rate_plan } = one;
-    let (draft, nights) = (&hotel.draft, request.stay.nights());
+    let draft = &hotel.draft;
+    let nights = request.stay.nights();
     let until = free_until(&rate_plan.draft.policy, hotel, request.stay.check_in, page.now_ms);
     let (approx, fx) = converted(found.total, draft.currency, request, page);
     FoundItem {

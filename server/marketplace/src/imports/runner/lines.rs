@@ -57,7 +57,8 @@ impl<'a> Lines<'a> {
                 Err(why) => self.end = Some(Err(why)),
             }
         }
-        let (mut rows, mut nights) = (Vec::new(), 0);
+        let mut rows = Vec::new();
+        let mut nights = 0;
         while self.end.is_none() && rows.len() < STEP_LINES_MAX && nights < STEP_NIGHTS_MAX {
             match self.decoder.step() {
                 Step::Line(_) if self.to_skip > 0 => self.to_skip -= 1,

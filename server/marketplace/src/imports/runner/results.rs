@@ -85,7 +85,8 @@ fn price_range(Line { change, .. }: &Line) -> Option<[Amount; 2]> {
 
 /// Bounds a text, which may quote the file, by its length in JSON: a step must fit in a record.
 fn short(text: &str) -> String {
-    let (mut short, mut bytes) = (String::new(), 0);
+    let mut short = String::new();
+    let mut bytes = 0;
     for symbol in text.chars().map(|it| if it.is_control() { ' ' } else { it }) {
         bytes += symbol.len_utf8() + usize::from(matches!(symbol, '"' | '\\'));
         if bytes > ERROR_TEXT_BYTES_MAX {

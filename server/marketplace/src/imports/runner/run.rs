@@ -45,7 +45,8 @@ impl<'a> Run<'a> {
     pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Error> {
         let claimed = imports.app.transact(|transaction| {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
-            let (mut job, mut results) = (job.ok_or(Error::VersionMismatch)?, Results::default());
+            let mut job = job.ok_or(Error::VersionMismatch)?;
+            let mut results = Results::default();
             if job.dry_run || job.step == 0 {
                 job.progress = Progress::default();
                 transaction.put(id, &Outcomes::default());
@@ -130,7 +131,9 @@ impl<'a> Run<'a> {
 
     /// Applies lines to the copy of the hotel, which the first call makes.
     async fn try_out(&mut self, hotel: HotelIx, lines: Vec<Line>) -> Result<(), Error> {
-        let (app, copy, allot) = (self.imports.app.clone(), self.copy.take(), self.allot(lines));
+        let app = self.imports.app.clone();
+        let copy = self.copy.take();
+        let allot = self.allot(lines);
         let tried = spawn_blocking(move || {
             let new = || DryRun::of(app.reader(), hotel, app.now_ms()).map(Box::new);
             copy.or_else(new).map(|mut copy| (copy.apply(allot), copy))
@@ -147,7 +150,8 @@ impl<'a> Run<'a> {
     /// Writes lines, the progress that covers them, and the errors so far.
     async fn step(&mut self, lines: Vec<Line>) -> Result<(), Error> {
         self.job.step += 1;
-        let (job, errors) = (&self.job, &self.results.errors);
+        let job = &self.job;
+        let errors = &self.results.errors;
         let written = self.imports.app.attempt(None, |transaction| {
             // The next run ends the job.
             if read_status(transaction, job.partner)? == Status::Suspended {
@@ -160,7 +164,8 @@ impl<'a> Run<'a> {
                 }
             }
             if !lines.is_empty() {
-                let (allot, outcomes) = (self.allot(lines.clone()), Outcomes::key(job.file.id));
+                let allot = self.allot(lines.clone());
+                let outcomes = Outcomes::key(job.file.id);
                 transaction.along(Along::Allot { allot, outcomes });
             }
             self.put_job(transaction)
@@ -188,7 +193,8 @@ impl<'a> Run<'a> {
     pub async fn end(mut self, failure: Option<Failure>) -> Result<(), Error> {
         let Imports { app, files, .. } = self.imports;
         self.results.settle(&mut self.job.progress);
-        let (errors, language) = (&self.results.errors, self.job.language.0);
+        let errors = &self.results.errors;
+        let language = self.job.language.0;
         let lacks_errors = self.job.progress.counts.0.rejected > errors.len() as u64;
         let mut reporter = Reporter::new(files::Writer::new(files, app.mint(0)), lacks_errors);
         let worded = errors.clone().into_iter().map(|error| error.in_language(language));
@@ -198,7 +204,8 @@ impl<'a> Run<'a> {
                 return Err(files::storage_error(error));
             }
         }
-        let (id, report) = (self.job.file.id, reporter.report());
+        let id = self.job.file.id;
+        let report = reporter.report();
         let errors = Json(errors.iter().take(IMPORT_LISTED_MAX).cloned().collect());
         let first = Page { errors, changes: Json(reporter.listed) };
         let result = if failure.is_some() { "failed" } else { "done" };

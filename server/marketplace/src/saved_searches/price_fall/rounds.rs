@@ -103,8 +103,10 @@ async fn touched_hotels(
     app: &App,
     after: &mut Position,
 ) -> Result<BTreeMap<Shelf, Vec<(Spot, Nights)>>, Error> {
-    let (node, reader) = (app.node(), app.reader());
-    let (feed, end) = (node.change_feed(), reader.applied_index());
+    let node = app.node();
+    let reader = app.reader();
+    let feed = node.change_feed();
+    let end = reader.applied_index();
     let mut hotels: BTreeMap<HotelId, Nights> = BTreeMap::new();
     loop {
         let batch = feed.after(Some(*after), Wanted::default()).await?;

@@ -27,7 +27,8 @@ pub(crate) fn about_price_fall(
     let words = Words(profile.language);
     let listed = falls.iter().filter_map(|&(id, before)| {
         let search = searches.iter().find(|search| search.id == id && search.draft.notify)?;
-        let (name, fall) = (&search.draft.name, find_fall(app, search, before)?);
+        let name = &search.draft.name;
+        let fall = find_fall(app, search, before)?;
         Some((name, about_fall(app, words, name, &fall, before)))
     });
     let (names, sections): (Vec<_>, Vec<_>) = listed.unzip();
@@ -55,7 +56,8 @@ pub(crate) fn about_price_fall(
 }
 
 fn about_fall(app: &App, words: Words, name: &str, fall: &Fall, before: Option<Price>) -> Section {
-    let (stay, now) = (fall.request.stay, Price::of(&fall.offer));
+    let stay = fall.request.stay;
+    let now = Price::of(&fall.offer);
     let shown = |price: Price| words.money(&Money::new(price.amount, price.currency));
     let nothing = || words.t("No offer").to_owned();
     let mut rows = vec![
@@ -73,7 +75,8 @@ fn about_fall(app: &App, words: Words, name: &str, fall: &Fall, before: Option<P
         && let Some(conversion) = rates.conversion(now.currency, currency)
         && let Some(amount) = conversion.of(now.amount)
     {
-        let (approx, day) = (shown(Price { amount, currency }), words.date(rates.date.date()));
+        let approx = shown(Price { amount, currency });
+        let day = words.date(rates.date.date());
         rows.push((words.t("About"), format!("{approx} ({}, {day})", rates.source)));
     }
     let rows = rows.into_iter().map(|(label, value)| (label.to_owned(), value)).collect();

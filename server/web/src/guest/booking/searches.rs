@@ -96,7 +96,8 @@ fn saved_part(query: &str) -> String {
 impl Item {
     fn of(ctx: &PageContext, saved: &SavedSearch) -> Result<Self, Problem> {
         let query = SavedQuery::of(&saved.draft)?;
-        let (fields, params) = (json!(query), query.params());
+        let fields = json!(query);
+        let params = query.params();
         let mut address = form_urlencoded::Serializer::new(String::new());
         for (name, value) in fields.as_object().into_iter().flatten() {
             for value in value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice) {

@@ -67,7 +67,8 @@ impl<'a> Calendar<'a> {
         let night = |name| ctx.params().filter(|it| it.0 == name).last()?.1.parse::<Night>().ok();
         let arrival = night("arrive").filter(|it| (trip.today..end).contains(it));
         let first = first_of(night("month").unwrap_or(trip.stay.check_in).clamp(trip.today, end));
-        let (second, after) = (month_after(first), month_after(month_after(first)));
+        let second = month_after(first);
+        let after = month_after(month_after(first));
         let arrival = arrival.filter(|it| it.plus(CALENDAR_DAYS_MAX) >= after);
         let from = arrival.map_or(first, |arrival| arrival.min(first));
         let rooms = trip.room_choices();
@@ -131,7 +132,9 @@ impl Picker<'_> {
     }
 
     fn day(&self, night: Night) -> Option<Day> {
-        let (ctx, view, stay) = (self.ctx, self.view(night)?, self.trip.stay);
+        let ctx = self.ctx;
+        let view = self.view(night)?;
+        let stay = self.trip.stay;
         let note = match (&view.price, view.state) {
             (Some(price), _) => labels::whole(price),
             (None, OfferState::HeldOut | OfferState::SoldOut) => ctx.t("Full").to_owned(),

@@ -52,7 +52,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
         Err(problem) if ctx.is_htmx || problem.status.is_server_error() => return Err(problem),
         Err(problem) => (ctx.with_problem(problem), None),
     };
-    let (photos, calendar) = (ctx.photos(&hotel), Calendar::of(&ctx, &hotel, &trip)?);
+    let photos = ctx.photos(&hotel);
+    let calendar = Calendar::of(&ctx, &hotel, &trip)?;
     let meta = meta(&ctx, &hotel, &photos);
     shown.render(&Page { ctx: &shown, hotel: &hotel, trip: &trip, meta, photos, calendar, rooms })
 }
@@ -126,7 +127,8 @@ impl Page<'_> {
     }
 
     fn times(&self) -> String {
-        let (ctx, draft) = (self.ctx, &self.hotel.draft);
+        let ctx = self.ctx;
+        let draft = &self.hotel.draft;
         let text = ctx.t("Arrive from {0}, and leave by {1}.");
         text.with(ctx.time_of_day(draft.check_in_minute))
             .with(ctx.time_of_day(draft.check_out_minute))

@@ -56,7 +56,8 @@ pub fn rate_note(ctx: &PageContext, source: &str, date: impl Display) -> String 
 
 /// `Patong, Phuket`: the nearest town or beach that the hotel lies in, and its province.
 pub fn locality(ctx: &PageContext, hotel: &Hotel) -> String {
-    let (draft, places) = (&hotel.draft, Gazetteer::get());
+    let draft = &hotel.draft;
+    let places = Gazetteer::get();
     let point = (f64::from(draft.lat_e6) / 1e6, f64::from(draft.lon_e6) / 1e6);
     let is_town = |it: &&Destination| {
         it.province == draft.province && matches!(it.kind, Kind::City | Kind::Area)

@@ -39,7 +39,8 @@ pub async fn suggestions(ctx: PageContext) -> Answer {
 impl Location {
     /// The form's text `q` wins over the hidden fields, unless it still names them.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
-        let (id, typed) = (ctx.param("destination"), ctx.param("q"));
+        let id = ctx.param("destination");
+        let typed = ctx.param("q");
         let known = id.as_deref().and_then(|id| ctx.state.destination(id));
         let name = typed.or(id.filter(|_| known.is_none()));
         let names = |text: &str| match &known {

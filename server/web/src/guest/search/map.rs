@@ -123,10 +123,12 @@ impl Pin {
 
 /// A pin for each hotel, in the order of the results.
 fn singles(ctx: &PageContext, search: &Search, found: &SearchRun, view: View) -> Vec<Pin> {
-    let (page, trip) = (found.page(ctx), search.trip.query());
+    let page = found.page(ctx);
+    let trip = search.trip.query();
     let pins = found.result.items.iter().zip(&page.items).map(|(one, item)| {
         let point = degrees(one.hotel.draft.lon_e6, one.hotel.draft.lat_e6);
-        let ((x, y), total) = (view.place(point), compared(item));
+        let (x, y) = view.place(point);
+        let total = compared(item);
         let price = labels::rounded(ctx, total);
         Pin {
             spot: Spot(x, y),
@@ -142,7 +144,8 @@ fn singles(ctx: &PageContext, search: &Search, found: &SearchRun, view: View) ->
 fn gathered(singles: &[Pin], side: f64) -> Vec<Pin> {
     let mut pins: Vec<Pin> = Vec::new();
     for single in singles {
-        let (across, up) = (single.width() / 2.0 / side, PIN_HEIGHT / 2.0 / side);
+        let across = single.width() / 2.0 / side;
+        let up = PIN_HEIGHT / 2.0 / side;
         let Spot(x, y) = single.spot;
         let spot = Spot(x.max(across).min(1.0 - across), y.max(up).min(1.0 - up));
         let room = |pin: &Pin| (across + (pin.width() / 2.0 + 4.0) / side, 2.0 * up);
@@ -164,7 +167,8 @@ fn names(ctx: &PageContext, view: View, pins: &[Pin], side: f64) -> Vec<(Spot, &
     let mut taken: Vec<(Spot, f64)> = pins.iter().map(|pin| (pin.spot, pin.width())).collect();
     let names = places.iter().filter_map(|place| {
         let name = ctx.language.one_of(place.name_th, place.name_en);
-        let ((x, y), width) = (view.place((place.lon, place.lat)), text_width(name));
+        let (x, y) = view.place((place.lon, place.lat));
+        let width = text_width(name);
         let is_free = |spot: &Spot| {
             let room = |other: f64| (width.midpoint(other) / side, 24.0 / side);
             !taken.iter().any(|(other, wide)| spot.is_near(*other, room(*wide)))

@@ -108,7 +108,8 @@ impl Offer {
 
 impl Price {
     fn of(terms: Terms<'_>, plan: &RatePlan, view: &OfferView, quote: &StayQuote) -> Self {
-        let (ctx, amounts) = (terms.ctx, &quote.amounts);
+        let ctx = terms.ctx;
+        let amounts = &quote.amounts;
         let parts = [
             (ctx.t("Room price"), &amounts.room),
             (ctx.t("Service charge"), &amounts.service_charge),
@@ -119,7 +120,8 @@ impl Price {
             (ctx.t("The price includes {0} for children."), &amounts.extras),
             (ctx.t("Your code takes {0} off. That is already deducted."), &amounts.promo),
         ];
-        let (parts, notes) = (parts.into_iter(), notes.into_iter());
+        let parts = parts.into_iter();
+        let notes = notes.into_iter();
         let is_listed = (2..=OFFER_NIGHTS_LISTED_MAX).contains(&quote.nights.len());
         let nights = quote.nights.iter().filter(|_| is_listed);
         let deposit = Some(&quote.deposit).filter(|it| it.amount < amounts.total.amount);
@@ -171,7 +173,8 @@ fn cancellation(
     view: &OfferView,
     quote: &StayQuote,
 ) -> (String, Vec<(String, String)>) {
-    let (total, now) = (&quote.amounts.total, ctx.state.now_ms());
+    let total = &quote.amounts.total;
+    let now = ctx.state.now_ms();
     let deadlines = plan.draft.policy.deadlines(trip.stay.check_in, &hotel.zone);
     let tiers = quote.cancellation.iter().zip(deadlines.iter());
     let tiers: Vec<_> = tiers.filter(|(_, until)| **until >= now).map(|(tier, _)| tier).collect();

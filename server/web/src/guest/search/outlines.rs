@@ -36,7 +36,8 @@ impl Ring {
     fn of(line: &str) -> Option<Self> {
         let (kind, steps) = line.split_once(' ')?;
         let mut steps = steps.split(' ').filter_map(|step| step.parse::<i32>().ok());
-        let (mut lon, mut lat) = (0, 0);
+        let mut lon = 0;
+        let mut lat = 0;
         let points = std::iter::from_fn(|| {
             (lon, lat) = (lon + steps.next()?, lat + steps.next()?);
             Some((f64::from(lon) / 1e3, f64::from(lat) / 1e3))
@@ -79,7 +80,8 @@ impl View {
 
     /// As the API's `bbox`.
     pub fn bbox(self) -> String {
-        let ((lon, lat), (across, up)) = (self.centre, (self.width() / 2.0, self.span / 2.0));
+        let (lon, lat) = self.centre;
+        let (across, up) = (self.width() / 2.0, self.span / 2.0);
         format!("{:.4},{:.4},{:.4},{:.4}", lon - across, lat - up, lon + across, lat + up)
     }
 

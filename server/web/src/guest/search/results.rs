@@ -116,7 +116,8 @@ impl Results {
     fn of(ctx: &PageContext, search: &Search) -> Result<Self, Problem> {
         let cursor = ctx.param("cursor").unwrap_or_default();
         let found = search.run(ctx, RESULTS_PER_PAGE, &cursor)?;
-        let (page, trip) = (found.page(ctx), search.trip.query());
+        let page = found.page(ctx);
+        let trip = search.trip.query();
         let number = ctx.param("page").and_then(|it| it.parse::<u16>().ok());
         let number = number.filter(|_| !cursor.is_empty()).map_or(1, usize::from);
         let next = |cursor| search.query().with("page", number + 1).with("cursor", cursor);
@@ -154,7 +155,8 @@ impl Card {
         found: &SearchRun,
         trip: &QueryString,
     ) -> Self {
-        let (hotel, offer) = (&one.hotel.draft, &item.offer);
+        let hotel = &one.hotel.draft;
+        let offer = &item.offer;
         let kind = ctx.feature(words::property_type_word(hotel.property_type));
         let mut about = format!("{kind} · {}", labels::locality(ctx, &one.hotel));
         if let Some(km) = item.distance_km {
@@ -195,7 +197,8 @@ impl Page<'_> {
     }
 
     fn sorts(&self) -> Vec<Link> {
-        let (ctx, query) = (self.ctx, self.search.query());
+        let ctx = self.ctx;
+        let query = self.search.query();
         let usual = if self.search.location.hotel().is_some() && !self.search.location.has_area() {
             "distance"
         } else {
@@ -230,7 +233,8 @@ impl Page<'_> {
     }
 
     fn saved_name(&self) -> String {
-        let (ctx, stay) = (self.ctx, self.trip.stay);
+        let ctx = self.ctx;
+        let stay = self.trip.stay;
         format!("{}, {}", self.search.location.label(ctx), ctx.stay(stay.check_in, stay.check_out))
     }
 

@@ -68,8 +68,11 @@ impl<'a> Rooms<'a> {
         };
         let next = hotel::query(ctx, trip).with("page", page.saturating_add(1)).at(ctx.path());
         let next = all.next().map(|_| next + "#rooms");
-        let (rooms, nearest) = (Vec::new(), Vec::new());
-        let (is_whole, rate_note, against_code) = (page == 1 && next.is_none(), None, None);
+        let rooms = Vec::new();
+        let nearest = Vec::new();
+        let is_whole = page == 1 && next.is_none();
+        let rate_note = None;
+        let against_code = None;
         let mut shown =
             Self { ctx, hotel, trip, rooms, nearest, next, rate_note, against_code, is_whole };
         let gallery = ctx.state.photos.gallery(hotel.id);
@@ -96,7 +99,8 @@ impl<'a> Rooms<'a> {
         gallery: &Gallery,
     ) -> Result<(), Problem> {
         let Self { ctx, hotel, trip, .. } = *self;
-        let (party, code) = (trip.party(quantity), asked_code(ctx.param("promo_code").as_deref())?);
+        let party = trip.party(quantity);
+        let code = asked_code(ctx.param("promo_code").as_deref())?;
         let request = OffersRequest { hotel, stay: trip.stay, party: &party, code: code.as_ref() };
         let offers =
             ctx.state.app.offers(request).map_err(|error| at_its_field(ctx, error.into()))?;
@@ -129,7 +133,8 @@ impl<'a> Rooms<'a> {
 
     /// One for each pair of dates.
     fn proposals(&self, nearest: &[NearestView]) -> Vec<Proposal> {
-        let (ctx, mut proposals) = (self.ctx, Vec::<Proposal>::new());
+        let ctx = self.ctx;
+        let mut proposals = Vec::<Proposal>::new();
         for stay in nearest {
             let query = hotel::query(ctx, self.trip).with("check_in", &stay.check_in);
             let href = query.with("check_out", &stay.check_out).at(ctx.path()) + "#rooms";
@@ -156,11 +161,13 @@ impl<'a> Rooms<'a> {
 
     /// The address of the events of these nights; empty for a hotel that is not on sale.
     fn stream(&self) -> String {
-        let (id, stay) = (self.hotel.id, self.trip.stay);
+        let id = self.hotel.id;
+        let stay = self.trip.stay;
         if self.hotel.status != HotelStatus::Live {
             return String::new();
         }
-        let (from, to) = (stay.check_in, stay.check_out.minus(1));
+        let from = stay.check_in;
+        let to = stay.check_out.minus(1);
         format!("/v1/hotels/{id}/availability/stream?from={from}&to={to}")
     }
 }

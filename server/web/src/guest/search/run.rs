@@ -44,7 +44,8 @@ impl Search {
 
     /// Takes what it can from the query, and returns the first fault.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
-        let (place, trip) = (self.location.read(ctx), self.trip.read(ctx));
+        let place = self.location.read(ctx);
+        let trip = self.trip.read(ctx);
         let filters = filters::read(ctx, self.currency()).map(|filters| self.filters = filters);
         place.and(trip).and(filters)
     }
@@ -99,7 +100,8 @@ impl Search {
             // A cursor is bound to its number of rooms.
             (fewer, Some(more)) if !cursor.is_empty() => run(fewer).or_else(|_| run(more)),
             (fewer, Some(more)) => {
-                let (fewer, more) = (run(fewer)?, run(more)?);
+                let fewer = run(fewer)?;
+                let more = run(more)?;
                 let is_enough = fewer.result.total * 2 >= more.result.total;
                 let (best, other) = if is_enough { (fewer, more) } else { (more, fewer) };
                 let other = Some((other.rooms, other.result.total)).filter(|it| it.1 > 0);

@@ -63,10 +63,12 @@ pub async fn sitemap(ctx: PageContext) -> Answer {
 
 /// The hotels of a part. The first part also has the home page and its hotels' provinces.
 fn pages(ctx: &PageContext, part: u32) -> Vec<(String, char)> {
-    let (reader, first) = (ctx.state.reader(), part * SITEMAP_HOTELS_MAX);
+    let reader = ctx.state.reader();
+    let first = part * SITEMAP_HOTELS_MAX;
     let end = first.saturating_add(SITEMAP_HOTELS_MAX).min(reader.hotels_count());
     let hotels = (first..end).filter_map(|at| reader.hotel(HotelIx(at)));
-    let (mut pages, mut provinces) = (Vec::new(), BTreeSet::new());
+    let mut pages = Vec::new();
+    let mut provinces = BTreeSet::new();
     for hotel in hotels.filter(|hotel| is_listed(hotel)) {
         pages.push((format!("/hotels/{}", hotel.id), '?'));
         provinces.insert(hotel.draft.province);

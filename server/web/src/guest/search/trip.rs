@@ -62,7 +62,8 @@ impl Trip {
     /// Takes what it can from the query, and returns the first fault.
     pub fn read(&mut self, ctx: &PageContext) -> Result<(), Problem> {
         self.currency = ctx.param("currency").and_then(|code| iso4217::find(&code));
-        let (dates, guests) = (self.read_dates(ctx), self.read_guests(ctx));
+        let dates = self.read_dates(ctx);
+        let guests = self.read_guests(ctx);
         dates.and(guests)
     }
 

@@ -57,7 +57,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn show(ctx: &PageContext, hotel: Arc<Hotel>) -> Answer {
-    let (imports, own) = (Arc::clone(&ctx.state.imports), Arc::clone(&hotel));
+    let imports = Arc::clone(&ctx.state.imports);
+    let own = Arc::clone(&hotel);
     let newest = async move { Ok(imports.newest(&own, IMPORTS_LISTED_MAX)) };
     let jobs = ctx.in_bulk(newest).await?;
     ctx.render(&Page { ctx, hotel: &hotel, nights: ctx.state.app.sellable_nights(&hotel), jobs })
@@ -66,8 +67,11 @@ async fn show(ctx: &PageContext, hotel: Arc<Hotel>) -> Answer {
 pub async fn spreadsheet(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/ari").await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let (named, from, to) = (id.to_string(), ctx.param("from"), ctx.param("to"));
-    let (from, to) = (from.as_deref(), to.as_deref());
+    let named = id.to_string();
+    let from = ctx.param("from");
+    let to = ctx.param("to");
+    let from = from.as_deref();
+    let to = to.as_deref();
     let selected = Selected { hotel: Some(&named), room_type: None, from, to };
     let export = Export::new(ExportFormat::Spreadsheet, ctx.param("daily").is_some(), 0);
     let selection =

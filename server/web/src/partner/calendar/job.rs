@@ -53,7 +53,8 @@ pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) 
     let total = usize::try_from(job.changes_total.unwrap_or(0)).unwrap_or(0);
     let pages = 1..=total.div_ceil(IMPORT_CHANGES_SHOWN_MAX);
     let page = ctx.param("page").and_then(|it| it.parse().ok()).filter(|it| pages.contains(it));
-    let (page, mut changes) = (page.unwrap_or(1), job.changes.take().unwrap_or_default());
+    let page = page.unwrap_or(1);
+    let mut changes = job.changes.take().unwrap_or_default();
     let wanted = (page - 1) * IMPORT_CHANGES_SHOWN_MAX..total.min(page * IMPORT_CHANGES_SHOWN_MAX);
     if wanted != (0..changes.len()) && job.ended_at.is_some() {
         let imports = Arc::clone(&ctx.state.imports);
@@ -96,7 +97,8 @@ impl Page<'_> {
 
     /// As a spreadsheet names it, with the name in its first row.
     fn column(&self, error: &LineError) -> String {
-        let (mut number, mut letters) = (error.column.unwrap_or(0), String::new());
+        let mut number = error.column.unwrap_or(0);
+        let mut letters = String::new();
         while number > 0 {
             letters.insert(0, char::from(b'A' + ((number - 1) % 26) as u8));
             number = (number - 1) / 26;
@@ -108,7 +110,8 @@ impl Page<'_> {
     }
 
     fn place(&self, change: &CellChange) -> String {
-        let (ctx, reader) = (self.ctx, self.ctx.state.reader());
+        let ctx = self.ctx;
+        let reader = self.ctx.state.reader();
         let room = change.room_type.parse().ok().and_then(|id| reader.room_type_by_id(id));
         let plan =
             change.rate_plan.as_ref().and_then(|id| reader.rate_plan_by_id(id.parse().ok()?));
@@ -136,7 +139,8 @@ impl Page<'_> {
     }
 
     fn value(&self, field: &str, value: &Value) -> String {
-        let (ctx, currency) = (self.ctx, self.hotel.draft.currency);
+        let ctx = self.ctx;
+        let currency = self.hotel.draft.currency;
         let price = |minor: &Value| ctx.amount(Amount(minor.as_i64().unwrap_or(0)), currency);
         match value {
             Value::Null if field == "price_minor" => ctx.t("No price").to_owned(),

@@ -33,7 +33,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let outer = ctx.clone();
     let render = async move {
         let sheet = &Sheet::of(&ctx, hotel);
-        let (months, chosen) = (&months(sheet.nights), ctx.param("month"));
+        let months = &months(sheet.nights);
+        let chosen = ctx.param("month");
         let month = months.iter().find(|month| Some(month_of(month.from)) == chosen);
         let month = month.or(months.first()).copied().unwrap_or(sheet.nights);
         // Before the table, so that a change in between shows as a conflict.
@@ -53,7 +54,8 @@ fn seen(ctx: &PageContext, sheet: &Sheet, month: Nights) -> String {
 }
 
 fn table<'a>(ctx: &PageContext, sheet: &'a Sheet, month: Nights) -> Vec<(&'a Row, Vec<Face>)> {
-    let (mut table, mut shut) = (Vec::new(), Vec::new());
+    let mut table = Vec::new();
+    let mut shut = Vec::new();
     for row in &sheet.rows {
         let stored = row.read(ctx.state.reader(), month);
         if let Row::Room(_) = row {

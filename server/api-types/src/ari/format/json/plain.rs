@@ -14,7 +14,9 @@ pub fn read<'a>(text: &'a str, line: &mut Line<'a>) -> Option<()> {
     if text.bytes().fold(false, |found, byte| found | (byte == b'\\') | (byte < b' ')) {
         return None;
     }
-    let (mut rest, mut from, mut to) = (Rest(text), None, None);
+    let mut rest = Rest(text);
+    let mut from = None;
+    let mut to = None;
     rest.mark('{')?;
     loop {
         let name = rest.string()?;

@@ -103,7 +103,8 @@ fn is_spelling(written: &str, name: &Text) -> bool {
 
 /// In one language, or in both as in an export.
 fn spellings(name: &Text) -> [[&str; 2]; 4] {
-    let (thai, english) = (name.th.as_str(), name.en.as_str());
+    let thai = name.th.as_str();
+    let english = name.en.as_str();
     [[thai, ""], [english, ""], [thai, english], [english, thai]]
 }
 

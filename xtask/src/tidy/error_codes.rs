@@ -16,7 +16,7 @@ pub struct Row {
 }
 
 /// The parts of the page: the name of a table's constant, its heading, and a description.
-const PARTS: [(&str, &str, &str); 11] = [
+const PARTS: [(&str, &str, &str); 12] = [
     (
         "REQUESTS",
         "Requests",
@@ -28,6 +28,11 @@ const PARTS: [(&str, &str, &str); 11] = [
     ("IMPORTS", "Imports", "Files, their jobs, and presigned uploads."),
     ("RECEIPTS", "Receipts", "Receipts and tax invoices of bookings."),
     ("PHOTOS", "Photos", "Photos of hotels and room types, and their files."),
+    (
+        "SEARCHES",
+        "Reference rates and saved searches",
+        "Exchange rates, and the searches of a user.",
+    ),
     ("WEBHOOKS", "Webhooks", "Endpoints of partners, and what is sent to them."),
     (
         "FIELDS",

@@ -8,6 +8,7 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
+pub mod permission;
 pub mod import;
 pub mod photo;
 pub mod promo;
@@ -58,6 +59,7 @@ pub enum Error {
     Account(AccountError),
     Event(EventError),
     Webhook(WebhookError),
+    Permission(permission::PermissionError),
     /// An organisation that waits for approval has used up its writes.
     PendingWrites,
     /// The status of the partner organisation does not allow it.

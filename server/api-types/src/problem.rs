@@ -23,7 +23,7 @@ use crate::principal::Scope;
 /// Room for the body of most problems, in bytes.
 const BODY_BYTES: usize = 1_024;
 
-/// An error reply before it is sent. Boxed, so that a door's `Result` stays small.
+/// An error reply before it is sent. Boxed, so that a handler's `Result` stays small.
 #[derive(Debug, Clone)]
 pub struct Problem(Box<Document>);
 
@@ -282,8 +282,8 @@ impl Problem {
         self
     }
 
-    /// The complete reply. Doors return the problem itself; the envelope calls this once it knows
-    /// the trace id.
+    /// The complete reply. Handlers return the problem itself; the middleware calls this once it
+    /// knows the trace id.
     pub fn render(mut self, trace_id: &str) -> Response {
         let body = self.body(trace_id);
         let mut response = Response::new(Body::from(body));
@@ -329,7 +329,7 @@ impl std::ops::DerefMut for Problem {
     }
 }
 
-/// Carries a problem from a door to the envelope, which writes the body with the trace id.
+/// Carries a problem from a handler to the middleware, which writes the body with the trace id.
 #[derive(Clone)]
 pub struct Unrendered(pub Problem);
 

@@ -1,4 +1,4 @@
-//! `/openapi.json`, generated from the doors' own types, and `/docs`, a page that displays it.
+//! `/openapi.json`, generated from the handlers' own types, and `/docs`, a page that displays it.
 //!
 //! The page is embedded and loads nothing from other servers.
 
@@ -77,34 +77,23 @@ impl utoipa::Modify for Bearer {
 
 async fn page() -> impl IntoResponse {
     let tag = (header::ETAG, etag::of_content(PAGE.as_bytes()));
-    (page_headers(PAGE), [tag, kept()], Html(PAGE))
+    (page_headers(PAGE), [tag, cache_control()], Html(PAGE))
 }
 
 /// The description as it is served, with examples for an upcoming month.
-struct Served {
-    /// The last served text.
-    text: Mutex<Option<Text>>,
-}
-
 #[derive(Clone)]
-struct Text {
+struct Description {
     month: Night,
     bytes: Bytes,
     tag: HeaderValue,
 }
 
-impl Served {
-    fn on(&self, today: Night) -> Text {
-        let month = dates::month_for(today);
-        let mut text = self.text.lock();
-        if let Some(text) = text.as_ref().filter(|text| text.month == month) {
-            return text.clone();
-        }
+impl Description {
+    fn for_month(month: Night) -> Self {
         let mut document = crate::document();
         dates::move_to(&mut document, month);
         let bytes = Bytes::from(document.to_string());
-        let tag = etag::of_content(&bytes);
-        text.insert(Text { month, bytes, tag }).clone()
+        Self { month, tag: etag::of_content(&bytes), bytes }
     }
 }
 
@@ -112,15 +101,20 @@ impl Served {
 pub fn router<S: Clone + Send + Sync + 'static>(
     now: impl Fn() -> LogTimeMs + Clone + Send + Sync + 'static,
 ) -> Router<S> {
-    let served = Arc::new(Served { text: Mutex::new(None) });
+    let cache = Arc::new(Mutex::new(None::<Description>));
     let json = move || async move {
-        let Text { bytes, tag, .. } = served.on(now().night());
+        let month = dates::month_for(now().night());
+        let mut cached = cache.lock();
+        cached.take_if(|description| description.month != month);
+        let Description { bytes, tag, .. } =
+            cached.get_or_insert_with(|| Description::for_month(month)).clone();
         let kind = HeaderValue::from_static("application/json");
-        ([(header::CONTENT_TYPE, kind), (header::ETAG, tag), kept()], bytes).into_response()
+        ([(header::CONTENT_TYPE, kind), (header::ETAG, tag), cache_control()], bytes)
+            .into_response()
     };
     Router::new().route("/openapi.json", get(json)).route("/docs", get(page))
 }
 
-fn kept() -> (HeaderName, HeaderValue) {
+fn cache_control() -> (HeaderName, HeaderValue) {
     (header::CACHE_CONTROL, Keep::Minute.header())
 }

@@ -1,8 +1,8 @@
-//! The doors, grouped by resource. Each reads a request, calls the application, and formats the
-//! reply.
+//! The handlers, grouped by resource, and their routes.
 //!
-//! A door's extractor decides who may use it. **Invariant:** something that the caller may not see
-//! gets the same answer as something that does not exist.
+//! A handler's row in the table of operations decides who may use it.
+//! **Invariant:** something that the caller may not see gets the same answer as something that
+//! does not exist.
 
 pub mod accounts;
 pub mod api_keys;
@@ -41,7 +41,6 @@ pub mod teams;
 pub mod waitlist;
 pub mod webhooks;
 
-use holdfast_api_hot;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::Done;
@@ -56,7 +55,7 @@ use utoipa_axum::routes;
 #[serde(deny_unknown_fields)]
 pub struct Empty {}
 
-/// Something with a version that partners create and change: what its door shows, and where.
+/// Something with a version that partners create and change: what its handlers show, and where.
 pub struct Resource<V> {
     pub view: V,
     pub version: u32,
@@ -80,9 +79,9 @@ impl<V: Serialize> Resource<V> {
     }
 }
 
-/// Operations of guests, partners and admins, in this order, which the API description keeps.
+/// The route of every operation, except those of the bulk stream.
 pub fn router() -> OpenApiRouter<AppState> {
-    guests().merge(partners()).merge(admins()).merge(audit::router())
+    guests().merge(partners()).merge(admins()).merge(accounts())
 }
 
 fn guests() -> OpenApiRouter<AppState> {
@@ -150,4 +149,9 @@ fn admins() -> OpenApiRouter<AppState> {
         .routes(routes!(fx::read, fx::set))
         .routes(routes!(mail::list))
         .routes(routes!(mail::retry))
+        .merge(audit::router())
+}
+
+fn accounts() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().merge(jwks::router())
 }

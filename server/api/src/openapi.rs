@@ -1,9 +1,9 @@
-//! Generates `openapi.json`: what the doors' own types say, and what all doors share.
+//! Generates `openapi.json`: what the handlers and their types say, and what all operations share.
 //!
-//! Types and doors are annotated where they are defined. This module adds in one pass what would
-//! otherwise be repeated: operation names, errors by operation, headers, number limits, and
-//! descriptions of fields that mean the same everywhere. **Invariant:** the finished document is
-//! valid OpenAPI 3.1 and describes everything in it.
+//! Types and handlers are annotated where they are defined. This module adds what would otherwise
+//! be repeated: an operation's name, tag, roles, path parameters, errors and headers, the limits of
+//! numbers, and descriptions of fields that mean the same everywhere.
+//! **Invariant:** the finished document is valid OpenAPI 3.1 and describes everything in it.
 
 mod answers;
 mod bounds;
@@ -18,7 +18,8 @@ mod schemas;
 mod table;
 mod words;
 
-use serde_json::{Map, Value};
+use holdfast_marketplace::permissions::Operation;
+use serde_json::{Map, Value, json};
 
 use crate::docs::dates::each_object;
 
@@ -39,12 +40,11 @@ fn the_checked_in_description_is_the_one_that_the_code_gives() {
 }
 
 fn finish(document: &utoipa::openapi::OpenApi) -> Value {
-    // Made of our own types, so this cannot fail; the first test would find such a bug.
-    let mut document = serde_json::to_value(document).unwrap_or_default();
+    let mut document = serde_json::to_value(document).unwrap();
     schemas::mend(&mut document);
     compose::flatten(&mut document);
     closed::close(&mut document);
-    operations::name(&mut document);
+    operations::describe(&mut document);
     words::describe(&mut document);
     bounds::limit(&mut document);
     bounds::limit_lists(&mut document);
@@ -56,23 +56,25 @@ fn finish(document: &utoipa::openapi::OpenApi) -> Value {
     document
 }
 
-/// An operation with its path and method.
-struct Operation<'d> {
-    method: &'d str,
-    path: &'d str,
-    body: &'d mut Map<String, Value>,
-}
-
-/// Calls `with` for every operation.
-fn each_operation(document: &mut Value, mut with: impl FnMut(Operation<'_>)) {
-    let paths = document.get_mut("paths").and_then(Value::as_object_mut);
-    for (path, item) in paths.into_iter().flatten() {
-        for (method, operation) in item.as_object_mut().into_iter().flatten() {
-            if let Some(body) = operation.as_object_mut() {
-                with(Operation { method, path, body });
-            }
+/// Calls `with` for every operation and its description.
+fn each_operation(document: &mut Value, mut with: impl FnMut(Operation, &mut Value)) {
+    for operation in Operation::ALL {
+        let method = operation.method().as_str().to_ascii_lowercase();
+        let item = document["paths"].get_mut(operation.path());
+        if let Some(described) = item.and_then(|item| item.get_mut(&method)) {
+            with(*operation, described);
         }
     }
+}
+
+/// The parameters of an operation.
+fn parameters_of(described: &mut Value) -> &mut Vec<Value> {
+    let fields = described.as_object_mut().unwrap();
+    fields.entry("parameters").or_insert(json!([])).as_array_mut().unwrap()
+}
+
+fn has_parameter(described: &Value, name: &str) -> bool {
+    described["parameters"].as_array().into_iter().flatten().any(|it| it["name"] == name)
 }
 
 /// The schemas of the document, by name.

@@ -1,64 +1,34 @@
-//! The operations of the public listener, by path and method: who may use them, which overload
-//! class they have, and their metrics.
+//! The operations of the public listener, by path and method, with their overload class, their
+//! timeout and their metrics.
 //!
-//! The API description (`security`, with one alternative per role) is the single source for clients
-//! and for this check. Doors check again, to get the principal. **Invariant:** a caller who may not
-//! use an operation learns only that, and no other error in the request.
+//! **Invariant:** a route of the API is served only if it has a row in the table of operations.
 
 use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use holdfast_marketplace::origin::DoorCode;
+use holdfast_marketplace::permissions::Operation;
 use holdfast_telemetry::recorder;
 use http::{Method, StatusCode};
 use metrics::{Counter, Histogram};
 use parking_lot::RwLock;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::lanes::Class;
-use crate::auth::permission::Needs;
-use crate::auth::{Access, Role};
 use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
+use crate::query::known::Known;
 
-/// What a node needs of the description at its start. The rest, some megabytes, is skipped.
-#[derive(Deserialize)]
-pub struct Outline {
-    /// By path and method.
-    paths: HashMap<String, HashMap<String, Described>>,
-}
+/// Every operation, by its path.
+pub struct Operations(HashMap<&'static str, Vec<ServedOperation>>);
 
-#[derive(Deserialize)]
-struct Described {
-    #[serde(default)]
-    security: Value,
-}
-
-impl Outline {
-    pub fn of(description: &str) -> serde_json::Result<Self> {
-        serde_json::from_str(description)
-    }
-
-    /// The `operationId` of every operation.
-    pub fn names(&self) -> impl Iterator<Item = String> {
-        self.paths.iter().flat_map(|(path, item)| item.keys().map(|method| name_of(method, path)))
-    }
-}
-
-/// Every described operation.
-#[derive(Default)]
-pub struct Operations(HashMap<String, Vec<Operation>>);
-
-/// One described operation.
-pub struct Operation {
+/// An operation with what the middleware needs of it for every request.
+pub struct ServedOperation {
+    pub name: Operation,
     method: Method,
-    /// With placeholders, as in the description.
-    pub path: String,
-    pub access: Access,
-    pub needs: Needs,
+    /// With placeholders.
+    pub path: &'static str,
     pub class: Class,
-    pub door: DoorCode,
+    pub code: DoorCode,
     pub timeout: Duration,
     meters: Meters,
 }
@@ -73,29 +43,51 @@ struct Meters {
 }
 
 impl Operations {
-    pub fn of(outline: &Outline) -> Self {
+    /// # Panics
+    ///
+    /// If one of the `routes` has no row, because it would be open to everybody.
+    pub fn new(routes: &Known) -> Self {
         // Handles that are created before the recorder would record nothing.
         recorder::metrics();
-        let paths = outline.paths.iter();
-        Self(paths.map(|(path, item)| (path.clone(), operations(path, item))).collect())
+        let mut all = Self(HashMap::new());
+        for operation in Operation::ALL {
+            all.0.entry(operation.path()).or_default().push(ServedOperation::new(*operation));
+        }
+        for (method, path) in routes.routes() {
+            assert!(all.of_call(method, path).is_some(), "{method} {path} lacks its `Operation`");
+        }
+        all
     }
 
-    /// The operation of a path as the description has it; `None` for pages without state.
-    pub fn of_call(&self, method: &Method, path: &str) -> Option<&Operation> {
+    /// The operation of a path with placeholders; `None` for pages.
+    pub fn of_call(&self, method: &Method, path: &str) -> Option<&ServedOperation> {
         // The router answers HEAD if it answers GET.
         let method = if *method == Method::HEAD { &Method::GET } else { method };
         self.0.get(path)?.iter().find(|operation| operation.method == *method)
     }
 }
 
-impl Operation {
+impl ServedOperation {
+    fn new(name: Operation) -> Self {
+        let path = name.path();
+        Self {
+            name,
+            method: name.method(),
+            path,
+            class: Class::of(&name.method(), path),
+            code: name.code(),
+            timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
+            meters: Meters::default(),
+        }
+    }
+
     /// Counts a request that was answered with `status` after `elapsed`.
     pub fn record(&self, method: &Method, status: StatusCode, elapsed: Duration) {
         if *method != self.method {
-            record(&self.path, method, status, elapsed);
+            record(self.path, method, status, elapsed);
             return;
         }
-        let seconds = self.meters.seconds.get_or_init(|| seconds(&self.path, method));
+        let seconds = self.meters.seconds.get_or_init(|| seconds(self.path, method));
         seconds.record(elapsed);
         let known = |requests: &[(StatusCode, Counter)]| {
             let known = requests.iter().find(|(one, _)| *one == status);
@@ -106,27 +98,27 @@ impl Operation {
         }
         let mut requests = self.meters.requests.write();
         if !known(&requests) {
-            let counter = requests_total(&self.path, method, status);
+            let counter = requests_total(self.path, method, status);
             counter.increment(1);
             requests.push((status, counter));
         }
     }
 }
 
-/// Counts a request to `door`, a path template, or `none`.
-pub fn record(door: &str, method: &Method, status: StatusCode, elapsed: Duration) {
-    seconds(door, method).record(elapsed);
-    requests_total(door, method, status).increment(1);
+/// Counts a request to `route`, a path template, or `none`.
+pub fn record(route: &str, method: &Method, status: StatusCode, elapsed: Duration) {
+    seconds(route, method).record(elapsed);
+    requests_total(route, method, status).increment(1);
 }
 
-fn seconds(door: &str, method: &Method) -> Histogram {
+fn seconds(route: &str, method: &Method) -> Histogram {
     let method = method_label(method);
-    metrics::histogram!("holdfast_http_request_seconds", "door" => door.to_owned(), "method" => method)
+    metrics::histogram!("holdfast_http_request_seconds", "door" => route.to_owned(), "method" => method)
 }
 
-fn requests_total(door: &str, method: &Method, status: StatusCode) -> Counter {
+fn requests_total(route: &str, method: &Method, status: StatusCode) -> Counter {
     let labels = [
-        ("door", door.to_owned()),
+        ("door", route.to_owned()),
         ("method", method_label(method).to_owned()),
         ("status", status.as_str().to_owned()),
     ];
@@ -152,56 +144,9 @@ pub fn known_method(method: &Method) -> Option<&'static str> {
     })
 }
 
-/// `GET /v1/hotels/{id}/offers` is `get_hotels_by_id_offers`.
-pub fn name_of(method: &str, path: &str) -> String {
-    let parts = path.split('/').filter(|part| !part.is_empty() && *part != "v1");
-    let words = parts.map(|part| match part.strip_prefix('{') {
-        Some(name) => format!("by_{}", name.trim_end_matches('}')),
-        None => part.trim_start_matches('.').to_owned(),
-    });
-    let words: Vec<_> = words.collect();
-    let name = format!("{}_{}", method.to_ascii_lowercase(), words.join("_"));
-    name.replace(|symbol: char| !symbol.is_ascii_alphanumeric(), "_")
-}
-
-/// Whether the body of this door is a file.
+/// Whether the body of a request to this route is a file.
 pub fn takes_file(path: &str) -> bool {
     matches!(path, "/v1/hotels/{id}/inventory/import" | "/v1/uploads/{token}")
-}
-
-fn operations(path: &str, item: &HashMap<String, Described>) -> Vec<Operation> {
-    let each = item.iter().filter_map(|(method, operation)| {
-        let door = DoorCode::public(&name_of(method, path));
-        let method = method.to_ascii_uppercase().parse().ok()?;
-        Some(Operation {
-            class: Class::of(&method, path),
-            needs: Needs::of(&method, path),
-            access: access(&operation.security),
-            timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
-            meters: Meters::default(),
-            path: path.to_owned(),
-            method,
-            door,
-        })
-    });
-    each.collect()
-}
-
-fn access(security: &Value) -> Access {
-    let choices: Vec<&Value> = security.as_array().into_iter().flatten().collect();
-    if choices.is_empty() {
-        return Access::Open;
-    }
-    if choices.iter().any(|choice| **choice == json!({})) {
-        return Access::Either;
-    }
-    // An alternative without a role allows all roles.
-    let is_for = |role: &Role| {
-        let named =
-            |choice: &Value| choice["bearer"] == json!([]) || choice["bearer"] == json!([role]);
-        choices.iter().any(|choice| named(choice))
-    };
-    Access::Roles(Role::ALL.into_iter().filter(is_for).collect())
 }
 
 #[cfg(test)]
@@ -209,36 +154,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn operation_names_come_from_method_and_path() {
-        assert_eq!(name_of("get", "/v1/hotels/{id}/offers"), "get_hotels_by_id_offers");
-        assert_eq!(name_of("post", "/v1/bookings/{id}/check-in"), "post_bookings_by_id_check_in");
-        assert_eq!(name_of("get", "/.well-known/jwks.json"), "get_well_known_jwks_json");
-    }
-
-    #[test]
-    fn an_alternative_admits_its_role_and_without_one_all_roles() {
-        for (security, wanted) in [
-            (json!([]), Access::Open),
-            (json!([{}, {"bearer": []}]), Access::Either),
-            (json!([{"bearer": []}]), Access::Roles(Role::ALL.to_vec())),
-            (json!([{"bearer": ["admin"]}]), Access::Roles(vec![Role::Admin])),
-            (
-                json!([{"bearer": ["partner"]}, {"bearer": ["admin"]}]),
-                Access::Roles(vec![Role::Partner, Role::Admin]),
-            ),
-            // A role that does not exist allows nobody.
-            (json!([{"bearer": ["auditor"]}]), Access::Roles(vec![])),
-        ] {
-            assert_eq!(access(&security), wanted, "{security}");
-        }
+    #[should_panic(expected = "PUT /v1/holds lacks its `Operation`")]
+    fn a_route_without_a_row_is_not_served() {
+        Operations::new(&Known::of_calls(&[("/v1/holds", Method::PUT, &[])]));
     }
 
     #[test]
     fn every_status_and_method_of_an_operation_is_counted_apart() {
-        let security = json!([]);
-        let document = json!({"paths": {"/counted/{id}": {"get": {"security": security}}}});
-        let operations = Operations::of(&Outline::of(&document.to_string()).unwrap());
-        let operation = &operations.0["/counted/{id}"][0];
+        recorder::metrics();
+        let operation =
+            ServedOperation { path: "/counted/{id}", ..ServedOperation::new(Operation::GetHold) };
         for (method, status) in [("GET", 200), ("GET", 200), ("GET", 404), ("HEAD", 200)] {
             let status = StatusCode::from_u16(status).unwrap();
             operation.record(&method.parse().unwrap(), status, Duration::from_micros(1));

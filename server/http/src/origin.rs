@@ -1,20 +1,20 @@
 //! The origin of a request, made from what its listener knows.
 //!
-//! A door's number follows from its method and path, so a new door needs no entry here.
+//! An operation's number follows from its method and path, so a new one needs no entry here.
 
 use axum::extract::{MatchedPath, Request};
 use holdfast_marketplace::origin::{AddressClass, DoorCode, Origin};
+use holdfast_marketplace::permissions::operation_id;
 
 use crate::arrival::Arrival;
-use crate::operations::name_of;
 use crate::trace::Trace;
 
 /// The origin of a request whose token was checked.
-pub fn of(request: &Request, door: Option<DoorCode>, trace: &Trace) -> Origin {
+pub fn of(request: &Request, operation: Option<DoorCode>, trace: &Trace) -> Origin {
     let arrival = request.extensions().get::<Arrival>();
     let principal = arrival.and_then(|arrival| arrival.principal.as_deref());
     Origin {
-        door: door.map_or(0, |door| door.0),
+        door: operation.map_or(0, |code| code.0),
         address: arrival.map_or(0, |arrival| AddressClass::of(arrival.address.0) as u8),
         trace: trace.trace_id.to_be_bytes(),
         span: if trace.sampled { trace.span_id } else { 0 },
@@ -25,6 +25,6 @@ pub fn of(request: &Request, door: Option<DoorCode>, trace: &Trace) -> Origin {
 /// The origin of a request to the operations listener.
 pub fn of_operator(request: &Request, trace: &Trace) -> Origin {
     let path = request.extensions().get::<MatchedPath>();
-    let name = path.map(|path| name_of(request.method().as_str(), path.as_str()));
+    let name = path.map(|path| operation_id(request.method().as_str(), path.as_str()));
     of(request, name.as_deref().map(DoorCode::operator), trace)
 }

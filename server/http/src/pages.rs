@@ -1,23 +1,21 @@
-//! What pages need from the listener: a place in its envelope, and the rules of its operations.
+//! What pages need from the listener: a place in its middleware, and the checks of its operations.
 //!
 //! The pages themselves are in `holdfast-web`. **Invariant:** a page may do only what an operation
 //! of the API allows the same caller.
-
-use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::Request;
 use axum::response::Response;
 use holdfast_api_types::problem::Problem;
 use holdfast_marketplace::origin;
-use http::{HeaderMap, Method, Uri, header};
+use holdfast_marketplace::permissions::{Access, Operation};
+use http::{HeaderMap, Uri, header};
 
 pub use crate::arrival::ClientNetwork;
-use crate::auth::{Access, Principal, extract};
+use crate::auth::Principal;
 pub use crate::body::read as read_body;
 pub use crate::idempotency::IdempotencyKey;
 use crate::lanes::Class;
-use crate::operations::Operations;
 pub use crate::query::{Id, IdKind, Query, parse_query};
 use crate::state::AppState;
 
@@ -34,33 +32,19 @@ pub type Refusal = Box<dyn Fn(&Uri, &HeaderMap, Problem) -> Response + Send + Sy
 #[derive(Debug, Clone, Copy)]
 pub struct Rendered;
 
-/// Who may use which operation.
-#[derive(Clone)]
-pub struct Rules(pub(crate) Arc<Operations>);
-
-impl Rules {
-    /// 401 or 403 unless the caller may use `operation`, such as `post /v1/holds`; 500 if there is
-    /// no such operation. What the request writes from here on has this door in the audit trail.
-    pub async fn admit(
-        &self,
-        operation: &str,
-        caller: Option<&Principal>,
-        state: &AppState,
-    ) -> Result<(), Problem> {
-        let (method, path) = operation.split_once(' ').unwrap_or_default();
-        let method = Method::from_bytes(method.to_ascii_uppercase().as_bytes()).ok();
-        let found = method.and_then(|method| self.0.of_call(&method, path));
-        let found = found.ok_or_else(Problem::internal)?;
-        let caller = caller.filter(|_| found.access != Access::Open);
-        if let Access::Roles(roles) = &found.access {
-            extract::check_role(caller, roles)?;
-        }
-        origin::name(found.door, caller.map_or(0, |caller| caller.user.0));
-        extract::check_needs(caller, &found.needs, state).await
-    }
+/// 401 or 403 unless the caller may use `operation`. What the request writes from here on has this
+/// operation in the audit trail.
+pub async fn admit(
+    operation: Operation,
+    caller: Option<&Principal>,
+    state: &AppState,
+) -> Result<(), Problem> {
+    let caller = caller.filter(|_| operation.access() != Access::Open);
+    origin::name(operation.code(), caller.map_or(0, |caller| caller.user.0));
+    Ok(operation.admit(&state.app, caller, state.outside_issuer.is_some()).await?)
 }
 
-/// 429 if a page's user is over their rate limit. The envelope knows only their address.
+/// 429 if a page's user is over their rate limit. The middleware knows only their address.
 pub fn within_rate(request: &Request, user: &Principal, state: &AppState) -> Result<(), Problem> {
     let class = Class::of(request.method(), request.uri().path());
     state.rates.admit(class, None, || user.into()).1.map_or(Ok(()), Err)

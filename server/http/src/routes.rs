@@ -1,4 +1,4 @@
-//! Puts the routers of the public listener into the envelope, and the short path beside them.
+//! Puts the routers of the public listener into the middleware, and the short path beside them.
 
 use std::sync::Arc;
 
@@ -9,37 +9,35 @@ use futures_util::future::BoxFuture;
 
 pub use crate::connection::{LongLived, Routes};
 use crate::middleware::{self, Middleware};
-use crate::operations::{Operations, Outline};
-use crate::pages::{Rules, Site};
+use crate::operations::Operations;
+use crate::pages::Site;
 use crate::query::known::Known;
 use crate::state::AppState;
 
 /// A handler that is called without the router. A client cannot tell which way its request took.
 pub type DirectHandler = fn(Request, AppState) -> BoxFuture<'static, Response>;
 
-/// The API's router, and what its description says.
-pub struct Api<'a> {
+/// The API's router, and the query parameters of its routes.
+pub struct Api {
     pub router: Router<AppState>,
-    pub outline: &'a Outline,
     pub parameters: Known,
     pub direct_handler: fn(&Request) -> Option<DirectHandler>,
 }
 
-/// Serves the API and the pages that `site` makes.
+/// Serves the API and the pages of `site`.
 ///
-/// It is not generic, so that the envelope is compiled here and not in the calling crate.
-pub fn public(state: AppState, api: Api<'_>, site: &dyn Fn(Rules) -> Option<Site>) -> Routes {
-    let operations = Arc::new(Operations::of(api.outline));
-    let site = site(Rules(Arc::clone(&operations)));
+/// It is not generic, so that the middleware is compiled here and not in the calling crate.
+pub fn public(state: AppState, api: Api, site: Option<Site>) -> Routes {
+    let operations = Arc::new(Operations::new(&api.parameters));
     let (pages, refusal) = site.map(|site| (site.router, site.refusal)).unzip();
-    let envelope = Middleware::new(state.clone(), operations, api.parameters, refusal);
+    let layer = Middleware::new(state.clone(), operations, api.parameters, refusal);
     let origins = state.settings.transport.origins.clone();
     let router = api
         .router
         .merge(pages.unwrap_or_default())
         .fallback(middleware::no_such_route)
         .method_not_allowed_fallback(middleware::no_such_method)
-        .layer(envelope.clone())
+        .layer(layer.clone())
         .with_state(state);
     let router = Routes::from(origins.layered(router));
     if !origins.is_empty() {
@@ -48,7 +46,7 @@ pub fn public(state: AppState, api: Api<'_>, site: &dyn Fn(Rules) -> Option<Site
     }
     let direct_handler = api.direct_handler;
     Routes::new(move |request| match direct_handler(&request) {
-        Some(door) => envelope.answer(request, door),
+        Some(handler) => layer.answer(request, handler),
         None => router.answer(request),
     })
 }

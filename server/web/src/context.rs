@@ -13,7 +13,7 @@ use holdfast_api_types::language::{Language, Message};
 use holdfast_api_types::principal::{Credential, Principal, Role};
 use holdfast_engine::codec::encode;
 use holdfast_engine::ids::HoldId;
-use holdfast_http::pages::{Rendered, parse_query};
+use holdfast_http::pages::{self, Rendered, parse_query};
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::limits::SESSION_IDLE_MS_MAX;
 use holdfast_marketplace::accounts::oidc::limits::FETCH_PAUSE_S;
@@ -28,7 +28,7 @@ use serde::de::DeserializeOwned;
 use crate::cookies::Cookie;
 use crate::layout::{ErrorPage, Summary};
 use crate::limits::{NOTICE_S_KEPT, QUERY_PARAMS_MAX};
-use crate::middleware::Frame;
+use crate::middleware::SiteState;
 use crate::prelude::*;
 use crate::settings::is_host;
 
@@ -37,10 +37,10 @@ const SUMMARY: &str = "<!--summary-->";
 
 /// Cheap to clone.
 #[derive(Clone)]
-pub struct PageContext(Arc<Visiting>);
+pub struct PageContext(Arc<PageRequest>);
 
 #[derive(Clone)]
-pub struct Visiting {
+pub struct PageRequest {
     pub state: AppState,
     pub language: Language,
     pub user: Option<User>,
@@ -55,7 +55,7 @@ pub struct Visiting {
     pub(crate) pairs: Vec<(String, String)>,
     /// The hold that this browser has seen last. It may be over, or another user's.
     pub(crate) last_hold: Option<HoldId>,
-    pub(crate) frame: Arc<Frame>,
+    pub(crate) site: Arc<SiteState>,
     /// The session at the external issuer. Without a user, it cannot be renewed at the moment.
     pub(crate) issuer_session: Option<Arc<Session>>,
     /// What the tokens of forms are bound to.
@@ -80,16 +80,16 @@ pub struct User {
 pub(crate) struct Failure {
     /// `None` if the page's own query is at fault.
     pub form: Option<Form>,
-    /// In the visit's language.
+    /// In the request's language.
     pub problem: Problem,
     /// The errors that fields show: their number, and the field's id and label.
     pub shown: Mutex<Vec<(usize, String, String)>>,
 }
 
 impl Deref for PageContext {
-    type Target = Visiting;
+    type Target = PageRequest;
 
-    fn deref(&self) -> &Visiting {
+    fn deref(&self) -> &PageRequest {
         &self.0
     }
 }
@@ -115,17 +115,18 @@ pub fn encoded(value: &str) -> String {
 
 impl PageContext {
     pub(crate) fn new(
-        frame: &Arc<Frame>,
+        site: &Arc<SiteState>,
         uri: &Uri,
         headers: &HeaderMap,
         user: Option<User>,
         issuer_session: Option<Arc<Session>>,
     ) -> Self {
-        let (cookie, mut cookies) = (|it| frame.jar.get(headers, it), Vec::new());
+        let cookie = |name| site.jar.get(headers, name);
+        let mut cookies = Vec::new();
         let mut query = form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
-        let asked = query.find_map(|(name, it)| Language::named(&it).filter(|_| name == "lang"));
-        cookies.extend(asked.map(|it| (Cookie::Language, it.one_of("th", "en").to_owned())));
-        let language = asked.or_else(|| Language::named(cookie(Cookie::Language)?));
+        let chosen = query.find_map(|(name, it)| Language::named(&it).filter(|_| name == "lang"));
+        cookies.extend(chosen.map(|it| (Cookie::Language, it.one_of("th", "en").to_owned())));
+        let language = chosen.or_else(|| Language::named(cookie(Cookie::Language)?));
         let secret = cookie(if user.is_some() { Cookie::Session } else { Cookie::Browser });
         let secret = issuer_session.as_ref().map(|session| session.id.as_str()).or(secret);
         let secret = secret.filter(|it| !it.is_empty()).map_or_else(
@@ -138,16 +139,16 @@ impl PageContext {
         );
         let notice = cookie(Cookie::Notice).and_then(|signed| {
             let text = URL_SAFE_NO_PAD.decode(signed.split_once('.')?.1).ok()?;
-            String::from_utf8(text).ok().filter(|text| signed_notice(&frame.state, text) == signed)
+            String::from_utf8(text).ok().filter(|text| signed_notice(&site.state, text) == signed)
         });
-        let origin = frame.settings.url.clone().unwrap_or_else(|| {
+        let origin = site.settings.url.clone().unwrap_or_else(|| {
             let host = headers.get(header::HOST).and_then(|host| host.to_str().ok());
             let host = host.or_else(|| Some(uri.authority()?.as_str())).filter(|it| is_host(it));
-            let scheme = if frame.jar.is_secure { "https" } else { "http" };
+            let scheme = if site.jar.is_secure { "https" } else { "http" };
             format!("{scheme}://{}", host.unwrap_or("localhost"))
         });
-        Self(Arc::new(Visiting {
-            state: frame.state.clone(),
+        Self(Arc::new(PageRequest {
+            state: site.state.clone(),
             language: Language::choose(language, headers),
             user,
             notice,
@@ -156,7 +157,7 @@ impl PageContext {
             uri: uri.clone(),
             pairs: pairs_of(uri),
             last_hold: cookie(Cookie::Held).and_then(|id| id.parse().ok()),
-            frame: Arc::clone(frame),
+            site: Arc::clone(site),
             issuer_session,
             secret,
             cookies,
@@ -164,14 +165,14 @@ impl PageContext {
         }))
     }
 
-    /// The user, if they may use `operation` of the API, such as `post /v1/hotels`. Somebody who is
-    /// not signed in is sent to sign in.
-    pub async fn may(&self, operation: &'static str) -> Result<Arc<Principal>, Problem> {
+    /// The user, if they may use `operation` of the API. Somebody who is not signed in is sent to
+    /// sign in.
+    pub async fn may(&self, operation: Operation) -> Result<Arc<Principal>, Problem> {
         self.admit(operation, self.user.as_ref().map(|user| Arc::clone(&user.principal))).await
     }
 
     /// The same for a user's own stays, where partners' users and admins are guests too.
-    pub async fn may_as_guest(&self, operation: &'static str) -> Result<Arc<Principal>, Problem> {
+    pub async fn may_as_guest(&self, operation: Operation) -> Result<Arc<Principal>, Problem> {
         let guest = self.user.as_ref().map(|User { principal, .. }| {
             let session = principal.session().map(|id| Credential::Session { id, is_owner: false });
             let credential = session.unwrap_or_default();
@@ -181,20 +182,20 @@ impl PageContext {
     }
 
     /// The same for an operation that needs no user, such as signing in.
-    pub async fn may_anyone(&self, operation: &'static str) -> Result<(), Problem> {
-        self.frame.rules.admit(operation, None, &self.state).await
+    pub async fn may_anyone(&self, operation: Operation) -> Result<(), Problem> {
+        pages::admit(operation, None, &self.state).await
     }
 
     async fn admit(
         &self,
-        operation: &str,
+        operation: Operation,
         caller: Option<Arc<Principal>>,
     ) -> Result<Arc<Principal>, Problem> {
         let caller = caller.ok_or_else(|| match self.issuer_session {
             Some(_) => Problem::unavailable(OWN, self.issuer_is_down(), FETCH_PAUSE_S),
             None => Problem::unauthorized("auth.missing", ""),
         })?;
-        self.frame.rules.admit(operation, Some(&caller), &self.state).await?;
+        pages::admit(operation, Some(&caller), &self.state).await?;
         Ok(caller)
     }
 
@@ -276,7 +277,7 @@ impl PageContext {
 
     pub(crate) fn with_notice(&self, mut reply: Response, notice: &str) -> Response {
         let signed = signed_notice(&self.state, notice);
-        self.frame.jar.set(reply.headers_mut(), Cookie::Notice, &signed, NOTICE_S_KEPT);
+        self.site.jar.set(reply.headers_mut(), Cookie::Notice, &signed, NOTICE_S_KEPT);
         reply
     }
 
@@ -285,22 +286,27 @@ impl PageContext {
         self.user.is_some() || self.issuer_session.is_some()
     }
 
-    /// This visit after signing out, at the home page.
+    /// This request after signing out, at the home page.
     pub(crate) fn as_nobody(&self) -> Self {
         let uri = Uri::from_static("/");
-        Self(Arc::new(Visiting { user: None, issuer_session: None, uri, ..Visiting::clone(self) }))
+        Self(Arc::new(PageRequest {
+            user: None,
+            issuer_session: None,
+            uri,
+            ..PageRequest::clone(self)
+        }))
     }
 
     /// Makes a reply begin a session in this browser.
     pub fn signed_in(&self, session: &SignedIn, mut reply: Response) -> Response {
         let kept_s = SESSION_IDLE_MS_MAX / 1_000;
-        self.frame.jar.set(reply.headers_mut(), Cookie::Session, &session.cookie, kept_s);
+        self.site.jar.set(reply.headers_mut(), Cookie::Session, &session.cookie, kept_s);
         reply
     }
 
     /// Makes a reply remove the session's cookie, and its pages from the browser's history.
     pub fn signed_out(&self, mut reply: Response) -> Response {
-        self.frame.jar.remove(reply.headers_mut(), Cookie::Session);
+        self.site.jar.remove(reply.headers_mut(), Cookie::Session);
         reply.headers_mut().insert("clear-site-data", HeaderValue::from_static("\"cache\""));
         reply
     }
@@ -315,13 +321,13 @@ impl PageContext {
         self.failure.as_ref()?.form.as_ref()
     }
 
-    /// This visit, with a problem of its query to be shown on the page and at its fields.
+    /// This request, with a problem of its query to be shown on the page and at its fields.
     #[must_use]
     pub fn with_problem(&self, problem: Problem) -> Self {
         self.failed(self.uri.clone(), None, problem)
     }
 
-    /// 422 with a sentence of the page's own, which is in the visit's language already.
+    /// 422 with a sentence of the page's own, which is in the request's language already.
     pub fn own_problem(&self, detail: impl Display) -> Problem {
         Problem::new(
             StatusCode::UNPROCESSABLE_ENTITY,
@@ -337,8 +343,9 @@ impl PageContext {
 
     pub(crate) fn failed(&self, uri: Uri, form: Option<Form>, problem: Problem) -> Self {
         let failure = Failure { form, problem: self.worded(problem), shown: Mutex::default() };
-        let (pairs, failure) = (pairs_of(&uri), Some(Arc::new(failure)));
-        Self(Arc::new(Visiting { uri, pairs, failure, ..Visiting::clone(self) }))
+        let failure = Some(Arc::new(failure));
+        let pairs = pairs_of(&uri);
+        Self(Arc::new(PageRequest { uri, pairs, failure, ..PageRequest::clone(self) }))
     }
 
     /// The page of a problem that no other page can show.

@@ -47,8 +47,8 @@ impl HtmlSafe for Field {}
 impl PageContext {
     /// A form that is posted to `action`, a path.
     pub fn form(&self, action: impl Display) -> Fields<'_> {
-        let (action, name) = (action.to_string(), String::new());
-        Fields { ctx: self, action, name, is_query: false, lists_conflicts: false }
+        let action = action.to_string();
+        Fields { ctx: self, action, name: String::new(), is_query: false, lists_conflicts: false }
     }
 
     /// A form that is sent as a query. Its fields show this page's parameters.
@@ -112,7 +112,8 @@ impl Fields<'_> {
 
     /// A field for text; [`Field::kind`] makes it another.
     pub fn input(&self, name: impl Display, label: impl Display) -> Field {
-        let (name, label) = (name.to_string(), label.to_string());
+        let name = name.to_string();
+        let label = label.to_string();
         let hash = blake3::hash(format!("{} {} {name}", self.action, self.name).as_bytes());
         let id = format!("f{:.8}", hash.to_hex());
         let typed: Option<Vec<String>> = if self.is_query {

@@ -1,7 +1,7 @@
-//! A posted form, and how its texts become the contract's bodies.
+//! A posted form, and how its texts become the API's bodies.
 //!
-//! A field is named by the JSON pointer of its value, so the contract's errors find it. The names
-//! that begin with `_` are the frame's.
+//! A field is named by the JSON pointer of its value, so the API's errors find it. The names
+//! that begin with `_` are the middleware's.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ pub use crate::upload::Upload;
 pub struct Form(Arc<Posted>);
 
 struct Posted {
-    visit: PageContext,
+    ctx: PageContext,
     fields: Vec<(String, String)>,
     file: Mutex<Option<Upload>>,
 }
@@ -41,26 +41,26 @@ impl<S: Sync> FromRequestParts<S> for Form {
 
 /// The token of one form: its idempotency key, and the proof that it was made for this browser. No
 /// two are alike, so the size of a compressed page tells nothing about the next.
-pub(crate) fn token(visit: &PageContext, nonce: u128) -> String {
-    let proof = visit.state.sealer().digest(&encode(&("form", &visit.secret, nonce)));
+pub(crate) fn token(ctx: &PageContext, nonce: u128) -> String {
+    let proof = ctx.state.sealer().digest(&encode(&("form", &ctx.secret, nonce)));
     format!("{nonce:032x}{proof:032x}")
 }
 
 impl Form {
-    pub(crate) async fn read(visit: &PageContext, request: Request) -> Result<Self, Problem> {
-        let (mut fields, file) = if takes_file(visit.path()) {
-            upload::read(visit, request).await?
+    pub(crate) async fn read(ctx: &PageContext, request: Request) -> Result<Self, Problem> {
+        let (mut fields, file) = if takes_file(ctx.path()) {
+            upload::read(ctx, request).await?
         } else {
             let body = read_body(request).await?;
             (form_urlencoded::parse(&body).into_owned().take(FORM_FIELDS_MAX + 1).collect(), None)
         };
         if fields.len() > FORM_FIELDS_MAX {
-            return Err(visit.own_problem(visit.t("This form is too large.")));
+            return Err(ctx.own_problem(ctx.t("This form is too large.")));
         }
         for (_, value) in fields.iter_mut().filter(|(_, value)| value.contains('\r')) {
             *value = value.replace("\r\n", "\n");
         }
-        Ok(Self(Arc::new(Posted { visit: visit.clone(), fields, file: Mutex::new(file) })))
+        Ok(Self(Arc::new(Posted { ctx: ctx.clone(), fields, file: Mutex::new(file) })))
     }
 
     pub(crate) fn nonce(&self) -> u128 {
@@ -69,7 +69,7 @@ impl Form {
 
     /// Hashes are compared in constant time.
     pub(crate) fn is_genuine(&self) -> bool {
-        let ours = token(&self.0.visit, self.nonce());
+        let ours = token(&self.0.ctx, self.nonce());
         blake3::hash(ours.as_bytes()) == blake3::hash(self.raw("_token").as_bytes())
     }
 
@@ -80,7 +80,7 @@ impl Form {
 
     /// The path that it was posted to.
     pub fn action(&self) -> &str {
-        self.0.visit.path()
+        self.0.ctx.path()
     }
 
     /// All fields, in the order of the page.
@@ -120,18 +120,18 @@ impl Form {
 
     /// A whole number; `None` if it is empty.
     pub fn number(&self, name: &str) -> Result<Option<i64>, Problem> {
-        let visit = &self.0.visit;
+        let ctx = &self.0.ctx;
         let number = self.optional(name).map(str::parse).transpose();
-        number.map_err(|_| visit.own_fault(name, visit.t("Enter a whole number.")))
+        number.map_err(|_| ctx.own_fault(name, ctx.t("Enter a whole number.")))
     }
 
     /// A number with at most `places` decimals, times 10 to that power; `None` if it is empty. So a
     /// percentage with 2 places gives basis points.
     pub fn decimal(&self, name: &str, places: u8) -> Result<Option<i64>, Problem> {
-        let visit = &self.0.visit;
+        let ctx = &self.0.ctx;
         let fault = || {
-            let detail = visit.t("Enter a number without commas, with at most {0} decimals.");
-            visit.own_fault(name, detail.with(places))
+            let detail = ctx.t("Enter a number without commas, with at most {0} decimals.");
+            ctx.own_fault(name, detail.with(places))
         };
         let read = |text| scaled(&ungrouped(text, places), places).ok_or_else(fault);
         self.optional(name).map(read).transpose()
@@ -142,7 +142,7 @@ impl Form {
         self.decimal(name, iso4217::exponent(currency).unwrap_or(0))
     }
 
-    /// Reads a body of the contract as strictly as the API does. Members that are `null` are left out.
+    /// Reads a request body as strictly as the API does. Members that are `null` are left out.
     pub fn body<T: DeserializeOwned>(&self, mut body: Value) -> Result<T, Problem> {
         drop_nulls(&mut body);
         parse(body.to_string().as_bytes())
@@ -150,15 +150,15 @@ impl Form {
 
     /// The same form with the same `meaning` takes effect once; with another, it is a new request.
     pub fn key(&self, caller: &Principal, meaning: &impl Encode) -> Result<Idempotency, Problem> {
-        let (visit, sealer) = (&self.0.visit, self.0.visit.state.sealer());
+        let sealer = self.0.ctx.state.sealer();
         let key = sealer.digest(&encode(&(self.nonce(), meaning)));
-        Ok(IdempotencyKey::of_form(key, visit.uri.clone())?.bind(sealer, caller, meaning))
+        Ok(IdempotencyKey::of_form(key, self.0.ctx.uri.clone())?.bind(sealer, caller, meaning))
     }
 
     /// The file of a form whose action ends with `/upload`, once.
     pub fn file(&self) -> Result<Upload, Problem> {
-        let visit = &self.0.visit;
-        self.0.file.lock().take().ok_or_else(|| visit.own_fault("file", visit.t("Choose a file.")))
+        let ctx = &self.0.ctx;
+        self.0.file.lock().take().ok_or_else(|| ctx.own_fault("file", ctx.t("Choose a file.")))
     }
 }
 

@@ -28,13 +28,13 @@ pub mod words;
 
 use std::sync::Arc;
 
-use holdfast_http::pages::{Rules, Site};
+use holdfast_http::pages::Site;
 use holdfast_http::state::AppState;
 
 pub use self::settings::Settings;
 
 /// All pages and their assets.
-pub fn site(state: AppState, rules: Rules, settings: Settings) -> Site {
+pub fn site(state: AppState, settings: Settings) -> Site {
     let pages = sign_in::router()
         .merge(guest::search::router())
         .merge(guest::booking::router())
@@ -42,10 +42,10 @@ pub fn site(state: AppState, rules: Rules, settings: Settings) -> Site {
         .merge(partner::calendar::router())
         .merge(partner::desk::router())
         .merge(admin::router());
-    let frame = Arc::new(middleware::Frame::new(state, rules, settings, pages.clone()));
-    let around = axum::middleware::from_fn_with_state(Arc::clone(&frame), middleware::around);
+    let site = Arc::new(middleware::SiteState::new(state, settings, pages.clone()));
+    let around = axum::middleware::from_fn_with_state(Arc::clone(&site), middleware::around);
     Site {
         router: pages.route_layer(around).merge(assets::router()),
-        refusal: Box::new(move |uri, headers, problem| frame.refusal(uri, headers, problem)),
+        refusal: Box::new(move |uri, headers, problem| site.refusal(uri, headers, problem)),
     }
 }

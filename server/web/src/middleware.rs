@@ -12,7 +12,7 @@ use axum::extract::{Request, State};
 use axum::middleware::Next;
 use holdfast_api_types::problem::Unrendered;
 use holdfast_http::limits::FRESH_WAIT;
-use holdfast_http::pages::{Rules, within_rate};
+use holdfast_http::pages::within_rate;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::waits;
 use http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
@@ -29,72 +29,71 @@ use crate::prelude::*;
 use crate::settings::is_host;
 
 /// What all pages share.
-pub struct Frame {
+pub struct SiteState {
     pub state: AppState,
-    pub rules: Rules,
     pub settings: Settings,
     pub jar: Jar,
     /// The content security policy.
     policy: HeaderValue,
-    /// The pages without this frame.
+    /// The pages without this middleware.
     pages: axum::Router,
     /// The forms that are being handled, by their key.
     posting: Mutex<HashMap<u128, Weak<Turn<()>>>>,
 }
 
-pub async fn around(State(frame): State<Arc<Frame>>, request: Request, next: Next) -> Response {
+pub async fn around(State(site): State<Arc<SiteState>>, request: Request, next: Next) -> Response {
     let is_action = request.method() == Method::POST;
-    let user = Box::pin(frame.current_user(request.headers(), is_action)).await;
+    let user = Box::pin(site.current_user(request.headers(), is_action)).await;
     let has_ended =
-        matches!(user, Ok(None)) && frame.jar.get(request.headers(), Cookie::Session).is_some();
-    let outside = Box::pin(frame.resume_issuer_session(request.headers())).await;
+        matches!(user, Ok(None)) && site.jar.get(request.headers(), Cookie::Session).is_some();
+    let outside = Box::pin(site.resume_issuer_session(request.headers())).await;
     let user = user.map(|own| own.or_else(|| outside.user.clone()));
     let known = user.as_ref().ok().cloned().flatten();
-    let visit =
-        PageContext::new(&frame, request.uri(), request.headers(), known, outside.session.clone());
+    let ctx =
+        PageContext::new(&site, request.uri(), request.headers(), known, outside.session.clone());
     let admitted = user.and_then(|user| {
-        user.map_or(Ok(()), |user| within_rate(&request, &user.principal, &frame.state))
+        user.map_or(Ok(()), |user| within_rate(&request, &user.principal, &site.state))
     });
     let mut response = match admitted {
-        Err(problem) => visit.refusal(problem),
-        Ok(()) if is_action && visit.path() != unsubscribe::PATH => {
-            Box::pin(frame.act(&visit, request, next)).await
+        Err(problem) => ctx.refusal(problem),
+        Ok(()) if is_action && ctx.path() != unsubscribe::PATH => {
+            Box::pin(site.act(&ctx, request, next)).await
         }
         Ok(()) => {
             let mut request = request;
-            request.extensions_mut().insert(visit.clone());
+            request.extensions_mut().insert(ctx.clone());
             let mut response = next.run(request).await;
             match response.extensions_mut().remove() {
-                Some(Unrendered(problem)) => visit.refusal(problem),
+                Some(Unrendered(problem)) => ctx.refusal(problem),
                 None => response,
             }
         }
     };
     // Otherwise every later page would ask the leader about it. An action may have begun a new one.
     if has_ended && !is_action {
-        frame.jar.remove(response.headers_mut(), Cookie::Session);
+        site.jar.remove(response.headers_mut(), Cookie::Session);
     }
-    frame.update_issuer_session(&outside, response.headers_mut());
-    frame.finish(&visit, &mut response);
+    site.update_issuer_session(&outside, response.headers_mut());
+    site.finish(&ctx, &mut response);
     response
 }
 
-impl Frame {
-    pub fn new(state: AppState, rules: Rules, settings: Settings, pages: Router) -> Self {
+impl SiteState {
+    pub fn new(state: AppState, settings: Settings, pages: Router) -> Self {
         let has_tls = state.settings.transport.tls.is_some();
         let is_secure = settings.url.as_ref().map_or(has_tls, |url| url.starts_with("https:"));
-        let (pages, posting) = (pages.with_state(state.clone()), Mutex::default());
+        let pages = pages.with_state(state.clone());
         let policy = policy(state.settings.media_url.as_deref());
-        Self { state, rules, settings, jar: Jar { is_secure }, policy, pages, posting }
+        Self { state, settings, jar: Jar { is_secure }, policy, pages, posting: Mutex::default() }
     }
 
     /// The page for a problem outside the pages, such as an unknown path or overload.
     pub fn refusal(self: &Arc<Self>, uri: &Uri, headers: &HeaderMap, problem: Problem) -> Response {
         let outside = self.issuer_session(headers);
         let user = self.user(headers).ok().flatten().or(outside.user);
-        let visit = PageContext::new(self, uri, headers, user, outside.session);
-        let mut response = visit.refusal(problem);
-        self.finish(&visit, &mut response);
+        let ctx = PageContext::new(self, uri, headers, user, outside.session);
+        let mut response = ctx.refusal(problem);
+        self.finish(&ctx, &mut response);
         response
     }
 
@@ -104,7 +103,7 @@ impl Frame {
         headers: &HeaderMap,
         is_action: bool,
     ) -> Result<Option<User>, Problem> {
-        let (node, identity) = (self.state.node(), &self.state.accounts);
+        let node = self.state.node();
         if !node.in_cluster() {
             return self.user(headers);
         }
@@ -117,7 +116,9 @@ impl Frame {
         }
         if !is_action {
             match self.user(headers)? {
-                Some(user) if !identity.is_behind_for(&user.principal) => return Ok(Some(user)),
+                Some(user) if !self.state.accounts.is_behind_for(&user.principal) => {
+                    return Ok(Some(user));
+                }
                 None if self.jar.get(headers, Cookie::Session).is_none() => return Ok(None),
                 _ => {}
             }
@@ -140,31 +141,31 @@ impl Frame {
         }))
     }
 
-    async fn act(&self, visit: &PageContext, request: Request, next: Next) -> Response {
+    async fn act(&self, ctx: &PageContext, request: Request, next: Next) -> Response {
         let (head, body) = request.into_parts();
-        let form = match Form::read(visit, Request::from_parts(head.clone(), body)).await {
+        let form = match Form::read(ctx, Request::from_parts(head.clone(), body)).await {
             Ok(form) => form,
-            Err(problem) => return visit.refusal(problem),
+            Err(problem) => return ctx.refusal(problem),
         };
-        let site = head.headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
-        let is_foreign = site.is_some_and(|site| site != b"same-origin" && site != b"none");
+        let fetch_site = head.headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
+        let is_foreign = fetch_site.is_some_and(|site| site != b"same-origin" && site != b"none");
         if is_foreign || !form.is_genuine() {
-            if !is_foreign && visit.uses_issuer() && !visit.can_sign_out() {
-                return visit.sign_in_again(form.page()).into_response();
+            if !is_foreign && ctx.uses_issuer() && !ctx.can_sign_out() {
+                return ctx.sign_in_again(form.page()).into_response();
             }
             // Nothing that was sent is shown: it may be another site's.
             let detail =
-                visit.t("This form has expired. Open the page again, and allow its cookies.");
-            return visit.refusal_leading_to(visit.own_problem(detail), form.page());
+                ctx.t("This form has expired. Open the page again, and allow its cookies.");
+            return ctx.refusal_leading_to(ctx.own_problem(detail), form.page());
         }
         // The second of two clicks waits for the first, and then gets its stored answer.
         let _turn = waits::outside(self.turn(form.nonce())).await;
         let mut request = Request::from_parts(head, Body::empty());
-        request.extensions_mut().insert(visit.clone());
+        request.extensions_mut().insert(ctx.clone());
         request.extensions_mut().insert(form.clone());
         let mut response = next.run(request).await;
         if let Some(Unrendered(problem)) = response.extensions_mut().remove() {
-            response = Box::pin(self.show_again(visit, form, problem)).await;
+            response = Box::pin(self.show_again(ctx, form, problem)).await;
         }
         if self.state.node().in_cluster() {
             let index = self.state.reader().applied_index().to_string();
@@ -186,23 +187,23 @@ impl Frame {
     }
 
     /// The page that the form was on, with what was typed and what is wrong with it.
-    async fn show_again(&self, visit: &PageContext, form: Form, problem: Problem) -> Response {
+    async fn show_again(&self, ctx: &PageContext, form: Form, problem: Problem) -> Response {
         let page = form.page().to_owned();
         let uri = local_path(&page).and_then(|page| page.parse::<Uri>().ok());
         let Some(uri) = uri.filter(|_| problem.code != "auth.missing") else {
-            return visit.refusal_leading_to(problem, &page);
+            return ctx.refusal_leading_to(problem, &page);
         };
         let mut request = Request::new(Body::empty());
-        request.extensions_mut().insert(visit.failed(uri.clone(), Some(form), problem.clone()));
+        request.extensions_mut().insert(ctx.failed(uri.clone(), Some(form), problem.clone()));
         *request.uri_mut() = uri;
         let Ok(response) = self.pages.clone().oneshot(request).await;
         let is_shown = response.status() == problem.status
             && response.extensions().get::<Unrendered>().is_none()
             && response.headers().contains_key(header::CONTENT_LANGUAGE);
-        if is_shown { response } else { visit.refusal_leading_to(problem, &page) }
+        if is_shown { response } else { ctx.refusal_leading_to(problem, &page) }
     }
 
-    fn finish(&self, visit: &PageContext, response: &mut Response) {
+    fn finish(&self, ctx: &PageContext, response: &mut Response) {
         let is_page = response.status() != StatusCode::SEE_OTHER;
         let headers = response.headers_mut();
         headers.entry(header::CONTENT_SECURITY_POLICY).or_insert_with(|| self.policy.clone());
@@ -214,10 +215,10 @@ impl Frame {
         ] {
             headers.entry(name).or_insert(HeaderValue::from_static(value));
         }
-        for (cookie, value) in &visit.cookies {
+        for (cookie, value) in &ctx.cookies {
             self.jar.set(headers, *cookie, value, COOKIE_S_KEPT);
         }
-        if is_page && visit.notice.is_some() {
+        if is_page && ctx.notice.is_some() {
             self.jar.remove(headers, Cookie::Notice);
         }
     }

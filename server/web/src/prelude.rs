@@ -5,6 +5,7 @@ pub use axum::response::{IntoResponse, Response};
 pub use axum::routing::{get, post};
 pub use holdfast_api_types::problem::Problem;
 pub use holdfast_http::pages::Id;
+pub use holdfast_marketplace::permissions::Operation;
 pub use serde_json::{Value, json};
 
 pub use crate::context::PageContext;

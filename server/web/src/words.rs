@@ -1,4 +1,4 @@
-//! How the pages write texts, dates, times and amounts in the visit's language.
+//! How the pages write texts, dates, times and amounts in the request's language.
 //!
 //! A Thai date has the year of the Buddhist era, with the Gregorian one beside it.
 

@@ -64,6 +64,7 @@ impl From<Error> for Problem {
             Error::Account(error) => error.into(),
             Error::Event(error) => error.into(),
             Error::Webhook(error) => error.into(),
+            Error::Permission(error) => error.into(),
             Error::PendingWrites => Self::new(
                 StatusCode::FORBIDDEN,
                 "partner.pending",

@@ -1,4 +1,4 @@
-//! Request bodies: unknown fields are not allowed, because no door accepts them; and a new
+//! Request bodies: unknown fields are not allowed, because no handler accepts them; and a new
 //! promotion requires its code.
 
 use std::collections::BTreeSet;
@@ -10,17 +10,17 @@ use super::{SCHEMAS, each_object, each_operation, schemas_of};
 /// Closes every object that a request body is or contains.
 pub fn close(document: &mut Value) {
     new_promo(document);
-    let mut asked = BTreeSet::new();
-    each_operation(document, |operation| {
-        if let Some(body) = operation.body.get_mut("requestBody") {
-            close_within(body, &mut asked);
+    let mut referenced = BTreeSet::new();
+    each_operation(document, |_, described| {
+        if let Some(body) = described.get_mut("requestBody") {
+            close_within(body, &mut referenced);
         }
     });
     let Some(schemas) = schemas_of(document) else { return };
     let mut seen = BTreeSet::new();
-    while let Some(name) = asked.pop_first() {
+    while let Some(name) = referenced.pop_first() {
         if let (true, Some(schema)) = (seen.insert(name.clone()), schemas.get_mut(&name)) {
-            close_within(schema, &mut asked);
+            close_within(schema, &mut referenced);
         }
     }
 }
@@ -62,7 +62,7 @@ mod tests {
         let object = |of: &str| json!({"type": "object", "properties": {"it": {"$ref": of}}});
         let body = json!({"schema": {"$ref": "#/components/schemas/Outer"}});
         let mut document = json!({
-            "paths": {"/x": {"post": {"requestBody": {"content": {"application/json": body}}}}},
+            "paths": {"/v1/holds": {"post": {"requestBody": {"content": {"application/json": body}}}}},
             "components": {"schemas": {
                 "Outer": {"oneOf": [object("#/components/schemas/Inner"), {"type": "string"}]},
                 "Inner": object("#/components/schemas/Outer"),

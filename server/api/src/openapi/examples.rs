@@ -5,6 +5,7 @@
 //! served for an upcoming one. **Invariant:** sent in this order with real ids, every example
 //! succeeds; a test does so.
 
+use holdfast_marketplace::permissions::Operation;
 use serde_json::{Value, json};
 
 use super::each_operation;
@@ -20,18 +21,16 @@ const HOLD: &str = "hold_06f2k9d0c5xk7v8zq1m3n4p5r6";
 
 /// Adds its example to each body.
 pub fn give(document: &mut Value) {
-    each_operation(document, |operation| {
-        let example = of(operation.method, operation.path);
-        let content =
-            operation.body.get_mut("requestBody").and_then(|body| body.get_mut("content"));
+    each_operation(document, |operation, described| {
+        let content = described.pointer_mut("/requestBody/content");
         let media = content.and_then(Value::as_object_mut).into_iter().flatten();
         for (kind, media) in media {
             let example = match kind.as_str() {
-                "text/csv" if operation.path == "/v1/admin/fx" => Some(json!(ECB_FILE)),
+                "text/csv" if operation == Operation::SetFxRates => Some(json!(ECB_FILE)),
                 "text/csv" | "application/octet-stream" => Some(rows()),
                 "application/x-ndjson" => Some(line()),
                 "multipart/form-data" => Some(json!({"file": rows()})),
-                _ => example.clone(),
+                _ => of(operation),
             };
             let is_empty = media["schema"]["$ref"] == json!(EMPTY);
             if let Some(example) = example.or_else(|| is_empty.then(|| json!({}))) {
@@ -41,106 +40,102 @@ pub fn give(document: &mut Value) {
     });
 }
 
-fn of(method: &str, path: &str) -> Option<Value> {
-    Some(match (method, path) {
-        ("post", "/v1/hotels") | ("put", "/v1/hotels/{id}") => hotel(),
-        ("post", "/v1/hotels/{id}/room-types") | ("put", "/v1/room-types/{id}") => room_type(),
-        ("post", "/v1/room-types/{id}/rate-plans") | ("put", "/v1/rate-plans/{id}") => rate_plan(),
-        ("post", "/v1/hotels/{id}/calendar/edit") => json!({
+fn of(operation: Operation) -> Option<Value> {
+    use Operation::*;
+    let email = "somchai@example.com";
+    let password = "mango and sticky rice";
+    let secret = |prefix: &str| format!("{prefix}_{}", "0".repeat(80));
+    Some(match operation {
+        CreateHotel | UpdateHotel => hotel(),
+        CreateRoomType | UpdateRoomType => room_type(),
+        CreateRatePlan | UpdateRatePlan => rate_plan(),
+        EditCalendar => json!({
             "rows": [RATE_PLAN], "from": "2027-04-12", "to": "2027-04-16", "price": 320_000,
         }),
-        ("post", "/v1/hotels/{id}/calendar/undo") => {
+        UndoCalendarEdit => {
             json!({"undo": "5f0c1e7a9b3d4c2e8a6f0b1d3c5e7a90-2864434397-p0.20920.20924.127.2_250000"})
         }
-        ("post", "/v1/hotels/{id}/blocks") => block(),
-        ("patch", "/v1/blocks/{id}") => json!({"name": "Wedding of May and Nok"}),
-        ("post" | "put", "/v1/promo-codes" | "/v1/promo-codes/{code}") => promo(),
-        ("put", "/v1/admin/taxes/{province}") => json!({"from": "2027-01-01", "fee_bp": 100}),
-        ("put", "/v1/admin/fx") => json!({
+        CreateBlock => block(),
+        UpdateBlock => json!({"name": "Wedding of May and Nok"}),
+        CreatePromoCode | UpdatePromoCode => promo(),
+        SetTaxes => json!({"from": "2027-01-01", "fee_bp": 100}),
+        SetFxRates => json!({
             "date": "2027-01-01", "source": "ECB", "base": "EUR",
             "rates": [{"currency": "THB", "rate": "37.683"}, {"currency": "USD", "rate": "1.1172"}],
         }),
-        ("post", "/v1/me/saved-searches") => json!({
+        CreateSavedSearch => json!({
             "name": "Songkran in Phuket", "notify": true,
             "search": {"destination": "prv_83", "check_in": "2027-04-13", "check_out": "2027-04-15"},
         }),
-        ("post", "/v1/hotels/{id}/photos") => json!({
+        CreatePhoto => json!({
             "content_type": "image/jpeg", "bytes": 2_481_337,
             "alt": {"th": "สระว่ายน้ำริมทะเล", "en": "The pool by the sea"},
         }),
-        ("patch", "/v1/photos/{id}") => json!({"room_type_id": ROOM_TYPE, "position": 0}),
-        ("post", "/v1/imports/uploads") => {
+        UpdatePhoto => json!({"room_type_id": ROOM_TYPE, "position": 0}),
+        CreateUpload => {
             json!({"content_type": "text/csv", "bytes": rows().as_str()?.len()})
         }
-        ("post", "/v1/hotels/{id}/inventory/import") => {
+        CreateImport => {
             json!({"object": "upl_06f2k9d0c5xk7v8zq1m3n4p5r6"})
         }
-        ("post", "/v1/holds") => stay(900),
-        ("post", "/v1/waitlist") => stay(7_200),
-        ("post", "/v1/holds/{id}/extend") => json!({"ttl_s": 900}),
-        ("post", "/v1/bookings") => json!({
+        CreateHold => stay(900),
+        JoinWaitlist => stay(7_200),
+        ExtendHold => json!({"ttl_s": 900}),
+        CreateBooking => json!({
             "hold_id": HOLD,
             "guest": {"name": "สมชาย ใจดี", "email": "somchai@example.com", "phone": "+66812345678"},
             "payment": {"method": "mock", "token": "tok_ok"},
             "requests": "A quiet room, please.",
         }),
-        ("patch", "/v1/bookings/{id}") => json!({"requests": "We arrive after ten."}),
-        ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
+        ChangeBooking => json!({"requests": "We arrive after ten."}),
+        RecordPayment | RecordRefund => {
             json!({"amount": {"amount": 10_000, "currency": "THB"}})
         }
-        ("post", "/v1/bookings/{id}/no-show") => {
+        ReportNoShow => {
             json!({"fee": 0, "reason": "The flight was cancelled."})
         }
-        ("post", "/v1/bookings/{id}/refunds") => {
+        GrantRefund => {
             json!({"amount": 10_000, "reason": "The pool was closed."})
         }
-        ("post", "/v1/bookings/{id}/payment/write-off") => {
+        WriteOff => {
             json!({"amount": 10_000, "reason": "The guest cannot be reached."})
         }
-        ("post", "/v1/bookings/{id}/payment/steps/{n}/reverse") => {
+        ReversePaymentStep => {
             json!({"reason": "The amount was mistyped."})
         }
-        ("put", "/v1/hotels/{id}/payment-settings") => {
+        SetPaymentSettings => {
             json!({"promptpay": "+66812345678", "balance_days": 7})
         }
-        ("post", "/v1/bookings/{id}/receipts") => json!({"buyer": {
+        IssueReceipt => json!({"buyer": {
             "name": "บริษัท ตัวอย่าง จำกัด", "address": "99 ถนนสีลม เขตบางรัก กรุงเทพฯ 10500",
             "tax_id": "0105500000003", "branch": "00000",
         }}),
-        ("post", "/v1/receipts/{id}/void") => json!({"reason": "wrong_buyer"}),
-        ("put", "/v1/hotels/{id}/seller") => json!({
+        VoidReceipt => json!({"reason": "wrong_buyer"}),
+        SetSeller => json!({
             "name": {"th": "บริษัท ริมทะเล จำกัด", "en": "Seaside Co., Ltd."},
             "address": {"th": "1 ถนนทวีวงศ์ ภูเก็ต 83150", "en": "1 Thawiwong Road, Phuket 83150"},
             "tax_id": "0835500000007", "branch": "00000",
         }),
-        ("post", "/v1/webhooks") => {
+        CreateWebhook => {
             json!({"url": "https://pms.example/holdfast", "types": ["booking.*"]})
         }
-        ("patch", "/v1/webhooks/{id}") => json!({"types": ["booking.*", "hold.*"]}),
-        _ => return of_accounts(path),
-    })
-}
-
-fn of_accounts(path: &str) -> Option<Value> {
-    let (email, password) = ("somchai@example.com", "mango and sticky rice");
-    let secret = |prefix: &str| format!("{prefix}_{}", "0".repeat(80));
-    Some(match path {
-        "/v1/auth/register" => json!({"email": email, "password": password, "name": "สมชาย ใจดี"}),
-        "/v1/auth/token" => json!({"email": email, "password": password}),
-        "/v1/auth/refresh" | "/v1/auth/logout" => json!({"refresh_token": secret("hfr")}),
-        "/v1/auth/password/change" => json!({"old": password, "new": "green papaya salad"}),
-        "/v1/auth/password/forgot" => json!({"email": email}),
-        "/v1/auth/password/reset" => json!({"token": secret("hfp"), "password": password}),
-        "/v1/auth/email/verify" => json!({"token": secret("hfv")}),
-        "/v1/auth/email/unsubscribe" => json!({"token": format!("hfn_{}", "A".repeat(98))}),
-        "/v1/auth/invitations/{token}/accept" => json!({"password": password}),
-        "/v1/admin/hotels/{id}/approve" => json!({}),
-        "/v1/me" => json!({"language": "th"}),
-        "/v1/partner" => json!({"name": "Andaman Resorts"}),
-        "/v1/partner/invitations" => json!({"email": "malee@example.com", "role": "staff"}),
-        "/v1/partner/api-keys" => json!({"name": "Channel manager", "scopes": ["ari:write"]}),
-        "/v1/admin/hotels/{id}/transfer" => json!({"partner": "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6"}),
-        "/v1/admin/changes/{id}/return" => json!({"reason": "A name may not contain a price."}),
+        UpdateWebhook => json!({"types": ["booking.*", "hold.*"]}),
+        Register => json!({"email": email, "password": password, "name": "สมชาย ใจดี"}),
+        SignIn => json!({"email": email, "password": password}),
+        RefreshTokens | SignOut => json!({"refresh_token": secret("hfr")}),
+        ChangePassword => json!({"old": password, "new": "green papaya salad"}),
+        RequestPasswordReset => json!({"email": email}),
+        ResetPassword => json!({"token": secret("hfp"), "password": password}),
+        VerifyEmail => json!({"token": secret("hfv")}),
+        Unsubscribe => json!({"token": format!("hfn_{}", "A".repeat(98))}),
+        AcceptInvitation => json!({"password": password}),
+        ApproveHotel => json!({}),
+        UpdateProfile => json!({"language": "th"}),
+        CreatePartner => json!({"name": "Andaman Resorts"}),
+        CreateInvitation => json!({"email": "malee@example.com", "role": "staff"}),
+        CreateApiKey => json!({"name": "Channel manager", "scopes": ["ari:write"]}),
+        TransferHotel => json!({"partner": "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6"}),
+        ReturnChange => json!({"reason": "A name may not contain a price."}),
         _ => return None,
     })
 }

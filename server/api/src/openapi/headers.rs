@@ -1,12 +1,14 @@
 //! The headers of all requests and replies, described once.
 
 use holdfast_http::limits::IDEMPOTENCY_KEY_CHARS_MAX;
+use holdfast_marketplace::permissions::Operation;
+use http::Method;
 use serde_json::{Map, Value, json};
 
-use super::{Operation, each_operation, words};
+use super::{each_operation, parameters_of, words};
 
 /// Headers that every request may have: component name, header, description, schema.
-fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {
+fn request_headers() -> [(&'static str, &'static str, &'static str, Value); 5] {
     [
         (
             "AcceptLanguage",
@@ -49,7 +51,7 @@ fn asked() -> [(&'static str, &'static str, &'static str, Value); 5] {
 const ANY_LINE: &str = "^.*$";
 
 /// Headers of replies: name, description, schema.
-fn answered() -> [(&'static str, &'static str, Value); 17] {
+fn reply_headers() -> [(&'static str, &'static str, Value); 17] {
     let text = || json!({"type": "string"});
     let seconds = json!({"type": "integer", "format": "int32", "minimum": 0, "maximum": i32::MAX});
     let millis = json!({"type": "integer", "format": "int64", "minimum": 0, "maximum": i64::MAX});
@@ -117,14 +119,14 @@ fn answered() -> [(&'static str, &'static str, Value); 17] {
 
 /// Declares the headers as components, and adds the request headers to every operation.
 pub fn declare(document: &mut Value) {
-    let reply: Map<_, _> = answered()
+    let reply: Map<_, _> = reply_headers()
         .into_iter()
         .map(|(name, text, schema)| {
             (name.to_owned(), json!({"description": text, "schema": schema}))
         })
         .collect();
     document["components"]["headers"] = Value::Object(reply);
-    let request: Map<_, _> = asked()
+    let request: Map<_, _> = request_headers()
         .into_iter()
         .map(|(key, name, text, schema)| {
             let parameter = json!({"name": name, "in": "header", "description": text,
@@ -133,12 +135,11 @@ pub fn declare(document: &mut Value) {
         })
         .collect();
     document["components"]["parameters"] = Value::Object(request);
-    each_operation(document, take);
+    each_operation(document, add_request_headers);
 }
 
-fn take(operation: Operation<'_>) {
-    let parameters = operation.body.entry("parameters").or_insert_with(|| json!([]));
-    let Some(parameters) = parameters.as_array_mut() else { return };
+fn add_request_headers(operation: Operation, described: &mut Value) {
+    let parameters = parameters_of(described);
     for parameter in parameters.iter_mut() {
         if parameter["in"] != json!("header") {
             continue;
@@ -151,12 +152,12 @@ fn take(operation: Operation<'_>) {
         };
         parameter["schema"] = pattern;
     }
-    if operation.method == "get" {
+    if operation.method() == Method::GET {
         parameters.push(json!({"name": "If-None-Match", "in": "header", "required": false,
             "description": "An `ETag`; the reply is 304 without a body if nothing has changed.",
             "schema": {"type": "string", "pattern": ANY_LINE}}));
     }
-    for (key, ..) in asked() {
+    for (key, ..) in request_headers() {
         parameters.push(json!({"$ref": format!("#/components/parameters/{key}")}));
     }
 }

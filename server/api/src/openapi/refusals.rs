@@ -3,20 +3,21 @@
 //! The table of codes has their statuses and meanings. A test checks every error that the suite
 //! sees against this list.
 
-mod accounts;
-mod imports;
-mod photos;
-mod receipts;
-mod searches;
-mod webhooks;
+use std::collections::BTreeSet;
 
-use holdfast_api_types::problem::codes::Known;
-use serde_json::{Map, Value, json};
+use holdfast_api_types::principal::Role;
+use holdfast_api_types::problem::codes::{self, Known};
+use holdfast_marketplace::permissions::{Access, Flag, Operation};
+use http::Method;
+use serde_json::Value;
 
-use super::answers::known;
+use super::has_parameter;
+use super::operations::Resource;
+
+type Codes = &'static [&'static str];
 
 /// For every request.
-const ALWAYS: [&str; 15] = [
+const ALWAYS: Codes = &[
     "engine.age",
     "engine.behind",
     "engine.busy",
@@ -34,19 +35,21 @@ const ALWAYS: [&str; 15] = [
     "request.timeout",
 ];
 /// For requests that require authentication.
-const CALLER: [&str; 9] = [
+const CALLER: Codes = &[
     "auth.audience",
     "auth.critical",
     "auth.expired",
+    "auth.forbidden",
     "auth.invalid",
     "auth.issuer_unavailable",
     "auth.missing",
     "auth.no_role",
     "auth.not_yet_valid",
+    "auth.revoked",
     "auth.unknown_key",
 ];
 /// For requests that change something.
-const WRITING: [&str; 7] = [
+const WRITING: Codes = &[
     "capacity.reached",
     "capacity.share_reached",
     "engine.disk_full",
@@ -56,29 +59,15 @@ const WRITING: [&str; 7] = [
     "request.too_large",
 ];
 /// For requests with a body.
-const BODY: [&str; 10] = [
+const BODY: Codes = &[
+    "field.missing",
+    "field.range",
     "request.body_timeout",
-    "field.duplicate",
-    "field.invalid",
-    "field.missing",
-    "field.range",
-    "field.unknown",
     "request.content_encoding",
-    "request.invalid",
     "request.media_type",
-    "request.too_large",
-];
-/// For requests with a query.
-const QUERY: [&str; 6] = [
-    "field.duplicate",
-    "field.invalid",
-    "field.missing",
-    "field.range",
-    "field.unknown",
-    "request.invalid",
 ];
 /// For requests with an idempotency key.
-const KEY: [&str; 7] = [
+const KEY: Codes = &[
     "idempotency.capacity",
     "idempotency.in_flight",
     "idempotency.in_progress",
@@ -88,7 +77,7 @@ const KEY: [&str; 7] = [
     "idempotency.share_reached",
 ];
 /// For texts in bodies.
-const TEXT: [&str; 5] = [
+const TEXT: Codes = &[
     "text.forbidden_character",
     "text.invisible",
     "text.too_long",
@@ -96,7 +85,7 @@ const TEXT: [&str; 5] = [
     "text.too_short",
 ];
 /// Why a stay cannot be booked.
-const STAY: [&str; 12] = [
+const STAY: Codes = &[
     "inventory.insufficient",
     "inventory.too_large",
     "occupancy.too_many",
@@ -111,12 +100,12 @@ const STAY: [&str; 12] = [
     "currency.mismatch",
 ];
 /// Errors in dates.
-const DATES: [&str; 5] =
-    ["date.invalid", "stay.beyond_horizon", "stay.in_past", "stay.too_long", "stay.too_short"];
+const DATES: Codes =
+    &["date.invalid", "stay.beyond_horizon", "stay.in_past", "stay.too_long", "stay.too_short"];
 /// Errors in a party.
-const PARTY: [&str; 3] = ["field.unexpected", "list.too_long", "occupancy.too_few"];
+const PARTY: Codes = &["field.unexpected", "list.too_long", "occupancy.too_few"];
 /// Errors in the body of a hotel.
-const HOTEL: [&str; 11] = [
+const HOTEL: Codes = &[
     "age_bands.invalid",
     "currency.unknown",
     "field.time",
@@ -130,7 +119,7 @@ const HOTEL: [&str; 11] = [
     "zone.unknown",
 ];
 /// Errors in the body of a rate plan.
-const RATE_PLAN: [&str; 10] = [
+const RATE_PLAN: Codes = &[
     "field.one_of",
     "field.required",
     "field.time",
@@ -143,9 +132,9 @@ const RATE_PLAN: [&str; 10] = [
     "rate_plan.too_deep",
 ];
 /// Errors in the body of a room type.
-const ROOM_TYPE: [&str; 3] = ["list.too_long", "occupancy.contradiction", "word.unknown"];
+const ROOM_TYPE: Codes = &["list.too_long", "occupancy.contradiction", "word.unknown"];
 /// Errors in the body of a promotion.
-const PROMO: [&str; 9] = [
+const PROMO: Codes = &[
     "currency.mismatch",
     "currency.unknown",
     "date.invalid",
@@ -157,7 +146,7 @@ const PROMO: [&str; 9] = [
     "promo.code_invalid",
 ];
 /// Errors in the body of a block.
-const BLOCK: [&str; 12] = [
+const BLOCK: Codes = &[
     "block.state",
     "date.invalid",
     "inventory.insufficient",
@@ -172,11 +161,11 @@ const BLOCK: [&str; 12] = [
     "state.conflict",
 ];
 /// Errors in a guest's data.
-const GUEST: [&str; 3] = ["email.invalid", "field.required", "phone.invalid"];
+const GUEST: Codes = &["email.invalid", "field.required", "phone.invalid"];
 /// For requests that say who pays.
-const CAUSE: [&str; 3] = ["booking.state", "engine.upgrading", "payment.fee"];
+const CAUSE: Codes = &["booking.state", "engine.upgrading", "payment.fee"];
 /// Errors in the body of a hold.
-const HOLD: [&str; 12] = [
+const HOLD: Codes = &[
     "auth.forbidden",
     "block.not_found",
     "block.state",
@@ -190,149 +179,8 @@ const HOLD: [&str; 12] = [
     "reference.limit",
     "room_type.not_found",
 ];
-
-/// The codes of one operation, in addition to those of its kind.
-fn own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
-    match (method, path) {
-        ("get", "/v1/search") => {
-            let own: &[&str] = &[
-                "currency.unknown",
-                "hotel.not_found",
-                "search.no_centre",
-                "search.place",
-                "word.unknown",
-                "destination.unknown",
-                "field.unexpected",
-            ];
-            vec![&DATES, &PARTY, own]
-        }
-        ("get", "/v1/destinations") => vec![&["text.too_long"]],
-        ("get", "/v1/hotels/{id}/offers" | "/v1/hotels/{id}/explain") => vec![
-            &DATES,
-            &PARTY,
-            &["promo.code_invalid", "room_type.not_found", "rate_plan.not_found", "date.order"],
-        ],
-        ("get", "/v1/hotels/{id}/calendar" | "/v1/hotels/{id}/inventory") => {
-            vec![&["date.invalid", "date.order"]]
-        }
-        ("post", "/v1/hotels/{id}/calendar/edit") => vec![
-            &["calendar.refused", "calendar.warning", "precondition.failed"],
-            &["date.invalid", "date.order"],
-        ],
-        ("post", "/v1/hotels/{id}/calendar/undo") => {
-            vec![&["calendar.refused", "precondition.failed"]]
-        }
-        ("get", _) if path.contains("/reports/") => {
-            vec![&["date.invalid", "date.order", "instant.invalid"]]
-        }
-        ("get", "/v1/hotels/{id}/availability/stream") => {
-            vec![&["date.invalid", "date.order", "events.too_many"]]
-        }
-        ("get", "/v1/events") => {
-            vec![&["events.gone", "events.too_many", "hotel.not_found", "word.unknown"]]
-        }
-        ("get", "/v1/admin/audit") => {
-            vec![&["date.invalid", "date.order", "instant.invalid", "word.unknown"]]
-        }
-        ("get", "/v1/hotels/{id}/bookings" | "/v1/rate-plans/{id}/history") => {
-            vec![&["date.invalid", "date.order", "instant.invalid"]]
-        }
-        ("get", "/v1/promo-codes") => vec![&["field.required", "partner.not_found"]],
-        ("post", "/v1/hotels") | ("put", "/v1/hotels/{id}") => vec![&HOTEL, &TEXT],
-        ("post", _) if path.ends_with("/submit") || path.starts_with("/v1/admin/hotels") => {
-            vec![&["hotel.incomplete", "hotel.state"]]
-        }
-        ("delete", "/v1/room-types/{id}" | "/v1/rate-plans/{id}") => {
-            vec![&["state.in_use", "hotel.incomplete"]]
-        }
-        ("post", "/v1/hotels/{id}/room-types") | ("put", "/v1/room-types/{id}") => {
-            vec![&ROOM_TYPE, &TEXT, &["state.conflict"]]
-        }
-        ("post", "/v1/room-types/{id}/rate-plans") | ("put", "/v1/rate-plans/{id}") => {
-            vec![&RATE_PLAN, &TEXT, &["state.conflict"]]
-        }
-        ("post", "/v1/hotels/{id}/blocks") | ("patch" | "delete", "/v1/blocks/{id}") => {
-            vec![&BLOCK, &TEXT]
-        }
-        ("post", "/v1/promo-codes") => vec![&PROMO, &["promo.code_taken"]],
-        ("put" | "get" | "delete", "/v1/promo-codes/{code}") => {
-            vec![&PROMO, &["field.immutable", "promo_code.not_found", "state.conflict"]]
-        }
-        ("put", "/v1/admin/taxes/{province}") => {
-            vec![&["date.invalid", "province.not_found", "taxes.empty"]]
-        }
-        ("get", "/v1/admin/taxes/{province}") => vec![&["province.not_found"]],
-        ("post", "/v1/ari") => vec![&["ari.too_many_streams", "currency.unknown"]],
-        ("get", "/v1/ari" | "/v1/ari/digest") => vec![
-            &["ari.too_many_streams", "date.invalid", "date.order"],
-            &["field.required", "hotel.not_found", "room_type.not_found", "word.unknown"],
-        ],
-        ("get", "/v1/ari/sources/{source}") => vec![&["not_found"]],
-        _ => guests_own(method, path),
-    }
-}
-
-/// The same for the operations of guests on holds and bookings.
-fn guests_own(method: &str, path: &str) -> Vec<&'static [&'static str]> {
-    match (method, path) {
-        ("post", "/v1/holds") => vec![&DATES, &STAY, &TEXT, &HOLD, &["hold.quota_exceeded"]],
-        ("post", "/v1/waitlist") => {
-            vec![&DATES, &STAY, &TEXT, &HOLD, &["waitlist.limit", "waitlist.not_needed"]]
-        }
-        ("delete", "/v1/waitlist/{id}") => vec![&["waitlist.state"]],
-        ("post", "/v1/holds/{id}/extend") => vec![&HOLD_STATE],
-        ("delete", "/v1/holds/{id}") => vec![&HOLD_STATE],
-        ("post", "/v1/bookings") => vec![
-            &GUEST,
-            &TEXT,
-            &STAY,
-            &HOLD_STATE,
-            &DATES,
-            &[
-                "hold.quota_exceeded",
-                "payment.declined",
-                "payment.method_not_taken",
-                "payment.method_unknown",
-                "payment.requires_action",
-                "payment.token_unknown",
-                "payment.too_many_codes",
-                "payment.unavailable",
-                "payment.unknown",
-                "reference.duplicate",
-            ],
-        ],
-        ("patch", "/v1/bookings/{id}") => vec![
-            &GUEST,
-            &TEXT,
-            &STAY,
-            &DATES,
-            &CAUSE,
-            &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
-        ],
-        ("delete", "/v1/bookings/{id}") => vec![&CAUSE, &TEXT, &["price.changed"]],
-        ("post", "/v1/bookings/{id}/no-show") => vec![&CAUSE, &TEXT],
-        ("post", "/v1/bookings/{id}/refunds" | "/v1/bookings/{id}/payment/write-off") => {
-            vec![&TEXT, &["booking.state", "engine.upgrading", "payment.amount"]]
-        }
-        ("post", "/v1/bookings/{id}/payment/steps/{n}/reverse") => {
-            vec![&TEXT, &["booking.state", "engine.upgrading", "payment.not_reversible"]]
-        }
-        ("post", "/v1/bookings/{id}/payment/received" | "/v1/bookings/{id}/payment/refunded") => {
-            vec![&["booking.state", "payment.amount"]]
-        }
-        ("put", "/v1/hotels/{id}/payment-settings") => vec![&["payment.payee_invalid"]],
-        ("post", "/v1/payments/webhooks/{provider}") => vec![
-            &["booking.not_found", "booking.state", "engine.upgrading", "request.body_timeout"],
-            &["payment.provider_unknown", "payment.signature", "payment.unknown"],
-        ],
-        ("post", "/v1/bookings/{id}/receipts") => Vec::new(),
-        ("post", _) if path.starts_with("/v1/bookings/{id}/") => vec![&["booking.state"]],
-        _ => Vec::new(),
-    }
-}
-
 /// States of a hold that prevent an operation.
-const HOLD_STATE: [&str; 8] = [
+const HOLD_STATE: Codes = &[
     "hold.already_confirmed",
     "hold.confirming",
     "hold.expired",
@@ -342,76 +190,198 @@ const HOLD_STATE: [&str; 8] = [
     "hold.released",
     "hold.waitlist_waiting",
 ];
+/// Errors in a search, besides those in its dates and its party.
+const SEARCH: Codes = &[
+    "currency.unknown",
+    "destination.unknown",
+    "hotel.not_found",
+    "search.no_centre",
+    "search.place",
+    "word.unknown",
+];
+/// Why a booking cannot be paid.
+const PAYMENT: Codes = &[
+    "payment.declined",
+    "payment.method_not_taken",
+    "payment.method_unknown",
+    "payment.requires_action",
+    "payment.token_unknown",
+    "payment.too_many_codes",
+    "payment.unavailable",
+    "payment.unknown",
+];
+/// Errors in a range of dates.
+const RANGE: Codes = &["date.invalid", "date.order"];
+/// For operations that check a password.
+const PASSWORD: Codes = &["auth.disabled", "auth.invalid_credentials", "auth.locked"];
+/// For operations that store or send a file.
+const FILES: Codes = &["import.capacity", "import.storage", "import.too_many"];
+const UPLOAD: Codes = &["upload.not_found", "upload.size"];
+/// For operations that change the status of a hotel.
+const HOTEL_STATE: Codes = &["hotel.incomplete", "hotel.state"];
 
-/// The rows of all codes that an operation can return, sorted by code.
-pub fn codes_of(method: &str, path: &str, operation: &Map<String, Value>) -> Vec<&'static Known> {
-    let parameters = operation.get("parameters").and_then(Value::as_array);
-    let parameters: Vec<&Value> = parameters.into_iter().flatten().collect();
-    let named = |name: &str| parameters.iter().any(|it| it["name"] == json!(name));
-    let queried = parameters.iter().any(|it| it["in"] == "query" && it["name"] != "lang");
-    // Every operation refuses unknown query parameters, and an invalid `lang`.
-    let mut groups: Vec<&[&str]> =
-        vec![&ALWAYS, &["field.duplicate", "field.invalid", "field.unknown", "request.invalid"]];
-    let security = operation.get("security").and_then(Value::as_array);
-    if security.is_some_and(|choices| !choices.is_empty()) {
-        groups.push(&CALLER);
+/// The codes of one operation, in addition to those of its kind.
+fn own(operation: Operation) -> &'static [Codes] {
+    use Operation::*;
+    match operation {
+        SuggestDestinations => &[&["text.too_long"]],
+        Search => &[DATES, PARTY, SEARCH],
+        CreateSavedSearch => &[DATES, PARTY, SEARCH, TEXT],
+        GetOffers | ExplainStay => &[
+            DATES,
+            PARTY,
+            RANGE,
+            &["promo.code_invalid", "room_type.not_found", "rate_plan.not_found"],
+        ],
+        GetCalendar | GetInventory => &[RANGE],
+        FollowAvailability => &[RANGE, &["events.too_many"]],
+
+        CreateHold => &[DATES, STAY, TEXT, HOLD, &["hold.quota_exceeded"]],
+        ExtendHold | ReleaseHold => &[HOLD_STATE],
+        JoinWaitlist => &[DATES, STAY, TEXT, HOLD, &["waitlist.limit", "waitlist.not_needed"]],
+        LeaveWaitlist => &[&["waitlist.state"]],
+        CreateBooking => &[
+            GUEST,
+            TEXT,
+            STAY,
+            HOLD_STATE,
+            DATES,
+            PAYMENT,
+            &["hold.quota_exceeded", "reference.duplicate"],
+        ],
+        ChangeBooking => &[
+            GUEST,
+            TEXT,
+            STAY,
+            DATES,
+            CAUSE,
+            &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
+        ],
+        CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
+        ReportNoShow => &[CAUSE, TEXT],
+        CheckIn | CheckOut | ConfirmTransfer => &[&["booking.state"]],
+        ListHotelBookings | GetRatePlanHistory => &[RANGE, &["instant.invalid"]],
+        GetDailyReport | GetPaceReport | GetSummaryReport => &[RANGE, &["instant.invalid"]],
+
+        RecordPayment | RecordRefund => &[&["booking.state", "payment.amount"]],
+        GrantRefund | WriteOff => &[TEXT, &["booking.state", "engine.upgrading", "payment.amount"]],
+        ReversePaymentStep => {
+            &[TEXT, &["booking.state", "engine.upgrading", "payment.not_reversible"]]
+        }
+        SetPaymentSettings => &[&["payment.payee_invalid"]],
+        ReceiveProviderWebhook => &[
+            &["booking.not_found", "booking.state", "engine.upgrading", "request.body_timeout"],
+            &["payment.provider_unknown", "payment.signature", "payment.unknown"],
+        ],
+        IssueReceipt => &[
+            TEXT,
+            &["engine.upgrading", "field.required", "field.unexpected"],
+            &["receipt.limit", "receipt.no_rate", "receipt.nothing_new", "receipt.voided"],
+        ],
+        VoidReceipt => &[&["receipt.limit"]],
+        SetSeller | ReturnChange => &[TEXT],
+
+        CreateHotel | UpdateHotel => &[HOTEL, TEXT],
+        SubmitHotel | SuspendHotel => &[HOTEL_STATE],
+        ApproveHotel => &[HOTEL_STATE, &["partner.state", "precondition.failed"]],
+        TransferHotel => &[HOTEL_STATE, &["partner.not_found", "partner.state"]],
+        CreateRoomType | UpdateRoomType => &[ROOM_TYPE, TEXT, &["state.conflict"]],
+        CreateRatePlan | UpdateRatePlan => &[RATE_PLAN, TEXT, &["state.conflict"]],
+        DeleteRoomType | DeleteRatePlan => &[&["state.in_use", "hotel.incomplete"]],
+        CreatePhoto => &[TEXT, &["import.storage", "photo.limit", "room_type.not_found"]],
+        UpdatePhoto => &[TEXT, &["room_type.not_found"]],
+        CreateBlock | UpdateBlock | ReleaseBlock => &[BLOCK, TEXT],
+        CreatePromoCode => &[PROMO, &["promo.code_taken"]],
+        ListPromoCodes => &[&["field.required", "partner.not_found"]],
+        GetPromoCode | UpdatePromoCode | DeletePromoCode => {
+            &[PROMO, &["field.immutable", "promo_code.not_found", "state.conflict"]]
+        }
+        GetTaxes => &[&["province.not_found"]],
+        SetTaxes => &[&["date.invalid", "province.not_found", "taxes.empty"]],
+        SetFxRates => &[
+            TEXT,
+            &["currency.unknown", "date.invalid", "fx.file", "fx.rate"],
+            &["list.duplicate", "list.too_long"],
+        ],
+
+        WriteAri => &[&["ari.too_many_streams", "currency.unknown"]],
+        ReadAri | GetAriDigest => &[
+            RANGE,
+            &["ari.too_many_streams", "field.required", "word.unknown"],
+            &["hotel.not_found", "room_type.not_found"],
+        ],
+        GetAriSource => &[&["not_found"]],
+        EditCalendar => &[RANGE, &["calendar.refused", "calendar.warning", "precondition.failed"]],
+        UndoCalendarEdit => &[&["calendar.refused", "precondition.failed"]],
+        CreateImport => &[FILES, UPLOAD, &["currency.unknown", "upload.missing"]],
+        GetImportReport => &[FILES, &["import.file_lost", "import.running"]],
+        CreateUpload => &[FILES],
+        SendUpload => &[FILES, UPLOAD],
+
+        Register => &[TEXT, &["auth.email_taken", "auth.too_often", "email.invalid"]],
+        SignIn => &[PASSWORD, &["email.invalid"]],
+        RefreshTokens => &[&["auth.refresh_reused", "auth.revoked", "auth.too_often"]],
+        SignOut => &[&["session.not_found"]],
+        ChangePassword => &[PASSWORD, TEXT, &["user.not_found"]],
+        RequestPasswordReset => &[&["email.invalid"]],
+        ResetPassword => &[TEXT, &["auth.disabled", "token.invalid"]],
+        VerifyEmail => &[&["auth.disabled", "token.invalid"]],
+        ResendVerification => &[&["auth.too_often", "user.not_found"]],
+        Unsubscribe => &[&["token.invalid"]],
+        GetProfile | ListSessions => &[&["user.not_found"]],
+        UpdateProfile => &[TEXT, &["user.not_found"]],
+        EraseAccount => &[
+            &["partner.last_owner", "user.has_bookings", "user.has_open_money"],
+            &["user.not_found", "user.unverified"],
+        ],
+        CreatePartner => &[TEXT, &["user.has_role", "user.not_found"]],
+        GetPartner => &[&["partner.not_found"]],
+        RemoveMember => &[&["partner.last_owner"]],
+        CreateInvitation => &[&["email.invalid", "auth.too_often"]],
+        AcceptInvitation => &[
+            PASSWORD,
+            TEXT,
+            &["auth.email_taken", "field.required", "invitation.not_found", "user.has_role"],
+        ],
+        CreateApiKey => &[TEXT, &["instant.invalid", "list.length"]],
+        ListUsers => &[&["email.invalid", "partner.not_found"]],
+
+        ListEvents => &[&["events.gone", "events.too_many", "hotel.not_found", "word.unknown"]],
+        SearchAudit => &[RANGE, &["instant.invalid", "word.unknown"]],
+        CreateWebhook | UpdateWebhook => {
+            &[&["engine.upgrading", "list.length", "url.forbidden", "url.invalid", "word.unknown"]]
+        }
+        TestWebhook => &[&["webhook.busy"]],
+        Redeliver => &[&["delivery.not_found", "webhook.busy"]],
+        _ => &[],
     }
-    if method != "get" {
-        groups.push(&WRITING);
-    }
-    if operation.contains_key("requestBody") {
-        groups.push(&BODY);
-    }
-    if queried {
-        groups.push(&QUERY);
-    }
-    if named("cursor") {
-        groups.push(&["cursor.invalid"]);
-    }
-    if named("Idempotency-Key") {
-        groups.push(&KEY);
-    }
-    if named("If-Match") {
-        groups.push(&["precondition.failed", "precondition.required"]);
-    }
-    groups.extend(accounts::codes(method, path, security.map_or(&[], Vec::as_slice)));
-    groups.extend(imports::codes(path));
-    groups.extend(photos::codes(method, path));
-    groups.extend(receipts::codes(method, path));
-    groups.extend(searches::codes(method, path));
-    groups.push(webhooks::codes(method, path));
-    groups.extend(missing(path));
-    groups.extend(own(method, path));
-    let mut codes: Vec<&str> = groups.into_iter().flatten().copied().collect();
-    codes.sort_unstable();
-    codes.dedup();
-    codes.into_iter().filter_map(known).collect()
 }
 
-/// The code for an unknown id in the path.
-fn missing(path: &str) -> Option<&'static [&'static str]> {
-    let before = path.split("/{id}").next().filter(|before| *before != path)?;
-    Some(match before.rsplit('/').next()? {
-        "hotels" => &["hotel.not_found"],
-        "room-types" => &["room_type.not_found"],
-        "rate-plans" => &["rate_plan.not_found"],
-        "holds" => &["hold.not_found"],
-        "bookings" => &["booking.not_found"],
-        "receipts" => &["receipt.not_found"],
-        "photos" => &["photo.not_found"],
-        "blocks" => &["block.not_found"],
-        "waitlist" => &["waitlist.not_found"],
-        "partners" => &["partner.not_found"],
-        "users" => &["user.not_found"],
-        "sessions" => &["session.not_found"],
-        "saved-searches" => &["saved_search.not_found"],
-        "invitations" => &["invitation.not_found"],
-        "api-keys" => &["api_key.not_found"],
-        "imports" => &["import.not_found"],
-        "webhooks" => &["webhook.not_found"],
-        "changes" => &["change.not_found"],
-        _ => &["not_found"],
-    })
+/// The rows of all codes that an operation can return, sorted by code.
+pub fn codes_of(operation: Operation, described: &Value) -> Vec<&'static Known> {
+    let mut parameters = described["parameters"].as_array().into_iter().flatten();
+    let has_query = parameters.any(|it| it["in"] == "query" && it["name"] != "lang");
+    let is_for_partners = operation.access().roles().is_some_and(|it| it.contains(&Role::Partner));
+    let of_kind: &[(bool, Codes)] = &[
+        (true, ALWAYS),
+        // Every operation refuses unknown query parameters, and an invalid `lang`.
+        (true, &["field.duplicate", "field.invalid", "field.unknown", "request.invalid"]),
+        (has_query, &["field.missing", "field.range"]),
+        (operation.access() != Access::Open, CALLER),
+        (operation.has(Flag::OwnAccounts), &["auth.external"]),
+        (operation.needs_approval() && is_for_partners, &["partner.pending", "partner.suspended"]),
+        (operation.method() != Method::GET, WRITING),
+        (described.get("requestBody").is_some(), BODY),
+        (has_parameter(described, "cursor"), &["cursor.invalid"]),
+        (has_parameter(described, "Idempotency-Key"), KEY),
+        (has_parameter(described, "If-Match"), &["precondition.failed", "precondition.required"]),
+    ];
+    let of_kind = of_kind.iter().filter(|(applies, _)| *applies).map(|(_, group)| group);
+    let mut all: BTreeSet<&str> =
+        of_kind.chain(own(operation)).copied().flatten().copied().collect();
+    all.extend(Resource::of(operation.path()).map(|resource| resource.not_found));
+    let row = |code: &str| codes::problem(code).unwrap_or_else(|| panic!("no row for {code}"));
+    all.into_iter().map(row).collect()
 }
 
 #[cfg(test)]
@@ -420,30 +390,12 @@ mod tests {
 
     #[test]
     fn every_listed_code_has_a_row_with_a_status() {
-        let lists: [&[&str]; 17] = [
-            &ALWAYS,
-            &CALLER,
-            &WRITING,
-            &BODY,
-            &QUERY,
-            &KEY,
-            &TEXT,
-            &STAY,
-            &DATES,
-            &PARTY,
-            &["cursor.invalid"],
-            &HOTEL,
-            &RATE_PLAN,
-            &ROOM_TYPE,
-            &PROMO,
-            &BLOCK,
-            &HOLD,
-        ];
-        let own = [("post", "/v1/bookings"), ("patch", "/v1/bookings/{id}"), ("get", "/v1/search")];
-        let own = own.into_iter().flat_map(|(method, path)| self::own(method, path));
-        for code in lists.into_iter().chain(own).flatten() {
-            let row = known(code).unwrap_or_else(|| panic!("no row for {code}"));
-            assert!(!row.statuses.is_empty(), "{code}");
+        let document = crate::document();
+        for operation in Operation::ALL {
+            let method = operation.method().as_str().to_lowercase();
+            for row in codes_of(*operation, &document["paths"][operation.path()][method]) {
+                assert!(!row.statuses.is_empty(), "{}", row.code);
+            }
         }
     }
 }

@@ -20,7 +20,7 @@ fn pages(document: &mut Value) {
     }
 }
 
-/// Describes a stream of server-sent events by one event; its door names only the `data`.
+/// Describes a stream of server-sent events by one event; its handler names only the `data`.
 fn events(document: &mut Value) {
     each_object(document, &mut |content| {
         let Some(media) = content.get_mut(EVENT_STREAM) else { return };
@@ -46,8 +46,8 @@ pub fn mend(document: &mut Value) {
     });
     pages(document);
     events(document);
-    each_operation(document, |operation| {
-        let Some(body) = operation.body.get_mut("requestBody") else { return };
+    each_operation(document, |_, described| {
+        let Some(body) = described.get_mut("requestBody") else { return };
         let Some(content) = body.get_mut("content").and_then(Value::as_object_mut) else { return };
         let mut optional = false;
         for media in content.values_mut() {

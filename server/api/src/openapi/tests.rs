@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_marketplace::permissions::Operation;
 use serde_json::{Map, Value};
 
 use crate::document;
@@ -54,6 +55,17 @@ fn leaves<'d>(at: &str, value: &'d Value, found: &mut Vec<(String, &'d Map<Strin
         Value::Array(items) => items.iter().for_each(|item| leaves(at, item, found)),
         _ => {}
     }
+}
+
+#[test]
+fn every_route_has_one_row_and_every_row_a_route() {
+    let annotations = serde_json::to_value(crate::all().into_openapi()).unwrap();
+    let mut routes: Vec<_> = operations(&annotations).into_iter().map(|(name, _)| name).collect();
+    let name = |row: &Operation| format!("{} {}", row.method().as_str().to_lowercase(), row.path());
+    let mut rows: Vec<_> = Operation::ALL.iter().map(name).collect();
+    routes.sort();
+    rows.sort();
+    assert_eq!(routes, rows);
 }
 
 #[test]

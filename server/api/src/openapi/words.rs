@@ -6,7 +6,7 @@ use holdfast_api_types::desk::STATUSES;
 use serde_json::{Map, Value, json};
 
 use super::table::{Form, WORDS};
-use super::{each_operation, is_of, schemas_of};
+use super::{each_operation, is_of, parameters_of, schemas_of};
 
 /// The format of `Engine-Index`.
 pub const POSITION: &str = "^0\\.[0-9]{1,19}$";
@@ -20,9 +20,8 @@ pub fn describe(document: &mut Value) {
             describe_within(name, schema);
         }
     }
-    each_operation(document, |operation| {
-        let parameters = operation.body.get_mut("parameters").and_then(Value::as_array_mut);
-        for parameter in parameters.into_iter().flatten() {
+    each_operation(document, |_, described| {
+        for parameter in parameters_of(described) {
             let name = parameter["name"].as_str().unwrap_or_default().to_owned();
             let Some((text, form)) = word("parameter", &name) else { continue };
             let Some(fields) = parameter.as_object_mut() else { continue };
@@ -70,12 +69,7 @@ fn word(owner: &str, name: &str) -> Option<(&'static str, Form)> {
     let owner = if owner == "SavedQuery" { "parameter" } else { owner };
     let exact = format!("{owner}.{name}");
     let found = |wanted: &str| WORDS.iter().find(|row| row.0 == wanted);
-    let own = found(&exact);
-    let any = found(name);
-    match (own, any) {
-        (Some(row), _) | (None, Some(row)) => Some((row.1, row.2)),
-        (None, None) => None,
-    }
+    found(&exact).or_else(|| found(name)).map(|row| (row.1, row.2))
 }
 
 impl Form {
@@ -136,12 +130,8 @@ impl Form {
     }
 }
 
-/// The schema of an id.
-pub fn id(prefix: &str) -> Value {
-    json!({"type": "string", "pattern": id_pattern(prefix)})
-}
-
-fn id_pattern(prefix: &str) -> String {
+/// The pattern of an id.
+pub fn id_pattern(prefix: &str) -> String {
     format!("^{prefix}_[0-7][0-9a-hjkmnp-tv-z]{{25}}$")
 }
 

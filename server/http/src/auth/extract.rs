@@ -1,24 +1,21 @@
-//! Extractors: a door with `Partner` in its arguments accepts only partners.
+//! The caller of a request: its bearer token, the check of its operation, and the extractors.
 //!
-//! 401 without a valid token, 403 for the wrong role. The same rule is also checked before the door
-//! ([`Access`]). Whether a hotel belongs to the caller is checked by the door, which answers 404.
+//! The middleware checks the operation's row before the handler runs. A handler with `Partner` in
+//! its arguments checks the role again: 401 without a valid token, 403 for the wrong role.
 
 use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, MatchedPath, Request};
-use holdfast_api_types::language::Message;
-use holdfast_api_types::message;
-use holdfast_api_types::organisation::Status;
+use holdfast_api_types::error::account::TokenRefusal;
 use holdfast_api_types::problem::Problem;
-use holdfast_engine::ids::{PartnerId, UserId};
+use holdfast_engine::ids::PartnerId;
+use holdfast_marketplace::permissions::{Access, Operation};
 use http::request::Parts;
 use http::{Extensions, HeaderMap, header};
 
-use super::permission::{Needs, status};
-use super::{Principal, Role};
+use super::Principal;
 use crate::arrival::Arrival;
 use crate::state::AppState;
-use holdfast_api_types::error::account::TokenRefusal;
 
 /// A signed-in guest.
 #[derive(Debug, Clone)]
@@ -47,109 +44,63 @@ pub struct AnyPrincipal(pub Arc<Principal>);
 #[derive(Debug, Clone)]
 pub struct MaybePrincipal(pub Option<Arc<Principal>>);
 
-impl Guest {
-    pub fn user(&self) -> UserId {
-        self.0.user
-    }
-}
-
-impl Partner {
-    pub fn user(&self) -> UserId {
-        self.principal.user
-    }
-}
-
-impl Admin {
-    pub fn user(&self) -> UserId {
-        self.0.user
-    }
-}
-
-/// Who may use an operation.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Access {
-    /// Everyone; tokens are ignored.
-    Open,
-    /// Everyone; but a token must be valid if present.
-    Either,
-    /// Callers with a valid token for one of these roles.
-    Roles(Vec<Role>),
-}
-
 /// 401 or 403 if the caller may not use an operation. Otherwise the request has its principal.
 pub async fn admit(
     request: &mut Request,
-    access: &Access,
-    needs: &Needs,
+    operation: Operation,
     state: &AppState,
 ) -> Result<(), Problem> {
-    if *access == Access::Open {
-        return needs.check(None, state);
+    let has_external_issuer = state.outside_issuer.is_some();
+    if operation.access() == Access::Open {
+        return Ok(operation.check(&state.app, None, has_external_issuer)?);
     }
     let is_settled = match request.extensions().get() {
-        Some(Arrival { principal: Some(known), .. }) => !is_in_doubt(known, needs, state),
+        Some(Arrival { principal: Some(known), .. }) => !is_in_doubt(known, operation, state),
         _ => !request.headers().contains_key(header::AUTHORIZATION),
     };
     if !is_settled && let Some(token) = bearer(request.headers())? {
         // Boxed: few requests come here, and a timer is large.
-        let principal = Box::pin(verify_patiently(token, needs, state)).await?;
+        let principal = Box::pin(verify_patiently(token, operation, state)).await?;
         if let Some(arrival) = request.extensions_mut().get_mut::<Arrival>() {
             arrival.principal = Some(principal);
         }
     }
-    let (headers, extensions) = (request.headers(), request.extensions());
-    let caller = match access {
-        Access::Roles(roles) => Some(in_role(headers, extensions, state, roles)?),
-        Access::Open | Access::Either => optional(headers, extensions, state)?,
-    };
-    check_needs(caller.as_deref(), needs, state).await
-}
-
-/// 403 unless the caller has what an operation needs. Counts the write of a pending organisation.
-pub async fn check_needs(
-    caller: Option<&Principal>,
-    needs: &Needs,
-    state: &AppState,
-) -> Result<(), Problem> {
-    needs.check(caller, state)?;
-    let pending = caller.filter(|it| needs.good_standing && status(it, state) == Status::Pending);
-    if let Some(org) = pending.and_then(|caller| caller.org) {
-        Box::pin(state.app.count_pending_write(org)).await?;
-    }
-    Ok(())
+    let caller = optional(request.headers(), request.extensions(), state)?;
+    Ok(operation.admit(&state.app, caller.as_deref(), has_external_issuer).await?)
 }
 
 /// The permission of a request that writes for a long time.
-pub struct Lasting {
+pub struct OngoingPermission {
     token: String,
-    needs: Needs,
+    operation: Operation,
 }
 
-impl Lasting {
+impl OngoingPermission {
     pub fn of(request: &Request) -> Result<Self, Problem> {
         let token = bearer(request.headers())?.unwrap_or_default().to_owned();
         let path = request.extensions().get().map_or(request.uri().path(), MatchedPath::as_str);
-        Ok(Self { token, needs: Needs::of(request.method(), path) })
+        let operation = Operation::find(request.method(), path).ok_or_else(Problem::internal)?;
+        Ok(Self { token, operation })
     }
 
     /// Refuses if the token has expired or was revoked, or its organisation is suspended.
     pub async fn check(&self, state: &AppState) -> Result<(), Problem> {
-        let principal = verify_patiently(&self.token, &self.needs, state).await?;
-        self.needs.check(Some(&principal), state)
+        let principal = verify_patiently(&self.token, self.operation, state).await?;
+        Ok(self.operation.check(&state.app, Some(&principal), state.outside_issuer.is_some())?)
     }
 }
 
 /// Whether entries that this node lacks could revoke the principal, or approve its organisation.
-fn is_in_doubt(principal: &Principal, needs: &Needs, state: &AppState) -> bool {
+fn is_in_doubt(principal: &Principal, operation: Operation, state: &AppState) -> bool {
     state.accounts.is_behind_for(principal)
-        || needs.good_standing && status(principal, state) != Status::Approved
+        || operation.restriction(&state.app, principal).is_some()
 }
 
 /// Verifies a token after waiting for what this node may lack: a new key of the external issuer, or
 /// log entries with a new session, API key or signing key.
 async fn verify_patiently(
     token: &str,
-    needs: &Needs,
+    operation: Operation,
     state: &AppState,
 ) -> Result<Arc<Principal>, Problem> {
     let mut first = verify(token, state);
@@ -158,7 +109,7 @@ async fn verify_patiently(
         first = verify(token, state);
     }
     let may_change = match &first {
-        Ok(principal) => is_in_doubt(principal, needs, state),
+        Ok(principal) => is_in_doubt(principal, operation, state),
         Err(problem) => [TokenRefusal::Revoked, TokenRefusal::UnknownKey]
             .iter()
             .any(|it| it.code() == problem.code),
@@ -170,7 +121,7 @@ async fn verify_patiently(
     verify(token, state)
 }
 
-/// The principal of a valid token. The door reports errors of an invalid one.
+/// The principal of a valid token. [`admit`] reports errors of an invalid one.
 pub fn known(headers: &HeaderMap, state: &AppState) -> Option<Arc<Principal>> {
     let token = bearer(headers).ok().flatten()?;
     verify(token, state).ok()
@@ -212,43 +163,17 @@ fn verify(token: &str, state: &AppState) -> Result<Arc<Principal>, Problem> {
     Ok(state.accounts.authenticate(token)?)
 }
 
-fn in_role(
-    headers: &HeaderMap,
-    extensions: &Extensions,
-    state: &AppState,
-    roles: &[Role],
-) -> Result<Arc<Principal>, Problem> {
-    let principal = optional(headers, extensions, state)?;
-    check_role(principal.as_deref(), roles)?;
+fn required(parts: &Parts, state: &AppState, access: Access) -> Result<Arc<Principal>, Problem> {
+    let principal = optional(&parts.headers, &parts.extensions, state)?;
+    access.check(principal.as_deref())?;
     principal.ok_or_else(Problem::internal)
-}
-
-/// 401 without a principal, 403 if it has none of the roles.
-pub fn check_role(principal: Option<&Principal>, roles: &[Role]) -> Result<(), Problem> {
-    let principal = principal.ok_or_else(|| {
-        Problem::unauthorized(
-            "auth.missing",
-            "This operation requires `Authorization: Bearer <token>`.",
-        )
-    })?;
-    if roles.contains(&principal.role) {
-        return Ok(());
-    }
-    let names = roles.iter().rev().map(|role| Message::from(role.one()));
-    let wanted = names.reduce(|others, role| message!("{@role} or {@others}", role, others));
-    let detail = message!(
-        "This operation is for {@wanted}; the token is {@found}'s.",
-        wanted = wanted.unwrap_or_else(|| "".into()),
-        found = Message::from(principal.role.one())
-    );
-    Err(Problem::forbidden(detail))
 }
 
 impl FromRequestParts<AppState> for Guest {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        in_role(&parts.headers, &parts.extensions, state, &[Role::Guest]).map(Self)
+        required(parts, state, Access::Guests).map(Self)
     }
 }
 
@@ -256,7 +181,7 @@ impl FromRequestParts<AppState> for Partner {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        let principal = in_role(&parts.headers, &parts.extensions, state, &[Role::Partner])?;
+        let principal = required(parts, state, Access::Partners)?;
         let org = principal
             .org
             .ok_or_else(|| Problem::forbidden("The token has no partner organisation."))?;
@@ -268,8 +193,7 @@ impl FromRequestParts<AppState> for Manager {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        let roles = [Role::Partner, Role::Admin];
-        in_role(&parts.headers, &parts.extensions, state, &roles).map(Self)
+        required(parts, state, Access::Managers).map(Self)
     }
 }
 
@@ -277,7 +201,7 @@ impl FromRequestParts<AppState> for Admin {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        in_role(&parts.headers, &parts.extensions, state, &[Role::Admin]).map(Self)
+        required(parts, state, Access::Admins).map(Self)
     }
 }
 
@@ -285,7 +209,7 @@ impl FromRequestParts<AppState> for AnyPrincipal {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        in_role(&parts.headers, &parts.extensions, state, &Role::ALL).map(Self)
+        required(parts, state, Access::SignedIn).map(Self)
     }
 }
 

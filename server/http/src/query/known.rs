@@ -13,7 +13,7 @@ use holdfast_api_types::language::Message;
 use holdfast_api_types::message;
 use holdfast_api_types::problem::{FieldError, Problem};
 use http::Method;
-use utoipa::openapi::path::{Operation, Parameter, ParameterIn, PathItem};
+use utoipa::openapi::path::{Operation, ParameterIn, PathItem};
 use utoipa::openapi::{OpenApi, RefOr};
 
 use super::pairs::{Pairs, is_known};
@@ -31,7 +31,7 @@ impl Known {
         Self(Arc::new(paths.map(|(path, item)| (path.clone(), methods(item))).collect()))
     }
 
-    /// For doors without a description.
+    /// For routes without a description.
     pub fn of_calls(calls: &[(&str, Method, &[&str])]) -> Self {
         let mut known: HashMap<String, Vec<(Method, Vec<String>)>> = HashMap::new();
         for (path, method, names) in calls {
@@ -39,6 +39,13 @@ impl Known {
             known.entry((*path).to_owned()).or_default().push((method.clone(), names));
         }
         Self(Arc::new(known))
+    }
+
+    /// The method and path of every route.
+    pub fn routes(&self) -> impl Iterator<Item = (&Method, &str)> {
+        self.0
+            .iter()
+            .flat_map(|(path, all)| all.iter().map(move |(method, _)| (method, path.as_str())))
     }
 
     /// Refuses a request with unknown query parameters; `path` as the description has it.
@@ -49,7 +56,7 @@ impl Known {
         // The router answers other methods with 405.
         let call = self.0.get(path).and_then(|calls| calls.iter().find(|(one, _)| one == method));
         let Some((_, known)) = call else { return Ok(()) };
-        // A door that does not name `lang` does not read it either, so it is checked below.
+        // A handler that does not name `lang` does not read it either, so it is checked below.
         let is_named = |name: &str| known.iter().any(|one| one == name);
         if form_urlencoded::parse(query.as_bytes()).all(|(name, _)| is_named(&name)) {
             return Ok(());
@@ -75,11 +82,6 @@ fn refusal(known: &[String]) -> Message {
 }
 
 fn methods(item: &PathItem) -> Vec<(Method, Vec<String>)> {
-    let shared = names(item.parameters.as_deref());
-    let own = |operation: &Operation| {
-        let own = names(operation.parameters.as_deref());
-        shared.iter().cloned().chain(own).collect()
-    };
     [
         (Method::GET, &item.get),
         // The router answers HEAD if it answers GET.
@@ -90,13 +92,12 @@ fn methods(item: &PathItem) -> Vec<(Method, Vec<String>)> {
         (Method::DELETE, &item.delete),
     ]
     .into_iter()
-    .filter_map(|(method, operation)| Some((method, own(operation.as_ref()?))))
+    .filter_map(|(method, operation)| Some((method, query_names(operation.as_ref()?))))
     .collect()
 }
 
-/// Names of the query parameters.
-fn names(parameters: Option<&[RefOr<Parameter>]>) -> Vec<String> {
-    let written = parameters.into_iter().flatten().filter_map(|one| match one {
+fn query_names(operation: &Operation) -> Vec<String> {
+    let written = operation.parameters.iter().flatten().filter_map(|one| match one {
         RefOr::T(parameter) => Some(parameter),
         // Our description has no references here.
         RefOr::Ref(_) => None,

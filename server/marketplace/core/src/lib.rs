@@ -18,6 +18,7 @@ pub mod limits;
 pub mod origin;
 pub mod outbound;
 pub mod payments;
+pub mod permissions;
 pub mod random;
 pub mod registry;
 pub mod seal;

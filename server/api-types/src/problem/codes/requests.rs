@@ -1,4 +1,4 @@
-//! Codes of requests that were refused before any door handled them: format, authentication,
+//! Codes of requests that were refused before any handler saw them: format, authentication,
 //! preconditions.
 
 super::codes! {

@@ -1,0 +1,214 @@
+//! Who may use which operation. The API and the pages check every request here.
+//!
+//! **Invariant:** an API key can use only the operations whose row names one of its scopes.
+//! Whether a hotel or a booking belongs to the caller is decided by its use case.
+
+mod operations;
+
+use holdfast_api_types::error::permission::PermissionError;
+use holdfast_api_types::organisation::Status;
+use holdfast_api_types::principal::{Credential, Principal, Role, Scope};
+use http::Method;
+
+pub use self::operations::Operation;
+use crate::origin::DoorCode;
+use crate::{App, Error};
+
+/// The callers of an operation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Access {
+    /// Everyone; tokens are ignored.
+    Open,
+    /// Everyone; but a token must be valid if present.
+    Anyone,
+    /// Callers with a valid token, of any role.
+    SignedIn,
+    Guests,
+    Partners,
+    /// Partners, and admins on their behalf.
+    Managers,
+    Admins,
+}
+
+impl Access {
+    /// The roles of which a caller needs one; `None` if no token is needed.
+    pub fn roles(self) -> Option<&'static [Role]> {
+        match self {
+            Self::Open | Self::Anyone => None,
+            Self::SignedIn => Some(&Role::ALL),
+            Self::Guests => Some(&[Role::Guest]),
+            Self::Partners => Some(&[Role::Partner]),
+            Self::Managers => Some(&[Role::Partner, Role::Admin]),
+            Self::Admins => Some(&[Role::Admin]),
+        }
+    }
+
+    /// Refuses a caller who has none of the roles.
+    pub fn check(self, caller: Option<&Principal>) -> Result<(), PermissionError> {
+        let Some(allowed) = self.roles() else { return Ok(()) };
+        let found = caller.ok_or(PermissionError::NoToken)?.role;
+        if allowed.contains(&found) {
+            return Ok(());
+        }
+        Err(PermissionError::WrongRole { allowed, found })
+    }
+}
+
+/// What sets an operation apart from the others of its [`Access`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Flag {
+    /// An organisation's staff may not use it.
+    OwnersOnly,
+    /// A write that a suspended organisation may use, and a pending one without a limit.
+    WhileSuspended,
+    /// It has no meaning with an external issuer.
+    OwnAccounts,
+}
+
+struct Row {
+    tag: &'static str,
+    path: &'static str,
+    access: Access,
+    scopes: &'static [Scope],
+    flags: &'static [Flag],
+}
+
+impl Operation {
+    /// The operation at a path with placeholders. It searches the whole table.
+    pub fn find(method: &Method, path: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|it| it.path() == path && it.method() == *method)
+    }
+
+    /// Its `operationId`.
+    pub fn id(self) -> String {
+        operation_id(self.method().as_str(), self.path())
+    }
+
+    /// Its number in the audit trail.
+    pub fn code(self) -> DoorCode {
+        DoorCode::public(&self.id())
+    }
+
+    /// With placeholders, such as `/v1/holds/{id}`.
+    pub fn path(self) -> &'static str {
+        self.row().path
+    }
+
+    /// Its group in the API description.
+    pub fn tag(self) -> &'static str {
+        self.row().tag
+    }
+
+    pub fn access(self) -> Access {
+        self.row().access
+    }
+
+    pub fn has(self, flag: Flag) -> bool {
+        self.row().flags.contains(&flag)
+    }
+
+    /// Whether a suspended organisation may not use it, and a pending one only so often.
+    pub fn needs_approval(self) -> bool {
+        self.method() != Method::GET && !self.has(Flag::WhileSuspended)
+    }
+
+    /// The status of the caller's organisation, if it restricts this operation.
+    pub fn restriction(self, app: &App, caller: &Principal) -> Option<Status> {
+        let organisation = caller.org.filter(|_| self.needs_approval())?;
+        Some(app.partner_status(organisation)).filter(|status| *status != Status::Approved)
+    }
+
+    /// Refuses a caller who may not use it.
+    pub fn check(
+        self,
+        app: &App,
+        caller: Option<&Principal>,
+        has_external_issuer: bool,
+    ) -> Result<(), PermissionError> {
+        let Row { access, scopes, .. } = self.row();
+        access.check(caller)?;
+        if has_external_issuer && self.has(Flag::OwnAccounts) {
+            return Err(PermissionError::ExternalIssuer);
+        }
+        let Some(caller) = caller else { return Ok(()) };
+        match &caller.credential {
+            Credential::ApiKey(granted) if !scopes.iter().any(|it| granted.contains(it)) => {
+                Err(PermissionError::MissingScope(scopes.first().copied()))
+            }
+            Credential::Session { is_owner: false, .. } if self.has(Flag::OwnersOnly) => {
+                Err(PermissionError::NotOwner)
+            }
+            _ if self.restriction(app, caller) == Some(Status::Suspended) => {
+                Err(PermissionError::Suspended)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// The same at the start of a request. It also counts the write of a pending organisation.
+    pub async fn admit(
+        self,
+        app: &App,
+        caller: Option<&Principal>,
+        has_external_issuer: bool,
+    ) -> Result<(), Error> {
+        self.check(app, caller, has_external_issuer).map_err(Error::Permission)?;
+        let pending = caller.filter(|it| self.restriction(app, it) == Some(Status::Pending));
+        if let Some(organisation) = pending.and_then(|caller| caller.org) {
+            Box::pin(app.count_pending_write(organisation)).await?;
+        }
+        Ok(())
+    }
+}
+
+/// `GET /v1/hotels/{id}/offers` is `get_hotels_by_id_offers`.
+pub fn operation_id(method: &str, path: &str) -> String {
+    let parts = path.split('/').filter(|part| !part.is_empty() && *part != "v1");
+    let words = parts.map(|part| match part.strip_prefix('{') {
+        Some(name) => format!("by_{}", name.trim_end_matches('}')),
+        None => part.trim_start_matches('.').to_owned(),
+    });
+    let words: Vec<_> = words.collect();
+    let name = format!("{}_{}", method.to_ascii_lowercase(), words.join("_"));
+    name.replace(|symbol: char| !symbol.is_ascii_alphanumeric(), "_")
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_engine::ids::UserId;
+
+    use super::*;
+
+    #[test]
+    fn operation_names_come_from_method_and_path() {
+        assert_eq!(Operation::GetOffers.id(), "get_hotels_by_id_offers");
+        assert_eq!(Operation::CheckIn.id(), "post_bookings_by_id_check_in");
+        assert_eq!(Operation::GetSigningKeys.id(), "get_well_known_jwks_json");
+    }
+
+    #[test]
+    fn an_access_admits_its_roles_and_no_other() {
+        let callers = Role::ALL.map(|role| Principal {
+            role,
+            user: UserId(1),
+            org: None,
+            subject: String::new(),
+            expires_s: 0,
+            credential: Credential::Token,
+        });
+        // Whether it admits nobody in particular, and then a guest, a partner and an admin.
+        for (access, without_token, by_role) in [
+            (Access::Open, true, [true, true, true]),
+            (Access::Anyone, true, [true, true, true]),
+            (Access::SignedIn, false, [true, true, true]),
+            (Access::Guests, false, [true, false, false]),
+            (Access::Partners, false, [false, true, false]),
+            (Access::Managers, false, [false, true, true]),
+            (Access::Admins, false, [false, false, true]),
+        ] {
+            assert_eq!(access.check(None).is_ok(), without_token, "{access:?}");
+            let admitted = callers.each_ref().map(|caller| access.check(Some(caller)).is_ok());
+            assert_eq!(admitted, by_role, "{access:?}");
+        }
+    }
+}

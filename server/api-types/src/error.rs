@@ -161,6 +161,14 @@ pub enum PaymentError {
     FeeChanged { fee: Amount, currency: Currency },
     /// The booking has no such step, or the step cannot be reversed.
     NotReversible,
+    /// The deployment takes no webhooks from this provider.
+    WebhookProviderUnknown,
+    /// A provider's webhook is not signed by the provider, or not now.
+    WebhookSignature,
+    /// A provider's webhook is genuine, but has not the documented form.
+    WebhookMalformed,
+    /// The provider did not say what its webhook is about.
+    WebhookUnanswered,
     /// The provider of this method does not know the token.
     TokenUnknown { method: String },
     /// The guest has to open this URL of the provider; then the same request continues.

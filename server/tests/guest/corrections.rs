@@ -4,7 +4,7 @@ use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::payments::Reported;
-use holdfast_marketplace::payments::reports::{refund_failed, reported};
+use holdfast_marketplace::payments::provider_reports::{refund_failed, reported};
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 

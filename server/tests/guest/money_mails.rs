@@ -3,7 +3,7 @@
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::payments::Reported;
-use holdfast_marketplace::payments::reports::reported;
+use holdfast_marketplace::payments::provider_reports::reported;
 use holdfast_marketplace::registry::Table;
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;

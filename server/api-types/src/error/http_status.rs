@@ -266,6 +266,24 @@ fn of_payment(error: &PaymentError) -> Problem {
             "Only a step that staff have entered can be reversed: once, and before money is \
              returned because of it.",
         ),
+        PaymentError::WebhookProviderUnknown => {
+            let detail = "This deployment takes no webhooks from this provider.";
+            Problem::new(StatusCode::NOT_FOUND, "payment.provider_unknown", detail).of_request()
+        }
+        PaymentError::WebhookSignature => Problem::bad_request(
+            "payment.signature",
+            "The signature is wrong or missing, or its timestamp is more than five minutes away.",
+        ),
+        PaymentError::WebhookMalformed => Problem::bad_request(
+            "request.malformed",
+            "The body has not the form that this provider's webhooks have.",
+        ),
+        PaymentError::WebhookUnanswered => Problem::new(
+            StatusCode::GATEWAY_TIMEOUT,
+            "payment.unknown",
+            "The provider did not say what this webhook is about; send it again.",
+        )
+        .retry_after(1),
         PaymentError::TokenUnknown { method } => {
             let detail = message!("is not a token of `{method}`", method);
             Problem::field("/payment/token", "payment.token_unknown", detail)

@@ -4,11 +4,10 @@ pub mod corrections;
 
 use axum::extract::{Path, Request, State};
 use holdfast_api_types::booking::BookingView;
-use holdfast_api_types::page::{Page, Paging, cut};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::payment::{AmountBody, OpenPayment, PaymentSettings, PaymentSettingsView};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::ids::{BookingId, HotelId};
-use holdfast_engine::money::Amount;
 use holdfast_http::auth::{Admin, Manager, Principal};
 use holdfast_http::body::{self, Json, MaybeJson};
 use holdfast_http::etag::IfMatch;
@@ -16,16 +15,14 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::payments::by_hand::Open;
-use holdfast_marketplace::payments::provider_webhooks::{Error, Signed};
-use holdfast_marketplace::payments::view::{open_payment_view, payment_settings_view};
+use holdfast_marketplace::bookings::view::current_booking;
+use holdfast_marketplace::payments::provider_webhooks::Signed;
 use holdfast_marketplace::{Done, clock};
 use http::StatusCode;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use super::Empty;
-use super::bookings::as_it_is;
 
 pub fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -111,13 +108,15 @@ pub async fn refunded(
     reply(&state, &caller, id, &done).await
 }
 
+/// The booking as it is after a change of its money.
 async fn reply(
     state: &AppState,
     caller: &Principal,
     id: BookingId,
     done: &Done<()>,
 ) -> Result<Reply, Problem> {
-    Ok(as_it_is(state, caller, id).await?.done(done))
+    let (view, _) = current_booking(state, caller, id).await?;
+    Ok(Reply::ok(&view).etag(view.version).done(done))
 }
 
 /// List a hotel's open payments
@@ -134,8 +133,7 @@ pub async fn of_hotel(
     Id(id): Id<HotelId>,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let (hotel, (after, most)) = (state.on_behalf_of(&caller).own_hotel(id)?, paging.by_id()?);
-    Ok(page(&state, most, state.app.open_payments(hotel.ix, after)))
+    Ok(Reply::ok(&state.on_behalf_of(&caller).open_payments(id, &paging)?))
 }
 
 /// List what has to be refunded by hand
@@ -149,24 +147,9 @@ pub async fn refunds(
     _: Admin,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let ((after, most), node) = (paging.by_id()?, state.clone());
-    let list = async move {
-        let all = node.app.rows::<Open>(after);
-        Ok(page(&node, most, all.filter(|(_, open)| open.to_refund() > Amount::ZERO)))
-    };
+    let app = state.app.clone();
+    let list = async move { Ok(Reply::ok(&app.refunds_by_hand(&paging)?)) };
     state.lanes.readers().run(list).await
-}
-
-fn page(state: &AppState, most: usize, rows: impl Iterator<Item = (u128, Open)>) -> Reply {
-    let views = rows.filter_map(|(id, open)| Some((id.to_be_bytes(), open_view(state, &open)?)));
-    Reply::ok(&cut(most, views))
-}
-
-pub fn open_view(state: &AppState, open: &Open) -> Option<OpenPayment> {
-    let hotel = state.reader().hotel(open.hotel)?;
-    let transfer = open.awaited.and_then(|_| state.app.transfer(open.booking).ok()?);
-    let is_awaited = transfer.is_some_and(|transfer| state.app.awaits(&transfer));
-    Some(open_payment_view(open, &hotel, is_awaited))
 }
 
 /// Read a hotel's payment settings
@@ -181,8 +164,8 @@ pub async fn settings(
     Manager(caller): Manager,
     Id(id): Id<HotelId>,
 ) -> Result<Reply, Problem> {
-    let settings = state.app.payment_settings(&*state.on_behalf_of(&caller).own_hotel(id)?)?;
-    Ok(Reply::ok(&payment_settings_view(&settings)).etag(settings.version))
+    let settings = state.on_behalf_of(&caller).read_payment_settings(id)?;
+    Ok(Reply::ok(&settings).etag(settings.version))
 }
 
 /// Change a hotel's payment settings
@@ -200,8 +183,9 @@ pub async fn set_settings(
     IfMatch(version): IfMatch,
     Json(body): Json<PaymentSettings>,
 ) -> Result<Reply, Problem> {
-    let done = state.on_behalf_of(&caller).set_payment_settings(id, version, body.check()?).await?;
-    Ok(Reply::ok(&payment_settings_view(&done.made)).etag(done.made.version).done(&done))
+    let (payee, days) = body.check()?;
+    let done = state.on_behalf_of(&caller).set_payment_settings(id, version, payee, days).await?;
+    Ok(Reply::ok(&done.made).etag(done.made.version).done(&done))
 }
 
 /// Take a payment provider's webhook
@@ -223,30 +207,6 @@ pub async fn webhook(
     let headers = request.headers().clone();
     let body = body::read(request).await?;
     let signed = Signed { headers: &headers, body: &body, now_s: clock::wall_clock_s() };
-    state.provider_webhooks.take(&provider, signed).await.map_err(problem)?;
+    state.provider_webhooks.take(&provider, signed).await?;
     Ok(StatusCode::NO_CONTENT)
-}
-
-fn problem(error: Error) -> Problem {
-    match error {
-        Error::Provider => {
-            let detail = "This deployment takes no webhooks from this provider.";
-            Problem::new(StatusCode::NOT_FOUND, "payment.provider_unknown", detail).of_request()
-        }
-        Error::Signature => Problem::bad_request(
-            "payment.signature",
-            "The signature is wrong or missing, or its timestamp is more than five minutes away.",
-        ),
-        Error::Body => Problem::bad_request(
-            "request.malformed",
-            "The body has not the form that this provider's webhooks have.",
-        ),
-        Error::Unanswered => Problem::new(
-            StatusCode::GATEWAY_TIMEOUT,
-            "payment.unknown",
-            "The provider did not say what this webhook is about; send it again.",
-        )
-        .retry_after(1),
-        Error::App(error) => error.into(),
-    }
 }

@@ -5,16 +5,17 @@
 
 pub mod by_hand;
 pub mod checkout;
-mod corrections;
-pub mod hotel;
+pub mod corrections;
+pub mod hotel_settings;
 pub mod lapsed;
 pub mod limits;
 mod mock;
 pub mod outlook;
 pub mod plan;
 pub mod promptpay;
+pub mod provider_reports;
 pub mod provider_webhooks;
-pub mod reports;
+mod refunds;
 pub mod settings;
 mod settle;
 mod signature;
@@ -27,6 +28,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use holdfast_api_types::error::PaymentError;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::booking::ledger::State;
 use holdfast_engine::money::{Amount, Currency};
 use uuid::Uuid;
@@ -226,9 +228,7 @@ impl Payments {
     /// The names of all methods.
     pub fn methods(&self) -> Vec<&'static str> {
         let providers = self.providers.iter().map(|provider| provider.method());
-        providers
-            .chain(self.promptpay.as_ref().map(|_| holdfast_api_types::payment::payee::PROMPTPAY))
-            .collect()
+        providers.chain(self.promptpay.as_ref().map(|_| PROMPTPAY)).collect()
     }
 
     /// Releases the money that any provider has reserved for an intent. Returns whether all are

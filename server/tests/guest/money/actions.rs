@@ -1,7 +1,7 @@
 //! What guests, hotels, admins and the provider do, each to the product and to the model.
 
 use holdfast_engine::booking::ledger::{Kind, State};
-use holdfast_marketplace::payments::reports::{refund_failed, reported};
+use holdfast_marketplace::payments::provider_reports::{refund_failed, reported};
 use holdfast_server::client::Request;
 use http::Method;
 use rand::Rng;

@@ -15,7 +15,8 @@ use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Code, Idempotency};
 
-use super::plan::{self, Standing};
+use super::corrections::collectable;
+use super::{plan, refunds};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::limits::TRANSFER_UNPAID_MS_KEPT;
 use crate::registry::{Row, Table, Transaction};
@@ -28,7 +29,7 @@ pub struct Open {
     pub currency: Currency,
     /// The amount of a code that is not paid, and the end of its window.
     pub awaited: Option<(Amount, LogTimeMs)>,
-    /// [`plan::to_refund`] or, if negative, [`plan::due`].
+    /// What the hotel has to refund by hand or, if negative, [`plan::due`].
     pub overpaid: Amount,
     /// To be refunded because it came late, twice or with another amount.
     pub unbooked: Amount,
@@ -64,11 +65,15 @@ impl Open {
         booking: &Booking,
         change: impl FnOnce(&mut Self) -> T,
     ) -> Result<T, Error> {
-        let (hotel, currency) = (booking.terms.hotel, booking.terms.currency);
-        let (id, none) = (Self::id(hotel, booking.id), Amount::ZERO);
-        let booking = booking.id;
-        let empty =
-            Self { booking, hotel, currency, awaited: None, overpaid: none, unbooked: none };
+        let id = Self::id(booking.terms.hotel, booking.id);
+        let empty = Self {
+            booking: booking.id,
+            hotel: booking.terms.hotel,
+            currency: booking.terms.currency,
+            awaited: None,
+            overpaid: Amount::ZERO,
+            unbooked: Amount::ZERO,
+        };
         let mut open = transaction.get(id)?.unwrap_or_else(|| empty.clone());
         let made = change(&mut open);
         if open == empty {
@@ -94,9 +99,14 @@ pub fn record(transaction: &mut Transaction<'_>, step: RecordStep) {
 }
 
 impl App {
+    /// The refusal `booking.state`.
+    pub(super) fn booking_conflict(&self) -> Error {
+        Error::judged(Code::BookingState.into(), self.reader())
+    }
+
     /// What [`Open::overpaid`] should be.
     pub fn overpaid(&self, booking: &Booking) -> Amount {
-        match plan::to_refund(booking) {
+        match refunds::to_refund(booking) {
             // An earlier build would show a negative amount as one to refund.
             Amount::ZERO if self.reader().knows_who_pays() => plan::due(booking).saturating_neg(),
             to_refund => to_refund,
@@ -157,18 +167,27 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         self.managed(id).await?;
+        let step = |booking: &Booking| {
+            let most = collectable(booking).ok_or_else(|| self.app.booking_conflict())?;
+            Ok(by_hand(Kind::Charge, at_most(amount, most, booking.terms.currency)?))
+        };
+        self.add_step(id, key, step).await
+    }
+
+    /// Records the step that `step` makes from the booking as it is. An archived booking takes none.
+    pub(super) async fn add_step(
+        self,
+        id: BookingId,
+        key: Idempotency,
+        step: impl Fn(&Booking) -> Result<Step, Error>,
+    ) -> Result<Done<()>, Error> {
         let applied = self.transact(Some(key), |transaction| {
-            let conflict = || Error::judged(Code::BookingState.into(), self.app.reader());
-            let booking = self.app.reader().booking(id).ok_or_else(conflict)?;
-            if matches!(plan::standing(&booking), Standing::Authorised | Standing::Pending) {
-                return Err(conflict());
-            }
-            let owed = booking.expected_account().owed_by_guest;
-            let amount = at_most(amount, owed, booking.terms.currency)?;
-            let step = RecordStep::next(&booking, by_hand(Kind::Charge, amount));
+            let booking =
+                self.app.reader().booking(id).ok_or_else(|| self.app.booking_conflict())?;
+            let step = RecordStep::next(&booking, step(&booking)?);
             self.app.record_and_unlist(transaction, &booking, step)?;
             transaction.answer(&());
-            Ok(())
+            Ok::<_, Error>(())
         });
         Ok(applied.await?.with(()))
     }

@@ -5,16 +5,45 @@
 
 use holdfast_api_types::cause::draft::StatedAmount;
 use holdfast_api_types::error::{Error, PaymentError, Unavailable};
+use holdfast_api_types::payment::PaymentStatus;
+use holdfast_engine::Idempotency;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
-use holdfast_engine::command::RecordStep;
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::{Code, Idempotency};
+use holdfast_engine::money::Amount;
 
 use super::by_hand::at_most;
-use super::plan::{self, Standing};
+use super::plan::{self, in_hand};
 use crate::app::{Done, OnBehalfOf};
 use crate::limits::REFUND_STEPS_MAX;
+
+/// The most that staff can refund as goodwill: what the guest has paid and would not get back.
+pub fn goodwill_max(booking: &Booking) -> Amount {
+    let account = booking.expected_account();
+    account.kept().saturating_sub(account.owed_to_guest)
+}
+
+/// The most that staff can record as received or write off; `None` while a provider is being asked.
+pub fn collectable(booking: &Booking) -> Option<Amount> {
+    let is_busy =
+        matches!(plan::status(booking), PaymentStatus::Authorised | PaymentStatus::Pending);
+    (!is_busy).then(|| booking.expected_account().owed_by_guest)
+}
+
+/// Whether a person has entered this step, and nothing has been paid out because of it since.
+/// Otherwise a hotel could make a card pay back what the guest has rightly received.
+pub fn is_reversible(booking: &Booking, number: usize) -> bool {
+    let payment = &booking.payment;
+    let Some(step) = payment.reversible(number) else { return false };
+    let is_paid_out = || payment.entries().any(|(at, later)| at > number && later.kind.refunds());
+    match step.kind {
+        Kind::Goodwill => !is_paid_out(),
+        // A bank has reported this transfer.
+        Kind::Capture if !payment.provider_reference.is_empty() => false,
+        kind if kind.takes() => !is_paid_out() || step.amount <= in_hand(payment),
+        _ => true,
+    }
+}
 
 impl OnBehalfOf<'_> {
     /// Lowers the price by a part of what the guest has paid. That part is then refunded like any
@@ -27,9 +56,7 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         let step = |booking: &Booking| {
-            let account = booking.expected_account();
-            let most = account.kept().saturating_sub(account.owed_to_guest);
-            let amount = at_most(amount, most, booking.terms.currency)?;
+            let amount = at_most(amount, goodwill_max(booking), booking.terms.currency)?;
             Ok(Step::new(Kind::Goodwill, State::Done, amount))
         };
         self.correct(id, reason, key, step).await
@@ -44,17 +71,14 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         let step = |booking: &Booking| {
-            if matches!(plan::standing(booking), Standing::Authorised | Standing::Pending) {
-                return Err(self.conflict());
-            }
-            let most = booking.expected_account().owed_by_guest;
+            let most = collectable(booking).ok_or_else(|| self.app.booking_conflict())?;
             let amount = at_most(amount, most, booking.terms.currency)?;
             Ok(Step::new(Kind::WriteOff, State::Done, amount))
         };
         self.correct(id, reason, key, step).await
     }
 
-    /// Takes back the step with this number, if [`plan::is_reversible`].
+    /// Takes back the step with this number, if [`is_reversible`].
     pub async fn reverse_step(
         self,
         id: BookingId,
@@ -64,7 +88,7 @@ impl OnBehalfOf<'_> {
     ) -> Result<Done<()>, Error> {
         let step = |booking: &Booking| {
             let reversed = booking.payment.steps().get(number);
-            let reversed = reversed.filter(|_| plan::is_reversible(booking, number));
+            let reversed = reversed.filter(|_| is_reversible(booking, number));
             let amount = reversed.ok_or(PaymentError::NotReversible)?.amount;
             Ok(Step {
                 of: number.try_into().ok(),
@@ -85,21 +109,13 @@ impl OnBehalfOf<'_> {
         if !self.app.reader().knows_who_pays() {
             return Err(Error::Unavailable(Unavailable::Upgrading));
         }
-        let applied = self.transact(Some(key), |transaction| {
-            let booking = self.app.reader().booking(id);
+        let step_with_reason = |booking: &Booking| {
             // The last places of a ledger are for what the provider reports.
-            let booking = booking.filter(|it| it.payment.steps().len() < REFUND_STEPS_MAX);
-            let booking = booking.ok_or_else(|| self.conflict())?;
-            let reference = reason.unwrap_or_default().to_owned();
-            let step = RecordStep::next(&booking, Step { reference, ..step(&booking)? });
-            self.app.record_and_unlist(transaction, &booking, step)?;
-            transaction.answer(&());
-            Ok::<_, Error>(())
-        });
-        Ok(applied.await?.with(()))
-    }
-
-    fn conflict(self) -> Error {
-        Error::judged(Code::BookingState.into(), self.app.reader())
+            if booking.payment.steps().len() >= REFUND_STEPS_MAX {
+                return Err(self.app.booking_conflict());
+            }
+            Ok(Step { reference: reason.unwrap_or_default().to_owned(), ..step(booking)? })
+        };
+        self.add_step(id, key, step_with_reason).await
     }
 }

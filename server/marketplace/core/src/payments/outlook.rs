@@ -10,6 +10,7 @@ use holdfast_engine::limits::PAYMENT_STEPS_MAX;
 use holdfast_engine::money::Amount;
 
 use super::plan::{self, Next};
+use super::refunds;
 
 /// All that is open about a booking, each satang once. Minor units, each at least 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,7 +42,7 @@ impl Outlook {
         Self {
             charging: beyond(then.received, now.received),
             refunding: beyond(then.refunded, now.refunded),
-            to_refund: plan::to_refund(&settled),
+            to_refund: refunds::to_refund(&settled),
             due,
             scheduled,
             at_hotel: beyond(then.owed_by_guest, due.saturating_add(later)),

@@ -1,15 +1,18 @@
 //! What is to be done about a booking's money, decided from the booking alone.
 //!
 //! Nothing remembers that a change or a cancellation has happened: the booking says what the guest
-//! should have paid, and its ledger what was paid. **Invariant:** at most one of our steps is pending, and
-//! the provider never refunds more of a payment than it took.
+//! should have paid, and its ledger what was paid. Refunds are decided in `refunds.rs`.
+//! **Invariant:** at most one of our steps is pending.
 
+use holdfast_api_types::payment::PaymentStatus;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::Night;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::booking::{Booking, Payment, Status};
 use holdfast_engine::money::Amount;
 
-use crate::limits::{CHARGE_STEPS_MAX, REFUND_STEPS_MAX};
+use super::refunds::{refund_by_provider, to_refund};
+use crate::limits::CHARGE_STEPS_MAX;
 
 /// The next thing that the provider is needed for.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,21 +28,6 @@ pub enum Next {
     Nothing,
 }
 
-/// The state of a booking's money in one word.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Standing {
-    NotRequired,
-    Authorised,
-    Pending,
-    Captured,
-    PartlyRefunded,
-    Refunded,
-    Due,
-    Failed,
-    ToRefund,
-    Disputed,
-}
-
 /// `today` is the date at the hotel.
 pub fn next(booking: &Booking, today: Night) -> Next {
     let steps = booking.payment.steps();
@@ -49,7 +37,7 @@ pub fn next(booking: &Booking, today: Night) -> Next {
     if let Some(number) = steps.iter().position(is_pending) {
         return Next::Finish(number);
     }
-    if booking.payment.method == holdfast_api_types::payment::payee::PROMPTPAY {
+    if booking.payment.method == PROMPTPAY {
         return Next::Nothing;
     }
     if booking.payment.authorised() > Amount::ZERO && !booking.payment.is_captured() {
@@ -57,8 +45,11 @@ pub fn next(booking: &Booking, today: Night) -> Next {
     }
     let due_on = booking.balance_due_on();
     let owed = booking.owed(due_on.is_some_and(|on| on <= today));
-    let step =
-        if owed > Amount::ZERO { charge(booking, owed) } else { refund(&booking.payment, owed) };
+    let step = if owed > Amount::ZERO {
+        charge(booking, owed)
+    } else {
+        refund_by_provider(&booking.payment, owed)
+    };
     match (step, due_on) {
         (Some(step), _) => Next::Begin(step),
         (None, Some(on)) if on > today && booking.owed(true) > owed => Next::Wait(on),
@@ -68,7 +59,8 @@ pub fn next(booking: &Booking, today: Night) -> Next {
 
 /// A charge that was declined is not repeated: the guest was told to pay at the hotel.
 fn charge(booking: &Booking, owed: Amount) -> Option<Step> {
-    let (payment, amount) = (&booking.payment, chargeable(booking, owed));
+    let payment = &booking.payment;
+    let amount = chargeable(booking, owed);
     let has_room = payment.steps().len() < CHARGE_STEPS_MAX;
     (amount > Amount::ZERO && declined(payment) != amount && has_room)
         .then(|| Step::new(Kind::Charge, State::Pending, amount))
@@ -98,48 +90,25 @@ fn by_hand<'a>(steps: impl Iterator<Item = &'a Step>) -> Amount {
 }
 
 /// What the hotel has got outside any provider, less what it has returned that way.
-fn in_hand(payment: &Payment) -> Amount {
+pub(super) fn in_hand(payment: &Payment) -> Amount {
     by_hand(payment.entries().map(|(_, step)| step))
 }
 
-/// From the latest payment of which something is left, and only what the hotel does not have.
-fn refund(payment: &Payment, owed: Amount) -> Option<Step> {
-    let steps = payment.steps();
-    if last_failure(payment, Kind::Refund).is_some() || steps.len() >= REFUND_STEPS_MAX {
-        return None;
-    }
-    let wanted = owed.saturating_neg().saturating_sub(in_hand(payment).max(Amount::ZERO));
-    steps.iter().enumerate().rev().find_map(|(number, paid)| {
-        let of = u8::try_from(number).ok();
-        let returned = payment.entries().map(|(_, step)| step).filter(|step| step.of == of);
-        let left = returned.map(Step::movement).fold(paid.amount, Amount::saturating_add);
-        let has_money = paid.kind.takes() && paid.state == State::Done && !paid.by_hand;
-        let amount = left.min(wanted);
-        (has_money && amount > Amount::ZERO)
-            .then(|| Step { of, ..Step::new(Kind::Refund, State::Pending, amount) })
-    })
-}
-
 /// The provider's last payment or refund and its number, if it is of this kind and has failed.
-fn last_failure(payment: &Payment, kind: Kind) -> Option<(usize, &Step)> {
+pub(super) fn last_failure(payment: &Payment, kind: Kind) -> Option<(usize, &Step)> {
     let mut steps = payment.steps().iter().enumerate();
     let last = steps.rfind(|(_, it)| (it.kind.takes() || it.kind.refunds()) && !it.by_hand);
     last.filter(|(_, step)| step.kind == kind && step.state == State::Failed)
 }
 
 /// Whether the provider has nothing to do before the date of a balance.
-fn is_idle(booking: &Booking) -> bool {
+pub(super) fn is_idle(booking: &Booking) -> bool {
     match next(booking, Night(0)) {
         Next::Wait(_) | Next::Nothing => true,
         // A balance that was declined includes what is missing of the deposit.
         Next::Begin(_) => booking.balance_due_on().is_some() && is_declined(booking, true),
         Next::Capture | Next::Finish(_) => false,
     }
-}
-
-/// What the guest gets back and no provider will return, so that somebody must do it by hand.
-pub fn to_refund(booking: &Booking) -> Amount {
-    if is_idle(booking) { booking.expected_account().owed_to_guest } else { Amount::ZERO }
 }
 
 /// What the guest should have paid by now and no card will pay, so that the hotel must collect it.
@@ -150,21 +119,6 @@ pub fn due(booking: &Booking) -> Amount {
     let has_left = matches!(booking.status, Status::CheckedOut(_)) && scheduled(booking).is_none();
     let is_declined = booking.balance_due_on().is_some() && is_declined(booking, true);
     booking.owed(has_left || is_declined).max(Amount::ZERO)
-}
-
-/// Whether a person has entered this step, and nothing has been paid out because of it since.
-/// Otherwise a hotel could make a card pay back what the guest has rightly received.
-pub fn is_reversible(booking: &Booking, number: usize) -> bool {
-    let payment = &booking.payment;
-    let Some(step) = payment.reversible(number) else { return false };
-    let is_paid_out = || payment.entries().any(|(at, later)| at > number && later.kind.refunds());
-    match step.kind {
-        Kind::Goodwill => !is_paid_out(),
-        // A bank has reported this transfer.
-        Kind::Capture if !payment.provider_reference.is_empty() => false,
-        kind if kind.takes() => !is_paid_out() || step.amount <= in_hand(payment),
-        _ => true,
-    }
 }
 
 /// Whether all that the card should pay is a charge that was declined.
@@ -181,22 +135,22 @@ pub fn scheduled(booking: &Booking) -> Option<(Night, Amount)> {
     (later > Amount::ZERO).then_some((on, later))
 }
 
-/// Reads no clock, so that a stored reply stays the same.
-pub fn standing(booking: &Booking) -> Standing {
+/// The state of a booking's money in one word. Reads no clock, so that a stored reply stays the same.
+pub fn status(booking: &Booking) -> PaymentStatus {
     let payment = &booking.payment;
     let has_failed =
         is_declined(booking, false) || is_declined(booking, booking.balance_due_on().is_some());
     match next(booking, Night(0)) {
-        Next::Capture => Standing::Authorised,
-        _ if has_failed => Standing::Failed,
-        Next::Begin(_) | Next::Finish(_) => Standing::Pending,
-        _ if to_refund(booking) > Amount::ZERO => Standing::ToRefund,
-        _ if due(booking) > Amount::ZERO => Standing::Due,
-        _ if payment.disputed() > Amount::ZERO => Standing::Disputed,
-        _ if booking.account().owed_to_guest > Amount::ZERO => Standing::Pending,
-        _ if payment.captured() == Amount::ZERO => Standing::NotRequired,
-        _ if payment.refunded() == Amount::ZERO => Standing::Captured,
-        _ if payment.amount > Amount::ZERO => Standing::PartlyRefunded,
-        _ => Standing::Refunded,
+        Next::Capture => PaymentStatus::Authorised,
+        _ if has_failed => PaymentStatus::Failed,
+        Next::Begin(_) | Next::Finish(_) => PaymentStatus::Pending,
+        _ if to_refund(booking) > Amount::ZERO => PaymentStatus::ToRefund,
+        _ if due(booking) > Amount::ZERO => PaymentStatus::Due,
+        _ if payment.disputed() > Amount::ZERO => PaymentStatus::Disputed,
+        _ if booking.account().owed_to_guest > Amount::ZERO => PaymentStatus::Pending,
+        _ if payment.captured() == Amount::ZERO => PaymentStatus::NotRequired,
+        _ if payment.refunded() == Amount::ZERO => PaymentStatus::Captured,
+        _ if payment.amount > Amount::ZERO => PaymentStatus::PartlyRefunded,
+        _ => PaymentStatus::Refunded,
     }
 }

@@ -4,6 +4,7 @@
 //! acknowledged only when the log has its effect. A repetition changes nothing.
 
 use holdfast_api_types::error::PaymentError;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use serde::Deserialize;
@@ -14,33 +15,14 @@ use crate::payments::settings::Settings;
 pub use crate::payments::signature::Signed;
 use crate::payments::stripe::{self, Movement, Stripe};
 use crate::payments::transfer::Payment;
-use crate::payments::{Answer, STEPS, reports};
-use crate::{App, waits};
+use crate::payments::{Answer, STEPS, provider_reports};
+use crate::{App, Error, waits};
 
 /// Takes the webhooks of one node.
 pub struct Inbox {
     app: App,
     settings: Settings,
     stripe: Option<Stripe>,
-}
-
-/// Why a webhook was not taken.
-#[derive(Debug)]
-pub enum Error {
-    /// The deployment takes none from this provider.
-    Provider,
-    Signature,
-    /// It is genuine, but has not the documented form.
-    Body,
-    /// The provider did not say what the webhook is about.
-    Unanswered,
-    App(crate::Error),
-}
-
-impl From<crate::Error> for Error {
-    fn from(error: crate::Error) -> Self {
-        Self::App(error)
-    }
 }
 
 /// What a bank, or an adapter for it, sends.
@@ -71,10 +53,10 @@ impl Inbox {
                 let is_genuine = request.is_of_stripe(&account.webhook_secret.0);
                 self.of_stripe(stripe, self.read(is_genuine, request).await?).await
             }
-            (holdfast_api_types::payment::payee::PROMPTPAY, _, Some(secret)) => {
+            (PROMPTPAY, _, Some(secret)) => {
                 self.of_bank(self.read(request.is_standard(&secret.0), request).await?).await
             }
-            _ => Err(Error::Provider),
+            _ => Err(PaymentError::WebhookProviderUnknown.into()),
         }
     }
 
@@ -85,10 +67,10 @@ impl Inbox {
         request: Signed<'a>,
     ) -> Result<T, Error> {
         if !is_genuine {
-            return Err(Error::Signature);
+            return Err(PaymentError::WebhookSignature.into());
         }
         self.app.catch_up().await?;
-        serde_json::from_slice(request.body).or(Err(Error::Body))
+        serde_json::from_slice(request.body).map_err(|_| PaymentError::WebhookMalformed.into())
     }
 
     async fn of_bank(&self, arrived: Arrived) -> Result<(), Error> {
@@ -96,9 +78,10 @@ impl Inbox {
         let is_id = (1..=TRANSACTION_ID_BYTES_MAX).contains(&transaction_id.len())
             && transaction_id.bytes().all(|byte| byte.is_ascii_graphic());
         if !is_id || amount <= 0 || currency != "THB" {
-            return Err(Error::Body);
+            return Err(PaymentError::WebhookMalformed.into());
         }
-        let (transaction, at_ms) = (Some(transaction_id), self.app.now_ms());
+        let transaction = Some(transaction_id);
+        let at_ms = self.app.now_ms();
         let payment = Payment { transaction, amount: Amount(amount), at_ms };
         self.app.receive(&reference.to_ascii_uppercase(), &payment, None).await?;
         Ok(())
@@ -110,11 +93,11 @@ impl Inbox {
         let payment = object["payment_intent"].as_str();
         match (object["object"].as_str().unwrap_or_default(), stripe::origin(object), payment) {
             ("dispute", ..) => {
-                let id = object["id"].as_str().ok_or(Error::Body)?;
+                let id = object["id"].as_str().ok_or(PaymentError::WebhookMalformed)?;
                 self.record(Box::pin(stripe.dispute(id))).await
             }
             ("refund", Some((booking, Some(step))), _) if has_failed => {
-                Ok(reports::refund_failed(&self.app, booking, step).await?)
+                provider_reports::refund_failed(&self.app, booking, step).await
             }
             ("refund", None, Some(payment)) => {
                 self.record(Box::pin(stripe.dashboard_refunds(payment))).await
@@ -130,9 +113,11 @@ impl Inbox {
     }
 
     async fn record(&self, movements: Answer<'_, Vec<Movement>>) -> Result<(), Error> {
-        let movements = waits::outside(STEPS.call(movements)).await.or(Err(Error::Unanswered))?;
-        for Movement { booking, kind, report } in movements {
-            reports::reported(&self.app, booking, kind, &report).await?;
+        let movements = waits::outside(STEPS.call(movements)).await;
+        for Movement { booking, kind, report } in
+            movements.or(Err(PaymentError::WebhookUnanswered))?
+        {
+            provider_reports::reported(&self.app, booking, kind, &report).await?;
         }
         Ok(())
     }
@@ -142,9 +127,11 @@ impl Inbox {
         let checkout = self.app.checkout(id)?.filter(|_| self.app.reader().booking(id).is_none());
         let Some(checkout) = checkout else { return Ok(()) };
         match self.app.continue_checkout(&checkout).await {
-            Err(crate::Error::Payment(PaymentError::Unknown)) => Err(Error::Unanswered),
-            Ok(_) | Err(crate::Error::Payment(_) | crate::Error::Refused(_)) => Ok(()),
-            Err(error) => Err(error.into()),
+            Err(Error::Payment(PaymentError::Unknown)) => {
+                Err(PaymentError::WebhookUnanswered.into())
+            }
+            Ok(_) | Err(Error::Payment(_) | Error::Refused(_)) => Ok(()),
+            Err(error) => Err(error),
         }
     }
 }

@@ -12,7 +12,7 @@ use holdfast_engine::money::Amount;
 
 use crate::payments::by_hand::{Open, record};
 use crate::payments::plan::{self, Next};
-use crate::payments::reports::reported;
+use crate::payments::provider_reports::reported;
 use crate::payments::{Moved, Order, PaymentProvider, Reported, STEPS, Unanswered};
 use crate::{App, Error};
 
@@ -72,7 +72,7 @@ pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
     };
     match next(app, booking) {
         Next::Capture => capture(app, provider()?, booking).await,
-        Next::Finish(number) => finish(app, provider()?, booking, (number, true)).await,
+        Next::Finish(number) => finish(app, provider()?, booking, number, true).await,
         Next::Begin(_) => {
             let provider = provider()?;
             let begun = app.transact(|transaction| {
@@ -82,7 +82,7 @@ pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
                 Ok::<_, Error>(Some(now.payment.steps().len()))
             });
             match begun.await?.made.zip(app.reader().booking(booking.id)) {
-                Some((number, now)) => finish(app, provider, &now, (number, false)).await,
+                Some((number, now)) => finish(app, provider, &now, number, false).await,
                 None => Ok(()),
             }
         }
@@ -105,17 +105,8 @@ async fn capture(
 ) -> Result<(), Stall> {
     let step = Step::new(Kind::Capture, State::Pending, booking.payment.authorised());
     let moved = STEPS.call(provider.capture(order(booking, 0, &step))).await?;
-    let ended = ended(app, booking, step, moved).await?;
-    let recorded = app.transact(|transaction| {
-        let now = app.reader().booking(booking.id);
-        if let Some(now) = now.filter(|now| !now.payment.is_captured()) {
-            record(transaction, RecordStep::next(&now, ended.clone()));
-        }
-        Ok::<_, Error>(())
-    });
-    recorded.await?;
-    count(&ended);
-    Ok(())
+    let number = |now: &Booking| (!now.payment.is_captured()).then_some(now.payment.steps().len());
+    Ok(record_end(app, booking, step, moved, number).await?)
 }
 
 /// `is_repeated`: somebody may have given the order already.
@@ -123,13 +114,15 @@ async fn finish(
     app: &App,
     provider: &dyn PaymentProvider,
     booking: &Booking,
-    (number, is_repeated): (usize, bool),
+    number: usize,
+    is_repeated: bool,
 ) -> Result<(), Stall> {
     let pending = |booking: &Booking| {
         booking.payment.steps().get(number).filter(|step| step.state == State::Pending).cloned()
     };
     let Some(step) = pending(booking) else { return Ok(()) };
-    let (order, is_refund) = (order(booking, number, &step), step.kind == Kind::Refund);
+    let order = order(booking, number, &step);
+    let is_refund = step.kind == Kind::Refund;
     let known =
         if is_repeated { STEPS.call(provider.status(order, is_refund)).await? } else { None };
     let moved = match known {
@@ -143,16 +136,7 @@ async fn finish(
             reported(app, booking.id, Kind::ProviderRefund, &refund).await?;
         }
     }
-    let ended = ended(app, booking, step, moved).await?;
-    let recorded = app.transact(|transaction| {
-        if let Some(now) = app.reader().booking(booking.id).filter(|now| pending(now).is_some()) {
-            record(transaction, RecordStep::at(&now, number, ended.clone()));
-        }
-        Ok::<_, Error>(())
-    });
-    recorded.await?;
-    count(&ended);
-    Ok(())
+    Ok(record_end(app, booking, step, moved, |now| pending(now).map(|_| number)).await?)
 }
 
 fn order<'a>(booking: &'a Booking, number: usize, step: &Step) -> Order<'a> {
@@ -168,22 +152,36 @@ fn order<'a>(booking: &'a Booking, number: usize, step: &Step) -> Order<'a> {
     }
 }
 
-/// The step as it has ended. A dispute is recorded first, so that no crash can lose it.
-async fn ended(app: &App, booking: &Booking, step: Step, moved: Moved) -> Result<Step, Error> {
-    Ok(match moved {
+/// Records how a step has ended. `number` gives its number in the booking as it is then, or `None`
+/// if somebody has recorded its end already. A dispute is recorded first, so that no crash can lose it.
+async fn record_end(
+    app: &App,
+    booking: &Booking,
+    step: Step,
+    moved: Moved,
+    number: impl Fn(&Booking) -> Option<usize>,
+) -> Result<(), Error> {
+    let ended = match moved {
         Moved::Done { reference, amount } => Step { state: State::Done, amount, reference, ..step },
         Moved::Failed => Step { state: State::Failed, ..step },
         Moved::Disputed { dispute: reference } => {
-            let (payment, amount) = (booking.payment.provider_reference.clone(), step.amount);
-            let open = Reported { reference, payment, amount, state: State::Pending };
+            let payment = booking.payment.provider_reference.clone();
+            let open = Reported { reference, payment, amount: step.amount, state: State::Pending };
             reported(app, booking.id, Kind::Dispute, &open).await?;
             Step { state: State::Done, ..step }
         }
-    })
-}
-
-fn count(step: &Step) {
-    let result = if step.state == State::Done { "done" } else { "failed" };
-    metrics::counter!("holdfast_payment_steps_total", "kind" => step.kind.name(), "result" => result)
+    };
+    let recorded = app.transact(|transaction| {
+        if let Some(now) = app.reader().booking(booking.id)
+            && let Some(number) = number(&now)
+        {
+            record(transaction, RecordStep::at(&now, number, ended.clone()));
+        }
+        Ok::<_, Error>(())
+    });
+    recorded.await?;
+    let result = if ended.state == State::Done { "done" } else { "failed" };
+    metrics::counter!("holdfast_payment_steps_total", "kind" => ended.kind.name(), "result" => result)
         .increment(1);
+    Ok(())
 }

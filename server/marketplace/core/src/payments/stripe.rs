@@ -17,7 +17,7 @@ use holdfast_engine::money::{Amount, Currency, iso4217};
 use serde_json::Value;
 
 pub use self::api::Account;
-use self::api::{Api, path_of, text};
+use self::api::{Api, lacks, path_of, text};
 use crate::payments::limits::STRIPE_WAIT_MAX;
 use crate::payments::{
     Answer, Authorisation, Charge, Moved, Order, PaymentProvider, Reported, Unanswered,
@@ -52,7 +52,7 @@ impl Stripe {
 
     /// A PaymentIntent can be captured only once, and says itself whether it was. So this needs no
     /// key, under which a failure would be repeated for a day.
-    async fn take(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
+    async fn capture_payment(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
         let path = format!("payment_intents/{}", order.reference);
         let payment = match self.background.post(&format!("{path}/capture"), "", &[]).await? {
             Ok(payment) => payment,
@@ -65,7 +65,7 @@ impl Stripe {
         })
     }
 
-    async fn take_more(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
+    async fn charge_card(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
         let first = self.authorisation(order).await?;
         let (Ok(customer), Ok(method)) = (text(&first, "customer"), text(&first, "payment_method"))
         else {
@@ -85,7 +85,7 @@ impl Stripe {
             .map_or(Ok(Moved::Failed), |it| of_payment(&it))
     }
 
-    async fn give_back(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
+    async fn refund_payment(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
         let form = vec![
             ("payment_intent", order.reference.to_owned()),
             ("amount", order.amount.0.to_string()),
@@ -116,12 +116,12 @@ impl Stripe {
     ) -> Result<Option<Moved>, Unanswered> {
         let is_ours = |it: &Value| origin(it) == Some((BookingId(order.intent), Some(order.step)));
         if is_refund {
-            let all = self.background.list("refunds", ("payment_intent", order.reference)).await?;
+            let all = self.background.list("refunds", "payment_intent", order.reference).await?;
             return all.iter().find(|it| is_ours(it)).map(of_refund).transpose();
         }
         let first = self.authorisation(order).await?;
         let Ok(customer) = text(&first, "customer") else { return Ok(None) };
-        let all = self.background.list("payment_intents", ("customer", customer)).await?;
+        let all = self.background.list("payment_intents", "customer", customer).await?;
         all.iter().find(|it| is_ours(it)).map(of_payment).transpose()
     }
 
@@ -156,7 +156,7 @@ impl Stripe {
             return Ok(Vec::new());
         };
         let released = amount(&payment, "amount")?.0 - amount(&payment, "amount_received")?.0;
-        let mut refunds = self.background.list("refunds", ("payment_intent", id)).await?;
+        let mut refunds = self.background.list("refunds", "payment_intent", id).await?;
         refunds.pop_if(|oldest| oldest["amount"] == released);
         let mut movements = Vec::new();
         for refund in refunds.iter().rev().filter(|refund| origin(refund).is_none()) {
@@ -188,8 +188,7 @@ fn money(amount: Amount, currency: Currency) -> [(&'static str, String); 2] {
 }
 
 fn amount(object: &Value, name: &str) -> Result<Amount, Unanswered> {
-    let amount = object[name].as_i64().filter(|amount| *amount >= 0);
-    amount.map(Amount).ok_or_else(|| Unanswered::Unclear(format!("it has no {name}")))
+    object[name].as_i64().filter(|amount| *amount >= 0).map(Amount).ok_or_else(|| lacks(name))
 }
 
 fn of_payment(payment: &Value) -> Result<Moved, Unanswered> {
@@ -266,15 +265,15 @@ impl PaymentProvider for Stripe {
     }
 
     fn capture<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
-        Box::pin(self.take(order))
+        Box::pin(self.capture_payment(order))
     }
 
     fn charge<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
-        Box::pin(self.take_more(order))
+        Box::pin(self.charge_card(order))
     }
 
     fn refund<'a>(&'a self, order: Order<'a>) -> Answer<'a, Moved> {
-        Box::pin(self.give_back(order))
+        Box::pin(self.refund_payment(order))
     }
 
     fn status<'a>(&'a self, order: Order<'a>, is_refund: bool) -> Answer<'a, Option<Moved>> {

@@ -188,7 +188,7 @@ impl App {
         let mut transfer: Transfer = transaction.get(id)?.ok_or(Error::NotFound(Thing::Booking))?;
         let is_new = transfer.add(payment);
         if transfer.payments.len() > TRANSFER_PAYMENTS_MAX {
-            return Err(Error::judged(Code::BookingState.into(), self.reader()));
+            return Err(self.booking_conflict());
         }
         let is_right = !transfer.is_booked && payment.amount == transfer.booking.payment.amount;
         if is_new && is_right && may_book {
@@ -235,13 +235,13 @@ impl OnBehalfOf<'_> {
         let (transfer, hotel) = match self.visible_transfer(id) {
             Err(Error::NotFound(_)) => {
                 self.visible_booking(id).await?;
-                return Err(Error::judged(Code::BookingState.into(), self.app.reader()));
+                return Err(self.app.booking_conflict());
             }
             found => found?,
         };
         self.own_hotel(hotel.id).or(Err(Error::NotFound(Thing::Booking)))?;
-        let (amount, at_ms) = (transfer.booking.payment.amount, self.app.now_ms());
-        let payment = Payment { transaction: None, amount, at_ms };
+        let amount = transfer.booking.payment.amount;
+        let payment = Payment { transaction: None, amount, at_ms: self.app.now_ms() };
         // Without the key, under which a refusal of the booking would be stored as the answer.
         self.app.receive(&id.reference(), &payment, Some(self.principal)).await?;
         let ((), applied) = self.app.attempt(Some(key), |_| Ok::<_, Error>(())).await?;

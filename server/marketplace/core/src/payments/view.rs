@@ -1,23 +1,25 @@
-//! A booking's money and a hotel's payment settings as replies show them.
+//! A booking's money, open payments and a hotel's payment settings as replies show them.
 
 use holdfast_api_types::instant;
 use holdfast_api_types::money::Money;
+use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::payment::{
     OpenPayment, PaymentSettingsView, PaymentStatus, PaymentStep, PaymentView, step_result,
 };
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
 use holdfast_engine::zone::Zone;
 
 use crate::payments::by_hand::Open;
-use crate::payments::hotel::Settings;
-use crate::payments::intent_text;
-use crate::payments::plan::{self, Standing};
+use crate::payments::hotel_settings::Settings;
+use crate::payments::{intent_text, plan, refunds};
+use crate::{App, Error, OnBehalfOf};
 
 pub fn payment_view(booking: &Booking, zone: &Zone) -> PaymentView {
-    let (payment, standing) = (&booking.payment, plan::standing(booking));
+    let payment = &booking.payment;
     let money = |amount| Money::new(amount, booking.terms.currency);
     let account = booking.account();
     let open = |amount: Amount| (amount > Amount::ZERO).then(|| money(amount));
@@ -38,7 +40,7 @@ pub fn payment_view(booking: &Booking, zone: &Zone) -> PaymentView {
         method: payment.method.clone(),
         reference: payment.provider_reference.clone(),
         amount: money(payment.authorised()),
-        status: standing.into(),
+        status: plan::status(booking),
         captured: money(account.received),
         refunded: money(account.refunded),
         charged_back: money(account.charged_back),
@@ -47,7 +49,7 @@ pub fn payment_view(booking: &Booking, zone: &Zone) -> PaymentView {
         owed_to_guest: money(account.owed_to_guest),
         owed_by_guest: money(account.owed_by_guest),
         steps: payment.steps().iter().enumerate().map(step).collect(),
-        to_refund: open(plan::to_refund(booking)),
+        to_refund: open(refunds::to_refund(booking)),
         due: open(plan::due(booking)),
         expires_at: None,
         qr_payload: None,
@@ -82,19 +84,38 @@ pub fn open_payment_view(open: &Open, hotel: &Hotel, is_awaited: bool) -> OpenPa
     }
 }
 
-impl From<Standing> for PaymentStatus {
-    fn from(standing: Standing) -> Self {
-        match standing {
-            Standing::NotRequired => Self::NotRequired,
-            Standing::Authorised => Self::Authorised,
-            Standing::Pending => Self::Pending,
-            Standing::Captured => Self::Captured,
-            Standing::PartlyRefunded => Self::PartlyRefunded,
-            Standing::Refunded => Self::Refunded,
-            Standing::Due => Self::Due,
-            Standing::Failed => Self::Failed,
-            Standing::ToRefund => Self::ToRefund,
-            Standing::Disputed => Self::Disputed,
-        }
+impl App {
+    /// What has to be refunded by hand, hotel by hotel. For admins. It reads all open payments.
+    pub fn refunds_by_hand(&self, paging: &Paging) -> Result<Page<OpenPayment>, Error> {
+        let (after, most) = paging.by_id()?;
+        let rows = self.rows::<Open>(after).filter(|(_, open)| open.to_refund() > Amount::ZERO);
+        Ok(self.open_payments_page(most, rows))
+    }
+
+    fn open_payments_page(
+        &self,
+        most: usize,
+        rows: impl Iterator<Item = (u128, Open)>,
+    ) -> Page<OpenPayment> {
+        let views = rows.filter_map(|(id, open)| {
+            let hotel = self.reader().hotel(open.hotel)?;
+            let transfer = open.awaited.and_then(|_| self.transfer(open.booking).ok()?);
+            let is_awaited = transfer.is_some_and(|transfer| self.awaits(&transfer));
+            Some((id.to_be_bytes(), open_payment_view(&open, &hotel, is_awaited)))
+        });
+        cut(most, views)
+    }
+}
+
+impl OnBehalfOf<'_> {
+    /// The bookings of a hotel whose money needs a person. For those who manage the hotel.
+    pub fn open_payments(
+        self,
+        hotel: HotelId,
+        paging: &Paging,
+    ) -> Result<Page<OpenPayment>, Error> {
+        let hotel = self.own_hotel(hotel)?;
+        let (after, most) = paging.by_id()?;
+        Ok(self.app.open_payments_page(most, self.app.open_payments(hotel.ix, after)))
     }
 }

@@ -3,19 +3,16 @@
 use holdfast_api_types::limits::BALANCE_DAYS_MAX;
 use holdfast_api_types::payment::PaymentSettings;
 use holdfast_api_types::principal::Role;
-use holdfast_api_types::receipt::{SellerBody, SellerView};
+use holdfast_api_types::receipt::{HEAD_OFFICE, SellerBody, SellerView};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Currency;
-use holdfast_marketplace::payments::view::payment_settings_view;
 use holdfast_marketplace::receipts::Receipts;
 
 use super::address;
 use super::editor::{Editor, Saved};
 use super::typed::Typed;
 use crate::prelude::*;
-
-const HEAD_OFFICE: &str = "00000";
 
 #[derive(Template)]
 #[template(path = "partner/catalogue/payments.html")]
@@ -35,12 +32,13 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/payment-settings").await?;
-    let (app, hotel) = (&ctx.state.app, ctx.state.on_behalf_of(&caller).own_hotel(id)?);
-    let settings = payment_settings_view(&app.payment_settings(&hotel)?);
+    let by = ctx.state.on_behalf_of(&caller);
+    let hotel = by.own_hotel(id)?;
+    let settings = by.read_payment_settings(id)?;
     let mut saved = Saved::default();
     saved.each("/promptpay", settings.promptpay);
     saved.each("/balance_days", settings.balance_days);
-    let named = Receipts { app, caller: &caller }.seller(id)?;
+    let named = Receipts { app: &ctx.state.app, caller: &caller }.seller(id)?;
     let seller = saved_seller(named.seller);
     ctx.render(&Payments {
         ctx: &ctx,
@@ -71,11 +69,9 @@ async fn set_settings(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answ
         "promptpay": form.optional("/promptpay").map(payee),
         "balance_days": typed.optional("/balance_days", 0..=BALANCE_DAYS_MAX.into()),
     });
-    let settings = typed.finish::<PaymentSettings>((), body)?.check()?;
-    ctx.state
-        .on_behalf_of(&caller)
-        .set_payment_settings(id, Some(form.version()?), settings)
-        .await?;
+    let (promptpay, days) = typed.finish::<PaymentSettings>((), body)?.check()?;
+    let by = ctx.state.on_behalf_of(&caller);
+    by.set_payment_settings(id, Some(form.version()?), promptpay, days).await?;
     ctx.done(form.page(), ctx.t("The payment settings are saved."))
 }
 
@@ -95,11 +91,7 @@ async fn set_seller(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer
 
 /// A mobile number as it is dialled in Thailand gets the country's code.
 fn payee(text: &str) -> String {
-    let plain = ungrouped(text);
+    let plain = text.replace([' ', '-'], "");
     let national = plain.strip_prefix('0').filter(|_| plain.len() == "0812345678".len());
     national.map_or_else(|| plain.clone(), |number| format!("+66{number}"))
-}
-
-fn ungrouped(digits: &str) -> String {
-    digits.replace([' ', '-'], "")
 }

@@ -1,6 +1,5 @@
 //! What hotel staff record about a booking's money, and how they correct it.
 
-use holdfast_api::handlers::bookings;
 use holdfast_api_types::cause::Sum;
 use holdfast_api_types::cause::draft::StatedAmount;
 use holdfast_api_types::error::PaymentError;
@@ -10,6 +9,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::Error;
+use holdfast_marketplace::bookings::view::current_booking;
 
 use crate::prelude::*;
 
@@ -35,21 +35,19 @@ async fn transfer(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 
 async fn received(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/bookings/{id}/payment/received").await?;
-    let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? };
-    let amount = amount.check()?;
+    let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? }.check()?;
     let key = form.key(&caller, &amount.meaning())?;
     let done = ctx.state.on_behalf_of(&caller).record_received(id, &amount, key).await;
-    done.map_err(|error| worded(&ctx, error))?;
+    done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The payment is recorded."))
 }
 
 async fn refunded(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/bookings/{id}/payment/refunded").await?;
-    let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? };
-    let amount = amount.check()?;
+    let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? }.check()?;
     let key = form.key(&caller, &amount.meaning())?;
     let done = ctx.state.on_behalf_of(&caller).record_refunded(id, &amount, key).await;
-    done.map_err(|error| worded(&ctx, error))?;
+    done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The refund is recorded."))
 }
 
@@ -59,7 +57,7 @@ async fn goodwill(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
     let done = Box::pin(by.refund_as_goodwill(id, &amount, reason.as_deref(), key)).await;
-    done.map_err(|error| worded(&ctx, error))?;
+    done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The price is lowered, and the guest gets the amount back."))
 }
 
@@ -69,7 +67,7 @@ async fn write_off(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answe
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
     let done = Box::pin(by.write_off(id, &amount, reason.as_deref(), key)).await;
-    done.map_err(|error| worded(&ctx, error))?;
+    done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The amount is written off."))
 }
 
@@ -92,7 +90,7 @@ async fn typed_amount(
     id: BookingId,
     form: &Form,
 ) -> Result<Money, Problem> {
-    let currency = bookings::current(&ctx.state, caller, id).await?.1.terms.currency;
+    let currency = current_booking(&ctx.state, caller, id).await?.1.terms.currency;
     let typed = form.amount("/amount", currency)?.unwrap_or(0).max(0);
     Ok(Money::new(Amount(typed), currency))
 }
@@ -104,7 +102,7 @@ fn correction(amount: Money, form: &Form) -> Result<(StatedAmount, Option<String
 }
 
 /// The API speaks of minor units.
-fn worded(ctx: &PageContext, error: Error) -> Problem {
+fn in_major_units(ctx: &PageContext, error: Error) -> Problem {
     match error {
         Error::Payment(PaymentError::NotOpen { most, currency }) => {
             let detail = ctx.t("Enter an amount above zero and up to {0}.");

@@ -4,7 +4,8 @@
 
 use std::sync::Arc;
 
-use holdfast_api::handlers::payments;
+use holdfast_api_types::limits::PAGE_MAX;
+use holdfast_api_types::page::Paging;
 use holdfast_api_types::payment::OpenPayment;
 use holdfast_engine::Night;
 use holdfast_engine::booking::{Booking, Status};
@@ -46,8 +47,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let state = ctx.state.clone();
     let work = async move {
         let today = hotel.zone.night_at(ctx.state.now_ms());
-        let open = ctx.state.app.open_payments(hotel.ix, None).take(DESK_ROWS_MAX);
-        let payments = open.filter_map(|(_, it)| payments::open_view(&ctx.state, &it)).collect();
+        let paging = Paging { limit: Some(DESK_ROWS_MAX.min(PAGE_MAX)), ..Paging::default() };
+        let payments = ctx.state.on_behalf_of(&caller).open_payments(id, &paging)?.items;
         ctx.render(&Page {
             ctx: &ctx,
             hotel: &hotel,
@@ -62,7 +63,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 fn lists(ctx: &PageContext, hotel: &Hotel, today: Night) -> [List; 3] {
     let list =
         |id, title, none, search| List { id, title, none, search, count: 0, bookings: Vec::new() };
-    let (arriving, inside) = (format!("status=confirmed&to={today}"), "status=checked_in");
+    let arriving = format!("status=confirmed&to={today}");
+    let inside = "status=checked_in";
     let leaving = format!("{inside}&on=departure&to={today}");
     let mut arrivals =
         list("arrivals", ctx.t("Arrivals"), ctx.t("Nobody else arrives today."), arriving);

@@ -3,7 +3,6 @@
 //! **Invariant:** an error has Stripe's type and code but never its message, which may quote the key.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use holdfast_api_types::secret::Secret;
 use holdfast_engine::civil::LogTimeMs;
@@ -14,7 +13,7 @@ use tokio::time::sleep;
 
 use super::pace::{Pace, Priority};
 use super::refusal::{Cause, Refusal};
-use crate::outbound::{Breaker, Retries};
+use crate::jobs::Backoff;
 use crate::payments::Unanswered;
 use crate::payments::limits::{
     STRIPE_ANSWER_BYTES_MAX, STRIPE_ATTEMPTS_MAX, STRIPE_PAGES_MAX, STRIPE_PAUSE_FIRST_MS,
@@ -23,12 +22,6 @@ use crate::payments::limits::{
 
 /// Whatever the account's default is. Later versions do not take `payment_method_types`.
 const VERSION: &str = "2024-06-20";
-
-const RETRIES: Retries = Retries {
-    pause_first_ms: STRIPE_PAUSE_FIRST_MS,
-    pause_max_ms: STRIPE_PAUSE_MAX_MS,
-    patience_ms: u64::MAX,
-};
 
 /// The section `[payments.stripe]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,11 +87,16 @@ impl Api {
         Ok(())
     }
 
-    /// All objects with a value. Unlike a search, a list has everything that was made before it.
-    pub async fn list(&self, path: &str, with: (&str, &str)) -> Result<Vec<Value>, Unanswered> {
+    /// All objects whose field has a value. Unlike a search, a list has everything that was made before it.
+    pub async fn list(
+        &self,
+        path: &str,
+        field: &str,
+        value: &str,
+    ) -> Result<Vec<Value>, Unanswered> {
         let mut all: Vec<Value> = Vec::new();
         for _ in 0..STRIPE_PAGES_MAX {
-            let mut query = vec![(with.0, with.1.to_owned()), ("limit", "100".to_owned())];
+            let mut query = vec![(field, value.to_owned()), ("limit", "100".to_owned())];
             if let Some(last) = all.last() {
                 query.push(("starting_after", text(last, "id")?.to_owned()));
             }
@@ -119,21 +117,19 @@ impl Api {
         key: &str,
         form: &Form<'_>,
     ) -> Result<Reply, Unanswered> {
-        let mut before = None;
+        let mut backoff = Backoff::new(STRIPE_PAUSE_FIRST_MS, STRIPE_PAUSE_MAX_MS);
+        let mut attempts = 0;
         loop {
             self.pace.wait_for_turn(self.priority).await;
             let reply = self.send_once(method, path, key, form).await?;
             // 409: the same request is still running. 429: the rate limit, or a locked object.
             let should_retry = reply.should_retry.unwrap_or(matches!(reply.status, 409 | 429));
-            if reply.status == 200 || !should_retry || self.priority == Priority::Background {
+            attempts += 1;
+            let is_last = self.priority == Priority::Background || attempts >= STRIPE_ATTEMPTS_MAX;
+            if reply.status == 200 || !should_retry || is_last {
                 return Ok(reply);
             }
-            let breaker = Breaker::failed(before, RETRIES, LogTimeMs(0), 0);
-            if breaker.failures >= STRIPE_ATTEMPTS_MAX {
-                return Ok(reply);
-            }
-            sleep(Duration::from_millis(breaker.retry_ms.0)).await;
-            before = Some(breaker);
+            sleep(backoff.record_failure(LogTimeMs(0))).await;
         }
     }
 
@@ -218,7 +214,7 @@ pub fn text<'v>(object: &'v Value, name: &str) -> Result<&'v str, Unanswered> {
     object[name].as_str().filter(|text| is_id(text)).ok_or_else(|| lacks(name))
 }
 
-fn lacks(name: &str) -> Unanswered {
+pub fn lacks(name: &str) -> Unanswered {
     Unanswered::Unclear(format!("it has no {name}"))
 }
 

@@ -4,10 +4,11 @@
 
 use holdfast_api_types::booking::BookingStatus;
 use holdfast_api_types::payment::PaymentStatus;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_api_types::receipt::ReceiptView;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
-use holdfast_marketplace::payments::plan;
+use holdfast_marketplace::payments::corrections::{collectable, goodwill_max, is_reversible};
 
 use super::Page;
 use crate::ledger::{self, Entry};
@@ -66,7 +67,7 @@ impl Page<'_> {
         }
         let account = self.booking.account();
         let unpaid = self.booking.expected_account().owed_by_guest;
-        let due = plan::due(&self.booking);
+        let due = Amount(self.view.payment.due.as_ref().map_or(0, |it| it.amount));
         self.rows([
             (ctx.t("Payment in progress"), account.owed_by_guest.saturating_sub(unpaid)),
             (ctx.t("To collect now"), due),
@@ -93,14 +94,14 @@ impl Page<'_> {
             is_by_method && step.state == State::Done && step.amount > Amount::ZERO
         });
         let method = match payment.method.as_str() {
-            holdfast_api_types::payment::payee::PROMPTPAY => ctx.t("PromptPay"),
+            PROMPTPAY => ctx.t("PromptPay"),
             "mock" => ctx.t("Test card"),
             _ => ctx.t("Card"),
         };
         (if has_paid { ctx.t("Paid with") } else { ctx.t("Payment method") }, method.to_owned())
     }
 
-    pub(super) fn standing(&self) -> String {
+    pub(super) fn payment_status(&self) -> String {
         ledger::payment_status(self.ctx, &self.view.payment)
     }
 
@@ -112,14 +113,8 @@ impl Page<'_> {
         ledger::document_title(self.ctx, document)
     }
 
-    /// What staff can record as received or write off: nothing while a provider is being asked.
     fn collectable(&self) -> Amount {
-        let is_busy =
-            matches!(self.view.payment.status, PaymentStatus::Authorised | PaymentStatus::Pending);
-        if is_busy || !self.is_open {
-            return Amount::ZERO;
-        }
-        self.booking.expected_account().owed_by_guest
+        collectable(&self.booking).filter(|_| self.is_open).unwrap_or(Amount::ZERO)
     }
 
     pub(super) fn receivable(&self) -> Option<String> {
@@ -133,22 +128,19 @@ impl Page<'_> {
     }
 
     pub(super) fn awaits_transfer(&self) -> bool {
-        match self.view.status {
-            BookingStatus::AwaitingPayment => true,
-            _ => self.view.payment.status == PaymentStatus::Expired,
-        }
+        self.view.status == BookingStatus::AwaitingPayment
+            || self.view.payment.status == PaymentStatus::Expired
     }
 
     pub(super) fn corrections(&self) -> Vec<Correction> {
         let ctx = self.ctx;
-        let account = self.booking.expected_account();
         let goodwill = Correction {
             step: "goodwill",
             label: ctx.t("Refund as goodwill"),
             effect: ctx.t(
                 "The price falls by this amount, and the guest gets it back. A card is refunded automatically; other money you send yourself.",
             ),
-            most: account.kept().saturating_sub(account.owed_to_guest),
+            most: goodwill_max(&self.booking),
         };
         let write_off = Correction {
             step: "write-off",
@@ -163,8 +155,7 @@ impl Page<'_> {
     /// The numbers and names of the steps that can be reversed.
     pub(super) fn reversible(&self) -> Vec<(usize, String)> {
         let entries = self.entries().into_iter();
-        let entries =
-            entries.filter(|it| self.is_open && plan::is_reversible(&self.booking, it.number));
+        let entries = entries.filter(|it| self.is_open && is_reversible(&self.booking, it.number));
         let choice = |Entry { number, what, amount, at, .. }: Entry| {
             (number, format!("{what} · {amount} · {}", at.unwrap_or_default()))
         };

@@ -4,6 +4,7 @@
 //! changes hands does not go on paying its former owner.
 
 use holdfast_api_types::error::Error;
+use holdfast_api_types::payment::PaymentSettingsView;
 use holdfast_api_types::payment::payee::Payee;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
@@ -12,7 +13,9 @@ use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_engine::registry::{Note, Topic};
 
+use super::view::payment_settings_view;
 use crate::app::{App, Done, OnBehalfOf};
+use crate::catalogue::check_version;
 use crate::registry::{Row, Table};
 
 /// Stored by the hotel's id.
@@ -38,7 +41,7 @@ impl Settings {
     }
 
     /// For the audit trail. A payee may be somebody's telephone number, so only its end is shown.
-    fn words(&self) -> String {
+    fn audit_text(&self) -> String {
         let payee = self.promptpay.as_ref().map(Payee::as_str);
         let payee = payee.and_then(|it| it.get(it.len().saturating_sub(4)..)).unwrap_or("none");
         let days = self.balance_days.map_or_else(|| "none".to_owned(), |days| days.to_string());
@@ -66,27 +69,33 @@ impl App {
 }
 
 impl OnBehalfOf<'_> {
+    /// For those who manage the hotel.
+    pub fn read_payment_settings(self, hotel: HotelId) -> Result<PaymentSettingsView, Error> {
+        let hotel = self.own_hotel(hotel)?;
+        Ok(payment_settings_view(&self.app.payment_settings(&hotel)?))
+    }
+
     /// Bookings and codes that exist keep what they were made with.
     pub async fn set_payment_settings(
         self,
         hotel: HotelId,
         version: Option<u32>,
-        (promptpay, balance_days): (Option<Payee>, Option<u16>),
-    ) -> Result<Done<Settings>, Error> {
+        promptpay: Option<Payee>,
+        balance_days: Option<u16>,
+    ) -> Result<Done<PaymentSettingsView>, Error> {
         let changed = self.app.transact(|transaction| {
             transaction.by_caller(self.principal)?;
             let hotel = self.own_hotel(hotel)?;
             let before = Settings::of(&hotel, transaction.get(hotel.id.0)?);
-            if version.is_some_and(|version| version != before.version) {
-                return Err(Error::VersionMismatch);
-            }
-            let (version, promptpay) = (before.version + 1, promptpay.clone());
+            check_version(version, before.version)?;
+            let version = before.version + 1;
+            let promptpay = promptpay.clone();
             let after = Settings { version, partner: hotel.partner, promptpay, balance_days };
             transaction.put(hotel.id.0, &after);
             let note = Note::new(Topic::Payment, &hotel.id, "configured").of(hotel.partner);
-            let note = note.changed(&before.words(), &after.words());
+            let note = note.changed(&before.audit_text(), &after.audit_text());
             transaction.note(Note { hotel: Some(hotel.id), ..note });
-            Ok(after)
+            Ok(payment_settings_view(&after))
         });
         changed.await
     }

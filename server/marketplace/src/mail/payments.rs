@@ -5,6 +5,7 @@
 
 use bincode::{Decode, Encode};
 use holdfast_api_types::money::Money;
+use holdfast_api_types::payment::PaymentStatus;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::ids::BookingId;
@@ -15,7 +16,7 @@ use super::letter::Content;
 use super::page::{Page, Section};
 use super::words::Words;
 use super::{Mailer, account};
-use crate::payments::plan::{self, Standing};
+use crate::payments::plan;
 use crate::payments::transfer::TO_REFUND;
 
 /// The tags are stored: append only.
@@ -79,7 +80,7 @@ impl Mailer {
         let (amount, booking) = match trouble {
             Trouble::Declined => {
                 let booking = self.app.reader().booking(id);
-                let booking = booking.filter(|it| plan::standing(it) == Standing::Failed)?;
+                let booking = booking.filter(|it| plan::status(it) == PaymentStatus::Failed)?;
                 let declined =
                     booking.payment.steps().iter().rfind(|it| it.kind == Kind::Charge)?;
                 (declined.amount, Booking::clone(&booking))

@@ -4,6 +4,7 @@
 //! that then happens as said causes no mail, and every other movement of money causes one.
 
 use holdfast_api_types::money::Money;
+use holdfast_api_types::payment::PaymentStatus;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
@@ -17,7 +18,7 @@ use super::stays::{closing, row};
 use super::words::Words;
 use super::{Mailer, account};
 use crate::mail::limits::MAILED_CHANGES_MAX;
-use crate::payments::plan::{self, Standing};
+use crate::payments::plan;
 
 impl Mailer {
     pub(super) fn step_contents(&self, hotel: &Hotel, paid: &Paid) -> Vec<Content> {
@@ -55,7 +56,7 @@ impl Mailer {
         let hotel = self.app.reader().hotel(booking.terms.hotel)?;
         let outlook = self.outlook(&booking, &hotel);
         let is_needed = match (step.kind, state) {
-            (Kind::Charge, State::Failed) => plan::standing(&booking) == Standing::Failed,
+            (Kind::Charge, State::Failed) => plan::status(&booking) == PaymentStatus::Failed,
             (Kind::Refund, State::Failed) => outlook.to_refund > Amount::ZERO,
             (Kind::Goodwill | Kind::Reversal, _) => owner.is_none() || outlook.needs_hotel(),
             _ => true,

@@ -8,6 +8,7 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
+pub mod receipt;
 pub mod permission;
 pub mod import;
 pub mod photo;
@@ -22,6 +23,7 @@ use holdfast_engine::{Reader, Refusal};
 
 use self::account::AccountError;
 use self::calendar::CalendarError;
+use self::receipt::ReceiptError;
 use self::events::EventError;
 use self::refused::{Decided, Refused};
 use self::webhook::WebhookError;
@@ -75,6 +77,7 @@ pub enum Error {
     Search(search::SearchError),
     Key(KeyError),
     Payment(PaymentError),
+    Receipt(ReceiptError),
     Unavailable(Unavailable),
     /// The command exceeds the size of a log entry.
     TooLarge,
@@ -90,6 +93,7 @@ pub enum Thing {
     RatePlan,
     Hold,
     Booking,
+    Receipt,
     Waitlist,
     Block,
     Import,
@@ -114,6 +118,7 @@ impl Thing {
             Self::RatePlan => "rate_plan",
             Self::Hold => "hold",
             Self::Booking => "booking",
+            Self::Receipt => "receipt",
             Self::Waitlist => "waitlist",
             Self::Block => "block",
             Self::Import => "import",
@@ -238,6 +243,12 @@ impl From<Thing> for Error {
 impl From<KeyError> for Error {
     fn from(error: KeyError) -> Self {
         Self::Key(error)
+    }
+}
+
+impl From<ReceiptError> for Error {
+    fn from(error: ReceiptError) -> Self {
+        Self::Receipt(error)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Receipts for the money of bookings, and the sellers and buyers that they name (docs/guides/receipts.md).
 //!
-//! It checks the form of what is sent. What a receipt is for is the documents' decision.
+//! It checks the form of what is sent. The service layer decides what a receipt is for.
 
 mod parties;
 
@@ -8,6 +8,7 @@ use holdfast_engine::codec::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+pub(crate) use self::parties::is_tax_id;
 pub use self::parties::{Buyer, HEAD_OFFICE, HotelSellerView, Seller, SellerBody, SellerView};
 use crate::check::Check;
 use crate::fx::FxUsed;
@@ -269,44 +270,5 @@ impl Format {
             Some((format, weight.map_or(Some(1.0f32), |it| it.parse().ok())?))
         });
         named.fold((Self::Json, 0.0), |best, next| if next.1 > best.1 { next } else { best }).0
-    }
-}
-
-impl Problem {
-    /// 409: the booking's receipts state all of its money.
-    pub fn nothing_new() -> Self {
-        let detail = "No money was received for this booking that its receipts do not state. To \
-                      correct a receipt, the hotel voids it first.";
-        Self::conflict("receipt.nothing_new", detail)
-    }
-
-    /// 409 for a guest whose receipt was voided.
-    pub fn replaced_by_hotel() -> Self {
-        let detail = "The hotel has voided a receipt of this booking; ask the hotel to replace it.";
-        Self::conflict("receipt.voided", detail)
-    }
-
-    /// 409 at a bound of one booking's receipts.
-    pub fn no_more_receipts() -> Self {
-        let detail = "This booking has too many receipts, or is too old for another one.";
-        Self::conflict("receipt.limit", detail)
-    }
-
-    /// 409 for a tax invoice that could not show baht.
-    pub fn no_baht_rate() -> Self {
-        let detail = "A tax invoice must show baht, and there is no exchange rate for this currency. \
-                      Ask the marketplace to set one, or leave out the address for a plain receipt.";
-        Self::conflict("receipt.no_rate", detail)
-    }
-
-    /// 422: there is no key to encrypt a buyer with.
-    pub fn buyer_erased() -> Self {
-        Self::field("/buyer", "field.unexpected", "must be left out, because the guest was erased")
-    }
-
-    /// 422 for a seller in letters that the font of receipts lacks.
-    pub fn unprintable(pointer: &str) -> Self {
-        let detail = "must be sent in Thai or Latin letters, which a receipt can print";
-        Self::field(pointer, "text.forbidden_character", detail)
     }
 }

@@ -89,6 +89,7 @@ impl From<Error> for Problem {
             Error::Search(error) => error.into(),
             Error::Key(error) => of_key(error),
             Error::Payment(error) => of_payment(&error),
+            Error::Receipt(error) => error.into(),
             Error::Unavailable(error) => of_unavailable(error),
             Error::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,

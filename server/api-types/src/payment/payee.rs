@@ -4,6 +4,8 @@ use std::str::FromStr;
 
 use holdfast_engine::codec::{Decode, Encode};
 
+use crate::receipt::is_tax_id;
+
 /// Its name in requests.
 pub const PROMPTPAY: &str = "promptpay";
 
@@ -19,15 +21,11 @@ impl FromStr for Payee {
     type Err = InvalidPayee;
 
     fn from_str(text: &str) -> Result<Self, InvalidPayee> {
-        let digits = text.strip_prefix('+').unwrap_or(text).chars().map(|it| it.to_digit(10));
-        let digits: Vec<u32> = digits.collect::<Option<_>>().ok_or(InvalidPayee)?;
-        let is_valid = match (text.starts_with('+'), &digits[..]) {
-            (true, [6, 6, 6 | 8 | 9, rest @ ..]) => rest.len() == 8,
-            (false, [first @ .., last]) if first.len() == 12 => {
-                let sum: u32 = first.iter().zip((2..=13).rev()).map(|(it, by)| it * by).sum();
-                (11 - sum % 11) % 10 == *last
+        let is_valid = match text.as_bytes() {
+            [b'+', b'6', b'6', b'6' | b'8' | b'9', rest @ ..] => {
+                rest.len() == 8 && rest.iter().all(u8::is_ascii_digit)
             }
-            _ => false,
+            _ => is_tax_id(text),
         };
         if is_valid { Ok(Self(text.to_owned())) } else { Err(InvalidPayee) }
     }

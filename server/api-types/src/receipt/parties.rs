@@ -105,26 +105,27 @@ impl SellerBody {
 
 impl From<&Seller> for SellerView {
     fn from(seller: &Seller) -> Self {
-        let (tax_id, branch) = (seller.tax_id.clone(), seller.branch.clone());
         Self {
             name: Text::from(&seller.name),
             address: Text::from(&seller.address),
-            tax_id,
-            branch,
+            tax_id: seller.tax_id.clone(),
+            branch: seller.branch.clone(),
         }
     }
 }
 
-/// Returns the digits without the spaces and dashes that group them.
-///
 /// The last digit is `(11 − Σ (13 − i) · digit[i] mod 11) mod 10`, over the first twelve.
-fn check_tax_id(pointer: &str, text: &str, check: &mut Check) -> String {
-    let text = text.replace([' ', '-'], "");
-    let is_right = digits::<13>(&text).is_some_and(|[first @ .., last]| {
+pub(crate) fn is_tax_id(text: &str) -> bool {
+    digits::<13>(text).is_some_and(|[first @ .., last]| {
         let sum: u32 = first.iter().zip((2..=13).rev()).map(|(digit, weight)| digit * weight).sum();
         (11 - sum % 11) % 10 == last
-    });
-    if !is_right {
+    })
+}
+
+/// Returns the digits without the spaces and dashes that group them.
+fn check_tax_id(pointer: &str, text: &str, check: &mut Check) -> String {
+    let text = text.replace([' ', '-'], "");
+    if !is_tax_id(&text) {
         let detail = "must be a Thai tax id: 13 digits, of which the last checks the others";
         check.fault(pointer, "field.invalid", detail);
     }

@@ -58,8 +58,8 @@ pub async fn issue(
     let key = key.bind(state.sealer(), &caller, &buyer);
     let receipts = Receipts { app: &state.app, caller: &caller };
     let done = Box::pin(receipts.issue(booking, buyer.as_ref(), key)).await?;
-    let place = format!("/v1/receipts/{}", done.made.id);
-    Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done).location(&place))
+    let location = format!("/v1/receipts/{}", done.made.id);
+    Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done).location(&location))
 }
 
 /// List a booking's receipts
@@ -93,10 +93,11 @@ pub async fn read(
     AnyPrincipal(caller): AnyPrincipal,
     Id(id): Id<ReceiptId>,
     Query(params): Query<ReadParams>,
-    (Requested(language), asked): (Requested, HeaderMap),
+    Requested(language): Requested,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let view = Receipts { app: &state.app, caller: &caller }.read(id)?;
-    let accept = asked.get(header::ACCEPT).and_then(|it| it.to_str().ok());
+    let accept = headers.get(header::ACCEPT).and_then(|it| it.to_str().ok());
     let format = params.format.unwrap_or_else(|| Format::accepted(accept.unwrap_or_default()));
     let render = async move {
         let file = |media: &str, ending: &str| {
@@ -186,6 +187,6 @@ pub async fn set_seller(
     Json(body): Json<SellerBody>,
 ) -> Result<Reply, Problem> {
     let receipts = Receipts { app: &state.app, caller: &caller };
-    let done = receipts.set_seller((hotel, version), &body.check()?).await?;
+    let done = receipts.set_seller(hotel, version, &body.check()?).await?;
     Ok(Reply::ok(&done.made).etag(done.made.version).done(&done))
 }

@@ -8,7 +8,6 @@ use std::sync::LazyLock;
 
 use deunicode::deunicode_with_tofu;
 use harfrust::{Buffer, Font, ShapeOptions, ShaperFont, shape};
-use holdfast_api_types::problem::Problem;
 use icu_segmenter::LineSegmenter;
 use icu_segmenter::options::LineBreakOptions;
 use unicode_segmentation::UnicodeSegmentation;
@@ -39,11 +38,6 @@ pub struct Line<'t> {
     pub width: i32,
 }
 
-/// Refuses a text that a PDF cannot print as it is.
-pub fn check(pointer: &str, text: &str) -> Result<(), Problem> {
-    if Face::Regular.draws(text) { Ok(()) } else { Err(Problem::unprintable(pointer)) }
-}
-
 impl Face {
     pub const ALL: [Self; 2] = [Self::Regular, Self::Bold];
 
@@ -70,7 +64,8 @@ impl Face {
         ShaperFont::new(&FONTS[self as usize]).with_scale(UNITS)
     }
 
-    fn draws(self, text: &str) -> bool {
+    /// Whether a PDF can print the text as it is.
+    pub fn draws(self, text: &str) -> bool {
         self.line(text).glyphs.iter().all(|glyph| glyph.id != 0)
     }
 
@@ -181,7 +176,7 @@ mod tests {
             assert_eq!(face.printable("王伟"), "[Wang Wei]");
             for name in ["محمد", "김민준", "さくら", "प्रिया", "Ελένη", "\u{10FFFD}"]
             {
-                assert!(check("", &face.printable(name)).is_ok(), "{name}");
+                assert!(Face::Regular.draws(&face.printable(name)), "{name}");
             }
         }
     }

@@ -5,8 +5,8 @@
 use askama::Template;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_api_types::problem::Problem;
 
+use crate::Error;
 use crate::receipts::Sheet;
 use crate::receipts::font::Face;
 
@@ -20,9 +20,9 @@ struct Html<'a> {
 
 impl Sheet {
     /// About 220 KB, most of it fonts.
-    pub fn html(&self) -> Result<String, Problem> {
+    pub fn html(&self) -> Result<String, Error> {
         let fonts = [(400, Face::Regular), (700, Face::Bold)];
         let fonts = fonts.map(|(weight, face)| (weight, STANDARD.encode(face.file())));
-        Html { sheet: self, fonts }.render().map_err(|_| Problem::internal())
+        Html { sheet: self, fonts }.render().map_err(|_| Error::Internal)
     }
 }

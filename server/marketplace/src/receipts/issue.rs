@@ -2,8 +2,8 @@
 //!
 //! **Invariant:** no credit note stays valid when its receipt is void.
 
-use holdfast_api_types::error::Unavailable;
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::error::receipt::ReceiptError;
+use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::receipt::{Buyer, HEAD_OFFICE, Reason, ReceiptId, ReceiptView};
 use holdfast_engine::Idempotency;
 use holdfast_engine::booking::{Booking, Sealed};
@@ -32,7 +32,7 @@ impl Receipts<'_> {
         id: BookingId,
         buyer: Option<&Buyer>,
         key: Idempotency,
-    ) -> Result<Done<ReceiptView>, Problem> {
+    ) -> Result<Done<ReceiptView>, Error> {
         let applied = match self.app.begin(key)? {
             Begun::Stored(applied) => applied,
             Begun::First(_claim) => {
@@ -58,19 +58,19 @@ impl Receipts<'_> {
         id: ReceiptId,
         reason: Reason,
         key: Idempotency,
-    ) -> Result<Done<ReceiptView>, Problem> {
+    ) -> Result<Done<ReceiptView>, Error> {
         let applied = self.app.on_behalf_of(self.caller).transact(Some(key), |transaction| {
             let mut receipt = self.visible(transaction.get(id.0)?)?;
             let hotel = self.app.reader().hotel(hotel_of(id.0));
             let hotel = hotel.filter(|hotel| self.caller.acting().acts_for(hotel.partner));
-            let hotel = hotel.ok_or_else(|| Problem::not_found("receipt"))?;
+            let hotel = hotel.ok_or(Error::NotFound(Thing::Receipt))?;
             if receipt.voided.is_none() {
                 let at_ms = self.app.now_ms();
                 receipt.voided = Some(Voided { at_ms, reason, replaced_by: None });
                 write_void(transaction, &hotel, &receipt)?;
             }
             transaction.answer(&receipt);
-            Ok::<_, Problem>(())
+            Ok::<_, Error>(())
         });
         let done = applied.await?.answer()?;
         Ok(done.with(self.view(&done.made)?))
@@ -82,21 +82,21 @@ impl Receipts<'_> {
         hotel: &Hotel,
         booking: &Booking,
         buyer: Option<&Buyer>,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), Error> {
         let issued = Issued::read(transaction, booking.id)?;
         let stated: Vec<Parts> = issued.stated().iter().map(|(_, parts)| *parts).collect();
         let Share { purpose, items, parts } =
-            share::next(self.app.reader(), booking, &stated).ok_or_else(Problem::nothing_new)?;
+            share::next(self.app.reader(), booking, &stated).ok_or(ReceiptError::NothingNew)?;
         let replaced = issued.unreplaced(None);
         if !replaced.is_empty() && !self.caller.acting().acts_for(hotel.partner) {
-            return Err(Problem::replaced_by_hotel());
+            return Err(ReceiptError::ReplacedByHotel.into());
         }
         let issued_ms = self.app.now_ms();
         // Later, an earlier receipt may be gone, and its money would be stated again.
         let is_in_time = issued_ms < booking.created_ms + RECEIPT_MS_KEPT;
         let has_room = issued.correcting(None).len() < RECEIPTS_PER_BOOKING_MAX;
         let id = next_id(transaction, hotel)?.filter(|_| is_in_time && has_room);
-        let id = id.ok_or_else(Problem::no_more_receipts)?;
+        let id = id.ok_or(ReceiptError::Limit)?;
         transaction.check_room::<Receipt>(RECEIPTS_MAX)?;
 
         let buyer = self.buyer(booking, buyer, &replaced)?;
@@ -136,13 +136,13 @@ impl Receipts<'_> {
         booking: &'r Booking,
         named: Option<&Buyer>,
         replaced: &[&'r Receipt],
-    ) -> Result<Option<(Buyer, &'r Sealed)>, Problem> {
+    ) -> Result<Option<(Buyer, &'r Sealed)>, Error> {
         // Of several, the last tax invoice.
         let earlier = replaced.iter().copied().max_by_key(|it| it.is_tax_invoice);
         let earlier = earlier.and_then(|it| self.buyer_of(it).zip(it.buyer.as_ref()));
         let guest: &Sealed = &booking.guest;
         let (mut buyer, key) = match (named, earlier, self.app.personal_of(booking)) {
-            (Some(_), _, None) => return Err(Problem::buyer_erased()),
+            (Some(_), _, None) => return Err(ReceiptError::BuyerErased.into()),
             (Some(named), _, Some(_)) => (named.clone(), guest),
             (None, Some(earlier), _) => earlier,
             (None, None, Some(it)) => {
@@ -157,17 +157,17 @@ impl Receipts<'_> {
     }
 
     /// By the current reference rates.
-    fn in_baht(self, currency: Currency, parts: &Parts) -> Result<Baht, Problem> {
+    fn in_baht(self, currency: Currency, parts: &Parts) -> Result<Baht, Error> {
         // A node of an earlier build would show the tax invoice without them.
         if !self.app.reader().knows_who_pays() {
-            return Err(Error::Unavailable(Unavailable::Upgrading).into());
+            return Err(Error::Unavailable(Unavailable::Upgrading));
         }
         let rates = self.app.fx_rates()?;
         let conversion =
-            rates.conversion(currency, Currency::THB).ok_or_else(Problem::no_baht_rate)?;
+            rates.conversion(currency, Currency::THB).ok_or(ReceiptError::NoBahtRate)?;
         Ok(Baht {
-            total: conversion.of(share::total(parts)).ok_or_else(Problem::no_baht_rate)?,
-            vat: conversion.of(share::vat(parts)).ok_or_else(Problem::no_baht_rate)?,
+            total: conversion.of(share::total(parts)).ok_or(ReceiptError::NoBahtRate)?,
+            vat: conversion.of(share::vat(parts)).ok_or(ReceiptError::NoBahtRate)?,
             rate: conversion.rate(),
             date: rates.date,
             source: rates.source,
@@ -180,13 +180,13 @@ fn write_void(
     transaction: &mut Transaction<'_>,
     hotel: &Hotel,
     voided: &Receipt,
-) -> Result<(), Problem> {
+) -> Result<(), Error> {
     let issued = Issued::read(transaction, voided.booking)?;
     let notes = || issued.documents.iter().filter(|it| it.corrects().is_some());
     let is_credit_note = notes().any(|it| it.record.id == voided.id);
     // Each one may be issued again.
     if is_credit_note && notes().filter(|it| !it.is_valid()).count() >= VOID_CREDIT_NOTES_MAX {
-        return Err(Problem::no_more_receipts());
+        return Err(ReceiptError::Limit.into());
     }
     let action = if is_credit_note { "credit_note_voided" } else { "receipt_voided" };
     transaction.put(voided.id, voided);

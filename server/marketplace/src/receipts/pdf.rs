@@ -5,9 +5,8 @@
 
 mod file;
 
-use holdfast_api_types::problem::Problem;
-
 use self::file::{File, HEIGHT, WIDTH};
+use crate::Error;
 use crate::receipts::Sheet;
 use crate::receipts::font::{Face, UNITS};
 use crate::receipts::sheet::Pair;
@@ -45,19 +44,19 @@ const PLAIN: Style = Style {
 const BOLD: Style = Style { face: Face::Bold, ..PLAIN };
 
 /// A page from 0, and a distance from its top.
-type Place = (usize, f32);
+type Position = (usize, f32);
 
 /// Fills pages from the top.
 struct Pen {
     file: File,
-    at: Place,
+    at: Position,
     /// Whether a text had letters that the font lacks.
     has_transliterated: bool,
 }
 
 impl Sheet {
     /// With the glyphs that it uses embedded, and with text that can be copied.
-    pub fn pdf(&self) -> Result<Vec<u8>, Problem> {
+    pub fn pdf(&self) -> Result<Vec<u8>, Error> {
         let mut pen = Pen { file: File::default(), at: (0, MARGIN), has_transliterated: false };
         pen.text(self.title, Style { size: 18.0, ..BOLD });
         pen.at.1 += GAP / 2.0;

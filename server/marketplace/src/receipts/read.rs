@@ -2,12 +2,12 @@
 //!
 //! **Invariant:** a view takes from the hotel only its id, and nothing from the booking.
 
+use holdfast_api_types::error::Thing;
 use holdfast_api_types::fx::FxUsed;
 use holdfast_api_types::instant;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::page::{self, Page, Paging, cut};
 use holdfast_api_types::principal::Principal;
-use holdfast_api_types::problem::Problem;
 use holdfast_api_types::receipt::{
     BahtView, Buyer, CorrectedView, ItemView, Kind, ListParams, ReceiptId, ReceiptView, SellerView,
     Status, VoidView,
@@ -18,12 +18,12 @@ use holdfast_engine::ids::{BookingId, HotelId};
 use holdfast_engine::money::{Amount, Currency, ratio};
 use holdfast_engine::zone::Zone;
 
-use crate::App;
 use crate::receipts::stored::{
     Item, Letterhead, OfBooking, Parts, Receipt, Supplement, hotel_of, id_of, number_of,
 };
 use crate::receipts::{baht, share};
 use crate::registry::ids_of;
+use crate::{App, Error};
 
 /// The receipts that one principal may see. Each module adds its use cases.
 #[derive(Clone, Copy)]
@@ -34,7 +34,7 @@ pub struct Receipts<'a> {
 
 impl Receipts<'_> {
     /// For who made the booking, and who manages the hotel.
-    pub fn read(self, id: ReceiptId) -> Result<ReceiptView, Problem> {
+    pub fn read(self, id: ReceiptId) -> Result<ReceiptView, Error> {
         self.view(&self.visible(self.app.row(id.0)?)?)
     }
 
@@ -43,7 +43,7 @@ impl Receipts<'_> {
         self,
         id: BookingId,
         paging: &Paging,
-    ) -> Result<Page<ReceiptView>, Problem> {
+    ) -> Result<Page<ReceiptView>, Error> {
         self.app.on_behalf_of(self.caller).visible_booking(id).await?;
         let (after, most) = paging.by_id()?;
         let ids = self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids;
@@ -51,7 +51,7 @@ impl Receipts<'_> {
     }
 
     /// For an export: those of a booking that the caller may read, oldest first.
-    pub fn readable_of(self, id: BookingId) -> Result<Vec<ReceiptView>, Problem> {
+    pub fn readable_of(self, id: BookingId) -> Result<Vec<ReceiptView>, Error> {
         let mut views = Vec::new();
         for id in self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids {
             if let Ok(receipt) = self.visible(self.app.row(id)?) {
@@ -62,13 +62,13 @@ impl Receipts<'_> {
     }
 
     /// By number.
-    pub fn of_hotel(self, id: HotelId, params: &ListParams) -> Result<Page<ReceiptView>, Problem> {
+    pub fn of_hotel(self, id: HotelId, params: &ListParams) -> Result<Page<ReceiptView>, Error> {
         let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?.ix;
         let most = page::limit(params.limit)?;
         let cursor = params.cursor.as_deref().map(page::decode_cursor).transpose()?;
         let cursor = cursor.map(u128::from_be_bytes);
         if cursor.is_some_and(|id| hotel_of(id) != hotel) {
-            return Err(page::foreign_cursor());
+            return Err(page::foreign_cursor().into());
         }
         let after = cursor.max(Some(id_of(hotel, params.after_number.unwrap_or(0), u64::MAX)));
         let ids = ids_of::<Receipt>(self.app.reader(), after);
@@ -80,19 +80,19 @@ impl Receipts<'_> {
         self,
         most: usize,
         ids: impl Iterator<Item = u128>,
-    ) -> Result<Page<ReceiptView>, Problem> {
+    ) -> Result<Page<ReceiptView>, Error> {
         let kept = ids.filter_map(|id| Some((id.to_be_bytes(), self.app.row(id).transpose()?)));
         let Page { items, next_cursor } = cut(most, kept);
         let items = items.into_iter().map(|receipt| self.view(&receipt?));
         Ok(Page { items: items.collect::<Result<_, _>>()?, next_cursor })
     }
 
-    pub(crate) fn visible(self, receipt: Option<Receipt>) -> Result<Receipt, Problem> {
+    pub(crate) fn visible(self, receipt: Option<Receipt>) -> Result<Receipt, Error> {
         let may_see = |receipt: &Receipt| {
             let hotel = self.app.reader().hotel(hotel_of(receipt.id));
             hotel.is_some_and(|it| self.caller.acting().may_touch(receipt.owner, it.partner))
         };
-        receipt.filter(may_see).ok_or_else(|| Problem::not_found("receipt"))
+        receipt.filter(may_see).ok_or(Error::NotFound(Thing::Receipt))
     }
 
     /// `None` once the guest is erased.
@@ -100,7 +100,7 @@ impl Receipts<'_> {
         decode(&self.app.open_beside(receipt.buyer.as_ref()?, receipt.id)?).ok()
     }
 
-    pub(crate) fn view(self, receipt: &Receipt) -> Result<ReceiptView, Problem> {
+    pub(crate) fn view(self, receipt: &Receipt) -> Result<ReceiptView, Error> {
         let hotel = self.app.reader().hotel(hotel_of(receipt.id));
         let letterhead = self.app.row::<Letterhead>(receipt.letterhead)?;
         let Some((hotel, Letterhead { head, .. })) = hotel.zip(letterhead) else {
@@ -109,7 +109,7 @@ impl Receipts<'_> {
                 "a receipt lacks its hotel or letterhead, which is a bug. A guest or partner \
                  cannot read it. Report it"
             );
-            return Err(Problem::internal());
+            return Err(Error::Internal);
         };
         let zone = Zone::find(&head.zone).unwrap_or_else(|| hotel.zone.clone());
         let Supplement { credit, baht: in_baht, .. } =
@@ -134,7 +134,8 @@ impl Receipts<'_> {
                 net: money(*amount),
             }
         };
-        let ([room, service, vat, fee], total) = (receipt.parts, share::total(&receipt.parts));
+        let [room, service, vat, fee] = receipt.parts;
+        let total = share::total(&receipt.parts);
         Ok(ReceiptView {
             id: ReceiptId(receipt.id).to_string(),
             number: number_of(receipt.id),

@@ -2,20 +2,21 @@
 //!
 //! **Invariant:** a hotel that moves to another organisation does not take its seller along.
 
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::error::receipt::ReceiptError;
 use holdfast_api_types::receipt::{HotelSellerView, Seller, SellerView};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
-use crate::Done;
 use crate::catalogue::check_version;
+use crate::receipts::Receipts;
+use crate::receipts::font::Face;
 use crate::receipts::issued::note;
 use crate::receipts::stored::OfHotel;
-use crate::receipts::{Receipts, font};
+use crate::{Done, Error};
 
 impl Receipts<'_> {
     /// For those who manage the hotel.
-    pub fn seller(self, id: HotelId) -> Result<HotelSellerView, Problem> {
+    pub fn seller(self, id: HotelId) -> Result<HotelSellerView, Error> {
         let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?;
         Ok(view(&hotel, self.app.row(id.0)?))
     }
@@ -23,12 +24,17 @@ impl Receipts<'_> {
     /// For later receipts. `version` is the one that the caller has read; `None` for any.
     pub async fn set_seller(
         self,
-        (id, version): (HotelId, Option<u32>),
+        id: HotelId,
+        version: Option<u32>,
         seller: &Seller,
-    ) -> Result<Done<HotelSellerView>, Problem> {
+    ) -> Result<Done<HotelSellerView>, Error> {
         for (pointer, text) in [("/name", &seller.name), ("/address", &seller.address)] {
-            font::check(&format!("{pointer}/th"), &text.th).map_err(Problem::of_request)?;
-            font::check(&format!("{pointer}/en"), &text.en).map_err(Problem::of_request)?;
+            for (language, text) in [("th", &text.th), ("en", &text.en)] {
+                if !Face::Regular.draws(text) {
+                    let pointer = format!("{pointer}/{language}");
+                    return Err(ReceiptError::Unprintable { pointer }.into());
+                }
+            }
         }
         let set = self.app.transact(|transaction| {
             transaction.by_caller(self.caller)?;

@@ -9,12 +9,12 @@ use std::io::Write;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use harfrust::GlyphId;
-use holdfast_api_types::problem::Problem;
 use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 use subsetter::GlyphRemapper;
 
-use super::{Place, Style};
+use super::{Position, Style};
+use crate::Error;
 use crate::receipts::font::{Face, Line, UNITS};
 
 /// A4, in points.
@@ -44,8 +44,8 @@ impl File {
         self.pages.len()
     }
 
-    /// A line whose baseline is at `place`, and which begins at `x`.
-    pub(super) fn text(&mut self, (page, y): Place, x: f32, line: &Line<'_>, style: Style) {
+    /// A line whose baseline is at this position, and which begins at `x`.
+    pub(super) fn text(&mut self, (page, y): Position, x: f32, line: &Line<'_>, style: Style) {
         let (used, shaper) = (&mut self.used[style.face as usize], style.face.shaper());
         let usual = |letter: char| Some((shaper.nominal_glyph(letter.into())?.to_u32(), letter));
         used.letters.extend(line.text.chars().filter_map(usual));
@@ -63,12 +63,12 @@ impl File {
         page.end_marked_content().end_text();
     }
 
-    pub fn rule(&mut self, (page, y): Place, (left, right): (f32, f32)) {
+    pub fn rule(&mut self, (page, y): Position, (left, right): (f32, f32)) {
         let page = reach(&mut self.pages, page).set_stroke_gray(0.5).set_line_width(0.5);
         page.move_to(left, HEIGHT - y).line_to(right, HEIGHT - y).stroke();
     }
 
-    pub fn finish(self, title: &str, language: &str) -> Result<Vec<u8>, Problem> {
+    pub fn finish(self, title: &str, language: &str) -> Result<Vec<u8>, Error> {
         let (mut pdf, mut next) = (Pdf::new(), Ref::new(1));
         let (tree, fonts) = (next.bump(), Face::ALL.map(|face| (face, next.bump())));
         pdf.catalog(next.bump()).pages(tree).lang(TextStr(language));
@@ -84,15 +84,15 @@ impl File {
             pages.push(id);
         }
         pdf.pages(tree).count(pages.len() as i32).kids(pages);
-        for (font, used) in fonts.into_iter().zip(&self.used) {
-            used.embed(&mut pdf, font, &mut next)?;
+        for ((face, id), used) in fonts.into_iter().zip(&self.used) {
+            used.embed(&mut pdf, face, id, &mut next)?;
         }
         Ok(pdf.finish())
     }
 }
 
 impl Used {
-    fn embed(&self, pdf: &mut Pdf, (face, id): (Face, Ref), next: &mut Ref) -> Result<(), Problem> {
+    fn embed(&self, pdf: &mut Pdf, face: Face, id: Ref, next: &mut Ref) -> Result<(), Error> {
         let [glyphs, descriptor, file, letters] = [(); 4].map(|()| next.bump());
         let (name, shaper) = (format!("{}+{}", self.tag(), face.name()), face.shaper());
         let name = Name(name.as_bytes());
@@ -125,7 +125,7 @@ impl Used {
             .stem_v(if face == Face::Bold { 130.0 } else { 80.0 })
             .font_file2(file);
         let subset = subsetter::subset(face.file(), 0, &self.glyphs);
-        let subset = subset.map_err(|_| Problem::internal())?;
+        let subset = subset.map_err(|_| Error::Internal)?;
         pdf.stream(file, &deflated(&subset)?)
             .filter(Filter::FlateDecode)
             .pair(Name(b"Length1"), subset.len() as i32);
@@ -173,7 +173,7 @@ fn reach(pages: &mut Vec<Content>, page: usize) -> &mut Content {
     &mut pages[page]
 }
 
-fn deflated(bytes: &[u8]) -> Result<Vec<u8>, Problem> {
+fn deflated(bytes: &[u8]) -> Result<Vec<u8>, Error> {
     let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
-    encoder.write_all(bytes).and_then(|()| encoder.finish()).map_err(|_| Problem::internal())
+    encoder.write_all(bytes).and_then(|()| encoder.finish()).map_err(|_| Error::Internal)
 }

@@ -30,7 +30,7 @@ pub async fn issue(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answe
 pub async fn html(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
     let caller = ctx.may_as_guest("get /v1/receipts/{id}").await?;
     let (sheet, _) = sheet(&ctx, &caller, id)?;
-    let html = ctx.in_bulk(async move { sheet.html() }).await?;
+    let html = ctx.in_bulk(async move { Ok(sheet.html()?) }).await?;
     let headers = [
         (header::CONTENT_TYPE, "text/html; charset=utf-8"),
         (header::CONTENT_LANGUAGE, ctx.lang()),
@@ -46,7 +46,7 @@ pub async fn pdf(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
 
 pub async fn pdf_for(ctx: &PageContext, caller: &Principal, id: ReceiptId) -> Answer {
     let (sheet, number) = sheet(ctx, caller, id)?;
-    let file = ctx.in_bulk(async move { sheet.pdf() }).await?;
+    let file = ctx.in_bulk(async move { Ok(sheet.pdf()?) }).await?;
     let name = format!("attachment; filename=receipt-{number:06}.pdf");
     let headers =
         [(header::CONTENT_TYPE, "application/pdf"), (header::CONTENT_DISPOSITION, name.as_str())];

@@ -85,7 +85,7 @@ async fn set_seller(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer
         "branch": form.text("/branch"),
     }))?;
     let receipts = Receipts { app: &ctx.state.app, caller: &caller };
-    receipts.set_seller((id, Some(form.version()?)), &body.check()?).await?;
+    receipts.set_seller(id, Some(form.version()?), &body.check()?).await?;
     ctx.done(form.page(), ctx.t("Your next receipts name this business."))
 }
 

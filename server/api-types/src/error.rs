@@ -72,6 +72,10 @@ pub enum Error {
     LastOffering,
     Photo(photo::PhotoError),
     Promo(promo::PromoError),
+    /// A report would lack archived bookings; it can begin with this night.
+    NightsArchived {
+        first: holdfast_engine::Night,
+    },
     Calendar(Box<CalendarError>),
     Import(import::ImportError),
     Search(search::SearchError),

@@ -3,22 +3,18 @@
 //! **Invariant:** every ratio is made from sums, by the formula in [`Basis`], and is `null` if it has
 //! nothing to divide by.
 
-use std::collections::BTreeMap;
-
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, ratio};
-use holdfast_engine::report::{Cohort, Daily, Earnings, Figures, Report, Sales};
+use holdfast_engine::report::{Cohort, Earnings, Figures, Report, Sales};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
 use crate::check::Check;
 use crate::desk::check_instant;
-use crate::instant;
-use crate::limits::{PACE_DAYS_DEFAULT, REPORT_CHANNELS_MAX};
+use crate::limits::PACE_DAYS_DEFAULT;
 use crate::money::Money;
-use crate::page::Page;
 use crate::position::position_text;
 use crate::problem::Problem;
 use crate::stay::check_night;
@@ -84,7 +80,7 @@ pub struct Basis {
 
 impl Basis {
     /// To be called before the report is read.
-    fn of(report: &Report) -> Self {
+    pub fn of(report: &Report) -> Self {
         Self {
             hotel_id: report.hotel.id.to_string(),
             from: report.from.to_string(),
@@ -115,7 +111,7 @@ pub struct SalesView {
 }
 
 impl SalesView {
-    fn of(sales: Sales, currency: Currency) -> Self {
+    pub fn of(sales: Sales, currency: Currency) -> Self {
         let Sales { sold, complimentary, no_show_nights, revenue } = sales;
         let adr = adr(sales).map(|it| Money::new(it, currency));
         let room_revenue = Money::new(revenue, currency);
@@ -147,7 +143,7 @@ pub struct FiguresView {
 }
 
 impl FiguresView {
-    fn of(figures: Figures, currency: Currency) -> Self {
+    pub fn of(figures: Figures, currency: Currency) -> Self {
         let Figures { rooms, out_of_order, blocked, available, sales } = figures;
         Self {
             rooms,
@@ -166,33 +162,20 @@ impl FiguresView {
 #[derive(Debug, Clone, Serialize, ToSchema)]
 #[schema(as = ReportNight)]
 pub struct DailyView {
-    room_type_id: String,
-    night: String,
+    pub room_type_id: String,
+    pub night: String,
     #[serde(flatten)]
-    figures: FiguresView,
+    pub figures: FiguresView,
 }
 
 /// Occupancy and revenue by room type and night.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct DailyReport {
     /// What the report covers.
-    basis: Basis,
+    pub basis: Basis,
     #[schema(max_items = 20_000)]
-    items: Vec<DailyView>,
-    next_cursor: Option<String>,
-}
-
-impl DailyReport {
-    /// `cut` takes one page of all rows.
-    pub fn of(report: &Report, cut: impl FnOnce(Vec<Daily>) -> Page<Daily>) -> Self {
-        let (basis, currency) = (Basis::of(report), report.hotel.draft.currency);
-        let Page { items, next_cursor } = cut(report.daily()).map(|row| DailyView {
-            room_type_id: row.room_type.1.to_string(),
-            night: row.night.to_string(),
-            figures: FiguresView::of(row.figures, currency),
-        });
-        Self { basis, items, next_cursor }
-    }
+    pub items: Vec<DailyView>,
+    pub next_cursor: Option<String>,
 }
 
 /// What is on the books now, and what was at the earlier time.
@@ -213,7 +196,7 @@ pub struct Pace {
 }
 
 impl Pace {
-    fn of([earlier, now]: [Sales; 2], currency: Currency) -> Self {
+    pub fn of(earlier: Sales, now: Sales, currency: Currency) -> Self {
         Self {
             sold: now.sold,
             sold_earlier: earlier.sold,
@@ -228,46 +211,32 @@ impl Pace {
 /// The pace of one night.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct PaceNight {
-    night: String,
+    pub night: String,
     #[serde(flatten)]
-    pace: Pace,
+    pub pace: Pace,
 }
 
 /// What is on the books, against an earlier time.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct PaceReport {
     /// What the report covers.
-    basis: Basis,
+    pub basis: Basis,
     /// The last instant that counts as earlier.
     #[schema(format = DateTime)]
-    as_of: String,
+    pub as_of: String,
     /// All nights together.
-    total: Pace,
+    pub total: Pace,
     /// Every night, in order.
     #[schema(max_items = 1_100)]
-    items: Vec<PaceNight>,
-}
-
-impl PaceReport {
-    pub fn of(report: &Report, until: LogTimeMs) -> Self {
-        let (basis, hotel) = (Basis::of(report), &report.hotel);
-        let (mut total, mut items) = ([Sales::default(); 2], Vec::new());
-        for (night, sides) in report.pace(until) {
-            total.iter_mut().zip(sides).for_each(|(sum, side)| *sum += side);
-            let pace = Pace::of(sides, hotel.draft.currency);
-            items.push(PaceNight { night: night.to_string(), pace });
-        }
-        let as_of = instant::local(LogTimeMs(until.0.saturating_sub(1)), &hotel.zone);
-        Self { basis, as_of, total: Pace::of(total, hotel.draft.currency), items }
-    }
+    pub items: Vec<PaceNight>,
 }
 
 /// What one channel has sold.
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct ChannelSales {
-    channel: String,
+    pub channel: String,
     #[serde(flatten)]
-    sales: SalesView,
+    pub sales: SalesView,
 }
 
 /// Bookings, whatever has become of them.
@@ -308,9 +277,9 @@ impl From<Cohort> for Arrivals {
 pub struct BookingCohort {
     /// The first day of that month, at the hotel.
     #[schema(format = Date)]
-    booked_in: String,
+    pub booked_in: String,
     #[serde(flatten)]
-    arrivals: Arrivals,
+    pub arrivals: Arrivals,
 }
 
 /// The ledgers of bookings, added up.
@@ -350,7 +319,7 @@ pub struct EarningsView {
 }
 
 impl EarningsView {
-    fn of(earnings: &Earnings, currency: Currency) -> Self {
+    pub fn of(earnings: &Earnings, currency: Currency) -> Self {
         let money = |amount: Amount| Money::new(amount, currency);
         let account = &earnings.account;
         Self {
@@ -376,50 +345,19 @@ impl EarningsView {
 #[derive(Debug, Clone, Serialize, ToSchema)]
 pub struct SummaryReport {
     /// What the report covers.
-    basis: Basis,
+    pub basis: Basis,
     #[serde(flatten)]
-    figures: FiguresView,
+    pub figures: FiguresView,
     /// The channels, those that have sold most first; at most 200.
     #[schema(max_items = 200)]
-    channels: Vec<ChannelSales>,
+    pub channels: Vec<ChannelSales>,
     /// The bookings whose check-in is one of these dates.
-    arrivals: Arrivals,
+    pub arrivals: Arrivals,
     /// The same by the month in which they were booked, oldest first.
     #[schema(max_items = 2_200)]
-    cohorts: Vec<BookingCohort>,
+    pub cohorts: Vec<BookingCohort>,
     /// What the bookings whose check-in is one of these dates have earned, and where that money is.
-    earnings: EarningsView,
-}
-
-impl SummaryReport {
-    pub fn of(report: &Report) -> Self {
-        let (basis, currency) = (Basis::of(report), report.hotel.draft.currency);
-        let mut figures = Figures::default();
-        report.daily().into_iter().for_each(|row| figures += row.figures);
-        let mut channels = Vec::from_iter(report.channels());
-        channels.sort_by_key(|(_, sales)| std::cmp::Reverse(sales.sold));
-        let channels = channels.into_iter().take(REPORT_CHANNELS_MAX);
-        let channels = channels.map(|(channel, sales)| ChannelSales {
-            channel,
-            sales: SalesView::of(sales, currency),
-        });
-        let (mut all, mut months) = (Cohort::default(), BTreeMap::<_, Cohort>::new());
-        for (day, cohort) in report.arrivals() {
-            all += cohort;
-            *months.entry(day.date().first_of_month()).or_default() += cohort;
-        }
-        let cohorts = months
-            .into_iter()
-            .map(|(month, it)| BookingCohort { booked_in: month.to_string(), arrivals: it.into() });
-        Self {
-            basis,
-            figures: FiguresView::of(figures, currency),
-            channels: channels.collect(),
-            arrivals: all.into(),
-            cohorts: cohorts.collect(),
-            earnings: EarningsView::of(&report.earnings(), currency),
-        }
-    }
+    pub earnings: EarningsView,
 }
 
 fn share(part: u64, whole: u64) -> Option<f64> {

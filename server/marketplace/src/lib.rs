@@ -15,6 +15,7 @@ pub mod photos;
 pub mod privacy;
 pub mod publishing;
 pub mod receipts;
+pub mod reports;
 pub mod saved_searches;
 pub mod webhooks;
 

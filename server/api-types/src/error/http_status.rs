@@ -84,6 +84,13 @@ impl From<Error> for Problem {
                 "hotel.incomplete",
                 "The hotel is on sale and would have nothing to book. Add a replacement first.",
             ),
+            Error::NightsArchived { first } => {
+                let detail = message!(
+                    "must not be before {first}; earlier nights are only in the PostgreSQL mirror",
+                    first
+                );
+                Self::field("?from", "field.range", detail)
+            }
             Error::Calendar(error) => of_calendar(*error),
             Error::Import(error) => error.into(),
             Error::Search(error) => error.into(),

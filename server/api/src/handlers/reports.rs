@@ -1,23 +1,22 @@
 //! A hotel's reports, from memory.
 //!
-//! They read all of a hotel's bookings, so they run on the low-priority threads. **Invariant:** a
-//! report that would lack archived bookings is refused, not answered with less.
+//! Another partner's hotel is not found, whatever is wrong with the query.
 
 use axum::extract::State;
+use holdfast_api_types::page;
 use holdfast_api_types::inventory::{Range, key, nights};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_api_types::report::{
     DailyReport, PaceParams, PaceReport, SummaryParams, SummaryReport,
 };
-use holdfast_api_types::{message, page};
-use holdfast_engine::Night;
 use holdfast_engine::ids::HotelId;
-use holdfast_engine::report::Report;
-use holdfast_http::auth::{Manager, Principal};
+use holdfast_engine::report::Daily;
+use holdfast_http::auth::Manager;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::waits;
+use holdfast_marketplace::reports::Reports;
+use holdfast_marketplace::{Error, waits};
 use serde::Serialize;
 
 /// Report occupancy and revenue by night
@@ -35,16 +34,16 @@ pub async fn daily(
     Id(id): Id<HotelId>,
     Query(range): Query<Range>,
 ) -> Result<Reply, Problem> {
-    let report = report(&state, &principal, id, range.nights())?;
-    let (most, after) = (range.page_size()?, range.after()?);
-    answer(&state, report, move |report| {
-        DailyReport::of(report, |rows| {
-            let placed = rows.into_iter().map(|row| ((row.room_type.0.0, row.night), row));
-            let rest = placed.filter(|(place, _)| Some(*place) > after);
-            page::cut(most, rest.map(|(place, row)| (key(place), row)))
-        })
-    })
-    .await
+    let reports = Reports::of_hotel(&state, &principal, id)?;
+    let (from, to) = range.nights()?;
+    let most = range.page_size()?;
+    let after = range.after()?;
+    let cut = move |rows: Vec<Daily>| {
+        let placed = rows.into_iter().map(|row| ((row.room_type.0.0, row.night), row));
+        let rest = placed.filter(|(place, _)| Some(*place) > after);
+        page::cut(most, rest.map(|(place, row)| (key(place), row)))
+    };
+    reply_in_bulk(&state, move || reports.daily(from, to, cut)).await
 }
 
 /// Report the pace of bookings
@@ -61,9 +60,10 @@ pub async fn pace(
     Id(id): Id<HotelId>,
     Query(params): Query<PaceParams>,
 ) -> Result<Reply, Problem> {
-    let report = report(&state, &principal, id, nights(&params.from, &params.to))?;
-    let until = params.until(&report.hotel, state.now_ms())?;
-    answer(&state, report, move |report| PaceReport::of(report, until)).await
+    let reports = Reports::of_hotel(&state, &principal, id)?;
+    let (from, to) = nights(&params.from, &params.to)?;
+    let until = params.until(&reports.hotel, state.now_ms())?;
+    reply_in_bulk(&state, move || reports.pace(from, to, until)).await
 }
 
 /// Summarise a range of nights
@@ -80,47 +80,15 @@ pub async fn summary(
     Id(id): Id<HotelId>,
     Query(params): Query<SummaryParams>,
 ) -> Result<Reply, Problem> {
-    let report = report(&state, &principal, id, nights(&params.from, &params.to))?;
-    answer(&state, report, SummaryReport::of).await
+    let reports = Reports::of_hotel(&state, &principal, id)?;
+    let (from, to) = nights(&params.from, &params.to)?;
+    reply_in_bulk(&state, move || reports.summary(from, to)).await
 }
 
-/// Another partner's hotel is not found, whatever is wrong with the nights.
-fn report(
+/// Makes a report and its JSON on the low-priority threads.
+async fn reply_in_bulk<T: Serialize>(
     state: &AppState,
-    principal: &Principal,
-    id: HotelId,
-    nights: Result<(Night, Night), Problem>,
-) -> Result<Report, Problem> {
-    let (hotel, (from, to)) = (state.on_behalf_of(principal).own_hotel(id)?, nights?);
-    Ok(Report { reader: state.reader().clone(), hotel, from, to })
-}
-
-async fn answer<T: Serialize>(
-    state: &AppState,
-    report: Report,
-    make: impl FnOnce(&Report) -> T + Send + 'static,
+    report: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<Reply, Problem> {
-    read(state, report, |report| Reply::ok(&make(report))).await
-}
-
-/// Runs `make` on the low-priority threads. 422 if bookings of these nights are archived.
-pub async fn read<T: Send + 'static>(
-    state: &AppState,
-    report: Report,
-    make: impl FnOnce(&Report) -> T + Send + 'static,
-) -> Result<T, Problem> {
-    let work = async move {
-        let made = make(&report);
-        // Afterwards, because bookings may be archived meanwhile.
-        let first = report.reader.first_reported();
-        if report.from < first {
-            let detail = message!(
-                "must not be before {first}; earlier nights are only in the PostgreSQL mirror",
-                first
-            );
-            return Err(Problem::field("?from", "field.range", detail));
-        }
-        Ok(made)
-    };
-    waits::outside(state.lanes.bulk().run(work)).await
+    waits::outside(state.lanes.bulk().run(async move { Ok(Reply::ok(&report()?)) })).await
 }

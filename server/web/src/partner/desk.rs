@@ -6,7 +6,6 @@ mod actions;
 mod blocks;
 mod booking;
 mod bookings;
-mod figures;
 mod history;
 mod keys;
 mod money;

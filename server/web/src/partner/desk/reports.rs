@@ -3,16 +3,16 @@
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/guides/reports.md.
 
-use holdfast_api::handlers::reports;
 use holdfast_api_types::report::{adr, revpar, sellable};
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
-use holdfast_engine::report::{Figures, Report, Sales};
+use holdfast_engine::report::{Figures, Sales};
 use holdfast_http::query::date;
+use holdfast_marketplace::reports::Reports;
+use holdfast_marketplace::reports::dashboard::{LEAD_DAYS, Month, Sums, month_of};
 
-use super::figures::{LEAD_DAYS, Month, Sums, month_of};
 use super::stays::{channel, room_name};
 use super::table::{Cell, Row, Table};
 use crate::limits::REPORT_PAGE_NIGHTS_MAX;
@@ -37,16 +37,16 @@ struct Tile {
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may("get /v1/hotels/{id}/reports/summary").await?;
-    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let (reader, today) = (ctx.state.reader().clone(), hotel.zone.night_at(ctx.state.now_ms()));
+    let reports = Reports::of_hotel(&ctx.state, &caller, id)?;
+    let hotel = reports.hotel.clone();
+    let today = hotel.zone.night_at(ctx.state.now_ms());
     let (first, last) = month_of(today);
-    let this_month = (first.max(reader.first_reported()), last);
+    let this_month = (first.max(ctx.state.reader().first_reported()), last);
     let (ctx, (from, to)) = match nights(&ctx, this_month.0) {
         Ok(nights) => (ctx, nights),
         Err(problem) => (ctx.with_problem(problem), this_month),
     };
-    let report = Report { reader, hotel: hotel.clone(), from, to };
-    let sums = reports::read(&ctx.state, report, move |report| Sums::of(report, today)).await?;
+    let sums = ctx.in_bulk(async move { Ok(reports.dashboard(from, to, today)?) }).await?;
     ctx.render(&Page { ctx: &ctx, hotel: &hotel, from, to, sums })
 }
 
@@ -131,21 +131,16 @@ impl Page<'_> {
     }
 
     fn by_night(&self) -> Table {
-        let ctx = self.ctx;
         let rows = self.sums.nights.iter().map(|(night, it)| self.night(*night, self.cells(*it)));
-        let (caption, corner) = (ctx.t("Night by night"), ctx.t("Night of"));
-        Table { id: "nights", caption, corner, columns: self.columns(), rows: rows.collect() }
+        let caption = self.ctx.t("Night by night");
+        Table::new("nights", caption, self.ctx.t("Night of"), self.columns(), rows)
     }
 
     fn by_room_type(&self) -> Table {
         let ctx = self.ctx;
-        let rows = self
-            .sums
-            .room_types
-            .iter()
-            .map(|(ix, it)| Row::new(room_name(ctx, *ix), self.cells(*it)));
-        let (caption, corner) = (ctx.t("By room type"), ctx.t("Room type"));
-        Table { id: "room-types", caption, corner, columns: self.columns(), rows: rows.collect() }
+        let rows = self.sums.room_types.iter();
+        let rows = rows.map(|(ix, it)| Row::new(room_name(ctx, *ix), self.cells(*it)));
+        Table::new("room-types", ctx.t("By room type"), ctx.t("Room type"), self.columns(), rows)
     }
 
     fn by_channel(&self) -> Table {
@@ -158,8 +153,7 @@ impl Page<'_> {
         });
         let columns =
             vec![("sold", ctx.t("Sold")), ("adr", "ADR"), ("revenue", ctx.t("Room revenue"))];
-        let (caption, corner) = (ctx.t("By channel"), ctx.t("Channel"));
-        Table { id: "channels", caption, corner, columns, rows: rows.collect() }
+        Table::new("channels", ctx.t("By channel"), ctx.t("Channel"), columns, rows)
     }
 
     fn earnings(&self) -> Table {
@@ -191,8 +185,7 @@ impl Page<'_> {
 
     fn amounts(&self, id: &'static str, caption: &'static str, lines: &[(&str, Amount)]) -> Table {
         let rows = lines.iter().map(|(name, it)| Row::new(*name, vec![self.money(Some(*it))]));
-        let (corner, columns) = (self.ctx.t("Item"), vec![("amount", self.ctx.t("Amount"))]);
-        Table { id, caption, corner, columns, rows: rows.collect() }
+        Table::new(id, caption, self.ctx.t("Item"), vec![("amount", self.ctx.t("Amount"))], rows)
     }
 
     fn waived(&self) -> String {
@@ -211,8 +204,7 @@ impl Page<'_> {
             cells.extend(last_year.and_then(|year| year.get(at)).map(|it| Cell::count(it.sold)));
             self.night(*night, cells)
         });
-        let caption = ctx.t("Rooms booked for each night");
-        Table { id: "pace", caption, corner: ctx.t("Night of"), columns, rows: rows.collect() }
+        Table::new("pace", ctx.t("Rooms booked for each night"), ctx.t("Night of"), columns, rows)
     }
 
     fn lead(&self) -> Table {
@@ -225,13 +217,8 @@ impl Page<'_> {
             };
             Row::new(label, vec![Cell::count(count)])
         });
-        Table {
-            id: "lead",
-            caption: ctx.t("Bookings by lead time"),
-            corner: ctx.t("Days ahead"),
-            columns: vec![("bookings", ctx.t("Bookings"))],
-            rows: rows.collect(),
-        }
+        let columns = vec![("bookings", ctx.t("Bookings"))];
+        Table::new("lead", ctx.t("Bookings by lead time"), ctx.t("Days ahead"), columns, rows)
     }
 
     fn night(&self, night: Night, cells: Vec<Cell>) -> Row {
@@ -255,12 +242,11 @@ impl Page<'_> {
 
     /// In the order of [`Self::columns`].
     fn cells(&self, it: Figures) -> Vec<Cell> {
-        let (sold, rooms) = (Cell::count(it.sales.sold), Cell::count(it.rooms));
         vec![
             occupancy(it),
             Cell::percent(it.sales.sold, sellable(it)),
-            sold,
-            rooms,
+            Cell::count(it.sales.sold),
+            Cell::count(it.rooms),
             self.adr(it.sales),
             self.revpar(it),
             self.revenue(it.sales),

@@ -33,6 +33,18 @@ pub struct Cell {
     pub value: String,
 }
 
+impl Table {
+    pub fn new(
+        id: &'static str,
+        caption: &'static str,
+        corner: &'static str,
+        columns: Vec<(&'static str, &'static str)>,
+        rows: impl Iterator<Item = Row>,
+    ) -> Self {
+        Self { id, caption, corner, columns, rows: rows.collect() }
+    }
+}
+
 impl Row {
     pub fn new(label: impl Into<String>, cells: Vec<Cell>) -> Self {
         Self { label: label.into(), tick: String::new(), cells }

@@ -1,14 +1,16 @@
 //! The sums behind a hotel's dashboard, from the engine's reports (docs/guides/reports.md).
 //!
-//! It reads all of the hotel's bookings, so it runs on the low-priority threads. **Invariant:** nights
-//! whose bookings are not all in memory are left out, never shown with less.
+//! **Invariant:** nights whose bookings are not all in memory are left out, never shown with less.
 
 use std::collections::BTreeMap;
 
-use holdfast_api_types::limits::{PACE_DAYS_DEFAULT, REPORT_CHANNELS_MAX};
+use holdfast_api_types::limits::PACE_DAYS_DEFAULT;
 use holdfast_engine::Night;
 use holdfast_engine::ids::RoomTypeIx;
 use holdfast_engine::report::{Cohort, Earnings, Figures, Report, Sales};
+
+use super::{Reports, best_channels, total};
+use crate::Error;
 
 /// 52 weeks, so that weekdays are compared with the same weekdays.
 const YEAR_DAYS: u16 = 364;
@@ -51,8 +53,15 @@ pub fn month_of(night: Night) -> (Night, Night) {
     (first, first.plus(days(night.date().days_in_month() - 1)))
 }
 
+impl Reports {
+    /// `today` is the date at the hotel.
+    pub fn dashboard(self, from: Night, to: Night, today: Night) -> Result<Sums, Error> {
+        self.read(from, to, |report| Sums::of(report, today))
+    }
+}
+
 impl Sums {
-    pub fn of(report: &Report, today: Night) -> Self {
+    fn of(report: &Report, today: Night) -> Self {
         let mut sums = Self { last_year: last_year(report, today), ..Self::default() };
         for night in report.from.until(report.to.plus(1)) {
             sums.nights.insert(night, Figures::default());
@@ -63,9 +72,7 @@ impl Sums {
             *sums.nights.entry(row.night).or_default() += row.figures;
             *sums.room_types.entry(row.room_type.0).or_default() += row.figures;
         }
-        sums.channels = Vec::from_iter(report.channels());
-        sums.channels.sort_by_key(|(_, sales)| std::cmp::Reverse(sales.sold));
-        sums.channels.truncate(REPORT_CHANNELS_MAX);
+        sums.channels = best_channels(report);
         sums.pace = pace_after(report, today.minus(PACE_DAYS_DEFAULT));
         sums.earnings = report.earnings();
         sums.months = months(report, today);
@@ -109,8 +116,7 @@ fn months(report: &Report, today: Night) -> Vec<Month> {
         if ahead < 0 && from > first {
             return None;
         }
-        let mut figures = Figures::default();
-        Report { from, to, ..report.clone() }.daily().iter().for_each(|it| figures += it.figures);
+        let figures = total(&Report { from, to, ..report.clone() });
         let is_shown = from >= report.reader.first_reported() && (ahead >= 0 || figures.rooms > 0);
         is_shown.then_some(Month { ahead, nights: (from, to), figures })
     };

@@ -12,6 +12,7 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::Id;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::payments::corrections::Correction;
 
 use super::reply;
 
@@ -34,7 +35,7 @@ pub async fn refund(
     let (amount, reason) = body.check()?;
     let key = key.bind(state.sealer(), &caller, &(&amount, &reason));
     let by = state.on_behalf_of(&caller);
-    let done = by.refund_as_goodwill(id, &amount, reason.as_deref(), key).await?;
+    let done = by.correct(id, Correction::Goodwill(&amount), reason.as_deref(), key).await?;
     reply(&state, &caller, id, &done).await
 }
 
@@ -56,7 +57,7 @@ pub async fn write_off(
     let (amount, reason) = body.check()?;
     let key = key.bind(state.sealer(), &caller, &(&amount, &reason));
     let by = state.on_behalf_of(&caller);
-    let done = by.write_off(id, &amount, reason.as_deref(), key).await?;
+    let done = by.correct(id, Correction::WriteOff(&amount), reason.as_deref(), key).await?;
     reply(&state, &caller, id, &done).await
 }
 
@@ -82,6 +83,7 @@ pub async fn reverse(
     let (id, number) = named.ok_or_else(|| Problem::not_found("booking").of_request())?;
     let reason = body.unwrap_or_default().check()?;
     let key = key.bind(state.sealer(), &caller, &reason);
-    let done = state.on_behalf_of(&caller).reverse_step(id, number, reason.as_deref(), key).await?;
+    let by = state.on_behalf_of(&caller);
+    let done = by.correct(id, Correction::Reversal(number), reason.as_deref(), key).await?;
     reply(&state, &caller, id, &done).await
 }

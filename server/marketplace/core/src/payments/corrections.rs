@@ -17,6 +17,18 @@ use super::plan::{self, in_hand};
 use crate::app::{Done, OnBehalfOf};
 use crate::limits::REFUND_STEPS_MAX;
 
+/// A step that staff enter, and that moves no money by itself.
+#[derive(Debug, Clone, Copy)]
+pub enum Correction<'a> {
+    /// Lowers the price by a part of what the guest has paid. That part is then refunded like any
+    /// other overpayment.
+    Goodwill(&'a StatedAmount),
+    /// Gives up a part of what the guest owes.
+    WriteOff(&'a StatedAmount),
+    /// Takes back the step with this number, if [`is_reversible`].
+    Reversal(usize),
+}
+
 /// The most that staff can refund as goodwill: what the guest has paid and would not get back.
 pub fn goodwill_max(booking: &Booking) -> Amount {
     let account = booking.expected_account();
@@ -46,76 +58,42 @@ pub fn is_reversible(booking: &Booking, number: usize) -> bool {
 }
 
 impl OnBehalfOf<'_> {
-    /// Lowers the price by a part of what the guest has paid. That part is then refunded like any
-    /// other overpayment.
-    pub async fn refund_as_goodwill(
+    /// For those who manage the booking's hotel.
+    pub async fn correct(
         self,
         id: BookingId,
-        amount: &StatedAmount,
+        correction: Correction<'_>,
         reason: Option<&str>,
         key: Idempotency,
-    ) -> Result<Done<()>, Error> {
-        let step = |booking: &Booking| {
-            let amount = at_most(amount, goodwill_max(booking), booking.terms.currency)?;
-            Ok(Step::new(Kind::Goodwill, State::Done, amount))
-        };
-        self.correct(id, reason, key, step).await
-    }
-
-    /// Gives up a part of what the guest owes.
-    pub async fn write_off(
-        self,
-        id: BookingId,
-        amount: &StatedAmount,
-        reason: Option<&str>,
-        key: Idempotency,
-    ) -> Result<Done<()>, Error> {
-        let step = |booking: &Booking| {
-            let most = collectable(booking).ok_or_else(|| self.app.booking_conflict())?;
-            let amount = at_most(amount, most, booking.terms.currency)?;
-            Ok(Step::new(Kind::WriteOff, State::Done, amount))
-        };
-        self.correct(id, reason, key, step).await
-    }
-
-    /// Takes back the step with this number, if [`is_reversible`].
-    pub async fn reverse_step(
-        self,
-        id: BookingId,
-        number: usize,
-        reason: Option<&str>,
-        key: Idempotency,
-    ) -> Result<Done<()>, Error> {
-        let step = |booking: &Booking| {
-            let reversed = booking.payment.steps().get(number);
-            let reversed = reversed.filter(|_| is_reversible(booking, number));
-            let amount = reversed.ok_or(PaymentError::NotReversible)?.amount;
-            Ok(Step {
-                of: number.try_into().ok(),
-                ..Step::new(Kind::Reversal, State::Done, amount)
-            })
-        };
-        self.correct(id, reason, key, step).await
-    }
-
-    async fn correct(
-        self,
-        id: BookingId,
-        reason: Option<&str>,
-        key: Idempotency,
-        step: impl Fn(&Booking) -> Result<Step, Error>,
     ) -> Result<Done<()>, Error> {
         self.managed(id).await?;
         if !self.app.reader().knows_who_pays() {
             return Err(Error::Unavailable(Unavailable::Upgrading));
         }
-        let step_with_reason = |booking: &Booking| {
+        let step = |booking: &Booking| {
             // The last places of a ledger are for what the provider reports.
             if booking.payment.steps().len() >= REFUND_STEPS_MAX {
                 return Err(self.app.booking_conflict());
             }
-            Ok(Step { reference: reason.unwrap_or_default().to_owned(), ..step(booking)? })
+            let currency = booking.terms.currency;
+            let (kind, amount, of) = match correction {
+                Correction::Goodwill(amount) => {
+                    (Kind::Goodwill, at_most(amount, goodwill_max(booking), currency)?, None)
+                }
+                Correction::WriteOff(amount) => {
+                    let most = collectable(booking).ok_or_else(|| self.app.booking_conflict())?;
+                    (Kind::WriteOff, at_most(amount, most, currency)?, None)
+                }
+                Correction::Reversal(number) => {
+                    let reversed = booking.payment.steps().get(number);
+                    let reversed = reversed.filter(|_| is_reversible(booking, number));
+                    let amount = reversed.ok_or(PaymentError::NotReversible)?.amount;
+                    (Kind::Reversal, amount, u8::try_from(number).ok())
+                }
+            };
+            let reference = reason.unwrap_or_default().to_owned();
+            Ok(Step { of, reference, ..Step::new(kind, State::Done, amount) })
         };
-        self.add_step(id, key, step_with_reason).await
+        self.add_step(id, key, step).await
     }
 }

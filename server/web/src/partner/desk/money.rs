@@ -10,6 +10,7 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::bookings::view::current_booking;
+use holdfast_marketplace::payments::corrections::Correction;
 
 use crate::prelude::*;
 
@@ -53,20 +54,22 @@ async fn refunded(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 
 async fn goodwill(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/bookings/{id}/refunds").await?;
-    let (amount, reason) = correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
+    let (amount, reason) = typed_correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
-    let done = Box::pin(by.refund_as_goodwill(id, &amount, reason.as_deref(), key)).await;
+    let done =
+        Box::pin(by.correct(id, Correction::Goodwill(&amount), reason.as_deref(), key)).await;
     done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The price is lowered, and the guest gets the amount back."))
 }
 
 async fn write_off(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may("post /v1/bookings/{id}/payment/write-off").await?;
-    let (amount, reason) = correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
+    let (amount, reason) = typed_correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
-    let done = Box::pin(by.write_off(id, &amount, reason.as_deref(), key)).await;
+    let done =
+        Box::pin(by.correct(id, Correction::WriteOff(&amount), reason.as_deref(), key)).await;
     done.map_err(|error| in_major_units(&ctx, error))?;
     ctx.done(form.page(), ctx.t("The amount is written off."))
 }
@@ -79,7 +82,7 @@ async fn reverse(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer 
     let reason = ReversalBody { reason: form.optional("/reason").map(str::to_owned) }.check()?;
     let key = form.key(&caller, &(number, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
-    Box::pin(by.reverse_step(id, usize::from(number), reason.as_deref(), key)).await?;
+    Box::pin(by.correct(id, Correction::Reversal(number.into()), reason.as_deref(), key)).await?;
     ctx.done(form.page(), ctx.t("The entry is reversed."))
 }
 
@@ -96,7 +99,7 @@ async fn typed_amount(
 }
 
 /// The amount and its reason.
-fn correction(amount: Money, form: &Form) -> Result<(StatedAmount, Option<String>), Problem> {
+fn typed_correction(amount: Money, form: &Form) -> Result<(StatedAmount, Option<String>), Problem> {
     let reason = form.optional("/reason").map(str::to_owned);
     CorrectionBody { amount: Sum::Money(amount), reason }.check()
 }

@@ -14,7 +14,7 @@ use super::Page;
 use crate::ledger::{self, Entry};
 
 /// A form with which the hotel gives up an amount.
-pub(super) struct Correction {
+pub(super) struct CorrectionForm {
     /// The end of its action's path.
     pub step: &'static str,
     pub label: &'static str,
@@ -132,9 +132,9 @@ impl Page<'_> {
             || self.view.payment.status == PaymentStatus::Expired
     }
 
-    pub(super) fn corrections(&self) -> Vec<Correction> {
+    pub(super) fn corrections(&self) -> Vec<CorrectionForm> {
         let ctx = self.ctx;
-        let goodwill = Correction {
+        let goodwill = CorrectionForm {
             step: "goodwill",
             label: ctx.t("Refund as goodwill"),
             effect: ctx.t(
@@ -142,7 +142,7 @@ impl Page<'_> {
             ),
             most: goodwill_max(&self.booking),
         };
-        let write_off = Correction {
+        let write_off = CorrectionForm {
             step: "write-off",
             label: ctx.t("Write off a debt"),
             effect: ctx.t("The guest no longer owes this amount, and no card is charged for it."),

@@ -35,7 +35,8 @@ enum Pending {
 }
 
 /// `a − b`, at least 0.
-fn beyond(a: Amount, b: Amount) -> Amount {
+#[must_use]
+pub fn beyond(a: Amount, b: Amount) -> Amount {
     a.saturating_sub(b).max(Amount::ZERO)
 }
 

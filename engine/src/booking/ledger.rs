@@ -215,7 +215,8 @@ impl Payment {
         self.steps().iter().any(|step| step.kind == Kind::Capture)
     }
 
-    pub(crate) fn ledger_mut(&mut self) -> &mut Ledger {
+    /// The ledger, which is begun if there is none yet.
+    pub fn ledger_mut(&mut self) -> &mut Ledger {
         self.ledger.get_or_insert_with(|| Ledger::new(self.amount, None).into())
     }
 

@@ -6,6 +6,7 @@
 
 use holdfast_api_types::receipt::Purpose;
 use holdfast_engine::Reader;
+use holdfast_engine::booking::account::beyond;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::money::{Amount, split};
@@ -98,7 +99,7 @@ pub fn total(parts: &Parts) -> Amount {
 fn rest(charged: &Parts, received: Amount, stated: &[Parts]) -> Option<Parts> {
     let stated = add(stated.iter().copied());
     let amount = Some(received.saturating_sub(total(&stated))).filter(|it| it.0 > 0)?;
-    let lacking = |at: usize| charged[at].saturating_sub(stated[at]).max(Amount::ZERO);
+    let lacking = |at: usize| beyond(charged[at], stated[at]);
     divide(amount, &std::array::from_fn(lacking))
 }
 

@@ -6,7 +6,7 @@
 use holdfast_api_types::cause::draft::StatedAmount;
 use holdfast_api_types::error::{Error, PaymentError, Thing};
 use holdfast_engine::booking::Booking;
-use holdfast_engine::booking::ledger::{Kind, Ledger, State, Step};
+use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{Along, Pay, RecordStep};
@@ -122,8 +122,7 @@ impl App {
         step: RecordStep,
     ) -> Result<(), Error> {
         let mut after = booking.clone();
-        let empty = || Box::new(Ledger::new(booking.payment.authorised(), None));
-        let steps = &mut after.payment.ledger.get_or_insert_with(empty).steps;
+        let steps = &mut after.payment.ledger_mut().steps;
         match steps.get_mut(usize::from(step.number)) {
             Some(earlier) => earlier.clone_from(&step.step),
             None => steps.push(step.step.clone()),

@@ -5,7 +5,8 @@
 
 use holdfast_engine::Night;
 use holdfast_engine::booking::Booking;
-use holdfast_engine::booking::ledger::{Kind, Ledger, State, Step};
+use holdfast_engine::booking::account::beyond;
+use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::limits::PAYMENT_STEPS_MAX;
 use holdfast_engine::money::Amount;
 
@@ -38,7 +39,6 @@ impl Outlook {
         let due = plan::due(&settled);
         let scheduled = plan::scheduled(&settled);
         let later = scheduled.map_or(Amount::ZERO, |(_, amount)| amount);
-        let beyond = |a: Amount, b: Amount| a.saturating_sub(b).max(Amount::ZERO);
         Self {
             charging: beyond(then.received, now.received),
             refunding: beyond(then.refunded, now.refunded),
@@ -61,8 +61,7 @@ fn settled(booking: &Booking, today: Night) -> Booking {
     let authorised = booking.payment.authorised();
     for _ in 0..PAYMENT_STEPS_MAX {
         let next = plan::next(&booking, today);
-        let payment = &mut booking.payment;
-        let ledger = payment.ledger.get_or_insert_with(|| Box::new(Ledger::new(authorised, None)));
+        let ledger = booking.payment.ledger_mut();
         match next {
             Next::Capture => ledger.steps.push(Step::new(Kind::Capture, State::Done, authorised)),
             Next::Begin(step) => ledger.steps.push(Step { state: State::Done, ..step }),
@@ -73,7 +72,7 @@ fn settled(booking: &Booking, today: Night) -> Booking {
             }
             Next::Wait(_) | Next::Nothing => break,
         }
-        payment.amount = ledger.paid();
+        booking.payment.amount = ledger.paid();
     }
     booking
 }

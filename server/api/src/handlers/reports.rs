@@ -3,6 +3,7 @@
 //! Another partner's hotel is not found, whatever is wrong with the query.
 
 use axum::extract::State;
+use holdfast_api_types::inventory::{Range, key, nights};
 use holdfast_api_types::page;
 use holdfast_api_types::inventory::{Range, key, nights};
 use holdfast_api_types::problem::{Document, Problem};

@@ -114,9 +114,8 @@ impl Inbox {
 
     async fn record(&self, movements: Answer<'_, Vec<Movement>>) -> Result<(), Error> {
         let movements = waits::outside(STEPS.call(movements)).await;
-        for Movement { booking, kind, report } in
-            movements.or(Err(PaymentError::WebhookUnanswered))?
-        {
+        let movements = movements.or(Err(PaymentError::WebhookUnanswered))?;
+        for Movement { booking, kind, report } in movements {
             provider_reports::reported(&self.app, booking, kind, &report).await?;
         }
         Ok(())

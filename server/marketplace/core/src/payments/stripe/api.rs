@@ -87,7 +87,8 @@ impl Api {
         Ok(())
     }
 
-    /// All objects whose field has a value. Unlike a search, a list has everything that was made before it.
+    /// All objects whose field has a value. Unlike a search, a list has everything that was made
+    /// before it.
     pub async fn list(
         &self,
         path: &str,

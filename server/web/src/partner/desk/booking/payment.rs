@@ -101,14 +101,6 @@ impl Page<'_> {
         (if has_paid { ctx.t("Paid with") } else { ctx.t("Payment method") }, method.to_owned())
     }
 
-    pub(super) fn payment_status(&self) -> String {
-        ledger::payment_status(self.ctx, &self.view.payment)
-    }
-
-    pub(super) fn entries(&self) -> Vec<Entry> {
-        ledger::entries(self.ctx, &self.view.payment)
-    }
-
     pub(super) fn document_title(&self, document: &ReceiptView) -> String {
         ledger::document_title(self.ctx, document)
     }
@@ -154,7 +146,7 @@ impl Page<'_> {
 
     /// The numbers and names of the steps that can be reversed.
     pub(super) fn reversible(&self) -> Vec<(usize, String)> {
-        let entries = self.entries().into_iter();
+        let entries = ledger::entries(self.ctx, &self.view.payment).into_iter();
         let entries = entries.filter(|it| self.is_open && is_reversible(&self.booking, it.number));
         let choice = |Entry { number, what, amount, at, .. }: Entry| {
             (number, format!("{what} · {amount} · {}", at.unwrap_or_default()))

@@ -19,9 +19,11 @@ fn number(value: u64) -> String {
     if value == 0 {
         return DIGITS[0].to_owned();
     }
-    let (digits, mut text) = (value.to_string(), String::new());
+    let digits = value.to_string();
+    let mut text = String::new();
     for (digit, power) in digits.bytes().zip((0..digits.len()).rev()) {
-        let (digit, place) = (usize::from(digit - b'0'), power % PLACES.len());
+        let digit = usize::from(digit - b'0');
+        let place = power % PLACES.len();
         if digit > 0 {
             text += match (digit, place) {
                 (1, 0) if !text.is_empty() => "เอ็ด",

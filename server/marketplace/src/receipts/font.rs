@@ -94,7 +94,8 @@ impl Face {
 
     /// A letter that the font lacks is glyph 0, a box.
     pub fn line(self, text: &str) -> Line<'_> {
-        let (shaper, mut line) = (self.shaper(), Line { text, glyphs: Vec::new(), width: 0 });
+        let shaper = self.shaper();
+        let mut line = Line { text, glyphs: Vec::new(), width: 0 };
         let letters: Vec<u32> = text.chars().map(u32::from).collect();
         let is_thai = |letter: &u32| (0x0E00..=0x0E7F).contains(letter);
         // A run is shaped by the rules of its first letter's script.
@@ -120,7 +121,8 @@ impl Face {
         }
         let segmenter = LineSegmenter::new_dictionary(LineBreakOptions::default());
         let words: Vec<usize> = segmenter.segment_str(text).collect();
-        let (mut lines, mut start) = (Vec::new(), 0);
+        let mut lines = Vec::new();
+        let mut start = 0;
         while start < text.len() {
             let line = |end: usize| self.line(text[start..end].trim_end());
             let last_that_fits = |ends: &[usize]| {

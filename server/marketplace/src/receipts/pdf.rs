@@ -119,7 +119,8 @@ impl Sheet {
 
 impl Pen {
     fn text(&mut self, text: &str, style: Style) {
-        let ((left, right), unit) = (style.between, style.size / UNITS as f32);
+        let (left, right) = style.between;
+        let unit = style.size / UNITS as f32;
         let printable = style.face.printable(text);
         self.has_transliterated |= printable != text;
         for line in style.face.lines(&printable, ((right - left) / unit) as i32) {

@@ -233,7 +233,8 @@ impl Words {
         let next = voided.replaced_by.map(|next| {
             format!("{} {}", self.say(". Replaced by", " ออกฉบับใหม่แทนเลขที่"), number(next))
         });
-        let (void, date) = (self.say("VOID since", "ยกเลิกแล้ว เมื่อ"), self.date(&voided.at));
+        let void = self.say("VOID since", "ยกเลิกแล้ว เมื่อ");
+        let date = self.date(&voided.at);
         format!("{void} {date}: {why}{}", next.unwrap_or_default())
     }
 }

@@ -31,7 +31,8 @@ impl<'a> Signed<'a> {
     }
 
     pub(crate) fn is_standard(self, secret: &[u8]) -> bool {
-        let (id, timestamp) = (self.header("webhook-id"), self.header("webhook-timestamp"));
+        let id = self.header("webhook-id");
+        let timestamp = self.header("webhook-timestamp");
         let signatures = self.header("webhook-signature").split(' ');
         let signatures = signatures.filter_map(|it| STANDARD.decode(it.strip_prefix("v1,")?).ok());
         self.is_now(timestamp) && self.has(secret, &format!("{id}.{timestamp}."), signatures)
@@ -47,7 +48,8 @@ impl<'a> Signed<'a> {
 
     /// At most a few signatures are tried, because each costs a pass over the body.
     fn has(self, secret: &[u8], head: &str, signatures: impl Iterator<Item = Vec<u8>>) -> bool {
-        let (key, text) = (hmac::Key::new(hmac::HMAC_SHA256, secret), [head.as_bytes(), self.body]);
+        let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
+        let text = [head.as_bytes(), self.body];
         let text = text.concat();
         signatures.take(4).any(|signature| hmac::verify(&key, &text, &signature).is_ok())
     }

@@ -250,7 +250,8 @@ impl OnBehalfOf<'_> {
 
     /// Stops waiting for the money: the hold goes on as before, and can be paid in another way.
     pub async fn abandon_transfer(self, transfer: &Transfer) -> Result<(), Error> {
-        let (hold, intent) = (transfer.booking.terms.id, transfer.booking.id.0);
+        let hold = transfer.booking.terms.id;
+        let intent = transfer.booking.id.0;
         let verb = Verb::DeclinePayment(DeclinePayment { hold, principal: self.acting(), intent });
         match self.app.submit(Command::plain(verb), None).await {
             Err(error) if error.refused().is_none() || is_for_now(&error) => Err(error),

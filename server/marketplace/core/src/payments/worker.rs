@@ -129,7 +129,8 @@ impl<'a> Term<'a> {
     }
 
     async fn look_at_all(&mut self) {
-        let (reader, mut count) = (self.app.reader(), 0usize);
+        let reader = self.app.reader();
+        let mut count = 0usize;
         for hotel in (0..reader.hotels_count()).map(HotelIx) {
             let ids: Vec<_> = reader.bookings_of_hotel(hotel, Dates::ALL, None).collect();
             for (_, id) in ids {
@@ -157,7 +158,8 @@ impl<'a> Term<'a> {
     }
 
     fn start(&mut self) {
-        let (app, now) = (self.app, self.app.now_ms());
+        let app = self.app;
+        let now = self.app.now_ms();
         while self.running.len() < BOOKINGS_AT_ONCE
             && let Some(id) = self.ready.pop_front()
         {
@@ -187,7 +189,9 @@ impl<'a> Term<'a> {
     }
 
     fn ended(&mut self, booking: &Booking, result: Result<(), Stall>) {
-        let (id, method, now) = (booking.id, &booking.payment.method, self.app.now_ms());
+        let id = booking.id;
+        let method = &booking.payment.method;
+        let now = self.app.now_ms();
         let Err(stall) = result else {
             self.down.remove(method);
             self.failing.remove(&id);

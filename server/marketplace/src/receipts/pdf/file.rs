@@ -46,17 +46,20 @@ impl File {
 
     /// A line whose baseline is at this position, and which begins at `x`.
     pub(super) fn text(&mut self, (page, y): Position, x: f32, line: &Line<'_>, style: Style) {
-        let (used, shaper) = (&mut self.used[style.face as usize], style.face.shaper());
+        let used = &mut self.used[style.face as usize];
+        let shaper = style.face.shaper();
         let usual = |letter: char| Some((shaper.nominal_glyph(letter.into())?.to_u32(), letter));
         used.letters.extend(line.text.chars().filter_map(usual));
-        let (page, unit) = (reach(&mut self.pages, page), style.size / UNITS as f32);
+        let page = reach(&mut self.pages, page);
+        let unit = style.size / UNITS as f32;
         page.set_fill_rgb(if style.is_red { 0.7 } else { 0.0 }, 0.0, 0.0);
         page.begin_text().set_font(Name(style.face.name().as_bytes()), style.size);
         let mut span = page.begin_marked_content_with_properties(Name(b"Span"));
         span.properties().actual_text(TextStr(line.text));
         span.finish();
         for glyph in &line.glyphs {
-            let (x, y) = (x + glyph.x as f32 * unit, HEIGHT - y + glyph.y as f32 * unit);
+            let x = x + glyph.x as f32 * unit;
+            let y = HEIGHT - y + glyph.y as f32 * unit;
             page.set_text_matrix([1.0, 0.0, 0.0, 1.0, x, y]);
             page.show(Str(&used.glyphs.remap(glyph.id).to_be_bytes()));
         }
@@ -69,13 +72,16 @@ impl File {
     }
 
     pub fn finish(self, title: &str, language: &str) -> Result<Vec<u8>, Error> {
-        let (mut pdf, mut next) = (Pdf::new(), Ref::new(1));
-        let (tree, fonts) = (next.bump(), Face::ALL.map(|face| (face, next.bump())));
+        let mut pdf = Pdf::new();
+        let mut next = Ref::new(1);
+        let tree = next.bump();
+        let fonts = Face::ALL.map(|face| (face, next.bump()));
         pdf.catalog(next.bump()).pages(tree).lang(TextStr(language));
         pdf.document_info(next.bump()).title(TextStr(title));
         let mut pages = Vec::new();
         for content in self.pages {
-            let (id, stream) = (next.bump(), next.bump());
+            let id = next.bump();
+            let stream = next.bump();
             let mut page = pdf.page(id);
             page.parent(tree).media_box(Rect::new(0.0, 0.0, WIDTH, HEIGHT)).contents(stream);
             page.resources().fonts().pairs(fonts.map(|(it, id)| (Name(it.name().as_bytes()), id)));
@@ -94,7 +100,8 @@ impl File {
 impl Used {
     fn embed(&self, pdf: &mut Pdf, face: Face, id: Ref, next: &mut Ref) -> Result<(), Error> {
         let [glyphs, descriptor, file, letters] = [(); 4].map(|()| next.bump());
-        let (name, shaper) = (format!("{}+{}", self.tag(), face.name()), face.shaper());
+        let name = format!("{}+{}", self.tag(), face.name());
+        let shaper = face.shaper();
         let name = Name(name.as_bytes());
         pdf.type0_font(id)
             .base_font(name)

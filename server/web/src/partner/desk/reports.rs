@@ -92,7 +92,8 @@ impl Page<'_> {
     }
 
     fn tiles(&self) -> [Tile; 6] {
-        let (ctx, Sums { total, arrivals, .. }) = (self.ctx, &self.sums);
+        let ctx = self.ctx;
+        let Sums { total, arrivals, .. } = &self.sums;
         let tile = |name, figure: Cell, note: &str| Tile {
             name,
             figure: figure.text,
@@ -121,7 +122,8 @@ impl Page<'_> {
     }
 
     fn pickup(&self) -> String {
-        let (ctx, pace) = (self.ctx, &self.sums.pace);
+        let ctx = self.ctx;
+        let pace = &self.sums.pace;
         let earlier = pace.iter().map(|(_, [earlier, _])| earlier.sold).sum();
         let now = pace.iter().map(|(_, [_, now])| now.sold).sum();
         ctx.t("Room nights booked: {0} now, {1} a week ago ({2}).")
@@ -157,7 +159,8 @@ impl Page<'_> {
     }
 
     fn earnings(&self) -> Table {
-        let (ctx, it) = (self.ctx, &self.sums.earnings);
+        let ctx = self.ctx;
+        let it = &self.sums.earnings;
         let lines = [
             (ctx.t("Room revenue"), it.room_revenue),
             (ctx.t("Service charge and taxes"), it.service_and_taxes),
@@ -172,7 +175,8 @@ impl Page<'_> {
     }
 
     fn accounts(&self) -> Table {
-        let (ctx, it) = (self.ctx, &self.sums.earnings);
+        let ctx = self.ctx;
+        let it = &self.sums.earnings;
         let lines = [
             (ctx.t("Received"), it.account.received),
             (ctx.t("Refunded"), it.account.refunded),
@@ -194,7 +198,8 @@ impl Page<'_> {
     }
 
     fn pace(&self) -> Table {
-        let (ctx, last_year) = (self.ctx, self.sums.last_year.as_ref());
+        let ctx = self.ctx;
+        let last_year = self.sums.last_year.as_ref();
         let mut columns =
             vec![("now", ctx.t("Now")), ("week", ctx.t("A week ago")), ("pickup", ctx.t("Pickup"))];
         columns.extend(last_year.map(|_| ("year", ctx.t("A year ago"))));

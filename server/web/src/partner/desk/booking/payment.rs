@@ -25,7 +25,8 @@ pub(super) struct CorrectionForm {
 impl Page<'_> {
     /// The parts of the total that are not zero.
     pub(super) fn price(&self) -> Vec<(&'static str, String)> {
-        let (ctx, amounts) = (self.ctx, &self.view.quote.amounts);
+        let ctx = self.ctx;
+        let amounts = &self.view.quote.amounts;
         self.rows([
             (ctx.t("Room charge"), Amount(amounts.room.amount)),
             (ctx.t("Service charge"), Amount(amounts.service_charge.amount)),
@@ -88,7 +89,8 @@ impl Page<'_> {
 
     /// A card that only guarantees the stay has not paid.
     fn method(&self) -> (&'static str, String) {
-        let (ctx, payment) = (self.ctx, &self.booking.payment);
+        let ctx = self.ctx;
+        let payment = &self.booking.payment;
         let has_paid = payment.entries().any(|(_, step)| {
             let is_by_method = step.kind == Kind::Capture || (step.kind.takes() && !step.by_hand);
             is_by_method && step.state == State::Done && step.amount > Amount::ZERO

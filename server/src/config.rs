@@ -24,7 +24,7 @@ use holdfast_engine::limits::{
     ARCHIVE_DAYS_DEFAULT, ARCHIVE_DAYS_MAX, ARCHIVE_DAYS_MIN, HORIZON_NIGHTS_MAX,
     HORIZON_NIGHTS_MIN,
 };
-use holdfast_http::settings::{Settings, shares, transport};
+use holdfast_http::settings::transport;
 pub use holdfast_http::settings::{Shares, Transport};
 use holdfast_marketplace::accounts::oidc::settings as oidc;
 use holdfast_marketplace::audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
@@ -88,7 +88,7 @@ pub struct Config {
     pub log_format: LogFormat,
     /// Log filter, in the syntax of `tracing`. Default [`LOG_FILTER_DEFAULT`].
     pub log_filter: String,
-    /// Whether `/readyz` waits for [`holdfast_http::state::Readiness::set_loaded`] (the demo's
+    /// Whether `/readyz` waits for [`holdfast_http::readiness::Readiness::set_loaded`] (the demo's
     /// data).
     pub ready_after_load: bool,
     /// Continue with what is left of a log that has lost acknowledged entries. Only a flag sets it,
@@ -210,7 +210,7 @@ struct File {
     #[serde(default)]
     telemetry: telemetry::File,
     #[serde(default)]
-    limits: shares::File,
+    limits: Shares,
     #[serde(default)]
     identity: oidc::File,
     #[serde(default)]
@@ -342,29 +342,14 @@ impl Config {
         Ok(config)
     }
 
-    /// The settings of the HTTP listeners, without the object store, which must be opened.
-    pub fn doors(&self, connections_max: usize) -> Settings {
-        let mut mail = self.mail.clone();
+    /// The settings of mail, with the site to which mails link.
+    pub fn mail_with_links(&self) -> Option<mail::Settings> {
+        let mut mail = self.mail.clone()?;
         // A link is of use only to somebody who can sign in on the pages.
-        let can_sign_in = self.oidc.as_ref().is_none_or(|oidc| oidc.client.is_some());
-        if let Some(mail) = mail.as_mut().filter(|_| can_sign_in) {
+        if self.oidc.as_ref().is_none_or(|oidc| oidc.client.is_some()) {
             mail.site = self.pages.as_ref().and_then(|pages| pages.url.clone());
         }
-        Settings {
-            data_dir: self.data_dir.clone(),
-            transport: self.transport.clone(),
-            limits: self.limits,
-            oidc: self.oidc.clone(),
-            connections_max,
-            media: None,
-            media_url: self.media_url.clone(),
-            mirror: self.mirror.clone(),
-            mail,
-            payments: self.payments.clone(),
-            webhooks_allow_private: self.webhooks_allow_private,
-            backup_to: self.backup.as_ref().map(|backup| backup.to.clone()),
-            ready_after_load: self.ready_after_load,
-        }
+        Some(mail)
     }
 
     fn take_file(&mut self, file: File, beside: &Path) -> Result<(), Error> {
@@ -377,7 +362,7 @@ impl Config {
             take(&mut self.ops, ops.address);
             self.transport = ops.check(self.transport.clone(), self.ops, beside)?;
         }
-        self.limits = file.limits.over(self.limits);
+        self.limits = file.limits;
         self.oidc = file.identity.check()?;
         self.horizon_nights = file.horizon_nights.or(self.horizon_nights);
         self.cell_share = file.quota.cell_share.or(self.cell_share);

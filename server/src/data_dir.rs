@@ -15,7 +15,6 @@ use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use crate::serve::services::Secrets;
 use holdfast_http::limits::OPERATOR_TOKEN_CHARS_MIN;
 use holdfast_marketplace::accounts::rotation::CURRENT_KEY_FILE;
 use holdfast_marketplace::random;
@@ -102,6 +101,16 @@ pub struct Addresses {
     /// The operations listener with TLS, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ops_tls: Option<SocketAddr>,
+}
+
+/// The secrets of a node; wiped from memory when dropped.
+pub struct Secrets {
+    /// Seed of the Ed25519 key that signs tokens.
+    pub signing_seed: Zeroizing<[u8; 32]>,
+    /// Encrypts each guest's key.
+    pub deployment_key: Zeroizing<[u8; 32]>,
+    /// Authenticates operators.
+    pub operator_token: Zeroizing<String>,
 }
 
 /// A data directory that this process has locked.

@@ -8,6 +8,7 @@
 
 mod autopilot;
 mod jobs;
+mod leadership;
 mod public;
 mod queues;
 mod recording;
@@ -18,8 +19,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use futures_util::FutureExt;
-use holdfast_api::handlers::audit::DOORS;
-use holdfast_api::ops;
+use holdfast_api::ops::{self, OpsState};
 use holdfast_blobs::Store;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
@@ -29,7 +29,6 @@ use holdfast_http::lanes::Lanes;
 use holdfast_http::listen::{self, Listener};
 use holdfast_http::ops_thread;
 use holdfast_http::request_threads::DoorThreads;
-use holdfast_http::settings::Settings;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::{self, Tls};
 use holdfast_marketplace::App;
@@ -46,8 +45,9 @@ use self::jobs::{Jobs, Workers};
 use self::public::Public;
 use self::queues::Queues;
 use self::recording::Recording;
+use self::services::Resources;
 pub use self::stop::StopSignal;
-use crate::config::{self, Config, MIB};
+use crate::config::{Config, MIB};
 use crate::data_dir::{self, Addresses, DataDir};
 use crate::descriptors;
 use crate::limits::OPS_CONNECTIONS_MAX;
@@ -85,8 +85,8 @@ pub enum Error {
          that value, leave it out, or use another --data-dir"
     )]
     CellShare { made: bool },
-    #[error("cannot use the backup's place: {0}")]
-    Backup(String),
+    #[error("cannot use the backup's place: {0:#}")]
+    Backup(anyhow::Error),
     #[error("cannot use media.store: {0:#}")]
     Media(anyhow::Error),
     #[error("cannot use {0:#}")]
@@ -164,8 +164,10 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     if !config.accept_loss {
         data_dir.check_log()?;
     }
-    let backup = place_of_backup(&config)?;
-    let media = place_of_media(&config)?;
+    let backup = config.backup.as_ref().map(|backup| Store::open(&backup.to, true));
+    let backup = backup.transpose().map_err(Error::Backup)?;
+    let media = config.media_store.as_deref().map(|store| Store::open(store, false));
+    let media = media.transpose().map_err(Error::Media)?;
     let queues = Queues::open(&config, media.as_ref()).map_err(Error::Queues)?;
     // Bind the ports before the replay, so that a port in use is reported at once.
     let tls = config.transport.tls.clone().map(Tls::read).transpose()?;
@@ -176,8 +178,7 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     let workers = Workers::default();
     let (mut recording, telemetry, observer) = Recording::new(&config, &data_dir)?;
     let copies = autopilot::Copies::default();
-    let place = backup.as_ref().map(|it| it.0.clone());
-    let autopilot = autopilot::options(&config, &data_dir, place, copies.clone())?;
+    let autopilot = autopilot::options(&config, &data_dir, backup.clone(), copies.clone())?;
     let ops_tls = ops_with_tls.as_ref().map(Listener::address);
     let addresses = Addresses { http: http.address(), ops: ops.address(), ops_tls };
     // It may have to wait for other nodes, which may be started only once this one is alive.
@@ -220,11 +221,9 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
             return Err(error);
         }
     };
-    let cluster_id = data_dir.identity().cluster_id.clone();
-    let secrets = data_dir.secrets();
-    let app = App::new(node, &secrets.deployment_key, config.payments.open());
-    let settings = Settings { media, ..config.doors(http.connections_max()) };
-    let state = services::app_state(app, audit, lanes, settings, &cluster_id, secrets, telemetry);
+    let app = App::new(node, &data_dir.secrets().deployment_key, config.payments.open());
+    let resources = Resources { lanes, telemetry, media, connections_max: http.connections_max() };
+    let (state, ops_state) = services::construct(app, audit, &config, &data_dir, resources);
     recording.start(&state, data_dir.identity());
     if let Some(backup) = &config.backup {
         state.imports.keep_for_backup(backup.every);
@@ -234,13 +233,14 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
     let certificates = tls.into_iter().chain(tls_of_ops).collect();
     let jobs =
         Jobs { workers, copies, queues, certificates, webhook_connections: outbound, backup };
-    let mut runner = jobs.start(&state, &config);
+    let mut runner = jobs.start(&state, &ops_state, &config);
     let (fail, failed) = watch::channel(None);
     let stopping = runner.stopping();
     let public = Public { http, state: state.clone(), config: config.clone(), stopping, fail };
     runner.spawn(Job::graceful("public_listener", public.run()));
     let mut server = Server { config, state, addresses, data_dir, runner, recording, failed };
-    if let Err(error) = server.open_ops([ops].into_iter().chain(ops_with_tls).collect()) {
+    if let Err(error) = server.open_ops([ops].into_iter().chain(ops_with_tls).collect(), ops_state)
+    {
         server.shutdown().await;
         return Err(error);
     }
@@ -283,18 +283,6 @@ async fn ops_with_tls(config: &Config) -> Result<Option<(Listener, Arc<Tls>)>, E
     let listener = Listener::bind(settings.address, OPS_CONNECTIONS_MAX).await?;
     let listener = listener.named("ops_tls").paced(config.transport.pace);
     Ok(Some((listener.over(Some(tls.clone())), tls)))
-}
-
-fn place_of_media(config: &Config) -> Result<Option<Store>, Error> {
-    let media = config.media_store.as_deref().map(|store| Store::open(store, false));
-    media.transpose().map_err(Error::Media)
-}
-
-fn place_of_backup(config: &Config) -> Result<Option<(Store, config::Backup)>, Error> {
-    let Some(settings) = config.backup.clone() else { return Ok(None) };
-    let place = Store::open(&settings.to, true);
-    let place = place.map_err(|error| Error::Backup(format!("{error:#}")))?;
-    Ok(Some((place, settings)))
 }
 
 fn audit_options(config: &Config, data_dir: &DataDir) -> AuditOptions {
@@ -375,8 +363,12 @@ impl Server {
     }
 
     /// Serves operators, and then tells the command line where.
-    fn open_ops(&mut self, listeners: Vec<Listener>) -> Result<(), Error> {
-        let router = ops::router(self.state.clone());
+    fn open_ops(
+        &mut self,
+        listeners: Vec<Listener>,
+        ops_state: Arc<OpsState>,
+    ) -> Result<(), Error> {
+        let router = ops::router(self.state.clone(), ops_state);
         let ended = ops_thread::spawn(listeners, router, self.runner.stopping());
         let ended = ended.map_err(Error::Threads)?;
         self.runner.spawn(Job::graceful("ops_listeners", ended.map(drop)));
@@ -428,10 +420,7 @@ impl Server {
 
     async fn end(mut self, ended: Ended) {
         tracing::info!("stopping");
-        self.state.readiness.set_stopping();
-        // Do this while the listeners are still open, so that new requests are forwarded to the
-        // next leader.
-        self.state.node().membership().transfer_leadership().await;
+        leadership::hand_over(&self.state).await;
         self.data_dir.withdraw();
         self.runner.request_stop();
         self.state.events.close();

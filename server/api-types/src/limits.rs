@@ -49,6 +49,9 @@ pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
 /// Default number of suggested destinations.
 pub const DESTINATIONS_DEFAULT: usize = 10;
 
+/// Nodes that the overview lists.
+pub const OVERVIEW_NODES_MAX: usize = 256;
+
 /// Longest wait for an event that a partner may ask for, in seconds.
 pub const EVENTS_WAIT_S_MAX: u32 = 30;
 

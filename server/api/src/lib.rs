@@ -5,7 +5,7 @@
 
 mod docs;
 pub mod handlers;
-pub mod inspection;
+pub mod limits;
 #[cfg(test)]
 mod openapi;
 pub mod ops;

@@ -4,36 +4,45 @@
 
 pub mod backup;
 mod calls;
-pub(crate) mod feed;
+mod feed;
 pub mod history;
 mod hotels;
 mod identity;
+mod leadership;
 pub mod log;
 pub mod members;
 mod mirror;
 pub mod progress;
 mod refusals;
+mod scrape;
 mod snapshot;
+mod state;
 pub mod verify;
 
-use axum::Router;
-use axum::extract::{FromRequestParts, Request, State};
-use axum::middleware::{Next, from_extractor_with_state, from_fn_with_state};
+use std::fmt::Display;
+use std::sync::Arc;
+
+use axum::extract::{Request, State};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post};
+use axum::{Extension, Router};
+use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::{Problem, Unrendered};
 use holdfast_http::head;
-use holdfast_http::limits::METRICS_WAIT;
-use holdfast_http::middleware::{NOSNIFF, millis_up, no_such_method, no_such_route};
+use holdfast_http::middleware::{NOSNIFF, no_such_method, no_such_route};
 use holdfast_http::query::known::{Known, refuse_unknown};
 use holdfast_http::state::AppState;
 use holdfast_http::trace::{TRACEPARENT, Trace};
+use holdfast_marketplace::clock::millis_up;
 use holdfast_marketplace::permissions::operator_calls;
 use holdfast_replication::VersionStatus;
-use holdfast_telemetry::recorder;
-use http::request::Parts;
 use http::{StatusCode, header};
 use serde::{Deserialize, Serialize};
+use tokio::sync::Semaphore;
+
+use self::state::LongWork;
+pub use self::state::OpsState;
 
 /// The data of `holdfast admin status`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,13 +86,49 @@ pub struct VersionInForce {
     pub newest: String,
 }
 
-pub fn router(state: AppState) -> Router {
+/// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
+/// others.
+const CALLS: &[(&str, Method, &[&str])] = &[
+    ("/v1/ops/status", Method::GET, &[]),
+    ("/v1/ops/members", Method::GET, &[]),
+    ("/v1/ops/members", Method::POST, &[]),
+    ("/v1/ops/members/{node}", Method::DELETE, &[]),
+    ("/v1/ops/members/{node}/promote", Method::POST, &[]),
+    ("/v1/ops/leader", Method::POST, &[]),
+    ("/v1/ops/safe-to-stop", Method::GET, &["node"]),
+    ("/v1/ops/versions/switch", Method::POST, &[]),
+    ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
+    ("/v1/ops/snapshot", Method::POST, &[]),
+    ("/v1/ops/digest", Method::GET, &[]),
+    ("/v1/ops/audit", Method::GET, AuditParams::NAMES),
+    ("/v1/ops/refusals", Method::GET, &["id", "code", "since_ms", "until_ms", "limit"]),
+    ("/v1/ops/history", Method::GET, history::PARAMETERS),
+    ("/v1/ops/log", Method::GET, &["from", "to", "limit", "all"]),
+    ("/v1/ops/hotels", Method::GET, &["status", "limit", "cursor"]),
+    ("/v1/ops/hotels/{id}/approve", Method::POST, &[]),
+    ("/v1/ops/hotels/{id}/suspend", Method::POST, &[]),
+    ("/v1/ops/progress", Method::GET, &[]),
+    ("/v1/ops/backup", Method::POST, &[]),
+    ("/v1/ops/mirror", Method::GET, &[]),
+    ("/v1/ops/mirror/resync", Method::POST, &[]),
+    ("/v1/ops/mirror/verify", Method::POST, &[]),
+    ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
+    ("/v1/ops/feed/readers", Method::GET, &[]),
+    ("/v1/ops/feed/readers/{reader}", Method::DELETE, &[]),
+];
+
+/// The method and path of every operator request.
+pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
+    CALLS.iter().chain(identity::CALLS).cloned().map(|(path, method, _)| (method, path))
+}
+
+pub fn router(state: AppState, ops: Arc<OpsState>) -> Router {
     let calls = Router::new()
         .route("/v1/ops/status", get(status))
         .route("/v1/ops/members", get(members::list).post(members::add))
         .route("/v1/ops/members/{node}", delete(members::remove))
         .route("/v1/ops/members/{node}/promote", post(members::promote))
-        .route("/v1/ops/leader", post(members::transfer))
+        .route("/v1/ops/leader", post(leadership::transfer))
         .route("/v1/ops/safe-to-stop", get(members::safe_to_stop))
         .route("/v1/ops/versions/switch", post(members::switch_versions))
         .route("/v1/ops/verify", post(verify::verify))
@@ -105,24 +150,30 @@ pub fn router(state: AppState) -> Router {
         .route("/v1/ops/feed/readers", get(feed::readers))
         .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))
         .merge(identity::router())
-        .route_layer(from_fn_with_state(Known::of_calls(operator_calls::CALLS), refuse_unknown))
-        .route_layer(axum::Extension(progress::LastPlace::default()))
+        .route_layer(from_fn_with_state(
+            Known::of_calls(&[CALLS, identity::CALLS].concat()),
+            refuse_unknown,
+        ))
+        .route_layer(Extension(progress::LastPlace::default()))
+        .route_layer(Extension(LongWork::new(Semaphore::new(1))))
         .route_layer(from_fn_with_state(calls::Calls::here(), calls::run))
         // Outermost, so that only operators take a slot or get any other error.
-        .route_layer(from_extractor_with_state::<Operator, _>(state.clone()));
+        .route_layer(from_fn_with_state(ops.clone(), require_operator));
     Router::new()
         .route("/healthz", get(async || "ok\n"))
         .route("/readyz", get(ready))
-        .route("/metrics", get(metrics))
+        .route("/metrics", get(scrape::render))
         .merge(calls)
         .fallback(no_such_route)
         .method_not_allowed_fallback(no_such_method)
+        .layer(Extension(ops))
+        .layer(Extension(Arc::new(scrape::Labels::default())))
         .layer(from_fn_with_state(state.clone(), render))
         .with_state(state)
 }
 
 /// Checks that a request is meant for this listener, and formats problems; the rest of the public
-/// envelope does not apply here.
+/// middleware does not apply here.
 async fn render(State(state): State<AppState>, request: Request, next: Next) -> Response {
     let trace = Trace::of(request.headers());
     let names = &state.settings.transport.ops_hosts;
@@ -144,7 +195,8 @@ async fn render(State(state): State<AppState>, request: Request, next: Next) -> 
 }
 
 async fn ready(State(state): State<AppState>) -> Response {
-    let (phase, stuck) = (state.readiness.name(), state.node().status().stuck);
+    let phase = state.readiness.name();
+    let stuck = state.node().status().stuck;
     let is_ready = state.readiness.is_ready() && stuck.is_none();
     let code = if is_ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let text = match stuck {
@@ -154,52 +206,37 @@ async fn ready(State(state): State<AppState>) -> Response {
     (code, text).into_response()
 }
 
-async fn metrics(State(state): State<AppState>) -> Response {
-    #[expect(clippy::cast_precision_loss, reason = "a gauge; exact up to 2^53 entries")]
-    metrics::gauge!("holdfast_applied_index").set(state.reader().applied_index() as f64);
-    show_status(&state);
-    snapshot::show(&state);
-    backup::show(&state);
-    feed::show(&state);
-    // Leave out slow data from other nodes: metrics matter most when nodes are slow.
-    let _ = tokio::time::timeout(METRICS_WAIT, members::show(&state)).await;
-    let text = recorder::metrics().render();
-    ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response()
-}
-
-#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-fn show_status(state: &AppState) {
-    let status = state.node().status();
-    metrics::gauge!("holdfast_queued_commands").set(status.queued as f64);
-    metrics::gauge!("holdfast_live_holds").set(status.live_holds as f64);
-    metrics::gauge!("holdfast_clock_skew_seconds").set(status.clock.skew_ms as f64 / 1_000.0);
-    metrics::gauge!("holdfast_clock_alarm").set(f64::from(u8::from(status.clock.alarm)));
-    metrics::gauge!("holdfast_guard_lag_seconds").set(status.guard.now.as_secs_f64());
-    metrics::gauge!("holdfast_guard_lag_longest_seconds").set(status.guard.longest.as_secs_f64());
-    let impossible = metrics::counter!("holdfast_invariant_refusals_total");
-    impossible.absolute(status.invariant_refusals);
-}
-
-/// Someone who has the operator token.
-struct Operator;
-
-impl FromRequestParts<AppState> for Operator {
-    type Rejection = Problem;
-
-    async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
-        let given = parts.headers.get(header::AUTHORIZATION).map(http::HeaderValue::as_bytes);
-        let given = given.and_then(|value| value.strip_prefix(b"Bearer "));
-        // Compares digests, so that the duration reveals nothing about the token.
-        let known = blake3::hash(state.operator_token.as_bytes());
-        match given.map(blake3::hash) {
-            Some(digest) if digest == known => Ok(Self),
-            _ => Err(Problem::unauthorized(
-                "auth.invalid",
-                "This operation requires the operator token: `ops.token`, or the one in the data \
-                 directory.",
-            )),
-        }
+/// Lets only requests with the operator token pass.
+async fn require_operator(
+    State(ops): State<Arc<OpsState>>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    let given = request.headers().get(header::AUTHORIZATION).map(http::HeaderValue::as_bytes);
+    let given = given.and_then(|value| value.strip_prefix(b"Bearer "));
+    // Compares digests, so that the duration reveals nothing about the token.
+    if given.map(blake3::hash) != Some(blake3::hash(ops.operator_token.as_bytes())) {
+        return Err(Problem::unauthorized(
+            "auth.invalid",
+            "This operation requires the operator token: `ops.token`, or the one in the data \
+             directory.",
+        ));
     }
+    Ok(next.run(request).await)
+}
+
+/// 503 for a change that may have taken effect.
+fn outcome_unknown(error: &impl Display) -> Problem {
+    Problem::unavailable("engine.outcome_unknown", Message::untranslated(error.to_string()), 1)
+}
+
+/// Refuses a `limit` that is not from 1 to `most`.
+fn check_limit(limit: usize, most: usize) -> Result<(), Problem> {
+    if (1..=most).contains(&limit) {
+        return Ok(());
+    }
+    let why = Message::untranslated(format!("must be from 1 to {most}"));
+    Err(Problem::field("?limit", "field.range", why).of_request())
 }
 
 async fn status(State(state): State<AppState>) -> axum::Json<NodeStatus> {

@@ -86,21 +86,6 @@ pub const HOST_BYTES_MAX: usize = 253 + 6;
 /// Operator requests that run at once.
 pub const OPS_CALLS_MAX: usize = 32;
 
-/// Entries that `admin log` shows at most.
-pub const LOG_PAGE_ENTRIES_MAX: usize = 1_000;
-
-/// Entries and commands after which one request of `admin log` stops reading.
-pub const LOG_PAGE_WORK_MAX: usize = 10_000;
-
-/// Changes in one reply to an operator who reads the change feed, by default.
-pub const FEED_ITEMS_DEFAULT: usize = 20;
-/// Most changes in such a reply.
-pub const FEED_ITEMS_MAX: usize = 1_000;
-/// Blocks of the change feed that are searched for one such reply.
-pub const FEED_BATCHES_READ_MAX: usize = 256;
-/// How long such a call waits for the next change.
-pub const FEED_WAIT_MAX: Duration = Duration::from_secs(10);
-
 /// The part of [`REQUEST_TIMEOUT`] that a long poll for events leaves for its reply.
 pub const POLL_REPLY_TIME: Duration = Duration::from_millis(500);
 
@@ -112,12 +97,6 @@ pub const RECONNECT_AFTER: Duration = Duration::from_secs(2);
 
 /// Bytes of an availability stream's events after which other streams get a turn.
 pub const EVENTS_PIECE_BYTES: usize = 16 * 1024;
-
-/// How long `/metrics` waits for data from other nodes.
-pub const METRICS_WAIT: Duration = Duration::from_secs(1);
-
-/// Nodes that the overview lists.
-pub const OVERVIEW_NODES_MAX: usize = 256;
 
 /// Largest value in `http.timeouts`, in milliseconds.
 pub const TIMEOUT_MS_MAX: u64 = 24 * 60 * 60 * 1_000;
@@ -221,8 +200,23 @@ pub const ARI_AHEAD_LINES_MAX: u32 = 4_096;
 /// Longest name of a bulk source, in characters.
 pub const ARI_SOURCE_CHARS_MAX: usize = 64;
 
-/// Interval of progress lines of a verification in a running node.
-pub const VERIFY_TELL_EVERY: Duration = Duration::from_millis(250);
+/// Longest range of an inventory request, in nights.
+pub const INVENTORY_NIGHTS_MAX: usize = 1_100;
+
+/// Default page size of the inventory, in cells: the whole range of all but the largest hotels.
+pub const INVENTORY_PAGE_DEFAULT: usize = 20_000;
+
+/// Default page size of a hotel's offers.
+pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
+
+/// Bookings of a hotel examined for one page; the next page continues.
+pub const LISTED_BOOKINGS_MAX: usize = 10_000;
+
+/// Longest query for destinations, in characters.
+pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
+
+/// Default number of suggested destinations.
+pub const DESTINATIONS_DEFAULT: usize = 10;
 
 /// Size of a rate limit's bucket, in seconds of its rate.
 pub const RATE_BURST_S: u32 = 5;

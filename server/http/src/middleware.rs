@@ -31,7 +31,6 @@ use tokio::time::timeout;
 use tower::{Layer, Service};
 
 use self::freshness::fresh_enough;
-pub use self::freshness::millis_up;
 use super::arrival::Arrival;
 use super::caching::{self, Asked};
 use super::confirmed::{self, Door};
@@ -274,7 +273,7 @@ impl Front {
         caching::settle(headers, wants_freshness);
         told.write(headers);
         if let Some(whole_as_of) = whole_as_of {
-            let age = millis_up(self.state.node().freshness().age_of(whole_as_of));
+            let age = clock::millis_up(self.state.node().freshness().age_of(whole_as_of));
             headers.insert(ENGINE_AGE, HeaderValue::from(age));
         }
         response

@@ -3,17 +3,9 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
-use holdfast_backup::archiver::Source;
-use holdfast_backup::keeper::Told;
-use holdfast_blobs::Store;
 use holdfast_marketplace::Marketplace;
-use holdfast_mirror::Mirror;
-use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
-use holdfast_telemetry::recorder::Shown;
 use tokio::runtime::Handle;
-use tokio::sync::Semaphore;
-use zeroize::Zeroizing;
 
 use crate::auth::outside::OutsideIssuer;
 use crate::bulk_streams::Streams;
@@ -50,18 +42,6 @@ pub struct Shared {
     /// `None` with the embedded identity.
     pub outside_issuer: Option<Arc<OutsideIssuer>>,
     pub telemetry: Telemetry,
-    pub operator_token: Zeroizing<String>,
-    pub mirror: Option<Arc<Mirror>>,
-    /// Held during a verification of the log.
-    pub verifying: Arc<Semaphore>,
-    /// Identifies in backups the deployment, and the key that decrypts guests' data.
-    pub backed_up_as: (u128, Hash),
-    /// The state of the continuous backup.
-    pub backup: Arc<Told>,
-    /// The readers of the change feed in the metrics.
-    pub readers_shown: Shown,
-    /// The members in the metrics.
-    pub members_shown: Shown,
 }
 
 impl Deref for AppState {
@@ -79,20 +59,5 @@ impl Deref for Shared {
     #[inline]
     fn deref(&self) -> &Marketplace {
         &self.marketplace
-    }
-}
-
-impl Shared {
-    /// This node's log and state, for a backup in `store`.
-    pub fn backup_source(&self, store: Store) -> Source {
-        let (cluster, keys) = self.backed_up_as;
-        Source {
-            place: store,
-            node: self.node().clone(),
-            audit: Some(self.audit.clone()),
-            files: vec![self.photos.clone(), self.imports.clone()],
-            cluster,
-            keys,
-        }
     }
 }

@@ -11,6 +11,7 @@ pub mod imports;
 mod interrupted;
 pub mod limits;
 pub mod mail;
+pub mod overview;
 pub mod photos;
 pub mod privacy;
 pub mod publishing;
@@ -30,6 +31,7 @@ use self::audit::Audit;
 use self::events::Events;
 use self::imports::Imports;
 pub use self::mail::Mailer;
+use self::overview::Inspector;
 use self::payments::provider_webhooks::Inbox;
 use self::photos::Media;
 use self::privacy::Privacy;
@@ -45,6 +47,7 @@ pub struct Marketplace {
     /// Availability streams and partners' events.
     pub events: Events,
     pub imports: Arc<Imports>,
+    pub inspector: Arc<Inspector>,
     pub mailer: Arc<Mailer>,
     pub photos: Arc<Media>,
     pub privacy: Privacy,

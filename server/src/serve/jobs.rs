@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use holdfast_api::ops::OpsState;
 use holdfast_backup::keeper::Keeper;
 use holdfast_blobs::Store;
 use holdfast_http::state::AppState;
@@ -15,7 +16,7 @@ use holdfast_replication::Follower;
 
 use super::autopilot::Copies;
 use super::queues::Queues;
-use crate::config::{Backup, Config};
+use crate::config::Config;
 use crate::limits::TLS_LOOK_EVERY;
 
 /// The jobs that the node tells of each entry that it applies. They exist before the log is opened.
@@ -39,11 +40,11 @@ pub(super) struct Jobs {
     pub queues: Queues,
     pub certificates: Vec<Arc<Tls>>,
     pub webhook_connections: usize,
-    pub backup: Option<(Store, Backup)>,
+    pub backup: Option<Store>,
 }
 
 impl Jobs {
-    pub fn start(self, state: &AppState, config: &Config) -> Runner {
+    pub fn start(self, state: &AppState, ops: &OpsState, config: &Config) -> Runner {
         let app = &state.app;
         let mut runner = Runner::new(state.node().clone());
 
@@ -65,8 +66,8 @@ impl Jobs {
             let refresh = async move { outside.issuer().run().await };
             runner.spawn(Job::on_every_node("issuer_keys", refresh));
         }
-        if let Some((place, settings)) = self.backup {
-            let keeper = Keeper::new(state.backup_source(place), settings, state.backup.clone());
+        if let Some((place, settings)) = self.backup.zip(config.backup.clone()) {
+            let keeper = Keeper::new(ops.backup_source(state, place), settings, ops.backup.clone());
             runner.spawn(Job::graceful("backup", keeper.run(runner.stopping())));
         }
 
@@ -89,7 +90,7 @@ impl Jobs {
         if config.settles_payments {
             bulk.push(self.workers.payments.job(app.clone()));
         }
-        if let Some(mirror) = state.mirror.as_ref() {
+        if let Some(mirror) = &ops.mirror {
             bulk.push(Job::on_every_node("mirror", mirror.clone().run()));
         }
         for job in bulk {

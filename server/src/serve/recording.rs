@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use holdfast_api::inspection;
 use holdfast_http::state::AppState;
 use holdfast_replication::Observer;
 use holdfast_telemetry::export::{self, Exporter};
@@ -24,7 +23,7 @@ pub(super) struct Recording {
 }
 
 impl Recording {
-    /// Also returns the parts for the doors and for the log.
+    /// Also returns the parts for the listeners and for the log.
     pub fn new(
         config: &Config,
         data_dir: &DataDir,
@@ -46,7 +45,8 @@ impl Recording {
         }
         let refusals = Arc::clone(&state.telemetry.refusals);
         self.tasks.spawn(refusals.keep_writing(state.node().clone(), self.stop.subscribe()));
-        let (answering, mut stop) = (inspection::answer(state.clone()), self.stop.subscribe());
+        let answering = state.inspector.clone().answer_questions();
+        let mut stop = self.stop.subscribe();
         self.tasks.spawn(async move {
             tokio::select! {
                 () = answering => {}

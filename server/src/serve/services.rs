@@ -1,9 +1,14 @@
 //! Constructs the services of a node.
 
+use std::io;
 use std::sync::Arc;
 
+use futures_util::future::BoxFuture;
+use holdfast_api::ops::OpsState;
 use holdfast_api::handlers::audit::DOORS;
 use holdfast_api_types::found::Cards;
+use holdfast_blobs::Store;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::auth::outside::OutsideIssuer;
 use holdfast_http::lanes::Lanes;
 use holdfast_http::rate::Rates;
@@ -12,109 +17,157 @@ use holdfast_http::settings::Settings;
 use holdfast_http::state::{AppState, Shared};
 use holdfast_marketplace::accounts::Identity;
 use holdfast_marketplace::accounts::keys::Keys;
-use holdfast_marketplace::audit::Audit;
+use holdfast_marketplace::audit::{Audit, DOORS};
 use holdfast_marketplace::events::Events;
 use holdfast_marketplace::imports::Imports;
 use holdfast_marketplace::mail::Mailer;
+use holdfast_marketplace::overview::{BackupState, ExternalCopies, Inspector, MirrorState};
 use holdfast_marketplace::payments::provider_webhooks::Inbox;
 use holdfast_marketplace::photos::{self, Media};
 use holdfast_marketplace::privacy::Privacy;
 use holdfast_marketplace::seal::key_name;
 use holdfast_marketplace::webhooks::Webhooks;
 use holdfast_marketplace::{App, Marketplace};
-use holdfast_mirror::Mirror;
+use holdfast_mirror::{Mirror, Status};
 use holdfast_snapshot::backup::Hash;
 use holdfast_telemetry::Telemetry;
 use tokio::runtime::Handle;
-use tokio::sync::Semaphore;
-use zeroize::Zeroizing;
 
-/// The secrets of a node; wiped from memory when dropped.
-pub struct Secrets {
-    /// Seed of the Ed25519 key that signs tokens.
-    pub signing_seed: Zeroizing<[u8; 32]>,
-    /// Encrypts each guest's key.
-    pub deployment_key: Zeroizing<[u8; 32]>,
-    /// Authenticates operators.
-    pub operator_token: Zeroizing<String>,
+use crate::config::Config;
+use crate::data_dir::DataDir;
+use crate::limits::CONNECTIONS_MAX;
+
+/// What is opened before the log, so that a failure is reported at once.
+pub(super) struct Resources {
+    pub lanes: Lanes,
+    pub telemetry: Telemetry,
+    /// The object store for uploaded files; `None`: the data directories of the nodes.
+    pub media: Option<Store>,
+    /// The connections that the public listener takes.
+    pub connections_max: usize,
 }
 
-/// `app` must use the deployment key in `secrets`. The current runtime becomes the shared one.
-pub fn app_state(
+/// The services without an object store and without traces, for a caller that opens the log and the
+/// listeners itself. Fails if the system cannot create more threads.
+pub fn app_state(app: App, audit: Audit, config: &Config, keys: &DataDir) -> io::Result<AppState> {
+    let resources = Resources {
+        lanes: Lanes::open()?,
+        telemetry: Telemetry::new(&config.data_dir, None),
+        media: None,
+        connections_max: CONNECTIONS_MAX,
+    };
+    Ok(construct(app, audit, config, keys, resources).0)
+}
+
+/// `keys` has the deployment's id and secrets, and `app` must use its deployment key. The current
+/// runtime becomes the shared one.
+pub(super) fn construct(
     app: App,
     audit: Audit,
-    lanes: Lanes,
-    settings: Settings,
-    cluster_id: &str,
-    secrets: &Secrets,
-    telemetry: Telemetry,
-) -> AppState {
+    config: &Config,
+    keys: &DataDir,
+    resources: Resources,
+) -> (AppState, Arc<OpsState>) {
+    let cluster_id = keys.identity().cluster_id.as_str();
     let mirror = |settings| Mirror::new(app.node().clone(), settings, cluster_id, &DOORS);
-    AppState(Arc::new(Shared {
-        mirror: settings.mirror.clone().map(mirror),
-        readiness: Readiness::new(app.node().in_cluster(), settings.ready_after_load),
-        marketplace: marketplace(app, audit, lanes.bulk().handle(), &settings, cluster_id, secrets),
-        rates: Rates::new(&settings.limits),
-        lanes,
+    let ops = Arc::new(OpsState {
+        operator_token: keys.secrets().operator_token.clone(),
+        mirror: config.mirror.clone().map(mirror),
+        backup_to: config.backup.as_ref().map(|backup| backup.to.clone()),
+        backup: Arc::default(),
+        cluster: u128::from_str_radix(cluster_id, 16).unwrap_or(0),
+        key_name: Hash(key_name(&keys.secrets().deployment_key)),
+    });
+    let state = AppState(Arc::new(Shared {
+        readiness: Readiness::new(app.node().in_cluster(), config.ready_after_load),
+        marketplace: marketplace(app, audit, config, keys, &resources, ops.clone()),
+        rates: Rates::new(&config.limits),
+        lanes: resources.lanes,
         streams: Arc::default(),
         shared_runtime: Handle::current(),
-        outside_issuer: settings.oidc.clone().map(OutsideIssuer::new).map(Arc::new),
-        telemetry,
-        operator_token: secrets.operator_token.clone(),
-        verifying: Arc::new(Semaphore::new(1)),
-        backed_up_as: (
-            u128::from_str_radix(cluster_id, 16).unwrap_or(0),
-            Hash(key_name(&secrets.deployment_key)),
-        ),
-        backup: Arc::default(),
-        readers_shown: Default::default(),
-        members_shown: Default::default(),
-        settings,
-    }))
+        outside_issuer: config.oidc.clone().map(OutsideIssuer::new).map(Arc::new),
+        telemetry: resources.telemetry,
+        settings: Settings {
+            data_dir: config.data_dir.clone(),
+            transport: config.transport.clone(),
+            media_url: config.media_url.clone(),
+            mail: config.mail_with_links(),
+        },
+    }));
+    (state, ops)
 }
 
-/// `background` runs the long work of the audit trail and of photos.
 fn marketplace(
     app: App,
     audit: Audit,
-    background: &Handle,
-    settings: &Settings,
-    cluster_id: &str,
-    secrets: &Secrets,
+    config: &Config,
+    keys: &DataDir,
+    resources: &Resources,
+    ops: Arc<OpsState>,
 ) -> Marketplace {
-    let data_dir = &settings.data_dir;
+    let data_dir = &config.data_dir;
+    let cluster_id = keys.identity().cluster_id.as_str();
+    let secrets = keys.secrets();
+    // It runs the long work of the audit trail and of photos.
+    let background = resources.lanes.bulk().handle();
     let keys = Keys::new(cluster_id, &secrets.signing_seed);
-    let queues_mails = settings.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
-    let accounts =
-        Arc::new(Identity::new(app.clone(), keys, data_dir).queueing_mails(queues_mails));
+    let queues_mails = config.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
+    let courier = queues_mails.then(|| Box::new(Queue(app.clone())) as _);
+    let accounts = Arc::new(Identity::new(app.clone(), keys, data_dir).mailing_by(courier));
     let mailer =
-        Arc::new(Mailer::new(app.clone(), accounts.clone(), settings.mail.clone(), data_dir));
-    let webhooks = Webhooks::new(app.clone(), accounts.clone(), settings.webhooks_allow_private);
+        Arc::new(Mailer::new(app.clone(), accounts.clone(), config.mail_with_links(), data_dir));
+    let webhooks = Webhooks::new(app.clone(), accounts.clone(), config.webhooks_allow_private);
     // By cluster, so that one restored from a backup never deletes the files of the original.
-    let store = settings.media.as_ref().map(|store| store.within("imports").within(cluster_id));
+    let store = resources.media.as_ref().map(|store| store.within("imports").within(cluster_id));
     let imports =
         Imports::new(app.clone(), data_dir.join("imports"), store, &secrets.deployment_key);
     let options = photos::Options {
         dir: data_dir.join("photos"),
-        store: settings.media.clone(),
-        public_url: settings.media_url.clone(),
+        store: resources.media.clone(),
+        public_url: config.media_url.clone(),
         cluster_id,
         secret: &secrets.deployment_key,
         runtime: background.clone(),
     };
     let photos = Arc::new(Media::new(app.clone(), options));
-    let per_address = settings.limits.connections_per_address as usize;
+    let per_address = config.limits.connections_per_address as usize;
+    let refusals = Arc::clone(&resources.telemetry.refusals);
     Marketplace {
         audit: audit.working_on(background.clone()),
         cards: Cards::new(photos.clone()),
-        events: Events::new(app.clone(), settings.connections_max, per_address),
+        events: Events::new(app.clone(), resources.connections_max, per_address),
         imports: Arc::new(imports),
+        inspector: Arc::new(Inspector::new(app.clone(), refusals, Box::new(BackupAndMirror(ops)))),
         privacy: Privacy::new(app.clone(), accounts.clone(), mailer.clone(), data_dir),
-        provider_webhooks: Inbox::new(app.clone(), settings.payments.clone()),
+        provider_webhooks: Inbox::new(app.clone(), config.payments.clone()),
         webhooks: Arc::new(webhooks),
         accounts,
         mailer,
         photos,
         app,
+    }
+}
+
+/// Gives the overview the states of the backup and of the mirror.
+struct BackupAndMirror(Arc<OpsState>);
+
+impl ExternalCopies for BackupAndMirror {
+    fn backup(&self) -> Option<BackupState> {
+        let report = self.0.backup_to.as_ref().map(|_| self.0.backup.report())?;
+        let newest = report.last_index.map(|_| LogTimeMs(report.to_ms));
+        Some(BackupState { newest, error: report.failing })
+    }
+
+    fn mirror(&self) -> Option<BoxFuture<'_, Result<MirrorState, String>>> {
+        let mirror = self.0.mirror.as_ref()?;
+        Some(Box::pin(async move {
+            let status = mirror.status().await.map_err(|error| error.to_string());
+            status.map(|Status { state, lag_changes, lag_seconds, error, .. }| MirrorState {
+                state,
+                lag_changes,
+                lag_seconds,
+                error,
+            })
+        }))
     }
 }

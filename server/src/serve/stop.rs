@@ -39,7 +39,6 @@ pub(super) async fn drain(state: &AppState, stop: &mut StopSignal) {
         return;
     }
     tracing::info!(?time, "serving until load balancers have noticed; signal again to stop now");
-    state.readiness.set_stopping();
-    state.node().membership().transfer_leadership().await;
+    super::leadership::hand_over(state).await;
     let _ = tokio::time::timeout(time, stop.received()).await;
 }

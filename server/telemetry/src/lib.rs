@@ -11,14 +11,12 @@ pub mod metric_definitions;
 pub mod recorder;
 pub mod refusals;
 pub mod settings;
-pub mod today;
 pub mod tracer;
 
 use std::path::Path;
 use std::sync::Arc;
 
 use crate::refusals::Refusals;
-use crate::today::Tally;
 use crate::tracer::Tracer;
 
 /// The records of one node.
@@ -26,13 +24,12 @@ pub struct Telemetry {
     /// `None` if no collector is configured.
     pub tracer: Option<Arc<Tracer>>,
     pub refusals: Arc<Refusals>,
-    pub today: Tally,
 }
 
 impl Telemetry {
     /// Touches no file yet.
     pub fn new(data_dir: &Path, tracer: Option<Arc<Tracer>>) -> Self {
         let refusals = Arc::new(Refusals::new(data_dir.join("refusals")));
-        Self { tracer, refusals, today: Tally::default() }
+        Self { tracer, refusals }
     }
 }

@@ -160,7 +160,6 @@ impl House {
         if is_upgraded {
             node.raise_versions().await;
         }
-        let cluster = data_dir.identity().cluster_id.clone();
         let pages = site.map(|url| holdfast_web::Settings { url: Some(url.to_owned()) });
         let config = Config {
             data_dir: dir.path().to_owned(),
@@ -171,20 +170,11 @@ impl House {
             payments: paying.unwrap_or_default(),
             ..Config::default()
         };
-        let lanes = Lanes::open().unwrap();
         let secrets = data_dir.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data_dir.log_dir())).unwrap();
         let app = App::new(node, &secrets.deployment_key, payments(&time));
-        let telemetry = Telemetry::new(dir.path(), None);
-        let state = holdfast_server::serve::services::app_state(
-            app,
-            audit,
-            lanes,
-            config.doors(holdfast_server::limits::CONNECTIONS_MAX),
-            &cluster,
-            secrets,
-            telemetry,
-        );
+        let state =
+            holdfast_server::serve::services::app_state(app, audit, &config, &data_dir).unwrap();
         let listener = Listener::bind(([127, 0, 0, 1], 0).into(), 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());
         let client = described::client(&url, Limits::default());

@@ -109,23 +109,13 @@ impl House {
         }
         let node = Node::open(options).await.unwrap();
         let (_, first) = &self.dirs[&1];
-        let cluster = first.identity().cluster_id.clone();
-        let lanes = Lanes::open().unwrap();
         let secrets = first.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data.log_dir())).unwrap();
         let app =
             App::new(node, &secrets.deployment_key, Config::default().payments.for_demo().open());
-        let telemetry = Telemetry::new(data.root(), None);
         let config = Config { data_dir: data.root().to_owned(), ..Config::default() };
-        let state = holdfast_server::serve::services::app_state(
-            app,
-            audit,
-            lanes,
-            config.doors(holdfast_server::limits::CONNECTIONS_MAX),
-            &cluster,
-            secrets,
-            telemetry,
-        );
+        let state =
+            holdfast_server::serve::services::app_state(app, audit, &config, first).unwrap();
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let listener = Listener::bind(any, 1_000).await.unwrap();
         let url = format!("http://{}", listener.address());

@@ -4,13 +4,13 @@
 //! Narrower limits, given at the field or with its description, take precedence. Formats are those
 //! of the OpenAPI registry, because generators know no others.
 
+use holdfast_api_types::limits::OVERVIEW_NODES_MAX;
 use holdfast_api_types::limits::{IMPORT_LISTED_MAX, LIST_ITEMS_MAX, PROBLEM_ERRORS_MAX};
 use holdfast_engine::limits::{
     AGE_BANDS_MAX, BLOCK_NIGHTS_MAX, CALENDAR_DAYS_MAX, CHILDREN_MAX, HOLD_LINES_MAX, MAX_STAY_MAX,
     NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX, POLICY_TIERS_MAX, PROMO_HOTELS_MAX,
     RATE_PLANS_PER_ROOM_TYPE_MAX, ROOM_TYPES_PER_HOTEL_MAX,
 };
-use holdfast_http::limits::OVERVIEW_NODES_MAX;
 use holdfast_marketplace::privacy::limits::EXPORT_ITEMS_MAX;
 use serde_json::{Map, Value, json};
 

@@ -1,4 +1,4 @@
-//! `POST /v1/ops/backup`: writes a backup now; and the metrics of the continuous backup.
+//! `POST /v1/ops/backup`: writes a backup now.
 //!
 //! [`holdfast_backup`] does the work. One request at a time, because each takes a snapshot.
 
@@ -14,10 +14,10 @@ use holdfast_blobs::Store;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::body::Json as Given;
 use holdfast_http::state::AppState;
-use http::StatusCode;
 use serde::{Deserialize, Serialize};
 
 use super::progress::LastPlace;
+use super::state::{LongWork, OpsState};
 
 /// The target.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,22 +47,23 @@ pub struct BackedUp {
 
 pub(super) async fn write(
     State(state): State<AppState>,
+    Extension(ops): Extension<Arc<OpsState>>,
+    Extension(long_work): Extension<LongWork>,
     Extension(last): Extension<LastPlace>,
-    Given(asked): Given<Asked>,
+    Given(request): Given<Asked>,
 ) -> Result<Json<BackedUp>, Problem> {
-    let Ok(alone) = Arc::clone(&state.verifying).try_acquire_owned() else {
+    let Ok(alone) = long_work.try_acquire_owned() else {
         return Err(Problem::conflict(
             "backup.running",
             "A backup or a verification is already running.",
         ));
     };
-    let configured = || state.settings.backup_to.clone();
-    let Some(to) = asked.to.or_else(configured) else {
+    let Some(to) = request.to.or_else(|| ops.backup_to.clone()) else {
         return Err(refused("no place was given, and none is configured".to_owned()));
     };
     let place = Store::open(&to, true).map_err(|error| refused(format!("{error:#}")))?;
     *last.lock() = Some(place.clone());
-    let archiver = Archiver::once(state.backup_source(place));
+    let archiver = Archiver::once(ops.backup_source(&state, place));
     // Finish the backup even if the client disconnects.
     let written = tokio::spawn(async move {
         let _alone = alone;
@@ -93,28 +94,5 @@ async fn write_to(mut archiver: Archiver, to: String) -> Result<BackedUp, Error>
 }
 
 fn refused(why: String) -> Problem {
-    Problem::new(StatusCode::CONFLICT, "backup.refused", Message::untranslated(why))
-}
-
-/// Updates the metrics of the continuous backup.
-#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-pub(super) fn show(state: &AppState) {
-    if state.settings.backup_to.is_none() {
-        return;
-    }
-    let report = state.backup.report();
-    let now = state.now_ms();
-    let age = |since_ms: u64| now.since(LogTimeMs(since_ms)) as f64 / 1_000.0;
-    if let Some(last) = report.last_index {
-        metrics::gauge!("holdfast_backup_age_seconds").set(age(report.to_ms));
-        metrics::gauge!("holdfast_backup_last_index").set(last as f64);
-    }
-    if let Some(written_ms) = report.snapshot_ms {
-        metrics::gauge!("holdfast_backup_snapshot_age_seconds").set(age(written_ms));
-    }
-    let is_failing = report.failing.is_some() || report.files_failing.is_some();
-    metrics::gauge!("holdfast_backup_failing").set(f64::from(u8::from(is_failing)));
-    metrics::counter!("holdfast_backup_failures_total").absolute(report.failures);
-    metrics::counter!("holdfast_backup_holes_total").absolute(report.holes);
-    metrics::counter!("holdfast_backup_bytes_total").absolute(report.bytes);
+    Problem::conflict("backup.refused", Message::untranslated(why))
 }

@@ -1,13 +1,10 @@
-//! `GET /v1/ops/feed`: what happened, from the change feed; and `…/readers`: who reads it. The same in metrics.
+//! `GET /v1/ops/feed`: what happened, from the change feed; and `…/readers`: who reads it.
 
+use crate::limits::{FEED_BATCHES_READ_MAX, FEED_ITEMS_DEFAULT, FEED_ITEMS_MAX, FEED_WAIT_MAX};
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::Problem;
-use holdfast_engine::civil::LogTimeMs;
-use holdfast_http::limits::{
-    FEED_BATCHES_READ_MAX, FEED_ITEMS_DEFAULT, FEED_ITEMS_MAX, FEED_WAIT_MAX,
-};
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::events::feed_view::{ChangeView, Changes, Feed};
@@ -18,7 +15,7 @@ use serde::Deserialize;
 
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Asked {
+pub(super) struct FeedParams {
     /// Return the changes after this position; without it, the newest ones.
     after: Option<String>,
     /// Return only changes of this type.
@@ -32,29 +29,24 @@ pub(super) struct Asked {
 
 pub(super) async fn tail(
     State(state): State<AppState>,
-    Query(asked): Query<Asked>,
+    Query(params): Query<FeedParams>,
 ) -> Result<Json<Changes>, Problem> {
     let refused =
         |field: &str, why: &'static str| Problem::field(field, "field.invalid", why).of_request();
-    let kind = asked.kind.map(|name| {
+    let kind = params.kind.map(|name| {
         let unknown = || refused("?type", "must be a type of change, such as `booking.confirmed`");
         Kind::of_name(&name).ok_or_else(unknown)
     });
     let kind = kind.transpose()?;
-    let limit = asked.limit.unwrap_or(FEED_ITEMS_DEFAULT);
-    if !(1..=FEED_ITEMS_MAX).contains(&limit) {
-        let why = format!("must be from 1 to {FEED_ITEMS_MAX}");
-        return Err(
-            Problem::field("?limit", "field.range", Message::untranslated(why)).of_request()
-        );
-    }
-    let after = match asked.after {
+    let limit = params.limit.unwrap_or(FEED_ITEMS_DEFAULT);
+    super::check_limit(limit, FEED_ITEMS_MAX)?;
+    let after = match params.after {
         Some(text) => text.parse().map_err(|_| refused("?after", "must be a `position`"))?,
         None => state.node().change_feed().before_newest(limit),
     };
     let mut page = Page { changes: Vec::new(), next_after: after, kind, limit };
     let is_newest = read(&state, &mut page).await?;
-    if asked.wait && is_newest && page.changes.is_empty() {
+    if params.wait && is_newest && page.changes.is_empty() {
         let mut coming =
             state.node().change_feed().follow(Some(page.next_after), Wanted::default());
         if let Ok(batch) = tokio::time::timeout(FEED_WAIT_MAX, coming.next()).await {
@@ -141,11 +133,7 @@ pub(super) async fn forget(
     tracing::info!(reader, "an operator has removed a reader of the change feed");
     match feed.confirm(&reader, None).await {
         Ok(()) => Ok(Json(Feed::from(&feed.status()))),
-        Err(error @ ConfirmError::Submit(_)) => Err(Problem::unavailable(
-            "engine.outcome_unknown",
-            Message::untranslated(error.to_string()),
-            1,
-        )),
+        Err(error @ ConfirmError::Submit(_)) => Err(super::outcome_unknown(&error)),
         Err(error) => {
             tracing::error!(
                 %error,
@@ -155,23 +143,4 @@ pub(super) async fn forget(
             Err(Problem::internal())
         }
     }
-}
-
-/// Length, size and age of the feed, who waits for it, and how far each reader is behind.
-#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-pub(super) fn show(state: &AppState) {
-    metrics::gauge!("holdfast_listeners").set(state.events.listeners() as f64);
-    metrics::gauge!("holdfast_event_polls").set(state.events.polls() as f64);
-    let status = state.node().change_feed().status();
-    metrics::gauge!("holdfast_feed_changes").set(status.changes as f64);
-    metrics::gauge!("holdfast_feed_bytes").set(status.bytes as f64);
-    let age_ms = status.oldest_ms.map_or(0, |oldest| state.now_ms().since(LogTimeMs(oldest)));
-    metrics::gauge!("holdfast_feed_age_seconds").set(age_ms as f64 / 1_000.0);
-    let lag = |reader: &str| metrics::gauge!("holdfast_feed_reader_lag_entries", "reader" => reader.to_owned());
-    for reader in &status.readers {
-        let behind = status.newest.index.saturating_sub(reader.confirmed.index);
-        lag(&reader.name).set(behind as f64);
-    }
-    let readers = status.readers.iter().map(|reader| reader.name.clone()).collect();
-    state.readers_shown.replace(readers).iter().for_each(|removed| lag(removed).set(0.0));
 }

@@ -7,6 +7,7 @@ mod words;
 
 use std::io;
 
+use crate::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
 use axum::Json;
 use axum::extract::State;
 use holdfast_api_types::instant;
@@ -14,7 +15,6 @@ use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Command, Reader, Verb};
-use holdfast_http::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_replication::backup::StoredEntry;
@@ -62,18 +62,15 @@ pub(super) async fn read(
     State(state): State<AppState>,
     Query(asked): Query<Asked>,
 ) -> Result<Json<Entries>, Problem> {
-    let refused = |field, why: String| {
-        Problem::field(field, "field.range", Message::untranslated(why)).of_request()
-    };
-    if !(1..=LOG_PAGE_ENTRIES_MAX).contains(&asked.limit) {
-        return Err(refused("?limit", format!("must be from 1 to {LOG_PAGE_ENTRIES_MAX}")));
-    }
+    super::check_limit(asked.limit, LOG_PAGE_ENTRIES_MAX)?;
     let first = state.node().status().purged.map_or(0, |purged| purged + 1);
     let applied = state.reader().applied_index();
-    let (from, to) = (asked.from.unwrap_or(first), asked.to.map_or(applied, |to| to.min(applied)));
+    let from = asked.from.unwrap_or(first);
+    let to = asked.to.map_or(applied, |to| to.min(applied));
     if from < first || asked.to.is_some_and(|to| to < from) {
         let why = format!("must name entries that the log has, in order: {first} to {applied}");
-        return Err(refused(if from < first { "?from" } else { "?to" }, why));
+        let field = if from < first { "?from" } else { "?to" };
+        return Err(Problem::field(field, "field.range", Message::untranslated(why)).of_request());
     }
     let read = move || match asked.from {
         Some(_) => page(&state, from..=to, asked),
@@ -102,7 +99,8 @@ fn page(
     mut indexes: impl Iterator<Item = u64>,
     asked: Asked,
 ) -> io::Result<Entries> {
-    let (mut items, mut work) = (Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut work = 0;
     while items.len() < asked.limit
         && work < LOG_PAGE_WORK_MAX
         && let Some(index) = indexes.next()

@@ -1,19 +1,18 @@
-//! `/v1/ops/members` and `/v1/ops/leader`: list and change the members and the leader, on any node.
-//! Also as metrics. `/v1/ops/safe-to-stop` and `/v1/ops/versions/switch` serve a rolling upgrade.
+//! `/v1/ops/members`: lists and changes the members, on any node. `/v1/ops/safe-to-stop` and
+//! `/v1/ops/versions/switch` serve a rolling upgrade.
 
 use axum::Json;
 use axum::extract::{Path, State};
 use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::Problem;
 use holdfast_http::body::Json as Given;
-use holdfast_http::middleware::millis_up;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
-use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus, Membership};
-use http::StatusCode;
+use holdfast_marketplace::clock::millis_up;
+use holdfast_replication::{Change, ChangeError, MemberRole, MemberStatus};
 use serde::{Deserialize, Serialize};
 
-use super::VersionInForce;
+use super::{VersionInForce, outcome_unknown};
 
 /// A member of the cluster, as shown by `holdfast admin member list`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,15 +88,15 @@ impl From<MemberStatus> for Member {
 }
 
 pub(super) async fn list(State(state): State<AppState>) -> Json<Members> {
-    Json(listed(state.node().membership()).await)
+    let members = state.node().membership().list().await;
+    Json(Members { items: members.into_iter().map(Member::from).collect() })
 }
 
 pub(super) async fn add(
     State(state): State<AppState>,
-    Given(asked): Given<NewMember>,
+    Given(NewMember { node, address }): Given<NewMember>,
 ) -> Result<Json<Members>, Problem> {
-    let NewMember { node, address } = asked;
-    change(&state, Change::AddLearner { node, address }).await
+    change(state, Change::AddLearner { node, address }).await
 }
 
 pub(super) async fn promote(
@@ -105,7 +104,7 @@ pub(super) async fn promote(
     Path(node): Path<String>,
 ) -> Result<Json<Members>, Problem> {
     let node = node.parse().map_err(|_| Problem::not_found("member"))?;
-    change(&state, Change::Promote { node }).await
+    change(state, Change::Promote { node }).await
 }
 
 pub(super) async fn remove(
@@ -113,21 +112,14 @@ pub(super) async fn remove(
     Path(node): Path<String>,
 ) -> Result<Json<Members>, Problem> {
     let node = node.parse().map_err(|_| Problem::not_found("member"))?;
-    change(&state, Change::Remove { node }).await
-}
-
-pub(super) async fn transfer(
-    State(state): State<AppState>,
-    Given(asked): Given<Transfer>,
-) -> Result<Json<Members>, Problem> {
-    change(&state, Change::Transfer { to: asked.to }).await
+    change(state, Change::Remove { node }).await
 }
 
 pub(super) async fn safe_to_stop(
     State(state): State<AppState>,
-    Query(asked): Query<Stopping>,
+    Query(params): Query<Stopping>,
 ) -> Json<SafeToStop> {
-    let node = asked.node.unwrap_or_else(|| state.node().status().node);
+    let node = params.node.unwrap_or_else(|| state.node().status().node);
     let why = state.node().membership().safe_to_stop(Some(node)).await.err();
     Json(SafeToStop { ok: why.is_none(), node, wrong: why.into_iter().collect() })
 }
@@ -137,84 +129,26 @@ pub(super) async fn switch_versions(
 ) -> Result<Json<Versions>, Problem> {
     make(&state, Change::SwitchVersions).await?;
     // A follower applies the switch a moment after the leader.
-    if let Err(error) = state.node().freshness().read_index().await {
-        return Err(Problem::unavailable(
-            "engine.outcome_unknown",
-            Message::untranslated(error.to_string()),
-            1,
-        ));
-    }
+    state.node().freshness().read_index().await.map_err(|error| outcome_unknown(&error))?;
     let versions = state.node().status().versions;
     Ok(Json(Versions { items: versions.iter().map(VersionInForce::from).collect() }))
 }
 
-async fn change(state: &AppState, change: Change) -> Result<Json<Members>, Problem> {
-    make(state, change).await?;
-    Ok(Json(listed(state.node().membership()).await))
+/// Makes the change, and lists the members after it.
+pub(super) async fn change(state: AppState, change: Change) -> Result<Json<Members>, Problem> {
+    make(&state, change).await?;
+    Ok(list(State(state)).await)
 }
 
 async fn make(state: &AppState, change: Change) -> Result<(), Problem> {
     tracing::info!(?change, "an operator is changing the cluster");
-    match state.node().membership().change(change).await {
-        Ok(()) => Ok(()),
-        Err(ChangeError::Refused(why)) => {
-            Err(Problem::new(StatusCode::CONFLICT, "cluster.refused", Message::untranslated(why)))
+    state.node().membership().change(change).await.map_err(|error| match error {
+        ChangeError::Refused(why) => {
+            Problem::conflict("cluster.refused", Message::untranslated(why))
         }
-        Err(error @ ChangeError::NotLeader { .. }) => Err(Problem::unavailable(
-            "engine.no_leader",
-            Message::untranslated(error.to_string()),
-            1,
-        )),
-        Err(error @ ChangeError::Unknown(_)) => Err(Problem::unavailable(
-            "engine.outcome_unknown",
-            Message::untranslated(error.to_string()),
-            1,
-        )),
-    }
-}
-
-async fn listed(membership: &Membership) -> Members {
-    Members { items: membership.list().await.into_iter().map(Member::from).collect() }
-}
-
-/// The cluster in metrics: each node's own view, and on the leader how far the others lag.
-#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-pub(super) async fn show(state: &AppState) {
-    let node = state.node();
-    let status = node.status();
-    metrics::gauge!("holdfast_term").set(status.term as f64);
-    metrics::gauge!("holdfast_leads").set(f64::from(u8::from(node.leads())));
-    metrics::gauge!("holdfast_leader_node").set(status.leader.unwrap_or(0) as f64);
-    metrics::gauge!("holdfast_log_age_seconds").set(status.quiet.as_secs_f64());
-    if let Some(age) = status.age {
-        metrics::gauge!("holdfast_state_age_seconds").set(age.as_secs_f64());
-    }
-    metrics::gauge!("holdfast_stuck").set(f64::from(u8::from(status.stuck.is_some())));
-    metrics::gauge!("holdfast_disk_free_bytes").set(status.disk_free as f64);
-    for version in &status.versions {
-        let of = version.of.key();
-        metrics::gauge!("holdfast_version_in_force", "of" => of).set(f64::from(version.in_force));
-        metrics::gauge!("holdfast_version_newest", "of" => of).set(f64::from(version.newest));
-    }
-    if !node.leads() {
-        return;
-    }
-    let last = status.last_log.unwrap_or(0);
-    let members = node.membership().list().await;
-    let labels = members.iter().map(|member| member.node.to_string()).collect();
-    for removed in state.members_shown.replace(labels) {
-        metrics::gauge!("holdfast_member_lag_entries", "node" => removed.clone()).set(0.0);
-        metrics::gauge!("holdfast_member_heard_seconds", "node" => removed).set(0.0);
-    }
-    for member in members {
-        let label = member.node.to_string();
-        if let Some(matched) = member.matched {
-            let lag = last.saturating_sub(matched);
-            metrics::gauge!("holdfast_member_lag_entries", "node" => label.clone()).set(lag as f64);
+        ChangeError::NotLeader { .. } => {
+            Problem::unavailable("engine.no_leader", Message::untranslated(error.to_string()), 1)
         }
-        if let Some(heard) = member.heard {
-            metrics::gauge!("holdfast_member_heard_seconds", "node" => label)
-                .set(heard.as_secs_f64());
-        }
-    }
+        ChangeError::Unknown(_) => outcome_unknown(&error),
+    })
 }

@@ -4,29 +4,38 @@
 
 use std::sync::Arc;
 
-use axum::Json;
 use axum::extract::State;
+use axum::{Extension, Json};
 use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::Problem;
 use holdfast_http::state::AppState;
 use holdfast_mirror::{Error, Mirror, Status, Verified};
 
-pub(super) async fn status(State(state): State<AppState>) -> Result<Json<Status>, Problem> {
-    answer(configured(&state)?.status().await)
+use super::OpsState;
+
+pub(super) async fn status(
+    Extension(ops): Extension<Arc<OpsState>>,
+) -> Result<Json<Status>, Problem> {
+    answer(configured(&ops)?.status().await)
 }
 
-pub(super) async fn resync(State(state): State<AppState>) -> Result<Json<Status>, Problem> {
-    answer(configured(&state)?.resync().await)
+pub(super) async fn resync(
+    Extension(ops): Extension<Arc<OpsState>>,
+) -> Result<Json<Status>, Problem> {
+    answer(configured(&ops)?.resync().await)
 }
 
-pub(super) async fn verify(State(state): State<AppState>) -> Result<Json<Verified>, Problem> {
-    let mirror = configured(&state)?;
+pub(super) async fn verify(
+    State(state): State<AppState>,
+    Extension(ops): Extension<Arc<OpsState>>,
+) -> Result<Json<Verified>, Problem> {
+    let mirror = configured(&ops)?;
     state.lanes.bulk().run(async move { answer(mirror.verify().await) }).await
 }
 
-fn configured(state: &AppState) -> Result<Arc<Mirror>, Problem> {
+fn configured(ops: &OpsState) -> Result<Arc<Mirror>, Problem> {
     let detail = "This node has no mirror; set mirror.url and restart it.";
-    state.mirror.as_ref().cloned().ok_or_else(|| Problem::conflict("mirror.not_configured", detail))
+    ops.mirror.clone().ok_or_else(|| Problem::conflict("mirror.not_configured", detail))
 }
 
 fn answer<T>(result: Result<T, Error>) -> Result<Json<T>, Problem> {

@@ -24,13 +24,3 @@ pub(super) async fn take(State(state): State<AppState>) -> Result<Json<Taken>, P
     let seconds = taken.took.as_secs_f64();
     Ok(Json(Taken { index: taken.index, bytes: taken.bytes, seconds }))
 }
-
-/// Index, size and age of the newest snapshot; no metrics if there is none.
-#[expect(clippy::cast_precision_loss, reason = "gauges; exact up to 2^53")]
-pub(super) fn show(state: &AppState) {
-    if let Some(newest) = state.node().snapshots().status() {
-        metrics::gauge!("holdfast_snapshot_index").set(newest.index as f64);
-        metrics::gauge!("holdfast_snapshot_bytes").set(newest.bytes as f64);
-        metrics::gauge!("holdfast_snapshot_age_seconds").set(newest.age.as_secs_f64());
-    }
-}

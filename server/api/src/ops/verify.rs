@@ -7,15 +7,14 @@
 pub mod view;
 
 use std::convert::Infallible;
-use std::sync::Arc;
 
-use axum::Json;
+use crate::limits::VERIFY_TELL_EVERY;
 use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
 use futures_util::stream;
 use holdfast_api_types::problem::Problem;
-use holdfast_http::limits::VERIFY_TELL_EVERY;
 use holdfast_http::query::Query;
 use holdfast_http::state::AppState;
 use holdfast_replication::verify::{GiveUp, Scope, VerifyError};
@@ -26,13 +25,14 @@ use tokio::runtime::Handle;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, watch};
 
 use self::view::{DigestAt, Line, Report, parts};
+use super::state::LongWork;
 
 /// Lines that wait for a slow client.
 const LINES_MAX: usize = 4;
 
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Asked {
+pub(super) struct VerifyParams {
     /// Check from this index on.
     #[serde(default)]
     from: u64,
@@ -59,13 +59,14 @@ pub(super) async fn digest(State(state): State<AppState>) -> Result<Json<DigestA
 
 pub(super) async fn verify(
     State(state): State<AppState>,
-    Query(asked): Query<Asked>,
+    Extension(long_work): Extension<LongWork>,
+    Query(params): Query<VerifyParams>,
 ) -> Result<Response, Problem> {
-    let Ok(alone) = Arc::clone(&state.verifying).try_acquire_owned() else {
+    let Ok(alone) = long_work.try_acquire_owned() else {
         return Err(Problem::conflict("verify.running", "A verification is already running."));
     };
     let (lines, receiver) = mpsc::channel(LINES_MAX);
-    tokio::spawn(tell(state.node().verification().clone(), asked, alone, lines));
+    tokio::spawn(replay_with_progress(state.node().verification().clone(), params, alone, lines));
     let body = Body::from_stream(stream::unfold(receiver, async |mut receiver| {
         let line: Bytes = receiver.recv().await?;
         Some((Ok::<_, Infallible>(line), receiver))
@@ -75,9 +76,9 @@ pub(super) async fn verify(
 }
 
 /// Replays the log and sends progress, until the end or until the client disconnects.
-async fn tell(
+async fn replay_with_progress(
     node: Verification,
-    asked: Asked,
+    params: VerifyParams,
     alone: OwnedSemaphorePermit,
     lines: mpsc::Sender<Bytes>,
 ) {
@@ -88,11 +89,11 @@ async fn tell(
     let mut replay = tokio::task::spawn_blocking(move || {
         // Released when the replay ends, not when its client disconnects.
         let _alone = alone;
-        let mut told = |now: Progress| {
+        let mut on_progress = |now: Progress| {
             progress.send_replace(now);
             !given_up()
         };
-        replay(&node, asked, &runtime, &mut told)
+        replay(&node, params, &runtime, &mut on_progress)
     });
     let mut tick = tokio::time::interval(VERIFY_TELL_EVERY);
     loop {
@@ -119,17 +120,17 @@ async fn tell(
 
 fn replay(
     node: &Verification,
-    asked: Asked,
+    params: VerifyParams,
     runtime: &Handle,
-    told: &mut dyn FnMut(Progress) -> bool,
+    on_progress: &mut dyn FnMut(Progress) -> bool,
 ) -> Result<Report, VerifyError> {
-    let scope = Scope { from: asked.from, full: asked.full };
-    if asked.compare {
+    let scope = Scope { from: params.from, full: params.full };
+    if params.compare {
         let take = || runtime.block_on(node.digest());
-        let (verified, digest) = node.run_against(scope, take, told)?;
+        let (verified, digest) = node.run_against(scope, take, on_progress)?;
         return Ok(Report::new(scope, &verified, Some(&digest)));
     }
-    node.run(scope, told).map(|verified| Report::new(scope, &verified, None))
+    node.run(scope, on_progress).map(|verified| Report::new(scope, &verified, None))
 }
 
 fn line(line: &Line) -> Bytes {

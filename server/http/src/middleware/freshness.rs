@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use holdfast_api_types::position::{digits, parse_position};
 use holdfast_api_types::problem::Problem;
+use holdfast_marketplace::clock::millis_up;
 use http::{HeaderMap, HeaderValue};
 use tokio::time::timeout;
 
@@ -42,11 +43,6 @@ pub async fn fresh_enough(headers: &HeaderMap, state: &AppState) -> Result<u64, 
             1,
         )),
     }
-}
-
-/// Rounds up, so that the value remains an upper bound.
-pub fn millis_up(age: Duration) -> u64 {
-    u64::try_from(age.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX)
 }
 
 async fn read_index(state: &AppState) -> Result<u64, Problem> {

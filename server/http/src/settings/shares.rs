@@ -13,7 +13,8 @@ use crate::limits::{
 };
 
 /// Limits per client; 0 for no limit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Shares {
     /// Requests per second of one guest or admin.
     pub per_principal: u32,
@@ -58,28 +59,6 @@ impl Default for Shares {
     }
 }
 
-#[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct File {
-    per_principal: Option<u32>,
-    per_partner: Option<u32>,
-    per_address: Option<u32>,
-    connections_per_address: Option<u32>,
-}
-
-impl File {
-    pub fn over(self, shares: Shares) -> Shares {
-        Shares {
-            per_principal: self.per_principal.unwrap_or(shares.per_principal),
-            per_partner: self.per_partner.unwrap_or(shares.per_partner),
-            per_address: self.per_address.unwrap_or(shares.per_address),
-            connections_per_address: self
-                .connections_per_address
-                .unwrap_or(shares.connections_per_address),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -92,11 +71,11 @@ mod tests {
 
     #[test]
     fn values_in_the_file_override_defaults() {
-        let file: File = toml::from_str("per_address = 0\nconnections_per_address = 7").unwrap();
-        let shares = file.over(Shares::default());
+        let shares: Shares =
+            toml::from_str("per_address = 0\nconnections_per_address = 7").unwrap();
         assert_eq!((shares.per_address, shares.connections_per_address), (0, 7));
         assert_eq!(shares.per_principal, Shares::default().per_principal);
-        assert!(toml::from_str::<File>("per_adress = 1").is_err());
-        assert!(toml::from_str::<File>("per_address = -1").is_err());
+        assert!(toml::from_str::<Shares>("per_adress = 1").is_err());
+        assert!(toml::from_str::<Shares>("per_address = -1").is_err());
     }
 }

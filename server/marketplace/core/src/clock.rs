@@ -37,3 +37,8 @@ pub fn instant() -> Instant {
 pub fn timer() -> tokio::time::Instant {
     tokio::time::Instant::now()
 }
+
+/// Whole milliseconds, rounded up, so that the value remains an upper bound.
+pub fn millis_up(age: Duration) -> u64 {
+    u64::try_from(age.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX)
+}

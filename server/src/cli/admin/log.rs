@@ -1,8 +1,8 @@
 //! `holdfast admin log`: entries of the replicated log, in words.
 
+use holdfast_api::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
 use holdfast_api::ops::log::{Asked, Entries};
 use holdfast_client::Client;
-use holdfast_http::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
 
 use super::node;
 use crate::cli::output;

@@ -5,7 +5,6 @@
 mod parts;
 
 use futures_util::future::join;
-use holdfast_api::handlers::overview::gathered;
 use holdfast_api_types::mail::DeadLetterView;
 use holdfast_api_types::overview::NodeHealth;
 use holdfast_api_types::page::{Page as List, Paging, cut};
@@ -51,9 +50,11 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext) -> Answer {
     ctx.may("get /v1/admin/overview").await?;
-    let (overview, mirror) = Box::pin(join(gathered(&ctx.state), parts::mirror(&ctx))).await;
-    let (overview, visit) = (overview?, ctx.clone());
-    let outbox = ctx.in_bulk(async move { Outbox::read(&visit) }).await?;
+    let (overview, mirror) =
+        Box::pin(join(ctx.state.inspector.overview(), parts::mirror(&ctx))).await;
+    let overview = overview?;
+    let owned_ctx = ctx.clone();
+    let outbox = ctx.in_bulk(async move { Outbox::read(&owned_ctx) }).await?;
     let parts = vec![
         parts::cluster(&ctx, &overview.nodes),
         parts::backup(&ctx, overview.backup_age_s),

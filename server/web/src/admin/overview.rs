@@ -1,6 +1,5 @@
 //! The console's first page: what waits for a decision, and today's numbers.
 
-use holdfast_api::handlers::overview::gathered;
 use holdfast_api_types::hotel::Status;
 use holdfast_api_types::overview::Overview;
 
@@ -18,13 +17,14 @@ struct Page<'a> {
 
 pub async fn page(ctx: PageContext) -> Answer {
     ctx.may("get /v1/admin/overview").await?;
-    let overview = gathered(&ctx.state).await?;
+    let overview = ctx.state.inspector.overview().await?;
     ctx.render(&Page { ctx: &ctx, queues: waiting::queues(&ctx, true).await?, overview })
 }
 
 impl Page<'_> {
     fn today(&self) -> [(&'static str, u64); 5] {
-        let (ctx, today) = (self.ctx, &self.overview.today);
+        let ctx = self.ctx;
+        let today = &self.overview.today;
         [
             (ctx.t("Bookings"), today.bookings),
             (ctx.t("Cancellations"), today.cancellations),

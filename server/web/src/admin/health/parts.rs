@@ -77,8 +77,9 @@ pub fn cluster(ctx: &PageContext, nodes: &[NodeHealth]) -> Part {
 }
 
 pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
-    let error = ctx.state.backup.report().failing;
-    let state = if ctx.state.settings.backup_to.is_none() && age_s.is_none() {
+    let backup = ctx.state.inspector.copies.backup();
+    let error = backup.as_ref().and_then(|backup| backup.error.clone());
+    let state = if backup.is_none() && age_s.is_none() {
         (Tone::Off, ctx.t("No backup is written. An operator can set one up."))
     } else if error.is_none() && age_s.is_some_and(|age| age < HEALTH_BACKUP_AGE_S_MAX) {
         WELL
@@ -94,15 +95,15 @@ pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
 
 pub async fn mirror(ctx: &PageContext) -> Part {
     let title = ctx.t("Reporting mirror");
-    let Some(mirror) = ctx.state.mirror.as_ref() else {
+    let Some(reading) = ctx.state.inspector.copies.mirror() else {
         return Part::new(title, (Tone::Off, ctx.t("No copy is kept in PostgreSQL.")));
     };
     let old = ctx.t("Reports from PostgreSQL may be out of date. Guests are not affected.");
     let wait = Duration::from_secs(HEALTH_MIRROR_WAIT_S);
-    let status = match waits::outside(timeout(wait, Box::pin(mirror.status()))).await {
+    let status = match waits::outside(timeout(wait, reading)).await {
         Ok(Ok(status)) => status,
         failed => {
-            let error = failed.ok().and_then(Result::err).map(|error| error.to_string());
+            let error = failed.ok().and_then(Result::err);
             return Part { error, ..Part::new(title, (Tone::Bad, old)) };
         }
     };

@@ -26,15 +26,15 @@ pub struct Counts {
 }
 
 impl Tally {
-    /// Counts the changes from `since` on. May read much of the feed: not for a door's thread.
+    /// Counts the changes from `since` on. May read much of the feed: not for a request thread.
     pub async fn count(&self, feed: &ChangeFeed, since: LogTimeMs) -> Result<Counts, FeedError> {
-        let mut kept = self.0.lock().await;
+        let mut counted = self.0.lock().await;
         // So that an admin finds a booking that was just made.
         let flushed = feed.clone();
         spawn_blocking(move || flushed.flush()).await.unwrap_or(Err(FeedError::Closed))?;
         let status = feed.status();
-        kept.take_if(|counts| counts.since != since);
-        let counts = kept.get_or_insert_with(|| {
+        counted.take_if(|counts| counts.since != since);
+        let counts = counted.get_or_insert_with(|| {
             let is_complete = status.oldest == Position::default()
                 || status.oldest_ms.is_some_and(|oldest| oldest < since.0);
             let after = feed.before_time(since.0);
@@ -43,7 +43,8 @@ impl Tally {
         while counts.after < status.newest {
             let batch = match feed.after(Some(counts.after), Wanted::default()).await {
                 Err(FeedError::Gone { oldest }) => {
-                    (counts.after, counts.is_complete) = (oldest, false);
+                    counts.after = oldest;
+                    counts.is_complete = false;
                     continue;
                 }
                 batch => batch?,

@@ -1,0 +1,27 @@
+//! Bounds of operators' requests.
+
+use std::time::Duration;
+
+/// Entries that `admin log` shows at most.
+pub const LOG_PAGE_ENTRIES_MAX: usize = 1_000;
+
+/// Entries and commands after which one request of `admin log` stops reading.
+pub const LOG_PAGE_WORK_MAX: usize = 10_000;
+
+/// Changes in one reply to an operator who reads the change feed, by default.
+pub const FEED_ITEMS_DEFAULT: usize = 20;
+
+/// Most changes in such a reply.
+pub const FEED_ITEMS_MAX: usize = 1_000;
+
+/// Blocks of the change feed that are searched for one such reply.
+pub const FEED_BATCHES_READ_MAX: usize = 256;
+
+/// How long such a call waits for the next change.
+pub const FEED_WAIT_MAX: Duration = Duration::from_secs(10);
+
+/// How long `/metrics` waits for data from other nodes.
+pub const METRICS_WAIT: Duration = Duration::from_secs(1);
+
+/// Interval of progress lines of a verification in a running node.
+pub const VERIFY_TELL_EVERY: Duration = Duration::from_millis(250);

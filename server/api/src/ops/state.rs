@@ -1,0 +1,42 @@
+//! What only the operations listener needs, besides the services.
+
+use std::sync::Arc;
+
+use holdfast_backup::archiver::Source;
+use holdfast_backup::keeper::Told;
+use holdfast_blobs::Store;
+use holdfast_marketplace::Marketplace;
+use holdfast_mirror::Mirror;
+use holdfast_snapshot::backup::Hash;
+use zeroize::Zeroizing;
+
+/// Handlers get it as an extension.
+pub struct OpsState {
+    pub operator_token: Zeroizing<String>,
+    pub mirror: Option<Arc<Mirror>>,
+    /// The default place of backups; `None` if none is configured.
+    pub backup_to: Option<String>,
+    /// The state of the continuous backup.
+    pub backup: Arc<Told>,
+    /// Identifies the deployment in backups.
+    pub cluster: u128,
+    /// Identifies in backups the key that decrypts guests' data.
+    pub key_name: Hash,
+}
+
+impl OpsState {
+    /// This node's log and state, for a backup in `store`.
+    pub fn backup_source(&self, services: &Marketplace, store: Store) -> Source {
+        Source {
+            place: store,
+            node: services.node().clone(),
+            audit: Some(services.audit.clone()),
+            files: vec![services.photos.clone(), services.imports.clone()],
+            cluster: self.cluster,
+            keys: self.key_name,
+        }
+    }
+}
+
+/// Held during a backup or a verification of the log.
+pub(super) type LongWork = Arc<tokio::sync::Semaphore>;

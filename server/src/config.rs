@@ -145,89 +145,37 @@ pub enum LogFormat {
 
 impl Default for Config {
     fn default() -> Self {
-        Self {
-            data_dir: PathBuf::from(DATA_DIR_DEFAULT),
-            http: SocketAddr::from(([127, 0, 0, 1], 8080)),
-            ops: SocketAddr::from(([127, 0, 0, 1], 9090)),
-            horizon_nights: None,
-            archive_after_days: ARCHIVE_DAYS_DEFAULT,
-            log_kept: LOG_KEPT_ENTRIES_DEFAULT,
-            purge_within: PURGE_WITHIN_DEFAULT,
-            feed_max_mib: FEED_BYTES_DEFAULT / MIB,
-            audit_max_mib: AUDIT_BYTES_DEFAULT / MIB,
-            cell_share: None,
-            log_format: LogFormat::Auto,
-            log_filter: LOG_FILTER_DEFAULT.to_owned(),
-            ready_after_load: false,
-            accept_loss: false,
-            accept_clock: false,
-            disk_reserve_mib: DISK_RESERVE_BYTES_DEFAULT / MIB,
-            memory_reserve_mib: 0,
-            cluster: None,
-            backup: None,
-            media_store: None,
-            media_url: None,
-            events: Events::default(),
-            imports_queue: None,
-            mirror: None,
-            mail: None,
-            payments: holdfast_marketplace::payments::settings::Settings::default(),
-            settles_payments: true,
-            webhooks_allow_private: false,
-            pages: Some(holdfast_web::Settings::default()),
-            traces: None,
-            transport: Transport::default(),
-            limits: Shares::default(),
-            oidc: None,
-        }
+        Self::of_file(File::default(), Path::new("")).expect("an empty file has nothing to refuse")
     }
 }
 
 /// The keys of a configuration file; all are optional.
 #[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(default, deny_unknown_fields)]
 struct File {
     data_dir: Option<PathBuf>,
-    http: Option<transport::Http>,
-    ops: Option<transport::Ops>,
+    http: transport::Http,
+    ops: transport::Ops,
     horizon_nights: Option<u16>,
     disk_reserve_mib: Option<u64>,
     memory_reserve_mib: Option<u64>,
-    #[serde(default)]
     quota: FileQuota,
-    #[serde(default)]
     log: FileLog,
-    #[serde(default)]
     archive: FileArchive,
-    #[serde(default)]
     snapshots: FileSnapshots,
-    #[serde(default)]
     privacy: FilePrivacy,
-    #[serde(default)]
     feed: FileSize,
-    #[serde(default)]
     audit: FileSize,
-    #[serde(default)]
     telemetry: telemetry::File,
-    #[serde(default)]
     limits: Shares,
-    #[serde(default)]
     identity: oidc::File,
-    #[serde(default)]
     media: media::File,
-    #[serde(default)]
     events: Events,
-    #[serde(default)]
     imports: queues::FileImports,
-    #[serde(default)]
     mirror: holdfast_mirror::settings::File,
-    #[serde(default)]
     webhooks: FileWebhooks,
-    #[serde(default)]
     mail: mail::File,
-    #[serde(default)]
     payments: holdfast_marketplace::payments::settings::File,
-    #[serde(default)]
     pages: holdfast_web::settings::File,
     cluster: Option<cluster::File>,
     backup: Option<backup::File>,
@@ -336,8 +284,7 @@ impl Config {
     pub fn of_table(table: toml::Table, beside: &Path) -> Result<Self, Error> {
         let file = serde_path_to_error::deserialize(Shaped(Value::Table(table)));
         let file = file.map_err(|it| misshapen(it.path().to_string(), it.inner().message()))?;
-        let mut config = Self::default();
-        config.take_file(file, beside)?;
+        let config = Self::of_file(file, beside)?;
         config.check()?;
         Ok(config)
     }
@@ -352,45 +299,46 @@ impl Config {
         Some(mail)
     }
 
-    fn take_file(&mut self, file: File, beside: &Path) -> Result<(), Error> {
-        take(&mut self.data_dir, file.data_dir);
-        if let Some(http) = file.http {
-            take(&mut self.http, http.address);
-            self.transport = http.check(beside)?;
-        }
-        if let Some(ops) = file.ops {
-            take(&mut self.ops, ops.address);
-            self.transport = ops.check(self.transport.clone(), self.ops, beside)?;
-        }
-        self.limits = file.limits;
-        self.oidc = file.identity.check()?;
-        self.horizon_nights = file.horizon_nights.or(self.horizon_nights);
-        self.cell_share = file.quota.cell_share.or(self.cell_share);
-        take(&mut self.log_format, file.log.format);
-        take(&mut self.log_filter, file.log.filter);
-        take(&mut self.archive_after_days, file.archive.after_days);
-        take(&mut self.log_kept, file.snapshots.log_kept);
-        if let Some(found) = file.privacy.purge_within {
-            let within = backup::parse_duration(&found).filter(|it| *it >= PURGE_WITHIN_MIN);
-            self.purge_within = within.ok_or(Error::PurgeWithin { found })?;
-        }
-        take(&mut self.feed_max_mib, file.feed.max_mib);
-        take(&mut self.audit_max_mib, file.audit.max_mib);
-        take(&mut self.disk_reserve_mib, file.disk_reserve_mib);
-        take(&mut self.memory_reserve_mib, file.memory_reserve_mib);
-        take(&mut self.webhooks_allow_private, file.webhooks.allow_private);
-        self.mail = file.mail.check()?;
-        self.payments = file.payments.check()?;
-        self.pages = file.pages.check()?;
-        self.media_url = file.media.public_url()?;
-        self.media_store = file.media.check()?;
-        self.mirror = file.mirror.check(beside)?;
-        self.events = file.events.check()?;
-        self.imports_queue = file.imports.check(self.media_store.is_some(), &self.events)?;
-        self.traces = file.telemetry.check()?;
-        self.cluster = file.cluster.map(|cluster| cluster.check(beside)).transpose()?;
-        self.backup = file.backup.map(backup::File::check).transpose()?;
-        Ok(())
+    /// Checks each section, and fills in the defaults.
+    fn of_file(file: File, beside: &Path) -> Result<Self, Error> {
+        let http = file.http.address.unwrap_or(SocketAddr::from(([127, 0, 0, 1], 8080)));
+        let ops = file.ops.address.unwrap_or(SocketAddr::from(([127, 0, 0, 1], 9090)));
+        let has_bucket = file.media.has_bucket();
+        Ok(Self {
+            data_dir: file.data_dir.unwrap_or_else(|| DATA_DIR_DEFAULT.into()),
+            http,
+            ops,
+            transport: file.ops.check(file.http.check(beside)?, ops, beside)?,
+            limits: file.limits,
+            oidc: file.identity.check()?,
+            horizon_nights: file.horizon_nights,
+            cell_share: file.quota.cell_share,
+            log_format: file.log.format.unwrap_or_default(),
+            log_filter: file.log.filter.unwrap_or_else(|| LOG_FILTER_DEFAULT.to_owned()),
+            archive_after_days: file.archive.after_days.unwrap_or(ARCHIVE_DAYS_DEFAULT),
+            log_kept: file.snapshots.log_kept.unwrap_or(LOG_KEPT_ENTRIES_DEFAULT),
+            purge_within: purge_within(file.privacy.purge_within)?,
+            feed_max_mib: file.feed.max_mib.unwrap_or(FEED_BYTES_DEFAULT / MIB),
+            audit_max_mib: file.audit.max_mib.unwrap_or(AUDIT_BYTES_DEFAULT / MIB),
+            disk_reserve_mib: file.disk_reserve_mib.unwrap_or(DISK_RESERVE_BYTES_DEFAULT / MIB),
+            memory_reserve_mib: file.memory_reserve_mib.unwrap_or(0),
+            webhooks_allow_private: file.webhooks.allow_private.unwrap_or(false),
+            mail: file.mail.check()?,
+            payments: file.payments.check()?,
+            pages: file.pages.check()?,
+            media_url: file.media.public_url()?,
+            media_store: file.media.check()?,
+            mirror: file.mirror.check(beside)?,
+            events: file.events.clone().check()?,
+            imports_queue: file.imports.check(has_bucket, &file.events)?,
+            traces: file.telemetry.check()?,
+            cluster: file.cluster.map(|cluster| cluster.check(beside)).transpose()?,
+            backup: file.backup.map(backup::File::check).transpose()?,
+            ready_after_load: false,
+            accept_loss: false,
+            accept_clock: false,
+            settles_payments: true,
+        })
     }
 
     fn check(&self) -> Result<(), Error> {
@@ -445,10 +393,10 @@ fn check_filter(filter: &str) -> Result<(), String> {
     }
 }
 
-fn take<T>(slot: &mut T, given: Option<T>) {
-    if let Some(value) = given {
-        *slot = value;
-    }
+fn purge_within(given: Option<String>) -> Result<Duration, Error> {
+    let Some(found) = given else { return Ok(PURGE_WITHIN_DEFAULT) };
+    let within = backup::parse_duration(&found).filter(|it| *it >= PURGE_WITHIN_MIN);
+    within.ok_or(Error::PurgeWithin { found })
 }
 
 /// Words an error of serde, which names a missing key only in its message.

@@ -18,6 +18,7 @@ use std::path::{Path, PathBuf};
 use holdfast_http::limits::OPERATOR_TOKEN_CHARS_MIN;
 use holdfast_marketplace::accounts::rotation::CURRENT_KEY_FILE;
 use holdfast_marketplace::random;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -139,10 +140,7 @@ impl DataDir {
     /// Locks and reads the directory, and on a first start creates what is missing. A directory of
     /// another cluster, of another node or of a standalone node is refused and left unchanged.
     pub fn open_in(root: &Path, asked: Option<&Cluster>) -> Result<Self, Error> {
-        // Only the operator may read this directory: it holds keys, bookings and the catalogue.
-        let mut folders = fs::DirBuilder::new();
-        folders.recursive(true).mode(0o700);
-        folders.create(root.join("keys")).map_err(io_error("cannot create", root))?;
+        create_private(root)?;
         let lock = lock(root)?;
         if root.join(IDENTITY).exists() {
             cluster::check(root, &identity(root, asked)?, asked)?;
@@ -244,15 +242,7 @@ pub fn peek_signing(root: &Path) -> Result<(Identity, Zeroizing<[u8; 32]>), Erro
 /// The addresses and operator token of the node that runs on a directory.
 pub fn peek_operator(root: &Path) -> Result<(Addresses, Zeroizing<String>), Error> {
     let path = root.join(ADDRESSES);
-    let bytes = match fs::read(&path) {
-        Ok(bytes) => bytes,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return Err(Error::NotRunning { path });
-        }
-        Err(error) => return Err(io_error("cannot read", &path)(error)),
-    };
-    let addresses = serde_json::from_slice(&bytes)
-        .map_err(|error| Error::Damaged { path, why: error.to_string() })?;
+    let addresses = read_json(&path)?.ok_or(Error::NotRunning { path })?;
     let token = fs::read_to_string(root.join(OPERATOR))
         .map_err(io_error("cannot read", &root.join(OPERATOR)))?;
     Ok((addresses, Zeroizing::new(token.trim().to_owned())))
@@ -288,6 +278,24 @@ fn io_error<'p>(action: &'static str, path: &'p Path) -> impl Fn(io::Error) -> E
     move |source| Error::Io { action, path: path.to_owned(), source }
 }
 
+/// Only the operator may read a data directory: it holds keys, bookings and the catalogue.
+fn create_private(root: &Path) -> Result<(), Error> {
+    let mut folders = fs::DirBuilder::new();
+    folders.recursive(true).mode(0o700);
+    folders.create(root.join("keys")).map_err(io_error("cannot create", root))
+}
+
+/// `None` if the file does not exist.
+fn read_json<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, Error> {
+    match fs::read(path) {
+        Ok(bytes) => serde_json::from_slice(&bytes)
+            .map(Some)
+            .map_err(|error| Error::Damaged { path: path.to_owned(), why: error.to_string() }),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(io_error("cannot read", path)(error)),
+    }
+}
+
 fn lock(root: &Path) -> Result<File, Error> {
     let path = root.join(LOCK);
     let file = OpenOptions::new()
@@ -307,25 +315,18 @@ fn lock(root: &Path) -> Result<File, Error> {
 /// standalone node.
 fn identity(root: &Path, cluster: Option<&Cluster>) -> Result<Identity, Error> {
     let path = root.join(IDENTITY);
-    match fs::read(&path) {
-        Ok(bytes) => {
-            let identity: Identity = serde_json::from_slice(&bytes)
-                .map_err(|error| Error::Damaged { path: path.clone(), why: error.to_string() })?;
-            if identity.format > FORMAT {
-                return Err(Error::LaterLayout { path, found: identity.format });
-            }
-            if identity.format != FORMAT {
-                let why = format!("layout {} is not readable by this build", identity.format);
-                return Err(Error::Damaged { path, why });
-            }
-            Ok(identity)
+    let Some(identity) = read_json::<Identity>(&path)? else {
+        let made = cluster.map_or_else(alone, cluster::new_identity);
+        write_identity(root, &made)?;
+        return Ok(made);
+    };
+    match identity.format {
+        FORMAT => Ok(identity),
+        found if found > FORMAT => Err(Error::LaterLayout { path, found }),
+        found => {
+            let why = format!("layout {found} is not readable by this build");
+            Err(Error::Damaged { path, why })
         }
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            let made = cluster.map_or_else(alone, cluster::new_identity);
-            write_identity(root, &made)?;
-            Ok(made)
-        }
-        Err(error) => Err(io_error("cannot read", &path)(error)),
     }
 }
 

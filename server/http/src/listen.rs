@@ -79,19 +79,12 @@ impl Listener {
     /// Until `work` is done, answers that the process lives but is not ready, with this text.
     pub async fn starting_during<T>(&self, text: &'static str, work: impl Future<Output = T>) -> T {
         let Ok(socket) = self.socket.try_clone() else { return work.await };
-        let Self { address, name, connections_max, per_address, pace, .. } = *self;
-        let (trusted, tls) = (self.trusted.clone(), self.tls.clone());
-        let threads = DoorThreads::default();
         let meanwhile = Self {
             socket,
-            address,
-            name,
-            connections_max,
-            per_address,
-            trusted,
-            pace,
-            tls,
-            threads,
+            trusted: self.trusted.clone(),
+            tls: self.tls.clone(),
+            threads: DoorThreads::default(),
+            ..*self
         };
         let routes = Router::new()
             .route("/healthz", get(async || "ok\n"))

@@ -152,20 +152,17 @@ impl File {
         if self.tls.is_none() && !listen.ip().is_loopback() {
             return Err(Error::Plain { listen });
         }
-        let tls = self.tls.map(|tls| tls.check(beside)).transpose()?;
-        let keys = self.keys.map(|keys| beside.join(keys));
-        let hold_versions = self.hold_versions;
         Ok(Cluster {
             id,
             node,
             listen,
             voters,
-            keys,
+            keys: self.keys.map(|keys| beside.join(keys)),
             key_values,
-            tls,
+            tls: self.tls.map(|tls| tls.check(beside)).transpose()?,
             autopilot,
             timers,
-            hold_versions,
+            hold_versions: self.hold_versions,
         })
     }
 

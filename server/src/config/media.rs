@@ -32,6 +32,10 @@ impl File {
         }
     }
 
+    pub fn has_bucket(&self) -> bool {
+        self.store.as_deref().is_some_and(|store| store != "dir")
+    }
+
     /// The URL of the object store, if there is one.
     pub fn check(self) -> Result<Option<String>, Error> {
         let Some(store) = self.store.filter(|store| store != "dir") else { return Ok(None) };

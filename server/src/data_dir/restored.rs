@@ -5,7 +5,6 @@
 //! started.
 
 use std::fs::{self, File};
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use holdfast_marketplace::erasure::{List, PENDING_FILE};
@@ -14,8 +13,9 @@ use holdfast_snapshot::MACHINE;
 use zeroize::Zeroizing;
 
 use super::{
-    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOCK, LOG, SIGNING, SharedKeys, hex, hex_id,
-    io_error, lock, read_key, replace,
+    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOCK, LOG, SIGNING, SharedKeys, alone,
+    create_private, hex_id, io_error, lock, read_json, read_key, replace, write_identity,
+    write_key,
 };
 
 /// The extension of a directory under construction.
@@ -59,9 +59,7 @@ impl Restored {
         if beside.exists() {
             return Err(Error::NotEmpty { path: beside });
         }
-        let mut folders = fs::DirBuilder::new();
-        folders.recursive(true).mode(0o700);
-        folders.create(beside.join("keys")).map_err(io_error("cannot create", &beside))?;
+        create_private(&beside)?;
         let held = lock(&beside)?;
         Ok(Self { name, beside, disk: random::bits(), finished: false, unused, _lock: held })
     }
@@ -91,16 +89,15 @@ impl Restored {
 
     /// Adds keys and identity, then renames the directory to its final name.
     pub fn finish(mut self, role: Role, keys: &SharedKeys) -> Result<(), Error> {
-        for (name, key) in [(SIGNING, &keys.signing), (DEPLOYMENT, &keys.deployment)] {
-            replace(&self.beside.join(name), Zeroizing::new(hex(key.as_slice())).as_bytes())?;
+        write_key(&self.beside.join(SIGNING), &keys.signing)?;
+        write_key(&self.beside.join(DEPLOYMENT), &keys.deployment)?;
+        let mut identity = Identity { log_made: true, ..alone() };
+        if let Role::Voter { cluster, node } = role {
+            identity.cluster_id = hex_id(cluster);
+            identity.node_id = node;
+            identity.disk_id = Some(hex_id(self.disk));
         }
-        let (cluster_id, node_id, disk_id) = match role {
-            Role::Alone => (hex_id(random::bits()), 1, None),
-            Role::Voter { cluster, node } => (hex_id(cluster), node, Some(hex_id(self.disk))),
-        };
-        let identity = Identity { format: FORMAT, cluster_id, node_id, log_made: true, disk_id };
-        let text = serde_json::to_vec_pretty(&identity).unwrap_or_default();
-        replace(&self.beside.join(IDENTITY), &text)?;
+        write_identity(&self.beside, &identity)?;
         self.remove_unused()?;
         // Renaming replaces an empty directory of that name.
         let fail = io_error("cannot rename the restored directory to", &self.name);
@@ -155,7 +152,7 @@ pub fn remove_unused_of_other(root: &Path, cluster: u128) -> Result<(), Error> {
 
 /// The identity of a directory whose node never got an id, and so has no entries and no vote.
 fn unused_identity(root: &Path) -> Option<Identity> {
-    let identity: Identity = serde_json::from_slice(&fs::read(root.join(IDENTITY)).ok()?).ok()?;
+    let identity: Identity = read_json(&root.join(IDENTITY)).ok()??;
     let mut inside = fs::read_dir(root).ok()?;
     let has_no_more =
         inside.all(|entry| entry.is_ok_and(|it| UNUSED.iter().any(|name| it.file_name() == *name)));

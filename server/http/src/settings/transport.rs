@@ -84,16 +84,12 @@ pub enum Error {
 }
 
 #[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(default, deny_unknown_fields)]
 pub struct Http {
     pub address: Option<SocketAddr>,
-    #[serde(default)]
     trusted_proxies: Vec<String>,
-    #[serde(default)]
     timeouts: Timeouts,
-    #[serde(default)]
     drain_ms: u64,
-    #[serde(default)]
     cors_origins: Vec<String>,
     tls: Option<FileTls>,
 }
@@ -129,10 +125,9 @@ struct Timeouts {
 }
 
 #[derive(Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(default, deny_unknown_fields)]
 pub struct Ops {
     pub address: Option<SocketAddr>,
-    #[serde(default)]
     hosts: Vec<String>,
     token: Option<Secret>,
     tls: Option<FileOpsTls>,
@@ -143,7 +138,8 @@ impl Http {
     pub fn check(self, beside: &Path) -> Result<Transport, Error> {
         let trusted_proxies =
             parse_networks(&self.trusted_proxies).map_err(|found| Error::Proxy { found })?;
-        let (pace, trusted_proxies) = (self.timeouts.check()?, Arc::new(trusted_proxies));
+        let trusted_proxies = Arc::new(trusted_proxies);
+        let pace = self.timeouts.check()?;
         let origins = Origins::parse(&self.cors_origins);
         let origins = origins.map_err(|found| Error::Origin { found })?;
         let tls = self.tls.map(|tls| tls.check("http.tls", beside)).transpose()?;

@@ -17,6 +17,7 @@ use tokio::runtime::Handle;
 use tokio::task::JoinSet;
 
 use self::today::Tally;
+use crate::registry::Table;
 use crate::{App, Error, waits};
 
 /// The states of the backup and of the mirror. The binary provides them, because both are built on
@@ -44,6 +45,12 @@ pub struct MirrorState {
     pub error: Option<String>,
 }
 
+/// The mails that are not delivered.
+pub struct MailBacklog {
+    pub waiting: u64,
+    pub given_up: u64,
+}
+
 /// Reports on the whole deployment, and answers the other nodes' questions about this one.
 pub struct Inspector {
     app: App,
@@ -67,6 +74,11 @@ impl Inspector {
         work.spawn_on(Arc::clone(self).gather(), &self.runtime);
         let ended = waits::outside(work.join_next()).await;
         ended.and_then(Result::ok).ok_or(Error::Internal)?
+    }
+
+    pub fn mail_backlog(&self) -> MailBacklog {
+        let rows = |table: Table| self.app.reader().registry().count(table as u8) as u64;
+        MailBacklog { waiting: rows(Table::Letters), given_up: rows(Table::DeadLetters) }
     }
 
     async fn gather(self: Arc<Self>) -> Result<Overview, Error> {

@@ -7,11 +7,8 @@ mod parts;
 use futures_util::future::join;
 use holdfast_api_types::mail::DeadLetterView;
 use holdfast_api_types::overview::NodeHealth;
-use holdfast_api_types::page::{Page as List, Paging, cut};
+use holdfast_api_types::page::{Page as List, Paging};
 use holdfast_api_types::payment::OpenPayment;
-use holdfast_engine::money::Amount;
-use holdfast_marketplace::payments::by_hand::Open;
-use holdfast_marketplace::payments::view::open_payment_view;
 
 use self::parts::{Part, Tone};
 use super::labels;
@@ -38,8 +35,7 @@ struct Live<'a> {
 /// What is left for people to do, and what takes long to count.
 struct Outbox {
     dead_letters: List<DeadLetterView>,
-    /// With the hotel's name.
-    refunds: List<(OpenPayment, String)>,
+    refunds: List<OpenPayment>,
     webhooks_enabled: u64,
     webhooks_failing: u64,
 }
@@ -71,18 +67,10 @@ impl Outbox {
     fn read(ctx: &PageContext) -> Result<Self, Problem> {
         let limit = Some(CONSOLE_SHORT_LIST_MAX);
         let paging = |name| Paging { limit, cursor: ctx.param(name), lang: None };
-        let (after, most) = paging("refunds").by_id()?;
-        let open = ctx.state.app.rows::<Open>(after);
-        let open = open.filter(|(_, open)| open.to_refund() > Amount::ZERO);
-        let refunds = open.filter_map(|(id, open)| {
-            let hotel = ctx.state.reader().hotel(open.hotel)?;
-            let name = ctx.name(&hotel.draft.name).to_owned();
-            Some((id.to_be_bytes(), (open_payment_view(&open, &hotel, false), name)))
-        });
         let (webhooks_enabled, webhooks_failing) = ctx.state.webhooks.enabled_and_failing();
         Ok(Self {
+            refunds: ctx.state.app.refunds_by_hand(&paging("refunds"))?,
             dead_letters: ctx.state.mailer.dead_letters(&paging("letters"))?,
-            refunds: cut(most, refunds),
             webhooks_enabled,
             webhooks_failing,
         })
@@ -118,6 +106,12 @@ impl Live<'_> {
             _ if node.lag_entries > Some(HEALTH_NODE_LAG_MAX) => ("warn", self.ctx.t("Behind")),
             _ => ("good", self.ctx.t("Follower")),
         }
+    }
+
+    fn hotel_name(&self, refund: &OpenPayment) -> String {
+        let id = refund.hotel_id.parse().ok();
+        let hotel = id.and_then(|id| self.ctx.state.reader().hotel_by_id(id));
+        hotel.map(|hotel| self.ctx.name(&hotel.draft.name).to_owned()).unwrap_or_default()
     }
 
     fn is_answering(&self, node: &NodeHealth) -> bool {

@@ -5,7 +5,6 @@ use std::time::Duration;
 use holdfast_api_types::overview::NodeHealth;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_marketplace::events::feed_view::Feed;
-use holdfast_marketplace::registry::Table;
 use holdfast_marketplace::waits;
 use tokio::time::timeout;
 
@@ -139,11 +138,11 @@ pub fn feed(ctx: &PageContext) -> Part {
 }
 
 pub fn mail(ctx: &PageContext) -> Part {
-    let rows = |table: Table| ctx.state.reader().registry().count(table as u8);
+    let backlog = ctx.state.inspector.mail_backlog();
     let wait_s = ctx.state.mailer.longest_wait_ms().map(|ms| ms / 1_000);
     let state = if wait_s > Some(HEALTH_MAIL_WAIT_S_MAX) {
         (Tone::Warn, ctx.t("Mails are late. Ask an operator to check the mail server."))
-    } else if rows(Table::DeadLetters) > 0 {
+    } else if backlog.given_up > 0 {
         (Tone::Warn, ctx.t("Some mails were given up. They are listed below."))
     } else if ctx.state.settings.mail.is_none() {
         (Tone::Off, ctx.t("No mail server is set up, so guests get no mails."))
@@ -151,9 +150,9 @@ pub fn mail(ctx: &PageContext) -> Part {
         WELL
     };
     Part::new(ctx.t("Outgoing mail"), state)
-        .fact(ctx.t("Waiting to be sent"), count(rows(Table::Letters)))
+        .fact(ctx.t("Waiting to be sent"), count(backlog.waiting))
         .fact(ctx.t("Longest wait"), duration(ctx, wait_s.unwrap_or(0)))
-        .fact(ctx.t("Given up"), count(rows(Table::DeadLetters)))
+        .fact(ctx.t("Given up"), count(backlog.given_up))
 }
 
 pub fn webhooks(ctx: &PageContext, enabled: u64, failing: u64) -> Part {

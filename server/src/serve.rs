@@ -28,7 +28,7 @@ use holdfast_engine::{Command, Verb};
 use holdfast_http::lanes::Lanes;
 use holdfast_http::listen::{self, Listener};
 use holdfast_http::ops_thread;
-use holdfast_http::request_threads::DoorThreads;
+use holdfast_http::request_threads::RequestThreads;
 use holdfast_http::state::AppState;
 use holdfast_http::tls::{self, Tls};
 use holdfast_marketplace::App;
@@ -254,7 +254,7 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
 /// how many are left for webhooks.
 async fn listeners(config: &Config) -> Result<(Listener, Listener, usize), Error> {
     let peers = if config.cluster.is_some() { PEER_CONNECTIONS_MAX } else { 0 };
-    let threads = DoorThreads::start().map_err(Error::Threads)?;
+    let threads = RequestThreads::start().map_err(Error::Threads)?;
     let of_ops_tls = if config.transport.ops_tls.is_some() { OPS_CONNECTIONS_MAX } else { 0 };
     let budget = descriptors::take(peers, threads.descriptors() + of_ops_tls)?;
     tracing::info!(

@@ -51,7 +51,7 @@ struct Open {
 pub(super) struct TooMany;
 
 /// A place for one connection, released when dropped.
-pub(super) struct Place {
+pub(super) struct ConnectionSlot {
     admission: Arc<Admission>,
     id: u64,
     pub progress: Arc<Progress>,
@@ -70,7 +70,7 @@ impl Admission {
 
     /// Returns a place for a connection from `peer`. Waits while every connection has a request in
     /// flight.
-    pub async fn admit(self: &Arc<Self>, peer: IpAddr) -> Result<Place, TooMany> {
+    pub async fn admit(self: &Arc<Self>, peer: IpAddr) -> Result<ConnectionSlot, TooMany> {
         let trusted = self.trusted.contains(peer);
         let address = ClientAddress(peer).subscriber();
         loop {
@@ -91,7 +91,7 @@ impl Admission {
         self: &Arc<Self>,
         address: IpAddr,
         trusted: bool,
-    ) -> Result<Option<Place>, TooMany> {
+    ) -> Result<Option<ConnectionSlot>, TooMany> {
         let mut open = self.open.lock();
         let held = open.by_address.get(&address).copied().unwrap_or(0);
         if self.per_address != 0 && held >= self.per_address && !trusted {
@@ -110,7 +110,7 @@ impl Admission {
         }
         drop(open);
         self.gauge().increment(1.0);
-        Ok(Some(Place { admission: self.clone(), id, progress }))
+        Ok(Some(ConnectionSlot { admission: self.clone(), id, progress }))
     }
 
     /// Closes the connection that has been idle longest among the next few, if any can be closed;
@@ -196,7 +196,7 @@ impl Admission {
     }
 }
 
-impl Drop for Place {
+impl Drop for ConnectionSlot {
     fn drop(&mut self) {
         self.admission.leave(self.id);
     }
@@ -219,11 +219,11 @@ mod tests {
     }
 
     /// The result if it is immediate.
-    fn now(admission: &Arc<Admission>, address: &str) -> Option<Result<Place, TooMany>> {
+    fn now(admission: &Arc<Admission>, address: &str) -> Option<Result<ConnectionSlot, TooMany>> {
         admission.admit(address.parse().unwrap()).now_or_never()
     }
 
-    fn admitted(admission: &Arc<Admission>, address: &str) -> Place {
+    fn admitted(admission: &Arc<Admission>, address: &str) -> ConnectionSlot {
         now(admission, address).unwrap().unwrap()
     }
 
@@ -280,7 +280,7 @@ mod tests {
             .collect();
         // It would be closed first.
         let silent = admitted(&admission, ONE);
-        let told = |place: &Place| place.progress.evicted().now_or_never().is_some();
+        let told = |place: &ConnectionSlot| place.progress.evicted().now_or_never().is_some();
         assert!(admission.evict() && !told(&silent));
         let leaving = places.iter().position(told).unwrap();
         // One at a time: there is room for one connection as soon as it is gone.

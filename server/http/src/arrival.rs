@@ -21,7 +21,7 @@ pub struct Arrival {
     pub address: ClientAddress,
     /// The timeouts of the listener.
     pub pace: Pace,
-    /// Set by the envelope if the token is valid, so that it is checked only once.
+    /// Set by the middleware if the token is valid, so that it is checked only once.
     pub principal: Option<Arc<Principal>>,
 }
 

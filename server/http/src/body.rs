@@ -1,4 +1,4 @@
-//! Request bodies: one strict JSON reader for every door that accepts an object.
+//! Request bodies: one strict JSON reader for every handler that accepts an object.
 //!
 //! 415 for another media type, 413 above the size limit (immediately if `Content-Length` exceeds
 //! it), 408 for a timeout, 400 for invalid JSON, 422 with a pointer for JSON of the wrong

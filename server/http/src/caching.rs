@@ -1,8 +1,8 @@
 //! Caching: who may cache a reply and for how long, and 304 for clients that already have it.
 //!
 //! `If-None-Match` is checked last, after compression is decided, because compressed and plain
-//! replies differ in bytes and in tags. **Invariant:** a reply must not be cached unless its door
-//! allows it, because most replies are for one caller only.
+//! replies differ in bytes and in tags. **Invariant:** a reply must not be cached unless its
+//! handler allows it, because most replies are for one caller only.
 
 use axum::body::Body;
 use axum::extract::Request;
@@ -35,14 +35,14 @@ impl Keep {
 /// What a request says about the form of its reply: the versions that the client has cached, and
 /// the content codings and the language that it accepts.
 #[derive(Debug)]
-pub struct Asked {
+pub struct Preferences {
     reads: bool,
     has: Vec<HeaderValue>,
     pub codings: Vec<HeaderValue>,
     pub language: Language,
 }
 
-impl Asked {
+impl Preferences {
     pub fn of(request: &Request) -> Self {
         let all = |name| request.headers().get_all(name).iter().cloned().collect();
         Self {
@@ -89,7 +89,7 @@ pub fn settle(headers: &mut HeaderMap, fresh: bool) {
 }
 
 /// The final reply: with a tag for its form, and without a body if the client already has it.
-pub fn leave(asked: &Asked, response: Response) -> Response {
+pub fn leave(preferences: &Preferences, response: Response) -> Response {
     if !response.headers().contains_key(header::ETAG) {
         return response;
     }
@@ -101,8 +101,8 @@ pub fn leave(asked: &Asked, response: Response) -> Response {
         let tag = etag::of_form(tag, coding);
         headers.insert(header::ETAG, tag);
     }
-    let has = headers.get(header::ETAG).is_some_and(|tag| asked.names(tag));
-    if !asked.reads || parts.status != StatusCode::OK || !has {
+    let has = headers.get(header::ETAG).is_some_and(|tag| preferences.names(tag));
+    if !preferences.reads || parts.status != StatusCode::OK || !has {
         return Response::from_parts(parts, body);
     }
     parts.status = StatusCode::NOT_MODIFIED;
@@ -121,8 +121,8 @@ pub fn leave(asked: &Asked, response: Response) -> Response {
 mod tests {
     use super::*;
 
-    fn asked(method: Method, has: &'static str) -> Asked {
-        Asked {
+    fn asked(method: Method, has: &'static str) -> Preferences {
+        Preferences {
             reads: method == Method::GET,
             has: vec![HeaderValue::from_static(has)],
             codings: Vec::new(),
@@ -130,7 +130,7 @@ mod tests {
         }
     }
 
-    fn answered(asked: &Asked, tag: &'static str, coding: Option<&'static str>) -> Response {
+    fn answered(asked: &Preferences, tag: &'static str, coding: Option<&'static str>) -> Response {
         let mut response = Response::new(Body::from("x"));
         response.headers_mut().insert(header::ETAG, HeaderValue::from_static(tag));
         if let Some(coding) = coding {

@@ -1,7 +1,7 @@
 //! Confirms this node's state with a leader before it refuses a write because of that state.
 //!
 //! A node may lag, and missing data must not cause a refusal. If the log has not decided a refusal,
-//! the same door handles the same request again after a read index. Errors in the request itself
+//! the handler runs the same request again after a read index. Errors in the request itself
 //! (its format, its token) are returned immediately. A standalone node never lags and does not use
 //! this.
 //!
@@ -19,48 +19,49 @@ use http::{Method, StatusCode};
 use tower::ServiceExt;
 
 use super::operations::takes_file;
-use super::replayable_body::Kept;
+use super::replayable_body::ReplayableBody;
 use crate::bulk_streams::BULK_STREAM_PATH;
 use crate::routes::DirectHandler;
 use crate::state::AppState;
 
-/// A handler, as the envelope calls it.
-pub trait Door: Clone + Send + 'static {
-    /// The door's own reply. Nothing of the handler runs before the future is polled.
+/// A handler, as the middleware calls it.
+pub trait Handler: Clone + Send + 'static {
+    /// The handler's own reply. Nothing of the handler runs before the future is polled.
     fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response>;
 }
 
-impl Door for Route {
+impl Handler for Route {
     fn answer(self, request: Request, _: &AppState) -> BoxFuture<'static, Response> {
         Box::pin(self.oneshot(request).map(|Ok(response)| response))
     }
 }
 
-impl Door for DirectHandler {
+impl Handler for DirectHandler {
     fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response> {
         self(request, state.clone())
     }
 }
 
 /// Answers a request that [`may_change`] something, so that counts and limits see one request.
-pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Response {
+pub async fn refusals<H: Handler>(state: AppState, request: Request, handler: H) -> Response {
     let (head, body) = request.into_parts();
-    let body = Kept::new(body);
+    let body = ReplayableBody::new(body);
     let first = Request::from_parts(head.clone(), Body::new(body.play()));
-    let judged = door.clone().answer(first, &state).await;
+    let judged = handler.clone().answer(first, &state).await;
     if !rests_on_this_node(&judged) {
         return judged;
     }
     metrics::counter!("holdfast_http_refusals_confirmed_total").increment(1);
     let again = async {
         let point = state.app.confirmed().await.map_err(Problem::from)?;
-        // Doors read at most as much as is kept.
+        // Handlers read at most as much as is kept.
         let body = body.again().ok_or_else(Problem::internal)?;
         Ok((point, body))
     };
     match again.await {
         Ok((point, body)) => {
-            let mut judged = door.answer(Request::from_parts(head, Body::new(body)), &state).await;
+            let mut judged =
+                handler.answer(Request::from_parts(head, Body::new(body)), &state).await;
             if rests_on_this_node(&judged)
                 && let Some(Unrendered(problem)) = judged.extensions_mut().get_mut()
             {
@@ -72,13 +73,13 @@ pub async fn refusals<D: Door>(state: AppState, request: Request, door: D) -> Re
     }
 }
 
-/// Whether a refusal of this request may need confirmation. Streams confirm rejections line by line,
-/// and doors that take a file confirm first.
+/// Whether a refusal of this request may need confirmation. Streams confirm rejections line by
+/// line, and handlers that take a file confirm first.
 pub fn may_change(request: &Request) -> bool {
     let writes = [Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
     let is_stream = || {
-        let door = request.extensions().get::<MatchedPath>();
-        door.is_some_and(|door| door.as_str() == BULK_STREAM_PATH || takes_file(door.as_str()))
+        let route = request.extensions().get::<MatchedPath>();
+        route.is_some_and(|it| it.as_str() == BULK_STREAM_PATH || takes_file(it.as_str()))
     };
     writes.contains(request.method()) && !is_stream()
 }

@@ -7,8 +7,8 @@
 
 mod exchange;
 mod frames;
-mod handover;
 mod linger;
+mod long_lived;
 mod progress;
 mod reply;
 mod routes;
@@ -36,9 +36,9 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::{MissedTickBehavior, timeout};
 
-use self::handover::Handover;
-pub use self::handover::LongLived;
 use self::linger::linger;
+pub use self::long_lived::LongLived;
+use self::long_lived::SharedSocket;
 use self::progress::Overdue;
 pub(super) use self::progress::Progress;
 use self::reply::Reply;
@@ -119,7 +119,7 @@ impl Server {
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let socket = Handover::new(Socket::new(stream, progress.clone()));
+        let socket = SharedSocket::new(Socket::new(stream, progress.clone()));
         let service = self.service(peer, progress, socket.clone());
         let requests =
             Box::pin(self.builder.serve_connection(TokioIo::new(socket.clone()), service));
@@ -216,7 +216,7 @@ impl Server {
         &self,
         peer: IpAddr,
         progress: &Arc<Progress>,
-        socket: Handover<S>,
+        socket: SharedSocket<S>,
     ) -> impl Service<
         Request<Incoming>,
         Response = http::Response<Reply>,

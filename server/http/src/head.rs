@@ -1,5 +1,5 @@
-//! Checks a request's head before any door sees it: one valid host, not too many lines, and a valid
-//! path.
+//! Checks a request's head before any handler sees it: one valid host, not too many lines, and a
+//! valid path.
 //!
 //! **Invariant:** an accepted request names exactly one host, so no two readers of it can disagree.
 

@@ -192,8 +192,8 @@ impl Drop for Waits<'_> {
 }
 
 impl Place {
-    /// Runs a door in this place; `None` if it panicked. Dropping the future stops the door.
-    pub async fn run<F>(mut self, door: F) -> Option<F::Output>
+    /// Runs a handler in this place; `None` if it panicked. Dropping the future stops the handler.
+    pub async fn run<F>(mut self, handler: F) -> Option<F::Output>
     where
         F: Future<Output: Send> + Send + 'static,
     {
@@ -201,20 +201,20 @@ impl Place {
             (Class::Read, Some(threads)) => {
                 // A set with one task: dropping it aborts the task.
                 let mut running = JoinSet::new();
-                running.spawn_on(self.run_until_it_waits(door), &threads);
+                running.spawn_on(self.run_until_it_waits(handler), &threads);
                 running.join_next().await?.ok()
             }
-            (Class::Read, None) => caught(self.run_until_it_waits(door)).await,
-            _ => caught(self.place.run(door)).await,
+            (Class::Read, None) => caught(self.run_until_it_waits(handler)).await,
+            _ => caught(self.place.run(handler)).await,
         }
     }
 
     /// A read that has to wait gives up its place for good, because little work is left then.
-    async fn run_until_it_waits<F: Future>(self, door: F) -> F::Output {
+    async fn run_until_it_waits<F: Future>(self, handler: F) -> F::Output {
         let mut place = Some(self);
-        let mut door = pin!(door);
+        let mut handler = pin!(handler);
         poll_fn(|context| {
-            let polled = door.as_mut().poll(context);
+            let polled = handler.as_mut().poll(context);
             drop(place.take());
             polled
         })
@@ -226,8 +226,8 @@ fn processors() -> usize {
     thread::available_parallelism().map_or(1, NonZero::get)
 }
 
-async fn caught<F: Future>(door: F) -> Option<F::Output> {
-    AssertUnwindSafe(door).catch_unwind().await.ok()
+async fn caught<F: Future>(handler: F) -> Option<F::Output> {
+    AssertUnwindSafe(handler).catch_unwind().await.ok()
 }
 
 fn shed(class: Class) -> Problem {
@@ -247,8 +247,8 @@ mod tests {
     use rustix::thread::gettid;
 
     #[test]
-    fn the_class_of_a_request_follows_from_its_door() {
-        for (method, door, class) in [
+    fn the_class_of_a_request_follows_from_its_route() {
+        for (method, route, class) in [
             (Method::GET, "/v1/search", Class::Read),
             (Method::GET, "/v1/bookings/{id}", Class::Read),
             (Method::POST, "/v1/holds", Class::Hold),
@@ -260,7 +260,7 @@ mod tests {
             (Method::POST, "/v1/bookings/{id}/check-in", Class::Booking),
             (Method::POST, "/v1/bookingsx", Class::Hold),
         ] {
-            assert_eq!(Class::of(&method, door), class, "{method} {door}");
+            assert_eq!(Class::of(&method, route), class, "{method} {route}");
         }
     }
 
@@ -311,15 +311,15 @@ mod tests {
     }
 
     #[test]
-    fn a_thread_of_the_doors_sheds_by_its_own_lag() {
+    fn a_request_thread_sheds_by_its_own_lag() {
         let lanes = Lanes::open().unwrap();
         for (late, shed) in [(LAG_READS_MAX * 2, SHED_MAX), (Duration::ZERO, 0)] {
-            let door = || {
+            let handler = || {
                 (0..100).for_each(|_| Shedding::of_this_thread().saw(late));
                 let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
                 runtime.block_on(shed_of_each(&lanes))
             };
-            assert_eq!(thread::scope(|scope| scope.spawn(door).join().unwrap()), [shed, 0, 0]);
+            assert_eq!(thread::scope(|scope| scope.spawn(handler).join().unwrap()), [shed, 0, 0]);
         }
     }
 
@@ -380,7 +380,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_panicking_door_returns_nothing_and_frees_its_place() {
+    async fn a_panicking_handler_returns_nothing_and_frees_its_place() {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         for class in [Class::Booking, Class::Hold, Class::Read] {
             for _ in 0..2 {

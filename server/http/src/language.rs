@@ -1,7 +1,7 @@
 //! The language that a request asks for, whatever its operation, and the headers that answer it.
 //!
-//! The contract owns the texts. **Invariant:** a reply names a language only if its texts for people
-//! are in that language, and then it varies by `Accept-Language`.
+//! The contract owns the texts. **Invariant:** a reply names a language only if its texts for
+//! people are in that language, and then it varies by `Accept-Language`.
 
 use std::convert::Infallible;
 
@@ -20,7 +20,7 @@ pub fn asked(request: &Request) -> Language {
     of(request.uri(), request.headers())
 }
 
-/// The same for a door.
+/// The same for a handler.
 pub struct Requested(pub Language);
 
 impl<S: Sync> FromRequestParts<S> for Requested {

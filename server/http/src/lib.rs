@@ -1,8 +1,8 @@
-//! The HTTP transport: listeners, connections, and the envelope around every door.
+//! The HTTP transport: connections, TLS, rate limits, and the middleware around every handler.
 //!
-//! The doors themselves are in `holdfast-api`, except for the busiest ones.
-//! **Invariant:** everything passes the envelope, so every reply has
-//! `Engine-Index` and `traceparent`, and every error is a problem document.
+//! The handlers are in `holdfast-api`, and the pages in `holdfast-web`. **Invariant:** every public
+//! request passes the middleware, so every reply has `Engine-Index` and `traceparent`, and every
+//! error is a problem document.
 
 mod address;
 mod admission;

@@ -6,7 +6,7 @@ use std::time::Duration;
 pub const BODY_BYTES_MAX: usize = 256 * 1024;
 
 /// Largest request head (request line and headers), in bytes. Above it the reply is 431 without a
-/// body, because there is no request yet that a door could answer.
+/// body, because there is no request yet that a handler could answer.
 pub const HEAD_BYTES_MAX: usize = 32 * 1024;
 
 /// Most header lines in a request.
@@ -225,7 +225,7 @@ pub const RATE_BURST_S: u32 = 5;
 pub const RATE_CALLERS_MAX: usize = 65_536;
 
 /// Threads that serve the connections of the public listener: one for each processor, up to this.
-pub const DOOR_THREADS_MAX: usize = 32;
+pub const REQUEST_THREADS_MAX: usize = 32;
 
 /// Reads per processor that have a place; the others queue. A thread runs one at a time, and goes
 /// on to the next without waiting to be woken.
@@ -234,7 +234,8 @@ pub const READS_PER_PROCESSOR: usize = 32;
 /// The `nice` value of the threads that run reads and bulk work.
 pub const READS_NICE: i32 = 10;
 
-/// Share of all processors, in percent, that the node must use before queued reads get that priority.
+/// Share of all processors, in percent, that the node must use before queued reads get that
+/// priority.
 pub const BUSY_PERCENT: u32 = 50;
 
 /// How often a node measures that share.

@@ -15,10 +15,10 @@ use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 
 use super::address::Networks;
-use super::admission::{Admission, Place};
+use super::admission::{Admission, ConnectionSlot};
 use super::connection::{Routes, Server};
 use super::pace::Pace;
-use super::request_threads::DoorThreads;
+use super::request_threads::RequestThreads;
 use super::tls::Tls;
 use crate::limits::DRAIN_TIMEOUT;
 
@@ -42,7 +42,7 @@ pub struct Listener {
     trusted: Arc<Networks>,
     pace: Pace,
     tls: Option<Arc<Tls>>,
-    threads: DoorThreads,
+    threads: RequestThreads,
 }
 
 impl Listener {
@@ -60,7 +60,7 @@ impl Listener {
             trusted: Arc::default(),
             pace: Pace::default(),
             tls: None,
-            threads: DoorThreads::default(),
+            threads: RequestThreads::default(),
         })
     }
 
@@ -83,7 +83,7 @@ impl Listener {
             socket,
             trusted: self.trusted.clone(),
             tls: self.tls.clone(),
-            threads: DoorThreads::default(),
+            threads: RequestThreads::default(),
             ..*self
         };
         let routes = Router::new()
@@ -138,7 +138,7 @@ impl Listener {
 
     /// Serves connections on these threads, instead of the runtime that runs the listener.
     #[must_use]
-    pub fn on(mut self, threads: DoorThreads) -> Self {
+    pub fn on(mut self, threads: RequestThreads) -> Self {
         self.threads = threads;
         self
     }
@@ -226,7 +226,7 @@ impl Listener {
 async fn accept(
     socket: &TcpListener,
     admission: &Arc<Admission>,
-) -> std::io::Result<Option<(TcpStream, SocketAddr, Place)>> {
+) -> std::io::Result<Option<(TcpStream, SocketAddr, ConnectionSlot)>> {
     let (stream, peer) = socket.accept().await?;
     stream.set_nodelay(true)?;
     // Registered later with the runtime that serves it.

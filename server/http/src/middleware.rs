@@ -1,4 +1,4 @@
-//! The layer around every door: trace, position, timeout, panics, problem bodies, metrics.
+//! The layer around every handler: trace, position, timeout, panics, problem bodies, metrics.
 //!
 //! A request can require a fresh state: `Min-Engine-Index` (what the client has seen),
 //! `Max-Engine-Age` (milliseconds), or `Engine-Read: linearizable` (its own read index, on any
@@ -32,15 +32,15 @@ use tower::{Layer, Service};
 
 use self::freshness::fresh_enough;
 use super::arrival::Arrival;
-use super::caching::{self, Asked};
-use super::confirmed::{self, Door};
+use super::caching::{self, Preferences};
+use super::confirmed::{self, Handler};
 use super::connection::Answering;
 use super::lanes::Class;
 use super::observed::Observed;
 use super::operations::{Operation, Operations};
 use super::pages::{self, Refusal, Rendered};
 use super::query::known::Known;
-use super::rate::{Told, Who};
+use super::rate::{RateHeaders, Who};
 use super::trace::{TRACEPARENT, Trace};
 use super::{browser, head, language, origin};
 use crate::auth::extract;
@@ -64,13 +64,13 @@ pub fn streamed(content_type: &'static str) -> [(&'static str, &'static str); 2]
     [("content-type", content_type), ("x-accel-buffering", "no")]
 }
 
-/// The layer around every door of the public listener. There is only this one, because each layer
-/// costs an allocation and a copy of the layers below it.
+/// The layer around every handler of the public listener. There is only this one, because each
+/// layer costs an allocation and a copy of the layers below it.
 #[derive(Clone)]
-pub struct Middleware(Arc<Front>);
+pub struct Middleware(Arc<Inner>);
 
 /// What all requests share.
-struct Front {
+struct Inner {
     state: AppState,
     operations: Arc<Operations>,
     known: Known,
@@ -80,11 +80,11 @@ struct Front {
     in_cluster: bool,
 }
 
-/// A door in its envelope.
+/// A handler inside the middleware.
 #[derive(Clone)]
-pub struct Enveloped<D> {
-    envelope: Middleware,
-    door: D,
+pub struct MiddlewareService<H> {
+    middleware: Middleware,
+    handler: H,
 }
 
 impl Middleware {
@@ -97,40 +97,40 @@ impl Middleware {
     ) -> Self {
         // The state of a standalone node is always complete.
         let in_cluster = state.node().in_cluster();
-        Self(Arc::new(Front { state, operations, known, refusal, in_cluster }))
+        Self(Arc::new(Inner { state, operations, known, refusal, in_cluster }))
     }
 
-    /// Answers a request at this door.
-    pub fn answer<D: Door>(&self, request: Request, door: D) -> Answering {
-        Box::pin(Arc::clone(&self.0).answer(request, door))
-    }
-}
-
-impl<D> Layer<D> for Middleware {
-    type Service = Enveloped<D>;
-
-    fn layer(&self, door: D) -> Enveloped<D> {
-        Enveloped { envelope: self.clone(), door }
+    /// Answers a request with this handler.
+    pub fn answer<H: Handler>(&self, request: Request, handler: H) -> Answering {
+        Box::pin(Arc::clone(&self.0).answer(request, handler))
     }
 }
 
-impl<D: Door> Service<Request> for Enveloped<D> {
+impl<H> Layer<H> for Middleware {
+    type Service = MiddlewareService<H>;
+
+    fn layer(&self, handler: H) -> MiddlewareService<H> {
+        MiddlewareService { middleware: self.clone(), handler }
+    }
+}
+
+impl<H: Handler> Service<Request> for MiddlewareService<H> {
     type Response = Response;
     type Error = Infallible;
     type Future = Answering;
 
-    /// Always: `Door::answer` waits for the door.
+    /// Always: `Handler::answer` waits for the handler.
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
-        self.envelope.answer(request, self.door.clone())
+        self.middleware.answer(request, self.handler.clone())
     }
 }
 
-/// A request on its way through the envelope.
-struct Passage<'a> {
+/// A request on its way through the middleware.
+struct RequestContext<'a> {
     operation: Option<&'a Operation>,
     /// Only for paths without a described operation.
     path: Option<MatchedPath>,
@@ -141,36 +141,36 @@ struct Passage<'a> {
     observed: Observed<'a>,
 }
 
-/// The parts of a reply's head that the envelope knows before the door.
-struct Stamp {
-    told: Told,
+/// The parts of a reply's head that the middleware knows before the handler.
+struct ReplyHead {
+    rate_headers: RateHeaders,
     language: Language,
     wants_freshness: bool,
     whole_as_of: Option<Duration>,
-    /// The position before the door read the state, if it got that far.
+    /// The position before the handler read the state, if it got that far.
     index: Option<u64>,
 }
 
-impl Front {
-    async fn answer<D: Door>(
+impl Inner {
+    async fn answer<H: Handler>(
         self: Arc<Self>,
         mut request: Request,
-        door: D,
+        handler: H,
     ) -> Result<Response, Infallible> {
-        let mut passage = Passage::of(&request, &self.operations);
-        let Passage { operation, class, .. } = passage;
-        let asked = Asked::of(&request);
+        let mut context = RequestContext::of(&request, &self.operations);
+        let RequestContext { operation, class, .. } = context;
+        let preferences = Preferences::of(&request);
         let page =
             (operation.is_none() && self.refusal.is_some() && pages::is_navigation(&request))
                 .then(|| Box::new((request.uri().clone(), request.headers().clone())));
         let wants_freshness = caching::wants_freshness(request.headers());
-        let (told, refused) = within_rate(class, &mut request, &self.state);
+        let (rate_headers, refused) = within_rate(class, &mut request, &self.state);
         let admitted = match refused {
             None => self.admitted(&mut request, operation).await,
             Some(problem) => Err(problem),
         };
-        passage.observed = Observed::of(&request, operation);
-        passage.observed.sample(&self.state, &request, &mut passage.trace, passage.started);
+        context.observed = Observed::of(&request, operation);
+        context.observed.sample(&self.state, &request, &mut context.trace, context.started);
         let fresh = match admitted {
             // Before the request takes a place: waiting for a position must not block others.
             Ok(()) if wants_freshness && operation.is_some() => {
@@ -183,19 +183,26 @@ impl Front {
         let whole_as_of = self.state.node().freshness().whole_as_of();
         let (mut response, index) = match fresh {
             Err(problem) => (problem.into_response(), None),
-            Ok(index) => (self.guarded(&passage, request, door).await, Some(index)),
+            Ok(index) => (self.guarded(&context, request, handler).await, Some(index)),
         };
-        let stamp = Stamp { told, language: asked.language, wants_freshness, whole_as_of, index };
-        passage.observed.note_refusal(&self.state, &passage.trace, &response);
+        let reply_head = ReplyHead {
+            rate_headers,
+            language: preferences.language,
+            wants_freshness,
+            whole_as_of,
+            index,
+        };
+        context.observed.note_refusal(&self.state, &context.trace, &response);
         if let Some((page, refusal)) = page.zip(self.refusal.as_ref())
             && let Some(Unrendered(problem)) = response.extensions_mut().remove()
         {
             response = refusal(&page.0, &page.1, problem);
         }
-        let response = self.finish(response, &passage.trace, stamp);
-        let response = caching::leave(&asked, browser::compressed(&asked.codings, response).await);
-        passage.record(response.status());
-        passage.observed.end(response.status());
+        let response = self.finish(response, &context.trace, reply_head);
+        let response =
+            caching::leave(&preferences, browser::compressed(&preferences.codings, response).await);
+        context.record(response.status());
+        context.observed.end(response.status());
         Ok(response)
     }
 
@@ -211,29 +218,34 @@ impl Front {
         extract::admit(request, &operation.access, &operation.needs, &self.state).await
     }
 
-    /// Runs the door in a place of its class. Its panics and timeouts become problems.
-    async fn guarded<D: Door>(&self, passage: &Passage<'_>, request: Request, door: D) -> Response {
-        let place = match self.state.lanes.enter(passage.class).await {
+    /// Runs the handler in a place of its class. Its panics and timeouts become problems.
+    async fn guarded<H: Handler>(
+        &self,
+        context: &RequestContext<'_>,
+        request: Request,
+        handler: H,
+    ) -> Response {
+        let place = match self.state.lanes.enter(context.class).await {
             Ok(place) => place,
             Err(problem) => return problem.into_response(),
         };
-        if let Some(operation) = passage.operation
+        if let Some(operation) = context.operation
             && let Err(problem) = self.known.check(&operation.path, &request)
         {
             return problem.into_response();
         }
         let http2 = request.version() == Version::HTTP_2;
-        let origin = origin::of(&request, passage.operation.map(|it| it.door), &passage.trace);
+        let origin = origin::of(&request, context.operation.map(|it| it.door), &context.trace);
         // Boxed once, because everything around it copies it.
         let answered: BoxFuture<'static, Response> =
-            if self.in_cluster && passage.operation.is_some() && confirmed::may_change(&request) {
-                Box::pin(confirmed::refusals(self.state.clone(), request, door))
+            if self.in_cluster && context.operation.is_some() && confirmed::may_change(&request) {
+                Box::pin(confirmed::refusals(self.state.clone(), request, handler))
             } else {
-                door.answer(request, &self.state)
+                handler.answer(request, &self.state)
             };
         let answered =
-            holdfast_marketplace::origin::scope(origin, passage.observed.timed(answered));
-        let limit = match (passage.operation, &passage.path) {
+            holdfast_marketplace::origin::scope(origin, context.observed.timed(answered));
+        let limit = match (context.operation, &context.path) {
             (Some(operation), _) => operation.timeout,
             (None, Some(path)) if pages::takes_file(path.as_str()) => FILE_REQUEST_TIMEOUT,
             (None, _) => REQUEST_TIMEOUT,
@@ -256,8 +268,9 @@ impl Front {
         }
     }
 
-    fn finish(&self, mut response: Response, trace: &Trace, stamp: Stamp) -> Response {
-        let Stamp { told, language, wants_freshness, whole_as_of, mut index } = stamp;
+    fn finish(&self, mut response: Response, trace: &Trace, reply_head: ReplyHead) -> Response {
+        let ReplyHead { rate_headers, language, wants_freshness, whole_as_of, mut index } =
+            reply_head;
         let mut replayed = false;
         if let Some(Unrendered(problem)) = response.extensions_mut().remove::<Unrendered>() {
             (index, replayed) = (index.max(problem.index), problem.replayed);
@@ -271,7 +284,7 @@ impl Front {
             mark(headers, index.unwrap_or_else(|| self.state.reader().applied_index()), replayed);
         }
         caching::settle(headers, wants_freshness);
-        told.write(headers);
+        rate_headers.write(headers);
         if let Some(whole_as_of) = whole_as_of {
             let age = clock::millis_up(self.state.node().freshness().age_of(whole_as_of));
             headers.insert(ENGINE_AGE, HeaderValue::from(age));
@@ -292,7 +305,11 @@ pub fn mark(headers: &mut HeaderMap, index: u64, replayed: bool) {
 
 /// Checks the rate limits. The principal is stored with the request, so that its token is checked
 /// only once.
-fn within_rate(class: Class, request: &mut Request, state: &AppState) -> (Told, Option<Problem>) {
+fn within_rate(
+    class: Class,
+    request: &mut Request,
+    state: &AppState,
+) -> (RateHeaders, Option<Problem>) {
     let address = request.extensions().get::<Arrival>().map(|arrival| arrival.address);
     let mut known = None;
     let verdict = state.rates.admit(class, address, || {
@@ -351,15 +368,16 @@ pub fn in_our_words(response: Response) -> Response {
     problem
 }
 
-impl<'a> Passage<'a> {
+impl<'a> RequestContext<'a> {
     fn of(request: &Request, operations: &'a Operations) -> Self {
         let (started, method) = (clock::instant(), request.method().clone());
         let matched = request.extensions().get::<MatchedPath>();
         // A request for a direct handler has not passed the router.
         let direct = || operations.of_call(&method, request.uri().path()).map_or("", |it| &it.path);
-        let door = matched.map_or_else(direct, MatchedPath::as_str);
-        let operation = operations.of_call(&method, door);
-        let class = operation.map_or_else(|| Class::of(&method, door), |operation| operation.class);
+        let route = matched.map_or_else(direct, MatchedPath::as_str);
+        let operation = operations.of_call(&method, route);
+        let class =
+            operation.map_or_else(|| Class::of(&method, route), |operation| operation.class);
         let path = matched.filter(|_| operation.is_none()).cloned();
         let trace = Trace::of(request.headers());
         Self { operation, path, method, class, started, trace, observed: Observed::default() }

@@ -1,4 +1,5 @@
-//! What the envelope records of a request: its span if it is sampled, and its refusal if it is refused.
+//! What the middleware records of a request: its span if it is sampled, and its refusal if it is
+//! refused.
 //!
 //! **Invariant:** a request that is neither allocates nothing and takes no lock here.
 
@@ -19,7 +20,7 @@ use crate::operations::{Operation, known_method};
 use crate::state::AppState;
 use crate::trace::Trace;
 
-/// What must be remembered of a request while its door has it.
+/// What must be remembered of a request while its handler has it.
 #[derive(Default)]
 pub struct Observed<'a> {
     /// Method and route; `None` without a described operation.
@@ -70,11 +71,11 @@ impl<'a> Observed<'a> {
         self.span = Some(Box::new(tracer.begin(ids, began, exchange)));
     }
 
-    /// Lets the door of a sampled request mark its stages.
-    pub fn timed(&self, door: BoxFuture<'static, Response>) -> BoxFuture<'static, Response> {
+    /// Lets the handler of a sampled request mark its stages.
+    pub fn timed(&self, handler: BoxFuture<'static, Response>) -> BoxFuture<'static, Response> {
         match &self.span {
-            Some(span) => Box::pin(span.timeline.clone().run(door)),
-            None => door,
+            Some(span) => Box::pin(span.timeline.clone().run(handler)),
+            None => handler,
         }
     }
 

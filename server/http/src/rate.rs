@@ -80,7 +80,7 @@ struct Policy<C: Clock> {
 
 /// What a reply reports about the limits.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct RateHeaders {
     policy: Option<HeaderValue>,
     left: Option<HeaderValue>,
 }
@@ -119,7 +119,7 @@ impl<C: Clock> Rates<C> {
         class: Class,
         address: Option<ClientAddress>,
         who: impl FnOnce() -> Who,
-    ) -> (Told, Option<Problem>) {
+    ) -> (RateHeaders, Option<Problem>) {
         let lane = if class == Class::Booking { &self.bookings } else { &self.others };
         let mut left = None;
         let mut described = &lane.for_nobody;
@@ -144,8 +144,9 @@ impl<C: Clock> Rates<C> {
             refused =
                 policy.and_then(|policy| self.take(policy, self.hasher.hash_one(id), &mut left));
         }
-        let told = Told { policy: described.clone(), left: left.as_ref().and_then(Left::header) };
-        (told, refused)
+        let headers =
+            RateHeaders { policy: described.clone(), left: left.as_ref().and_then(Left::header) };
+        (headers, refused)
     }
 
     /// Takes one token. Keeps the remaining count in `left` if it is lower than that of the
@@ -168,7 +169,7 @@ impl<C: Clock> Rates<C> {
     }
 }
 
-impl Told {
+impl RateHeaders {
     /// Adds the headers to a reply.
     pub fn write(self, headers: &mut HeaderMap) {
         for (name, value) in [(POLICY, self.policy), (LEFT, self.left)] {

@@ -54,9 +54,9 @@ impl Tape {
 }
 
 /// The body, and its recorded part.
-pub struct Kept(Arc<Mutex<Tape>>);
+pub struct ReplayableBody(Arc<Mutex<Tape>>);
 
-impl Kept {
+impl ReplayableBody {
     pub fn new(body: Body) -> Self {
         Self(Arc::new(Mutex::new(Tape { body, read: Vec::new(), bytes: 0, ended: false })))
     }
@@ -125,10 +125,10 @@ mod tests {
 
     use super::*;
 
-    fn body(parts: &[&'static [u8]]) -> Kept {
+    fn body(parts: &[&'static [u8]]) -> ReplayableBody {
         let parts = parts.iter().map(|part| Ok::<_, std::io::Error>(Bytes::from_static(part)));
         let parts: Vec<_> = parts.collect();
-        Kept::new(Body::from_stream(futures_util::stream::iter(parts)))
+        ReplayableBody::new(Body::from_stream(futures_util::stream::iter(parts)))
     }
 
     async fn read(play: Play) -> Vec<u8> {
@@ -146,7 +146,7 @@ mod tests {
         assert!(kept.again().unwrap().size_hint().lower() >= 7);
         // A body that was never read can still be read.
         assert_eq!(read(body(&[b"x"]).again().unwrap()).await, b"x");
-        assert_eq!(read(Kept::new(Body::empty()).play()).await, b"");
+        assert_eq!(read(ReplayableBody::new(Body::empty()).play()).await, b"");
     }
 
     #[tokio::test]

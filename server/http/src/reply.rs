@@ -16,7 +16,7 @@ use super::{etag, language};
 
 /// The largest buffer that a thread keeps for its next reply, in bytes.
 const BUFFER_BYTES_KEPT: usize = 256 * 1024;
-/// Room for the header lines of most replies, those of the envelope included.
+/// Room for the header lines of most replies, those of the middleware included.
 const HEADERS: usize = 12;
 
 /// A JSON reply under construction.

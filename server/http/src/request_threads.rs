@@ -10,27 +10,27 @@ use tokio::runtime::{Builder, Handle};
 use tokio::sync::oneshot;
 
 use crate::lanes::Shedding;
-use crate::limits::DOOR_THREADS_MAX;
+use crate::limits::REQUEST_THREADS_MAX;
 
 /// The threads. They end when this is dropped, and so do their connections.
 #[derive(Default)]
-pub struct DoorThreads(Vec<DoorThread>);
+pub struct RequestThreads(Vec<RequestThread>);
 
-struct DoorThread {
+struct RequestThread {
     runtime: Handle,
     /// Has one more owner for each of the thread's connections.
     connections: Arc<()>,
     _running: oneshot::Sender<()>,
 }
 
-impl DoorThreads {
+impl RequestThreads {
     /// Fails if the system cannot create more threads.
     pub fn start() -> io::Result<Self> {
-        Self::of(thread::available_parallelism().map_or(1, usize::from).min(DOOR_THREADS_MAX))
+        Self::of(thread::available_parallelism().map_or(1, usize::from).min(REQUEST_THREADS_MAX))
     }
 
     fn of(count: usize) -> io::Result<Self> {
-        (0..count).map(|_| DoorThread::start()).collect::<io::Result<_>>().map(Self)
+        (0..count).map(|_| RequestThread::start()).collect::<io::Result<_>>().map(Self)
     }
 
     /// The file descriptors that the runtimes keep open, at most.
@@ -53,7 +53,7 @@ impl DoorThreads {
     }
 }
 
-impl DoorThread {
+impl RequestThread {
     fn start() -> io::Result<Self> {
         let (running, ended) = oneshot::channel::<()>();
         let (started, runtime) = std::sync::mpsc::channel();
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     /// A connection that lasts until the sender is dropped, and its thread.
-    async fn connect(threads: &DoorThreads) -> (oneshot::Sender<()>, ThreadId) {
+    async fn connect(threads: &RequestThreads) -> (oneshot::Sender<()>, ThreadId) {
         let ((open, closed), (tell, told)) = (oneshot::channel(), oneshot::channel());
         threads.spawn(async move {
             tell.send(thread::current().id()).unwrap();
@@ -92,7 +92,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_connection_goes_to_the_thread_with_the_fewest() {
-        let threads = DoorThreads::of(2).unwrap();
+        let threads = RequestThreads::of(2).unwrap();
         let ((_open, first), (open, second)) = (connect(&threads).await, connect(&threads).await);
         assert_ne!(first, second);
         drop(open);
@@ -104,7 +104,7 @@ mod tests {
 
     #[tokio::test]
     async fn connections_end_with_their_threads() {
-        let threads = DoorThreads::of(1).unwrap();
+        let threads = RequestThreads::of(1).unwrap();
         let (mut open, _) = connect(&threads).await;
         drop(threads);
         open.closed().await;

@@ -13,7 +13,7 @@ pub struct Trace {
     pub parent_id: u64,
     /// The caller has sampled its own span.
     pub asked: bool,
-    /// This node records the span. The envelope decides.
+    /// This node records the span. The middleware decides.
     pub sampled: bool,
 }
 

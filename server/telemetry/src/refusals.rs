@@ -1,7 +1,8 @@
-//! The refusals of this node: counted, queued by the doors, and written to files by another thread.
+//! The refusals of this node: counted, queued by the handlers, and written to files by another
+//! thread.
 //!
 //! Most refusals never reach the log, so only the node that answered knows them. **Invariant:** a
-//! door takes only the lock of the queue, which nobody holds during I/O.
+//! handler takes only the lock of the queue, which nobody holds during I/O.
 
 mod files;
 mod record;

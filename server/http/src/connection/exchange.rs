@@ -30,9 +30,9 @@ pub(super) enum Stage {
 /// A request's body.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Body {
-    /// A door reads it.
+    /// A handler reads it.
     Read,
-    /// A door has been waiting for more of it since then.
+    /// A handler has been waiting for more of it since then.
     Awaited(Instant),
     /// There is none, it is complete, or the rest is not needed.
     Over,

@@ -381,7 +381,7 @@ impl Sending {
         self.progress.abandoned.store(true, Ordering::Relaxed);
     }
 
-    /// Sets whether a door is waiting for more of it.
+    /// Sets whether a handler is waiting for more of it.
     pub fn is_awaited(&mut self, awaited: bool) {
         if std::mem::replace(&mut self.awaited, awaited) == awaited {
             return;

@@ -1,7 +1,7 @@
 //! A connection's transport, which reports how many bytes pass through it.
 //!
 //! It also owns the reply to a client whose request head did not arrive in time: before the head is
-//! complete, there is no request that a door could answer.
+//! complete, there is no request that a handler could answer.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;

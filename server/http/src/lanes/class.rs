@@ -21,10 +21,10 @@ impl Class {
     pub(super) const ALL: [Self; 3] = [Self::Read, Self::Hold, Self::Booking];
 
     /// The class by method and path.
-    pub fn of(method: &Method, door: &str) -> Self {
+    pub fn of(method: &Method, route: &str) -> Self {
         if matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) {
             Self::Read
-        } else if door.strip_prefix("/v1").unwrap_or(door).split('/').nth(1) == Some("bookings") {
+        } else if route.strip_prefix("/v1").unwrap_or(route).split('/').nth(1) == Some("bookings") {
             Self::Booking
         } else {
             Self::Hold

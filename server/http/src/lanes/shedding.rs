@@ -1,6 +1,6 @@
 //! How many requests one runtime sheds, by how late its timers fire.
 //!
-//! **Invariant:** a thread of the doors sheds by its own lag. Idle threads do not hide a busy one,
+//! **Invariant:** a request thread sheds by its own lag. Idle threads do not hide a busy one,
 //! and a busy one does not make the others shed.
 
 use std::cell::OnceCell;

@@ -3,10 +3,10 @@
 use axum::extract::MatchedPath;
 use http::StatusCode;
 
-use super::Passage;
+use super::RequestContext;
 use crate::operations::{self, method_label};
 
-impl Passage<'_> {
+impl RequestContext<'_> {
     /// Counts and logs the request.
     pub(super) fn record(&self, status: StatusCode) {
         let Self { operation, method, trace, .. } = self;

@@ -5,7 +5,8 @@
 //! ```
 //!
 //! Little-endian. `sum` is the low half of XXH3-64 over the record, which is in bincode's standard
-//! format. **Invariant:** a problem's details and pointers are not kept: they may quote the request.
+//! format. **Invariant:** a problem's details and pointers are not kept: they may quote the
+//! request.
 
 use bincode::config::{Config, standard};
 use bincode::{BorrowDecode, Encode};
@@ -24,7 +25,7 @@ use crate::limits::{REFUSAL_BLOCKERS_MAX, REFUSAL_BYTES_MAX};
 
 const HEAD_BYTES: usize = 2 + 4;
 
-/// A refused request, as its door knows it.
+/// A refused request, as its handler knows it.
 pub struct Refused<'a> {
     pub at_ms: u64,
     pub trace: u128,

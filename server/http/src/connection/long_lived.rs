@@ -1,7 +1,8 @@
 //! Takes an HTTP/1.1 connection over from hyper for a reply that lasts long and is mostly silent.
 //!
 //! hyper keeps about 20 KB for a connection. So it sends only the head of such a reply, and is then
-//! dropped. **Invariant:** the body begins after all that hyper has written, and no request follows.
+//! dropped. **Invariant:** the body begins after all that hyper has written, and no request
+//! follows.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -24,7 +25,7 @@ use super::reply::Reply;
 pub struct LongLived;
 
 /// A socket that outlives hyper's use of it. Only the connection's task locks it.
-pub(super) struct Handover<S>(Arc<Mutex<Inner<S>>>);
+pub(super) struct SharedSocket<S>(Arc<Mutex<Inner<S>>>);
 
 struct Inner<S> {
     socket: S,
@@ -32,13 +33,13 @@ struct Inner<S> {
     is_head_sent: bool,
 }
 
-impl<S> Clone for Handover<S> {
+impl<S> Clone for SharedSocket<S> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
 }
 
-impl<S: AsyncRead + AsyncWrite + Unpin> Handover<S> {
+impl<S: AsyncRead + AsyncWrite + Unpin> SharedSocket<S> {
     pub fn new(socket: S) -> Self {
         Self(Arc::new(Mutex::new(Inner { socket, body: None, is_head_sent: false })))
     }
@@ -86,7 +87,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Handover<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Handover<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for SharedSocket<S> {
     fn poll_read(
         self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -96,7 +97,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Handover<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Handover<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for SharedSocket<S> {
     fn poll_write(
         self: Pin<&mut Self>,
         context: &mut Context<'_>,

@@ -1,4 +1,4 @@
-//! Bounds of operators' requests.
+//! Bounds of operators' requests, long polls and availability streams.
 
 use std::time::Duration;
 
@@ -25,3 +25,15 @@ pub const METRICS_WAIT: Duration = Duration::from_secs(1);
 
 /// Interval of progress lines of a verification in a running node.
 pub const VERIFY_TELL_EVERY: Duration = Duration::from_millis(250);
+
+/// The part of a request's timeout that a long poll for events leaves for its reply.
+pub const POLL_REPLY_TIME: Duration = Duration::from_millis(500);
+
+/// Longest silence of an availability stream; at most half of the timeout of idle connections.
+pub const HEARTBEAT_EVERY: Duration = Duration::from_secs(15);
+
+/// How long a browser waits before it resumes an availability stream.
+pub const RECONNECT_AFTER: Duration = Duration::from_secs(2);
+
+/// Bytes of an availability stream's events after which other streams get a turn.
+pub const EVENTS_PIECE_BYTES: usize = 16 * 1024;

@@ -86,18 +86,6 @@ pub const HOST_BYTES_MAX: usize = 253 + 6;
 /// Operator requests that run at once.
 pub const OPS_CALLS_MAX: usize = 32;
 
-/// The part of [`REQUEST_TIMEOUT`] that a long poll for events leaves for its reply.
-pub const POLL_REPLY_TIME: Duration = Duration::from_millis(500);
-
-/// Longest silence of an availability stream; at most half of the timeout of idle connections.
-pub const HEARTBEAT_EVERY: Duration = Duration::from_secs(15);
-
-/// How long a browser waits before it resumes an availability stream.
-pub const RECONNECT_AFTER: Duration = Duration::from_secs(2);
-
-/// Bytes of an availability stream's events after which other streams get a turn.
-pub const EVENTS_PIECE_BYTES: usize = 16 * 1024;
-
 /// Largest value in `http.timeouts`, in milliseconds.
 pub const TIMEOUT_MS_MAX: u64 = 24 * 60 * 60 * 1_000;
 
@@ -160,23 +148,6 @@ pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// Longest `Idempotency-Key`, in characters.
 pub const IDEMPOTENCY_KEY_CHARS_MAX: usize = 255;
 
-/// Lines in one command of the bulk stream.
-pub const ARI_BATCH_LINES_MAX: usize = 4_096;
-
-/// The same while guests are booking, because their commands wait behind it.
-pub const ARI_BATCH_LINES_BESIDE_GUESTS: usize = 512;
-
-/// How long after a hold or a booking guests count as booking.
-pub const ARI_GUESTS_WITHIN: Duration = Duration::from_secs(1);
-
-/// Lines that a bulk stream parses before another one gets its turn.
-pub const ARI_TURN_LINES_MAX: usize = 1_024;
-
-/// Nights written by one command of the bulk stream, over all lines except the first, in every
-/// calendar that changes (a price also counts for derived plans, a closed hotel for its room
-/// types). This keeps one partner's year from delaying all guests.
-pub const ARI_BATCH_NIGHTS_MAX: u32 = 65_536;
-
 /// Open bulk streams per partner.
 pub const ARI_STREAMS_PER_PARTNER_MAX: usize = 16;
 
@@ -193,30 +164,6 @@ pub const ARI_UNREAD_MAX: Duration = Duration::from_secs(30);
 /// How long the rest of a bulk stream that ended early is read and dropped, so that the client
 /// receives the reason.
 pub const ARI_DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Lines read ahead while a batch is being written.
-pub const ARI_AHEAD_LINES_MAX: u32 = 4_096;
-
-/// Longest name of a bulk source, in characters.
-pub const ARI_SOURCE_CHARS_MAX: usize = 64;
-
-/// Longest range of an inventory request, in nights.
-pub const INVENTORY_NIGHTS_MAX: usize = 1_100;
-
-/// Default page size of the inventory, in cells: the whole range of all but the largest hotels.
-pub const INVENTORY_PAGE_DEFAULT: usize = 20_000;
-
-/// Default page size of a hotel's offers.
-pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
-
-/// Bookings of a hotel examined for one page; the next page continues.
-pub const LISTED_BOOKINGS_MAX: usize = 10_000;
-
-/// Longest query for destinations, in characters.
-pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
-
-/// Default number of suggested destinations.
-pub const DESTINATIONS_DEFAULT: usize = 10;
 
 /// Size of a rate limit's bucket, in seconds of its rate.
 pub const RATE_BURST_S: u32 = 5;

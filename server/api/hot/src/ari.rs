@@ -21,7 +21,6 @@ use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::arrival::pace_of;
 use holdfast_http::auth::Partner;
 use holdfast_http::auth::extract::Lasting;
-use holdfast_http::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 use holdfast_http::middleware::streamed;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
@@ -38,6 +37,7 @@ use utoipa_axum::routes;
 
 use self::apply::{Applier, Terms};
 use self::read::LineReader;
+use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 
 pub const NDJSON: &str = "application/x-ndjson";
 const CSV: &str = "text/csv";

@@ -5,6 +5,7 @@
 pub mod ari;
 pub mod bookings;
 pub mod holds;
+pub mod limits;
 pub mod search;
 
 use axum::extract::Request;

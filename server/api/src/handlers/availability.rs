@@ -8,13 +8,14 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_engine::ids::HotelId;
 use holdfast_http::arrival::Arrival;
-use holdfast_http::limits::HEARTBEAT_EVERY;
 use holdfast_http::middleware::streamed;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::routes::LongLived;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::events::availability::{AvailabilityData, AvailabilityParams};
 use http::HeaderMap;
+
+use crate::limits::HEARTBEAT_EVERY;
 
 pub const EVENT_STREAM: &str = "text/event-stream";
 

@@ -3,11 +3,13 @@
 use axum::extract::State;
 use holdfast_api_types::problem::{Document, Problem};
 use holdfast_http::auth::Partner;
-use holdfast_http::limits::{POLL_REPLY_TIME, REQUEST_TIMEOUT};
+use holdfast_http::limits::REQUEST_TIMEOUT;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::events::view::{EventPage, EventParams};
+
+use crate::limits::POLL_REPLY_TIME;
 
 /// Read your events
 ///

@@ -4,6 +4,7 @@ use Form::{
     Chars, Currency, Date, Degrees, Id, Instant, Pattern, Plain, Position, Province, Range,
     Statuses, Text, Time,
 };
+use holdfast_api_hot::limits::ARI_SOURCE_CHARS_MAX;
 use holdfast_api_types::limits::DESTINATION_QUERY_CHARS_MAX;
 use holdfast_api_types::limits::{
     EMAIL_BYTES_MAX, EVENTS_WAIT_S_MAX, IMPORT_BYTES_MAX, PAGE_MAX, PASSWORD_CHARS_MAX,
@@ -15,7 +16,6 @@ use holdfast_engine::limits::{
     LINE_QUANTITY_MAX, MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, REFERENCE_BYTES_MAX,
     SERVICE_BP_MAX, STAY_LIMIT_MAX, TEXT_BYTES_MAX, VAT_BP_MAX, WAITLIST_OFFER_S_MAX,
 };
-use holdfast_http::limits::ARI_SOURCE_CHARS_MAX;
 
 /// The format of a value.
 #[derive(Debug, Clone, Copy)]

@@ -14,9 +14,6 @@ use holdfast_api_types::position::position_text;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ari::LineOutcome;
 use holdfast_http::auth::extract::Lasting;
-use holdfast_http::limits::{
-    ARI_BATCH_LINES_BESIDE_GUESTS, ARI_BATCH_LINES_MAX, ARI_BATCH_NIGHTS_MAX, ARI_GUESTS_WITHIN,
-};
 use holdfast_http::reply_queue::{Gone, Replies};
 use holdfast_http::state::AppState;
 use holdfast_http::stream_bounds::idle_for;
@@ -26,6 +23,9 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, timeout_at};
 
 use super::ahead::{Input, Queued};
+use crate::limits::{
+    ARI_BATCH_LINES_BESIDE_GUESTS, ARI_BATCH_LINES_MAX, ARI_BATCH_NIGHTS_MAX, ARI_GUESTS_WITHIN,
+};
 
 /// The usual length of a result.
 const RESULT_BYTES: usize = 72;

@@ -9,7 +9,7 @@ use axum::body::Body;
 use holdfast_api_types::ari::Refusal;
 use holdfast_api_types::ari::format::{Decoder, Names, Options, Row, Step};
 use holdfast_api_types::problem::Problem;
-use holdfast_http::limits::{ARI_DRAIN_TIMEOUT, ARI_TURN_LINES_MAX};
+use holdfast_http::limits::ARI_DRAIN_TIMEOUT;
 use holdfast_http::state::AppState;
 use holdfast_http::stream_bounds::idle_for;
 use holdfast_marketplace::clock;
@@ -18,6 +18,7 @@ use tokio::task::yield_now;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::ahead::{Ahead, Input};
+use crate::limits::ARI_TURN_LINES_MAX;
 
 /// Reads one stream.
 pub struct LineReader {

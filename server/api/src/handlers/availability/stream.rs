@@ -9,13 +9,14 @@ use std::time::{Duration, Instant};
 
 use axum::body::Body;
 use futures_util::stream;
-use holdfast_http::limits::{EVENTS_PIECE_BYTES, RECONNECT_AFTER};
 use holdfast_marketplace::clock;
 use holdfast_marketplace::events::availability::{AvailabilityData, reason};
 use holdfast_marketplace::events::{End, Listener};
 use tokio::sync::mpsc;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::timeout_at;
+
+use crate::limits::{EVENTS_PIECE_BYTES, RECONNECT_AFTER};
 
 /// Starts the task on the current runtime.
 pub fn start(listener: Listener, duration: Duration, heartbeat: Duration) -> Body {

@@ -88,13 +88,13 @@ impl Inspector {
         let answers = self.summaries(midnight.0).await;
         let counts = self.today.count(self.app.node().change_feed(), midnight).await;
         let counts = counts.map_err(|error| {
-        tracing::error!(
-            %error,
-            "the overview cannot read the change feed. Guests are not affected. Ask another node, \
-             and check this one's disk"
-        );
-        Error::Internal
-    })?;
+            tracing::error!(
+                %error,
+                "the overview cannot read the change feed. Guests are not affected. Ask another \
+                 node, and check this one's disk"
+            );
+            Error::Internal
+        })?;
         let summaries = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
         let mut refusals = BTreeMap::new();
         for (code, count) in summaries().flat_map(|summary| &summary.refusals) {

@@ -112,8 +112,8 @@ fn marketplace(
     let background = resources.lanes.bulk().handle();
     let keys = Keys::new(cluster_id, &secrets.signing_seed);
     let queues_mails = config.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
-    let courier = queues_mails.then(|| Box::new(Queue(app.clone())) as _);
-    let accounts = Arc::new(Identity::new(app.clone(), keys, data_dir).mailing_by(courier));
+    let accounts =
+        Arc::new(Identity::new(app.clone(), keys, data_dir).queueing_mails(queues_mails));
     let mailer =
         Arc::new(Mailer::new(app.clone(), accounts.clone(), config.mail_with_links(), data_dir));
     let webhooks = Webhooks::new(app.clone(), accounts.clone(), config.webhooks_allow_private);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_backup::archiver::Source;
-use holdfast_backup::keeper::Told;
+use holdfast_backup::keeper::BackupStatus;
 use holdfast_blobs::Store;
 use holdfast_marketplace::Marketplace;
 use holdfast_mirror::Mirror;
@@ -17,7 +17,7 @@ pub struct OpsState {
     /// The default place of backups; `None` if none is configured.
     pub backup_to: Option<String>,
     /// The state of the continuous backup.
-    pub backup: Arc<Told>,
+    pub backup: Arc<BackupStatus>,
     /// Identifies the deployment in backups.
     pub cluster: u128,
     /// Identifies in backups the key that decrypts guests' data.

@@ -171,7 +171,9 @@ struct Making {
 
 impl Making {
     fn begin(asked: &Asked, group: u16) -> anyhow::Result<Self> {
-        let (mut nodes, mut voters, mut of) = (Vec::new(), BTreeMap::new(), 0);
+        let mut nodes = Vec::new();
+        let mut voters = BTreeMap::new();
+        let mut of = 0;
         for NewNode { data_dir, cluster } in &asked.nodes {
             let restored = Restored::begin(data_dir)?;
             let role = match cluster {
@@ -220,7 +222,8 @@ impl Making {
         let mut segments =
             stream::iter(plan.segments.clone()).map(fetch).buffered(BACKUP_SEGMENTS_AHEAD);
         while let Some((bytes, name)) = segments.next().await {
-            let (put, instead) = (self.made.index, survey.can_be_restored());
+            let put = self.made.index;
+            let instead = survey.can_be_restored();
             let cannot = || {
                 format!(
                     "{name} cannot be used: with the snapshot at {} only entries up to {put} can \

@@ -64,7 +64,8 @@ impl Admission {
         per_address: u32,
         trusted: Arc<Networks>,
     ) -> Arc<Self> {
-        let (open, freed) = (Mutex::default(), Notify::new());
+        let open = Mutex::default();
+        let freed = Notify::new();
         Arc::new(Self { listener, places, per_address, trusted, open, freed })
     }
 

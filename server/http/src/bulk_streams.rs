@@ -50,7 +50,8 @@ impl Default for Streams {
 impl Streams {
     fn within(per_partner: usize, per_node: usize) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        let (of_partners, open) = (DashMap::new(), AtomicUsize::new(0));
+        let of_partners = DashMap::new();
+        let open = AtomicUsize::new(0);
         Self {
             places: Arc::new(Places { of_partners, open, per_partner, per_node }),
             turns: Arc::new(Semaphore::new((cores / 2).max(1))),

@@ -155,7 +155,8 @@ impl Server {
     ) -> Option<&'static str> {
         let mut look = tokio::time::interval(self.pace.look_every());
         look.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let (mut leaving, mut closed) = (false, None);
+        let mut leaving = false;
+        let mut closed = None;
         loop {
             // A set polls a future only after its own wake-up, not after each of the connection's.
             let mut next = FuturesUnordered::from_iter([async {
@@ -224,7 +225,8 @@ impl Server {
         Future: Send + 'static,
     > + use<S> {
         let routes = self.routes.clone();
-        let (trusted, progress) = (self.trusted.clone(), progress.clone());
+        let trusted = self.trusted.clone();
+        let progress = progress.clone();
         let pace = self.pace;
         service_fn(move |mut request: Request<Incoming>| {
             let address = client_address(peer, request.headers(), &trusted);

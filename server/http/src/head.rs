@@ -66,7 +66,8 @@ pub fn host_name(text: &str) -> Option<String> {
 fn host<B>(request: &Request<B>) -> Result<Option<Host>, Problem> {
     let wrong = |detail: &'static str| Err(Problem::bad_request("request.host", detail));
     let mut lines = request.headers().get_all(header::HOST).iter();
-    let (line, another) = (lines.next(), lines.next());
+    let line = lines.next();
+    let another = lines.next();
     if another.is_some() {
         return wrong("The request has more than one `Host` header.");
     }
@@ -127,7 +128,8 @@ fn parse(text: &str) -> Option<Host> {
 /// another request in it.
 fn coding(headers: &HeaderMap) -> Result<(), Problem> {
     let mut codings = headers.get_all(header::TRANSFER_ENCODING).iter();
-    let (coding, another) = (codings.next(), codings.next());
+    let coding = codings.next();
+    let another = codings.next();
     let chunked = |coding: &HeaderValue| coding.as_bytes().eq_ignore_ascii_case(b"chunked");
     if another.is_none() && coding.is_none_or(chunked) {
         return Ok(());

@@ -40,7 +40,8 @@ impl FromRequestParts<AppState> for IdempotencyKey {
 
     async fn from_request_parts(parts: &mut Parts, state: &AppState) -> Result<Self, Problem> {
         let mut values = parts.headers.get_all(HEADER).iter();
-        let (value, more) = (values.next(), values.next());
+        let value = values.next();
+        let more = values.next();
         let value = value.ok_or_else(|| {
             Problem::bad_request(
                 "idempotency.missing",

@@ -136,7 +136,8 @@ impl Lanes {
         let processors = processors();
         let watch_use = async {
             loop {
-                let (begun, used) = (clock::timer(), clock::cpu());
+                let begun = clock::timer();
+                let used = clock::cpu();
                 tokio::time::sleep(BUSY_LOOK_EVERY).await;
                 let offered = (clock::timer() - begun) * processors as u32;
                 self.saw_use(clock::cpu().saturating_sub(used), offered);

@@ -187,8 +187,10 @@ impl Listener {
             };
             match accepted {
                 Ok(Some((stream, peer, place))) => {
-                    let (server, stop) = (server.clone(), stop.clone());
-                    let (running, admission) = (running.clone(), admission.clone());
+                    let server = server.clone();
+                    let stop = stop.clone();
+                    let running = running.clone();
+                    let admission = admission.clone();
                     self.threads.spawn(async move {
                         let closed = server.take(stream, peer.ip(), &place.progress, stop).await;
                         if let Some(why) = closed {

@@ -370,7 +370,8 @@ pub fn in_our_words(response: Response) -> Response {
 
 impl<'a> RequestContext<'a> {
     fn of(request: &Request, operations: &'a Operations) -> Self {
-        let (started, method) = (clock::instant(), request.method().clone());
+        let started = clock::instant();
+        let method = request.method().clone();
         let matched = request.extensions().get::<MatchedPath>();
         // A request for a direct handler has not passed the router.
         let direct = || operations.of_call(&method, request.uri().path()).map_or("", |it| &it.path);

@@ -254,7 +254,8 @@ impl Left {
     /// For `RateLimit`.
     fn header(&self) -> Option<HeaderValue> {
         let [remaining, full_in_s] = &mut [itoa::Buffer::new(); 2];
-        let (r, t) = (remaining.format(self.remaining), full_in_s.format(self.full_in_s));
+        let r = remaining.format(self.remaining);
+        let t = full_in_s.format(self.full_in_s);
         HeaderValue::try_from(["\"", self.name, "\";r=", r, ";t=", t].concat()).ok()
     }
 }

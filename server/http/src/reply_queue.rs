@@ -70,7 +70,8 @@ pub fn channel(bounds: &Bounds, place: Place) -> (Replies, Body) {
         })
     }));
     let room = Arc::new(Semaphore::new(bounds.reply_bytes as usize));
-    let (bytes_max, patience) = (bounds.reply_bytes, bounds.unread);
+    let bytes_max = bounds.reply_bytes;
+    let patience = bounds.unread;
     (Replies { sender, unread: seen, room, bytes_max, patience }, body)
 }
 

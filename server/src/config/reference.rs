@@ -77,7 +77,8 @@ pub(super) fn nearest(unknown: &str, known: impl Iterator<Item = String>) -> Str
 }
 
 fn keys() -> Vec<Key> {
-    let (mut keys, mut prefix) = (Vec::new(), String::new());
+    let mut keys = Vec::new();
+    let mut prefix = String::new();
     for line in TEXT.lines().filter(|line| !line.starts_with("# ")) {
         let setting = line.trim_start_matches('#');
         if setting.starts_with('[') {

@@ -59,11 +59,13 @@ pub(super) fn check(root: &Path, made: &Identity, asked: Option<&Cluster>) -> Re
         return Err(Error::Alone { path: path() });
     }
     if made.cluster_id != hex_id(cluster.id) {
-        let (made, asked) = (made.cluster_id.clone(), hex_id(cluster.id));
+        let made = made.cluster_id.clone();
+        let asked = hex_id(cluster.id);
         return Err(Error::OtherCluster { path: path(), made, asked });
     }
     if made.node_id != cluster.node && cluster.autopilot.is_none() {
-        let (made, asked) = (made.node_id, cluster.node);
+        let made = made.node_id;
+        let asked = cluster.node;
         return Err(Error::OtherNode { path: path(), made, asked });
     }
     Ok(())

@@ -49,7 +49,8 @@ impl Trial<'_> {
         let options =
             Options { accept_clock: true, disk_reserve: 0, ..Options::alone(data_dir.log_dir()) };
         let node = Node::open(options).await.context("the restored node does not start")?;
-        let (applied, hotels) = (node.reader().applied_index(), node.reader().hotels_count());
+        let applied = node.reader().applied_index();
+        let hotels = node.reader().hotels_count();
         node.shutdown().await;
         ensure!(applied >= index, "the restored node starts at entry {applied}, not {index}");
         Ok(Proof { index, hotels, keys_checked: self.keys.is_some() })

@@ -66,7 +66,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SharedSocket<S> {
 
     /// Sends a body in chunks, until it ends or the client disconnects.
     pub async fn send(mut self, mut body: Reply) -> io::Result<()> {
-        let (mut reading, mut byte) = (self.clone(), [0]);
+        let mut reading = self.clone();
+        let mut byte = [0];
         let sending = async {
             while let Some(frame) = body.frame().await {
                 let data = frame.map_err(io::Error::other)?.into_data().unwrap_or_default();

@@ -75,7 +75,8 @@ impl State {
 
     /// Whether the unread replies leave room for another one.
     fn has_room(&self) -> bool {
-        let (mut computing, mut owed) = (0, 0_usize);
+        let mut computing = 0;
+        let mut owed = 0_usize;
         for exchange in &self.exchanges {
             match exchange.stage {
                 Stage::Waiting => {}
@@ -121,7 +122,8 @@ impl Progress {
             debt: Duration::ZERO,
             next: 0,
         };
-        let (evicted, room) = (Notify::new(), Notify::new());
+        let evicted = Notify::new();
+        let room = Notify::new();
         Arc::new(Self {
             accepted,
             state: Mutex::new(state),

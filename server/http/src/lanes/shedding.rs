@@ -45,10 +45,12 @@ impl Shedding {
     /// Measures the lag of this runtime while it is polled.
     pub async fn watch(&self) {
         loop {
-            let (begun, used) = (clock::timer(), clock::cpu());
+            let begun = clock::timer();
+            let used = clock::cpu();
             let due = begun + LAG_LOOK_EVERY;
             tokio::time::sleep_until(due).await;
-            let (now, used) = (clock::timer(), clock::cpu().saturating_sub(used));
+            let now = clock::timer();
+            let used = clock::cpu().saturating_sub(used);
             // Without much processor use, the lag is the machine's, not ours.
             let busy = used * 100 >= now.duration_since(begun) * LAG_BUSY_PERCENT;
             let late = now.saturating_duration_since(due);

@@ -24,7 +24,8 @@ pub(super) fn certificates(secrets: &str) -> Result<TlsFiles, Error> {
 }
 
 fn derive(secrets: &[Zeroizing<[u8; 32]>]) -> Result<TlsFiles, rcgen::Error> {
-    let (mut trusted, mut certificate) = (String::new(), String::new());
+    let mut trusted = String::new();
+    let mut certificate = String::new();
     let key = KeyPair::generate()?;
     for secret in secrets {
         let seed = Zeroizing::new(blake3::derive_key("holdfast cluster.tls.secret 1", &**secret));

@@ -29,7 +29,8 @@ impl Converter {
 
     pub fn span(&self, span: Finished) -> SpanData {
         let Finished { ids, time, entry, exchange, marks } = span;
-        let (trace, id) = (ids.trace.into(), ids.span.into());
+        let trace = ids.trace.into();
+        let id = ids.span.into();
         let mut span = SpanData {
             span_context: SpanContext::new(trace, id, TraceFlags::SAMPLED, false, TraceState::NONE),
             parent_span_id: ids.parent.into(),

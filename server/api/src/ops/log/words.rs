@@ -114,7 +114,10 @@ impl Words<'_> {
             (None, Target::Hotel(hotel)) => self.hotel(hotel),
         };
         let more = others.last().map(|it| format!(", and {} more up to {}", others.len(), it.seq));
-        let (seq, from, to, more) = (first.seq, first.from, first.to, more.unwrap_or_default());
+        let seq = first.seq;
+        let from = first.from;
+        let to = first.to;
+        let more = more.unwrap_or_default();
         format!("apply bulk line {seq} to {target} from {from} to {to}{more}")
     }
 

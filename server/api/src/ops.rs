@@ -86,42 +86,6 @@ pub struct VersionInForce {
     pub newest: String,
 }
 
-/// Operator requests and their known parameters. Probes and scrapers may add any parameters to the
-/// others.
-const CALLS: &[(&str, Method, &[&str])] = &[
-    ("/v1/ops/status", Method::GET, &[]),
-    ("/v1/ops/members", Method::GET, &[]),
-    ("/v1/ops/members", Method::POST, &[]),
-    ("/v1/ops/members/{node}", Method::DELETE, &[]),
-    ("/v1/ops/members/{node}/promote", Method::POST, &[]),
-    ("/v1/ops/leader", Method::POST, &[]),
-    ("/v1/ops/safe-to-stop", Method::GET, &["node"]),
-    ("/v1/ops/versions/switch", Method::POST, &[]),
-    ("/v1/ops/verify", Method::POST, &["from", "full", "compare"]),
-    ("/v1/ops/snapshot", Method::POST, &[]),
-    ("/v1/ops/digest", Method::GET, &[]),
-    ("/v1/ops/audit", Method::GET, AuditParams::NAMES),
-    ("/v1/ops/refusals", Method::GET, &["id", "code", "since_ms", "until_ms", "limit"]),
-    ("/v1/ops/history", Method::GET, history::PARAMETERS),
-    ("/v1/ops/log", Method::GET, &["from", "to", "limit", "all"]),
-    ("/v1/ops/hotels", Method::GET, &["status", "limit", "cursor"]),
-    ("/v1/ops/hotels/{id}/approve", Method::POST, &[]),
-    ("/v1/ops/hotels/{id}/suspend", Method::POST, &[]),
-    ("/v1/ops/progress", Method::GET, &[]),
-    ("/v1/ops/backup", Method::POST, &[]),
-    ("/v1/ops/mirror", Method::GET, &[]),
-    ("/v1/ops/mirror/resync", Method::POST, &[]),
-    ("/v1/ops/mirror/verify", Method::POST, &[]),
-    ("/v1/ops/feed", Method::GET, &["after", "type", "limit", "wait"]),
-    ("/v1/ops/feed/readers", Method::GET, &[]),
-    ("/v1/ops/feed/readers/{reader}", Method::DELETE, &[]),
-];
-
-/// The method and path of every operator request.
-pub(crate) fn calls() -> impl Iterator<Item = (Method, &'static str)> {
-    CALLS.iter().chain(identity::CALLS).cloned().map(|(path, method, _)| (method, path))
-}
-
 pub fn router(state: AppState, ops: Arc<OpsState>) -> Router {
     let calls = Router::new()
         .route("/v1/ops/status", get(status))
@@ -150,10 +114,7 @@ pub fn router(state: AppState, ops: Arc<OpsState>) -> Router {
         .route("/v1/ops/feed/readers", get(feed::readers))
         .route("/v1/ops/feed/readers/{reader}", delete(feed::forget))
         .merge(identity::router())
-        .route_layer(from_fn_with_state(
-            Known::of_calls(&[CALLS, identity::CALLS].concat()),
-            refuse_unknown,
-        ))
+        .route_layer(from_fn_with_state(Known::of_calls(operator_calls::CALLS), refuse_unknown))
         .route_layer(Extension(progress::LastPlace::default()))
         .route_layer(Extension(LongWork::new(Semaphore::new(1))))
         .route_layer(from_fn_with_state(calls::Calls::here(), calls::run))

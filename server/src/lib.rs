@@ -14,7 +14,7 @@ pub mod restore;
 pub mod serve;
 pub mod telemetry;
 
-pub use holdfast_client::client;
+pub use holdfast_client as client;
 pub use holdfast_demo as demo;
 pub use holdfast_demo::replay;
 pub use holdfast_http as http;

@@ -14,7 +14,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
-use holdfast_client::client::{Client, Limits};
+use holdfast_client::{Client, Limits};
 use holdfast_testkit::described;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports};

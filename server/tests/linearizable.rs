@@ -6,14 +6,14 @@
 //! `HOLDFAST_KILL_HISTORIES` how many run on three nodes with failures (5, or 8).
 //! `HOLDFAST_HISTORY_SEED` repeats the random choices of a run.
 
-mod doors;
+mod api;
 mod failures;
 #[allow(dead_code, reason = "other tests use the rest of it")]
 use holdfast_testkit::{described, hotel, nodes};
 use std::io::Write as _;
 use std::net::SocketAddr;
 
-use doors::{Doors, Fate, Honesty, Place};
+use api::{Doors, Fate, Honesty, Place};
 use history::History;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits};
@@ -44,14 +44,14 @@ fn say(text: &str) {
     let _ = writeln!(std::io::stderr(), "{text}");
 }
 
-struct House {
+struct RestartableServer {
     server: Option<Server>,
     partner: Client,
     hotel: Hotel,
     dir: Option<tempfile::TempDir>,
 }
 
-async fn open() -> House {
+async fn open() -> RestartableServer {
     let dir = tempfile::tempdir().unwrap();
     let loopback = SocketAddr::from(([127, 0, 0, 1], 0));
     let data_dir = dir.path().to_owned();
@@ -64,10 +64,10 @@ async fn open() -> House {
     };
     let (partner, admin) = (client(Role::Partner, "chain"), client(Role::Admin, "root"));
     let hotel = Hotel::open(&partner, &admin, &GIVEN, NIGHTS).await;
-    House { server: Some(server), partner, hotel, dir: Some(dir) }
+    RestartableServer { server: Some(server), partner, hotel, dir: Some(dir) }
 }
 
-impl House {
+impl RestartableServer {
     async fn close(mut self) {
         let dir = self.dir.take();
         self.server.take().unwrap().shutdown().await;
@@ -91,7 +91,7 @@ impl House {
     }
 }
 
-impl Drop for House {
+impl Drop for RestartableServer {
     fn drop(&mut self) {
         // The directory of a test that panics is kept, because the node still writes to it.
         if let Some(dir) = self.dir.take() {
@@ -133,11 +133,11 @@ async fn every_history_of_the_whole_stack_is_linearizable() {
     let seed = from_environment("HOLDFAST_HISTORY_SEED")
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     let mut dice = StdRng::seed_from_u64(seed);
-    let house = open().await;
+    let app = open().await;
     let mut met = [0usize; 4];
     let mut requests = 0;
     for number in 0..usize::try_from(histories).unwrap() {
-        let history = house.record(number, dice.random(), Honesty::Honest).await;
+        let history = app.record(number, dice.random(), Honesty::Honest).await;
         let text = || format!("HOLDFAST_HISTORY_SEED={seed}, history {number}: {}", history.text());
         let found = history.is_linearizable();
         assert!(found.is_some_and(|yes| yes), "{found:?} in {}", text());
@@ -154,16 +154,16 @@ async fn every_history_of_the_whole_stack_is_linearizable() {
     );
     say(&told);
     assert!(histories < 100 || met[0] > 0 && met[1] > 0, "{told}");
-    house.close().await;
+    app.close().await;
 }
 
 /// Checks that a door with a fault that only concurrency reveals is caught.
 async fn is_caught(honesty: Honesty) {
-    let house = open().await;
+    let app = open().await;
     let mut dice = StdRng::seed_from_u64(1);
     let mut caught = false;
     for number in 0..300 {
-        let history = house.record(number, dice.random(), honesty).await;
+        let history = app.record(number, dice.random(), honesty).await;
         // An abandoned search has caught nothing.
         caught = history.is_linearizable() == Some(false);
         if caught {
@@ -171,7 +171,7 @@ async fn is_caught(honesty: Honesty) {
         }
     }
     assert!(caught, "{honesty:?} went unnoticed");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]

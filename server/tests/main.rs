@@ -2,6 +2,7 @@
 //!
 //! Run them with nextest, which gives each test a process: some of them read the metrics of theirs.
 
+mod api;
 mod backup;
 mod cli;
 mod cluster;
@@ -9,7 +10,6 @@ mod compatibility;
 mod crash;
 mod demo;
 mod deploy;
-mod doors;
 mod faults;
 mod formats;
 mod guest;

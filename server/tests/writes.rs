@@ -9,12 +9,12 @@ mod calendar;
 mod callers;
 mod cases;
 mod gate;
-mod house;
 mod keys;
 mod lag;
 mod payments;
 mod photos;
 mod receipts;
+mod test_cluster;
 mod webhooks;
 mod world;
 

@@ -30,7 +30,7 @@ const LAYERS: [&str; 7] = ["server", "src", "tests", "api", "core", "guest", "ht
 const ALWAYS: &str = "package(=xtask) | test(the_checked_in_description_is)";
 
 /// For a file of the server that no test is named after.
-const GENERAL: &str = "test(/^(doors::problems|guest::journey|writes)::/)";
+const GENERAL: &str = "test(/^(api::problems|guest::journey|writes)::/)";
 
 pub fn run(sh: &Shell, files: &[String]) -> Result<()> {
     let files = if files.is_empty() { changed(sh)? } else { files.to_vec() };
@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     fn selected(file: &str) -> Vec<String> {
-        let tests = ["doors::payments::a", "guest::cards::b", "guest::holds::c"].map(String::from);
+        let tests = ["api::payments::a", "guest::cards::b", "guest::holds::c"].map(String::from);
         filters_of(file, &packages().unwrap(), &tests)
     }
 
@@ -112,7 +112,7 @@ mod tests {
     fn a_change_to_payments_runs_their_own_tests_and_the_servers() {
         let expected = [
             "(package(=holdfast-marketplace-core) - binary(=server))",
-            "test(/^doors::payments::/)",
+            "test(/^api::payments::/)",
             "test(/^guest::cards::/)",
         ];
         assert_eq!(selected("server/marketplace/core/src/payments/stripe/api.rs"), expected);

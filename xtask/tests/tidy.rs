@@ -49,14 +49,14 @@ fn fuzzing_builds_neither_rocksdb_nor_the_server() {
 }
 
 #[test]
-fn every_json_body_of_a_door_is_fuzzed() {
+fn every_json_body_of_a_handler_is_fuzzed() {
     let seeds = fs::read_to_string(root().join(fuzzing::BODIES)).expect("the seeds are there");
-    let doors =
+    let handlers =
         sources(root(), &["server/api/src/handlers", "server/api/hot/src"].map(String::from))
-            .expect("the doors");
-    let doors: String = doors.into_iter().map(|(_, text)| text).collect();
-    none(&fuzzing::unfuzzed(&doors, &seeds));
-    let lacking = fuzzing::unfuzzed(&doors, &seeds.replace("ExtendBody", ""));
+            .expect("the handlers");
+    let handlers: String = handlers.into_iter().map(|(_, text)| text).collect();
+    none(&fuzzing::unfuzzed(&handlers, &seeds));
+    let lacking = fuzzing::unfuzzed(&handlers, &seeds.replace("ExtendBody", ""));
     assert_eq!(lacking.len(), 1, "the rule sees a body without a seed: {lacking:?}");
 }
 
@@ -107,7 +107,7 @@ fn every_error_code_is_in_the_errors_page() {
     );
     assert!(page.lines().filter(|line| line.starts_with("| `")).count() > 150, "rows are missing");
     let folders = ["engine".to_owned(), "server".to_owned()];
-    let doors = [
+    let handlers = [
         "server/api/src/",
         "server/marketplace/core/src/",
         "server/api-types/src/",
@@ -116,7 +116,7 @@ fn every_error_code_is_in_the_errors_page() {
     let mut complaints = Vec::new();
     for (path, text) in sources(root(), &folders).expect("the sources can be read") {
         let place = path.to_string_lossy();
-        let meant = doors.iter().any(|start| place.starts_with(start));
+        let meant = handlers.iter().any(|start| place.starts_with(start));
         if meant || ["engine/src/ari.rs", "engine/src/refusal.rs"].contains(&&*place) {
             complaints.extend(error_codes::unknown(&place, &text, &files));
         }

@@ -8,11 +8,11 @@ pub mod account_status;
 pub mod calendar;
 pub mod events;
 pub mod http_status;
-pub mod receipt;
-pub mod permission;
 pub mod import;
+pub mod permission;
 pub mod photo;
 pub mod promo;
+pub mod receipt;
 pub mod refused;
 pub mod search;
 pub mod webhook;
@@ -23,8 +23,8 @@ use holdfast_engine::{Reader, Refusal};
 
 use self::account::AccountError;
 use self::calendar::CalendarError;
-use self::receipt::ReceiptError;
 use self::events::EventError;
+use self::receipt::ReceiptError;
 use self::refused::{Decided, Refused};
 use self::webhook::WebhookError;
 

@@ -10,7 +10,6 @@ use utoipa::ToSchema;
 
 use crate::ari::Counts;
 use crate::check::Check;
-pub use crate::error::import::ImportError as Fault;
 use crate::language::Language;
 use crate::limits::IMPORT_BYTES_MAX;
 use crate::problem::{Problem, translate};

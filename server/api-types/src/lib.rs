@@ -71,10 +71,6 @@ pub mod words;
 
 use serde::Deserialize as _;
 
-pub use self::ari::format as ari_format;
-pub use self::email as email_address;
-pub use self::search::cards as found;
-
 /// For a field in which `null` differs from leaving it out.
 fn nullable<'de, D, T>(reader: D) -> Result<Option<Option<T>>, D::Error>
 where

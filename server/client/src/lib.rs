@@ -1,7 +1,7 @@
 //! A client of the API, and the commands that use it: bulk updates and the probe.
 
 pub mod ari;
-pub mod client;
+mod client;
 pub mod clock;
 pub mod limits;
 pub mod probe;

@@ -3,8 +3,8 @@
 //! **Invariant:** it counts as a stream of its organisation, and reads one calendar in a turn.
 
 use axum::body::Body;
-use holdfast_api_types::ari_format::limits::TURN_BYTES;
-use holdfast_api_types::ari_format::{Export, Selection};
+use holdfast_api_types::ari::format::limits::TURN_BYTES;
+use holdfast_api_types::ari::format::{Export, Selection};
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;

@@ -25,7 +25,7 @@ use tokio::task::yield_now;
 use tokio::time::timeout;
 
 use crate::arrival::pace_of;
-use crate::auth::extract::Lasting;
+use crate::auth::extract::OngoingPermission;
 use crate::limits::{ARI_DRAIN_TIMEOUT, FILE_PIECE_BYTES, FORM_OVERHEAD_BYTES_MAX};
 use crate::state::AppState;
 
@@ -38,7 +38,7 @@ pub struct FileBody {
     unread: Bytes,
     /// The longest wait for a piece.
     patience: Duration,
-    permission: Option<(Lasting, AppState)>,
+    permission: Option<(OngoingPermission, AppState)>,
 }
 
 impl FileBody {
@@ -56,7 +56,7 @@ impl FileBody {
         if file.announced > Some(most) { Err(ImportError::TooLarge.into()) } else { Ok(file) }
     }
 
-    pub fn while_permitted(mut self, permission: Lasting, state: &AppState) -> Self {
+    pub fn while_permitted(mut self, permission: OngoingPermission, state: &AppState) -> Self {
         self.permission = Some((permission, state.clone()));
         self
     }

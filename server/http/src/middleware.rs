@@ -37,7 +37,7 @@ use super::confirmed::{self, Handler};
 use super::connection::Answering;
 use super::lanes::Class;
 use super::observed::Observed;
-use super::operations::{Operation, Operations};
+use super::operations::{Operations, ServedOperation};
 use super::pages::{self, Refusal, Rendered};
 use super::query::known::Known;
 use super::rate::{RateHeaders, Who};
@@ -131,7 +131,7 @@ impl<H: Handler> Service<Request> for MiddlewareService<H> {
 
 /// A request on its way through the middleware.
 struct RequestContext<'a> {
-    operation: Option<&'a Operation>,
+    operation: Option<&'a ServedOperation>,
     /// Only for paths without a described operation.
     path: Option<MatchedPath>,
     method: Method,
@@ -211,11 +211,11 @@ impl Inner {
     async fn admitted(
         &self,
         request: &mut Request,
-        operation: Option<&Operation>,
+        operation: Option<&ServedOperation>,
     ) -> Result<(), Problem> {
         head::check(request)?;
         let Some(operation) = operation else { return Ok(()) };
-        extract::admit(request, &operation.access, &operation.needs, &self.state).await
+        extract::admit(request, operation.name, &self.state).await
     }
 
     /// Runs the handler in a place of its class. Its panics and timeouts become problems.
@@ -230,12 +230,12 @@ impl Inner {
             Err(problem) => return problem.into_response(),
         };
         if let Some(operation) = context.operation
-            && let Err(problem) = self.known.check(&operation.path, &request)
+            && let Err(problem) = self.known.check(operation.path, &request)
         {
             return problem.into_response();
         }
         let http2 = request.version() == Version::HTTP_2;
-        let origin = origin::of(&request, context.operation.map(|it| it.door), &context.trace);
+        let origin = origin::of(&request, context.operation.map(|it| it.code), &context.trace);
         // Boxed once, because everything around it copies it.
         let answered: BoxFuture<'static, Response> =
             if self.in_cluster && context.operation.is_some() && confirmed::may_change(&request) {
@@ -374,7 +374,7 @@ impl<'a> RequestContext<'a> {
         let method = request.method().clone();
         let matched = request.extensions().get::<MatchedPath>();
         // A request for a direct handler has not passed the router.
-        let direct = || operations.of_call(&method, request.uri().path()).map_or("", |it| &it.path);
+        let direct = || operations.of_call(&method, request.uri().path()).map_or("", |it| it.path);
         let route = matched.map_or_else(direct, MatchedPath::as_str);
         let operation = operations.of_call(&method, route);
         let class =

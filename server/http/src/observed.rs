@@ -16,7 +16,7 @@ use holdfast_telemetry::tracer::{Exchange, Ids, Span};
 use http::{StatusCode, Uri};
 
 use crate::arrival::Arrival;
-use crate::operations::{Operation, known_method};
+use crate::operations::{ServedOperation, known_method};
 use crate::state::AppState;
 use crate::trace::Trace;
 
@@ -33,8 +33,8 @@ pub struct Observed<'a> {
 
 impl<'a> Observed<'a> {
     /// Of a request whose token was checked.
-    pub fn of(request: &Request, operation: Option<&'a Operation>) -> Self {
-        let route = operation.map(|operation| operation.path.as_str());
+    pub fn of(request: &Request, operation: Option<&'a ServedOperation>) -> Self {
+        let route = operation.map(|operation| operation.path);
         let arrival = request.extensions().get::<Arrival>();
         Self {
             call: known_method(request.method()).zip(route),

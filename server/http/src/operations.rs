@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use holdfast_marketplace::origin::DoorCode;
+use holdfast_marketplace::origin::OperationCode;
 use holdfast_marketplace::permissions::Operation;
 use holdfast_telemetry::recorder;
 use http::{Method, StatusCode};
@@ -28,7 +28,7 @@ pub struct ServedOperation {
     /// With placeholders.
     pub path: &'static str,
     pub class: Class,
-    pub code: DoorCode,
+    pub code: OperationCode,
     pub timeout: Duration,
     meters: Meters,
 }

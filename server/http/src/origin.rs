@@ -3,14 +3,14 @@
 //! An operation's number follows from its method and path, so a new one needs no entry here.
 
 use axum::extract::{MatchedPath, Request};
-use holdfast_marketplace::origin::{AddressClass, DoorCode, Origin};
+use holdfast_marketplace::origin::{AddressClass, OperationCode, Origin};
 use holdfast_marketplace::permissions::operation_id;
 
 use crate::arrival::Arrival;
 use crate::trace::Trace;
 
 /// The origin of a request whose token was checked.
-pub fn of(request: &Request, operation: Option<DoorCode>, trace: &Trace) -> Origin {
+pub fn of(request: &Request, operation: Option<OperationCode>, trace: &Trace) -> Origin {
     let arrival = request.extensions().get::<Arrival>();
     let principal = arrival.and_then(|arrival| arrival.principal.as_deref());
     Origin {
@@ -26,5 +26,5 @@ pub fn of(request: &Request, operation: Option<DoorCode>, trace: &Trace) -> Orig
 pub fn of_operator(request: &Request, trace: &Trace) -> Origin {
     let path = request.extensions().get::<MatchedPath>();
     let name = path.map(|path| operation_id(request.method().as_str(), path.as_str()));
-    of(request, name.as_deref().map(DoorCode::operator), trace)
+    of(request, name.as_deref().map(OperationCode::operator), trace)
 }

@@ -5,8 +5,8 @@
 //! business rules. It reads no request and writes no reply.
 
 pub mod accounts;
-mod hotel_page;
 pub mod audit;
+mod hotel_page;
 pub mod imports;
 mod interrupted;
 pub mod limits;
@@ -23,7 +23,7 @@ pub mod webhooks;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use holdfast_api_types::found::Cards;
+use holdfast_api_types::search::cards::Cards;
 pub use holdfast_marketplace_core::*;
 
 use self::accounts::Identity;

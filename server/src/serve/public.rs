@@ -39,9 +39,10 @@ impl Public {
             state.readiness.set_settled();
             std::future::pending::<()>().await;
         };
-        let routes = holdfast_api::with_pages(state.clone(), &|rules| {
-            config.pages.clone().map(|settings| holdfast_web::site(state.clone(), rules, settings))
-        });
+        let routes = holdfast_api::with_pages(
+            state.clone(),
+            config.pages.clone().map(|settings| holdfast_web::site(state.clone(), settings)),
+        );
         tokio::select! {
             () = http.run(routes, stopping) => {}
             () = ready => {}

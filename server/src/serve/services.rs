@@ -4,9 +4,9 @@ use std::io;
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use holdfast_api::ops::OpsState;
 use holdfast_api::handlers::audit::DOORS;
-use holdfast_api_types::found::Cards;
+use holdfast_api::ops::OpsState;
+use holdfast_api_types::search::cards::Cards;
 use holdfast_blobs::Store;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::auth::outside::OutsideIssuer;

@@ -12,7 +12,7 @@ use std::sync::{Arc, LazyLock, Mutex};
 
 use flate2::read::GzDecoder;
 use holdfast_api_types::language::{Language, Message};
-use holdfast_client::client::{Client, Limits, Observer, Reply, Request};
+use holdfast_client::{Client, Limits, Observer, Reply, Request};
 use jsonschema::{Draft, Validator};
 use serde_json::{Map, Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use jiff::ToSpan;
 use jiff::civil::Date;
 use serde::Deserialize;

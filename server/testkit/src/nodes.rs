@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 
-use holdfast_client::client::{Client, Limits, Request};
+use holdfast_client::{Client, Limits, Request};
 use holdfast_marketplace::clock;
 pub use holdfast_postgres::ports::free_ports;
 use serde_json::Value;

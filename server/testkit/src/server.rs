@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::time::Duration;
 
-use holdfast_client::client::{Client, Limits};
+use holdfast_client::{Client, Limits};
 use holdfast_marketplace::clock;
 
 use crate::described;

@@ -1,7 +1,7 @@
 //! The double of Stripe in `tests/receivers/stripe_double.py`, as a process. That file says how it
 //! behaves.
 
-use holdfast_client::client::{Client, Limits, Request};
+use holdfast_client::{Client, Limits, Request};
 use serde_json::{Value, json};
 
 use crate::described;

@@ -9,7 +9,7 @@ use holdfast_engine::digest::Digest;
 use holdfast_replication::backup::SegmentError;
 use holdfast_replication::{DrivenTime, Node, Options, SnapshotError};
 use holdfast_server::backup::archiver::Source;
-use holdfast_server::backup::keeper::{Keeper, Told};
+use holdfast_server::backup::keeper::{BackupStatus, Keeper};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
@@ -21,8 +21,8 @@ use holdfast_snapshot::backup::{Hash, Start};
 use tempfile::TempDir;
 use tokio::sync::watch;
 
-use crate::backup::house::{book, bytes, find, open_hotel, options, pass};
 use crate::backup::making::{self, CLUSTER};
+use crate::backup::test_server::{book, bytes, find, open_hotel, options, pass};
 
 /// Days that the test simulates, with one booking each.
 const DAYS: u128 = 24;
@@ -128,7 +128,7 @@ async fn purged_entries_are_in_the_backup_and_a_restore_has_every_booking() {
         snapshot_every: Duration::from_millis(50),
         keep: Duration::from_secs(3_600),
     };
-    let told = Arc::new(Told::default());
+    let told = Arc::new(BackupStatus::default());
     let (stop, stopping) = watch::channel(false);
     let keeping = tokio::spawn(Keeper::new(source, settings, told.clone()).run(stopping));
 

@@ -15,8 +15,8 @@ use toml::Table;
 use super::hotel::Hotel;
 use super::nodes::{Nodes, until};
 use super::server::{Server, binary};
-use crate::doors::photos::files::jpeg;
-use crate::doors::photos::{upload, url_of};
+use crate::api::photos::files::jpeg;
+use crate::api::photos::{upload, url_of};
 use crate::faults::trial::Trial;
 
 const SEEDS: [u64; 3] = [1, 2, 3];

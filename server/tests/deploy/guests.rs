@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_client::client::{Client, Reply, Request};
+use holdfast_client::{Client, Reply, Request};
 use holdfast_marketplace::{clock, random};
 use holdfast_testkit::hotel::Hotel;
 use http::HeaderName;

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::postgres::Postgres;
 use http::HeaderName;

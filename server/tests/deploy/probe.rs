@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::process::{Command, Stdio};
 
-use holdfast_client::client::{Limits, Request};
+use holdfast_client::{Limits, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{free_ports, until};
 use holdfast_testkit::server::{Server, binary};

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use holdfast_client::client::{Client, Request};
+use holdfast_client::{Client, Request};
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::soak::sized;

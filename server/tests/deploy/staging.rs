@@ -2,7 +2,7 @@
 
 use std::process::{Command, Output};
 
-use holdfast_client::client::Limits;
+use holdfast_client::Limits;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{free_ports, until};
 use holdfast_testkit::server::{Server, binary};

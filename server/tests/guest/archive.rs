@@ -7,21 +7,21 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House};
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 const HOUR_S: u64 = 3_600;
 /// Most ticks until a finished booking must have left memory.
 const TICKS_MAX: usize = 50;
 
 /// Moves the clock on until a booking has left memory.
-pub async fn wait_until_archived(house: &House, hours: u64, booking: &str) {
+pub async fn wait_until_archived(app: &TestNode, hours: u64, booking: &str) {
     let id: BookingId = booking.parse().unwrap();
-    house.wait(hours * HOUR_S);
+    app.wait(hours * HOUR_S);
     for _ in 0..TICKS_MAX {
-        house.wait(1);
+        app.wait(1);
         // Add an entry: a tick that is due comes with it or before it.
-        house.state.node().submit(Command::plain(Verb::Tick(Tick)), None).await.unwrap();
-        if house.state.reader().booking(id).is_none() {
+        app.state.node().submit(Command::plain(Verb::Tick(Tick)), None).await.unwrap();
+        if app.state.reader().booking(id).is_none() {
             return;
         }
     }
@@ -41,9 +41,9 @@ async fn listed(caller: &Caller, path: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_archived_booking_can_be_read_but_not_changed() {
-    let house = House::open().await;
-    let hotel = house.hotel("Past", (1, 9), |_| {}).await;
-    let (guest, desk, admin) = (house.guest("ann"), house.partner("chain"), house.admin());
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Past", (1, 9), |_| {}).await;
+    let (guest, desk, admin) = (app.guest("ann"), app.partner("chain"), app.admin());
     let stay = hotel.hold("2027-01-12", "2027-01-13", 1);
     let slept = guest.books("slept", &stay).await.id();
     // Cancelling tonight's stay costs all that was paid, so no refund holds it back.
@@ -54,11 +54,11 @@ async fn an_archived_booking_can_be_read_but_not_changed() {
     let before = guest.get(&at(&slept)).await.expect(200);
     assert_eq!(before.body["guest"]["name"], "สมชาย ใจดี");
 
-    wait_until_archived(&house, 36 * 24, &slept).await;
+    wait_until_archived(&app, 36 * 24, &slept).await;
     for caller in [&guest, &desk, &admin] {
         same(&caller.get(&at(&slept)).await.expect(200), &before);
     }
-    for stranger in [house.guest("bob"), house.partner("rival")] {
+    for stranger in [app.guest("bob"), app.partner("rival")] {
         stranger.get(&at(&slept)).await.refuses(404, "booking.not_found");
         stranger.delete(&at(&slept)).await.refuses(404, "booking.not_found");
     }
@@ -81,26 +81,26 @@ async fn an_archived_booking_can_be_read_but_not_changed() {
         desk.post(&path, verb, &json!({})).await.refuses(409, "booking.state");
     }
     same(&guest.get(&at(&slept)).await.expect(200), &before);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_key_keeps_its_answer_after_the_booking_is_archived() {
-    let house = House::open().await;
-    let hotel = house.hotel("Late", (1, 9), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Late", (1, 9), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let id = guest.books("k", &hotel.hold("2027-01-10", "2027-01-11", 1)).await.id();
     let arrival = format!("/v1/bookings/{id}/check-in");
     desk.post(&arrival, "in", &json!({})).await.expect(200);
     // The hotel reports the departure 31 days late, which is still allowed. It is 23:00 UTC, an
     // hour before the booking leaves memory.
-    house.wait((31 * 24 + 20) * HOUR_S);
+    app.wait((31 * 24 + 20) * HOUR_S);
     let departure = format!("/v1/bookings/{id}/check-out");
     let left = desk.post(&departure, "out", &json!({})).await.expect(200);
-    wait_until_archived(&house, 2, &id).await;
+    wait_until_archived(&app, 2, &id).await;
     let again = desk.post(&departure, "out", &json!({})).await.expect(200);
     assert!(again.is_replayed());
     assert_eq!(again.body, left.body);
     desk.post(&departure, "anew", &json!({})).await.refuses(409, "booking.state");
-    house.close().await;
+    app.close().await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::guest::house::{Caller, House};
+use crate::guest::test_node::{Caller, TestNode};
 
 async fn walk(caller: &Caller, limit: usize) -> Vec<String> {
     let mut seen = Vec::new();
@@ -21,9 +21,9 @@ async fn walk(caller: &Caller, limit: usize) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pages_of_bookings_neither_repeat_nor_skip_while_new_ones_come() {
-    let house = House::open().await;
-    let hotel = house.hotel("Listed", (1, 50), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Listed", (1, 50), |_| {}).await;
+    let guest = app.guest("ann");
     let stay = hotel.hold("2027-01-20", "2027-01-21", 1);
     let mut made = Vec::new();
     for at in 0..7 {
@@ -52,19 +52,19 @@ async fn pages_of_bookings_neither_repeat_nor_skip_while_new_ones_come() {
         guest.get(&format!("/v1/bookings?{query}")).await.refuses(422, code);
     }
     guest.get("/v1/bookings?page=2").await.refuses(422, "field.unknown");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn personal_data_in_the_state_is_encrypted() {
-    let house = House::open().await;
-    let hotel = house.hotel("Sealed", (1, 50), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sealed", (1, 50), |_| {}).await;
+    let guest = app.guest("ann");
     let stay = hotel.hold("2027-01-20", "2027-01-21", 1);
     let first = guest.books("k1", &stay).await;
     let second = guest.books("k2", &stay).await;
-    let id = |answer: &crate::guest::house::Answer| answer.id().parse().unwrap();
-    let reader = house.state.reader();
+    let id = |answer: &crate::guest::test_node::Answer| answer.id().parse().unwrap();
+    let reader = app.state.reader();
     let (one, two) = (reader.booking(id(&first)).unwrap(), reader.booking(id(&second)).unwrap());
     for booking in [&one, &two] {
         let bytes = &booking.guest.bytes;
@@ -78,5 +78,5 @@ async fn personal_data_in_the_state_is_encrypted() {
     assert_ne!(one.guest.bytes, two.guest.bytes);
     assert_eq!(first.body["guest"], second.body["guest"]);
     assert_ne!(first.body["guest"], Value::Null);
-    house.close().await;
+    app.close().await;
 }

@@ -6,7 +6,7 @@ use http::header::{ACCEPT_ENCODING, ACCEPT_LANGUAGE, IF_NONE_MATCH};
 use http::{HeaderName, Method};
 use serde_json::Value;
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 /// The request body that leaves a hotel as its page shows it.
 fn body_of(page: &Value) -> Value {
@@ -29,9 +29,9 @@ fn body_of(page: &Value) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn private_replies_are_not_cached() {
-    let house = House::open().await;
-    let hotel = house.hotel("Kept", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Kept", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await;
     assert_eq!(booked.header("cache-control"), Some("no-store"));
     let path = format!("/v1/bookings/{}", booked.id());
@@ -40,18 +40,18 @@ async fn private_replies_are_not_cached() {
         assert_eq!(read.header("cache-control"), Some("no-store"), "{path}");
     }
     let stay = "check_in=2027-01-20&check_out=2027-01-22";
-    let offers = house.nobody().get(&format!("/v1/hotels/{}/offers?{stay}", hotel.id)).await;
+    let offers = app.nobody().get(&format!("/v1/hotels/{}/offers?{stay}", hotel.id)).await;
     assert_eq!(offers.header("cache-control"), Some("private, no-cache"));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_etag_changes_with_the_language_and_with_embedded_resources() {
-    let house = House::open().await;
-    let hotel = house.hotel("Tagged", (1, 5), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Tagged", (1, 5), |_| {}).await;
     let path = format!("/v1/hotels/{}", hotel.id);
     let in_language = |language: &str| Request::get(&path).header(ACCEPT_LANGUAGE, language);
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     let english = nobody.send(in_language("en")).await.expect(200);
     let tag = english.header("etag").unwrap().to_owned();
     assert_eq!(english.header("cache-control"), Some("public, max-age=60"));
@@ -62,7 +62,7 @@ async fn an_etag_changes_with_the_language_and_with_embedded_resources() {
     assert_eq!(again.status, 304);
     assert_eq!(again.header("etag"), Some(tag.as_str()));
 
-    let partner = house.partner("chain");
+    let partner = app.partner("chain");
     let own = partner.send(in_language("en")).await.expect(200);
     assert_eq!(own.header("cache-control"), Some("private, no-cache"));
     let room_type = format!("/v1/room-types/{}", hotel.kinds[0].room_type);
@@ -80,14 +80,14 @@ async fn an_etag_changes_with_the_language_and_with_embedded_resources() {
     let body = body_of(&partner.get(&path).await.expect(200).body);
     let own_tag = own.header("etag").unwrap();
     partner.send(Request::put(&path).json(&body).if_match(own_tag)).await.expect(200);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_for_fresh_state_is_not_answered_by_a_cache() {
-    let house = House::open().await;
-    let hotel = house.hotel("Fresh", (1, 5), |_| {}).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Fresh", (1, 5), |_| {}).await;
+    let nobody = app.nobody();
     let page = format!("/v1/hotels/{}", hotel.id);
     for path in [page.as_str(), "/v1/destinations?q=phuket"] {
         let plain = nobody.get(path).await.expect(200);
@@ -110,14 +110,14 @@ async fn a_request_for_fresh_state_is_not_answered_by_a_cache() {
             assert!(told.varies_by(name) && same.varies_by(name), "{path} {name}");
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_compressed_reply_has_its_own_etag_for_reads_and_changes() {
-    let house = House::open().await;
-    let hotel = house.hotel("Packed", (5, 5), |_| {}).await;
-    let (partner, path) = (house.partner("chain"), format!("/v1/hotels/{}", hotel.id));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Packed", (5, 5), |_| {}).await;
+    let (partner, path) = (app.partner("chain"), format!("/v1/hotels/{}", hotel.id));
     let read =
         |method: Method, coding: &str| Request::new(method, &path).header(ACCEPT_ENCODING, coding);
     let plain = partner.send(read(Method::GET, "identity")).await.expect(200);
@@ -145,25 +145,25 @@ async fn a_compressed_reply_has_its_own_etag_for_reads_and_changes() {
     let change = Request::put(&path).json(&body_of(&plain.body)).if_match(packed_tag);
     partner.send(change.clone()).await.expect(200);
     partner.send(change).await.refuses(412, "precondition.failed");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_next_search_shows_a_changed_hotel_in_each_language() {
-    let house = House::open().await;
-    let hotel = house.hotel("First", (1, 5), |_| {}).await;
-    let (partner, path) = (house.partner("chain"), format!("/v1/hotels/{}", hotel.id));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("First", (1, 5), |_| {}).await;
+    let (partner, path) = (app.partner("chain"), format!("/v1/hotels/{}", hotel.id));
     for (th, en) in [("บ้านทะเล", "Sea \"House\""), ("บ้านสวน", "Garden House")]
     {
         let mut body = body_of(&partner.get(&path).await.expect(200).body);
         body["name"] = serde_json::json!({"th": th, "en": en});
-        house.admin().send(Request::put(&path).json(&body).if_match("*")).await.expect(200);
+        app.admin().send(Request::put(&path).json(&body).if_match("*")).await.expect(200);
         for (lang, name) in [("th", th), ("en", en), ("th", th)] {
             let stay = "check_in=2027-01-20&check_out=2027-01-22";
             let search = format!("/v1/search?destination=prv_83&{stay}&lang={lang}");
-            let found = house.nobody().get(&search).await.expect(200);
+            let found = app.nobody().get(&search).await.expect(200);
             assert_eq!(found.body["items"][0]["hotel"]["display_name"], name);
         }
     }
-    house.close().await;
+    app.close().await;
 }

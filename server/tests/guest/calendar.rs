@@ -3,12 +3,12 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_year_of_days_comes_in_one_call() {
-    let house = House::open().await;
-    let hotel = house.hotel("Dated", (2, 2), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Dated", (2, 2), |_| {}).await;
     for (seq, night, field, value) in [
         (10, "2027-01-20", "closed_to_arrival", json!(true)),
         (11, "2027-01-21", "min_stay_arrival", json!(3)),
@@ -20,11 +20,11 @@ async fn a_year_of_days_comes_in_one_call() {
                 "from": night, "to": night,
             });
             line[field] = value.clone();
-            house.ari(&format!("{}-{at}", kind.room_type), &line).await;
+            app.ari(&format!("{}-{at}", kind.room_type), &line).await;
         }
     }
-    house.guest("ann").holds("k", &hotel.hold("2027-01-19", "2027-01-20", 2)).await;
-    let nobody = house.nobody();
+    app.guest("ann").holds("k", &hotel.hold("2027-01-19", "2027-01-20", 2)).await;
+    let nobody = app.nobody();
     let base = format!("/v1/hotels/{}/calendar", hotel.id);
     let found = nobody.get(&format!("{base}?from=2027-01-09&to=2028-01-08")).await.expect(200).body;
     let days: &Vec<Value> = found["days"].as_array().unwrap();
@@ -63,5 +63,5 @@ async fn a_year_of_days_comes_in_one_call() {
     let big =
         nobody.get(&format!("{base}?from=2027-01-18&to=2027-01-18&adults=9")).await.expect(200);
     assert_eq!(big.body["days"][0]["reason"], "occupancy.too_many");
-    house.close().await;
+    app.close().await;
 }

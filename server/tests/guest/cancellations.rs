@@ -3,15 +3,15 @@
 use holdfast_server::client::Request;
 use serde_json::json;
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 const DAY_S: u64 = 86_400;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_fee_follows_the_policy_and_a_dry_run_shows_it() {
-    let house = House::open().await;
-    let hotel = house.hotel("Tiered", (1, 50), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Tiered", (1, 50), |_| {}).await;
+    let guest = app.guest("ann");
     // Free until 2027-01-13 18:00, half the price until 2027-01-19 18:00, the whole price after
     // that.
     let stay = hotel.hold("2027-01-20", "2027-01-22", 1);
@@ -23,7 +23,7 @@ async fn the_fee_follows_the_policy_and_a_dry_run_shows_it() {
     for (path, (wait, fee)) in
         paths.iter().zip([(3 * DAY_S + 8 * 3_600, 0), (1, 150_000), (6 * DAY_S, 300_000)])
     {
-        house.wait(wait);
+        app.wait(wait);
         let asked = guest.delete(&format!("{path}?dry_run=true")).await.expect(200);
         assert_eq!(asked.body["status"], "confirmed");
         assert_eq!(asked.body["cancellation"]["dry_run"], true);
@@ -39,18 +39,18 @@ async fn the_fee_follows_the_policy_and_a_dry_run_shows_it() {
         assert_eq!(asked.body, done.body);
     }
     // The day after check-in it is too late.
-    house.wait(2 * DAY_S);
+    app.wait(2 * DAY_S);
     let late = &paths[3];
     guest.delete(&format!("{late}?dry_run=true")).await.refuses(409, "booking.state");
     guest.delete(late).await.refuses(409, "booking.state");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_old_etag_is_refused_and_other_methods_are_not_allowed() {
-    let house = House::open().await;
-    let hotel = house.hotel("Tagged", (1, 50), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Tagged", (1, 50), |_| {}).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await;
     let path = format!("/v1/bookings/{}", booked.id());
     let with = |tag: &str| Request::delete(&path).if_match(tag);
@@ -65,5 +65,5 @@ async fn an_old_etag_is_refused_and_other_methods_are_not_allowed() {
     guest.send(put).await.refuses(405, "route.method_not_allowed");
     guest.delete(&format!("{path}?dry_run=maybe")).await.refuses(422, "field.invalid");
     guest.delete(&format!("{path}?dryrun=true")).await.refuses(422, "field.unknown");
-    house.close().await;
+    app.close().await;
 }

@@ -8,13 +8,13 @@ use holdfast_testkit::stripe::Stripe;
 use http::{HeaderName, Method};
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Hotel, House, booking};
+use crate::guest::test_node::{Answer, Hotel, TestNode, booking};
 
 pub const GUEST: &str = "somchai@example.com";
 
 /// A hotel whose nights cost 1,500.00: free to cancel until 7 days before, then half.
 pub struct Till {
-    pub house: House,
+    pub app: TestNode,
     pub hotel: Hotel,
     pub smtp: Smtp,
 }
@@ -36,11 +36,11 @@ impl Till {
         let smtp = Smtp::start(&[]);
         let mail =
             json!({"from": "desk@example.com", "smtp": format!("smtp://127.0.0.1:{}", smtp.port)});
-        let house = House::open_paying(payments, mail).await;
-        let registry = house.state.reader().registry();
+        let app = TestNode::open_paying(payments, mail).await;
+        let registry = app.state.reader().registry();
         until("mail", async || registry.count(Table::LettersFollowed as u8) == 1).await;
-        let hotel = house.hotel("Andaman Pearl", (1, 20), |_| {}).await;
-        Self { house, hotel, smtp }
+        let hotel = app.hotel("Andaman Pearl", (1, 20), |_| {}).await;
+        Self { app, hotel, smtp }
     }
 
     pub async fn with_stripe() -> (Self, Stripe) {
@@ -53,17 +53,14 @@ impl Till {
         let (check_in, check_out) = (format!("2027-01-{day}"), format!("2027-01-{}", day + 2));
         let key = holdfast_server::random::bits().to_string();
         let hold =
-            self.house.guest("ann").holds(&key, &self.hotel.hold(&check_in, &check_out, 1)).await;
+            self.app.guest("ann").holds(&key, &self.hotel.hold(&check_in, &check_out, 1)).await;
         let mut body = booking(&hold, "");
         body["payment"] = payment;
         body
     }
 
     pub async fn send(&self, order: &Value) -> Answer {
-        self.house
-            .guest("ann")
-            .post("/v1/bookings", order["hold_id"].as_str().unwrap(), order)
-            .await
+        self.app.guest("ann").post("/v1/bookings", order["hold_id"].as_str().unwrap(), order).await
     }
 
     pub async fn book(&self, day: u8, token: &str) -> Answer {
@@ -72,13 +69,13 @@ impl Till {
     }
 
     pub async fn read(&self, id: &str) -> Value {
-        self.house.guest("ann").get(&format!("/v1/bookings/{id}")).await.expect(200).body
+        self.app.guest("ann").get(&format!("/v1/bookings/{id}")).await.expect(200).body
     }
 
     /// Waits until the payment has a status; time passes meanwhile, so that steps are retried.
     pub async fn when(&self, id: &str, status: &str) -> Value {
         until(status, async || {
-            self.house.time.advance(std::time::Duration::from_millis(200));
+            self.app.time.advance(std::time::Duration::from_millis(200));
             self.read(id).await["payment"]["status"] == status
         })
         .await;
@@ -88,27 +85,27 @@ impl Till {
     pub async fn leave_on(&self, id: &str, day: u8) {
         let change = Request::new(Method::PATCH, format!("/v1/bookings/{id}")).if_match("*");
         let change = change.json(&json!({"check_out": format!("2027-01-{day}")}));
-        self.house.guest("ann").send(change).await.expect(200);
+        self.app.guest("ann").send(change).await.expect(200);
     }
 
     pub async fn cancel(&self, id: &str) -> Value {
-        self.house.guest("ann").delete(&format!("/v1/bookings/{id}")).await.expect(200).body
+        self.app.guest("ann").delete(&format!("/v1/bookings/{id}")).await.expect(200).body
     }
 
     /// What the hotel says of a booking.
     pub async fn report(&self, id: &str, what: &str, body: &Value) -> Answer {
         let key = holdfast_server::random::bits().to_string();
-        self.house.partner("chain").post(&format!("/v1/bookings/{id}/{what}"), &key, body).await
+        self.app.partner("chain").post(&format!("/v1/bookings/{id}/{what}"), &key, body).await
     }
 
     pub async fn open_payments(&self) -> Vec<Value> {
         let path = format!("/v1/hotels/{}/payments", self.hotel.id);
-        let page = self.house.partner("chain").get(&path).await.expect(200).body;
+        let page = self.app.partner("chain").get(&path).await.expect(200).body;
         page["items"].as_array().unwrap().clone()
     }
 
     pub async fn put(&self, path: &str, body: &Value) -> Answer {
-        self.house.partner("chain").send(Request::put(path).if_match("*").json(body)).await
+        self.app.partner("chain").send(Request::put(path).if_match("*").json(body)).await
     }
 
     pub async fn set_deposit(&self, percent_bp: u16) {
@@ -139,7 +136,7 @@ impl Till {
             ["body", "signature"].map(|it| webhook[it].as_str().unwrap().to_owned());
         let request = Request::post("/v1/payments/webhooks/stripe").bytes("application/json", body);
         let request = request.header(HeaderName::from_static("stripe-signature"), signature);
-        self.house.nobody().send(request).await
+        self.app.nobody().send(request).await
     }
 }
 
@@ -156,7 +153,7 @@ async fn a_change_charges_or_refunds_the_difference_and_a_cancellation_refunds_a
     till.when(&id, "partly_refunded").await;
     assert_eq!(stripe.books(intent).await, [0, 600_000, 150_000]);
 
-    till.house.wait(5 * 86_400);
+    till.app.wait(5 * 86_400);
     let cancelled = till.cancel(&id).await;
     assert_eq!(cancelled["cancellation"]["refund"]["amount"], 225_000);
     let ended = till.when(&id, "partly_refunded").await;
@@ -167,7 +164,7 @@ async fn a_change_charges_or_refunds_the_difference_and_a_cancellation_refunds_a
     assert_eq!(stripe.books(intent).await, [0, 600_000, 375_000]);
     assert_eq!(ended["payment"]["refunded"]["amount"], 375_000);
     assert_eq!(till.cancel(&id).await, cancelled, "the first answer");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -182,7 +179,7 @@ async fn no_failure_of_the_provider_moves_money_twice_even_after_it_has_forgotte
         }
         let settled = async |id: &str, status: &str| {
             until(status, async || {
-                till.house.wait(1);
+                till.app.wait(1);
                 stripe.control("forget", json!({})).await;
                 till.read(id).await["payment"]["status"] == status
             })
@@ -199,7 +196,7 @@ async fn no_failure_of_the_provider_moves_money_twice_even_after_it_has_forgotte
         assert_eq!(books, [0, 450_000, 300_000], "{how} {when}");
         assert_eq!(stripe.control("books", json!({})).await["faults"], 0);
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -216,11 +213,11 @@ async fn a_lost_authorisation_is_continued_by_a_retry_or_else_voided() {
     }
     till.when(&till.send(&retried).await.expect(201).id(), "captured").await;
     assert_eq!(stripe.books(&Value::Null).await, [300_000, 300_000, 0]);
-    till.house.wait(121);
+    till.app.wait(121);
     // A hold of the same rooms makes the log end the other one.
     till.order(20, json!({})).await;
     until("the void", async || stripe.books(&Value::Null).await == [0, 300_000, 0]).await;
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -233,7 +230,7 @@ async fn a_deposit_is_taken_at_booking_and_the_balance_on_its_date() {
     till.put(&settings, &json!({"balance_days": 7})).await.expect(200);
     let order = till.order(20, json!({"method": "stripe", "token": "pm_card_visa"})).await;
     let hold = format!("/v1/holds/{}", order["hold_id"].as_str().unwrap());
-    assert_eq!(till.house.guest("ann").get(&hold).await.body["balance_due_on"], "2027-01-13");
+    assert_eq!(till.app.guest("ann").get(&hold).await.body["balance_due_on"], "2027-01-13");
     let id = till.send(&order).await.expect(201).id();
     till.put(&settings, &json!({})).await.expect(200);
     let balance = till.when(&id, "captured").await["balance"].take();
@@ -244,14 +241,14 @@ async fn a_deposit_is_taken_at_booking_and_the_balance_on_its_date() {
 
     // Ten minutes before midnight at the hotel. The worker has seen that time once it has captured
     // another booking.
-    till.house.wait((2 * 24 + 13) * 3_600 + 50 * 60);
+    till.app.wait((2 * 24 + 13) * 3_600 + 50 * 60);
     till.when(&till.book(20, "pm_card_visa").await.expect(201).id(), "captured").await;
     assert_eq!(steps(&till.read(&id).await), "capture done 75000");
-    till.house.wait(600);
+    till.app.wait(600);
     until("the balance", async || steps(&till.read(&id).await).ends_with("charge done 225000"))
         .await;
     assert_eq!(stripe.books(&at_hotel.body["payment"]["intent"]).await, [0, 75_000, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -264,7 +261,7 @@ async fn a_no_show_is_charged_its_fee_although_nothing_was_due_at_booking() {
     till.report(&booked.id(), "no-show", &json!({})).await.expect(200);
     assert_eq!(steps(&till.when(&booked.id(), "captured").await), "charge done 300000");
     assert_eq!(stripe.books(&Value::Null).await, [0, 300_000, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -278,11 +275,7 @@ async fn a_declined_charge_is_mailed_and_paid_at_the_hotel_which_also_returns_th
         till.report(&id, "payment/received", &amount(wrong)).await.refuses(422, "payment.amount");
     }
     let path = format!("/v1/bookings/{id}/payment/received");
-    till.house
-        .partner("rival")
-        .post(&path, "k", &amount(1))
-        .await
-        .refuses(404, "booking.not_found");
+    till.app.partner("rival").post(&path, "k", &amount(1)).await.refuses(404, "booking.not_found");
     // A part does not make the card pay the rest.
     let part = till.report(&id, "payment/received", &amount(50_000)).await.expect(200);
     assert_eq!(part.body["payment"]["status"], "failed");
@@ -300,7 +293,7 @@ async fn a_declined_charge_is_mailed_and_paid_at_the_hotel_which_also_returns_th
     assert_eq!((steps(&ended), &ended["payment"]["status"]), (all.to_owned(), &json!("refunded")));
     assert!(till.open_payments().await.is_empty());
     assert_eq!(stripe.books(&Value::Null).await, [0, 300_000, 300_000]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -333,13 +326,13 @@ async fn a_dispute_stops_refunds_until_it_is_won_and_a_refund_can_fail_later() {
         .await
         .expect(204);
     assert_eq!(till.when(&id, "to_refund").await["payment"]["refunded"]["amount"], 0);
-    let listed = async || till.house.admin().get("/v1/admin/refunds").await.body["items"].take();
+    let listed = async || till.app.admin().get("/v1/admin/refunds").await.body["items"].take();
     until("the admin sees it", async || listed().await[0]["booking_id"] == *id).await;
     let part = till.report(&id, "payment/refunded", &amount(100_000)).await.expect(200);
     assert_eq!(part.body["payment"]["to_refund"]["amount"], 200_000, "the card stays out of it");
     let unknown = Request::post("/v1/payments/webhooks/promptpay").json(&json!({}));
-    till.house.nobody().send(unknown).await.refuses(404, "payment.provider_unknown");
-    till.house.close().await;
+    till.app.nobody().send(unknown).await.refuses(404, "payment.provider_unknown");
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -367,7 +360,7 @@ async fn each_token_of_the_mock_provider_has_its_end() {
     till.send(&till.order(20, json!({"method": "mock"})).await)
         .await
         .refuses(422, "field.required");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -375,16 +368,16 @@ async fn a_hotels_change_does_not_reach_the_card_and_what_it_took_it_returns_its
     let till = Till::open(json!({})).await;
     let id = till.book(20, "tok_ok").await.expect(201).id();
     let change = Request::new(Method::PATCH, format!("/v1/bookings/{id}")).if_match("*");
-    till.house
+    till.app
         .partner("chain")
         .send(change.json(&json!({"check_out": "2027-01-24"})))
         .await
         .expect(200);
     assert_eq!(steps(&till.when(&id, "due").await), "capture done 300000");
     till.report(&id, "payment/received", &amount(300_000)).await.expect(200);
-    till.house.wait(5 * 86_400);
+    till.app.wait(5 * 86_400);
     assert_eq!(till.cancel(&id).await["payment"]["to_refund"]["amount"], 300_000);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -395,10 +388,10 @@ async fn the_balance_includes_the_fee_that_a_shorter_stay_has_retained() {
     till.put(&settings, &json!({"balance_days": 0})).await.expect(200);
     let id = till.book(11, "tok_ok").await.expect(201).id();
     // Past the deadline, and before midnight.
-    till.house.wait(9 * 3_600);
+    till.app.wait(9 * 3_600);
     till.leave_on(&id, 12).await;
     assert_eq!(till.when(&id, "captured").await["balance"]["scheduled"]["amount"], 225_000);
-    till.house.wait(5 * 3_600);
+    till.app.wait(5 * 3_600);
     until("all", async || till.read(&id).await["payment"]["captured"]["amount"] == 300_000).await;
-    till.house.close().await;
+    till.app.close().await;
 }

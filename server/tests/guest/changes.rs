@@ -4,13 +4,13 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_booking_changes_in_one_step_and_a_dry_run_shows_it() {
-    let house = House::open().await;
-    let hotel = house.hotel("Changing", (2, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Changing", (2, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await;
     let path = format!("/v1/bookings/{}", booked.id());
     let patch = |path: &str, body: &Value| Request::new(Method::PATCH, path).json(body);
@@ -18,7 +18,7 @@ async fn a_booking_changes_in_one_step_and_a_dry_run_shows_it() {
     guest.send(patch(&path, &longer)).await.refuses(428, "precondition.required");
     let stale = patch(&path, &longer).if_match("\"7\"");
     guest.send(stale).await.refuses(412, "precondition.failed");
-    let stranger = house.guest("bob");
+    let stranger = app.guest("bob");
     stranger.send(patch(&path, &longer).if_match("*")).await.refuses(404, "booking.not_found");
     guest
         .send(patch(&path, &json!({"rooms": 1})).if_match("*"))
@@ -60,5 +60,5 @@ async fn a_booking_changes_in_one_step_and_a_dry_run_shows_it() {
     assert_eq!(moved.body["lines"][0]["room_type_id"], json!(other.room_type));
     guest.delete(&path).await.expect(200);
     guest.send(patch(&path, &longer).if_match("*")).await.refuses(409, "booking.state");
-    house.close().await;
+    app.close().await;
 }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::guest::archive::wait_until_archived;
 use crate::guest::cards::{Till, amount, steps};
-use crate::guest::house::Answer;
+use crate::guest::test_node::Answer;
 use crate::guest::who_pays::{amounts, by_card, by_transfer, cancel, open_till};
 
 /// Captured, refunded, goodwill, written off, owed to the guest and owed by the guest. Fails unless
@@ -74,7 +74,7 @@ async fn the_rest_after_a_deposit_is_due_from_check_out_until_it_is_paid_or_writ
     is_listed(&till, "due", [0, 70_000]).await;
     let paid = till.report(&id, "payment/received", &amount(70_000)).await.expect(200).body;
     assert_eq!(account(&paid), [300_000, 0, 0, 0, 0, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -99,26 +99,26 @@ async fn a_mistyped_payment_is_reversed_and_the_card_pays_the_right_balance() {
     }
 
     till.report(&id, "payment/received", &amount(25_000)).await.expect(200);
-    till.house.wait(3 * 86_400);
+    till.app.wait(3 * 86_400);
     let all = "capture done 30000, charge done 250000, reversal done 250000, charge done 25000, \
                charge done 245000";
     until(all, async || steps(&till.read(&id).await) == all).await;
     assert_eq!(account(&till.read(&id).await), [300_000, 0, 0, 0, 0, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn goodwill_is_refunded_once_and_never_beyond_what_the_guest_has_paid() {
     let till = open_till().await;
-    let desk = till.house.partner("chain");
+    let desk = till.app.partner("chain");
     let id = by_card(&till, 20).await;
     let path = format!("/v1/bookings/{id}/refunds");
     for wrong in [json!(0), json!(300_001), json!({"amount": 100, "currency": "USD"})] {
         desk.post(&path, "k", &json!({"amount": wrong})).await.refuses(422, "payment.amount");
     }
     let body = json!({"amount": 50_000, "reason": "The pool was closed."});
-    till.house.guest("ann").post(&path, "k", &body).await.refuses(403, "auth.forbidden");
-    till.house.partner("rival").post(&path, "k", &body).await.refuses(404, "booking.not_found");
+    till.app.guest("ann").post(&path, "k", &body).await.refuses(403, "auth.forbidden");
+    till.app.partner("rival").post(&path, "k", &body).await.refuses(404, "booking.not_found");
     for is_replayed in [false, true] {
         assert_eq!(desk.post(&path, "k", &body).await.expect(200).is_replayed(), is_replayed);
     }
@@ -132,7 +132,7 @@ async fn goodwill_is_refunded_once_and_never_beyond_what_the_guest_has_paid() {
 
     assert_eq!(amounts(&till.cancel(&id).await["cancellation"], ["refund"]), [250_000]);
     assert_eq!(account(&till.when(&id, "refunded").await), [300_000, 300_000, 0, 0, 0, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -141,7 +141,7 @@ async fn goodwill_returns_a_fee_and_a_part_of_a_deposit_without_charging_it_agai
     let cancelled = by_card(&till, 10).await;
     till.cancel(&cancelled).await;
     let path = format!("/v1/bookings/{cancelled}/refunds");
-    till.house.admin().post(&path, "k", &amount(300_000)).await.expect(200);
+    till.app.admin().post(&path, "k", &amount(300_000)).await.expect(200);
     let refunded = till.when(&cancelled, "refunded").await;
     assert_eq!(account(&refunded), [300_000, 300_000, 300_000, 0, 0, 0]);
 
@@ -151,7 +151,7 @@ async fn goodwill_returns_a_fee_and_a_part_of_a_deposit_without_charging_it_agai
     let refunded = till.when(&id, "partly_refunded").await;
     assert_eq!(account(&refunded), [30_000, 10_000, 10_000, 0, 0, 270_000]);
     assert_eq!(amounts(&refunded["balance"], ["due", "at_hotel"]), [0, 270_000]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -177,7 +177,7 @@ async fn every_entry_by_hand_can_be_reversed_in_turn_and_the_list_follows() {
     let unpaid = reverse(&till, &id, 0).await.expect(200).body;
     assert_eq!(account(&unpaid), [0, 0, 0, 0, 0, 300_000]);
     is_listed(&till, "due", [0, 300_000]).await;
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -195,7 +195,7 @@ async fn a_declined_charge_is_listed_and_what_is_written_off_is_not_charged_agai
     assert_eq!(steps(&ended), all);
     assert_eq!(account(&ended), [150_000, 0, 0, 150_000, 0, 0]);
     assert!(till.open_payments().await.is_empty());
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -203,21 +203,21 @@ async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
     let till = open_till().await;
     let owed = by_transfer(&till, 12).await;
     let settled = by_card(&till, 13).await;
-    cancel(&till.house.partner("chain"), &owed, "reason=Overbooked").await.expect(200);
+    cancel(&till.app.partner("chain"), &owed, "reason=Overbooked").await.expect(200);
     is_listed(&till, "to_refund", [300_000, 0]).await;
-    wait_until_archived(&till.house, 40 * 24, &settled).await;
+    wait_until_archived(&till.app, 40 * 24, &settled).await;
     till.report(&settled, "refunds", &amount(1)).await.refuses(409, "booking.state");
 
     let ended = till.report(&owed, "payment/refunded", &amount(300_000)).await.expect(200).body;
     assert_eq!(account(&ended), [300_000, 300_000, 0, 0, 0, 0]);
-    wait_until_archived(&till.house, 1, &owed).await;
-    till.house.close().await;
+    wait_until_archived(&till.app, 1, &owed).await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be_archived() {
     let till = open_till().await;
-    let app = &till.house.state.app;
+    let app = &till.app.state.app;
     for what in ["payment/received", "payment/write-off"] {
         let order = till.order(20, json!({"method": "mock", "token": "tok_partial"})).await;
         let id = till.send(&order).await.expect(201).id();
@@ -226,16 +226,16 @@ async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be
         till.report(&id, what, &amount(150_000)).await.expect(200);
         assert_eq!(app.open_payment(&booking).unwrap(), None, "{what}");
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_late_report_that_an_archived_ledger_already_has_asks_nobody_to_refund_again() {
     let till = open_till().await;
     let id = by_card(&till, 12).await;
-    cancel(&till.house.partner("chain"), &id, "reason=Overbooked").await.expect(200);
+    cancel(&till.app.partner("chain"), &id, "reason=Overbooked").await.expect(200);
     till.when(&id, "refunded").await;
-    let app = &till.house.state.app;
+    let app = &till.app.state.app;
     let booking: BookingId = id.parse().unwrap();
     let report = |reference: &str| Reported {
         reference: reference.to_owned(),
@@ -248,15 +248,15 @@ async fn a_late_report_that_an_archived_ledger_already_has_asks_nobody_to_refund
     for hours in [40 * 24, 0] {
         Box::pin(refund_failed(app, booking, 1)).await.unwrap();
         Box::pin(reported(app, booking, Kind::ProviderRefund, &refund)).await.unwrap();
-        wait_until_archived(&till.house, hours, &id).await;
+        wait_until_archived(&till.app, hours, &id).await;
     }
     Box::pin(reported(app, booking, Kind::Dispute, &dispute)).await.unwrap();
     let noted = async || {
-        let page = till.house.partner("chain").get("/v1/events?type=payment.noted").await;
+        let page = till.app.partner("chain").get("/v1/events?type=payment.noted").await;
         let items = page.expect(200).body["items"].as_array().unwrap().clone();
         items.iter().map(|item| item["data"]["action"].clone()).collect::<Vec<_>>()
     };
     until("the dispute is noted", async || noted().await.contains(&json!("disputed"))).await;
     assert_eq!(noted().await, ["disputed"]);
-    till.house.close().await;
+    till.app.close().await;
 }

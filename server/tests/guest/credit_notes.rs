@@ -12,16 +12,16 @@ use holdfast_marketplace::receipts::limits::VOID_CREDIT_NOTES_MAX;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House};
 use crate::guest::receipts::{
     book, company, issue, key, name_seller, open, open_in, parts, read_pdf, void,
 };
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 /// One room for three nights.
 const TOTAL: i64 = 435_923;
 
-async fn paying() -> House {
-    House::open_paying(json!({"providers": ["mock"]}), json!({})).await
+async fn paying() -> TestNode {
+    TestNode::open_paying(json!({"providers": ["mock"]}), json!({})).await
 }
 
 async fn post(desk: &Caller, path: &str, body: &Value) {
@@ -59,13 +59,13 @@ async fn stated(caller: &Caller, of: &str, pointer: &str) -> i64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refunds_issue_credit_notes_that_name_the_tax_invoice_and_add_up_to_it() {
-    let (house, hotel) = open_in(paying().await, None).await;
-    name_seller(&house, &hotel, "Seaside Ltd").await.expect(200);
-    let booking = book(&house, &hotel, 1).await;
-    let guest = house.guest("ann");
-    let desk = house.partner("chain");
+    let (app, hotel) = open_in(paying().await, None).await;
+    name_seller(&app, &hotel, "Seaside Ltd").await.expect(200);
+    let booking = book(&app, &hotel, 1).await;
+    let guest = app.guest("ann");
+    let desk = app.partner("chain");
     let invoice = issue(&guest, &booking, &company()).await.expect(201);
-    name_seller(&house, &hotel, "Other Ltd").await.expect(200);
+    name_seller(&app, &hotel, "Other Ltd").await.expect(200);
 
     refund(&desk, &booking, 100_000).await;
     let note = document(&guest, &booking, 2).await;
@@ -95,14 +95,14 @@ async fn refunds_issue_credit_notes_that_name_the_tax_invoice_and_add_up_to_it()
     }
     assert_eq!(document(&guest, &booking, 1).await.body, invoice.body);
     issue(&desk, &booking, &json!({})).await.refuses(409, "receipt.nothing_new");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_void_receipt_takes_its_credit_notes_along_and_the_next_states_what_is_left() {
-    let (house, hotel) = open_in(paying().await, None).await;
-    let booking = book(&house, &hotel, 1).await;
-    let desk = house.partner("chain");
+    let (app, hotel) = open_in(paying().await, None).await;
+    let booking = book(&app, &hotel, 1).await;
+    let desk = app.partner("chain");
     refund(&desk, &booking, 5_000).await;
     wait_for_payment(&desk, &booking, "refunded", 5_000).await;
     let receipt = issue(&desk, &booking, &json!({})).await.expect(201);
@@ -115,14 +115,14 @@ async fn a_void_receipt_takes_its_credit_notes_along_and_the_next_states_what_is
     let next = issue(&desk, &booking, &company()).await.expect(201);
     assert!(next.body["number"] == 3 && next.body["replaces"] == json!([1]));
     assert_eq!(stated(&desk, &booking, "/total").await, TOTAL - 12_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_credit_note_that_is_voided_alone_is_issued_again_up_to_a_limit() {
-    let (house, hotel) = open_in(paying().await, None).await;
-    let booking = book(&house, &hotel, 1).await;
-    let desk = house.partner("chain");
+    let (app, hotel) = open_in(paying().await, None).await;
+    let booking = book(&app, &hotel, 1).await;
+    let desk = app.partner("chain");
     issue(&desk, &booking, &json!({})).await.expect(201);
     refund(&desk, &booking, 7_000).await;
     let mut note = document(&desk, &booking, 2).await;
@@ -133,14 +133,14 @@ async fn a_credit_note_that_is_voided_alone_is_issued_again_up_to_a_limit() {
     }
     void(&desk, &note, "issued_in_error").await.refuses(409, "receipt.limit");
     assert_eq!(stated(&desk, &booking, "/total").await, TOTAL - 7_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn money_that_was_recorded_by_mistake_is_credited_when_it_is_reversed() {
-    let (house, hotel) = open_in(paying().await, Some(json!({"fixed": 100_000}))).await;
-    let booking = book(&house, &hotel, 1).await;
-    let desk = house.partner("chain");
+    let (app, hotel) = open_in(paying().await, Some(json!({"fixed": 100_000}))).await;
+    let booking = book(&app, &hotel, 1).await;
+    let desk = app.partner("chain");
     wait_for_payment(&desk, &booking, "captured", 100_000).await;
     issue(&desk, &booking, &json!({})).await.expect(201);
     let received = json!({"amount": {"amount": 250_000, "currency": "THB"}});
@@ -151,16 +151,16 @@ async fn money_that_was_recorded_by_mistake_is_credited_when_it_is_reversed() {
     let note = document(&desk, &booking, 3).await.body;
     assert!(note["corrects"]["number"] == 2 && note["corrects"]["reason"] == "not_received");
     assert_eq!(stated(&desk, &booking, "/total").await, 100_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_leader_credits_a_chargeback_that_nobody_has_followed() {
-    let (house, hotel) = open(None).await;
-    let booking = book(&house, &hotel, 1).await;
-    let desk = house.partner("chain");
+    let (app, hotel) = open(None).await;
+    let booking = book(&app, &hotel, 1).await;
+    let desk = app.partner("chain");
     issue(&desk, &booking, &json!({})).await.expect(201);
-    let app = &house.state.app;
+    let app = &app.state.app;
     let id: BookingId = booking.trim_start_matches("/v1/bookings/").parse().unwrap();
     for (kind, amount) in [(Kind::Capture, TOTAL), (Kind::Dispute, 50_000)] {
         let recorded = app.transact(|transaction| {
@@ -177,18 +177,18 @@ async fn a_new_leader_credits_a_chargeback_that_nobody_has_followed() {
     let note = document(&desk, &booking, 2).await.body;
     assert!(note["total"]["amount"] == -50_000 && note["corrects"]["reason"] == "chargeback");
     assert!(runner.stop().await);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_tax_invoice_in_dollars_shows_baht_and_its_credit_notes_keep_its_rate() {
-    let house = paying().await;
-    let hotel = house.hotel("Sea", (1, 5), |hotel| hotel["currency"] = json!("USD")).await;
-    name_seller(&house, &hotel, "Seaside Ltd").await.expect(200);
-    let booking = book(&house, &hotel, 1).await;
-    let desk = house.partner("chain");
+    let app = paying().await;
+    let hotel = app.hotel("Sea", (1, 5), |hotel| hotel["currency"] = json!("USD")).await;
+    name_seller(&app, &hotel, "Seaside Ltd").await.expect(200);
+    let booking = book(&app, &hotel, 1).await;
+    let desk = app.partner("chain");
     issue(&desk, &booking, &company()).await.refuses(409, "receipt.no_rate");
-    house.load_rates("Date, USD, THB, \n08 January 2027, 1.25, 40.5, \n").await.expect(200);
+    app.load_rates("Date, USD, THB, \n08 January 2027, 1.25, 40.5, \n").await.expect(200);
     let invoice = issue(&desk, &booking, &company()).await.expect(201);
     let baht = &invoice.body["in_baht"];
     assert_eq!(baht["fx"], json!({"rate": "32.4", "date": "2027-01-08", "source": "ECB"}));
@@ -197,7 +197,7 @@ async fn a_tax_invoice_in_dollars_shows_baht_and_its_credit_notes_keep_its_rate(
     let html = String::from_utf8_lossy(html.bytes());
     assert!(html.contains("1 USD = 32.4 THB") && html.contains("145,800.00 THB"));
 
-    house.load_rates("Date, USD, THB, \n09 January 2027, 1.25, 50, \n").await.expect(200);
+    app.load_rates("Date, USD, THB, \n09 January 2027, 1.25, 50, \n").await.expect(200);
     refund(&desk, &booking, 10_001).await;
     let note = document(&desk, &booking, 2).await.body;
     assert!(note["in_baht"]["fx"] == baht["fx"] && note["in_baht"]["total"]["amount"] == -324_032);
@@ -206,5 +206,5 @@ async fn a_tax_invoice_in_dollars_shows_baht_and_its_credit_notes_keep_its_rate(
     for part in ["/in_baht/total", "/in_baht/vat"] {
         assert_eq!(stated(&desk, &booking, part).await, 0);
     }
-    house.close().await;
+    app.close().await;
 }

@@ -12,7 +12,7 @@ use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Hotel, House};
+use crate::guest::test_node::{Answer, Hotel, TestNode};
 
 const FX: &str = "/v1/admin/fx";
 const SEARCH: &str = "/v1/search?destination=prv_83&check_in=2027-02-01&check_out=2027-02-02";
@@ -30,7 +30,7 @@ const HOTELS: [(&str, &str, i64); 7] = [
     ("more kip", "LAK", 70_000_000),
 ];
 
-impl House {
+impl TestNode {
     /// Sets the price of the first room type from 1 to 3 February.
     pub async fn price(&self, hotel: &Hotel, price: i64) {
         let line = json!({
@@ -45,18 +45,18 @@ impl House {
     }
 }
 
-async fn market() -> House {
-    let house = House::open().await;
+async fn market() -> TestNode {
+    let app = TestNode::open().await;
     // So that ids are not in the order of prices.
     for (name, currency, price) in HOTELS.into_iter().rev() {
-        let hotel = house.hotel(name, (1, 2), |body| body["currency"] = json!(currency)).await;
-        house.price(&hotel, price).await;
+        let hotel = app.hotel(name, (1, 2), |body| body["currency"] = json!(currency)).await;
+        app.price(&hotel, price).await;
     }
-    house
+    app
 }
 
-async fn search(house: &House, query: &str) -> Answer {
-    house.nobody().get(&format!("{SEARCH}&{query}")).await
+async fn search(app: &TestNode, query: &str) -> Answer {
+    app.nobody().get(&format!("{SEARCH}&{query}")).await
 }
 
 fn names(page: &Value) -> Vec<String> {
@@ -65,11 +65,11 @@ fn names(page: &Value) -> Vec<String> {
 }
 
 /// The names on the pages from `cursor` on.
-async fn pages(house: &House, query: &str, mut cursor: Option<String>) -> Vec<String> {
+async fn pages(app: &TestNode, query: &str, mut cursor: Option<String>) -> Vec<String> {
     let mut found = Vec::new();
     loop {
         let after = cursor.map(|it| format!("&cursor={it}")).unwrap_or_default();
-        let page = search(house, &format!("{query}{after}")).await.expect(200).body;
+        let page = search(app, &format!("{query}{after}")).await.expect(200).body;
         found.extend(names(&page));
         cursor = page["next_cursor"].as_str().map(str::to_owned);
         if cursor.is_none() {
@@ -80,11 +80,11 @@ async fn pages(house: &House, query: &str, mut cursor: Option<String>) -> Vec<St
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn prices_are_sorted_and_filtered_by_their_worth_and_hotels_without_a_rate_come_last() {
-    let house = market().await;
-    let unrated = pages(&house, "sort=price&limit=2", None).await;
+    let app = market().await;
+    let unrated = pages(&app, "sort=price&limit=2", None).await;
     assert_eq!(unrated, ["baht", "more baht", "rupiah", "yen", "kip", "more kip", "dollar"]);
 
-    house.load_rates(DAILY).await.expect(200);
+    app.load_rates(DAILY).await.expect(200);
     for (query, order) in [
         ("sort=price", &[0, 1, 2, 3, 4, 5, 6][..]),
         ("sort=recommended&currency=USD", &[0, 1, 2, 3, 4, 5, 6]),
@@ -98,25 +98,25 @@ async fn prices_are_sorted_and_filtered_by_their_worth_and_hotels_without_a_rate
         let expected: Vec<_> = order.iter().map(|at| HOTELS[*at].0).collect();
         for limit in [1, 3, 50] {
             let query = format!("{query}&limit={limit}");
-            assert_eq!(pages(&house, &query, None).await, expected, "{query}");
-            assert_eq!(search(&house, &query).await.body["total"], order.len(), "{query}");
+            assert_eq!(pages(&app, &query, None).await, expected, "{query}");
+            assert_eq!(search(&app, &query).await.body["total"], order.len(), "{query}");
         }
     }
     // All have three stars and so tie, unless a filter compares their prices.
-    let mut by_id = search(&house, "sort=stars").await.body["items"].as_array().unwrap().clone();
+    let mut by_id = search(&app, "sort=stars").await.body["items"].as_array().unwrap().clone();
     assert!(by_id.is_sorted_by_key(|it| it["hotel"]["id"].to_string()));
     by_id.retain(|it| it["offer"]["no_rate"] == true);
     assert_eq!(by_id.len(), 2);
-    assert_eq!(pages(&house, "sort=stars&max_price=130000", None).await[0], "yen");
-    house.close().await;
+    assert_eq!(pages(&app, "sort=stars&max_price=130000", None).await[0], "yen");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_offer_has_the_hotels_total_the_guests_amount_and_the_dated_rate() {
-    let house = market().await;
-    house.load_rates(DAILY).await.expect(200);
+    let app = market().await;
+    app.load_rates(DAILY).await.expect(200);
     let shown = async |query: &str, at: usize| {
-        let page = search(&house, &format!("sort=price{query}")).await.expect(200).body;
+        let page = search(&app, &format!("sort=price{query}")).await.expect(200).body;
         let offer = &page["items"][at]["offer"];
         assert_eq!(offer["total"], json!({"amount": HOTELS[at].2, "currency": HOTELS[at].1}));
         json!([offer["approx"], offer["fx"], offer["no_rate"]])
@@ -134,40 +134,40 @@ async fn an_offer_has_the_hotels_total_the_guests_amount_and_the_dated_rate() {
     ] {
         assert_eq!(shown(query, at).await, expected, "{query} {at}");
     }
-    let refused = search(&house, "currency=usd").await.refuses(422, "currency.unknown");
+    let refused = search(&app, "currency=usd").await.refuses(422, "currency.unknown");
     assert_eq!(refused.fields()[0].0, "?currency");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn later_pages_keep_the_rates_of_the_first_for_a_day() {
-    let house = market().await;
+    let app = market().await;
     let query = "sort=price&limit=2";
-    let first = async || search(&house, query).await.body["next_cursor"].as_str().map(Into::into);
+    let first = async || search(&app, query).await.body["next_cursor"].as_str().map(Into::into);
     let without_rates = first().await;
-    house.load_rates(DAILY).await.expect(200);
+    app.load_rates(DAILY).await.expect(200);
     let cursor: Option<String> = first().await;
     // The dollar would move to the page that was read, and the yen to a later one.
-    house.load_rates(&DAILY.replace("1.1172", "2").replace("175.68", "100")).await.expect(200);
-    assert_eq!(names(&search(&house, query).await.body), ["dollar", "baht"]);
-    let rest = pages(&house, query, cursor.clone()).await;
+    app.load_rates(&DAILY.replace("1.1172", "2").replace("175.68", "100")).await.expect(200);
+    assert_eq!(names(&search(&app, query).await.body), ["dollar", "baht"]);
+    let rest = pages(&app, query, cursor.clone()).await;
     assert_eq!(rest, ["rupiah", "more baht", "dollar", "kip", "more kip"]);
-    let rest = pages(&house, query, without_rates).await;
+    let rest = pages(&app, query, without_rates).await;
     assert_eq!(rest, ["rupiah", "yen", "kip", "more kip", "dollar"]);
 
     let next = format!("{query}&cursor={}", cursor.unwrap());
-    search(&house, &format!("{next}&currency=USD")).await.refuses(422, "cursor.invalid");
-    house.wait(FX_REPLACED_MS_KEPT / 1_000 - 1);
-    search(&house, &next).await.expect(200);
-    house.wait(1);
-    search(&house, &next).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    search(&app, &format!("{next}&currency=USD")).await.refuses(422, "cursor.invalid");
+    app.wait(FX_REPLACED_MS_KEPT / 1_000 - 1);
+    search(&app, &next).await.expect(200);
+    app.wait(1);
+    search(&app, &next).await.refuses(422, "cursor.invalid");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rates_are_replaced_whole_by_version_and_wrong_ones_change_nothing() {
-    let house = House::open().await;
-    let admin = house.admin();
+    let app = TestNode::open().await;
+    let admin = app.admin();
     let none = admin.get(FX).await.expect(200);
     assert_eq!([&none.body["version"], &none.body["date"]], [&json!(0), &Value::Null]);
     let rate = |currency: &str, rate: &str| json!({"currency": currency, "rate": rate});
@@ -200,14 +200,14 @@ async fn rates_are_replaced_whole_by_version_and_wrong_ones_change_nothing() {
     let (twice, zero) = (DAILY.replace("JPY", "USD"), DAILY.replace("175.68", "0"));
     let undated = DAILY.replace("30 October", "31 November");
     for file in ["", "PK\u{3}\u{4}", "Date, USD, \n", cut, &twice, &zero, &undated] {
-        house.load_rates(file).await.refuses(422, "fx.file");
+        app.load_rates(file).await.refuses(422, "fx.file");
     }
     for name in ["TBH", "Thai baht", "usd", "EUR"] {
-        house.load_rates(&DAILY.replace("THB", name)).await.refuses(422, "fx.file");
+        app.load_rates(&DAILY.replace("THB", name)).await.refuses(422, "fx.file");
     }
     let repeated = "Date,THB,\n2026-10-30,37.6,\n2026-10-30,38.6,\n";
     for file in [repeated, "Date,USD,\n2026-10-30,1.1,37.6\n"] {
-        house.load_rates(file).await.refuses(422, "fx.file");
+        app.load_rates(file).await.refuses(422, "fx.file");
     }
     assert_eq!(admin.get(FX).await.body, set);
 
@@ -215,11 +215,11 @@ async fn rates_are_replaced_whole_by_version_and_wrong_ones_change_nothing() {
         2026-10-30,1.1172,N/A,1.9558,N/A,\r\n2026-10-28,1.3,N/A,N/A,91,\r\n";
     let loaded = json!({"version": 2, "date": "2026-10-30", "source": "ECB", "base": "EUR",
         "rates": [rate("USD", "1.1172")]});
-    assert_eq!(house.load_rates(history).await.expect(200).body, loaded);
+    assert_eq!(app.load_rates(history).await.expect(200).body, loaded);
     let audit = async || admin.get("/v1/admin/audit?type=fx.changed").await.body["items"].clone();
     until("the audit", async || audit().await.as_array().is_some_and(|it| it.len() == 2)).await;
     assert!(audit().await.to_string().contains("2026-10-30"));
-    house.close().await;
+    app.close().await;
 }
 
 #[test]

@@ -4,13 +4,13 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
 
-use crate::guest::house::{House, booking};
+use crate::guest::test_node::{TestNode, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deposit_is_shown_paid_and_settled() {
-    let house = House::open().await;
-    let hotel = house.hotel("Deposit", (1, 5), |_| {}).await;
-    let (guest, partner) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Deposit", (1, 5), |_| {}).await;
+    let (guest, partner) = (app.guest("ann"), app.partner("chain"));
     let path = format!("/v1/rate-plans/{}", hotel.kinds[0].rate_plan);
     let plan = partner.get(&path).await.expect(200);
     let mut body = json!({
@@ -28,7 +28,7 @@ async fn a_deposit_is_shown_paid_and_settled() {
         "/v1/hotels/{}/offers?check_in=2027-01-20&check_out=2027-01-22&rooms=2&adults=2",
         hotel.id
     );
-    let offers = house.nobody().get(&offers).await.expect(200).body.to_string();
+    let offers = app.nobody().get(&offers).await.expect(200).body.to_string();
     assert!(offers.contains(r#""deposit":{"amount":150000"#), "{offers}");
     // A later change of the rate plan does not affect this hold.
     body["deposit"] = json!({"fixed": 1});
@@ -40,5 +40,5 @@ async fn a_deposit_is_shown_paid_and_settled() {
     assert_eq!(settled["fee"]["amount"], 300_000);
     assert_eq!(settled["refund"]["amount"], 0);
     assert_eq!(settled["owed"]["amount"], 150_000);
-    house.close().await;
+    app.close().await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 /// Every `$ref` beneath `value`.
 fn references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
@@ -22,8 +22,8 @@ fn references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_guests_door_is_described_and_every_reference_resolves() {
-    let house = House::open().await;
-    let document = house.nobody().get("/openapi.json").await.expect(200).body;
+    let app = TestNode::open().await;
+    let document = app.nobody().get("/openapi.json").await.expect(200).body;
     for (path, methods) in [
         ("/v1/destinations", vec!["get"]),
         ("/v1/search", vec!["get"]),
@@ -50,5 +50,5 @@ async fn every_guests_door_is_described_and_every_reference_resolves() {
         let place = target.strip_prefix('#').unwrap();
         assert!(document.pointer(place).is_some(), "{target}");
     }
-    house.close().await;
+    app.close().await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::{Caller, Hotel, House};
+use crate::guest::test_node::{Caller, Hotel, TestNode};
 
 const DAY_S: u64 = 86_400;
 
@@ -35,9 +35,9 @@ async fn walk(desk: &Caller, hotel: &Hotel, limit: usize) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn arrivals_departures_and_guests_in_the_house_are_listed_by_their_dates() {
-    let house = House::open().await;
-    let hotel = house.hotel("Desk", (1, 9), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Desk", (1, 9), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let mut made = Vec::new();
     for (at, (from, to)) in
         [("11", "13"), ("12", "13"), ("12", "15"), ("20", "21")].into_iter().enumerate()
@@ -62,7 +62,7 @@ async fn arrivals_departures_and_guests_in_the_house_are_listed_by_their_dates()
     }
 
     // The first guest arrives, the second cancels, and the third moves to another week.
-    house.wait(DAY_S);
+    app.wait(DAY_S);
     let place = |at: usize| format!("/v1/bookings/{}", made[at]);
     desk.post(&format!("{}/check-in", place(0)), "in", &json!({})).await.expect(200);
     guest.delete(&place(1)).await.expect(200);
@@ -82,14 +82,14 @@ async fn arrivals_departures_and_guests_in_the_house_are_listed_by_their_dates()
     ] {
         assert_eq!(listed(&desk, &hotel, query).await, at(expected), "{query}");
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pages_of_a_hotels_bookings_neither_repeat_nor_skip_what_did_not_change() {
-    let house = House::open().await;
-    let hotel = house.hotel("Pages", (1, 50), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Pages", (1, 50), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let mut made = Vec::new();
     for at in 0..9 {
         let (from, to) = (format!("2027-01-{}", 20 + at % 3), format!("2027-01-{}", 24 + at % 2));
@@ -119,23 +119,23 @@ async fn pages_of_a_hotels_bookings_neither_repeat_nor_skip_what_did_not_change(
     let mut expected = ids_of(&made[4..]);
     expected.push(behind);
     assert_eq!(rest, expected);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotels_bookings_are_only_for_its_partner_and_admins() {
-    let house = House::open().await;
-    let hotel = house.hotel("Closed", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Closed", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     guest.books("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let path = format!("/v1/hotels/{}/bookings", hotel.id);
-    house.nobody().get(&path).await.refuses(401, "auth.missing");
+    app.nobody().get(&path).await.refuses(401, "auth.missing");
     guest.get(&path).await.refuses(403, "auth.forbidden");
-    house.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
-    let all = house.admin().get(&path).await.expect(200).body;
+    app.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
+    let all = app.admin().get(&path).await.expect(200).body;
     assert_eq!(all["items"][0]["guest"]["email"], "somchai@example.com");
     assert_eq!(all["next_cursor"], Value::Null);
-    let desk = house.partner("chain");
+    let desk = app.partner("chain");
     for (query, status, code) in [
         ("limit=201", 422, "field.range"),
         ("limit=0", 422, "field.range"),
@@ -149,5 +149,5 @@ async fn a_hotels_bookings_are_only_for_its_partner_and_admins() {
     ] {
         desk.get(&format!("{path}?{query}")).await.refuses(status, code);
     }
-    house.close().await;
+    app.close().await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 fn ids(body: &Value) -> Vec<&str> {
     body["items"].as_array().unwrap().iter().map(|item| item["id"].as_str().unwrap()).collect()
@@ -10,10 +10,10 @@ fn ids(body: &Value) -> Vec<&str> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn places_and_live_hotels_are_suggested_in_both_languages() {
-    let house = House::open().await;
-    let hotel = house.hotel("Zanzibar Phuket", (1, 5), |_| {}).await;
-    let draft = house.draft_hotel("Zanzibar Draft", (1, 5), |_| {}).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Zanzibar Phuket", (1, 5), |_| {}).await;
+    let draft = app.draft_hotel("Zanzibar Draft", (1, 5), |_| {}).await;
+    let nobody = app.nobody();
 
     let found = nobody.get("/v1/destinations?q=phuke").await.expect(200);
     assert_eq!(found.body["items"][0]["id"], "prv_83");
@@ -32,9 +32,9 @@ async fn places_and_live_hotels_are_suggested_in_both_languages() {
 
     // A new name is found at once, and so is a hotel that has just gone live.
     let path = format!("/v1/hotels/{}/submit", draft.id);
-    house.partner("chain").post(&path, "s", &json!({})).await.expect(200);
+    app.partner("chain").post(&path, "s", &json!({})).await.expect(200);
     let path = format!("/v1/admin/hotels/{}/approve", draft.id);
-    house.admin().post(&path, "a", &json!({})).await.expect(200);
+    app.admin().post(&path, "a", &json!({})).await.expect(200);
     let found = nobody.get("/v1/destinations?q=zanzi").await.expect(200);
     assert_eq!(ids(&found.body).len(), 2);
 
@@ -49,5 +49,5 @@ async fn places_and_live_hotels_are_suggested_in_both_languages() {
     nobody.get("/v1/destinations").await.refuses(422, "field.missing");
     nobody.get("/v1/destinations?q=a&x=1").await.refuses(422, "field.unknown");
     nobody.get("/v1/destinations?q=a&lang=de").await.refuses(422, "field.invalid");
-    house.close().await;
+    app.close().await;
 }

@@ -7,7 +7,7 @@ use holdfast_engine::civil::DAY_MS;
 use holdfast_server::client::Request;
 use serde_json::{Map, Value, json};
 
-use crate::guest::house::{Answer, Caller, House};
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 /// The description, and the newest id of each kind from the replies so far, by prefix.
 struct Walk {
@@ -64,10 +64,10 @@ impl Walk {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
-    let house = House::open().await;
-    let document = house.nobody().get("/openapi.json").await.expect(200).body;
+    let app = TestNode::open().await;
+    let document = app.nobody().get("/openapi.json").await.expect(200).body;
     let mut walk = Walk { document, ids: BTreeMap::new(), keys: 0 };
-    let (partner, admin, guest) = (house.partner("chain"), house.admin(), house.guest("ann"));
+    let (partner, admin, guest) = (app.partner("chain"), app.admin(), app.guest("ann"));
     for (caller, method, path, about) in [
         (&partner, "post", "/v1/hotels", ""),
         (&partner, "put", "/v1/hotels/{id}", "htl"),
@@ -90,7 +90,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         walk.send(caller, method, path, about).await;
     }
     let line = walk.example("post", "/v1/ari");
-    house.ari("examples", &line).await;
+    app.ari("examples", &line).await;
     for (caller, method, path, about) in [
         (&guest, "post", "/v1/holds", ""),
         (&guest, "post", "/v1/holds/{id}/extend", "hold"),
@@ -109,9 +109,9 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
     for name in ["room_type", "from", "to"] {
         gone[name] = line[name].clone();
     }
-    house.ari("examples", &gone).await;
+    app.ari("examples", &gone).await;
     walk.send(&guest, "post", "/v1/waitlist", "").await;
-    house.close().await;
+    app.close().await;
 }
 
 /// A new operation with a body needs an example in `describe/examples.rs` and a place in the test
@@ -153,8 +153,8 @@ fn examples(at: &str, part: &Value, found: &mut Vec<(String, Value, Value)>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_example_matches_its_schema() {
-    let house = House::open().await;
-    let document = house.nobody().get("/openapi.json").await.expect(200).body;
+    let app = TestNode::open().await;
+    let document = app.nobody().get("/openapi.json").await.expect(200).body;
     let mut found = Vec::new();
     examples("", &document, &mut found);
     assert!(found.len() > 100, "{}", found.len());
@@ -171,20 +171,20 @@ async fn every_example_matches_its_schema() {
     let wrong: Vec<_> =
         whole.iter_errors(&values).map(|it| format!("{}: {it}", it.instance_path())).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn examples_have_future_dates_however_long_a_node_runs() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     for _ in 0..3 {
-        let document = house.nobody().get("/openapi.json").await.expect(200).body;
+        let document = app.nobody().get("/openapi.json").await.expect(200).body;
         let hold = &document["paths"]["/v1/holds"]["post"]["requestBody"]["content"];
         let hold = &hold["application/json"]["example"];
         let check_in: Night = hold["check_in"].as_str().unwrap().parse().unwrap();
-        let today = house.state.now_ms().night();
+        let today = app.state.now_ms().night();
         assert!(today < check_in && check_in < today.plus(90), "{check_in} seen on {today}");
-        house.wait(150 * DAY_MS / 1_000);
+        app.wait(150 * DAY_MS / 1_000);
     }
-    house.close().await;
+    app.close().await;
 }

@@ -3,9 +3,9 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::{Hotel, House};
+use crate::guest::test_node::{Hotel, TestNode};
 
-async fn write(house: &House, hotel: &Hotel, lines: &[(u32, &str, &str, Value)]) {
+async fn write(app: &TestNode, hotel: &Hotel, lines: &[(u32, &str, &str, Value)]) {
     let kind = &hotel.kinds[0];
     for (seq, night, field, value) in lines {
         let mut line = json!({"seq": seq, "room_type": kind.room_type, "from": night, "to": night});
@@ -13,16 +13,16 @@ async fn write(house: &House, hotel: &Hotel, lines: &[(u32, &str, &str, Value)])
             line["rate_plan"] = json!(kind.rate_plan);
         }
         line[*field] = value.clone();
-        house.ari(&kind.room_type, &line).await;
+        app.ari(&kind.room_type, &line).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refused_stay_is_explained_and_every_stay_named_can_be_held() {
-    let house = House::open().await;
-    let hotel = house.hotel("Explained", (1, 2), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Explained", (1, 2), |_| {}).await;
     write(
-        &house,
+        &app,
         &hotel,
         &[
             (10, "2027-01-20", "closed_to_arrival", json!(true)),
@@ -32,7 +32,7 @@ async fn a_refused_stay_is_explained_and_every_stay_named_can_be_held() {
     )
     .await;
     let base = format!("/v1/hotels/{}/explain", hotel.id);
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     let path = format!("{base}?check_in=2027-01-20&check_out=2027-01-22");
     let found = nobody.get(&path).await.expect(200).body;
     assert_eq!((&found["available"], &found["nights"]), (&json!(false), &json!(2)));
@@ -66,28 +66,28 @@ async fn a_refused_stay_is_explained_and_every_stay_named_can_be_held() {
         let dates = [&one["check_in"], &one["check_out"]].map(|date| date.as_str().unwrap());
         let mut body = hotel.hold(dates[0], dates[1], 1);
         body["expected_total"] = one["total"].clone();
-        let hold = house.guest("ann").holds(&format!("hold-{at}"), &body).await;
-        house.guest("ann").delete(&format!("/v1/holds/{hold}")).await.expect(200);
+        let hold = app.guest("ann").holds(&format!("hold-{at}"), &body).await;
+        app.guest("ann").delete(&format!("/v1/holds/{hold}")).await.expect(200);
     }
 
     // A refused hold, and offers without an available one, suggest the same stays.
     let wish = hotel.hold("2027-01-20", "2027-01-22", 1);
-    let refused = house.guest("ann").post("/v1/holds", "no", &wish).await;
+    let refused = app.guest("ann").post("/v1/holds", "no", &wish).await;
     let refused = refused.refuses(409, "stay.restricted");
     assert_eq!(refused.body["nearest"], found["nearest"]);
     let path = format!("/v1/hotels/{}/offers?check_in=2027-01-20&check_out=2027-01-22", hotel.id);
     let offers = nobody.get(&path).await.expect(200);
     assert_eq!(offers.body["nearest"], found["nearest"]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_explanation_can_be_limited_to_a_room_type_or_rate_plan() {
-    let house = House::open().await;
-    let hotel = house.hotel("Named", (2, 2), |_| {}).await;
-    let other = house.hotel("Other", (1, 2), |_| {}).await;
-    write(&house, &hotel, &[(10, "2027-01-20", "closed", json!(true))]).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Named", (2, 2), |_| {}).await;
+    let other = app.hotel("Other", (1, 2), |_| {}).await;
+    write(&app, &hotel, &[(10, "2027-01-20", "closed", json!(true))]).await;
+    let nobody = app.nobody();
     let base = format!("/v1/hotels/{}/explain?check_in=2027-01-20&check_out=2027-01-21", hotel.id);
     let all = nobody.get(&base).await.expect(200);
     assert_eq!(all.body["offers"].as_array().unwrap().len(), 2);
@@ -117,5 +117,5 @@ async fn an_explanation_can_be_limited_to_a_room_type_or_rate_plan() {
     // Rooms that are too small for the party are reported as such.
     let found = nobody.get(&format!("{base}&adults=5")).await.expect(200);
     assert_eq!(found.body["offers"][1]["blockers"][0]["code"], "occupancy.too_many");
-    house.close().await;
+    app.close().await;
 }

@@ -4,13 +4,13 @@
 use holdfast_server::client::Request;
 use serde_json::json;
 
-use crate::guest::house::{House, booking};
+use crate::guest::test_node::{TestNode, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_block_is_set_aside_picked_up_changed_and_given_back() {
-    let house = House::open().await;
-    let hotel = house.hotel("Wedding", (1, 3), |_| {}).await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Wedding", (1, 3), |_| {}).await;
+    let owner = app.partner("chain");
     let room_type = hotel.kinds[0].room_type.clone();
     let body = |rooms: u32, status: &str| {
         json!({
@@ -24,7 +24,7 @@ async fn a_block_is_set_aside_picked_up_changed_and_given_back() {
         .await
         .refuses(409, "inventory.insufficient");
     let block = owner.post(&path, "b", &body(3, "definite")).await.expect(201).id();
-    let guest = house.guest("guest");
+    let guest = app.guest("guest");
     let mut hold = hotel.hold("2027-01-20", "2027-01-22", 1);
     guest.post("/v1/holds", "none free", &hold).await.refuses(409, "inventory.insufficient");
     hold["block_id"] = json!(block);
@@ -47,14 +47,14 @@ async fn a_block_is_set_aside_picked_up_changed_and_given_back() {
     assert_eq!(released.body["status"], "released");
     let listed = owner.get(&path).await.expect(200);
     assert_eq!(listed.body["items"][0]["id"], json!(block));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_patch_can_remove_a_blocks_release_date_and_keeps_other_fields() {
-    let house = House::open().await;
-    let hotel = house.hotel("Fair", (1, 3), |_| {}).await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Fair", (1, 3), |_| {}).await;
+    let owner = app.partner("chain");
     let body = json!({
         "name": "Fair", "from": "2027-01-20", "to": "2027-01-22", "status": "definite",
         "lines": [{"room_type_id": hotel.kinds[0].room_type, "rooms": 2}],
@@ -73,14 +73,14 @@ async fn a_patch_can_remove_a_blocks_release_date_and_keeps_other_fields() {
     assert_eq!(kept.body["name"], "Book fair");
     let again = patch(3, json!({"release_at": "2027-01-16"})).await.expect(200);
     assert_eq!(again.body["release_at"], "2027-01-16");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn released_rooms_are_offered_to_waiting_guests() {
-    let house = House::open().await;
-    let hotel = house.hotel("Full", (1, 1), |_| {}).await;
-    let (first, second) = (house.guest("first"), house.guest("second"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Full", (1, 1), |_| {}).await;
+    let (first, second) = (app.guest("first"), app.guest("second"));
     let body = hotel.hold("2027-01-20", "2027-01-22", 1);
     second.post("/v1/waitlist", "early", &body).await.refuses(409, "waitlist.not_needed");
     let held = first.post("/v1/holds", "h", &body).await.expect(201).id();
@@ -105,22 +105,22 @@ async fn released_rooms_are_offered_to_waiting_guests() {
         (&json!("used"), &booked.body["id"])
     );
     second.delete(&place).await.refuses(409, "waitlist.state");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotel_lists_its_own_waitlist_in_pages_with_open_entries_first() {
-    let house = House::open().await;
-    let hotel = house.hotel("Full", (1, 1), |_| {}).await;
-    let other = house.hotel("Empty", (1, 1), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Full", (1, 1), |_| {}).await;
+    let other = app.hotel("Empty", (1, 1), |_| {}).await;
     let body = hotel.hold("2027-01-20", "2027-01-22", 1);
-    let guest = house.guest("guest");
+    let guest = app.guest("guest");
     guest.post("/v1/holds", "h", &body).await.expect(201);
     let mut entries = Vec::new();
     for name in ["first", "second", "third"] {
-        entries.push(house.guest(name).post("/v1/waitlist", "w", &body).await.expect(201).id());
+        entries.push(app.guest(name).post("/v1/waitlist", "w", &body).await.expect(201).id());
     }
-    let owner = house.partner("chain");
+    let owner = app.partner("chain");
     owner.delete(&format!("/v1/waitlist/{}", entries[0])).await.expect(200);
 
     let path = format!("/v1/hotels/{}/waitlist", hotel.id);
@@ -138,7 +138,7 @@ async fn a_hotel_lists_its_own_waitlist_in_pages_with_open_entries_first() {
     let none = owner.get(&format!("/v1/hotels/{}/waitlist", other.id)).await.expect(200);
     assert_eq!(none.body["items"], json!([]));
     owner.get(&format!("{path}?cursor=x")).await.expect(422);
-    house.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
+    app.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
     guest.get(&path).await.expect(403);
-    house.close().await;
+    app.close().await;
 }

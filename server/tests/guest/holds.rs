@@ -7,16 +7,16 @@ use http::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 
-use crate::guest::house::{House, booking};
+use crate::guest::test_node::{TestNode, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_fifty_concurrent_holds_ten_get_the_ten_rooms_and_the_rest_every_short_night() {
-    let house = House::open().await;
-    let hotel = house.hotel("Ten Rooms", (1, 10), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Ten Rooms", (1, 10), |_| {}).await;
     let body = hotel.hold("2027-01-20", "2027-01-23", 1);
     let mut racers = JoinSet::new();
     for racer in 0..50 {
-        let (guest, body) = (house.guest(&format!("guest-{racer}")), body.clone());
+        let (guest, body) = (app.guest(&format!("guest-{racer}")), body.clone());
         racers.spawn(async move { guest.post("/v1/holds", "race", &body).await });
     }
     let mut counts: BTreeMap<u16, u32> = BTreeMap::new();
@@ -36,21 +36,21 @@ async fn of_fifty_concurrent_holds_ten_get_the_ten_rooms_and_the_rest_every_shor
 
     // A refusal for lack of rooms is decided again under the same key: it succeeds once a room is
     // available.
-    let late = house.guest("late");
-    let before = house.state.reader().applied_index();
+    let late = app.guest("late");
+    let before = app.state.reader().applied_index();
     late.post("/v1/holds", "late", &body).await.refuses(409, "inventory.insufficient");
-    assert_eq!(house.state.reader().applied_index(), before, "a refusal is a read");
-    house.wait(901);
+    assert_eq!(app.state.reader().applied_index(), before, "a refusal is a read");
+    app.wait(901);
     let held = late.post("/v1/holds", "late", &body).await.expect(201);
     assert!(!held.is_replayed());
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refusal_for_lack_of_rooms_warns_that_an_earlier_attempt_may_succeed() {
-    let house = House::open().await;
-    let hotel = house.hotel("Late", (1, 1), |_| {}).await;
-    let (ann, bob) = (house.guest("ann"), house.guest("bob"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Late", (1, 1), |_| {}).await;
+    let (ann, bob) = (app.guest("ann"), app.guest("bob"));
     let body = hotel.hold("2027-01-20", "2027-01-21", 1);
     let bobs = bob.holds("k", &body).await;
 
@@ -81,14 +81,14 @@ async fn a_refusal_for_lack_of_rooms_warns_that_an_earlier_attempt_may_succeed()
     let change = other.if_match(booked.header("etag").unwrap()).json(&two);
     let refused = ann.send(change).await.refuses(409, "inventory.insufficient");
     assert!(!refused.body["detail"].as_str().unwrap().contains("earlier"), "{}", refused.body);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lines_of_one_room_type_are_counted_together() {
-    let house = House::open().await;
-    let hotel = house.hotel("Summed", (1, 3), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Summed", (1, 3), |_| {}).await;
+    let guest = app.guest("ann");
     let mut body = hotel.hold("2027-01-20", "2027-01-21", 2);
     let line = body["lines"][0].clone();
     body["lines"] = json!([line, line]);
@@ -103,38 +103,38 @@ async fn lines_of_one_room_type_are_counted_together() {
     );
     assert_eq!(held.body["lines"][0]["quantity"], 3);
     assert_eq!(held.body["quote"]["total"]["amount"], 450_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hold_is_extended_twice_at_most_and_never_past_its_longest_life() {
-    let house = House::open().await;
-    let hotel = house.hotel("Extended", (1, 3), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Extended", (1, 3), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let path = format!("/v1/holds/{hold}/extend");
     let (body, longest) = (json!({}), "2027-01-10T10:45:00+07:00");
-    house.wait(890);
+    app.wait(890);
     let first = guest.post(&path, "1", &body).await.expect(200);
     assert_eq!(first.body["expires_at"], "2027-01-10T10:29:50+07:00");
-    house.wait(890);
+    app.wait(890);
     let second = guest.post(&path, "2", &body).await.expect(200);
     assert_eq!(second.body["expires_at"], "2027-01-10T10:44:40+07:00");
     assert!(second.body["expires_at"].as_str().unwrap() <= longest);
-    house.wait(10);
+    app.wait(10);
     guest.post(&path, "3", &body).await.refuses(409, "hold.extension_limit");
-    house.wait(900);
+    app.wait(900);
     guest.post(&path, "4", &body).await.refuses(410, "hold.expired");
     let read = guest.get(&format!("/v1/holds/{hold}")).await.expect(200);
     assert_eq!(read.body["status"], "expired");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_released_hold_frees_its_rooms_and_releasing_again_says_the_same() {
-    let house = House::open().await;
-    let hotel = house.hotel("Released", (1, 1), |_| {}).await;
-    let (ann, bob) = (house.guest("ann"), house.guest("bob"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Released", (1, 1), |_| {}).await;
+    let (ann, bob) = (app.guest("ann"), app.guest("bob"));
     let body = hotel.hold("2027-01-20", "2027-01-21", 1);
     let hold = ann.holds("k", &body).await;
     bob.post("/v1/holds", "k", &body).await.refuses(409, "inventory.insufficient");
@@ -146,14 +146,14 @@ async fn a_released_hold_frees_its_rooms_and_releasing_again_says_the_same() {
     ann.post(&format!("{path}/extend"), "e", &json!({})).await.refuses(409, "hold.released");
     let body = booking(&hold, "tok_ok");
     ann.post("/v1/bookings", "b", &body).await.refuses(409, "hold.released");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_changed_price_is_refused_with_the_new_quote() {
-    let house = House::open().await;
-    let hotel = house.hotel("Dearer", (1, 3), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Dearer", (1, 3), |_| {}).await;
+    let guest = app.guest("ann");
     let mut body = hotel.hold("2027-01-20", "2027-01-22", 1);
     body["expected_total"] = json!({"amount": 299_999, "currency": "THB"});
     let refused = guest.post("/v1/holds", "k", &body).await.refuses(409, "price.changed");
@@ -167,14 +167,14 @@ async fn a_changed_price_is_refused_with_the_new_quote() {
         "seq": 2, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-01-20", "to": "2027-01-20", "price": 250_000,
     });
-    house.ari(&kind.room_type, &line).await;
+    app.ari(&kind.room_type, &line).await;
     let again = guest.post("/v1/holds", "k", &body).await.refuses(409, "price.changed");
     assert!(again.is_replayed());
     assert_eq!(again.body["quote"]["total"]["amount"], 300_000);
 
     body["expected_total"]["amount"] = 400_000.into();
     guest.post("/v1/holds", "k2", &body).await.expect(201);
-    house.close().await;
+    app.close().await;
 }
 
 /// A change to a valid request, and how the result is refused.
@@ -277,8 +277,8 @@ fn cases() -> Vec<Case> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_wrong_hold_is_refused_with_its_code_and_place() {
-    let house = House::open().await;
-    let hotel = house.hotel("Refusing", (1, 5), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Refusing", (1, 5), |_| {}).await;
     let kind = &hotel.kinds[0];
     for (seq, night, field, value) in
         [(2, "2027-01-25", "min_stay_arrival", json!(2)), (3, "2027-01-29", "closed", json!(true))]
@@ -288,9 +288,9 @@ async fn every_wrong_hold_is_refused_with_its_code_and_place() {
             "from": night, "to": night,
         });
         line[field] = value;
-        house.ari(&kind.room_type, &line).await;
+        app.ari(&kind.room_type, &line).await;
     }
-    let guest = house.guest("ann");
+    let guest = app.guest("ann");
     for (at, case) in cases().into_iter().enumerate() {
         let mut body = hotel.hold("2027-01-20", "2027-01-22", 1);
         (case.change)(&mut body);
@@ -323,14 +323,14 @@ async fn every_wrong_hold_is_refused_with_its_code_and_place() {
     let duplicate = duplicate.refuses(409, "reference.duplicate");
     assert_eq!(duplicate.body["hold_id"], hold);
     assert_eq!(duplicate.body["link"], format!("/v1/holds/{hold}"));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn guests_have_a_limit_of_holds_and_partners_do_not() {
-    let house = House::open().await;
-    let hotel = house.hotel("Hoarded", (1, 100), |_| {}).await;
-    let (guest, partner) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Hoarded", (1, 100), |_| {}).await;
+    let (guest, partner) = (app.guest("ann"), app.partner("chain"));
     let body = hotel.hold("2027-01-20", "2027-01-21", 1);
     for at in 0..10 {
         guest.holds(&format!("k{at}"), &body).await;
@@ -342,7 +342,7 @@ async fn guests_have_a_limit_of_holds_and_partners_do_not() {
         partner.holds(&format!("k{at}"), &body).await;
     }
     // Expired holds no longer count, swept or not.
-    house.wait(901);
+    app.wait(901);
     guest.post("/v1/holds", "k10", &body).await.expect(201);
-    house.close().await;
+    app.close().await;
 }

@@ -4,7 +4,7 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House, booking};
+use crate::guest::test_node::{Answer, Caller, TestNode, booking};
 
 /// Sends a request twice; the second answer must be the first one, marked as replayed.
 async fn same_twice(caller: &Caller, path: &str, key: &str, body: &Value) -> Answer {
@@ -25,14 +25,14 @@ async fn same_twice(caller: &Caller, path: &str, key: &str, body: &Value) -> Ans
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_post_answers_a_repetition_with_its_first_answer() {
-    let house = House::open().await;
-    let hotel = house.hotel("Keyed", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Keyed", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     let body = hotel.hold("2027-01-20", "2027-01-22", 1);
     let hold = same_twice(&guest, "/v1/holds", "k", &body).await.expect(201).id();
 
     let extend = format!("/v1/holds/{hold}/extend");
-    house.wait(60);
+    app.wait(60);
     same_twice(&guest, &extend, "k", &json!({"ttl_s": 900})).await.expect(200);
 
     let declined = booking(&hold, "tok_declined");
@@ -41,7 +41,7 @@ async fn every_post_answers_a_repetition_with_its_first_answer() {
     let booked = same_twice(&guest, "/v1/bookings", "k", &good).await.expect(201);
 
     // The stored answer does not change with what has happened since.
-    house.wait(3_600);
+    app.wait(3_600);
     let path = format!("/v1/bookings/{}", booked.id());
     guest.delete(&path).await.expect(200);
     let later = guest.post("/v1/bookings", "k", &good).await.expect(201);
@@ -56,18 +56,18 @@ async fn every_post_answers_a_repetition_with_its_first_answer() {
     let again = same_twice(&guest, "/v1/bookings", "late", &other).await;
     let again = again.refuses(409, "hold.already_confirmed");
     assert_eq!(again.body["booking_id"], booked.id());
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_key_means_one_request_of_one_caller_at_one_door() {
-    let house = House::open().await;
-    let hotel = house.hotel("Scoped", (1, 9), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Scoped", (1, 9), |_| {}).await;
+    let guest = app.guest("ann");
     let body = hotel.hold("2027-01-20", "2027-01-22", 1);
     let hold = guest.holds("k", &body).await;
     let extend = format!("/v1/holds/{hold}/extend");
-    house.wait(60);
+    app.wait(60);
     guest.post(&extend, "k", &json!({"ttl_s": 900})).await.expect(200);
     guest.post("/v1/bookings", "k", &booking(&hold, "tok_ok")).await.expect(201);
 
@@ -90,16 +90,16 @@ async fn a_key_means_one_request_of_one_caller_at_one_door() {
     assert!(same.is_replayed() && same.id() == hold);
 
     // Keys of different callers are independent.
-    let bobs = house.guest("bob").post("/v1/holds", "k", &body).await.expect(201);
+    let bobs = app.guest("bob").post("/v1/holds", "k", &body).await.expect(201);
     assert!(!bobs.is_replayed() && bobs.id() != hold);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_post_needs_a_key() {
-    let house = House::open().await;
-    let hotel = house.hotel("Keyless", (1, 9), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Keyless", (1, 9), |_| {}).await;
+    let guest = app.guest("ann");
     let body = hotel.hold("2027-01-20", "2027-01-22", 1);
     let hold = guest.holds("k", &body).await;
     for (path, body) in [
@@ -110,7 +110,7 @@ async fn every_post_needs_a_key() {
         let answer = guest.send(Request::post(&path).json(&body)).await;
         answer.refuses(400, "idempotency.missing");
     }
-    house.close().await;
+    app.close().await;
 }
 
 /// Sends variants of one request under one key; all but the first must be replays.
@@ -138,12 +138,12 @@ fn with(body: &Value, field: &str, value: Value) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn equivalent_requests_get_the_same_answer_at_the_guests_doors() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     let bands = json!([{"up_to_age": 17, "charge": "free", "counts_toward_capacity": false}]);
-    let hotel = house.hotel("Worded", (2, 9), |body| body["age_bands"] = bands).await;
+    let hotel = app.hotel("Worded", (2, 9), |body| body["age_bands"] = bands).await;
     let promo = json!({"code": "save", "discount": {"percent_bp": 1_000}});
-    house.partner("chain").post("/v1/promo-codes", "p", &promo).await.expect(201);
-    let guest = house.guest("ann");
+    app.partner("chain").post("/v1/promo-codes", "p", &promo).await.expect(201);
+    let guest = app.guest("ann");
     let line = |at: usize, quantity: u32, ages: Value| {
         let kind = &hotel.kinds[at];
         json!({
@@ -169,7 +169,7 @@ async fn equivalent_requests_get_the_same_answer_at_the_guests_doors() {
         refused.refuses(422, "idempotency.key_reused");
     }
 
-    house.wait(60);
+    app.wait(60);
     let extend = format!("/v1/holds/{hold}/extend");
     all_the_same(&guest, &extend, &[json!({}), json!({"ttl_s": 900}), json!({"ttl_s": null})])
         .await;
@@ -199,17 +199,17 @@ async fn equivalent_requests_get_the_same_answer_at_the_guests_doors() {
 
     // All rooms of the first type are held on this night, so a guest can wait for one.
     let mut wish = hotel.hold("2027-02-01", "2027-02-02", 9);
-    house.partner("chain").holds("all", &wish).await;
+    app.partner("chain").holds("all", &wish).await;
     wish["lines"][0]["quantity"] = json!(1);
     let said = [wish.clone(), with(&wish, "ttl_s", json!(7_200))];
     all_the_same(&guest, "/v1/waitlist", &said).await;
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn equivalent_requests_get_the_same_answer_at_the_partners_doors() {
-    let house = House::open().await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let owner = app.partner("chain");
     let plain = json!({
         "name": {"th": "บ้าน", "en": "House"}, "province": "TH-83", "lat": 7.88, "lon": 98.39,
         "stars": 3, "amenities": ["pool", "wifi"],
@@ -270,5 +270,5 @@ async fn equivalent_requests_get_the_same_answer_at_the_partners_doors() {
         let answer = owner.post("/v1/promo-codes", "said", body).await.expect(201);
         assert_eq!(answer.is_replayed(), at > 0, "{body}");
     }
-    house.close().await;
+    app.close().await;
 }

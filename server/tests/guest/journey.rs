@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use crate::guest::house::{House, booking};
+use crate::guest::test_node::{TestNode, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stay_is_found_held_extended_booked_read_and_cancelled() {
-    let house = House::open().await;
-    let hotel = house.hotel("Coral Bay", (2, 5), |_| {}).await;
-    let (nobody, guest) = (house.nobody(), house.guest("ann"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Coral Bay", (2, 5), |_| {}).await;
+    let (nobody, guest) = (app.nobody(), app.guest("ann"));
 
     let path = "/v1/search?destination=prv_83&check_in=2027-01-20&check_out=2027-01-22&adults=2";
     let found = nobody.get(path).await.expect(200);
@@ -55,7 +55,7 @@ async fn a_stay_is_found_held_extended_booked_read_and_cancelled() {
     assert!(held.header("engine-index").is_some() && held.header("traceparent").is_some());
     let hold = held.id();
 
-    house.wait(600);
+    app.wait(600);
     let path = format!("/v1/holds/{hold}/extend");
     let extended = guest.post(&path, "k2", &json!({"ttl_s": 900})).await.expect(200);
     assert_eq!(extended.body["expires_at"], "2027-01-10T10:25:00+07:00");
@@ -87,20 +87,20 @@ async fn a_stay_is_found_held_extended_booked_read_and_cancelled() {
     assert_eq!(cancelled.body["cancellation"]["fee"]["amount"], 0);
     assert_eq!(cancelled.body["cancellation"]["refund"]["amount"], 600_000);
     let path = format!("/v1/hotels/{}/inventory?from=2027-01-20&to=2027-01-21", hotel.id);
-    let cells = house.partner("chain").get(&path).await.expect(200);
+    let cells = app.partner("chain").get(&path).await.expect(200);
     for cell in cells.body["items"].as_array().unwrap() {
         assert_eq!((&cell["sold"], &cell["held"]), (&json!(0), &json!(0)));
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn resources_of_others_look_like_missing_ones() {
-    let house = House::open().await;
-    let hotel = house.hotel("Coral Bay", (1, 5), |_| {}).await;
-    let draft = house.draft_hotel("Not Yet", (1, 5), |_| {}).await;
-    let (ann, bob) = (house.guest("ann"), house.guest("bob"));
-    let (own, other) = (house.partner("chain"), house.partner("rival"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Coral Bay", (1, 5), |_| {}).await;
+    let draft = app.draft_hotel("Not Yet", (1, 5), |_| {}).await;
+    let (ann, bob) = (app.guest("ann"), app.guest("bob"));
+    let (own, other) = (app.partner("chain"), app.partner("rival"));
     let hold = ann.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let booked = ann.books("b", &hotel.hold("2027-01-20", "2027-01-21", 1)).await.id();
 
@@ -118,7 +118,7 @@ async fn resources_of_others_look_like_missing_ones() {
         let list = stranger.get("/v1/bookings").await.expect(200);
         assert_eq!(list.body["items"], json!([]));
     }
-    for own in [&own, &house.admin()] {
+    for own in [&own, &app.admin()] {
         own.get(&hold_path).await.expect(200);
         assert_eq!(
             own.get(&booking_path).await.expect(200).body["guest"]["email"],
@@ -134,13 +134,13 @@ async fn resources_of_others_look_like_missing_ones() {
     // Only its partner and admins can see a draft.
     let path = format!("/v1/hotels/{}", draft.id);
     let offers = format!("{path}/offers?check_in=2027-01-20&check_out=2027-01-21");
-    for stranger in [&house.nobody(), &bob, &other] {
+    for stranger in [&app.nobody(), &bob, &other] {
         stranger.get(&path).await.refuses(404, "hotel.not_found");
         stranger.get(&offers).await.refuses(404, "hotel.not_found");
     }
     let body = draft.hold("2027-01-20", "2027-01-21", 1);
     bob.post("/v1/holds", "d", &body).await.refuses(404, "hotel.not_found");
-    for own in [&own, &house.admin()] {
+    for own in [&own, &app.admin()] {
         let page = own.get(&path).await.expect(200);
         assert_eq!(page.body["status"], "draft");
         assert!(page.header("etag").is_some());
@@ -155,9 +155,9 @@ async fn resources_of_others_look_like_missing_ones() {
     }
 
     // Without a token, nothing can be held or read.
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     nobody.post("/v1/holds", "n", &body).await.refuses(401, "auth.missing");
     nobody.get(&hold_path).await.refuses(401, "auth.missing");
     nobody.get("/v1/bookings").await.refuses(401, "auth.missing");
-    house.close().await;
+    app.close().await;
 }

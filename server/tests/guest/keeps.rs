@@ -5,30 +5,30 @@ use holdfast_server::client::Request;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, Hotel, House, booking};
+use crate::guest::test_node::{Answer, Caller, Hotel, TestNode, booking};
 
 /// Changes the hotel's first rate plan to prices without taxes, and removes its cancellation
 /// policy.
-async fn without_taxes(house: &House, hotel: &Hotel) {
+async fn without_taxes(app: &TestNode, hotel: &Hotel) {
     let body = json!({"name": {"th": "ราคา", "en": "Rate"}, "tax_inclusive": false});
     let path = format!("/v1/rate-plans/{}", hotel.kinds[0].rate_plan);
     let request = Request::new(Method::PUT, &path).json(&body).if_match("*");
-    house.partner("chain").send(request).await.expect(200);
+    app.partner("chain").send(request).await.expect(200);
 }
 
-async fn price(house: &House, hotel: &Hotel, seq: u32, price: u32) {
+async fn price(app: &TestNode, hotel: &Hotel, seq: u32, price: u32) {
     let kind = &hotel.kinds[0];
     let line = json!({
         "seq": seq, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-01-10", "to": "2027-03-10", "price": price,
     });
-    house.ari(&kind.room_type, &line).await;
+    app.ari(&kind.room_type, &line).await;
 }
 
 /// Describes the hotel again as it is, except for `change`.
-async fn describe(house: &House, hotel: &Hotel, change: impl FnOnce(&mut Value)) -> Answer {
+async fn describe(app: &TestNode, hotel: &Hotel, change: impl FnOnce(&mut Value)) -> Answer {
     let path = format!("/v1/hotels/{}", hotel.id);
-    let owner = house.partner("chain");
+    let owner = app.partner("chain");
     let said = owner.get(&path).await.expect(200).body;
     let mut body = json!({});
     for field in ["name", "province", "lat", "lon", "stars", "zone", "currency", "max_stay"] {
@@ -50,52 +50,52 @@ fn nightly(answer: &Answer) -> Vec<i64> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_party_named_in_another_order_keeps_its_price() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     let bands = json!([{"up_to_age": 17, "charge": "free", "counts_toward_capacity": false}]);
-    let hotel = house.hotel("Family", (1, 5), |body| body["age_bands"] = bands).await;
-    price(&house, &hotel, 2, 100_000).await;
-    let guest = house.guest("ann");
+    let hotel = app.hotel("Family", (1, 5), |body| body["age_bands"] = bands).await;
+    price(&app, &hotel, 2, 100_000).await;
+    let guest = app.guest("ann");
     let mut body = hotel.hold("2027-01-20", "2027-01-22", 1);
     body["lines"][0]["children_ages"] = json!([5, 8]);
     let booked = guest.books("k", &body).await;
-    price(&house, &hotel, 3, 300_000).await;
+    price(&app, &hotel, 3, 300_000).await;
     body["lines"][0]["children_ages"] = json!([8, 5]);
     let same = change(&guest, &booked.id(), &json!({"lines": body["lines"]})).await;
     assert_eq!(same.body["total"]["amount"], 200_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nights_that_are_kept_keep_their_taxes_when_the_hotels_profile_changes() {
-    let house = House::open().await;
-    let hotel = house.hotel("Taxed", (1, 5), |_| {}).await;
-    without_taxes(&house, &hotel).await;
-    price(&house, &hotel, 2, 100_000).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Taxed", (1, 5), |_| {}).await;
+    without_taxes(&app, &hotel).await;
+    price(&app, &hotel, 2, 100_000).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await;
     assert_eq!(nightly(&booked), [117_700, 117_700]);
     let none = json!("no_service_charge_no_vat");
-    describe(&house, &hotel, |body| body["tax_profile"] = none).await.expect(200);
+    describe(&app, &hotel, |body| body["tax_profile"] = none).await.expect(200);
     let longer = change(&guest, &booked.id(), &json!({"check_out": "2027-01-23"})).await;
     assert_eq!(nightly(&longer), [117_700, 117_700, 100_000]);
     assert_eq!(longer.body["total"]["amount"], 335_400);
     assert_eq!(longer.body["quote"]["vat"]["amount"], 15_400);
     let read = guest.get(&format!("/v1/bookings/{}", booked.id())).await.expect(200);
     assert_eq!(nightly(&read), nightly(&longer));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotel_with_prices_holds_or_bookings_keeps_its_currency_and_zone() {
-    let house = House::open().await;
-    let hotel = house.hotel("Locked", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Locked", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await;
     let hold = guest.holds("h", &hotel.hold("2027-01-24", "2027-01-25", 1)).await;
     for (field, value, code) in
         [("currency", "USD", "hotel.currency_locked"), ("zone", "Asia/Tokyo", "hotel.zone_locked")]
     {
-        let refused = describe(&house, &hotel, |body| body[field] = json!(value)).await;
+        let refused = describe(&app, &hotel, |body| body[field] = json!(value)).await;
         let refused = refused.refuses(409, code);
         assert_eq!(refused.body["booking_ids"], json!([booked.id()]));
         assert_eq!(refused.body["hold_id"], json!(hold));
@@ -104,37 +104,37 @@ async fn a_hotel_with_prices_holds_or_bookings_keeps_its_currency_and_zone() {
         assert_eq!(refused.body["blockers"][0]["layer"], json!(layer));
     }
     // The same zone in other letters is not a change.
-    let same = describe(&house, &hotel, |body| body["zone"] = json!("asia/BANGKOK")).await;
+    let same = describe(&app, &hotel, |body| body["zone"] = json!("asia/BANGKOK")).await;
     assert_eq!(same.expect(200).body["zone"], "Asia/Bangkok");
     for nothing in ["ZZZ", "XTS", "thb", "BAHT"] {
-        let refused = describe(&house, &hotel, |body| body["currency"] = json!(nothing)).await;
+        let refused = describe(&app, &hotel, |body| body["currency"] = json!(nothing)).await;
         let refused = refused.refuses(422, "currency.unknown");
         assert_eq!(refused.fields()[0].0, "/currency");
         let promo = json!({"code": "SAVE", "discount": {"percent_bp": 1_000}, "currency": nothing});
-        let refused = house.partner("chain").post("/v1/promo-codes", nothing, &promo).await;
+        let refused = app.partner("chain").post("/v1/promo-codes", nothing, &promo).await;
         assert_eq!(refused.refuses(422, "currency.unknown").fields()[0].0, "/currency");
     }
     // A hotel without prices, holds and bookings can still change its currency.
-    let plain = house.draft_hotel("Free", (0, 0), |body| body["currency"] = json!("KWD")).await;
-    let changed = describe(&house, &plain, |body| body["currency"] = json!("JPY")).await;
+    let plain = app.draft_hotel("Free", (0, 0), |body| body["currency"] = json!("KWD")).await;
+    let changed = describe(&app, &plain, |body| body["currency"] = json!("JPY")).await;
     assert_eq!(changed.expect(200).body["currency"], "JPY");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn free_cancellation_until_says_how_long_the_dry_run_costs_nothing() {
-    let house = House::open().await;
-    let hotel = house.hotel("Freely", (1, 5), |_| {}).await;
-    without_taxes(&house, &hotel).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Freely", (1, 5), |_| {}).await;
+    without_taxes(&app, &hotel).await;
+    let guest = app.guest("ann");
     let booked = guest.books("k", &hotel.hold("2027-01-10", "2027-01-12", 1)).await;
     let cancel = format!("/v1/bookings/{}?dry_run=true", booked.id());
     let stay = "check_in=2027-01-10&check_out=2027-01-12";
     let look = || async {
         let offers = format!("/v1/hotels/{}/offers?{stay}", hotel.id);
-        let offers = house.nobody().get(&offers).await.expect(200);
+        let offers = app.nobody().get(&offers).await.expect(200);
         let search = format!("/v1/search?destination=prv_83&{stay}&free_cancellation=true");
-        let found = house.nobody().get(&search).await.expect(200);
+        let found = app.nobody().get(&search).await.expect(200);
         let fee = guest.delete(&cancel).await.expect(200);
         (
             offers.body["items"][0]["free_cancellation_until"].clone(),
@@ -145,17 +145,17 @@ async fn free_cancellation_until_says_how_long_the_dry_run_costs_nothing() {
     let free = (json!("2027-01-10T23:59:59+07:00"), json!(1), json!(0));
     assert_eq!(look().await, free);
     // Long after check-in time.
-    house.wait(10 * 3_600);
+    app.wait(10 * 3_600);
     guest.holds("tick", &hotel.hold("2027-02-10", "2027-02-12", 1)).await;
     assert_eq!(look().await, free);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stay_cut_short_when_it_is_not_free_says_what_is_retained() {
-    let house = House::open().await;
-    let hotel = house.hotel("Retained", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Retained", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     // Check-in is in two days: half the price is due.
     let booked = guest.books("k", &hotel.hold("2027-01-12", "2027-01-15", 1)).await;
     assert_eq!(booked.body["balance"]["retained"]["amount"], 0);
@@ -170,14 +170,14 @@ async fn a_stay_cut_short_when_it_is_not_free_says_what_is_retained() {
     let path = format!("/v1/bookings/{}", booked.id());
     let given_up = guest.delete(&path).await.expect(200);
     assert_eq!(given_up.body["cancellation"]["fee"]["amount"], 225_000);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reference_stays_taken_when_its_hold_is_given_back() {
-    let house = House::open().await;
-    let hotel = house.hotel("Named", (1, 5), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Named", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
     let mut body = hotel.hold("2027-01-20", "2027-01-22", 1);
     body["client_reference"] = json!("trip-7");
     let hold = guest.holds("k", &body).await;
@@ -185,21 +185,21 @@ async fn a_reference_stays_taken_when_its_hold_is_given_back() {
     let refused = guest.post("/v1/holds", "k2", &body).await;
     let refused = refused.refuses(409, "reference.duplicate");
     assert_eq!(refused.body["link"], format!("/v1/holds/{hold}"));
-    house.guest("bob").holds("k", &body).await;
-    house.close().await;
+    app.guest("bob").holds("k", &body).await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stay_of_the_hotels_own_maximum_can_be_held_and_booked() {
-    let house = House::open().await;
-    let hotel = house.hotel("Long", (1, 4), |body| body["max_stay"] = json!(365)).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Long", (1, 4), |body| body["max_stay"] = json!(365)).await;
     let kind = &hotel.kinds[0];
     let line = json!({
         "seq": 2, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-03-11", "to": "2028-02-01", "allotment": 4, "price": 150_000,
     });
-    house.ari(&kind.room_type, &line).await;
-    let guest = house.guest("ann");
+    app.ari(&kind.room_type, &line).await;
+    let guest = app.guest("ann");
     // 330 nights, although the quota is 300 room-nights.
     let long = hotel.hold("2027-01-20", "2027-12-16", 1);
     let hold = guest.holds("k", &long).await;
@@ -213,5 +213,5 @@ async fn a_stay_of_the_hotels_own_maximum_can_be_held_and_booked() {
     let refused = guest.post("/v1/holds", "two", &two).await;
     let refused = refused.refuses(429, "hold.quota_exceeded");
     assert_eq!((&refused.body["limit"], refused.header("retry-after")), (&json!(365), None));
-    house.close().await;
+    app.close().await;
 }

@@ -15,32 +15,32 @@ use holdfast_testkit::smtp::Smtp;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Hotel, House, booking};
+use crate::guest::test_node::{Answer, Hotel, TestNode, booking};
 
 const DEAD: &str = "/v1/admin/dead-letters";
 
-async fn open() -> (House, Smtp) {
+async fn open() -> (TestNode, Smtp) {
     open_with(Smtp::start(&[])).await
 }
 
-async fn open_with(smtp: Smtp) -> (House, Smtp) {
+async fn open_with(smtp: Smtp) -> (TestNode, Smtp) {
     let section = json!({"from": "Holdfast <desk@example.com>", "smtp": format!("smtp://127.0.0.1:{}", smtp.port)});
-    let house = House::open_mailing(section).await;
-    let registry = house.state.reader().registry();
+    let app = TestNode::open_mailing(section).await;
+    let registry = app.state.reader().registry();
     until("the feed is followed", async || registry.count(Table::LettersFollowed as u8) == 1).await;
-    (house, smtp)
+    (app, smtp)
 }
 
-async fn book(house: &House, hotel: &Hotel, email: &str, language: &str) -> Answer {
-    let (guest, key) = (house.guest("ann"), holdfast_server::random::bits().to_string());
+async fn book(app: &TestNode, hotel: &Hotel, email: &str, language: &str) -> Answer {
+    let (guest, key) = (app.guest("ann"), holdfast_server::random::bits().to_string());
     let hold = guest.holds(&key, &hotel.hold("2027-02-01", "2027-02-04", 1)).await;
     let mut body = booking(&hold, "tok_ok");
     body["guest"] = json!({"name": "Ann <b>&", "email": email});
     guest.post(&format!("/v1/bookings?lang={language}"), &key, &body).await.expect(201)
 }
 
-fn waiting(house: &House) -> usize {
-    house.state.reader().registry().count(Table::Letters as u8)
+fn waiting(app: &TestNode) -> usize {
+    app.state.reader().registry().count(Table::Letters as u8)
 }
 
 #[track_caller]
@@ -52,25 +52,25 @@ fn says(mail: &Value, texts: &[&str]) {
     }
 }
 
-async fn dead_letters(house: &House, count: usize) -> Vec<Value> {
-    let all = async || house.admin().get(DEAD).await.body["items"].as_array().unwrap().clone();
+async fn dead_letters(app: &TestNode, count: usize) -> Vec<Value> {
+    let all = async || app.admin().get(DEAD).await.body["items"].as_array().unwrap().clone();
     until("dead letters", async || all().await.len() == count).await;
     all().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_languages() {
-    let (house, mut smtp) = open().await;
+    let (app, mut smtp) = open().await;
     let name = "ทะเลสวยน้ำใสหาดทรายขาวรีสอร์ต; Sea, Sun";
-    let hotel = house.hotel("Sea", (1, 5), |body| body["name"]["th"] = json!(name)).await;
+    let hotel = app.hotel("Sea", (1, 5), |body| body["name"]["th"] = json!(name)).await;
     let invited = json!({"email": "o@example.com", "role": "owner"});
-    house.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
+    app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
     let invitation = smtp.mail("o@example.com", 1).await;
     let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
     let door = format!("invitations/{}/accept", token.unwrap());
-    house.nobody().auth(&door, json!({"password": "mango and sticky rice"})).await.expect(200);
+    app.nobody().auth(&door, json!({"password": "mango and sticky rice"})).await.expect(200);
 
-    let booked = book(&house, &hotel, "สมชาย@example.com", "th").await;
+    let booked = book(&app, &hotel, "สมชาย@example.com", "th").await;
     let (reference, path) =
         (booked.body["reference"].as_str().unwrap(), booked.header("location").unwrap());
     let mail = smtp.mail("สมชาย@example.com", 1).await;
@@ -87,15 +87,15 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
 
     let change = json!({"check_out": "2027-02-03", "requests": "a cot"});
     let change = Request::new(Method::PATCH, path).if_match("*").json(&change);
-    house.guest("ann").send(change).await.expect(200);
+    app.guest("ann").send(change).await.expect(200);
     let mail = smtp.mail("สมชาย@example.com", 2).await;
     says(&mail, &["แก้ไขการจอง", "฿3,000.00"]);
     assert_eq!(mail["stays"], stay("2027-02-03", "CONFIRMED"));
     says(&smtp.mail("o@example.com", 3).await, &["Booking changed"]);
 
     // Before the hour of the pre-arrival mail.
-    house.wait(20 * 86_400 - 3 * 3_600);
-    let ended = house.guest("ann").delete(path).await.expect(200).body["cancellation"].clone();
+    app.wait(20 * 86_400 - 3 * 3_600);
+    let ended = app.guest("ann").delete(path).await.expect(200).body["cancellation"].clone();
     assert_eq!([&ended["fee"]["amount"], &ended["refund"]["amount"]], [150_000, 300_000]);
     assert_eq!(smtp.mail("สมชาย@example.com", 3).await["stays"], stay("2027-02-03", "CANCELLED"));
     let text = smtp.mail("o@example.com", 4).await["text"].as_str().unwrap().replace('\r', "");
@@ -111,63 +111,63 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
         assert!(lines.contains(&format!("METHOD:{method}").as_str()), "{lines:?}");
         assert!(lines.contains(&"ORGANIZER:mailto:desk@example.com"), "{lines:?}");
     }
-    assert!(house.mails("o@example.com").is_empty());
-    house.close().await;
+    assert!(app.mails("o@example.com").is_empty());
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_international_domain_is_mailed_in_punycode() {
-    let (house, mut smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 1), |_| {}).await;
-    let booked = book(&house, &hotel, "anna@münchen.example", "en").await;
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 1), |_| {}).await;
+    let booked = book(&app, &hotel, "anna@münchen.example", "en").await;
     assert_eq!(booked.body["guest"]["email"], "anna@münchen.example");
     let reference = booked.body["reference"].as_str().unwrap();
     let mail = smtp.mail("anna@xn--mnchen-3ya.example", 1).await;
     assert!(mail["subject"].as_str().unwrap().contains(reference));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guest_with_an_account_is_told_of_an_offer_and_its_expiry() {
-    let (house, mut smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 1), |_| {}).await;
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 1), |_| {}).await;
     let (bob, mut stay) =
-        (house.register("bob@example.com").await, hotel.hold("2027-02-01", "2027-02-02", 1));
+        (app.register("bob@example.com").await, hotel.hold("2027-02-01", "2027-02-02", 1));
     says(&smtp.mail("bob@example.com", 1).await, &["hfv_"]);
-    let hold = house.guest("ann").holds("k", &stay).await;
+    let hold = app.guest("ann").holds("k", &stay).await;
     stay["ttl_s"] = json!(7_200);
     let entry = bob.caller.post("/v1/waitlist", "k", &stay).await.expect(201).id();
-    house.guest("ann").delete(&format!("/v1/holds/{hold}")).await.expect(200);
+    app.guest("ann").delete(&format!("/v1/holds/{hold}")).await.expect(200);
     let mail = smtp.mail("bob@example.com", 2).await;
     let offer = bob.caller.get(&format!("/v1/waitlist/{entry}")).await.body["hold_id"].clone();
     says(&mail, &[offer.as_str().unwrap(), "Sun 10 January 2027, 12:00 (UTC+07:00)"]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice() {
-    let (house, mut smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
     smtp.set("down").await;
     let addresses = ["a", "grey", "b", "cut", "c", "d"].map(|name| format!("{name}@example.com"));
     for address in &addresses {
-        book(&house, &hotel, address, "en").await;
+        book(&app, &hotel, address, "en").await;
     }
-    let cancelled = book(&house, &hotel, "gone@example.com", "en").await;
-    house.guest("ann").delete(cancelled.header("location").unwrap()).await.expect(200);
+    let cancelled = book(&app, &hotel, "gone@example.com", "en").await;
+    app.guest("ann").delete(cancelled.header("location").unwrap()).await.expect(200);
     let refusals = |smtp: &mut Smtp| smtp.with("refused", true).len();
     for _ in 0..3 {
         let before = refusals(&mut smtp);
         until("it is tried again", async || {
-            house.wait(200);
+            app.wait(200);
             refusals(&mut smtp) > before
         })
         .await;
     }
     smtp.set("up").await;
     until("all are sent", async || {
-        house.wait(1);
-        waiting(&house) == 0 && !smtp.with("to", "gone@example.com").is_empty()
+        app.wait(1);
+        waiting(&app) == 0 && !smtp.with("to", "gone@example.com").is_empty()
     })
     .await;
     // It prints in order, so all mails have been read after this.
@@ -177,24 +177,24 @@ async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice
     assert!(mails[1][0]["tries"] == 2 && mails[3][0]["id"] == mails[3][1]["id"]);
     let [only] = &smtp.with("to", "gone@example.com")[..] else { panic!("it was confirmed") };
     says(only, &["Booking cancelled"]);
-    dead_letters(&house, 0).await;
-    house.close().await;
+    dead_letters(&app, 0).await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refusal_of_the_account_makes_no_dead_letter() {
-    let (house, mut smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
     smtp.set("throttled").await;
     let addresses = ["a", "b", "c"].map(|name| format!("{name}@example.com"));
     for address in &addresses {
-        book(&house, &hotel, address, "en").await;
+        book(&app, &hotel, address, "en").await;
     }
     for (status, next) in [("454", "denied"), ("554", "up")] {
         for _ in 0..2 {
             let before = smtp.with("account", status).len();
             until("it is tried again", async || {
-                house.wait(200);
+                app.wait(200);
                 smtp.with("account", status).len() > before
             })
             .await;
@@ -202,122 +202,117 @@ async fn a_refusal_of_the_account_makes_no_dead_letter() {
         smtp.set(next).await;
     }
     until("all are sent", async || {
-        house.wait(30);
-        waiting(&house) == 0
+        app.wait(30);
+        waiting(&app) == 0
     })
     .await;
-    dead_letters(&house, 0).await;
+    dead_letters(&app, 0).await;
     for address in &addresses {
         smtp.mail(address, 1).await;
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_mail_that_is_refused_or_put_off_for_three_days_is_a_dead_letter_until_it_is_retried() {
     // Like Amazon SES, this server lacks SMTPUTF8.
-    let (house, mut smtp) = open_with(Smtp::start(&["ascii"])).await;
-    let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
-    let refused = book(&house, &hotel, "unknown@example.com", "en").await;
+    let (app, mut smtp) = open_with(Smtp::start(&["ascii"])).await;
+    let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
+    let refused = book(&app, &hotel, "unknown@example.com", "en").await;
     for address in ["never@example.com", "สมชาย@example.com", "a@example.com"] {
-        book(&house, &hotel, address, "en").await;
+        book(&app, &hotel, address, "en").await;
     }
     smtp.mail("a@example.com", 1).await;
-    let mut dead = dead_letters(&house, 2).await;
+    let mut dead = dead_letters(&app, 2).await;
     dead.sort_by_key(|it| it["reason"].to_string());
     assert_eq!([&dead[0]["reason"], &dead[0]["recipient"]], ["address", "สมชาย@example.com"]);
     assert!(dead[1]["smtp_status"] == 550 && dead[1]["booking_id"] == refused.id());
     // Its first attempt is stored with or before that of a later mail.
-    book(&house, &hotel, "b@example.com", "en").await;
+    book(&app, &hotel, "b@example.com", "en").await;
     smtp.mail("b@example.com", 1).await;
-    until("one is left", async || waiting(&house) == 1).await;
-    house.wait(MAIL_PATIENCE_MS / 1_000);
-    let dead = dead_letters(&house, 3).await;
+    until("one is left", async || waiting(&app) == 1).await;
+    app.wait(MAIL_PATIENCE_MS / 1_000);
+    let dead = dead_letters(&app, 3).await;
     assert!(dead.iter().any(|it| it["smtp_status"] == 451 && it["attempts"] == 2), "{dead:?}");
 
     smtp.set("up").await;
-    let retried = house.admin().post(&format!("{DEAD}/retry"), "k", &json!({})).await;
+    let retried = app.admin().post(&format!("{DEAD}/retry"), "k", &json!({})).await;
     assert_eq!(retried.expect(200).body["queued"], 3);
     says(&smtp.mail("unknown@example.com", 1).await, &["Booking confirmed"]);
-    assert_eq!(dead_letters(&house, 1).await[0]["reason"], "address");
-    house.close().await;
+    assert_eq!(dead_letters(&app, 1).await[0]["reason"], "address");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_letter_beyond_the_bound_replaces_the_oldest() {
-    let (house, _smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 20), |_| {}).await;
-    book(&house, &hotel, "unknown@example.com", "en").await;
-    dead_letters(&house, 1).await;
-    let (registry, table) = (house.state.reader().registry(), Table::DeadLetters as u8);
+    let (app, _smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
+    book(&app, &hotel, "unknown@example.com", "en").await;
+    dead_letters(&app, 1).await;
+    let (registry, table) = (app.state.reader().registry(), Table::DeadLetters as u8);
     let key = |id| Key { table, id };
     let value = registry.get(key(registry.ids(table, None, 1)[0])).unwrap().value.clone();
     let copies: Vec<_> =
         (2..DEAD_LETTERS_MAX as u128).map(|id| (key(id), Some(value.clone()))).collect();
     for some in copies.chunks(1_000) {
         let write = Transact { writes: some.to_vec(), ..Transact::default() };
-        house
-            .state
-            .node()
-            .submit(Command::plain(Verb::Transact(write.into())), None)
-            .await
-            .unwrap();
+        app.state.node().submit(Command::plain(Verb::Transact(write.into())), None).await.unwrap();
     }
     for oldest in [2, 3] {
         let newest = || registry.ids(table, Some(DEAD_LETTERS_MAX as u128), 9).len();
         let before = newest();
-        book(&house, &hotel, "unknown@example.com", "en").await;
+        book(&app, &hotel, "unknown@example.com", "en").await;
         until("it is refused", async || newest() > before).await;
         assert_eq!(
             (registry.count(table), registry.ids(table, None, 1)[0]),
             (DEAD_LETTERS_MAX, oldest)
         );
     }
-    let retried = house.admin().post(&format!("{DEAD}/retry"), "k", &json!({})).await;
+    let retried = app.admin().post(&format!("{DEAD}/retry"), "k", &json!({})).await;
     assert_eq!(retried.body["queued"], DEAD_LETTERS_RETRIED_MAX);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_server_mails_are_files() {
-    let house = House::open_mailing(json!({"from": "desk@example.com"})).await;
-    house.register("bob@example.com").await;
-    until("it is written", async || !house.mails("bob@example.com").is_empty()).await;
-    assert!(house.mails("bob@example.com")[0].contains("Content-Type: text/html"));
-    house.close().await;
+    let app = TestNode::open_mailing(json!({"from": "desk@example.com"})).await;
+    app.register("bob@example.com").await;
+    until("it is written", async || !app.mails("bob@example.com").is_empty()).await;
+    assert!(app.mails("bob@example.com")[0].contains("Content-Type: text/html"));
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn neither_changes_nor_retries_send_any_number_of_mails_to_an_address() {
-    let (house, mut smtp) = open().await;
-    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
-    let booked = book(&house, &hotel, "ann@example.com", "en").await;
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let booked = book(&app, &hotel, "ann@example.com", "en").await;
     let path = booked.header("location").unwrap();
     let mails = 1 + MAILED_CHANGES_MAX as usize;
     for count in 1..=mails {
         smtp.mail("ann@example.com", count).await;
         let change = json!({"requests": format!("{count} cots")});
         let change = Request::new(Method::PATCH, path).if_match("*").json(&change);
-        house.guest("ann").send(change).await.expect(200);
+        app.guest("ann").send(change).await.expect(200);
     }
     // The feed is mailed in order, so a mail about the last change would come before this one.
-    book(&house, &hotel, "bob@example.com", "en").await;
+    book(&app, &hotel, "bob@example.com", "en").await;
     smtp.mail("bob@example.com", 1).await;
-    until("all is sent", async || waiting(&house) == 0).await;
-    house.guest("ann").delete(path).await.expect(200);
+    until("all is sent", async || waiting(&app) == 0).await;
+    app.guest("ann").delete(path).await.expect(200);
     let last = smtp.mail("ann@example.com", mails + 1).await;
     assert!(last["subject"].as_str().unwrap().contains("cancelled"), "{}", last["subject"]);
 
     let (owner, invited) =
-        (house.partner("chain"), json!({"email": "o@example.com", "role": "staff"}));
+        (app.partner("chain"), json!({"email": "o@example.com", "role": "staff"}));
     for count in 1..=usize::from(MAILS_PER_HOUR_MAX) {
         owner.post("/v1/partner/invitations", "k", &invited).await.expect(201);
         smtp.mail("o@example.com", count).await;
-        until("all is sent", async || waiting(&house) == 0).await;
+        until("all is sent", async || waiting(&app) == 0).await;
     }
     // Without a server, a mail would wait.
     drop(smtp);
     owner.post("/v1/partner/invitations", "k", &invited).await.expect(201);
-    assert_eq!(waiting(&house), 0);
-    house.close().await;
+    assert_eq!(waiting(&app), 0);
+    app.close().await;
 }

@@ -92,6 +92,6 @@ async fn sequence(seed: u64, postgres: &Postgres) -> BTreeSet<String> {
     books::compare_mails(&run).await;
     books::compare_mirror(&run, postgres, &schema).await;
     mirror.shutdown().await;
-    Box::pin(run.house.close()).await;
+    Box::pin(run.app.close()).await;
     run.reached
 }

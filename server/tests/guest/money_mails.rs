@@ -20,11 +20,11 @@ const LAST: &str = "last@example.com";
 async fn open() -> Till {
     let mut till = Till::open(json!({})).await;
     let invited = json!({"email": OWNER, "role": "owner"});
-    till.house.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
+    till.app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
     let invitation = till.smtp.mail(OWNER, 1).await;
     let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
     let path = format!("invitations/{}/accept", token.unwrap());
-    till.house.nobody().auth(&path, json!({"password": "mango and sticky rice"})).await.expect(200);
+    till.app.nobody().auth(&path, json!({"password": "mango and sticky rice"})).await.expect(200);
     till
 }
 
@@ -63,7 +63,7 @@ async fn subjects(till: &mut Till) -> [Vec<String>; 2] {
     order["guest"]["email"] = json!(LAST);
     till.send(&order).await.expect(201);
     till.smtp.mail(LAST, 1).await;
-    let registry = till.house.state.reader().registry();
+    let registry = till.app.state.reader().registry();
     until("all is sent", async || registry.count(Table::Letters as u8) == 0).await;
     // It prints in order, so all mails have been read after this.
     till.smtp.set("up").await;
@@ -85,7 +85,7 @@ fn says(text: &str, parts: &[&str]) {
 }
 
 async fn events(till: &Till, types: &str) -> Vec<Value> {
-    let page = till.house.partner("chain").get(&format!("/v1/events?type={types}")).await;
+    let page = till.app.partner("chain").get(&format!("/v1/events?type={types}")).await;
     let items = page.expect(200).body["items"].take();
     items.as_array().unwrap().iter().map(|item| item["data"].clone()).collect()
 }
@@ -94,7 +94,7 @@ async fn events(till: &Till, types: &str) -> Vec<Value> {
 async fn provider_reports(till: &Till, id: &str, kind: Kind, state: State) {
     let payment = till.read(id).await["payment"]["reference"].as_str().unwrap().to_owned();
     let report = Reported { reference: "report".into(), payment, amount: Amount(50_000), state };
-    Box::pin(reported(&till.house.state.app, id.parse().unwrap(), kind, &report)).await.unwrap();
+    Box::pin(reported(&till.app.state.app, id.parse().unwrap(), kind, &report)).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -102,7 +102,7 @@ async fn a_hotels_change_and_cancellation_say_who_and_why_and_their_refunds_need
     let mut till = open().await;
     let id = book(&mut till, 11, "tok_ok").await;
     till.when(&id, "captured").await;
-    let hotel = till.house.partner("chain");
+    let hotel = till.app.partner("chain");
     let change = json!({"check_out": "2027-01-12", "reason": "Overbooked"});
     let change =
         Request::new(Method::PATCH, format!("/v1/bookings/{id}")).if_match("*").json(&change);
@@ -125,7 +125,7 @@ async fn a_hotels_change_and_cancellation_say_who_and_why_and_their_refunds_need
     let [guest, owner] = subjects(&mut till).await;
     assert_eq!(guest, ["Booking cancelled", "Booking changed", "Booking confirmed"]);
     assert_eq!(owner, ["Booking cancelled", "Booking changed"]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -169,7 +169,7 @@ async fn a_partial_capture_a_declined_charge_and_each_entry_by_hand_are_told_onc
     for text in texts(&mut till, GUEST) {
         assert!(!text.lines().any(|it| it.contains("Paid") && it.contains("3,000")), "{text}");
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -183,7 +183,7 @@ async fn goodwill_is_one_mail_and_the_hotel_learns_what_it_has_to_return_itself(
     let told = mail(&mut till, GUEST, "Refund as goodwill").await;
     says(&told, &["Amount: 500.00", "Reason: Building work", "To pay at the hotel: 1,500.00"]);
     till.when(&id, "partly_refunded").await;
-    let registry = till.house.state.reader().registry();
+    let registry = till.app.state.reader().registry();
     until("all is sent", async || registry.count(Table::Letters as u8) == 0).await;
     till.report(&id, "payment/received", &amount(150_000)).await.expect(200);
 
@@ -201,7 +201,7 @@ async fn goodwill_is_one_mail_and_the_hotel_learns_what_it_has_to_return_itself(
         "Booking cancelled, Booking confirmed, Payment received, Refund as goodwill, Refund made";
     assert_eq!(guest.join(", "), all);
     assert_eq!(owner, ["Booking cancelled"]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -214,10 +214,10 @@ async fn the_balance_after_a_deposit_is_told_when_it_is_charged() {
     let confirmed = mail(&mut till, GUEST, "Booking confirmed").await;
     says(&confirmed, &["To be charged on Mon 11 January 2027: 2,250.00"]);
     till.when(&id, "captured").await;
-    till.house.wait(15 * 3_600);
+    till.app.wait(15 * 3_600);
     let charged = mail(&mut till, GUEST, "Payment received").await;
     says(&charged, &["Amount: 2,250.00", "Paid: 3,000.00"]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -233,7 +233,7 @@ async fn a_change_during_the_stay_is_mailed_with_its_charge_and_a_check_in_is_no
     till.when(&id, "captured").await;
     let [guest, _] = subjects(&mut till).await;
     assert_eq!(guest, ["Booking changed", "Booking confirmed"]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -249,7 +249,7 @@ async fn a_no_show_is_mailed_with_its_fee_and_reason() {
     let [guest, owner] = subjects(&mut till).await;
     assert_eq!(guest, ["Booking confirmed", "No-show"]);
     assert_eq!(owner, ["No-show"]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -258,7 +258,7 @@ async fn a_dispute_is_mailed_to_both_and_reaches_only_the_webhook_that_names_pay
     let (mut payments, mut bookings) = (Receiver::start().await, Receiver::start().await);
     for (url, family) in [(&payments.url, "payment.*"), (&bookings.url, "booking.*")] {
         let webhook = json!({"url": url, "types": [family]});
-        till.house.partner("chain").post("/v1/webhooks", &family[..4], &webhook).await.expect(201);
+        till.app.partner("chain").post("/v1/webhooks", &family[..4], &webhook).await.expect(201);
     }
     let id = book(&mut till, 20, "tok_dispute").await;
     let event = payments.next().await.answer(200).json();
@@ -272,7 +272,7 @@ async fn a_dispute_is_mailed_to_both_and_reaches_only_the_webhook_that_names_pay
     for kind in ["booking.confirmed", "booking.cancelled"] {
         assert_eq!(bookings.next().await.answer(200).json()["type"], kind);
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -292,7 +292,7 @@ async fn a_chargeback_reaches_the_hotel_as_events_and_mails_and_is_written_off()
     let results: Vec<_> = disputes.map(|it| it["result"].as_str().unwrap()).collect();
     assert_eq!(results, ["open", "lost"]);
     assert!(till.open_payments().await.is_empty(), "the guest does not owe it again");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -308,5 +308,5 @@ async fn a_refund_at_the_provider_is_mailed_to_the_guest_once() {
     let [guest, owner] = subjects(&mut till).await;
     assert_eq!(guest, ["Booking confirmed", "Refund made"]);
     assert!(owner.is_empty(), "{owner:?}");
-    till.house.close().await;
+    till.app.close().await;
 }

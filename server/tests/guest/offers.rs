@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::{Hotel, House};
+use crate::guest::test_node::{Hotel, TestNode};
 
-async fn offers(house: &House, hotel: &Hotel, query: &str) -> Vec<Value> {
+async fn offers(app: &TestNode, hotel: &Hotel, query: &str) -> Vec<Value> {
     let path = format!("/v1/hotels/{}/offers?{query}", hotel.id);
-    let answer = house.nobody().get(&path).await.expect(200);
+    let answer = app.nobody().get(&path).await.expect(200);
     answer.body["items"].as_array().unwrap().clone()
 }
 
@@ -17,12 +17,12 @@ fn codes(offer: &Value) -> Vec<(&str, &str)> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_offer_has_a_price_or_every_blocker() {
-    let house = House::open().await;
-    let hotel = house.hotel("Stated", (2, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Stated", (2, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let stay = "check_in=2027-01-20&check_out=2027-01-22";
 
-    let found = offers(&house, &hotel, &format!("{stay}&rooms=2&adults=3")).await;
+    let found = offers(&app, &hotel, &format!("{stay}&rooms=2&adults=3")).await;
     assert_eq!(found.len(), 2);
     assert_eq!((&found[0]["state"], &found[0]["available"]), (&json!("available"), &json!(2)));
     let quote = &found[0]["quote"];
@@ -36,16 +36,16 @@ async fn each_offer_has_a_price_or_every_blocker() {
 
     // Held rooms may become available again; booked ones do not.
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
-    let found = offers(&house, &hotel, &format!("{stay}&rooms=2")).await;
+    let found = offers(&app, &hotel, &format!("{stay}&rooms=2")).await;
     assert_eq!(found[0]["state"], "held_out");
     assert_eq!(found[0]["available"], 1);
     assert_eq!(found[0]["earliest_expiry"], "2027-01-10T10:15:00+07:00");
     assert_eq!(codes(&found[0]), [("inventory.insufficient", "2027-01-20")]);
     assert!(found[0].get("quote").is_none());
     assert_eq!(found[1]["state"], "available");
-    let body = crate::guest::house::booking(&hold, "tok_ok");
+    let body = crate::guest::test_node::booking(&hold, "tok_ok");
     guest.post("/v1/bookings", "k", &body).await.expect(201);
-    let found = offers(&house, &hotel, &format!("{stay}&rooms=2")).await;
+    let found = offers(&app, &hotel, &format!("{stay}&rooms=2")).await;
     assert_eq!(found[0]["state"], "sold_out");
 
     // Closed, and against the restrictions: every blocker is named, night by night.
@@ -60,9 +60,9 @@ async fn each_offer_has_a_price_or_every_blocker() {
             "from": night, "to": night,
         });
         line[field] = value;
-        house.ari(&kind.room_type, &line).await;
+        app.ari(&kind.room_type, &line).await;
     }
-    let found = offers(&house, &hotel, "check_in=2027-01-25&check_out=2027-01-27").await;
+    let found = offers(&app, &hotel, "check_in=2027-01-25&check_out=2027-01-27").await;
     assert_eq!((&found[0]["state"], &found[0]["available"]), (&json!("closed"), &json!(0)));
     let named = codes(&found[0]);
     for expected in [
@@ -74,16 +74,16 @@ async fn each_offer_has_a_price_or_every_blocker() {
     }
 
     // More people than fit into the rooms.
-    let found = offers(&house, &hotel, &format!("{stay}&adults=2&children_ages=5,8")).await;
+    let found = offers(&app, &hotel, &format!("{stay}&adults=2&children_ages=5,8")).await;
     assert_eq!(codes(&found[1]), [("occupancy.too_many", "2027-01-20")]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn dates_are_judged_by_the_hotels_own_rules() {
-    let house = House::open().await;
-    let hotel = house.hotel("Dated", (1, 2), |body| body["max_stay"] = 3.into()).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Dated", (1, 2), |body| body["max_stay"] = 3.into()).await;
+    let nobody = app.nobody();
     for (check_in, check_out, status, code) in [
         ("2027-01-20", "2027-01-23", 200, ""),
         ("2027-01-10", "2027-01-11", 200, ""),
@@ -103,9 +103,9 @@ async fn dates_are_judged_by_the_hotels_own_rules() {
         }
     }
     // It is past midnight in Bangkok, so the 10th is over.
-    house.wait(14 * 3_600);
+    app.wait(14 * 3_600);
     let path = format!("/v1/hotels/{}/offers?check_in=2027-01-10&check_out=2027-01-11", hotel.id);
     nobody.get(&path).await.refuses(422, "stay.in_past");
     nobody.get(&format!("{path}&colour=blue")).await.refuses(422, "field.unknown");
-    house.close().await;
+    app.close().await;
 }

@@ -3,12 +3,12 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, Hotel, House};
+use crate::guest::test_node::{Answer, Caller, Hotel, TestNode};
 
 /// Calls `/v1/admin/{path}` with a new key.
-async fn decide(house: &House, path: &str, body: Value) -> Answer {
-    let key = house.state.app.mint(0).to_string();
-    house.admin().post(&format!("/v1/admin/{path}"), &key, &body).await
+async fn decide(app: &TestNode, path: &str, body: Value) -> Answer {
+    let key = app.state.app.mint(0).to_string();
+    app.admin().post(&format!("/v1/admin/{path}"), &key, &body).await
 }
 
 async fn page(caller: &Caller, hotel: &Hotel) -> Answer {
@@ -25,96 +25,95 @@ async fn rename(caller: &Caller, hotel: &Hotel, name: &str, stars: u8) -> Answer
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_name_waits_for_the_admin_who_approves_exactly_what_they_read() {
-    let house = House::open().await;
-    let (hotel, partner) = (house.hotel("Sea", (1, 5), |_| {}).await, house.partner("chain"));
+    let app = TestNode::open().await;
+    let (hotel, partner) = (app.hotel("Sea", (1, 5), |_| {}).await, app.partner("chain"));
     let propose = async |name| {
         let answer = rename(&partner, &hotel, name, 4).await.expect(200);
         format!("changes/{}", answer.body["change"]["id"].as_str().unwrap())
     };
     let first = propose("Sand").await;
     assert_eq!([propose("Sand").await, propose("Sea").await], [&*first; 2], "it keeps its place");
-    let shown = page(&house.nobody(), &hotel).await.body;
+    let shown = page(&app.nobody(), &hotel).await.body;
     assert_eq!(
         (&shown["name"]["en"], &shown["stars"], shown.get("change")),
         (&json!("Sea"), &json!(4), None)
     );
     let second = propose("Cheap").await;
-    decide(&house, &format!("{first}/approve"), json!({})).await.refuses(404, "change.not_found");
-    let waiting = &house.admin().get("/v1/admin/changes").await.body["items"][0];
+    decide(&app, &format!("{first}/approve"), json!({})).await.refuses(404, "change.not_found");
+    let waiting = &app.admin().get("/v1/admin/changes").await.body["items"][0];
     assert_eq!(["current", "proposed"].map(|side| &waiting[side]["name"]["en"]), ["Sea", "Cheap"]);
-    decide(&house, &format!("{second}/return"), json!({"reason": "No slogans."})).await.expect(200);
+    decide(&app, &format!("{second}/return"), json!({"reason": "No slogans."})).await.expect(200);
     assert_eq!(page(&partner, &hotel).await.body["change"]["reason"], "No slogans.");
-    assert_eq!(house.admin().get("/v1/admin/changes").await.body["items"], json!([]));
+    assert_eq!(app.admin().get("/v1/admin/changes").await.body["items"], json!([]));
     let third = propose("Shore").await;
     rename(&partner, &hotel, "Sea", 5).await.expect(200);
-    decide(&house, &format!("{third}/approve"), json!({})).await.expect(200);
+    decide(&app, &format!("{third}/approve"), json!({})).await.expect(200);
     let own = page(&partner, &hotel).await.body;
     assert_eq!(
         (&own["name"]["en"], &own["stars"], own.get("change")),
         (&json!("Shore"), &json!(5), None)
     );
-    assert_eq!(rename(&house.admin(), &hotel, "Bay", 5).await.body["name"]["en"], "Bay");
-    house.close().await;
+    assert_eq!(rename(&app.admin(), &hotel, "Bay", 5).await.body["name"]["en"], "Bay");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     let (sea, bad) =
-        (house.hotel("Sea", (1, 5), |_| {}).await, house.hotel("Bad", (1, 5), |_| {}).await);
-    let (partner, guest) = (house.partner("chain"), house.guest("ann"));
+        (app.hotel("Sea", (1, 5), |_| {}).await, app.hotel("Bad", (1, 5), |_| {}).await);
+    let (partner, guest) = (app.partner("chain"), app.guest("ann"));
     let stay = sea.hold("2027-01-10", "2027-01-11", 1);
     let booking = guest.books("stay", &stay).await.id();
     let organisation = format!("partners/{}", partner.get("/v1/partner").await.id());
     for _ in 0..2 {
-        decide(&house, &format!("{organisation}/suspend"), json!({})).await.expect(200);
+        decide(&app, &format!("{organisation}/suspend"), json!({})).await.expect(200);
     }
     assert_eq!(partner.get("/v1/partner").await.body["status"], "suspended");
     guest.post("/v1/holds", "more", &stay).await.refuses(409, "stay.closed");
     rename(&partner, &sea, "Sea", 1).await.refuses(403, "partner.suspended");
     partner.post(&format!("/v1/bookings/{booking}/check-in"), "in", &json!({})).await.expect(200);
-    decide(&house, &format!("hotels/{}/approve", sea.id), json!({}))
+    decide(&app, &format!("hotels/{}/approve", sea.id), json!({}))
         .await
         .refuses(409, "partner.state");
-    decide(&house, &format!("hotels/{}/suspend", bad.id), json!({})).await.expect(200);
-    decide(&house, &format!("{organisation}/approve"), json!({})).await.expect(200);
+    decide(&app, &format!("hotels/{}/suspend", bad.id), json!({})).await.expect(200);
+    decide(&app, &format!("{organisation}/approve"), json!({})).await.expect(200);
     guest.holds("again", &stay).await;
     assert_eq!(page(&partner, &bad).await.body["status"], "suspended");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotel_goes_to_an_approved_organisation_with_its_bookings() {
-    let house = House::open().await;
-    let (hotel, seller) = (house.hotel("Sea", (1, 5), |_| {}).await, house.partner("chain"));
-    let booking =
-        house.guest("ann").books("stay", &hotel.hold("2027-02-01", "2027-02-02", 1)).await;
-    let (buyer, id) = house.founder("buyer@example.com").await;
-    let pending = house.admin().get("/v1/admin/partners?status=pending").await.body;
+    let app = TestNode::open().await;
+    let (hotel, seller) = (app.hotel("Sea", (1, 5), |_| {}).await, app.partner("chain"));
+    let booking = app.guest("ann").books("stay", &hotel.hold("2027-02-01", "2027-02-02", 1)).await;
+    let (buyer, id) = app.founder("buyer@example.com").await;
+    let pending = app.admin().get("/v1/admin/partners?status=pending").await.body;
     assert_eq!(pending["items"], json!([buyer.caller.get("/v1/partner").await.body]));
     rename(&seller, &hotel, "Last word", 3).await.expect(200);
     let transfer = format!("hotels/{}/transfer", hotel.id);
-    decide(&house, &transfer, json!({"partner": id})).await.refuses(409, "partner.state");
-    decide(&house, &format!("partners/{id}/approve"), json!({})).await.expect(200);
-    let moved = decide(&house, &transfer, json!({"partner": id})).await.expect(200).body;
+    decide(&app, &transfer, json!({"partner": id})).await.refuses(409, "partner.state");
+    decide(&app, &format!("partners/{id}/approve"), json!({})).await.expect(200);
+    let moved = decide(&app, &transfer, json!({"partner": id})).await.expect(200).body;
     assert_eq!((&moved["partner_id"], moved.get("change")), (&json!(id), None));
     for (caller, status) in [(&seller, 404), (&buyer.caller, 200)] {
         caller.get(&format!("/v1/bookings/{}", booking.id())).await.expect(status);
         rename(caller, &hotel, "Sea", 2).await.expect(status);
     }
     assert_eq!(seller.get("/v1/hotels").await.body["items"], json!([]));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_admin_who_names_a_version_approves_no_later_one() {
-    let house = House::open().await;
-    let (hotel, partner) = (house.draft_hotel("Sea", (1, 5), |_| {}).await, house.partner("chain"));
+    let app = TestNode::open().await;
+    let (hotel, partner) = (app.draft_hotel("Sea", (1, 5), |_| {}).await, app.partner("chain"));
     let read = partner.post(&format!("/v1/hotels/{}/submit", hotel.id), "k", &json!({})).await;
     let swapped = rename(&partner, &hotel, "Cheap", 3).await;
     for (seen, status) in [(read, 412), (swapped, 200)] {
         let body = json!({"version": seen.body["version"]});
-        decide(&house, &format!("hotels/{}/approve", hotel.id), body).await.expect(status);
+        decide(&app, &format!("hotels/{}/approve", hotel.id), body).await.expect(status);
     }
-    house.close().await;
+    app.close().await;
 }

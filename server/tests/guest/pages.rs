@@ -4,7 +4,7 @@ use holdfast_api_types::limits::PAGE_DEFAULT;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Caller, House};
+use crate::guest::test_node::{Caller, TestNode};
 
 /// All items of a list, read in pages of `limit`.
 async fn items(caller: &Caller, path: &str, limit: usize) -> Vec<Value> {
@@ -42,9 +42,9 @@ async fn whole(caller: &Caller, path: &str) -> Vec<Value> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn room_types_rate_plans_and_blocks_come_in_pages() {
-    let house = House::open().await;
-    let hotel = house.hotel("Paged", (5, 9), |_| {}).await;
-    let partner = house.partner("chain");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Paged", (5, 9), |_| {}).await;
+    let partner = app.partner("chain");
     let room_types = format!("/v1/hotels/{}/room-types", hotel.id);
     let wanted: Vec<_> = hotel.kinds.iter().map(|kind| kind.room_type.clone()).collect();
     assert_eq!(walk(&partner, &room_types).await, wanted);
@@ -68,14 +68,14 @@ async fn room_types_rate_plans_and_blocks_come_in_pages() {
     assert_eq!(walk(&partner, &blocks).await, made);
     partner.get(&format!("{blocks}?limit=201")).await.refuses(422, "field.range");
     partner.get(&format!("{blocks}?cursor=AAAA")).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn room_types_rate_plans_and_blocks_come_whole_without_a_limit() {
-    let house = House::open().await;
-    let hotel = house.hotel("Whole", (1, 60), |_| {}).await;
-    let partner = house.partner("chain");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Whole", (1, 60), |_| {}).await;
+    let partner = app.partner("chain");
     let room_type = &hotel.kinds[0].room_type;
     let name = json!({"th": "ก", "en": "A"});
     let room = json!({"name": name, "max_adults": 2, "max_children": 0, "max_occupancy": 2});
@@ -92,14 +92,14 @@ async fn room_types_rate_plans_and_blocks_come_whole_without_a_limit() {
         }
         assert_eq!(whole(&partner, &path).await.len(), PAGE_DEFAULT + 1, "{path}");
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_inventory_comes_in_pages_by_room_type_and_night() {
-    let house = House::open().await;
-    let hotel = house.hotel("Counted", (3, 9), |_| {}).await;
-    let partner = house.partner("chain");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Counted", (3, 9), |_| {}).await;
+    let partner = app.partner("chain");
     let path = format!("/v1/hotels/{}/inventory?from=2027-01-20&to=2027-01-24", hotel.id);
     let all = whole(&partner, &path).await;
     assert_eq!(all.len(), 15);
@@ -115,14 +115,14 @@ async fn the_inventory_comes_in_pages_by_room_type_and_night() {
     assert_eq!(rest["items"].as_array().unwrap()[..], all[5..]);
     partner.get(&format!("{path}&limit=201")).await.refuses(422, "field.range");
     partner.get(&format!("{path}&cursor=AAAA")).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn offers_come_in_pages_and_other_stays_only_if_none_is_available() {
-    let house = House::open().await;
-    let hotel = house.hotel("Offered", (5, 1), |_| {}).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Offered", (5, 1), |_| {}).await;
+    let nobody = app.nobody();
     let stay = |night: &str, next: &str| {
         format!("/v1/hotels/{}/offers?check_in={night}&check_out={next}", hotel.id)
     };
@@ -136,30 +136,30 @@ async fn offers_come_in_pages_and_other_stays_only_if_none_is_available() {
     nobody.get(&format!("{path}&cursor=AAAA")).await.refuses(422, "cursor.invalid");
 
     // The first room type is sold out, but others are available: no other stays are suggested.
-    let guest = house.guest("ann");
+    let guest = app.guest("ann");
     guest.books("first", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let first = nobody.get(&format!("{path}&limit=1")).await.expect(200).body;
     assert_eq!((&first["items"][0]["state"], first.get("nearest")), (&json!("sold_out"), None));
-    let partner = house.partner("chain");
+    let partner = app.partner("chain");
     for kind in &hotel.kinds[1..] {
         let line = json!({"seq": 2, "room_type": kind.room_type, "from": "2027-01-20",
             "to": "2027-01-20", "closed": true});
-        house.ari(&kind.room_type, &line).await;
+        app.ari(&kind.room_type, &line).await;
     }
     let none = partner.get(&format!("{path}&limit=1")).await.expect(200).body;
     assert!(!none["nearest"].as_array().unwrap().is_empty(), "{none}");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn explanations_come_in_pages_with_the_same_summary_of_the_hotel() {
-    let house = House::open().await;
-    let hotel = house.hotel("Explained", (5, 1), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Explained", (5, 1), |_| {}).await;
+    let guest = app.guest("ann");
     // The first room type is sold out.
     guest.books("first", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let path = format!("/v1/hotels/{}/explain?check_in=2027-01-20&check_out=2027-01-21", hotel.id);
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     let whole = nobody.get(&path).await.expect(200).body;
     assert_eq!((&whole["next_cursor"], &whole["available"]), (&Value::Null, &json!(true)));
     let all = whole["offers"].as_array().unwrap();
@@ -172,22 +172,22 @@ async fn explanations_come_in_pages_with_the_same_summary_of_the_hotel() {
     assert_eq!([&first["available"], &first["nearest"]], [&whole["available"], &whole["nearest"]]);
     nobody.get(&format!("{path}&limit=201")).await.refuses(422, "field.range");
     nobody.get(&format!("{path}&cursor=AAAA")).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_many_blockers_some_are_named_and_the_others_counted() {
-    let house = House::open().await;
-    let hotel = house.hotel("Long", (1, 1), |body| body["max_stay"] = json!(365)).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Long", (1, 1), |body| body["max_stay"] = json!(365)).await;
     let path = format!("/v1/room-types/{}/rate-plans", hotel.kinds[0].room_type);
     for at in 1..16 {
         let body = json!({"name": {"th": "ก", "en": format!("P{at}")}, "tax_inclusive": true});
-        house.partner("chain").post(&path, &format!("p{at}"), &body).await.expect(201);
+        app.partner("chain").post(&path, &format!("p{at}"), &body).await.expect(201);
     }
     // A year without prices and rooms.
     let stay = "check_in=2027-03-12&check_out=2028-03-11";
     let asked = |door: &str| format!("/v1/hotels/{}/{door}?{stay}", hotel.id);
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     let named = |one: &Value| {
         let more = one["more_blockers"].as_u64().unwrap_or(0);
         (one["blockers"].as_array().unwrap().len(), usize::try_from(more).unwrap())
@@ -201,13 +201,13 @@ async fn of_many_blockers_some_are_named_and_the_others_counted() {
         let found: Vec<_> = found[list].as_array().unwrap().iter().map(named).collect();
         assert_eq!(found, [(10_000 / 16, all - 10_000 / 16); 16], "{door}");
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tax_entries_come_in_pages_newest_first() {
-    let house = House::open().await;
-    let admin = house.admin();
+    let app = TestNode::open().await;
+    let admin = app.admin();
     for (at, province) in ["TH-83", "country", "TH-10", "TH-83", "TH-83"].iter().enumerate() {
         let body = json!({"from": "2027-01-01", "fee_bp": 100 + at});
         let path = format!("/v1/admin/taxes/{province}");
@@ -221,16 +221,16 @@ async fn tax_entries_come_in_pages_newest_first() {
         assert_eq!(fees, [104, 103, 101, 100], "{limit} to a page");
     }
     admin.get(&format!("{path}?limit=201")).await.refuses(422, "field.range");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn destinations_come_in_pages_places_and_hotels_alike() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     for name in ["Baan Ek", "Baan Tho", "Baan Tri"] {
-        house.hotel(name, (1, 1), |_| {}).await;
+        app.hotel(name, (1, 1), |_| {}).await;
     }
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     let path = "/v1/destinations?q=baan";
     let all = items(&nobody, path, 200).await;
     let hotels = all.iter().filter(|item| item["kind"] == "hotel").count();
@@ -242,7 +242,7 @@ async fn destinations_come_in_pages_places_and_hotels_alike() {
     // A hotel that goes live between two pages does not shift the others.
     let last = all.len() - 2;
     let page = nobody.get(&format!("{path}&limit={last}")).await.expect(200).body;
-    house.hotel("Baan Nueng", (1, 1), |_| {}).await;
+    app.hotel("Baan Nueng", (1, 1), |_| {}).await;
     let next = page["next_cursor"].as_str().unwrap();
     let rest = nobody.get(&format!("{path}&cursor={next}")).await.expect(200).body;
     let rest = rest["items"].as_array().unwrap();
@@ -250,5 +250,5 @@ async fn destinations_come_in_pages_places_and_hotels_alike() {
     let other = nobody.get(&format!("/v1/destinations?q=bang&cursor={next}")).await;
     other.refuses(422, "cursor.invalid");
     nobody.get(&format!("{path}&cursor=AAAA")).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    app.close().await;
 }

@@ -3,22 +3,22 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::{Hotel, House};
+use crate::guest::test_node::{Hotel, TestNode};
 
 /// A hotel with rooms for 1,000.00 a night, or 600.00 for one adult.
-async fn hotel(house: &House) -> Hotel {
-    let hotel = house.draft_hotel("Split", (1, 10), |_| {}).await;
+async fn hotel(app: &TestNode) -> Hotel {
+    let hotel = app.draft_hotel("Split", (1, 10), |_| {}).await;
     let kind = &hotel.kinds[0];
     let line = json!({
         "seq": 2, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-01-10", "to": "2027-03-10", "price": 100_000,
         "occupancy_prices": [{"adults": 1, "price": 60_000}, {"adults": 2, "price": 100_000}],
     });
-    house.ari(&kind.room_type, &line).await;
+    app.ari(&kind.room_type, &line).await;
     let path = format!("/v1/hotels/{}", hotel.id);
-    house.partner("chain").post(&format!("{path}/submit"), "submit", &json!({})).await.expect(200);
+    app.partner("chain").post(&format!("{path}/submit"), "submit", &json!({})).await.expect(200);
     let path = format!("/v1/admin/hotels/{}/approve", hotel.id);
-    house.admin().post(&path, "approve", &json!({})).await.expect(200);
+    app.admin().post(&path, "approve", &json!({})).await.expect(200);
     hotel
 }
 
@@ -36,17 +36,17 @@ fn lines(hotel: &Hotel, party: &Value) -> Vec<Value> {
     rooms.map(line).collect()
 }
 
-async fn found(house: &House, hotel: &Hotel, party: &str) -> Option<(Value, Value)> {
+async fn found(app: &TestNode, hotel: &Hotel, party: &str) -> Option<(Value, Value)> {
     let path = format!("/v1/search?destination={}&{STAY}&{party}", hotel.id);
-    let found = house.nobody().get(&path).await.expect(200).body;
+    let found = app.nobody().get(&path).await.expect(200).body;
     let offer = found["items"].get(0)?["offer"].clone();
     Some((offer["party"].clone(), offer["total"].clone()))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_party_can_be_held_as_search_splits_it_for_the_same_total() {
-    let house = House::open().await;
-    let hotel = hotel(&house).await;
+    let app = TestNode::open().await;
+    let hotel = hotel(&app).await;
     for (at, (party, rooms, total)) in [
         ("rooms=2&adults=3", json!([[1, 2, []], [1, 1, []]]), 2 * 160_000),
         ("rooms=3&adults=4", json!([[1, 2, []], [2, 1, []]]), 2 * 220_000),
@@ -65,14 +65,14 @@ async fn a_party_can_be_held_as_search_splits_it_for_the_same_total() {
             .map(|room| json!({"quantity": room[0], "adults": room[1], "children_ages": room[2]}));
         let rooms = Value::Array(rooms.collect());
         let total = json!({"amount": total, "currency": "THB"});
-        let in_search = found(&house, &hotel, party).await;
+        let in_search = found(&app, &hotel, party).await;
         assert_eq!(in_search, Some((rooms.clone(), total.clone())), "{party}");
         let path = format!("/v1/hotels/{}/offers?{STAY}&{party}", hotel.id);
-        let offers = house.nobody().get(&path).await.expect(200).body;
+        let offers = app.nobody().get(&path).await.expect(200).body;
         let offer = &offers["items"][0];
         assert_eq!((&offer["party"], &offer["quote"]["total"]), (&rooms, &total), "{party}");
         let path = format!("/v1/hotels/{}/explain?{STAY}&{party}", hotel.id);
-        let explained = house.nobody().get(&path).await.expect(200).body;
+        let explained = app.nobody().get(&path).await.expect(200).body;
         assert_eq!(explained["nearest"][0]["total"], total, "{party}");
         let mut lines = lines(&hotel, &rooms);
         for turned in [false, true] {
@@ -82,7 +82,7 @@ async fn a_party_can_be_held_as_search_splits_it_for_the_same_total() {
             let mut body = hotel.hold("2027-01-20", "2027-01-22", 1);
             body["lines"] = json!(lines);
             body["expected_total"] = total.clone();
-            let guest = house.guest(&format!("{at}-{turned}"));
+            let guest = app.guest(&format!("{at}-{turned}"));
             let held = guest.post("/v1/holds", "hold", &body).await.expect(201);
             let quote = &held.body["quote"];
             for part in ["total", "room", "vat", "service_charge", "extras", "deposit"] {
@@ -91,22 +91,22 @@ async fn a_party_can_be_held_as_search_splits_it_for_the_same_total() {
             guest.delete(&format!("/v1/holds/{}", held.id())).await;
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_party_that_does_not_fit_is_not_found_and_offers_say_why() {
-    let house = House::open().await;
-    let hotel = hotel(&house).await;
+    let app = TestNode::open().await;
+    let hotel = hotel(&app).await;
     // A room takes two adults at most.
-    assert_eq!(found(&house, &hotel, "rooms=2&adults=5").await, None);
+    assert_eq!(found(&app, &hotel, "rooms=2&adults=5").await, None);
     let path = format!("/v1/hotels/{}/offers?{STAY}&rooms=2&adults=5", hotel.id);
-    let offers = house.nobody().get(&path).await.expect(200).body;
+    let offers = app.nobody().get(&path).await.expect(200).body;
     let offer = &offers["items"][0];
     assert_eq!(offer["state"], "closed");
     assert_eq!(offer["blockers"][0]["code"], "occupancy.too_many", "{offer}");
     assert!(offer.get("party").is_none());
     let path = format!("/v1/search?destination={}&{STAY}&party=2&adults=2", hotel.id);
-    house.nobody().get(&path).await.refuses(422, "field.unexpected");
-    house.close().await;
+    app.nobody().get(&path).await.refuses(422, "field.unexpected");
+    app.close().await;
 }

@@ -13,7 +13,7 @@ use holdfast_server::payments::{
 use serde_json::json;
 use tokio::sync::Notify;
 
-use crate::guest::house::{House, booking};
+use crate::guest::test_node::{TestNode, booking};
 
 /// A provider for tests; the token decides when it answers.
 #[derive(Clone)]
@@ -85,14 +85,14 @@ impl PaymentProvider for Fickle {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_retry_continues_the_same_payment() {
     let mut fickle = None;
-    let house = House::open_with(|time| {
+    let app = TestNode::open_with(|time| {
         let provider = fickle.insert(Fickle::new(time)).clone();
         Payments::new(vec![Box::new(provider)])
     })
     .await;
     let fickle = fickle.unwrap();
-    let hotel = house.hotel("Fickle", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let hotel = app.hotel("Fickle", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let mut body = booking(&hold, "second");
     body["payment"]["method"] = "fickle".into();
@@ -103,20 +103,20 @@ async fn a_retry_continues_the_same_payment() {
     assert_eq!(asked[0], asked[1], "one payment, however often it is asked about");
     assert_eq!(booked.body["payment"]["reference"], asked[0].to_string());
     assert!(fickle.voided.lock().unwrap().is_empty());
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_authorisation_is_voided_if_the_hold_has_expired_meanwhile() {
     let mut fickle = None;
-    let house = House::open_with(|time| {
+    let app = TestNode::open_with(|time| {
         let provider = fickle.insert(Fickle::new(time)).clone();
         Payments::new(vec![Box::new(provider)])
     })
     .await;
     let fickle = fickle.unwrap();
-    let hotel = house.hotel("Too late", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let hotel = app.hotel("Too late", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let mut body = booking(&hold, "late");
     body["payment"]["method"] = "fickle".into();
@@ -124,14 +124,14 @@ async fn an_authorisation_is_voided_if_the_hold_has_expired_meanwhile() {
     let asked = fickle.asked.lock().unwrap().clone();
     assert_eq!(fickle.voided.lock().unwrap().iter().copied().collect::<Vec<_>>(), asked);
     guest.post("/v1/bookings", "1", &body).await.refuses(410, "hold.expired");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn while_the_first_request_of_a_key_runs_the_second_is_told_to_wait() {
-    let house = House::open().await;
-    let hotel = house.hotel("Running", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Running", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let body = booking(&hold, "tok_timeout");
     let first = {
@@ -144,14 +144,14 @@ async fn while_the_first_request_of_a_key_runs_the_second_is_told_to_wait() {
     let second = second.refuses(409, "idempotency.in_progress");
     assert!(second.header("retry-after").is_some());
     first.await.unwrap().refuses(504, "payment.unknown");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_declined_payment_leaves_the_hold_as_it_was() {
-    let house = House::open().await;
-    let hotel = house.hotel("Declined", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Declined", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let held = guest.post("/v1/holds", "k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let hold = held.expect(201);
     let path = format!("/v1/holds/{}", hold.id());
@@ -159,14 +159,14 @@ async fn a_declined_payment_leaves_the_hold_as_it_was() {
     guest.post("/v1/bookings", "1", &body).await.refuses(402, "payment.declined");
     assert_eq!(guest.get(&path).await.expect(200).body, hold.body);
     guest.post("/v1/bookings", "2", &booking(&hold.id(), "tok_ok")).await.expect(201);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_unanswered_payment_keeps_the_hold_for_its_key_until_its_time_is_up() {
-    let house = House::open().await;
-    let hotel = house.hotel("Unanswered", (1, 1), |_| {}).await;
-    let (guest, other) = (house.guest("ann"), house.guest("bob"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Unanswered", (1, 1), |_| {}).await;
+    let (guest, other) = (app.guest("ann"), app.guest("bob"));
     let request = hotel.hold("2027-01-20", "2027-01-21", 1);
     let hold = guest.holds("k", &request).await;
     let body = booking(&hold, "tok_timeout");
@@ -189,28 +189,28 @@ async fn an_unanswered_payment_keeps_the_hold_for_its_key_until_its_time_is_up()
     guest.post(&extend, "e", &json!({})).await.refuses(409, "hold.confirming");
 
     // The same request continues the same payment.
-    house.wait(60);
+    app.wait(60);
     guest.post("/v1/bookings", "1", &body).await.refuses(504, "payment.unknown");
     let read = guest.get(&path).await.expect(200);
     assert_eq!(read.body["expires_at"], "2027-01-10T10:02:00+07:00");
 
     // After the limit the hold has expired for every key, and another guest can take its room.
-    house.wait(61);
+    app.wait(61);
     guest.post("/v1/bookings", "1", &body).await.refuses(410, "hold.expired");
     guest.post("/v1/bookings", "2", &good).await.refuses(410, "hold.expired");
     other.post("/v1/holds", "k", &request).await.expect(201);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_expired_hold_can_be_revived_for_at_most_the_agreed_price() {
-    let house = House::open().await;
-    let hotel = house.hotel("Late", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Late", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
-    house.wait(899);
+    app.wait(899);
     let early = guest.holds("k2", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
-    house.wait(1);
+    app.wait(1);
     let mut body = booking(&hold, "tok_ok");
     guest.post("/v1/bookings", "1", &body).await.refuses(410, "hold.expired");
     body["revive"] = true.into();
@@ -225,11 +225,11 @@ async fn an_expired_hold_can_be_revived_for_at_most_the_agreed_price() {
             "from": "2027-01-20", "to": "2027-01-20", "price": price,
         })
     };
-    house.ari("price", &line(160_000)).await;
+    app.ari("price", &line(160_000)).await;
     body["expected_total"] = json!({"amount": 150_000, "currency": "THB"});
     let answer = guest.post("/v1/bookings", "3", &body).await.refuses(409, "price.changed");
     assert_eq!(answer.body["quote"]["total"]["amount"], 160_000);
-    house.ari("price-2", &line(140_000)).await;
+    app.ari("price-2", &line(140_000)).await;
     let again = guest.post("/v1/bookings", "3", &body).await.refuses(409, "price.changed");
     assert_eq!(again.header("idempotent-replayed"), Some("true"));
     let booked = guest.post("/v1/bookings", "4", &body).await.expect(201);
@@ -241,38 +241,38 @@ async fn an_expired_hold_can_be_revived_for_at_most_the_agreed_price() {
     body["revive"] = true.into();
     body["expected_total"] = json!({"amount": 150_000, "currency": "THB"});
     guest.post("/v1/bookings", "6", &body).await.expect(201);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_abandoned_payment_is_voided_once_its_hold_has_expired() {
     let mut fickle = None;
-    let house = House::open_with(|time| {
+    let app = TestNode::open_with(|time| {
         let provider = fickle.insert(Fickle::new(time)).clone();
         Payments::new(vec![Box::new(provider)])
     })
     .await;
     let fickle = fickle.unwrap();
-    let hotel = house.hotel("Abandoned", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let hotel = app.hotel("Abandoned", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let mut body = booking(&hold, "second");
     body["payment"]["method"] = "fickle".into();
     guest.post("/v1/bookings", "1", &body).await.refuses(504, "payment.unknown");
     assert!(fickle.voided.lock().unwrap().is_empty());
-    house.wait(121);
+    app.wait(121);
     // Another hold of the same rooms makes the log expire the first one.
     guest.holds("k2", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let asked = fickle.asked.lock().unwrap()[0];
     fickle.has_voided(asked).await;
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invalid_payment_is_refused_before_anything_is_recorded() {
-    let house = House::open().await;
-    let hotel = house.hotel("Unknown", (1, 2), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Unknown", (1, 2), |_| {}).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     let good = booking(&hold, "tok_ok");
     let cases = [
@@ -302,5 +302,5 @@ async fn an_invalid_payment_is_refused_before_anything_is_recorded() {
     let mut body = good;
     body["expected_total"] = json!({"amount": 150_000, "currency": "THB"});
     guest.post("/v1/bookings", "good", &body).await.expect(201);
-    house.close().await;
+    app.close().await;
 }

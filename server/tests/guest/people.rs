@@ -4,7 +4,7 @@ use holdfast_server::client::Request;
 use holdfast_testkit::outbox;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House};
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 pub const PASSWORD: &str = "mango and sticky rice";
 
@@ -22,7 +22,7 @@ impl Caller {
     }
 }
 
-impl House {
+impl TestNode {
     /// From a reply with tokens.
     pub fn device(&self, Answer { body, .. }: Answer) -> Device {
         let token = body["access_token"].as_str().unwrap_or_else(|| panic!("{body}"));

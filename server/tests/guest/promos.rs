@@ -4,14 +4,14 @@
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House, booking};
+use crate::guest::test_node::{Answer, Caller, TestNode, booking};
 
 const PLACE: &str = "/v1/promo-codes/SAVE";
 
-async fn give(house: &House, change: impl FnOnce(&mut Value)) {
+async fn give(app: &TestNode, change: impl FnOnce(&mut Value)) {
     let mut body = json!({"code": "save", "discount": {"percent_bp": 1_000}});
     change(&mut body);
-    house.partner("chain").post("/v1/promo-codes", "give", &body).await.expect(201);
+    app.partner("chain").post("/v1/promo-codes", "give", &body).await.expect(201);
 }
 
 /// Uses and money, reserved and committed.
@@ -30,10 +30,10 @@ fn codes(answer: &Answer) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_code_is_reserved_by_the_hold_committed_by_the_booking_and_back_once_cancelled() {
-    let house = House::open().await;
-    let hotel = house.hotel("Saving", (1, 5), |_| {}).await;
-    let (owner, guest) = (house.partner("chain"), house.guest("guest"));
-    give(&house, |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Saving", (1, 5), |_| {}).await;
+    let (owner, guest) = (app.partner("chain"), app.guest("guest"));
+    give(&app, |_| {}).await;
     let mut body = hotel.hold("2027-01-20", "2027-01-22", 2);
     body["promo_code"] = json!("Save");
     body["expected_total"] = json!({"amount": 540_000, "currency": "THB"});
@@ -59,19 +59,19 @@ async fn a_code_is_reserved_by_the_hold_committed_by_the_booking_and_back_once_c
     assert_eq!(used(&owner).await, [(0, 0), (1, 90_000)]);
     guest.delete(&place).await.expect(200);
     assert_eq!(used(&owner).await, [(0, 0); 2]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_use_of_a_code_goes_to_one_guest_and_returns_when_the_hold_expires() {
-    let house = House::open().await;
-    let hotel = house.hotel("Race", (1, 20), |_| {}).await;
-    let owner = house.partner("chain");
-    give(&house, |body| body["uses_max"] = json!(1)).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Race", (1, 20), |_| {}).await;
+    let owner = app.partner("chain");
+    give(&app, |body| body["uses_max"] = json!(1)).await;
     let mut body = hotel.hold("2027-01-20", "2027-01-21", 1);
     body["promo_code"] = json!("SAVE");
     let racers = (0..12).map(|at| {
-        let (guest, body) = (house.guest(&format!("guest-{at}")), body.clone());
+        let (guest, body) = (app.guest(&format!("guest-{at}")), body.clone());
         tokio::spawn(async move { guest.post("/v1/holds", "race", &body).await })
     });
     let racers: Vec<_> = racers.collect();
@@ -85,18 +85,18 @@ async fn the_last_use_of_a_code_goes_to_one_guest_and_returns_when_the_hold_expi
         }
     }
     assert_eq!((won, used(&owner).await[0]), (1, (1, 15_000)));
-    house.wait(15 * 60);
-    house.guest("late").post("/v1/holds", "late", &body).await.expect(201);
+    app.wait(15 * 60);
+    app.guest("late").post("/v1/holds", "late", &body).await.expect(201);
     assert_eq!(used(&owner).await[0].0, 1);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn offers_and_explain_accept_a_code_and_name_its_blockers() {
-    let house = House::open().await;
-    let hotel = house.hotel("Offers", (1, 5), |_| {}).await;
-    let guest = house.guest("guest");
-    give(&house, |body| body["stay_from"] = json!("2027-01-20")).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Offers", (1, 5), |_| {}).await;
+    let guest = app.guest("guest");
+    give(&app, |body| body["stay_from"] = json!("2027-01-20")).await;
     let ask = async |what: &str, dates: &str, code: &str| {
         let path = format!("/v1/hotels/{}/{what}?{dates}&promo_code={code}", hotel.id);
         guest.get(&path).await
@@ -140,5 +140,5 @@ async fn offers_and_explain_accept_a_code_and_name_its_blockers() {
     body["expected_total"] = json!({"amount": 1, "currency": "THB"});
     let refused = guest.post("/v1/holds", "dear", &body).await.refuses(409, "price.changed");
     assert_eq!(refused.body["quote"]["promo"]["amount"], 15_000);
-    house.close().await;
+    app.close().await;
 }

@@ -7,7 +7,7 @@ use holdfast_server::client::Request;
 use http::{Method, header};
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, Hotel, House, booking as order};
+use crate::guest::test_node::{Answer, Caller, Hotel, TestNode, booking as order};
 
 const PARTS: [&str; 4] = ["net", "service_charge", "vat", "provincial_fee"];
 
@@ -18,26 +18,26 @@ pub fn company() -> Value {
     }})
 }
 
-async fn put(house: &House, path: &str, body: &Value) -> Answer {
-    house.admin().send(Request::new(Method::PUT, path).if_match("*").json(body)).await
+async fn put(app: &TestNode, path: &str, body: &Value) -> Answer {
+    app.admin().send(Request::new(Method::PUT, path).if_match("*").json(body)).await
 }
 
-pub async fn name_seller(house: &House, hotel: &Hotel, name: &str) -> Answer {
+pub async fn name_seller(app: &TestNode, hotel: &Hotel, name: &str) -> Answer {
     let seller = json!({
         "name": {"th": "บริษัท ริมทะเล จำกัด", "en": name},
         "address": {"th": "1 ถนนทวีวงศ์ ภูเก็ต", "en": "1 Thawiwong Road, Phuket"},
         "tax_id": "0835500000007", "branch": "00000",
     });
-    put(house, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await
+    put(app, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await
 }
 
-pub async fn open(deposit: Option<Value>) -> (House, Hotel) {
-    open_in(House::open().await, deposit).await
+pub async fn open(deposit: Option<Value>) -> (TestNode, Hotel) {
+    open_in(TestNode::open().await, deposit).await
 }
 
 /// 1,234.56 a night before service charge and VAT; cancelling costs a tenth.
-pub async fn open_in(house: House, deposit: Option<Value>) -> (House, Hotel) {
-    let hotel = house.hotel("Sea", (1, 40), |_| {}).await;
+pub async fn open_in(app: TestNode, deposit: Option<Value>) -> (TestNode, Hotel) {
+    let hotel = app.hotel("Sea", (1, 40), |_| {}).await;
     let kind = &hotel.kinds[0];
     let mut plan = json!({
         "name": {"th": "ราคา", "en": "Rate"}, "tax_inclusive": false,
@@ -46,18 +46,18 @@ pub async fn open_in(house: House, deposit: Option<Value>) -> (House, Hotel) {
     if let Some(deposit) = deposit {
         plan["deposit"] = deposit;
     }
-    put(&house, &format!("/v1/rate-plans/{}", kind.rate_plan), &plan).await.expect(200);
+    put(&app, &format!("/v1/rate-plans/{}", kind.rate_plan), &plan).await.expect(200);
     let line = json!({
         "seq": 1, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-01-10", "to": "2027-03-10", "price": 123_456,
     });
-    house.ari("prices", &line).await;
-    (house, hotel)
+    app.ari("prices", &line).await;
+    (app, hotel)
 }
 
 /// The path of a booking of three nights.
-pub async fn book(house: &House, hotel: &Hotel, rooms: u32) -> String {
-    let (guest, key) = (house.guest("ann"), key());
+pub async fn book(app: &TestNode, hotel: &Hotel, rooms: u32) -> String {
+    let (guest, key) = (app.guest("ann"), key());
     let booked = guest.books(&key, &hotel.hold("2027-02-01", "2027-02-04", rooms)).await;
     format!("/v1/bookings/{}", booked.id())
 }
@@ -96,9 +96,9 @@ pub fn read_pdf(bytes: &[u8]) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_receipt_states_the_bookings_parts_to_the_satang_and_never_changes() {
-    let (house, hotel) = open(None).await;
-    name_seller(&house, &hotel, "Seaside Ltd").await.expect(200);
-    let (booking, guest) = (book(&house, &hotel, 2).await, house.guest("ann"));
+    let (app, hotel) = open(None).await;
+    name_seller(&app, &hotel, "Seaside Ltd").await.expect(200);
+    let (booking, guest) = (book(&app, &hotel, 2).await, app.guest("ann"));
     let receipt = issue(&guest, &booking, &company()).await.expect(201);
     assert_eq!(parts(&receipt), [740_736, 74_074, 57_036, 0]);
     assert_eq!(receipt.body["total_in_words"], "แปดพันเจ็ดร้อยสิบแปดบาทสี่สิบหกสตางค์");
@@ -109,27 +109,27 @@ async fn a_receipt_states_the_bookings_parts_to_the_satang_and_never_changes() {
     assert!(line["nights"] == 3 && line["unit_price"]["amount"] == 123_456);
     issue(&guest, &booking, &json!({})).await.refuses(409, "receipt.nothing_new");
     let path = receipt.header("location").unwrap();
-    let pdf = async || house.guest("ann").get(&format!("{path}?format=pdf")).await.expect(200);
+    let pdf = async || app.guest("ann").get(&format!("{path}?format=pdf")).await.expect(200);
     let before = pdf().await;
 
-    name_seller(&house, &hotel, "Other Ltd").await.expect(200);
+    name_seller(&app, &hotel, "Other Ltd").await.expect(200);
     let room = json!({"name": {"th": "ใหม่", "en": "New"}, "max_adults": 2, "max_children": 1, "max_occupancy": 3});
-    put(&house, &format!("/v1/room-types/{}", hotel.kinds[0].room_type), &room).await.expect(200);
+    put(&app, &format!("/v1/room-types/{}", hotel.kinds[0].room_type), &room).await.expect(200);
     guest.delete(&booking).await.expect(200);
-    house.wait(1_999 * 86_400);
-    assert_eq!(house.guest("ann").get(path).await.expect(200).body, receipt.body);
+    app.wait(1_999 * 86_400);
+    assert_eq!(app.guest("ann").get(path).await.expect(200).body, receipt.body);
     assert!(pdf().await.bytes() == before.bytes());
-    house.guest("bob").get(path).await.refuses(404, "receipt.not_found");
-    house.wait(86_400);
-    house.guest("ann").get(path).await.refuses(404, "receipt.not_found");
-    house.close().await;
+    app.guest("bob").get(path).await.refuses(404, "receipt.not_found");
+    app.wait(86_400);
+    app.guest("ann").get(path).await.refuses(404, "receipt.not_found");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deposit_is_stated_as_paid_and_after_a_cancellation_only_the_fee() {
-    let (house, hotel) = open(Some(json!({"fixed": 100_000}))).await;
-    let (guest, desk, none) = (house.guest("ann"), house.partner("chain"), json!({}));
-    let booking = book(&house, &hotel, 1).await;
+    let (app, hotel) = open(Some(json!({"fixed": 100_000}))).await;
+    let (guest, desk, none) = (app.guest("ann"), app.partner("chain"), json!({}));
+    let booking = book(&app, &hotel, 1).await;
     let deposit = issue(&guest, &booking, &none).await.expect(201);
     assert_eq!(parts(&deposit), [84_962, 8_496, 6_542, 0]);
     assert!(deposit.body["purpose"] == "part_of_stay" && deposit.body["tax_invoice"] == false);
@@ -152,13 +152,13 @@ async fn a_deposit_is_stated_as_paid_and_after_a_cancellation_only_the_fee() {
         guest.get(&format!("{booking}/receipts")).await.body["items"],
         json!([old, fee.body])
     );
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refused_requests_take_no_number_and_a_booking_has_sixteen_receipts_at_most() {
-    let (house, hotel) = open(None).await;
-    let (booking, desk) = (book(&house, &hotel, 1).await, house.partner("chain"));
+    let (app, hotel) = open(None).await;
+    let (booking, desk) = (book(&app, &hotel, 1).await, app.partner("chain"));
     for (field, value, code) in [
         ("tax_id", "0105500000004", "field.invalid"),
         ("branch", "1", "field.invalid"),
@@ -170,7 +170,7 @@ async fn refused_requests_take_no_number_and_a_booking_has_sixteen_receipts_at_m
         let refused = issue(&desk, &booking, &body).await.expect(422);
         assert_eq!(refused.fields(), [(format!("/buyer/{field}"), code.to_owned())]);
     }
-    name_seller(&house, &hotel, "海边").await.refuses(422, "text.forbidden_character");
+    name_seller(&app, &hotel, "海边").await.refuses(422, "text.forbidden_character");
     for number in 1..=16 {
         let receipt = issue(&desk, &booking, &json!({})).await.expect(201);
         assert_eq!(receipt.body["number"], number);
@@ -178,22 +178,22 @@ async fn refused_requests_take_no_number_and_a_booking_has_sixteen_receipts_at_m
     }
     issue(&desk, &booking, &json!({})).await.refuses(409, "receipt.limit");
 
-    let other = house.hotel("Hill", (1, 5), |_| {}).await;
-    let first = issue(&desk, &book(&house, &other, 1).await, &json!({})).await.expect(201);
+    let other = app.hotel("Hill", (1, 5), |_| {}).await;
+    let first = issue(&desk, &book(&app, &other, 1).await, &json!({})).await.expect(201);
     assert_eq!(first.body["number"], 1);
     let list = format!("/v1/hotels/{}/receipts?after_number=13&limit=2", hotel.id);
     let page = desk.get(&list).await.expect(200).body;
     assert_eq!([&page["items"][0]["number"], &page["items"][1]["number"]], [14, 15]);
     let page = desk.get(&format!("{list}&cursor={}", page["next_cursor"].as_str().unwrap())).await;
     assert!(page.body["items"][0]["number"] == 16 && page.body["items"][1].is_null());
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn html_and_pdf_say_what_the_receipt_says_in_both_languages() {
-    let (house, hotel) = open(None).await;
-    name_seller(&house, &hotel, "Seaside Office Ltd").await.expect(200);
-    let (booking, desk) = (book(&house, &hotel, 1).await, house.partner("chain"));
+    let (app, hotel) = open(None).await;
+    name_seller(&app, &hotel, "Seaside Office Ltd").await.expect(200);
+    let (booking, desk) = (book(&app, &hotel, 1).await, app.partner("chain"));
     let receipt = issue(&desk, &booking, &company()).await.expect(201);
     void(&desk, &receipt, "wrong_buyer").await.expect(200);
     let both =
@@ -218,21 +218,21 @@ async fn html_and_pdf_say_what_the_receipt_says_in_both_languages() {
         }
         assert!(!html.contains("<b>") && !printed.contains('\u{FFFD}'), "{printed}");
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replacement_keeps_its_buyer_and_a_tax_id_may_be_grouped() {
-    let (house, hotel) = open(None).await;
+    let (app, hotel) = open(None).await;
     let text = json!({"th": "ก", "en": "A"});
     let seller =
         json!({"name": text, "address": text, "tax_id": "0 8355 00000 00 7", "branch": "00000"});
-    let named = put(&house, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await.expect(200);
+    let named = put(&app, &format!("/v1/hotels/{}/seller", hotel.id), &seller).await.expect(200);
     assert_eq!(named.body["seller"]["tax_id"], "0835500000007");
 
-    let (booking, desk) = (book(&house, &hotel, 1).await, house.partner("chain"));
+    let (booking, desk) = (book(&app, &hotel, 1).await, app.partner("chain"));
     let body = json!({"buyer": {"name": "B", "address": "C", "tax_id": "0-1055-00000-00-3"}});
-    let first = issue(&house.guest("ann"), &booking, &body).await.expect(201);
+    let first = issue(&app.guest("ann"), &booking, &body).await.expect(201);
     let buyer = json!({"name": "B", "address": "C", "tax_id": "0105500000003", "branch": "00000"});
     assert_eq!(first.body["buyer"], buyer);
     void(&desk, &first, "wrong_seller").await.expect(200);
@@ -241,13 +241,13 @@ async fn a_replacement_keeps_its_buyer_and_a_tax_id_may_be_grouped() {
     void(&desk, &second, "wrong_buyer").await.expect(200);
     let third = issue(&desk, &booking, &company()).await.expect(201);
     assert_eq!(third.body["buyer"], company()["buyer"]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guest_gets_a_receipt_in_any_script_and_the_pdf_says_what_it_has_transliterated() {
-    let (house, hotel) = open(None).await;
-    let guest = house.guest("ann");
+    let (app, hotel) = open(None).await;
+    let guest = app.guest("ann");
     let hold = guest.holds("k", &hotel.hold("2027-02-01", "2027-02-04", 1)).await;
     let name = "Иван 王伟";
     let mut body = order(&hold, "tok_ok");
@@ -263,13 +263,13 @@ async fn a_guest_gets_a_receipt_in_any_script_and_the_pdf_says_what_it_has_trans
     let pdf = read_pdf(guest.get(&format!("{path}&format=pdf")).await.expect(200).bytes());
     let printed = pdf["text"].as_str().unwrap();
     assert!(printed.contains("[Ivan][WangWei]") && printed.contains("transliterated"), "{printed}");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_long_receipt_continues_on_further_pages() {
-    let house = House::open().await;
-    let (hotel, desk) = (house.hotel("Sea", (16, 1), |_| {}).await, house.partner("chain"));
+    let app = TestNode::open().await;
+    let (hotel, desk) = (app.hotel("Sea", (16, 1), |_| {}).await, app.partner("chain"));
     let mut hold = hotel.hold("2027-02-01", "2027-02-02", 1);
     let lines = hotel.kinds.iter().map(|kind| {
         json!({"room_type_id": kind.room_type, "rate_plan_id": kind.rate_plan, "quantity": 1, "adults": 2})
@@ -286,5 +286,5 @@ async fn a_long_receipt_continues_on_further_pages() {
     {
         assert!(pdf["text"].as_str().unwrap().contains(text), "{text} is not in {pdf}");
     }
-    house.close().await;
+    app.close().await;
 }

@@ -7,13 +7,13 @@ use holdfast_testkit::smtp::Smtp;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Hotel, House, booking};
+use crate::guest::test_node::{Hotel, TestNode, booking};
 
 const HOUR_S: u64 = 3_600;
 
 /// Returns the booking's path. `name` is the guest's, and begins the address.
-async fn book(house: &House, hotel: &Hotel, name: &str, day: u8) -> String {
-    let (guest, language) = (house.guest(name), if name == "thai" { "th" } else { "en" });
+async fn book(app: &TestNode, hotel: &Hotel, name: &str, day: u8) -> String {
+    let (guest, language) = (app.guest(name), if name == "thai" { "th" } else { "en" });
     let [from, to] = [day, day + 1].map(|day| format!("2027-01-{day}"));
     let mut body = booking(&guest.holds("k", &hotel.hold(&from, &to, 1)).await, "tok_ok");
     body["guest"]["email"] = json!(format!("{name}@example.com"));
@@ -21,11 +21,10 @@ async fn book(house: &House, hotel: &Hotel, name: &str, day: u8) -> String {
     format!("/v1/bookings/{}", booked.expect(201).id())
 }
 
-async fn shift(house: &House, path: &str, day: u8) {
+async fn shift(app: &TestNode, path: &str, day: u8) {
     let [from, to] = [day, day + 1].map(|day| format!("2027-01-{day}"));
     let dates = json!({"check_in": from, "check_out": to});
-    house
-        .admin()
+    app.admin()
         .send(Request::new(Method::PATCH, path).if_match("*").json(&dates))
         .await
         .expect(200);
@@ -41,8 +40,8 @@ fn reminders(smtp: &mut Smtp, name: &str) -> Vec<Value> {
 }
 
 /// Waits until these guests have the mail, and the queue is empty; no other one has it.
-async fn have_one(house: &House, smtp: &mut Smtp, names: &[&str]) {
-    let waiting = || house.state.reader().registry().count(Table::Letters as u8);
+async fn have_one(app: &TestNode, smtp: &mut Smtp, names: &[&str]) {
+    let waiting = || app.state.reader().registry().count(Table::Letters as u8);
     until("they are mailed", async || {
         names.iter().all(|name| !reminders(smtp, name).is_empty()) && waiting() == 0
     })
@@ -58,29 +57,29 @@ async fn have_one(house: &House, smtp: &mut Smtp, names: &[&str]) {
 async fn a_guest_is_reminded_once_by_day_at_the_hotel_for_the_dates_that_the_booking_has_now() {
     let mut smtp = Smtp::start(&[]);
     let server = format!("smtp://127.0.0.1:{}", smtp.port);
-    let house = House::open_mailing(json!({"from": "desk@example.com", "smtp": server})).await;
-    let hotel = house.hotel("Sea", (1, 9), |_| {}).await;
-    let west = house.hotel("West", (1, 9), |body| body["zone"] = json!("Europe/London")).await;
-    book(&house, &hotel, "thai", 15).await;
-    book(&house, &west, "abroad", 15).await;
-    let again = book(&house, &hotel, "again", 15).await;
-    shift(&house, &book(&house, &hotel, "later", 15).await, 16).await;
-    shift(&house, &book(&house, &hotel, "sooner", 25).await, 14).await;
-    house.admin().delete(&book(&house, &hotel, "gone", 15).await).await.expect(200);
+    let app = TestNode::open_mailing(json!({"from": "desk@example.com", "smtp": server})).await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let west = app.hotel("West", (1, 9), |body| body["zone"] = json!("Europe/London")).await;
+    book(&app, &hotel, "thai", 15).await;
+    book(&app, &west, "abroad", 15).await;
+    let again = book(&app, &hotel, "again", 15).await;
+    shift(&app, &book(&app, &hotel, "later", 15).await, 16).await;
+    shift(&app, &book(&app, &hotel, "sooner", 25).await, 14).await;
+    app.admin().delete(&book(&app, &hotel, "gone", 15).await).await.expect(200);
 
     // The 11th, at ten in Bangkok.
-    house.wait(24 * HOUR_S);
-    have_one(&house, &mut smtp, &["sooner"]).await;
-    house.wait(12 * HOUR_S);
-    book(&house, &hotel, "late", 14).await;
+    app.wait(24 * HOUR_S);
+    have_one(&app, &mut smtp, &["sooner"]).await;
+    app.wait(12 * HOUR_S);
+    book(&app, &hotel, "late", 14).await;
     // The 12th at ten, and at three in London.
-    house.wait(12 * HOUR_S);
-    have_one(&house, &mut smtp, &["sooner", "thai", "again"]).await;
-    shift(&house, &again, 16).await;
-    house.wait(7 * HOUR_S);
-    have_one(&house, &mut smtp, &["sooner", "thai", "again", "abroad"]).await;
-    house.wait(17 * HOUR_S);
-    have_one(&house, &mut smtp, &["sooner", "thai", "again", "abroad", "later", "late"]).await;
+    app.wait(12 * HOUR_S);
+    have_one(&app, &mut smtp, &["sooner", "thai", "again"]).await;
+    shift(&app, &again, 16).await;
+    app.wait(7 * HOUR_S);
+    have_one(&app, &mut smtp, &["sooner", "thai", "again", "abroad"]).await;
+    app.wait(17 * HOUR_S);
+    have_one(&app, &mut smtp, &["sooner", "thai", "again", "abroad", "later", "late"]).await;
     for (name, text) in [("thai", "วันที่ 15 มกราคม พ.ศ. 2570"), ("later", "on Sat 16 January 2027.")]
     {
         let mail = reminders(&mut smtp, name).remove(0);
@@ -89,10 +88,10 @@ async fn a_guest_is_reminded_once_by_day_at_the_hotel_for_the_dates_that_the_boo
         }
     }
 
-    let marks = || house.state.reader().registry().count(Table::ArrivalsMailed as u8);
+    let marks = || app.state.reader().registry().count(Table::ArrivalsMailed as u8);
     assert_eq!(marks(), 6);
-    house.admin().delete(&again).await.expect(200);
-    house.wait(HOUR_S);
+    app.admin().delete(&again).await.expect(200);
+    app.wait(HOUR_S);
     until("its mark is removed", async || marks() == 5).await;
-    house.close().await;
+    app.close().await;
 }

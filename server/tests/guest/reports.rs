@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 
 fn pick(from: &Value, pointers: &str) -> Value {
     pointers.split(' ').map(|pointer| from.pointer(pointer).expect(pointer).clone()).collect()
@@ -10,22 +10,22 @@ fn pick(from: &Value, pointers: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_reports_count_rooms_out_of_order_channels_and_complimentary_stays() {
-    let house = House::open().await;
-    let hotel = house.hotel("Counted", (1, 10), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Counted", (1, 10), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let (night, nights) = ("from=2027-01-20&to=2027-01-20", "from=2027-01-20&to=2027-01-21");
     let get = async |what: &str| desk.get(&format!("/v1/hotels/{}/{what}", hotel.id)).await;
     let room_type =
         get(&format!("inventory?{night}")).await.body["items"][0]["room_type_id"].take();
     let broken = json!({"seq": 1, "room_type": room_type, "from": "2027-01-20", "to": "2027-01-20", "out_of_order": 2});
-    house.ari("repairs", &broken).await;
+    app.ari("repairs", &broken).await;
 
     let paid = guest.books("paid", &hotel.hold("2027-01-20", "2027-01-22", 3)).await;
     assert_eq!(pick(&paid.body, "/channel /complimentary"), json!(["direct", false]));
     // 3,000.00 with taxes are 2,548.85 without; the first night has the odd satang.
     assert_eq!(paid.body["quote"]["room"]["amount"], 3 * 254_885);
-    house.wait(86_400);
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    app.wait(86_400);
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let get = async |what: &str| desk.get(&format!("/v1/hotels/{}/{what}", hotel.id)).await;
     let mut gift = hotel.hold("2027-01-20", "2027-01-21", 1);
     gift["complimentary"] = json!(true);
@@ -80,16 +80,16 @@ async fn the_reports_count_rooms_out_of_order_channels_and_complimentary_stays()
     get("reports/summary?from=2020-01-01&to=2020-01-31").await.refuses(422, "field.range");
     get(&format!("reports/pace?{nights}&as_of=yesterday")).await.refuses(422, "date.invalid");
     let path = format!("/v1/hotels/{}/reports/summary?{nights}", hotel.id);
-    house.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
+    app.partner("rival").get(&path).await.refuses(404, "hotel.not_found");
     guest.get(&path).await.refuses(403, "auth.forbidden");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_summary_adds_up_to_what_the_bookings_cost() {
-    let house = House::open().await;
-    let hotel = house.hotel("Earning", (1, 10), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Earning", (1, 10), |_| {}).await;
+    let guest = app.guest("ann");
     let night = hotel.hold("2027-01-11", "2027-01-12", 1);
     let mut paths = Vec::new();
     for key in ["stays", "leaves", "absent", "cancels"] {
@@ -97,8 +97,8 @@ async fn the_summary_adds_up_to_what_the_bookings_cost() {
     }
     // Half of 1,500.00.
     guest.delete(&paths[3]).await.expect(200);
-    house.wait(86_400);
-    let desk = house.partner("chain");
+    app.wait(86_400);
+    let desk = app.partner("chain");
     desk.post(&format!("{}/check-in", paths[1]), "in", &json!({})).await.expect(200);
     desk.post(&format!("{}/check-out", paths[1]), "out", &json!({})).await.expect(200);
     let lowered = json!({"fee": 20_000});
@@ -121,5 +121,5 @@ async fn the_summary_adds_up_to_what_the_bookings_cost() {
     ] {
         assert_eq!(summary["earnings"][line]["amount"], amount, "{line}");
     }
-    house.close().await;
+    app.close().await;
 }

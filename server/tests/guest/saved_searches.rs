@@ -9,8 +9,8 @@ use holdfast_testkit::nodes::until;
 use holdfast_testkit::smtp::Smtp;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Caller, Hotel, House};
 use crate::guest::people::{Device, PASSWORD};
+use crate::guest::test_node::{Caller, Hotel, TestNode};
 
 const SAVED: &str = "/v1/me/saved-searches";
 const SITE: &str = "https://hotels.example.com";
@@ -31,8 +31,8 @@ async fn save(user: &Caller, name: &str, search: Value) -> String {
     user.post(SAVED, &key, &body(name, search)).await.expect(201).id()
 }
 
-fn count(house: &House, table: Table) -> usize {
-    house.state.reader().registry().count(table as u8)
+fn count(app: &TestNode, table: Table) -> usize {
+    app.state.reader().registry().count(table as u8)
 }
 
 #[track_caller]
@@ -44,7 +44,7 @@ fn says(mail: &Value, subject: &str, lines: &[&str]) {
 
 /// A node that mails, with a hotel in Phuket at 1,500.00 a night.
 struct Market {
-    house: House,
+    app: TestNode,
     smtp: Smtp,
     hotel: Hotel,
     /// In Chiang Mai, for `settle`.
@@ -56,9 +56,9 @@ impl Market {
     async fn open() -> Self {
         let smtp = Smtp::start(&[]);
         let url = format!("smtp://127.0.0.1:{}", smtp.port);
-        let house =
-            House::open_with_pages(json!({"from": "desk@example.com", "smtp": url}), SITE).await;
-        let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+        let app =
+            TestNode::open_with_pages(json!({"from": "desk@example.com", "smtp": url}), SITE).await;
+        let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
         let north = |body: &mut Value| {
             for (name, value) in
                 [("province", json!("TH-50")), ("lat", json!(18.79)), ("lon", json!(98.98))]
@@ -66,17 +66,17 @@ impl Market {
                 body[name] = value;
             }
         };
-        let far = house.hotel("Hill", (1, 5), north).await;
-        Self { house, smtp, hotel, far, settled: 0 }
+        let far = app.hotel("Hill", (1, 5), north).await;
+        Self { app, smtp, hotel, far, settled: 0 }
     }
 
     /// A user whose address is verified by its first mail.
     async fn user(&mut self, email: &str, language: &str) -> Device {
         let body = json!({"email": email, "password": PASSWORD, "language": language});
-        let user = self.house.device(self.house.nobody().auth("register", body).await.expect(201));
+        let user = self.app.device(self.app.nobody().auth("register", body).await.expect(201));
         let mail = self.smtp.mail(email, 1).await;
         let token = mail["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfv_"));
-        self.house.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+        self.app.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
         user
     }
 
@@ -88,10 +88,10 @@ impl Market {
             let email = format!("witness{}@example.com", self.settled);
             save(&self.user(&email, "en").await.caller, "North", json!({"destination": "prv_50"}))
                 .await;
-            self.house.price(&self.far, 150_000 - 10_000 * self.settled).await;
+            self.app.price(&self.far, 150_000 - 10_000 * self.settled).await;
             self.smtp.mail(&email, 2).await;
         }
-        until("an empty queue", async || count(&self.house, Table::Letters) == 0).await;
+        until("an empty queue", async || count(&self.app, Table::Letters) == 0).await;
     }
 
     /// Without the one that has verified the address.
@@ -102,8 +102,8 @@ impl Market {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_once() {
-    let house = House::open().await;
-    let (ann, bob) = (house.register("ann@example.com").await, house.guest("bob"));
+    let app = TestNode::open().await;
+    let (ann, bob) = (app.register("ann@example.com").await, app.guest("bob"));
     let mut asked =
         body("สงกรานต์", json!({"near": "7.88,98.39", "party": ["2-5"], "currency": "USD"}));
     asked["notify"] = json!(false);
@@ -114,7 +114,7 @@ async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_on
     );
     assert_eq!(ann.caller.get(SAVED).await.body["items"], json!([saved]));
     assert_eq!(
-        (count(&house, Table::PriceWatches), &bob.get(SAVED).await.body["items"]),
+        (count(&app, Table::PriceWatches), &bob.get(SAVED).await.body["items"]),
         (0, &json!([]))
     );
 
@@ -142,17 +142,17 @@ async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_on
     bob.delete(&last).await.refuses(404, "saved_search.not_found");
     ann.caller.delete(&last).await.expect(204);
     ann.caller.delete(&last).await.refuses(404, "saved_search.not_found");
-    assert_eq!(count(&house, Table::PriceWatches), SAVED_SEARCHES_PER_USER_MAX - 2);
+    assert_eq!(count(&app, Table::PriceWatches), SAVED_SEARCHES_PER_USER_MAX - 2);
 
     save(&bob, "Bob's", phuket()).await;
-    let (app, id) = (&house.state.app, ann.user["id"].as_str().unwrap().parse().unwrap());
+    let (app, id) = (&app.state.app, ann.user["id"].as_str().unwrap().parse().unwrap());
     assert_eq!(saved_searches_of(app, id).unwrap().len(), SAVED_SEARCHES_PER_USER_MAX - 1);
     app.transact(|transaction| remove_saved_searches(transaction, id)).await.unwrap();
-    assert_eq!([Table::SavedSearches, Table::PriceWatches].map(|it| count(&house, it)), [1, 1]);
-    house.wait(25 * 86_400);
-    until("the watch expires", async || count(&house, Table::PriceWatches) == 0).await;
-    assert_eq!(house.guest("bob").get(SAVED).await.body["items"][0]["name"], "Bob's");
-    house.close().await;
+    assert_eq!([Table::SavedSearches, Table::PriceWatches].map(|it| count(&app, it)), [1, 1]);
+    app.wait(25 * 86_400);
+    until("the watch expires", async || count(&app, Table::PriceWatches) == 0).await;
+    assert_eq!(app.guest("bob").get(SAVED).await.body["items"][0]["name"], "Bob's");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -160,37 +160,37 @@ async fn a_fall_is_mailed_once_a_day_and_only_to_verified_users_who_still_want_i
     let mut market = Market::open().await;
     let ann = market.user("ann@example.com", "th").await.caller;
     save(&ann, "ภูเก็ต", phuket()).await;
-    save(&market.house.register("unverified@example.com").await.caller, "Mine", phuket()).await;
+    save(&market.app.register("unverified@example.com").await.caller, "Mine", phuket()).await;
     let quiet = market.user("quiet@example.com", "en").await.caller;
     quiet.delete(&format!("{SAVED}/{}", save(&quiet, "Gone", phuket()).await)).await.expect(204);
     let mut silent = body("Silent", phuket());
     silent["notify"] = json!(false);
     quiet.post(SAVED, "k", &silent).await.expect(201);
 
-    market.house.price(&market.hotel, 148_501).await;
+    market.app.price(&market.hotel, 148_501).await;
     market.settle().await;
     assert_eq!(market.mails("ann@example.com"), 0, "less than 1 %");
-    market.house.price(&market.hotel, 148_500).await;
+    market.app.price(&market.hotel, 148_500).await;
     let lines = ["ราคาเดิม: ฿1,500.00", "ราคาปัจจุบัน: ฿1,485.00", "Sea ไทย", "1 กุมภาพันธ์ พ.ศ. 2570"];
     says(&market.smtp.mail("ann@example.com", 2).await, "ราคาลดลง: ภูเก็ต", &lines);
 
-    market.house.price(&market.hotel, 130_000).await;
-    market.house.price(&market.hotel, 123_450).await;
-    market.house.wait(PRICE_MAIL_PAUSE_MS / 1_000 - 1);
+    market.app.price(&market.hotel, 130_000).await;
+    market.app.price(&market.hotel, 123_450).await;
+    market.app.wait(PRICE_MAIL_PAUSE_MS / 1_000 - 1);
     market.settle().await;
     assert_eq!(market.mails("ann@example.com"), 1, "within the pause");
-    market.house.wait(1);
+    market.app.wait(1);
     let lines = ["ราคาเดิม: ฿1,485.00", "ราคาปัจจุบัน: ฿1,234.50"];
     says(&market.smtp.mail("ann@example.com", 3).await, "ราคาลดลง: ภูเก็ต", &lines);
 
-    market.house.wait(PRICE_MAIL_PAUSE_MS / 1_000);
-    market.house.price(&market.hotel, 200_000).await;
+    market.app.wait(PRICE_MAIL_PAUSE_MS / 1_000);
+    market.app.price(&market.hotel, 200_000).await;
     market.settle().await;
-    market.house.price(&market.hotel, 123_450).await;
+    market.app.price(&market.hotel, 123_450).await;
     market.settle().await;
     let mails = ["ann", "unverified", "quiet"].map(|it| market.mails(&format!("{it}@example.com")));
     assert_eq!(mails, [2, 0, 0], "back at the price that was mailed");
-    market.house.close().await;
+    market.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -201,14 +201,14 @@ async fn one_click_stops_the_mails_and_keeps_the_searches() {
     let first = save(&ann, "Phuket", phuket()).await;
     save(&ann, "Again", phuket()).await;
     save(&bob, "Phuket", phuket()).await;
-    market.house.price(&market.hotel, 140_000).await;
+    market.app.price(&market.hotel, 140_000).await;
     let mail = market.smtp.mail("ann@example.com", 2).await;
     market.smtp.mail("bob@example.com", 2).await;
     assert_eq!(mail["unsubscribe"][1], "List-Unsubscribe=One-Click");
     let link = mail["unsubscribe"][0].as_str().unwrap().trim_matches([' ', '<', '>']);
     assert!(["text", "html"].iter().all(|it| mail[*it].as_str().unwrap().contains(link)), "{mail}");
 
-    let (nobody, path) = (market.house.nobody(), link.strip_prefix(SITE).unwrap());
+    let (nobody, path) = (market.app.nobody(), link.strip_prefix(SITE).unwrap());
     let click = |path: &str| {
         Request::post(path).bytes("application/x-www-form-urlencoded", "List-Unsubscribe=One-Click")
     };
@@ -220,7 +220,7 @@ async fn one_click_stops_the_mails_and_keeps_the_searches() {
     nobody.send(click(&forged)).await.expect(422);
     let token = json!({"token": forged.split_once('=').unwrap().1});
     nobody.auth("email/unsubscribe", token).await.refuses(422, "token.invalid");
-    assert_eq!(count(&market.house, Table::PriceWatches), 3);
+    assert_eq!(count(&market.app, Table::PriceWatches), 3);
 
     let parts = "--b\r\nContent-Disposition: form-data; name=\"List-Unsubscribe\"\r\n\r\n\
                  One-Click\r\n--b--\r\n";
@@ -233,19 +233,19 @@ async fn one_click_stops_the_mails_and_keeps_the_searches() {
     ann.delete(&format!("{SAVED}/{first}")).await.expect(204);
     nobody.send(click(path)).await.expect(200);
 
-    market.house.wait(PRICE_MAIL_PAUSE_MS / 1_000);
-    market.house.price(&market.hotel, 130_000).await;
+    market.app.wait(PRICE_MAIL_PAUSE_MS / 1_000);
+    market.app.price(&market.hotel, 130_000).await;
     market.smtp.mail("bob@example.com", 3).await;
     market.settle().await;
     assert_eq!(market.mails("ann@example.com"), 1);
-    market.house.close().await;
+    market.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_kind_of_place_is_watched_and_new_rates_alone_are_no_fall() {
     let mut market = Market::open().await;
     let rates = |usd: &str| format!("Date, USD, THB, \n08 January 2027, {usd}, 40, \n");
-    market.house.load_rates(&rates("1.25")).await.expect(200);
+    market.app.load_rates(&rates("1.25")).await.expect(200);
     let places = [
         // Its centre is in the square north-west of the hotel's.
         ("circle", json!({"near": "8.05,97.99", "radius_km": 50})),
@@ -268,11 +268,11 @@ async fn every_kind_of_place_is_watched_and_new_rates_alone_are_no_fall() {
     let only = market.user("only@example.com", "en").await.caller;
     save(&only, "Circle", places[0].1.clone()).await;
 
-    market.house.load_rates(&rates("1")).await.expect(200);
-    market.house.price(&market.hotel, 150_001).await;
+    market.app.load_rates(&rates("1")).await.expect(200);
+    market.app.price(&market.hotel, 150_001).await;
     market.settle().await;
     assert_eq!(market.mails("box@example.com"), 0);
-    market.house.price(&market.hotel, 120_000).await;
+    market.app.price(&market.hotel, 120_000).await;
     for (to, subject, line) in [
         ("circle", "Lower price: circle (+1)", "Name: Second"),
         ("only", "Lower price: Circle", "Before: THB 1,500.00"),
@@ -284,5 +284,5 @@ async fn every_kind_of_place_is_watched_and_new_rates_alone_are_no_fall() {
         let mail = market.smtp.mail(&format!("{to}@example.com"), 2).await;
         says(&mail, subject, &[line, "Now: THB 1,200.00"]);
     }
-    market.house.close().await;
+    market.app.close().await;
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::guest::house::{Caller, Hotel, House};
+use crate::guest::test_node::{Caller, Hotel, TestNode};
 
 const STAY: &str = "check_in=2027-01-20&check_out=2027-01-22";
 
@@ -14,9 +14,9 @@ async fn ids(caller: &Caller, query: &str) -> Vec<String> {
 }
 
 /// Three hotels: two in Phuket town, one in Chiang Mai.
-async fn three(house: &House) -> [Hotel; 3] {
-    let near = house.hotel("Near", (1, 5), |_| {}).await;
-    let far = house
+async fn three(app: &TestNode) -> [Hotel; 3] {
+    let near = app.hotel("Near", (1, 5), |_| {}).await;
+    let far = app
         .hotel("Far", (1, 5), |body| {
             body["lat"] = 7.92.into();
             body["stars"] = 5.into();
@@ -24,7 +24,7 @@ async fn three(house: &House) -> [Hotel; 3] {
             body["property_type"] = "resort".into();
         })
         .await;
-    let north = house
+    let north = app
         .hotel("North", (1, 5), |body| {
             body["province"] = "TH-50".into();
             (body["lat"], body["lon"]) = (18.79.into(), 98.99.into());
@@ -34,15 +34,15 @@ async fn three(house: &House) -> [Hotel; 3] {
         "seq": 2, "room_type": far.kinds[0].room_type, "rate_plan": far.kinds[0].rate_plan,
         "from": "2027-01-10", "to": "2027-03-10", "price": 300_000,
     });
-    house.ari(&far.kinds[0].room_type, &dearer).await;
+    app.ari(&far.kinds[0].room_type, &dearer).await;
     [near, far, north]
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn areas_filters_and_orders_narrow_and_sort() {
-    let house = House::open().await;
-    let [near, far, north] = three(&house).await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let [near, far, north] = three(&app).await;
+    let nobody = app.nobody();
     let (near, far, north) = (&near.id, &far.id, &north.id);
     for (query, expected) in [
         ("destination=prv_83&sort=price", vec![near, far]),
@@ -84,13 +84,13 @@ async fn areas_filters_and_orders_narrow_and_sort() {
     assert_eq!(found.body["items"][0]["distance_km"], 0.0);
     let found = nobody.get(&format!("/v1/search?{STAY}&destination=prv_83")).await.expect(200);
     assert_eq!(found.body["items"][0]["distance_km"], Value::Null);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invalid_search_is_refused_with_the_wrong_parameter() {
-    let house = House::open().await;
-    let nobody = house.nobody();
+    let app = TestNode::open().await;
+    let nobody = app.nobody();
     let area = "destination=prv_83";
     for (query, status, code, pointer) in [
         (STAY.to_owned(), 422, "search.place", "?destination"),
@@ -127,18 +127,18 @@ async fn an_invalid_search_is_refused_with_the_wrong_parameter() {
     }
     let unknown = "destination=htl_00000000000000000000000000";
     nobody.get(&format!("/v1/search?{STAY}&{unknown}")).await.refuses(404, "hotel.not_found");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pages_of_a_search_neither_repeat_nor_skip_what_did_not_change() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     let mut hotels = Vec::new();
     for at in 0..7 {
         let (name, stars) = (format!("Hotel {at}"), at % 3 + 1);
-        hotels.push(house.hotel(&name, (1, 5), |body| body["stars"] = stars.into()).await);
+        hotels.push(app.hotel(&name, (1, 5), |body| body["stars"] = stars.into()).await);
     }
-    let nobody = house.nobody();
+    let nobody = app.nobody();
     for sort in ["recommended", "price", "price_desc", "stars"] {
         let query = format!("{STAY}&destination=prv_83&sort={sort}");
         let whole = nobody.get(&format!("/v1/search?{query}")).await.expect(200);
@@ -169,7 +169,7 @@ async fn pages_of_a_search_neither_repeat_nor_skip_what_did_not_change() {
         .map(|item| item["hotel"]["id"].as_str().unwrap())
         .collect();
     let gone = hotels.iter().find(|hotel| shown.contains(&hotel.id.as_str())).unwrap();
-    house.guest("ann").holds("k", &gone.hold("2027-01-20", "2027-01-22", 5)).await;
+    app.guest("ann").holds("k", &gone.hold("2027-01-20", "2027-01-22", 5)).await;
     let rest = nobody.get(&format!("/v1/search?{query}&cursor={cursor}")).await.expect(200);
     assert_eq!(rest.body["total"], 6);
     let mut all: Vec<&str> = shown.clone();
@@ -187,5 +187,5 @@ async fn pages_of_a_search_neither_repeat_nor_skip_what_did_not_change() {
     // A cursor is valid only for the search that returned it.
     let other = format!("{STAY}&destination=prv_83&sort=stars&cursor={cursor}");
     nobody.get(&format!("/v1/search?{other}")).await.refuses(422, "cursor.invalid");
-    house.close().await;
+    app.close().await;
 }

@@ -7,7 +7,7 @@ use holdfast_testkit::stripe::Stripe;
 use serde_json::{Value, json};
 
 use crate::guest::cards::{Till, steps};
-use crate::guest::house::booking;
+use crate::guest::test_node::booking;
 
 const RETURN_URL: &str = "https://app.example/paid";
 
@@ -23,7 +23,7 @@ async fn redirect_of(till: &Till, order: &Value) -> Value {
 
 async fn hold_of(till: &Till, order: &Value) -> Value {
     let path = format!("/v1/holds/{}", order["hold_id"].as_str().unwrap());
-    till.house.guest("ann").get(&path).await.expect(200).body
+    till.app.guest("ann").get(&path).await.expect(200).body
 }
 
 /// The id of a booking of 3,000.00 that is captured, and the id of its PaymentIntent.
@@ -35,7 +35,7 @@ async fn paid_booking(till: &Till) -> (String, Value) {
 
 async fn until_steps(till: &Till, id: &str, wanted: &str) {
     until(wanted, async || {
-        till.house.wait(1);
+        till.app.wait(1);
         steps(&till.read(id).await) == wanted
     })
     .await;
@@ -75,7 +75,7 @@ async fn a_fault_of_the_account_is_an_alert_and_declines_no_card() {
     till.leave_on(&id, 23).await;
     until_steps(&till, &id, "capture done 300000, charge done 150000").await;
     assert_eq!(count(&stripe, "faults").await, 0);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -90,7 +90,7 @@ async fn a_guests_call_is_repeated_while_stripe_says_so_and_not_otherwise() {
     till.book(20, "pm_card_visa").await.expect(201);
     stripe.control("fault", fault(429, "false")).await;
     till.book(20, "pm_card_visa").await.refuses(504, "payment.unknown");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 /// Takes five seconds, which is also longer than a request waits for the mock provider.
@@ -103,7 +103,7 @@ async fn sixty_bookings_at_once_succeed_at_25_requests_a_second() {
     let till = Till::open(json!({"providers": ["stripe"], "stripe": section})).await;
     let mut orders = Vec::new();
     for number in 0..60 {
-        let guest = till.house.guest(&format!("guest{number}"));
+        let guest = till.app.guest(&format!("guest{number}"));
         let day = 11 + number % 6 * 3;
         let stay = till.hotel.hold(&format!("2027-01-{day}"), &format!("2027-01-{}", day + 2), 1);
         let mut order = booking(&guest.holds("hold", &stay).await, "pm_card_visa");
@@ -114,7 +114,7 @@ async fn sixty_bookings_at_once_succeed_at_25_requests_a_second() {
     for answer in join_all(sent).await {
         answer.expect(201);
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -134,7 +134,7 @@ async fn a_partial_dispute_holds_back_only_its_amount_and_an_inquiry_nothing() {
         let intent = &cancelled["payment"]["intent"];
         until("the refund", async || stripe.books(intent).await == [0, 300_000, refunded]).await;
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -155,7 +155,7 @@ async fn a_refund_in_the_dashboard_is_neither_charged_again_nor_refunded_twice()
         assert_eq!(stripe.books(&ended["payment"]["intent"]).await, [0, 300_000, 0]);
         until("nothing is open", async || till.open_payments().await.is_empty()).await;
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -165,7 +165,7 @@ async fn a_refund_is_pending_as_long_as_it_is_at_stripe() {
     stripe.control("lack_funds", json!({"lacks": true})).await;
     till.cancel(&id).await;
     until("the worker asks again", async || {
-        till.house.wait(1);
+        till.app.wait(1);
         count(&stripe, "refund_lists").await.as_u64() >= Some(2)
     })
     .await;
@@ -173,7 +173,7 @@ async fn a_refund_is_pending_as_long_as_it_is_at_stripe() {
     stripe.control("lack_funds", json!({"lacks": false})).await;
     until_steps(&till, &id, "capture done 300000, refund done 300000").await;
     assert_eq!(stripe.books(&Value::Null).await, [0, 300_000, 300_000]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -190,7 +190,7 @@ async fn after_a_challenge_or_checkout_the_same_request_books_and_the_card_can_b
         let order = till.order(if percent_bp == 0 { 10 } else { 20 }, with_guest(token)).await;
         let url = redirect_of(&till, &order).await;
         // Longer than a hold waits for a card without its guest.
-        till.house.wait(300);
+        till.app.wait(300);
         assert_eq!(redirect_of(&till, &order).await, url);
         stripe.control("visit", json!({"url": url})).await;
         let id = till.send(&order).await.expect(201).id();
@@ -203,7 +203,7 @@ async fn after_a_challenge_or_checkout_the_same_request_books_and_the_card_can_b
         until_steps(&till, &id, all).await;
     }
     assert_eq!(stripe.books(&Value::Null).await, [0, 1_500_000, 0]);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -224,7 +224,7 @@ async fn a_webhook_books_for_a_guest_who_has_paid_and_a_failed_challenge_frees_t
     till.send(&order).await.refuses(402, "payment.declined");
     assert_eq!(hold_of(&till, &order).await["status"], "active");
     assert_eq!(count(&stripe, "customers").await, 1);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -236,13 +236,13 @@ async fn a_guest_who_never_comes_back_leaves_no_money_reserved_and_no_page_open(
     }
     redirect_of(&till, &till.order(20, with_guest(None)).await).await;
     assert_eq!(stripe.books(&Value::Null).await, [600_000, 0, 0]);
-    till.house.wait(20 * 60 + 1);
+    till.app.wait(20 * 60 + 1);
     // A hold of the same rooms makes the log end the others.
     till.order(20, json!({})).await;
     until("all are cancelled", async || count(&stripe, "customers").await == 0).await;
     assert_eq!(stripe.books(&Value::Null).await, [0, 0, 0]);
     assert_eq!(count(&stripe, "pages").await, 0);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -259,5 +259,5 @@ async fn a_return_url_must_be_a_web_address_and_needs_the_agreement_to_later_cha
     till.send(&order).await.refuses(422, "field.required");
     order["payment"]["later_charges_agreed"] = true.into();
     redirect_of(&till, &order).await;
-    till.house.close().await;
+    till.app.close().await;
 }

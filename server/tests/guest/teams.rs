@@ -11,8 +11,8 @@ use holdfast_marketplace::limits::PENDING_WRITES_MAX;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, House};
 use crate::guest::people::{Device, PASSWORD};
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 const KEYS: &str = "/v1/partner/api-keys";
 
@@ -27,17 +27,17 @@ async fn invited(owner: &Caller) -> Vec<Value> {
 }
 
 /// A key of the partner `chain`, and its id.
-async fn api_key(house: &House, scope: &str) -> (Caller, String) {
-    let made = house.partner("chain").post(KEYS, scope, &json!({"scopes": [scope]})).await;
-    (house.bearer(made.body["key"].as_str().unwrap()), made.id())
+async fn api_key(app: &TestNode, scope: &str) -> (Caller, String) {
+    let made = app.partner("chain").post(KEYS, scope, &json!({"scopes": [scope]})).await;
+    (app.bearer(made.body["key"].as_str().unwrap()), made.id())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn staff_work_on_the_hotels_until_they_are_removed_and_manage_neither_users_nor_keys() {
-    let house = House::open().await;
-    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
-    let owner = house.colleague(&house.partner("chain"), "o@example.com", "owner").await;
-    let staff = house.colleague(&owner.caller, "s@example.com", "staff").await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let owner = app.colleague(&app.partner("chain"), "o@example.com", "owner").await;
+    let staff = app.colleague(&owner.caller, "s@example.com", "staff").await;
     assert_eq!(staff.caller.get("/v1/hotels").await.body["items"][0]["id"], hotel.id);
     let users = staff.caller.get("/v1/partner/users").await.body;
     assert_eq!([&users["items"][0]["role"], &users["items"][1]["role"]], ["owner", "staff"]);
@@ -46,129 +46,128 @@ async fn staff_work_on_the_hotels_until_they_are_removed_and_manage_neither_user
     }
     remove(&staff, &owner).await.refuses(403, "auth.forbidden");
     let privately = json!({"email": "o@example.com", "password": PASSWORD, "as_guest": true});
-    let privately = house.device(house.nobody().auth("token", privately).await);
-    house.device(house.refresh(&privately).await).caller.get("/v1/hotels").await.expect(403);
+    let privately = app.device(app.nobody().auth("token", privately).await);
+    app.device(app.refresh(&privately).await).caller.get("/v1/hotels").await.expect(403);
     remove(&owner, &staff).await.expect(204);
     staff.caller.get("/v1/hotels").await.refuses(401, "auth.revoked");
-    assert_eq!(house.sign_in("s@example.com", PASSWORD).await.body["user"]["role"], "guest");
-    house.close().await;
+    assert_eq!(app.sign_in("s@example.com", PASSWORD).await.body["user"]["role"], "guest");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_organisation_keeps_an_owner_even_if_two_remove_each_other() {
-    let house = House::open().await;
-    let (one, partner) = house.founder("one@example.com").await;
-    house.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
+    let app = TestNode::open().await;
+    let (one, partner) = app.founder("one@example.com").await;
+    app.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
     remove(&one, &one).await.refuses(409, "partner.last_owner");
-    let two = house.colleague(&one.caller, "two@example.com", "owner").await;
+    let two = app.colleague(&one.caller, "two@example.com", "owner").await;
     join(remove(&one, &two), remove(&two, &one)).await;
-    let left = house.admin().get(&format!("/v1/admin/users?partner_id={partner}")).await.body;
+    let left = app.admin().get(&format!("/v1/admin/users?partner_id={partner}")).await.body;
     assert_eq!(left["items"].as_array().unwrap().len(), 1);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invitation_does_not_open_an_existing_account() {
-    let house = House::open().await;
-    let (ann, bob) =
-        (house.register("ann@example.com").await, house.register("bob@example.com").await);
-    let door = house.invite(&house.partner("chain"), "ann@example.com", "staff").await;
-    let guessed = house.nobody().auth(&door, json!({"password": "a new password"})).await;
+    let app = TestNode::open().await;
+    let (ann, bob) = (app.register("ann@example.com").await, app.register("bob@example.com").await);
+    let door = app.invite(&app.partner("chain"), "ann@example.com", "staff").await;
+    let guessed = app.nobody().auth(&door, json!({"password": "a new password"})).await;
     guessed.refuses(401, "auth.invalid_credentials");
     bob.caller.auth(&door, json!({})).await.refuses(422, "field.required");
-    let joined = house.device(ann.caller.auth(&door, json!({})).await);
+    let joined = app.device(ann.caller.auth(&door, json!({})).await);
     assert_eq!((&joined.user["id"], &joined.user["role"]), (&ann.user["id"], &json!("partner")));
     ann.caller.auth(&door, json!({})).await.refuses(404, "invitation.not_found");
-    let door = house.invite(&house.partner("rival"), "ann@example.com", "owner").await;
-    house.nobody().auth(&door, json!({"password": PASSWORD})).await.refuses(409, "user.has_role");
-    house.close().await;
+    let door = app.invite(&app.partner("rival"), "ann@example.com", "owner").await;
+    app.nobody().auth(&door, json!({"password": PASSWORD})).await.refuses(409, "user.has_role");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_invitation_ends_when_it_is_replaced_or_withdrawn_its_sender_leaves_or_it_expires() {
-    let house = House::open().await;
-    let (owner, _) = house.founder("one@example.com").await;
+    let app = TestNode::open().await;
+    let (owner, _) = app.founder("one@example.com").await;
     let has_ended = async |door: String| {
-        let answer = house.nobody().auth(&door, json!({"password": PASSWORD})).await;
+        let answer = app.nobody().auth(&door, json!({"password": PASSWORD})).await;
         answer.refuses(404, "invitation.not_found");
     };
-    let replaced = house.invite(&owner.caller, "new@example.com", "owner").await;
-    let leaving = house.colleague(&owner.caller, "two@example.com", "owner").await;
-    let withdrawn = house.invite(&owner.caller, "new@example.com", "staff").await;
+    let replaced = app.invite(&owner.caller, "new@example.com", "owner").await;
+    let leaving = app.colleague(&owner.caller, "two@example.com", "owner").await;
+    let withdrawn = app.invite(&owner.caller, "new@example.com", "staff").await;
     has_ended(replaced).await;
     let open = owner.caller.get("/v1/partner/invitations").await.body;
     let id = open["items"][0]["id"].as_str().unwrap();
     owner.caller.delete(&format!("/v1/partner/invitations/{id}")).await.expect(204);
     has_ended(withdrawn).await;
-    let orphaned = house.invite(&leaving.caller, "back@example.com", "owner").await;
+    let orphaned = app.invite(&leaving.caller, "back@example.com", "owner").await;
     remove(&owner, &leaving).await.expect(204);
     has_ended(orphaned).await;
-    let expired = house.invite(&owner.caller, "late@example.com", "staff").await;
-    house.wait(INVITATION_MS / 1_000);
+    let expired = app.invite(&owner.caller, "late@example.com", "staff").await;
+    app.wait(INVITATION_MS / 1_000);
     has_ended(expired).await;
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removed_user_cannot_return_by_an_earlier_invitation() {
-    let house = House::open().await;
-    let owner = house.partner("chain");
-    let staff = house.colleague(&owner, "s@example.com", "staff").await;
-    let promotion = house.invite(&owner, "S@example.com", "owner").await;
+    let app = TestNode::open().await;
+    let owner = app.partner("chain");
+    let staff = app.colleague(&owner, "s@example.com", "staff").await;
+    let promotion = app.invite(&owner, "S@example.com", "owner").await;
     staff.caller.auth(&promotion, json!({})).await.refuses(409, "user.has_role");
-    let elsewhere = house.invite(&house.partner("rival"), "s@Example.com", "staff").await;
-    house.invite(&owner, "other@example.com", "staff").await;
+    let elsewhere = app.invite(&app.partner("rival"), "s@Example.com", "staff").await;
+    app.invite(&owner, "other@example.com", "staff").await;
     let id = staff.user["id"].as_str().unwrap();
     owner.delete(&format!("/v1/partner/users/{id}")).await.expect(204);
 
     let password = json!({"password": PASSWORD});
-    house.nobody().auth(&promotion, password.clone()).await.refuses(404, "invitation.not_found");
+    app.nobody().auth(&promotion, password.clone()).await.refuses(404, "invitation.not_found");
     assert_eq!(invited(&owner).await, ["other@example.com"]);
-    house.nobody().auth(&elsewhere, password).await.expect(200);
-    house.close().await;
+    app.nobody().auth(&elsewhere, password).await.expect(200);
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn invitations_do_not_return_with_their_senders_rights() {
-    let house = House::open().await;
-    let (owner, partner) = house.founder("one@example.com").await;
-    let identity = &house.state.accounts;
+    let app = TestNode::open().await;
+    let (owner, partner) = app.founder("one@example.com").await;
+    let identity = &app.state.accounts;
     let id = owner.user["id"].as_str().unwrap().parse().unwrap();
     let member = |rank| Standing::Member(partner.parse().unwrap(), rank);
-    let before_demotion = house.invite(&owner.caller, "a@example.com", "owner").await;
+    let before_demotion = app.invite(&owner.caller, "a@example.com", "owner").await;
     identity.set_role(id, member(Rank::Staff)).await.unwrap();
     identity.set_role(id, member(Rank::Owner)).await.unwrap();
     let password = json!({"password": PASSWORD});
-    let accepted = house.nobody().auth(&before_demotion, password.clone()).await;
+    let accepted = app.nobody().auth(&before_demotion, password.clone()).await;
     accepted.refuses(404, "invitation.not_found");
 
-    let caller = house.device(house.sign_in("one@example.com", PASSWORD).await).caller;
-    let before_lock = house.invite(&caller, "b@example.com", "owner").await;
+    let caller = app.device(app.sign_in("one@example.com", PASSWORD).await).caller;
+    let before_lock = app.invite(&caller, "b@example.com", "owner").await;
     identity.set_locked(id, true).await.unwrap();
     identity.set_locked(id, false).await.unwrap();
-    house.nobody().auth(&before_lock, password).await.refuses(404, "invitation.not_found");
-    house.close().await;
+    app.nobody().auth(&before_lock, password).await.refuses(404, "invitation.not_found");
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_erased_user_cannot_return_even_if_their_address_was_not_verified() {
-    let house = House::open().await;
-    let (founder, _) = house.founder("one@example.com").await;
-    let owner = house.colleague(&founder.caller, "two@example.com", "owner").await.caller;
-    let back = house.invite(&owner, "one@example.com", "owner").await;
-    house.invite(&founder.caller, "friend@example.com", "owner").await;
-    house.invite(&owner, "other@example.com", "staff").await;
+    let app = TestNode::open().await;
+    let (founder, _) = app.founder("one@example.com").await;
+    let owner = app.colleague(&founder.caller, "two@example.com", "owner").await.caller;
+    let back = app.invite(&owner, "one@example.com", "owner").await;
+    app.invite(&founder.caller, "friend@example.com", "owner").await;
+    app.invite(&owner, "other@example.com", "staff").await;
     founder.caller.delete("/v1/me").await.expect(204);
-    let accepted = house.nobody().auth(&back, json!({"password": PASSWORD})).await;
+    let accepted = app.nobody().auth(&back, json!({"password": PASSWORD})).await;
     accepted.refuses(404, "invitation.not_found");
     assert_eq!(invited(&owner).await, ["other@example.com"]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
-    let house = House::open().await;
-    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
     let of_hotel = |rest: &str| Request::get(format!("/v1/hotels/{}{rest}", hotel.id));
     let history = format!("/v1/rate-plans/{}/history", hotel.kinds[0].rate_plan);
     let doors = [
@@ -186,7 +185,7 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
         ("none", Request::get("/v1/partner/users")),
     ];
     for scope in ["ari:read", "ari:write", "bookings:read", "bookings:write", "catalogue:write"] {
-        let (key, _) = api_key(&house, scope).await;
+        let (key, _) = api_key(&app, scope).await;
         for (needed, request) in &doors {
             let status = key.send(request.clone()).await.status;
             let may = [scope, "any"].contains(needed);
@@ -197,40 +196,40 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
             );
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_api_key_is_shown_for_an_hour_to_retries_alone_and_expires() {
-    let house = House::open().await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let owner = app.partner("chain");
     let body = json!({"scopes": ["ari:read"], "expires_at": "2027-01-10T12:00:00+07:00"});
     let made = owner.post(KEYS, "k", &body).await.expect(201).body;
     let text = made["key"].as_str().unwrap();
-    let wrong = house.bearer(&format!("{}{:032}", &text[..52], 0));
+    let wrong = app.bearer(&format!("{}{:032}", &text[..52], 0));
     wrong.get("/v1/hotels").await.refuses(401, "auth.revoked");
-    house.wait(3_599);
+    app.wait(3_599);
     assert_eq!(owner.post(KEYS, "k", &body).await.body, made);
-    house.wait(1);
+    app.wait(1);
     let late = owner.post(KEYS, "k", &body).await.expect(201).body;
     assert_eq!((&late["id"], late.get("key")), (&made["id"], None));
-    house.bearer(text).get("/v1/hotels").await.expect(200);
+    app.bearer(text).get("/v1/hotels").await.expect(200);
     let listed = &owner.get(KEYS).await.body["items"][0];
     assert_eq!(
         (&listed["last_used_at"], listed.get("key")),
         (&json!("2027-01-10T04:00:00+00:00"), None)
     );
-    house.wait(3_600);
-    house.bearer(text).get("/v1/hotels").await.refuses(401, "auth.expired");
+    app.wait(3_600);
+    app.bearer(text).get("/v1/hotels").await.refuses(401, "auth.expired");
     owner.post(KEYS, "past", &body).await.refuses(422, "instant.invalid");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn revoking_a_key_ends_its_open_stream() {
-    let house = House::open().await;
-    let hotel = house.hotel("Sea", (1, 5), |_| {}).await;
-    let (key, id) = api_key(&house, "ari:write").await;
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let (key, id) = api_key(&app, "ari:write").await;
     let stream = Request::post("/v1/ari").content_type("application/x-ndjson");
     let (upload, mut download) = key.slowly(stream).await;
     let mut send = async |seq: u32| {
@@ -240,20 +239,20 @@ async fn revoking_a_key_ends_its_open_stream() {
         download.next_json::<Value>().await.unwrap().unwrap()
     };
     assert_eq!(send(1).await["status"], "applied");
-    house.partner("chain").delete(&format!("{KEYS}/{id}")).await.expect(204);
+    app.partner("chain").delete(&format!("{KEYS}/{id}")).await.expect(204);
     let end = send(2).await;
     assert_eq!(
         (&end["summary"]["code"], &end["summary"]["last_seq"]),
         (&json!("auth.revoked"), &json!(1))
     );
     drop((upload, download));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_and_invitations_are_refused_one_past_their_limits() {
-    let house = House::open().await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let owner = app.partner("chain");
     for (path, most) in [(KEYS, API_KEYS_MAX), ("/v1/partner/invitations", INVITATIONS_MAX)] {
         for number in 0..=most {
             let body = match path {
@@ -264,34 +263,34 @@ async fn keys_and_invitations_are_refused_one_past_their_limits() {
             answer.expect(if number < most { 201 } else { 409 });
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_that_began_before_its_owner_was_removed_creates_no_key() {
-    let house = House::open().await;
-    let (owner, _) = house.founder("one@example.com").await;
-    let leaving = house.colleague(&owner.caller, "two@example.com", "owner").await;
-    let (identity, tokens) = (&house.state.accounts, house.refresh(&leaving).await.body);
+    let app = TestNode::open().await;
+    let (owner, _) = app.founder("one@example.com").await;
+    let leaving = app.colleague(&owner.caller, "two@example.com", "owner").await;
+    let (identity, tokens) = (&app.state.accounts, app.refresh(&leaving).await.body);
     let admitted = identity.authenticate(tokens["access_token"].as_str().unwrap()).unwrap();
     remove(&owner, &leaving).await.expect(204);
     let draft = ApiKeyDraft { name: String::new(), scopes: Vec::new(), expires_ms: None };
     let late =
         identity.add_api_key(&admitted, &draft, Idempotency { key: 1, fingerprint: 1 }).await;
     assert!(matches!(late, Err(Error::Revoked)));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_pending_organisation_can_write_only_so_often() {
-    let house = House::open().await;
-    let (owner, partner) = house.founder("one@example.com").await;
+    let app = TestNode::open().await;
+    let (owner, partner) = app.founder("one@example.com").await;
     let body = json!({"scopes": ["ari:read"]});
     for _ in 0..PENDING_WRITES_MAX {
         owner.caller.post(KEYS, "k", &body).await.expect(201);
     }
     owner.caller.post(KEYS, "k", &body).await.refuses(403, "partner.pending");
-    house.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
+    app.admin().post(&format!("/v1/admin/partners/{partner}/approve"), "k", &json!({})).await;
     owner.caller.post(KEYS, "k", &body).await.expect(201);
-    house.close().await;
+    app.close().await;
 }

@@ -6,7 +6,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Hotel, House, NOW_MS};
+use crate::guest::test_node::{Hotel, NOW_MS, TestNode};
 
 const ZONES: [&str; 6] = [
     "Pacific/Kiritimati",
@@ -19,8 +19,13 @@ const ZONES: [&str; 6] = [
 const HOUR_S: u64 = 3_600;
 
 /// Whether each door, by its name, accepts one night from `check_in` on.
-async fn takes(house: &House, hotel: &Hotel, check_in: Date, at: u64) -> Vec<(&'static str, bool)> {
-    let nobody = house.nobody();
+async fn takes(
+    app: &TestNode,
+    hotel: &Hotel,
+    check_in: Date,
+    at: u64,
+) -> Vec<(&'static str, bool)> {
+    let nobody = app.nobody();
     let check_out = check_in.tomorrow().unwrap();
     let stay = format!("check_in={check_in}&check_out={check_out}");
     let path = format!("/v1/search?destination={}&{stay}", hotel.id);
@@ -47,7 +52,7 @@ async fn takes(house: &House, hotel: &Hotel, check_in: Date, at: u64) -> Vec<(&'
     let calendar = nobody.get(&path).await.expect(200).body;
     let arrives = calendar["days"][0]["can_arrive"] == true;
     // A new guest each time, because one guest's holds are limited.
-    let guest = house.guest(&format!("{}-{check_in}-{at}", hotel.id));
+    let guest = app.guest(&format!("{}-{check_in}-{at}", hotel.id));
     let body = hotel.hold(&check_in.to_string(), &check_out.to_string(), 1);
     let held = guest.post("/v1/holds", "hold", &body).await;
     let holds = held.status == 201;
@@ -63,7 +68,7 @@ async fn takes(house: &House, hotel: &Hotel, check_in: Date, at: u64) -> Vec<(&'
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_door_has_the_hotels_own_today_in_any_zone_at_any_hour() {
-    let house = House::open().await;
+    let app = TestNode::open().await;
     let mut hotels = Vec::new();
     for (at, zone) in ZONES.iter().enumerate() {
         // Each at a place of its own, because a search looks around the hotel.
@@ -71,11 +76,11 @@ async fn every_door_has_the_hotels_own_today_in_any_zone_at_any_hour() {
             body["zone"] = json!(zone);
             body["lat"] = json!(7.7 + 0.1 * f64::from(u8::try_from(at).unwrap()));
         };
-        hotels.push((*zone, house.hotel(zone, (1, 200), change).await));
+        hotels.push((*zone, app.hotel(zone, (1, 200), change).await));
     }
     // Two days later, yesterday has rooms and a price in every time zone.
     let start_s = 48 * HOUR_S;
-    house.wait(start_s);
+    app.wait(start_s);
     let mut now_s = NOW_MS / 1_000 + start_s;
     let mut days = 0;
     for _ in 0..9 {
@@ -87,15 +92,15 @@ async fn every_door_has_the_hotels_own_today_in_any_zone_at_any_hour() {
                 (today, true),
                 (today.tomorrow().unwrap(), true),
             ] {
-                for (door, taken) in takes(&house, hotel, day, now_s).await {
+                for (door, taken) in takes(&app, hotel, day, now_s).await {
                     assert_eq!(taken, ahead, "{door}: {day} in {zone} at {now}");
                     days += 1;
                 }
             }
         }
-        house.wait(3 * HOUR_S);
+        app.wait(3 * HOUR_S);
         now_s += 3 * HOUR_S;
     }
     assert_eq!(days, 9 * ZONES.len() * 3 * 5);
-    house.close().await;
+    app.close().await;
 }

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use crate::guest::archive::wait_until_archived;
 use crate::guest::cards::{GUEST, Till, amount, steps};
-use crate::guest::house::{Answer, Caller};
 use crate::guest::people::PASSWORD;
+use crate::guest::test_node::{Answer, Caller};
 
 const SECRET: [u8; 24] = [7; 24];
 
@@ -42,7 +42,7 @@ async fn signed(till: &Till, secret: &[u8], (booking, id, satang): (&Value, &str
         .header(HeaderName::from_static("webhook-id"), "m")
         .header(HeaderName::from_static("webhook-timestamp"), now.to_string())
         .header(HeaderName::from_static("webhook-signature"), format!("v1,{signature}"));
-    till.house.nobody().send(request.json(&body)).await
+    till.app.nobody().send(request.json(&body)).await
 }
 
 fn scan(payment: &Value, payee: &str) -> Value {
@@ -77,8 +77,8 @@ async fn other_libraries_scan_the_code_and_read_the_hotels_payee_or_else_the_mar
             .refuses(422, "payment.payee_invalid");
     }
     let stale = Request::put(&settings).if_match("\"2\"").json(&json!({}));
-    till.house.partner("chain").send(stale).await.refuses(412, "precondition.failed");
-    till.house.close().await;
+    till.app.partner("chain").send(stale).await.refuses(412, "precondition.failed");
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -97,14 +97,14 @@ async fn without_a_payee_nothing_is_recorded_and_a_stay_that_costs_nothing_gets_
     till.set_deposit(0).await;
     ask(&till).await.refuses(422, "payment.method_not_taken");
     let (partner, mut free) =
-        (till.house.partner("chain"), till.hotel.hold("2027-01-20", "2027-01-21", 1));
+        (till.app.partner("chain"), till.hotel.hold("2027-01-20", "2027-01-21", 1));
     free["complimentary"] = true.into();
     order["hold_id"] = partner.holds("free", &free).await.into();
     order["payment"] = json!({"method": "promptpay"});
     let booked = partner.post("/v1/bookings", "free", &order).await.expect(201).body;
     assert_eq!(states(&booked), ["confirmed", "not_required"]);
     assert!(booked["payment"]["qr_payload"].is_null());
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -112,18 +112,18 @@ async fn the_rooms_wait_until_the_hotel_or_the_bank_says_paid_and_both_together_
     let mut till = open(Some("+66812345678")).await;
     let order = till.order(20, json!({"method": "promptpay"})).await;
     let asked = till.send(&order).await.expect(202);
-    let (id, guest) = (asked.id(), till.house.guest("ann"));
+    let (id, guest) = (asked.id(), till.app.guest("ann"));
     assert_eq!(asked.body["payment"]["expires_at"], "2027-01-10T10:30:00+07:00");
-    till.house.wait(29 * 60);
+    till.app.wait(29 * 60);
     assert_eq!(till.read(&id).await, asked.body);
     let hold = format!("/v1/holds/{}", order["hold_id"].as_str().unwrap());
     assert_eq!(guest.get(&hold).await.body["status"], "awaiting_payment");
     assert_eq!(till.open_payments().await[0]["status"], "awaiting_payment");
     let (path, confirm) =
         (format!("/v1/bookings/{id}"), format!("/v1/bookings/{id}/payment/confirm"));
-    till.house.guest("bob").get(&path).await.refuses(404, "booking.not_found");
+    till.app.guest("bob").get(&path).await.refuses(404, "booking.not_found");
     guest.post(&confirm, "k", &json!({})).await.expect(403);
-    till.house
+    till.app
         .partner("rival")
         .post(&confirm, "k", &json!({}))
         .await
@@ -152,14 +152,14 @@ async fn the_rooms_wait_until_the_hotel_or_the_bank_says_paid_and_both_together_
     let ended = till.report(&id, "payment/refunded", &amount(200_000)).await.expect(200).body;
     assert_eq!(states(&ended), ["cancelled", "refunded"]);
     assert_eq!(steps(&ended), "capture done 300000, refund done 100000, refund done 200000");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refunded_if_not() {
     let mut till = open(Some("+66812345678")).await;
     let (lucky, unlucky) = (ask(&till).await.expect(202), ask(&till).await.expect(202));
-    till.house.wait(30 * 60);
+    till.app.wait(30 * 60);
     let expired = till.read(&lucky.id()).await;
     assert!(states(&expired) == ["expired", "expired"] && expired["payment"]["qr_svg"].is_null());
     let kind = &till.hotel.kinds[0];
@@ -167,7 +167,7 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
         "seq": 1, "room_type": kind.room_type, "rate_plan": kind.rate_plan,
         "from": "2027-01-20", "to": "2027-01-21", "allotment": 1, "price": 900_000,
     });
-    till.house.ari("dearer", &line).await;
+    till.app.ari("dearer", &line).await;
     assert!(till.mail("Payment not received").await.contains("3,000.00"));
 
     bank(&till, &lucky.body, "t1", 300_000).await.expect(204);
@@ -179,7 +179,7 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
     // Free rooms no longer help: the hotel may have returned the money already.
     till.cancel(&lucky.id()).await;
     bank(&till, &unlucky.body, "t2", 300_000).await.expect(204);
-    let listed = till.house.admin().get("/v1/admin/refunds").await.expect(200).body;
+    let listed = till.app.admin().get("/v1/admin/refunds").await.expect(200).body;
     let is_it = |it: &&Value| it["booking_id"] == unlucky.body["id"];
     assert_eq!(
         listed["items"].as_array().unwrap().iter().find(is_it).unwrap()["to_refund"]["amount"],
@@ -188,10 +188,10 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
     let ended = till.report(&unlucky.id(), "payment/refunded", &amount(300_000)).await.expect(200);
     assert_eq!(states(&ended.body), ["expired", "refunded"]);
     assert!(till.mail("Refund made").await.contains("3,000.00"));
-    let noted = till.house.partner("chain").get("/v1/events?type=payment.noted").await.expect(200);
+    let noted = till.app.partner("chain").get("/v1/events?type=payment.noted").await.expect(200);
     let last = &noted.body["items"].as_array().unwrap().last().unwrap()["data"];
     assert!(last["id"] == unlucky.body["id"] && last["action"] == "refunded", "{last}");
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -206,13 +206,13 @@ async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
     assert_eq!(short["payment"]["to_refund"]["amount"], 299_999);
 
     order["payment"] = json!({"method": "mock", "token": "tok_ok"});
-    let guest = till.house.guest("ann");
+    let guest = till.app.guest("ann");
     guest.post("/v1/bookings", "card", &order).await.refuses(409, "hold.confirming");
     assert_eq!(till.cancel(&asked.id()).await["status"], "expired");
     guest.post("/v1/bookings", "card again", &order).await.expect(201);
     bank(&till, &asked.body, "t2", 300_000).await.expect(204);
     assert_eq!(till.read(&asked.id()).await["payment"]["to_refund"]["amount"], 599_999);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -223,22 +223,22 @@ async fn what_a_guest_owes_stays_listed_when_a_second_transfer_is_returned() {
         bank(&till, &paid.body, transaction, 300_000).await.expect(204);
     }
     till.leave_on(&paid.id(), 23).await;
-    let booking = till.house.state.reader().booking(paid.id().parse().unwrap()).unwrap();
-    let stored = || till.house.state.app.open_payment(&booking).unwrap().unwrap();
+    let booking = till.app.state.reader().booking(paid.id().parse().unwrap()).unwrap();
+    let stored = || till.app.state.app.open_payment(&booking).unwrap().unwrap();
     until("the row has the debt", async || stored().due().0 == 150_000).await;
     till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
     let listed = till.open_payments().await;
     assert_eq!(listed[0]["status"], "due");
     assert_eq!(listed[0]["due"]["amount"], 150_000);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 /// An account under the address that the bookings have.
 async fn verified_guest(till: &mut Till) -> Caller {
-    let guest = till.house.register(GUEST).await.caller;
+    let guest = till.app.register(GUEST).await.caller;
     let mail = till.mail("").await;
     let token = regex::Regex::new(r"hfv_\w+").unwrap().find(&mail).unwrap().as_str().to_owned();
-    till.house.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+    till.app.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
     guest
 }
 
@@ -258,24 +258,24 @@ async fn an_erasure_waits_until_the_hotel_has_refunded_each_transfer() {
     till.cancel(&short.id()).await;
     guest.delete("/v1/me").await.refuses(409, "user.has_open_money");
     // Nobody else waits for that money.
-    till.house.register("bob@example.com").await.caller.delete("/v1/me").await.expect(204);
+    till.app.register("bob@example.com").await.caller.delete("/v1/me").await.expect(204);
     till.report(&short.id(), "payment/refunded", &amount(100_000)).await.expect(200);
 
     // The first code is paid again, and its booking goes to the archive.
     bank(&till, &paid.body, "t3", 300_000).await.expect(204);
-    wait_until_archived(&till.house, 45 * 24, &paid.id()).await;
-    let guest = till.house.device(till.house.sign_in(GUEST, PASSWORD).await).caller;
+    wait_until_archived(&till.app, 45 * 24, &paid.id()).await;
+    let guest = till.app.device(till.app.sign_in(GUEST, PASSWORD).await).caller;
     guest.delete("/v1/me").await.refuses(409, "user.has_open_money");
     till.report(&paid.id(), "payment/refunded", &amount(300_000)).await.expect(200);
     guest.delete("/v1/me").await.expect(204);
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guest_gets_so_many_codes_a_day_and_an_earlier_one_still_books_its_hold() {
     let till = open(Some("+66812345678")).await;
     let (guest, order) =
-        (till.house.guest("ann"), till.order(20, json!({"method": "promptpay"})).await);
+        (till.app.guest("ann"), till.order(20, json!({"method": "promptpay"})).await);
     let first = till.send(&order).await.expect(202);
     let mut last = first.id();
     for code in 1..holdfast_marketplace::limits::CODES_PER_GUEST_MAX {
@@ -292,7 +292,7 @@ async fn a_guest_gets_so_many_codes_a_day_and_an_earlier_one_still_books_its_hol
     assert_eq!(states(&till.read(&last).await), ["expired", "expired"]);
     let too_late = Request::delete(format!("/v1/bookings/{}", first.id()));
     guest.send(too_late.if_match(first.header("etag").unwrap())).await.expect(412);
-    till.house.wait(86_400);
+    till.app.wait(86_400);
     ask(&till).await.expect(202);
-    till.house.close().await;
+    till.app.close().await;
 }

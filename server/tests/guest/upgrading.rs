@@ -4,15 +4,15 @@ use holdfast_testkit::receiver::Receiver;
 use serde_json::json;
 
 use crate::guest::cards::amount;
-use crate::guest::house::House;
+use crate::guest::test_node::TestNode;
 use crate::guest::who_pays::{amounts, cancel};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_for_them() {
-    let house = House::open_upgrading().await;
-    let hotel = house.hotel("Patient", (1, 9), |_| {}).await;
-    assert!(!house.state.reader().knows_who_pays());
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open_upgrading().await;
+    let hotel = app.hotel("Patient", (1, 9), |_| {}).await;
+    assert!(!app.state.reader().knows_who_pays());
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let stay = hotel.hold("2027-01-12", "2027-01-14", 1);
     let (own, id) = (guest.books("own", &stay).await.id(), guest.books("other", &stay).await.id());
     let cancelled = cancel(&guest, &own, "expected_fee=150000").await.expect(200).body;
@@ -36,9 +36,9 @@ async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_f
     assert_eq!(unchanged["version"], 1);
     assert_eq!(unchanged["payment"]["steps"], json!([]));
 
-    house.state.node().raise_versions().await;
+    app.state.node().raise_versions().await;
     let cancelled = cancel(&desk, &id, "reason=Flood").await.expect(200).body;
     assert_eq!(amounts(&cancelled["cancellation"], ["fee", "refund"]), [0, 300_000]);
     desk.post("/v1/webhooks", "hook", &webhook).await.expect(201);
-    house.close().await;
+    app.close().await;
 }

@@ -18,7 +18,7 @@ use http::Method;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use crate::guest::house::{Answer, Caller, Hotel, House};
+use crate::guest::test_node::{Answer, Caller, Hotel, TestNode};
 
 const WEBHOOKS: &str = "/v1/webhooks";
 
@@ -39,8 +39,8 @@ fn body(url: &str) -> Value {
 }
 
 /// Returns the hold's id.
-async fn hold(house: &House, hotel: &Hotel) -> String {
-    house.partner("chain").holds(&key(), &hotel.hold("2027-02-01", "2027-02-02", 1)).await
+async fn hold(app: &TestNode, hotel: &Hotel) -> String {
+    app.partner("chain").holds(&key(), &hotel.hold("2027-02-01", "2027-02-02", 1)).await
 }
 
 fn held(message: &Message) -> String {
@@ -83,10 +83,10 @@ impl Hook {
     }
 
     /// The next request, however much time has to pass for it.
-    async fn in_time(&mut self, house: &House) -> Call {
+    async fn in_time(&mut self, app: &TestNode) -> Call {
         let mut call = None;
         until("a retry", async || {
-            house.wait(1);
+            app.wait(1);
             call = self.receiver.waiting();
             call.is_some()
         })
@@ -112,16 +112,16 @@ impl Hook {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotels_events_arrive_in_order_beside_those_of_another_and_as_they_are_pulled() {
-    let house = House::open_sending().await;
-    let hotels = [house.hotel("A", (1, 9), |_| {}).await, house.hotel("B", (1, 9), |_| {}).await];
-    let too_early = hold(&house, &hotels[0]).await;
-    let mut hook = Hook::of(house.partner("chain")).await;
-    let mut rival = Hook::of(house.partner("rival")).await;
-    hold(&house, &hotels[0]).await;
+    let app = TestNode::open_sending().await;
+    let hotels = [app.hotel("A", (1, 9), |_| {}).await, app.hotel("B", (1, 9), |_| {}).await];
+    let too_early = hold(&app, &hotels[0]).await;
+    let mut hook = Hook::of(app.partner("chain")).await;
+    let mut rival = Hook::of(app.partner("rival")).await;
+    hold(&app, &hotels[0]).await;
     let first = hook.receiver.next().await;
     let mut holds = [Vec::new(), Vec::new()];
     for at in [0, 1, 0, 1, 0, 1] {
-        holds[at].push(hold(&house, &hotels[at]).await);
+        holds[at].push(hold(&app, &hotels[at]).await);
     }
     hook.owner.delete(&format!("/v1/holds/{too_early}")).await.expect(200);
     let pulled = hook.owner.get("/v1/events?type=hold.created").await.body;
@@ -135,7 +135,7 @@ async fn a_hotels_events_arrive_in_order_beside_those_of_another_and_as_they_are
         arrived.push(call.answer(status));
     }
     while arrived.len() < 7 {
-        arrived.push(hook.in_time(&house).await.answer(200));
+        arrived.push(hook.in_time(&app).await.answer(200));
     }
     let again = holds[0][0].clone();
     holds[0].insert(0, again);
@@ -147,50 +147,50 @@ async fn a_hotels_events_arrive_in_order_beside_those_of_another_and_as_they_are
         assert!(pulled.contains(&message.json()) && is_signed_with(message, &hook.secret));
     }
     // Nothing else was waiting.
-    let last = hold(&house, &hotels[1]).await;
+    let last = hold(&app, &hotels[1]).await;
     assert_eq!(held(&hook.answer(200).await), last);
     rival.post("test").await.expect(202);
     assert_eq!(rival.answer(200).await.json()["type"], "webhook.test");
     assert_eq!(rival.logged(1).await[0]["type"], "webhook.test");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_webhook_that_fails_for_three_days_is_disabled_with_a_mail_and_later_continues() {
-    let house = House::open_sending().await;
-    let hotel = house.hotel("Sea", (1, 9), |_| {}).await;
-    let mut hook = Hook::of(house.partner("chain")).await;
-    house.colleague(&hook.owner, "o@example.com", "owner").await;
-    house.colleague(&hook.owner, "s@example.com", "staff").await;
-    hold(&house, &hotel).await;
-    let (began, mut first) = (house.state.now_ms().0, None);
+    let app = TestNode::open_sending().await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let mut hook = Hook::of(app.partner("chain")).await;
+    app.colleague(&hook.owner, "o@example.com", "owner").await;
+    app.colleague(&hook.owner, "s@example.com", "staff").await;
+    hold(&app, &hotel).await;
+    let (began, mut first) = (app.state.now_ms().0, None);
     for (failures, status) in [(1, 500), (2, 307), (3, 404)] {
         let message = hook.answer(status).await;
         assert_eq!(message.target, "/in");
         assert_eq!(first.get_or_insert(message.clone()).id(), message.id());
         assert_eq!(hook.logged(failures).await[0]["response_status"], status);
         let (view, whole) = (hook.view().await, 500 << failures);
-        let pause = ms(&view["next_attempt_at"]) - house.state.now_ms().0;
+        let pause = ms(&view["next_attempt_at"]) - app.state.now_ms().0;
         assert!((whole / 2..=whole).contains(&pause) && ms(&view["failing_since"]) == began);
         // Neither an event nor a change of its types ends the pause.
         hook.patch(json!({"types": ["hold.created"]})).await.expect(200);
         hook.post("deliveries/x/redeliver").await.refuses(404, "delivery.not_found");
         assert!(hook.receiver.waiting().is_none());
-        let rest = (began + DELIVERY_PATIENCE_MS - house.state.now_ms().0) / 1_000;
-        house.wait(if failures < 3 { whole / 1_000 } else { rest - 1 });
+        let rest = (began + DELIVERY_PATIENCE_MS - app.state.now_ms().0) / 1_000;
+        app.wait(if failures < 3 { whole / 1_000 } else { rest - 1 });
     }
     hook.answer(500).await;
     hook.logged(4).await;
     assert_eq!(hook.view().await["status"], "active");
-    house.wait(8);
+    app.wait(8);
     hook.answer(500).await;
     hook.is_disabled_as("failing").await;
     let id = hook.path.rsplit('/').next().unwrap().to_owned();
-    let is_told = |to| house.mails(to).iter().any(|mail| mail.contains(&id));
+    let is_told = |to| app.mails(to).iter().any(|mail| mail.contains(&id));
     until("the owner has a mail", async || is_told("o@example.com")).await;
 
-    let meanwhile = hold(&house, &hotel).await;
-    house.wait(3_600);
+    let meanwhile = hold(&app, &hotel).await;
+    app.wait(3_600);
     hook.post("test").await.expect(202);
     assert_eq!(hook.answer(200).await.json()["type"], "webhook.test");
     assert_eq!(hook.logged(6).await[0]["requested"], true);
@@ -198,23 +198,23 @@ async fn a_webhook_that_fails_for_three_days_is_disabled_with_a_mail_and_later_c
     assert_eq!(hook.patch(json!({"status": "active"})).await.body["failing_since"], Value::Null);
     assert_eq!(hook.answer(200).await.body, first.unwrap().body);
     assert_eq!(held(&hook.answer(200).await), meanwhile);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_webhook_is_told_of_events_that_are_no_longer_kept() {
-    let house = House::open_sending().await;
-    let hotel = house.hotel("Sea", (1, 9), |_| {}).await;
-    let mut hook = Hook::of(house.partner("chain")).await;
-    let mut current = Hook::of(house.partner("chain")).await;
-    hold(&house, &hotel).await;
+    let app = TestNode::open_sending().await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let mut hook = Hook::of(app.partner("chain")).await;
+    let mut current = Hook::of(app.partner("chain")).await;
+    hold(&app, &hotel).await;
     let lost = hook.answer(410).await;
     current.answer(200).await;
     hook.is_disabled_as("gone").await;
     hook.logged(1).await;
     current.logged(1).await;
-    let mut pacer = Hook::of(house.partner("rival")).await;
-    let (node, position) = (house.state.node(), lost.json()["position"].clone());
+    let mut pacer = Hook::of(app.partner("rival")).await;
+    let (node, position) = (app.state.node(), lost.json()["position"].clone());
     let notes = vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled"); 16];
     let filler = Command::plain(Verb::Transact(Transact { notes, ..Transact::default() }.into()));
     while node.change_feed().status().oldest <= position.as_str().unwrap().parse().unwrap() {
@@ -225,7 +225,7 @@ async fn a_webhook_is_told_of_events_that_are_no_longer_kept() {
         pacer.post("test").await.expect(202);
         pacer.answer(200).await;
     }
-    let kept = hold(&house, &hotel).await;
+    let kept = hold(&app, &hotel).await;
     // One that was up to date has lost nothing, however old its last event is.
     assert_eq!(held(&current.answer(200).await), kept);
     hook.post(&format!("deliveries/{}/redeliver", lost.id())).await.expect(202);
@@ -234,41 +234,41 @@ async fn a_webhook_is_told_of_events_that_are_no_longer_kept() {
     let gap = hook.answer(200).await.json();
     assert!(gap["type"] == "webhook.gap" && gap["position"].as_str() > position.as_str(), "{gap}");
     assert_eq!(held(&hook.answer(200).await), kept);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_a_rotation_both_secrets_sign_for_a_day_and_neither_is_shown_again() {
-    let house = House::open_sending().await;
-    let mut hook = Hook::of(house.partner("chain")).await;
+    let app = TestNode::open_sending().await;
+    let mut hook = Hook::of(app.partner("chain")).await;
     let (owner, path) = (hook.owner.clone(), format!("{}/rotate-secret", hook.path));
     let rotate = async |key| owner.post(&path, key, &json!({})).await.expect(200).body;
     let secret = |view: Value| view["secret"].as_str().map(str::to_owned);
     let secrets = [Some(hook.secret.clone()), secret(rotate("a").await), secret(rotate("b").await)];
-    house.wait(SECRET_REPLAY_MS / 1_000 - 1);
+    app.wait(SECRET_REPLAY_MS / 1_000 - 1);
     assert_eq!(secret(rotate("b").await), secrets[2]);
-    house.wait(1);
+    app.wait(1);
     assert_eq!([secret(rotate("b").await), secret(hook.view().await)], [None, None]);
     let rest_s = (SECRET_OVERLAP_MS - SECRET_REPLAY_MS) / 1_000;
     for (seconds, signs) in [(rest_s - 1, [false, true, true]), (1, [false, false, true])] {
-        house.wait(seconds);
+        app.wait(seconds);
         hook.post("test").await.expect(202);
         let message = hook.answer(204).await;
         assert_eq!(secrets.clone().map(|it| is_signed_with(&message, &it.unwrap())), signs);
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_log_keeps_the_newest_attempts_which_can_be_sent_again() {
-    let house = House::open_sending().await;
-    let hotel = house.hotel("Sea", (1, 200), |_| {}).await;
-    let mut hook = Hook::of(house.partner("chain")).await;
+    let app = TestNode::open_sending().await;
+    let hotel = app.hotel("Sea", (1, 200), |_| {}).await;
+    let mut hook = Hook::of(app.partner("chain")).await;
     hook.patch(json!({"status": "disabled"})).await.expect(200);
     let (most, mut sent) = ((LOG_PAGES * LOG_PAGE_ATTEMPTS) as usize, Vec::new());
     let mut holds = Vec::new();
     for _ in 0..most {
-        holds.push(hold(&house, &hotel).await);
+        holds.push(hold(&app, &hotel).await);
     }
     hook.patch(json!({"status": "active"})).await.expect(200);
     for hold in holds {
@@ -291,43 +291,43 @@ async fn the_log_keeps_the_newest_attempts_which_can_be_sent_again() {
     assert_eq!(hook.view().await["failing_since"], Value::Null);
     let dropped = format!("deliveries/{}/redeliver", sent[0].id());
     hook.post(&dropped).await.refuses(404, "delivery.not_found");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_silent_receiver_delays_no_other_and_the_last_webhook_leaves_nothing_behind() {
-    let house = House::open_sending().await;
-    let hotel = house.hotel("Sea", (1, 9), |_| {}).await;
-    let mut silent = Hook::of(house.partner("chain")).await;
-    let mut other = Hook::of(house.partner("chain")).await;
-    hold(&house, &hotel).await;
+    let app = TestNode::open_sending().await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let mut silent = Hook::of(app.partner("chain")).await;
+    let mut other = Hook::of(app.partner("chain")).await;
+    hold(&app, &hotel).await;
     let _unanswered = silent.receiver.next().await;
     other.answer(200).await;
-    hold(&house, &hotel).await;
+    hold(&app, &hotel).await;
     other.answer(200).await;
     assert!(silent.log().await.is_empty());
     assert_eq!(silent.logged(1).await[0]["error"], "timeout");
 
-    let registry = house.state.reader().registry();
+    let registry = app.state.reader().registry();
     let tables = || Table::Webhooks as u8..=Table::WebhookFloor as u8;
     let records = || tables().map(|table| registry.count(table)).sum::<usize>();
-    assert_eq!(house.state.node().change_feed().status().readers.len(), 1);
+    assert_eq!(app.state.node().change_feed().status().readers.len(), 1);
     for hook in [silent, other] {
         hook.owner.delete(&hook.path).await.expect(204);
     }
     until("no record is left", async || records() == 0).await;
-    house.state.node().change_feed().flush().unwrap();
-    assert!(house.state.node().change_feed().status().readers.is_empty());
-    let mut new = Hook::of(house.partner("chain")).await;
-    let id = hold(&house, &hotel).await;
+    app.state.node().change_feed().flush().unwrap();
+    assert!(app.state.node().change_feed().status().readers.is_empty());
+    let mut new = Hook::of(app.partner("chain")).await;
+    let id = hold(&app, &hotel).await;
     assert_eq!(held(&new.answer(200).await), id);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_owners_manage_webhooks_to_public_hosts_and_within_bounds() {
-    let house = House::open().await;
-    let owner = house.partner("chain");
+    let app = TestNode::open().await;
+    let owner = app.partner("chain");
     let hosts = ["127.0.0.1", "10.0.0.1", "[::1]", "localhost", "a.localhost", "intranet"];
     let urls = hosts.map(|host| format!("https://{host}/in"));
     let made = owner.post(WEBHOOKS, "k", &body("https://pms.example/in")).await.expect(201);
@@ -341,10 +341,10 @@ async fn only_owners_manage_webhooks_to_public_hosts_and_within_bounds() {
     let stale = Request::new(Method::PATCH, &path).if_match("\"2\"").json(&json!({}));
     owner.send(stale).await.refuses(412, "precondition.failed");
 
-    let staff = house.colleague(&owner, "s@example.com", "staff").await.caller;
+    let staff = app.colleague(&owner, "s@example.com", "staff").await.caller;
     let scopes = json!({"scopes": ["bookings:read", "bookings:write", "catalogue:write"]});
     let api_key = owner.post("/v1/partner/api-keys", "k", &scopes).await.body;
-    for caller in [staff, house.bearer(api_key["key"].as_str().unwrap())] {
+    for caller in [staff, app.bearer(api_key["key"].as_str().unwrap())] {
         caller.get(&path).await.refuses(403, "auth.forbidden");
         caller.post(WEBHOOKS, "k", &json!({})).await.refuses(403, "auth.forbidden");
     }
@@ -363,5 +363,5 @@ async fn only_owners_manage_webhooks_to_public_hosts_and_within_bounds() {
     assert_eq!(listed["items"].as_array().unwrap().len(), WEBHOOKS_PER_PARTNER_MAX);
     owner.delete(&path).await.expect(204);
     add().await.expect(201);
-    house.close().await;
+    app.close().await;
 }

@@ -10,7 +10,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use crate::guest::cards::{GUEST, Till, steps};
-use crate::guest::house::{Answer, Caller, House};
+use crate::guest::test_node::{Answer, Caller, TestNode};
 
 /// With the mock provider and PromptPay.
 pub async fn open_till() -> Till {
@@ -62,7 +62,7 @@ async fn preview_change(caller: &Caller, id: &str, body: &Value) -> Answer {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_the_hotel_or_the_marketplace_cancels_is_refunded_whatever_the_policy() {
     let till = open_till().await;
-    let callers = [(till.house.partner("chain"), "hotel"), (till.house.admin(), "marketplace")];
+    let callers = [(till.app.partner("chain"), "hotel"), (till.app.admin(), "marketplace")];
     for (caller, side) in callers {
         let id = by_card(&till, 10).await;
         let preview = cancel(&caller, &id, "dry_run=true").await.expect(200).body;
@@ -77,13 +77,13 @@ async fn what_the_hotel_or_the_marketplace_cancels_is_refunded_whatever_the_poli
         assert_eq!(read["cancellation"]["reason"], "A burst pipe");
         assert_eq!(till.cancel(&id).await, done, "a later request of the guest changes nothing");
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_a_deposit_only_the_guests_own_wish_makes_the_card_pay_the_rest() {
     let till = open_till().await;
-    let desk = till.house.partner("chain");
+    let desk = till.app.partner("chain");
     till.set_deposit(1_000).await;
     for (query, status, all) in [
         ("reason=Overbooked", "refunded", "capture done 30000, refund done 30000"),
@@ -105,14 +105,14 @@ async fn after_a_deposit_only_the_guests_own_wish_makes_the_card_pay_the_rest() 
         let wanted = if row["booking_id"] == *by_hotel { [30_000, 0] } else { [0, 270_000] };
         assert_eq!(amounts(&row, ["to_refund", "due"]), wanted);
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn whoever_made_a_booking_counts_as_its_guest_unless_staff_say_otherwise() {
-    let house = House::open().await;
-    let hotel = house.hotel("Sides", (1, 9), |_| {}).await;
-    let (guest, desk, admin) = (house.guest("ann"), house.partner("chain"), house.admin());
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sides", (1, 9), |_| {}).await;
+    let (guest, desk, admin) = (app.guest("ann"), app.partner("chain"), app.admin());
     let stay = hotel.hold("2027-01-12", "2027-01-14", 1);
     let cases = [
         (&guest, &guest, "", "guest", 150_000),
@@ -132,14 +132,14 @@ async fn whoever_made_a_booking_counts_as_its_guest_unless_staff_say_otherwise()
             assert_eq!(settlement(&ended), [fee, 150_000 - fee, 300_000 - fee, 0], "case {number}");
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_staff_lower_a_fee_and_nobody_raises_it() {
-    let house = House::open().await;
-    let hotel = house.hotel("Lenient", (1, 9), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Lenient", (1, 9), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let id = guest.books("k", &hotel.hold("2027-01-12", "2027-01-14", 1)).await.id();
     for (caller, query, status, code) in [
         (&guest, "fee=0", 403, "auth.forbidden"),
@@ -156,14 +156,14 @@ async fn only_staff_lower_a_fee_and_nobody_raises_it() {
     assert_eq!(cancel(&desk, &id, "fee=1").await.fields()[0].0, "?fee");
     let done = cancel(&desk, &id, "initiated_by=guest&fee=50000").await.expect(200).body;
     assert_eq!(settlement(&done["cancellation"]), [50_000, 100_000, 250_000, 0]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_fee_that_has_changed_since_it_was_shown_is_refused_with_the_new_one() {
-    let house = House::open().await;
-    let hotel = house.hotel("Deadline", (1, 9), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Deadline", (1, 9), |_| {}).await;
+    let guest = app.guest("ann");
     let stay = hotel.hold("2027-01-20", "2027-01-23", 1);
     let cancelled = guest.books("cancelled", &stay).await.id();
     let changed = guest.books("changed", &stay).await.id();
@@ -171,7 +171,7 @@ async fn a_fee_that_has_changed_since_it_was_shown_is_refused_with_the_new_one()
     cancel(&guest, &cancelled, "dry_run=true&expected_fee=0").await.expect(200);
     preview_change(&guest, &changed, &shorter(json!(0))).await.expect(200);
 
-    house.wait(4 * 86_400);
+    app.wait(4 * 86_400);
     let new_fee = |answer: Answer| amounts(&answer.refuses(409, "price.changed").body, ["fee"]);
     for query in ["dry_run=true&expected_fee=0", "expected_fee=0", "expected_fee=225001"] {
         assert_eq!(new_fee(cancel(&guest, &cancelled, query).await), [225_000]);
@@ -188,13 +188,13 @@ async fn a_fee_that_has_changed_since_it_was_shown_is_refused_with_the_new_one()
     let done = change(&guest, &changed, "new", &agreed).await.expect(200).body;
     assert_eq!(done["version"], 2);
     assert_eq!(amounts(&done["balance"], ["retained"]), [75_000]);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nights_that_the_hotel_takes_away_are_refunded_and_those_that_the_guest_gives_up_are_not() {
     let till = open_till().await;
-    let (desk, admin) = (till.house.partner("chain"), till.house.admin());
+    let (desk, admin) = (till.app.partner("chain"), till.app.admin());
     for (caller, mut body, side, retained) in [
         (&desk, json!({}), "hotel", 0),
         (&admin, json!({}), "marketplace", 0),
@@ -220,14 +220,14 @@ async fn nights_that_the_hotel_takes_away_are_refunded_and_those_that_the_guest_
         body["fee"] = json!(0);
         change(caller, &id, "k", &body).await.refuses(422, "idempotency.key_reused");
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_with_a_fee_that_is_not_allowed_changes_nothing() {
-    let house = House::open().await;
-    let hotel = house.hotel("Strict", (1, 9), |_| {}).await;
-    let (guest, desk) = (house.guest("ann"), house.partner("chain"));
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Strict", (1, 9), |_| {}).await;
+    let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let id = guest.books("k", &hotel.hold("2027-01-10", "2027-01-12", 1)).await.id();
     let dollar = json!({"amount": 100, "currency": "USD"});
     for (caller, mut body, status, code) in [
@@ -245,13 +245,13 @@ async fn a_change_with_a_fee_that_is_not_allowed_changes_nothing() {
         change(caller, &id, "k", &body).await.refuses(status, code);
     }
     assert_eq!(guest.get(&format!("/v1/bookings/{id}")).await.body["version"], 1);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn staff_lower_or_waive_the_fee_of_a_no_show() {
     let till = open_till().await;
-    let desk = till.house.partner("chain");
+    let desk = till.app.partner("chain");
     for (fee, status) in [(100_000, "partly_refunded"), (0, "refunded")] {
         let id = by_card(&till, 10).await;
         let path = format!("/v1/bookings/{id}/no-show");
@@ -266,16 +266,16 @@ async fn staff_lower_or_waive_the_fee_of_a_no_show() {
         assert!(desk.post(&path, "k", &body).await.expect(200).is_replayed());
         desk.post(&path, "k", &json!({})).await.refuses(422, "idempotency.key_reused");
     }
-    till.house.close().await;
+    till.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_guests_reason_is_erased_with_the_guest_and_that_of_staff_stays() {
-    let house = House::open().await;
-    let hotel = house.hotel("Discreet", (1, 9), |_| {}).await;
-    let (guest, desk) = (house.register(GUEST).await.caller, house.partner("chain"));
-    let token = house.mailed(GUEST, "hfv_");
-    house.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Discreet", (1, 9), |_| {}).await;
+    let (guest, desk) = (app.register(GUEST).await.caller, app.partner("chain"));
+    let token = app.mailed(GUEST, "hfv_");
+    app.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
     let stay = hotel.hold("2027-01-10", "2027-01-12", 1);
     let own = guest.books("own", &stay).await.id();
     let relayed = guest.books("relayed", &stay).await.id();
@@ -290,14 +290,14 @@ async fn a_guests_reason_is_erased_with_the_guest_and_that_of_staff_stays() {
     guest.delete("/v1/me").await.expect(204);
     assert_eq!(reason(&own).await, Value::Null);
     assert_eq!(reason(&relayed).await, "By phone");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_longest_reason_of_a_guest_is_kept_and_a_longer_one_is_refused() {
-    let house = House::open().await;
-    let hotel = house.hotel("Wordy", (1, 9), |_| {}).await;
-    let guest = house.guest("ann");
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Wordy", (1, 9), |_| {}).await;
+    let guest = app.guest("ann");
     let id = guest.books("k", &hotel.hold("2027-01-20", "2027-01-22", 1)).await.id();
     // A Thai letter, and a Chinese character of four bytes.
     for (letter, most) in [("ก", REASON_CHARS_MAX), ("\u{20bb7}", REASON_TEXT_BYTES_MAX / 4)] {
@@ -307,5 +307,5 @@ async fn the_longest_reason_of_a_guest_is_kept_and_a_longer_one_is_refused() {
         let done = change(&guest, &id, &key, &body(most)).await.expect(200);
         assert_eq!(done.body["change"]["reason"], letter.repeat(most));
     }
-    house.close().await;
+    app.close().await;
 }

@@ -14,8 +14,8 @@ use holdfast_testkit::soak::sized;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
+use super::api::{Doors, Honesty, Place};
 use super::described;
-use super::doors::{Doors, Honesty, Place};
 use super::history::History;
 use super::hotel::Hotel;
 use super::nodes::Nodes;
@@ -189,7 +189,7 @@ async fn plain_reads_from_a_node_that_is_cut_off_are_not_linearizable() {
         let writes = Doors::new(at(leader), place(&hotel, number), &history, Honesty::Honest);
         let reads = Doors::new(at(elsewhere), place(&hotel, number), &history, honesty);
         let asker = history.asker();
-        let asker = writes.hold(asker, (0, 1), super::doors::Fate::Answered).await;
+        let asker = writes.hold(asker, (0, 1), super::api::Fate::Answered).await;
         reads.look(asker, 0).await;
         assert_eq!(history.is_linearizable(), Some(fits), "{}", history.text());
     }

@@ -2,7 +2,7 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use holdfast_client::client::Request;
+use holdfast_client::Request;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::postgres::Postgres;

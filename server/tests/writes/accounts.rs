@@ -7,7 +7,7 @@ use holdfast_testkit::outbox;
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, unknown};
-use crate::writes::house::Who;
+use crate::writes::test_cluster::Who;
 use crate::writes::world::{World, admin, hotel_body, partner, unique};
 
 const PASSWORD: &str = "mango and sticky rice";
@@ -25,7 +25,7 @@ impl World<'_> {
     }
 
     fn mailed(&self, to: &str, prefix: &str) -> String {
-        outbox::token(&self.house.nodes[&self.node].state.settings.data_dir, to, prefix)
+        outbox::token(&self.app.nodes[&self.node].state.settings.data_dir, to, prefix)
     }
 
     /// The id of a new invitation, and the path that accepts it.
@@ -67,7 +67,7 @@ pub async fn of_users(world: &World<'_>, operation: &str) -> Case {
         "email/unsubscribe" => {
             world.posts(&user, "/v1/me/saved-searches", &saved("One")).await;
             let id = tokens["user"]["id"].as_str().unwrap().parse().unwrap();
-            let token = unsubscribe_token(world.house.nodes[&world.node].state.sealer(), id);
+            let token = unsubscribe_token(world.app.nodes[&world.node].state.sealer(), id);
             own(204).says(json!({"token": token}))
         }
         "email/resend" => own(202),

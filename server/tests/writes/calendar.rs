@@ -6,7 +6,7 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Reply, Request};
 use serde_json::{Value, json};
 
-use crate::writes::house::{House, Who};
+use crate::writes::test_cluster::{TestCluster, Who};
 use crate::writes::world::{World, partner};
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -25,7 +25,7 @@ async fn digest(world: &World<'_>) -> String {
 
 async fn send(world: &World<'_>, node: u64, action: &str, body: &Value) -> Reply {
     let request = Request::post(format!("/v1/hotels/{}/calendar/{action}", world.hotel));
-    world.house.send(node, &partner(), &request.json(body)).await
+    world.app.send(node, &partner(), &request.json(body)).await
 }
 
 async fn succeed(world: &World<'_>, action: &str, body: &Value) -> Value {
@@ -39,8 +39,8 @@ fn assert_refused(reply: &Reply, status: u16, code: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_edit_and_its_undo_overwrite_only_what_their_sender_has_seen() {
-    let house = House::alone().await;
-    let world = World::open(&house, 1).await;
+    let app = TestCluster::alone().await;
+    let world = World::open(&app, 1).await;
     let original = digest(&world).await;
     let mut edit = price_edit(&world, 160_000);
     edit["allotment"] = json!(400);
@@ -63,13 +63,13 @@ async fn an_edit_and_its_undo_overwrite_only_what_their_sender_has_seen() {
     assert_eq!(succeed(&world, "undo", &undo_first).await["changed"], true);
     assert_eq!(succeed(&world, "undo", &undo_first).await["changed"], false);
     assert_eq!(digest(&world).await, original);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_edit_with_a_warning_is_written_only_with_consent() {
-    let house = House::alone().await;
-    let world = World::open(&house, 1).await;
+    let app = TestCluster::alone().await;
+    let world = World::open(&app, 1).await;
     world.hold(&Who(Role::Guest, "ann".to_owned()), 10).await;
     let original = digest(&world).await;
     let mut overbooking = price_edit(&world, 150_000);
@@ -81,23 +81,23 @@ async fn an_edit_with_a_warning_is_written_only_with_consent() {
     assert_eq!(succeed(&world, "edit", &price_edit(&world, 450_000)).await["changed"], true);
     overbooking["accept_warnings"] = json!(true);
     assert_eq!(succeed(&world, "edit", &overbooking).await["changed"], true);
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_log_refuses_an_edit_whose_node_has_not_seen_a_write_through_another() {
-    let house = House::three().await;
-    let leader = house.leader();
-    let behind = house.follower();
-    let world = World::open(&house, leader).await;
+    let app = TestCluster::three().await;
+    let leader = app.leader();
+    let behind = app.follower();
+    let world = World::open(&app, leader).await;
     let mut edit = price_edit(&world, 160_000);
     edit["expected_digest"] = json!(digest(&world).await);
-    let at_leader = &house.nodes[&leader].state;
+    let at_leader = &app.nodes[&leader].state;
     let index = at_leader.reader().applied_index();
-    assert!(house.nodes[&behind].state.node().freshness().wait_applied(index, PATIENCE).await);
-    let closed = house.nodes[&behind].gate.close();
+    assert!(app.nodes[&behind].state.node().freshness().wait_applied(index, PATIENCE).await);
+    let closed = app.nodes[&behind].gate.close();
     world.draft_hotel().await;
-    house.nodes[&behind].gate.holds_one().await;
+    app.nodes[&behind].gate.holds_one().await;
     succeed(&world, "edit", &price_edit(&world, 170_000)).await;
     let theirs = digest(&world).await;
 
@@ -110,5 +110,5 @@ async fn the_log_refuses_an_edit_whose_node_has_not_seen_a_write_through_another
     let (reply, ()) = tokio::join!(send(&world, behind, "edit", &edit), catch_up);
     assert_refused(&reply, 412, "precondition.failed");
     assert_eq!(digest(&world).await, theirs);
-    house.close().await;
+    app.close().await;
 }

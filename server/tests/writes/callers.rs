@@ -5,7 +5,7 @@ use holdfast_server::client::{Reply, Request};
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, case, operations};
-use crate::writes::house::{House, Who};
+use crate::writes::test_cluster::{TestCluster, Who};
 use crate::writes::world::{World, partner, unique};
 
 /// Another partner's source looks like an unused one, which is answered with 200.
@@ -95,10 +95,10 @@ fn keyed(case: &Case) -> Request {
     if case.operation.starts_with("POST") { request.key(unique("caller")) } else { request }
 }
 
-async fn ask(house: &House, caller: Option<Role>, case: &Case) -> Reply {
+async fn ask(app: &TestCluster, caller: Option<Role>, case: &Case) -> Reply {
     match caller {
-        Some(role) => house.send(1, &Who(role, "stranger".to_owned()), &keyed(case)).await,
-        None => house.send_with(1, None, &keyed(case)).await,
+        Some(role) => app.send(1, &Who(role, "stranger".to_owned()), &keyed(case)).await,
+        None => app.send_with(1, None, &keyed(case)).await,
     }
 }
 
@@ -120,11 +120,11 @@ async fn every_case(world: &World<'_>) -> Vec<(Case, Vec<Option<Role>>)> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_door_refuses_callers_without_permission() {
-    let house = House::alone().await;
-    for (case, may) in every_case(&World::open(&house, 1).await).await {
+    let app = TestCluster::alone().await;
+    for (case, may) in every_case(&World::open(&app, 1).await).await {
         let operation = &case.operation;
         for caller in Role::ALL.map(Some).into_iter().chain([None]) {
-            let reply = ask(&house, caller, &case).await;
+            let reply = ask(&app, caller, &case).await;
             if may.contains(&caller) {
                 // A refresh token works once.
                 let is_spent = ["auth.refresh_reused", "auth.revoked"].contains(&&*reply.code());
@@ -139,26 +139,26 @@ async fn every_door_refuses_callers_without_permission() {
             assert_eq!((reply.status, code.as_str()), wanted, "{operation} {caller:?}");
             if caller.is_none() {
                 assert!(reply.header("www-authenticate").is_some(), "{operation}");
-                let damaged = house.send_with(1, Some("a.b.c"), &keyed(&case)).await;
+                let damaged = app.send_with(1, Some("a.b.c"), &keyed(&case)).await;
                 assert_eq!((damaged.status, damaged.code()), (401, "auth.invalid".into()));
             }
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn at_every_door_resources_of_others_look_like_missing_ones() {
-    let house = House::alone().await;
+    let app = TestCluster::alone().await;
     let mut asked = 0;
-    for (case, may) in every_case(&World::open(&house, 1).await).await {
+    for (case, may) in every_case(&World::open(&app, 1).await).await {
         // Whoever has the token of an invitation or an upload is no stranger.
         let Some(thing) = case.thing().filter(|it| !it.starts_with("hf")) else { continue };
         let nobodys = nobodys(&thing);
         let about_nobodys = case.about(&thing, &nobodys);
         // Admins see everything.
         for stranger in may.into_iter().filter(|caller| *caller != Some(Role::Admin)) {
-            let [theirs, none] = [&case, &about_nobodys].map(|case| ask(&house, stranger, case));
+            let [theirs, none] = [&case, &about_nobodys].map(|case| ask(&app, stranger, case));
             let theirs = seen(&theirs.await, &thing, &nobodys);
             let none = seen(&none.await, &thing, &nobodys);
             assert_eq!(theirs, none, "{} {stranger:?}", case.operation);
@@ -167,5 +167,5 @@ async fn at_every_door_resources_of_others_look_like_missing_ones() {
         }
     }
     assert!(asked >= 50, "only {asked} questions about another's");
-    house.close().await;
+    app.close().await;
 }

@@ -6,10 +6,10 @@ use http::Method;
 use serde_json::{Value, json};
 
 use crate::writes::accounts::{of_organisations, of_oversight, of_users};
-use crate::writes::house::Who;
 use crate::writes::payments::of_payments;
 use crate::writes::photos::of_photos;
 use crate::writes::receipts::of_receipts;
+use crate::writes::test_cluster::Who;
 use crate::writes::webhooks::of_webhooks;
 use crate::writes::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,

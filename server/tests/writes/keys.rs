@@ -8,7 +8,7 @@ use holdfast_server::client::Reply;
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, KEYLESS_POSTS, case, operations};
-use crate::writes::house::{House, Who};
+use crate::writes::test_cluster::{TestCluster, Who};
 use crate::writes::world::{World, hotel_body, unique};
 use holdfast_server::client::Request;
 
@@ -38,9 +38,9 @@ fn keyed_posts() -> Vec<String> {
 }
 
 impl Told {
-    async fn ask(house: &House, node: u64, case: Case) -> Self {
+    async fn ask(app: &TestCluster, node: u64, case: Case) -> Self {
         let key = unique("told");
-        let first = house.send(node, &case.who, &case.request().key(&key)).await;
+        let first = app.send(node, &case.who, &case.request().key(&key)).await;
         assert_eq!(first.status, case.status, "{}: {}", case.operation, text(&first));
         assert!(!is_replayed(&first), "{}", case.operation);
         Self { case, key, first }
@@ -48,17 +48,17 @@ impl Told {
 
     /// Checks that a repetition gets the first answer, and that another request with this key is
     /// refused.
-    async fn is_kept(&self, house: &House, node: u64) {
+    async fn is_kept(&self, app: &TestCluster, node: u64) {
         let Self { case, key, first } = self;
         // A payment by hand or a correction is repeated with the booking as it is then, which it
         // does not change.
         let of_payment = case.path.split_once("/payment/").map(|(booking, _)| booking);
         let current = match of_payment.or(case.path.strip_suffix("/refunds")) {
-            Some(booking) => Some(house.send(node, &case.who, &Request::get(booking)).await),
+            Some(booking) => Some(app.send(node, &case.who, &Request::get(booking)).await),
             None => None,
         };
         let first = current.as_ref().unwrap_or(first);
-        let again = house.send(node, &case.who, &case.request().key(key)).await;
+        let again = app.send(node, &case.who, &case.request().key(key)).await;
         assert_eq!(again.status, first.status, "{}: {}", case.operation, text(&again));
         assert!(is_replayed(&again), "{}: {}", case.operation, text(&again));
         assert_eq!(again.json::<Value>().unwrap(), first.json::<Value>().unwrap());
@@ -66,16 +66,16 @@ impl Told {
             assert_eq!(again.header(header), first.header(header), "{}", case.operation);
         }
         if let Some(other) = case.other_request() {
-            let refused = house.send(node, &case.who, &other.key(key)).await;
+            let refused = app.send(node, &case.who, &other.key(key)).await;
             let told = (refused.status, refused.code());
             assert_eq!(told, (422, "idempotency.key_reused".into()), "{}", case.operation);
         }
     }
 
     /// Checks that the same key of another principal is independent.
-    async fn is_one_principals(&self, house: &House, node: u64) {
+    async fn is_one_principals(&self, app: &TestCluster, node: u64) {
         let Self { case, key, .. } = self;
-        let others = house.send(node, &case.other, &case.request().key(key)).await;
+        let others = app.send(node, &case.other, &case.request().key(key)).await;
         assert!(!is_replayed(&others), "{}: {}", case.operation, text(&others));
         assert_ne!(others.code(), "idempotency.key_reused", "{}", case.operation);
         assert_ne!(others.status, 403, "{}: {}", case.operation, text(&others));
@@ -83,16 +83,16 @@ impl Told {
 }
 
 /// Sends a request twice at the same time, with one key: one of the two is told to retry.
-async fn one_runs_at_a_time(house: &House, node: u64, case: Case) -> Told {
-    let closed = house.nodes[&node].gate.close();
+async fn one_runs_at_a_time(app: &TestCluster, node: u64, case: Case) -> Told {
+    let closed = app.nodes[&node].gate.close();
     let stopper = Who(Role::Partner, "stopper".to_owned());
     let write = Request::post("/v1/hotels").key(unique("stopper")).json(&hotel_body(3));
     let key = unique("told");
     let request = case.request().key(&key);
     let together = async {
-        house.nodes[&node].gate.holds_one().await;
-        let one = Box::pin(house.send(node, &case.who, &request));
-        let two = Box::pin(house.send(node, &case.who, &request));
+        app.nodes[&node].gate.holds_one().await;
+        let one = Box::pin(app.send(node, &case.who, &request));
+        let two = Box::pin(app.send(node, &case.who, &request));
         let (told, other) = select(one, two).await.factor_first();
         let refused = (told.status, told.code());
         let wanted = (409, "idempotency.in_progress".to_owned());
@@ -101,7 +101,7 @@ async fn one_runs_at_a_time(house: &House, node: u64, case: Case) -> Told {
         closed.open();
         other.await
     };
-    let (stopped, first) = tokio::join!(house.send(node, &stopper, &write), together);
+    let (stopped, first) = tokio::join!(app.send(node, &stopper, &write), together);
     assert!(stopped.is_success(), "{}", text(&stopped));
     assert_eq!(first.status, case.status, "{}: {}", case.operation, text(&first));
     Told { case, key, first }
@@ -109,58 +109,58 @@ async fn one_runs_at_a_time(house: &House, node: u64, case: Case) -> Told {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_post_keeps_the_rules_of_its_key_over_a_restart_and_until_it_expires() {
-    let mut house = House::alone().await;
+    let mut app = TestCluster::alone().await;
     let mut told = Vec::new();
     {
-        let world = World::open(&house, 1).await;
+        let world = World::open(&app, 1).await;
         for operation in keyed_posts() {
             let case = case(&world, &operation).await;
-            let keyless = house.send(1, &case.who, &case.request()).await;
+            let keyless = app.send(1, &case.who, &case.request()).await;
             let refused = (keyless.status, keyless.code());
             assert_eq!(refused, (400, "idempotency.missing".into()), "{operation}");
-            let asked = one_runs_at_a_time(&house, 1, case).await;
-            asked.is_kept(&house, 1).await;
+            let asked = one_runs_at_a_time(&app, 1, case).await;
+            asked.is_kept(&app, 1).await;
             told.push(asked);
         }
         for asked in &told {
-            asked.is_one_principals(&house, 1).await;
+            asked.is_one_principals(&app, 1).await;
         }
     }
-    house.stop(1).await;
-    house.start(1).await;
+    app.stop(1).await;
+    app.start(1).await;
     for asked in &told {
-        asked.is_kept(&house, 1).await;
+        asked.is_kept(&app, 1).await;
     }
     // The log forgets the keys with its next tick.
-    let index = house.nodes[&1].state.reader().applied_index();
-    house.time.as_ref().unwrap().advance(KEPT + Duration::from_secs(60));
-    assert!(house.nodes[&1].state.node().freshness().wait_applied(index + 1, KEPT * 2).await);
+    let index = app.nodes[&1].state.reader().applied_index();
+    app.time.as_ref().unwrap().advance(KEPT + Duration::from_secs(60));
+    assert!(app.nodes[&1].state.node().freshness().wait_applied(index + 1, KEPT * 2).await);
     for Told { case, key, .. } in &told {
-        let anew = house.send(1, &case.who, &case.request().key(key)).await;
+        let anew = app.send(1, &case.who, &case.request().key(key)).await;
         assert!(!is_replayed(&anew), "{}: {}", case.operation, text(&anew));
         assert_ne!(anew.code(), "idempotency.key_reused", "{}", case.operation);
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_post_keeps_its_answer_when_the_node_that_gave_it_is_gone() {
-    let mut house = House::three().await;
-    let leader = house.leader();
+    let mut app = TestCluster::three().await;
+    let leader = app.leader();
     let mut told = Vec::new();
     {
-        let world = World::open(&house, leader).await;
+        let world = World::open(&app, leader).await;
         for operation in keyed_posts() {
-            told.push(Told::ask(&house, leader, case(&world, &operation).await).await);
+            told.push(Told::ask(&app, leader, case(&world, &operation).await).await);
         }
     }
-    house.stop(leader).await;
-    for node in house.nodes.keys().copied() {
+    app.stop(leader).await;
+    for node in app.nodes.keys().copied() {
         for asked in &told {
-            asked.is_kept(&house, node).await;
+            asked.is_kept(&app, node).await;
         }
     }
-    house.close().await;
+    app.close().await;
 }
 
 #[test]

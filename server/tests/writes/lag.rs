@@ -12,7 +12,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, case, operations};
-use crate::writes::house::{House, Who};
+use crate::writes::test_cluster::{TestCluster, Who};
 use crate::writes::world::{World, unique};
 
 /// How long to wait for answers that use old state. A slow machine finds fewer of them, but reports
@@ -22,12 +22,12 @@ const WATCHED: Duration = Duration::from_millis(1_500);
 type Sent<'a> = FuturesUnordered<Pin<Box<dyn Future<Output = (&'a Case, Reply)> + 'a>>>;
 
 /// Sends all requests to `node` at once.
-fn send<'a>(house: &'a House, node: u64, cases: &'a [Case]) -> Sent<'a> {
+fn send<'a>(app: &'a TestCluster, node: u64, cases: &'a [Case]) -> Sent<'a> {
     let sent = cases.iter().map(|case| {
         let keyed = case.operation.starts_with("POST");
         let request = case.request();
         let request = if keyed { request.key(unique("behind")) } else { request };
-        let future = async move { (case, house.send(node, &case.who, &request).await) };
+        let future = async move { (case, app.send(node, &case.who, &request).await) };
         Box::pin(future) as Pin<Box<dyn Future<Output = _> + 'a>>
     });
     sent.collect()
@@ -54,100 +54,100 @@ async fn wait_and_succeed(mut sent: Sent<'_>, release: impl FnOnce()) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lagging_node_refuses_no_write_because_of_missing_entries() {
-    let house = House::three().await;
-    let (leader, behind) = (house.leader(), house.follower());
-    let closed = house.nodes[&behind].gate.close();
+    let app = TestCluster::three().await;
+    let (leader, behind) = (app.leader(), app.follower());
+    let closed = app.nodes[&behind].gate.close();
     // Everything is created while the node applies nothing.
-    let world = World::open(&house, leader).await;
+    let world = World::open(&app, leader).await;
     let mut cases = Vec::new();
     for operation in operations(&["POST", "PUT", "PATCH", "DELETE"]) {
         cases.push(case(&world, &operation).await);
     }
-    house.nodes[&behind].gate.holds_one().await;
-    wait_and_succeed(send(&house, behind, &cases), || closed.open()).await;
-    house.close().await;
+    app.nodes[&behind].gate.holds_one().await;
+    wait_and_succeed(send(&app, behind, &cases), || closed.open()).await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lagging_node_refuses_no_write_because_of_an_old_version() {
-    let house = House::three().await;
-    let (leader, behind) = (house.leader(), house.follower());
-    let world = World::open(&house, leader).await;
+    let app = TestCluster::three().await;
+    let (leader, behind) = (app.leader(), app.follower());
+    let world = World::open(&app, leader).await;
     let mut cases = Vec::new();
     for operation in operations(&["PUT", "PATCH"]) {
         cases.push(case(&world, &operation).await);
     }
     // The node has the current versions, but will not have the next ones.
-    let index = house.nodes[&leader].state.reader().applied_index();
+    let index = app.nodes[&leader].state.reader().applied_index();
     assert!(
-        house.nodes[&behind]
+        app.nodes[&behind]
             .state
             .node()
             .freshness()
             .wait_applied(index, Duration::from_secs(60))
             .await
     );
-    let closed = house.nodes[&behind].gate.close();
+    let closed = app.nodes[&behind].gate.close();
     for case in &mut cases {
-        let changed = house.send(leader, &case.who, &case.request()).await;
+        let changed = app.send(leader, &case.who, &case.request()).await;
         assert_eq!(changed.status, case.status, "{}: {}", case.operation, text(&changed));
         case.if_match = changed.header("etag").map(ToOwned::to_owned);
     }
-    house.nodes[&behind].gate.holds_one().await;
+    app.nodes[&behind].gate.holds_one().await;
     // The requests name versions that the node has not applied yet.
-    wait_and_succeed(send(&house, behind, &cases), || closed.open()).await;
-    house.close().await;
+    wait_and_succeed(send(&app, behind, &cases), || closed.open()).await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_through_a_lagging_node_keeps_newer_fields() {
-    let house = House::three().await;
-    let (leader, behind) = (house.leader(), house.follower());
-    let world = World::open(&house, leader).await;
+    let app = TestCluster::three().await;
+    let (leader, behind) = (app.leader(), app.follower());
+    let world = World::open(&app, leader).await;
     let guest = Who(Role::Guest, unique("guest"));
     let booking = world.booking(&guest, world.nights()).await;
     let path = format!("/v1/bookings/{booking}");
     let version = world.etag(&guest, &path).await;
-    let index = house.nodes[&leader].state.reader().applied_index();
+    let index = app.nodes[&leader].state.reader().applied_index();
     assert!(
-        house.nodes[&behind]
+        app.nodes[&behind]
             .state
             .node()
             .freshness()
             .wait_applied(index, Duration::from_secs(60))
             .await
     );
-    let closed = house.nodes[&behind].gate.close();
+    let closed = app.nodes[&behind].gate.close();
     let change = |version: &str, body| {
         Request::new(Method::PATCH, &path).if_match(version).key(unique("change")).json(&body)
     };
     let guest_now = json!({"name": "Somsri", "email": "somsri@example.com"});
     let changed = world.does(&guest, change(&version, json!({"guest": guest_now}))).await;
     let version = changed.header("etag").unwrap();
-    house.nodes[&behind].gate.holds_one().await;
+    app.nodes[&behind].gate.holds_one().await;
     let later = change(version, json!({"requests": "late arrival"}));
-    let mut later = Box::pin(house.send(behind, &guest, &later));
+    let mut later = Box::pin(app.send(behind, &guest, &later));
     assert!(tokio::time::timeout(WATCHED, &mut later).await.is_err(), "out of old state");
     closed.open();
     let changed = later.await;
     assert_eq!(changed.status, 200, "{}", text(&changed));
     let changed: Value = changed.json().unwrap();
     assert_eq!(changed["guest"]["email"], "somsri@example.com");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_write_can_be_read_at_once_on_the_same_node() {
-    let house = House::three().await;
-    let (leader, here) = (house.leader(), house.follower());
-    let world = World::open(&house, leader).await;
+    let app = TestCluster::three().await;
+    let (leader, here) = (app.leader(), app.follower());
+    let world = World::open(&app, leader).await;
     let mut read_back = 0;
     for operation in operations(&["POST", "PUT", "PATCH", "DELETE"]) {
         let case = case(&world, &operation).await;
-        let told = house.send(here, &case.who, &case.request().key(unique("read"))).await;
+        let told = app.send(here, &case.who, &case.request().key(unique("read"))).await;
         assert_eq!(told.status, case.status, "{operation}: {}", text(&told));
         let path = told.header("location").unwrap_or(&case.path).to_owned();
-        let read = house.send(here, &case.who, &Request::get(path)).await;
+        let read = app.send(here, &case.who, &Request::get(path)).await;
         match (read.status, told.header("etag")) {
             // There is nothing to read at this path.
             (405, _) => continue,
@@ -166,49 +166,49 @@ async fn a_write_can_be_read_at_once_on_the_same_node() {
         read_back += 1;
     }
     assert!(read_back >= 20, "{read_back}");
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn any_node_answers_not_found_once_a_leader_has_confirmed_it() {
-    let mut house = House::three().await;
-    let (leader, other) = (house.leader(), house.follower());
+    let mut app = TestCluster::three().await;
+    let (leader, other) = (app.leader(), app.follower());
     let guest = Who(Role::Guest, "ann".to_owned());
     let nothing = || Request::delete("/v1/holds/hold_06f2k9d0c5xk7v8zq1m3n4p5r6");
     let misshapen = || Request::post("/v1/holds").key("k").json(&json!({"hotel": 1}));
     for node in [leader, other] {
-        let refused = house.send(node, &guest, &nothing()).await;
+        let refused = app.send(node, &guest, &nothing()).await;
         assert_eq!((refused.status, refused.code()), (404, "hold.not_found".into()));
     }
-    let third = *house.nodes.keys().find(|node| ![leader, other].contains(node)).unwrap();
+    let third = *app.nodes.keys().find(|node| ![leader, other].contains(node)).unwrap();
     // The leader stops last, or the other two would replace it at once.
-    house.stop(third).await;
-    house.stop(leader).await;
+    app.stop(third).await;
+    app.stop(leader).await;
     // No leader can confirm that the hold does not exist. Errors in the request itself are reported
     // as before.
-    let refused = house.send(other, &guest, &nothing()).await;
+    let refused = app.send(other, &guest, &nothing()).await;
     assert_eq!((refused.status, refused.code()), (503, "engine.no_leader".into()));
     assert_eq!(refused.header("retry-after"), Some("1"));
-    let refused = house.send(other, &guest, &misshapen()).await;
+    let refused = app.send(other, &guest, &misshapen()).await;
     assert_eq!(refused.status, 422, "{}", text(&refused));
-    house.close().await;
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_lags_for_a_second_does_not_accept_a_revoked_session() {
-    let house = House::three().await;
-    let (leader, behind) = (house.leader(), house.follower());
-    let world = World::open(&house, leader).await;
+    let app = TestCluster::three().await;
+    let (leader, behind) = (app.leader(), app.follower());
+    let world = World::open(&app, leader).await;
     let ((user, _), me) = (world.user("ann@example.com").await, Request::get("/v1/me"));
-    assert_eq!(house.send(behind, &user, &me).await.status, 200);
-    let closed = house.nodes[&behind].gate.close();
+    assert_eq!(app.send(behind, &user, &me).await.status, 200);
+    let closed = app.nodes[&behind].gate.close();
     world.draft_hotel().await;
-    house.nodes[&behind].gate.holds_one().await;
+    app.nodes[&behind].gate.holds_one().await;
     world.does(&user, Request::post("/v1/auth/logout")).await;
     // The promised time itself: a slower machine only makes it longer.
     tokio::time::sleep(holdfast_marketplace::accounts::limits::REVOCATION_DELAY_MAX).await;
-    assert_eq!(house.send(behind, &user, &me).await.code(), "engine.no_leader");
+    assert_eq!(app.send(behind, &user, &me).await.code(), "engine.no_leader");
     closed.open();
-    assert_eq!(house.send(behind, &user, &me).await.code(), "auth.revoked");
-    house.close().await;
+    assert_eq!(app.send(behind, &user, &me).await.code(), "auth.revoked");
+    app.close().await;
 }

@@ -5,7 +5,7 @@ use http::Method;
 use serde_json::json;
 
 use crate::writes::cases::{Case, unknown};
-use crate::writes::house::Who;
+use crate::writes::test_cluster::Who;
 use crate::writes::world::{World, booking_body, partner};
 
 pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Case {

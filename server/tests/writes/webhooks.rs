@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::writes::cases::{Case, unknown};
-use crate::writes::house::Who;
+use crate::writes::test_cluster::Who;
 use crate::writes::world::{World, partner, unique};
 
 fn body(kind: &str) -> Value {

@@ -10,13 +10,13 @@ use jiff::civil::Date;
 use jiff::{Timestamp, ToSpan, tz};
 use serde_json::{Value, json};
 
-use crate::writes::house::{House, NOW_MS, Who};
+use crate::writes::test_cluster::{NOW_MS, TestCluster, Who};
 
 /// Nights that the hotel sells, from today on.
 const NIGHTS: usize = 400;
 
 pub struct World<'a> {
-    pub house: &'a House,
+    pub app: &'a TestCluster,
     pub node: u64,
     pub hotel: String,
     /// A room type that is never full, and its rate plan.
@@ -70,13 +70,13 @@ pub fn booking_body(hold: &str, name: &str) -> Value {
 
 impl<'a> World<'a> {
     /// Creates the hotel through `node`.
-    pub async fn open(house: &'a House, node: u64) -> Self {
-        let now_ms = if house.time.is_some() { NOW_MS } else { clock::wall_clock_ms() };
+    pub async fn open(app: &'a TestCluster, node: u64) -> Self {
+        let now_ms = if app.time.is_some() { NOW_MS } else { clock::wall_clock_ms() };
         let now = Timestamp::from_millisecond(i64::try_from(now_ms).unwrap()).unwrap();
         let today = now.to_zoned(tz::offset(7).to_time_zone()).date();
         let none = || (String::new(), String::new());
         let (hotel, next) = (String::new(), AtomicUsize::new(0));
-        let mut world = Self { house, node, hotel, large: none(), single: none(), today, next };
+        let mut world = Self { app, node, hotel, large: none(), single: none(), today, next };
         world.hotel = world.draft_hotel().await;
         world.large = world.product().await;
         world.single = world.product().await;
@@ -104,11 +104,11 @@ impl<'a> World<'a> {
 
     /// Sends a request that must succeed.
     pub async fn does(&self, who: &Who, request: Request) -> Reply {
-        let mut reply = self.house.send(self.node, who, &request).await;
+        let mut reply = self.app.send(self.node, who, &request).await;
         // A busy machine can cause an election, during which a request waits.
         for _ in 0..5 {
             if reply.status == 503 {
-                reply = self.house.send(self.node, who, &request).await;
+                reply = self.app.send(self.node, who, &request).await;
             }
         }
         let text = String::from_utf8_lossy(&reply.body);

@@ -13,7 +13,7 @@ use http::{HeaderMap, header};
 use crate::context::User;
 use crate::cookies::{Cookie, TOKEN_PARTS};
 use crate::limits::{COOKIE_PART_BYTES_MAX, ISSUER_SESSION_S_KEPT};
-use crate::middleware::Frame;
+use crate::middleware::SiteState;
 
 /// What a request's cookies say.
 #[derive(Default)]
@@ -34,7 +34,7 @@ fn user_of(principal: Arc<Principal>, session: &Session) -> User {
     }
 }
 
-impl Frame {
+impl SiteState {
     /// `None` unless people sign in at an external issuer.
     pub fn issuer(&self) -> Option<SignIn<'_>> {
         let issuer = self.state.outside_issuer.as_ref()?.issuer();

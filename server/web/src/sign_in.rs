@@ -31,10 +31,10 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, headers: HeaderMap, is_new: bool) -> Answer {
-    if let Some(outside) = ctx.frame.issuer() {
+    if let Some(outside) = ctx.site.issuer() {
         return Box::pin(issuer::begin(&ctx, outside, &headers, is_new)).await;
     }
-    ctx.may_anyone("post /v1/auth/token").await?;
+    ctx.may_anyone(Operation::SignIn).await?;
     let next = ctx.param("next").unwrap_or_default();
     ctx.render(&Page { ctx: &ctx, is_new, next: local_path(&next).unwrap_or_default() })
 }
@@ -52,7 +52,7 @@ impl Page<'_> {
 }
 
 async fn sign_in(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/token").await?;
+    ctx.may_anyone(Operation::SignIn).await?;
     let email = Check::one(|check| check_email(form.text("/email"), check))?;
     let password = Password::new(form.raw("/password"));
     let session = ctx.state.accounts.sign_in(&email, &password, from, false).await?.made;
@@ -60,7 +60,7 @@ async fn sign_in(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: For
 }
 
 async fn register(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/register").await?;
+    ctx.may_anyone(Operation::Register).await?;
     let body: RegisterBody = form.body(json!({
         "email": form.text("/email"),
         "password": form.raw("/password"),
@@ -73,13 +73,13 @@ async fn register(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Fo
 }
 
 async fn sign_out(ctx: PageContext) -> Answer {
-    if let Some(outside) = ctx.frame.issuer() {
+    if let Some(outside) = ctx.site.issuer() {
         return Box::pin(issuer::sign_out(&ctx, outside)).await;
     }
     if let Some(user) = &ctx.user
         && let Some(session) = user.principal.session()
     {
-        ctx.may("post /v1/auth/logout").await?;
+        ctx.may(Operation::SignOut).await?;
         ctx.state.accounts.end_session(&user.principal, session).await?;
     }
     Ok(ctx.signed_out(ctx.done("/", ctx.t("You have signed out."))?))

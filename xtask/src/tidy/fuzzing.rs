@@ -39,12 +39,12 @@ fn needs(manifest: &Table) -> Vec<&str> {
     tables.flat_map(Table::keys).map(String::as_str).collect()
 }
 
-/// Complaints about the types of bodies in the source of the doors that have no seed.
+/// Complaints about the types of bodies in the source of the handlers that have no seed.
 #[must_use]
-pub fn unfuzzed(doors: &str, seeds: &str) -> Vec<String> {
+pub fn unfuzzed(handlers: &str, seeds: &str) -> Vec<String> {
     let uses = ["): Json<", "): MaybeJson<", ": JsonOrCsv<"]
         .into_iter()
-        .flat_map(|it| doors.split(it).skip(1));
+        .flat_map(|it| handlers.split(it).skip(1));
     let bodies: BTreeSet<_> = uses.filter_map(|rest| rest.split('>').next()).collect();
     let seeded = seeds.lines().filter_map(|line| line.split(' ').next()).collect();
     let lacking = bodies.difference(&seeded);

@@ -13,7 +13,7 @@ use super::style;
 
 /// The modules that write for operators or for the API description, in English only.
 const ENGLISH_ONLY: &[&str] = &[
-    "backup", "cli", "client", "config", "demo", "describe", "docs", "mirror", "ops", "testkit",
+    "backup", "cli", "client", "config", "demo", "docs", "mirror", "openapi", "ops", "testkit",
     "tools",
 ];
 

@@ -3,7 +3,7 @@
 use http::StatusCode;
 
 use crate::error::Error;
-use crate::import::Fault;
+use crate::error::import::ImportError;
 use crate::limits::{PHOTO_BYTES_MAX, PHOTOS_PER_HOTEL_MAX};
 use crate::message;
 use crate::photo::{OTHER_ROOM_TYPE, Refusal};
@@ -20,7 +20,7 @@ pub enum PhotoError {
     /// A `Range` names no byte of the file.
     BadRange,
     /// The file was not taken, for a reason that the file of an import can have too.
-    Upload(Fault),
+    Upload(ImportError),
 }
 
 impl From<PhotoError> for Error {

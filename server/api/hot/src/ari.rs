@@ -17,10 +17,10 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api_types::ari::format::{Names, Options};
 use holdfast_api_types::ari::{DateOrder, Line, ReplyLine, SourceView};
 use holdfast_api_types::message;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::arrival::pace_of;
 use holdfast_http::auth::Partner;
-use holdfast_http::auth::extract::Lasting;
+use holdfast_http::auth::extract::OngoingPermission;
 use holdfast_http::middleware::streamed;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
@@ -86,13 +86,10 @@ pub struct Params {
 /// read none for half a minute it is closed. A stream is also closed after two minutes without a
 /// valid line; blank and rejected lines do not count. An organisation may have 16 streams open (429
 /// `ari.too_many_streams`).
-#[utoipa::path(post, path = "/v1/ari", tag = "ari", params(Params),
-    security(("bearer" = ["partner"])),
+#[utoipa::path(post, path = "/v1/ari", params(Params),
     request_body(content((Line = "application/x-ndjson"), (String = "text/csv"))),
-    responses(
-        (status = 200, description = "One result per line, then a summary.", body = ReplyLine,
-            content_type = "application/x-ndjson"),
-        (status = "default", body = Document)))]
+    responses((status = 200, description = "One result per line, then a summary.", body = ReplyLine,
+            content_type = "application/x-ndjson")))]
 pub async fn stream_lines(
     State(state): State<AppState>,
     partner: Partner,
@@ -117,7 +114,7 @@ pub async fn stream_lines(
     let language = language::asked(&request);
     let pace = pace_of(request.extensions());
     let place = state.open_stream(Some(partner.org))?;
-    let permission = Lasting::of(&request)?;
+    let permission = OngoingPermission::of(&request)?;
     let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
     let names = Names::new(state.reader().clone(), partner.org, None);
     let mut reader =
@@ -153,9 +150,8 @@ fn source_name(given: Option<&str>) -> Result<String, Problem> {
 /// Read the position of a source
 ///
 /// Returns the last processed `seq`, from which to continue after a broken connection.
-#[utoipa::path(get, path = "/v1/ari/sources/{source}", tag = "ari",
-    params(("source" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 200, body = SourceView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/ari/sources/{source}",
+    responses((status = 200, body = SourceView)))]
 pub async fn source(
     State(state): State<AppState>,
     partner: Partner,

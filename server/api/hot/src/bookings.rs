@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::booking::{BookingBody, BookingView};
 use holdfast_api_types::language::Language;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
@@ -21,16 +21,11 @@ use http::StatusCode;
 /// `promptpay` the reply is 202 with a QR code, and the booking is made when the money arrives. With
 /// `payment.return_url` the reply can be `payment.requires_action`: send the guest to its
 /// `redirect_url`, and retry with the same key. Mails to the guest are in the language of this request.
-#[utoipa::path(post, path = "/v1/bookings", tag = "guests", request_body = BookingBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
+#[utoipa::path(post, path = "/v1/bookings", request_body = BookingBody,
+    params(("Idempotency-Key" = String, Header)),
     responses((status = 201, body = BookingView),
         (status = 202, description = "`awaiting_payment`, with the code in `payment`",
-            body = BookingView),
-        (status = 402, description = "`payment.declined` or `payment.requires_action`; the hold remains valid",
-            body = Document),
-        (status = 410, description = "`hold.expired`", body = Document),
-        (status = 504, description = "`payment.unknown`", body = Document),
-        (status = "default", body = Document)))]
+            body = BookingView)))]
 pub async fn create(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::hold::{HoldBody, HoldView};
 use holdfast_api_types::message;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::Code;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::body::Json;
@@ -17,17 +17,8 @@ use http::StatusCode;
 ///
 /// Holds all lines on all nights, or nothing. The hold guarantees its price. Partners and admins
 /// may hold rooms in their hotels on behalf of guests.
-#[utoipa::path(post, path = "/v1/holds", tag = "guests", request_body = HoldBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
-    responses((status = 201, body = HoldView),
-        (status = 409, description = "`inventory.insufficient` lists every night with too few rooms, \
-            and is checked again on each attempt (an earlier attempt without an answer may still succeed); \
-            refusals with `blockers` list the `nearest` stays that can be booked; \
-            `price.changed` has the new quote", body = Document),
-        (status = 429, description = "`hold.quota_exceeded`; `cap` says which limit was reached \
-            (`holds`, `rooms`, `room_nights`, `cell_share`) and `limit` how much is allowed; for \
-            `cell_share`, `blockers` lists every night", body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/holds", request_body = HoldBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = HoldView)))]
 pub async fn create(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,

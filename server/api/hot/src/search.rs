@@ -2,7 +2,7 @@
 
 use axum::extract::{Request, State};
 use holdfast_api_types::language::Language;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::results::{SearchPage, Wording};
 use holdfast_http::auth::MaybePrincipal;
@@ -18,9 +18,8 @@ use holdfast_marketplace::search::view::search_page;
 /// availability are those at the time of the search and may have changed when you create a hold.
 ///
 /// Prices in different currencies are compared by the reference rate that each offer names.
-#[utoipa::path(get, path = "/v1/search", tag = "guests", params(SearchParams),
-    security((), ("bearer" = [])),
-    responses((status = 200, body = SearchPage<'static>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/search", params(SearchParams),
+    responses((status = 200, body = SearchPage<'static>)))]
 pub async fn search(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,

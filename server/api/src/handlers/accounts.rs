@@ -7,7 +7,7 @@ use holdfast_api_types::account::{
 };
 use holdfast_api_types::check::Check;
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{Admin, AnyPrincipal};
 use holdfast_http::body::{Json, MaybeJson};
@@ -16,32 +16,16 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::users::Account;
-use holdfast_marketplace::saved_searches;
 use holdfast_marketplace::accounts::view::user_view;
+use holdfast_marketplace::saved_searches;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 use super::Empty;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(read, change, super::privacy::erase))
-        .routes(routes!(super::privacy::export))
-        .routes(routes!(change_password))
-        .routes(routes!(forgot))
-        .routes(routes!(reset))
-        .routes(routes!(verify))
-        .routes(routes!(unsubscribe))
-        .routes(routes!(resend))
-        .routes(routes!(list))
-}
 
 /// Read your profile
 ///
 /// Only users who signed in here have one.
-#[utoipa::path(get, path = "/v1/me", tag = "identity", security(("bearer" = [])),
-    responses((status = 200, body = UserView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/me", responses((status = 200, body = UserView)))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -52,9 +36,8 @@ pub async fn read(
 /// Change your profile
 ///
 /// Your name, or the language of your mails.
-#[utoipa::path(patch, path = "/v1/me", tag = "identity", request_body = ProfileBody,
-    params(("If-Match" = String, Header)), security(("bearer" = [])),
-    responses((status = 200, body = UserView), (status = "default", body = Document)))]
+#[utoipa::path(patch, path = "/v1/me", request_body = ProfileBody,
+    params(("If-Match" = String, Header)), responses((status = 200, body = UserView)))]
 pub async fn change(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -68,9 +51,8 @@ pub async fn change(
 /// Change your password
 ///
 /// Ends your other sessions.
-#[utoipa::path(post, path = "/v1/auth/password/change", tag = "identity",
-    request_body = PasswordBody, security(("bearer" = [])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/password/change", request_body = PasswordBody,
+    responses((status = 204)))]
 pub async fn change_password(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -86,9 +68,8 @@ pub async fn change_password(
 ///
 /// Mails a token that is valid for an hour. The reply is the same whether or not the address has an
 /// account.
-#[utoipa::path(post, path = "/v1/auth/password/forgot", tag = "identity",
-    request_body = ForgotBody,
-    responses((status = 202, body = Empty), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/password/forgot", request_body = ForgotBody,
+    responses((status = 202, body = Empty)))]
 pub async fn forgot(
     State(state): State<AppState>,
     ClientNetwork(from): ClientNetwork,
@@ -102,9 +83,8 @@ pub async fn forgot(
 /// Reset a forgotten password
 ///
 /// Ends all sessions and lifts a lock-out. The token works once.
-#[utoipa::path(post, path = "/v1/auth/password/reset", tag = "identity",
-    request_body = ResetBody,
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/password/reset", request_body = ResetBody,
+    responses((status = 204)))]
 pub async fn reset(
     State(state): State<AppState>,
     ClientNetwork(from): ClientNetwork,
@@ -117,8 +97,8 @@ pub async fn reset(
 /// Verify your address
 ///
 /// The token works once.
-#[utoipa::path(post, path = "/v1/auth/email/verify", tag = "identity", request_body = VerifyBody,
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/email/verify", request_body = VerifyBody,
+    responses((status = 204)))]
 pub async fn verify(
     State(state): State<AppState>,
     Json(body): Json<VerifyBody>,
@@ -130,9 +110,8 @@ pub async fn verify(
 ///
 /// Turns `notify` off in all saved searches of the user who got the token, and keeps the searches.
 /// The token does not expire, and can be used again.
-#[utoipa::path(post, path = "/v1/auth/email/unsubscribe", tag = "identity",
-    request_body = UnsubscribeBody,
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/email/unsubscribe", request_body = UnsubscribeBody,
+    responses((status = 204)))]
 pub async fn unsubscribe(
     State(state): State<AppState>,
     Json(body): Json<UnsubscribeBody>,
@@ -143,9 +122,8 @@ pub async fn unsubscribe(
 /// Ask for another verification mail
 ///
 /// Does nothing if your address is verified.
-#[utoipa::path(post, path = "/v1/auth/email/resend", tag = "identity",
-    request_body = Option<Empty>, security(("bearer" = [])),
-    responses((status = 202, body = Empty), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/email/resend", request_body = Option<Empty>,
+    responses((status = 202, body = Empty)))]
 pub async fn resend(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -158,9 +136,8 @@ pub async fn resend(
 /// List users
 ///
 /// Oldest first. With `role`, a page can be short although more follow.
-#[utoipa::path(get, path = "/v1/admin/users", tag = "admins", params(UsersQuery),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<UserView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/users", params(UsersQuery),
+    responses((status = 200, body = Page<UserView>)))]
 pub async fn list(
     State(state): State<AppState>,
     _: Admin,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::ApiKeyId;
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
@@ -12,20 +12,12 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(create, list)).routes(routes!(revoke))
-}
 
 /// Create an API key
 ///
 /// For owners. Store `key` now: it is not shown again. Send it as `Authorization: Bearer hfk_…`.
-#[utoipa::path(post, path = "/v1/partner/api-keys", tag = "organisations",
-    request_body = ApiKeyBody, params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 201, body = ApiKeyView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/partner/api-keys", request_body = ApiKeyBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = ApiKeyView)))]
 pub async fn create(
     State(state): State<AppState>,
     partner: Partner,
@@ -41,9 +33,8 @@ pub async fn create(
 /// List API keys
 ///
 /// For owners. Oldest first, expired ones included.
-#[utoipa::path(get, path = "/v1/partner/api-keys", tag = "organisations", params(Paging),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<ApiKeyView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/partner/api-keys", params(Paging),
+    responses((status = 200, body = Page<ApiKeyView>)))]
 pub async fn list(
     State(state): State<AppState>,
     partner: Partner,
@@ -55,9 +46,7 @@ pub async fn list(
 /// Revoke an API key
 ///
 /// For owners. Within a second, no node accepts it, not even in a bulk stream that is open.
-#[utoipa::path(delete, path = "/v1/partner/api-keys/{id}", tag = "organisations",
-    params(("id" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/partner/api-keys/{id}", responses((status = 204)))]
 pub async fn revoke(
     State(state): State<AppState>,
     partner: Partner,

@@ -3,7 +3,7 @@
 use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{BookingId, RatePlanId};
 use holdfast_http::auth::{Admin, Manager};
 use holdfast_http::middleware::streamed;
@@ -15,29 +15,17 @@ use holdfast_marketplace::audit::view::{
     AuditPage, AuditParams, AuditRecord, HistoryParams, RateHistoryParams,
 };
 use http::{HeaderMap, header};
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 const NDJSON: &str = "application/x-ndjson";
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(of_booking))
-        .routes(routes!(of_rate_plan))
-        .routes(routes!(search))
-}
 
 /// Search the audit trail
 ///
 /// Every change of the last 400 days: who made it, when and through which operation, with the
 /// values before and after. It contains no personal data. With `Accept: application/x-ndjson`, the
 /// reply has all matching changes, one per line, and `limit` has no effect.
-#[utoipa::path(get, path = "/v1/admin/audit", tag = "admins", params(AuditParams),
-    security(("bearer" = ["admin"])),
-    responses(
-        (status = 200, description = "One page, or all records as lines.", content(
-            (AuditPage = "application/json"), (AuditRecord = "application/x-ndjson"))),
-        (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/audit", params(AuditParams),
+    responses((status = 200, description = "One page, or all records as lines.", content(
+            (AuditPage = "application/json"), (AuditRecord = "application/x-ndjson")))))]
 pub async fn search(
     state: State<AppState>,
     _: Admin,
@@ -67,10 +55,8 @@ pub async fn whole_trail(
 ///
 /// Its changes of the last 400 days, without the guest's data. A partner sees who acted if that was
 /// its own organisation, and otherwise the role.
-#[utoipa::path(get, path = "/v1/bookings/{id}/history", tag = "partners",
-    params(("id" = String, Path), HistoryParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = AuditPage), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/bookings/{id}/history", params(HistoryParams),
+    responses((status = 200, body = AuditPage)))]
 pub async fn of_booking(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -85,10 +71,8 @@ pub async fn of_booking(
 /// Changes of the plan and of its prices and restrictions in the last 400 days, with the values
 /// before and after. A partner sees who acted if that was its own organisation, and otherwise the
 /// role.
-#[utoipa::path(get, path = "/v1/rate-plans/{id}/history", tag = "partners",
-    params(("id" = String, Path), RateHistoryParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = AuditPage), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/rate-plans/{id}/history", params(RateHistoryParams),
+    responses((status = 200, body = AuditPage)))]
 pub async fn of_rate_plan(
     State(state): State<AppState>,
     Manager(principal): Manager,

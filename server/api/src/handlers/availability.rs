@@ -5,7 +5,7 @@ mod stream;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::arrival::Arrival;
 use holdfast_http::middleware::streamed;
@@ -25,13 +25,10 @@ pub const EVENT_STREAM: &str = "text/event-stream";
 /// knew; `change` has the nights that one change affected; `end` says why the stream ends. With
 /// `Last-Event-ID`, any node continues without a gap or a repeat; it sends a `snapshot` instead if
 /// you have missed too much.
-#[utoipa::path(get, path = "/v1/hotels/{id}/availability/stream", tag = "guests",
-    params(("id" = String, Path), AvailabilityParams,
-        ("Last-Event-ID" = Option<String>, Header, nullable = false)),
-    responses(
-        (status = 200, body = AvailabilityData, content_type = "text/event-stream",
-            description = "The events. The schema describes each of them."),
-        (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/availability/stream",
+    params(AvailabilityParams, ("Last-Event-ID" = Option<String>, Header, nullable = false)),
+    responses((status = 200, body = AvailabilityData, content_type = "text/event-stream",
+            description = "The events. The schema describes each of them.")))]
 pub async fn follow(
     State(state): State<AppState>,
     Extension(Arrival { address, pace, .. }): Extension<Arrival>,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::block::{BlockBody, BlockPatch, BlockView};
 use holdfast_api_types::page::{OptionalPaging, Page};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::block::Block;
 use holdfast_engine::ids::{BlockId, HotelId};
 use holdfast_http::auth::Manager;
@@ -25,10 +25,8 @@ fn resource(state: &AppState, block: &Block) -> Result<Resource<BlockView>, Prob
 /// Create a group block
 ///
 /// A definite block takes its rooms out of sale; holds with its `block_id` use them.
-#[utoipa::path(post, path = "/v1/hotels/{id}/blocks", tag = "partners", request_body = BlockBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 201, body = BlockView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/blocks", request_body = BlockBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = BlockView)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -46,10 +44,8 @@ pub async fn create(
 /// List a hotel's blocks
 ///
 /// Oldest first, including released ones.
-#[utoipa::path(get, path = "/v1/hotels/{id}/blocks", tag = "partners",
-    params(("id" = String, Path), OptionalPaging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<BlockView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/blocks", params(OptionalPaging),
+    responses((status = 200, body = Page<BlockView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -62,9 +58,7 @@ pub async fn list(
 /// Read a block
 ///
 /// Includes the remaining rooms and those in holds and bookings, night by night.
-#[utoipa::path(get, path = "/v1/blocks/{id}", tag = "partners", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BlockView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/blocks/{id}", responses((status = 200, body = BlockView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -77,10 +71,8 @@ pub async fn read(
 /// Change a block
 ///
 /// All nights and lines change together or not at all; the block's own rooms count as available.
-#[utoipa::path(patch, path = "/v1/blocks/{id}", tag = "partners", request_body = BlockPatch,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BlockView), (status = "default", body = Document)))]
+#[utoipa::path(patch, path = "/v1/blocks/{id}", request_body = BlockPatch,
+    params(("If-Match" = String, Header)), responses((status = 200, body = BlockView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -96,9 +88,7 @@ pub async fn change(
 ///
 /// The remaining rooms go back on sale; holds and bookings from the block stay. Repeating the
 /// request returns the first answer.
-#[utoipa::path(delete, path = "/v1/blocks/{id}", tag = "partners", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BlockView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/blocks/{id}", responses((status = 200, body = BlockView)))]
 pub async fn release(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -9,7 +9,7 @@ use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::cause::CancelParams;
 use holdfast_api_types::change::{ChangeBody, ChangeParams};
 use holdfast_api_types::page::{self, Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_http::auth::AnyPrincipal;
@@ -28,9 +28,8 @@ use holdfast_marketplace::{Done, Error};
 /// Newest first, in every status. Bookings are archived some time after check-out (30 days by
 /// default); then they are no longer listed, but can still be read by id. A page may have fewer
 /// items than requested although there is a next page.
-#[utoipa::path(get, path = "/v1/bookings", tag = "guests", params(Paging),
-    security(("bearer" = [])),
-    responses((status = 200, body = Page<BookingView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/bookings", params(Paging),
+    responses((status = 200, body = Page<BookingView>)))]
 pub async fn list(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -49,9 +48,7 @@ pub async fn list(
 ///
 /// Also works for archived bookings, which are returned as they were when they were archived, and for
 /// those that wait or have waited for a PromptPay transfer.
-#[utoipa::path(get, path = "/v1/bookings/{id}", tag = "guests", params(("id" = String, Path)),
-    security(("bearer" = [])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/bookings/{id}", responses((status = 200, body = BookingView)))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -66,16 +63,11 @@ pub async fn read(
 /// Everything changes together or not at all. The booking's own nights count as available. Kept
 /// nights keep their price; new nights cost today's price. `balance` has the amounts to pay or
 /// refund.
-#[utoipa::path(patch, path = "/v1/bookings/{id}", tag = "guests", request_body = ChangeBody,
-    params(("id" = String, Path), ChangeParams, ("If-Match" = String, Header),
+#[utoipa::path(patch, path = "/v1/bookings/{id}", request_body = ChangeBody,
+    params(ChangeParams,
+        ("If-Match" = String, Header),
         ("Idempotency-Key" = Option<String>, Header)),
-    security(("bearer" = [])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`price.changed`, `inventory.insufficient`, `booking.state` and \
-            other reasons; the booking did not change", body = Document),
-        (status = 412, description = "`precondition.failed`", body = Document),
-        (status = 428, description = "`precondition.required`", body = Document),
-        (status = "default", body = Document)))]
+    responses((status = 200, body = BookingView)))]
 pub async fn change(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -104,10 +96,9 @@ pub async fn change(
 /// marketplace cancels, the guest gets everything back. The reply contains fee and refund.
 /// Repeating the request returns the first answer. For a booking that waits for a transfer, it ends the
 /// wait, and the hold goes on.
-#[utoipa::path(delete, path = "/v1/bookings/{id}", tag = "guests",
-    params(("id" = String, Path), CancelParams, ("If-Match" = Option<String>, Header)),
-    security(("bearer" = [])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/bookings/{id}",
+    params(CancelParams, ("If-Match" = Option<String>, Header)),
+    responses((status = 200, body = BookingView)))]
 pub async fn cancel(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,

@@ -7,7 +7,7 @@ use holdfast_api_types::calendar::edit::{
 use holdfast_api_types::calendar::{CalendarParams, CalendarView};
 use holdfast_api_types::error::calendar::Warning;
 use holdfast_api_types::language::Language;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::{MaybePrincipal, Partner};
 use holdfast_http::body::Json;
@@ -21,9 +21,8 @@ use http::HeaderMap;
 /// Read a hotel's calendar
 ///
 /// For each day: the lowest price, the available rooms, and whether a stay can start or end there.
-#[utoipa::path(get, path = "/v1/hotels/{id}/calendar", tag = "guests",
-    params(("id" = String, Path), CalendarParams), security((), ("bearer" = [])),
-    responses((status = 200, body = CalendarView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/calendar", params(CalendarParams),
+    responses((status = 200, body = CalendarView)))]
 pub async fn read(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,
@@ -45,10 +44,8 @@ pub async fn read(
 /// An edit that overbooks, changes a price by more than a factor of three, is overridden by prices
 /// by occupancy or is too large to be undone needs `accept_warnings`. No `Idempotency-Key` is needed:
 /// a retry finds its values, changes nothing, and has no `undo`.
-#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/edit", tag = "ari",
-    request_body = CalendarEditBody, params(("id" = String, Path)),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = CalendarEditView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/edit", request_body = CalendarEditBody,
+    responses((status = 200, body = CalendarEditView)))]
 pub async fn edit(
     State(state): State<AppState>,
     partner: Partner,
@@ -71,10 +68,8 @@ pub async fn edit(
 ///
 /// Puts back the values that the edit replaced. Only the user or API key that made the edit can
 /// undo it. The reply is 412 if its nights have been changed again. A retry changes nothing.
-#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/undo", tag = "ari",
-    request_body = CalendarUndoBody, params(("id" = String, Path)),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = CalendarUndoView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/undo", request_body = CalendarUndoBody,
+    responses((status = 200, body = CalendarUndoView)))]
 pub async fn undo(
     State(state): State<AppState>,
     partner: Partner,

@@ -5,7 +5,7 @@ use axum::extract::State;
 use holdfast_api_types::destination::{DestinationView, DestinationsParams};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::page::Page;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
@@ -15,8 +15,8 @@ use http::HeaderMap;
 /// Suggest destinations
 ///
 /// Places and live hotels whose Thai or English name starts with `q`, best match first.
-#[utoipa::path(get, path = "/v1/destinations", tag = "guests", params(DestinationsParams),
-    responses((status = 200, body = Page<DestinationView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/destinations", params(DestinationsParams),
+    responses((status = 200, body = Page<DestinationView>)))]
 pub async fn suggest(
     State(state): State<AppState>,
     headers: HeaderMap,

@@ -1,7 +1,7 @@
 //! A partner's own events, as a feed that it pulls.
 
 use axum::extract::State;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::Partner;
 use holdfast_http::limits::REQUEST_TIMEOUT;
 use holdfast_http::query::Query;
@@ -16,9 +16,8 @@ use crate::limits::POLL_REPLY_TIME;
 /// What happened to your hotels, bookings, payments, holds and inventory, in order. Store `next_after`
 /// with the result of your work and send it as `after`, at any node: you get every event once. An API key
 /// gets the types that its scopes may read. Events contain no personal data.
-#[utoipa::path(get, path = "/v1/events", tag = "partners", params(EventParams),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = EventPage), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/events", params(EventParams),
+    responses((status = 200, body = EventPage)))]
 pub async fn list(
     State(state): State<AppState>,
     partner: Partner,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::explain::{ExplainParams, ExplainView};
 use holdfast_api_types::language::Language;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
@@ -16,9 +16,8 @@ use http::HeaderMap;
 ///
 /// Every reason why the stay cannot be booked, for each room type and rate plan, and the nearest
 /// stays that can.
-#[utoipa::path(get, path = "/v1/hotels/{id}/explain", tag = "guests",
-    params(("id" = String, Path), ExplainParams), security((), ("bearer" = [])),
-    responses((status = 200, body = ExplainView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/explain", params(ExplainParams),
+    responses((status = 200, body = ExplainView)))]
 pub async fn read(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,

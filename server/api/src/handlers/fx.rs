@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::fx::{FxBody, FxView, ecb};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::JsonOrCsv;
 use holdfast_http::etag::IfMatch;
@@ -12,8 +12,7 @@ use holdfast_http::state::AppState;
 /// Read the reference rates
 ///
 /// The rates by which searches compare prices in different currencies.
-#[utoipa::path(get, path = "/v1/admin/fx", tag = "admins", security(("bearer" = ["admin"])),
-    responses((status = 200, body = FxView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/fx", responses((status = 200, body = FxView)))]
 pub async fn read(State(state): State<AppState>, _: Admin) -> Result<Reply, Problem> {
     let rates = state.app.fx_rates()?;
     Ok(Reply::ok(&FxView::of(&rates)).etag(rates.version))
@@ -23,10 +22,9 @@ pub async fn read(State(state): State<AppState>, _: Admin) -> Result<Reply, Prob
 ///
 /// Send JSON, or the European Central Bank's `eurofxref.csv` as `text/csv`. Currencies that are left
 /// out have no rate afterwards. Only searches use the rates: guests pay in the hotel's currency.
-#[utoipa::path(put, path = "/v1/admin/fx", tag = "admins",
+#[utoipa::path(put, path = "/v1/admin/fx",
     request_body(content((FxBody = "application/json"), (String = "text/csv"))),
-    params(("If-Match" = String, Header)), security(("bearer" = ["admin"])),
-    responses((status = 200, body = FxView), (status = "default", body = Document)))]
+    params(("If-Match" = String, Header)), responses((status = 200, body = FxView)))]
 pub async fn set(
     State(state): State<AppState>,
     Admin(principal): Admin,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_api_types::hold::{ExtendBody, HoldView};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::HoldId;
 use holdfast_http::auth::AnyPrincipal;
@@ -20,9 +20,7 @@ use holdfast_marketplace::holds::view::show_hold;
 ///
 /// Returns its current status. A hold is expired as soon as its time is over, even if its rooms are
 /// not yet available again.
-#[utoipa::path(get, path = "/v1/holds/{id}", tag = "guests", params(("id" = String, Path)),
-    security(("bearer" = [])),
-    responses((status = 200, body = HoldView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/holds/{id}", responses((status = 200, body = HoldView)))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -37,14 +35,8 @@ pub async fn read(
 /// The hold lasts `ttl_s` seconds from now (default 900). It can be extended twice, up to 45
 /// minutes after its creation. If it already lasts that long, it is returned unchanged, and the
 /// request does not count as an extension.
-#[utoipa::path(post, path = "/v1/holds/{id}/extend", tag = "guests",
-    request_body = Option<ExtendBody>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = [])),
-    responses((status = 200, body = HoldView),
-        (status = 409, description = "`hold.extension_limit`, `hold.waitlist_waiting`",
-            body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/holds/{id}/extend", request_body = Option<ExtendBody>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = HoldView)))]
 pub async fn extend(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -60,9 +52,7 @@ pub async fn extend(
 /// Release a hold
 ///
 /// Its rooms are available immediately. Repeating the request returns the first answer.
-#[utoipa::path(delete, path = "/v1/holds/{id}", tag = "guests", params(("id" = String, Path)),
-    security(("bearer" = [])),
-    responses((status = 200, body = HoldView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/holds/{id}", responses((status = 200, body = HoldView)))]
 pub async fn release(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,

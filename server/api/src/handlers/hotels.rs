@@ -7,7 +7,7 @@ use holdfast_api_types::hotel::{HotelBody, HotelView, meaning_of};
 use holdfast_api_types::hotel_page::HotelPage;
 use holdfast_api_types::language::{Language, Spoken};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
@@ -30,9 +30,8 @@ fn resource(state: &AppState, hotel: &Hotel) -> Resource<HotelView> {
 /// Create a hotel
 ///
 /// It starts as a draft. Add room types, rate plans, allotment and prices, then submit it.
-#[utoipa::path(post, path = "/v1/hotels", tag = "partners", request_body = HotelBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = ["partner"])),
-    responses((status = 201, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels", request_body = HotelBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = HotelView)))]
 pub async fn create(
     State(state): State<AppState>,
     partner: Partner,
@@ -49,9 +48,8 @@ pub async fn create(
 /// List your hotels
 ///
 /// In every status, oldest first. Admins use `/v1/admin/hotels`.
-#[utoipa::path(get, path = "/v1/hotels", tag = "partners", params(Paging),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<HotelView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels", params(Paging),
+    responses((status = 200, body = Page<HotelView>)))]
 pub async fn list(
     State(state): State<AppState>,
     partner: Partner,
@@ -65,9 +63,8 @@ pub async fn list(
 ///
 /// Its partner and admins see it in every status, with an `ETag` for changes; everyone else sees
 /// the public page of a live hotel.
-#[utoipa::path(get, path = "/v1/hotels/{id}", tag = "partners",
-    params(("id" = String, Path), Spoken), security((), ("bearer" = [])),
-    responses((status = 200, body = HotelPage), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}", params(Spoken),
+    responses((status = 200, body = HotelPage)))]
 pub async fn read(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,
@@ -89,10 +86,8 @@ pub async fn read(
 /// Replaces all data that the partner sets; fields that are left out get their defaults. Once a
 /// hotel is approved, a partner's new name, description or place waits in `change` for an admin; the
 /// rest takes effect at once.
-#[utoipa::path(put, path = "/v1/hotels/{id}", tag = "partners", request_body = HotelBody,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/hotels/{id}", request_body = HotelBody,
+    params(("If-Match" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -108,11 +103,8 @@ pub async fn change(
 ///
 /// The hotel needs a room type with a rate plan, and must be in its province or near it. An admin
 /// then approves it and puts it on sale.
-#[utoipa::path(post, path = "/v1/hotels/{id}/submit", tag = "partners",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/submit", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn submit(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -13,10 +13,10 @@ use holdfast_api_hot::ari::options;
 use holdfast_api_types::ari::DateOrder;
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::{ImportAccepted, ImportView, ObjectBody, Status};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_http::auth::Manager;
-use holdfast_http::auth::extract::Lasting;
+use holdfast_http::auth::extract::OngoingPermission;
 use holdfast_http::file_body::FileBody;
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::language::{self, Requested};
@@ -27,17 +27,6 @@ use holdfast_marketplace::imports::{ImportRequest, Reading};
 use http::{StatusCode, header};
 use serde::Deserialize;
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(create))
-        .routes(routes!(read))
-        .routes(routes!(report))
-        .routes(routes!(uploads::presign))
-        .routes(routes!(uploads::put))
-}
 
 /// Options of an import.
 #[derive(Debug, Deserialize, utoipa::IntoParams)]
@@ -87,14 +76,12 @@ struct ImportForm {
 /// The reply comes when the file is stored safely. The import then goes on even if nodes fail, and
 /// applies each line once; a rejected line does not stop it. An organisation may have four files
 /// in progress, which are imported in the order of their arrival.
-#[utoipa::path(post, path = "/v1/hotels/{id}/inventory/import", tag = "ari",
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header), Params),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
+#[utoipa::path(post, path = "/v1/hotels/{id}/inventory/import",
+    params(("Idempotency-Key" = String, Header), Params),
     request_body(content((ImportJson = "application/json"),
         (ImportLine = "application/x-ndjson"), (ImportForm = "multipart/form-data"),
         (String = "text/csv"))),
-    responses((status = 202, description = "Accepted.", body = ImportAccepted),
-        (status = "default", body = Document)))]
+    responses((status = 202, description = "Accepted.", body = ImportAccepted)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -102,7 +89,7 @@ pub async fn create(
     request: Request,
 ) -> Result<Reply, Problem> {
     let language = language::asked(&request);
-    let permission = Lasting::of(&request)?;
+    let permission = OngoingPermission::of(&request)?;
     let body = FileBody::of(request)?.while_permitted(permission, &state);
     let currency = options::currency(params.currency.as_deref())?;
     let reading =
@@ -126,9 +113,7 @@ pub async fn create(
 /// Read an import
 ///
 /// Its status, progress, counts and first hundred errors. It is kept for up to a week after its end.
-#[utoipa::path(get, path = "/v1/imports/{id}", tag = "ari", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = ImportView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/imports/{id}", responses((status = 200, body = ImportView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -143,10 +128,8 @@ pub async fn read(
 ///
 /// CSV for a spreadsheet, in the language of the request that began the import: up to 10,000
 /// rejected lines and, after a dry run, each value that would change, up to 32 MiB.
-#[utoipa::path(get, path = "/v1/imports/{id}/report", tag = "ari", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = String, content_type = "text/csv"),
-        (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/imports/{id}/report",
+    responses((status = 200, body = String, content_type = "text/csv")))]
 pub async fn report(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::inventory::{CellView, Range};
 use holdfast_api_types::page::Page;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Manager;
 use holdfast_http::query::{Id, Query};
@@ -14,10 +14,8 @@ use holdfast_http::state::AppState;
 ///
 /// Sorted by room type, oldest first, then by night. Past nights and nights beyond the horizon are
 /// left out.
-#[utoipa::path(get, path = "/v1/hotels/{id}/inventory", tag = "partners",
-    params(("id" = String, Path), Range),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<CellView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/inventory", params(Range),
+    responses((status = 200, body = Page<CellView>)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::mail::{DeadLetterView, RetriedView};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::MaybeJson;
 use holdfast_http::idempotency::IdempotencyKey;
@@ -17,9 +17,8 @@ use super::Empty;
 ///
 /// Mails that the server has refused, or has put off for three days. Oldest first; they are kept for
 /// 30 days.
-#[utoipa::path(get, path = "/v1/admin/dead-letters", tag = "admins", params(Paging),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<DeadLetterView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/dead-letters", params(Paging),
+    responses((status = 200, body = Page<DeadLetterView>)))]
 pub async fn list(
     State(state): State<AppState>,
     _: Admin,
@@ -36,10 +35,8 @@ pub async fn list(
 /// Send dead letters again
 ///
 /// Queues the oldest 1,000 again. Those about a booking go to the address that it has now.
-#[utoipa::path(post, path = "/v1/admin/dead-letters/retry", tag = "admins",
-    request_body = Option<Empty>, params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = RetriedView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/dead-letters/retry", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = RetriedView)))]
 pub async fn retry(
     State(state): State<AppState>,
     Admin(principal): Admin,

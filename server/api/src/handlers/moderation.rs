@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::moderation::{ListingChange, ReturnBody, Verdict};
 use holdfast_api_types::page::{Page, Paging, cut};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::ChangeId;
 use holdfast_http::auth::{Admin, Principal};
 use holdfast_http::body::{Json, MaybeJson};
@@ -12,21 +12,14 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::catalogue::view::listing_change_view;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 use super::Empty;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new().routes(routes!(list)).routes(routes!(approve)).routes(routes!(send_back))
-}
 
 /// List changes that wait
 ///
 /// New names, texts and places of approved hotels, each beside the current ones; oldest first.
-#[utoipa::path(get, path = "/v1/admin/changes", tag = "admins", params(Paging),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<ListingChange>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/changes", params(Paging),
+    responses((status = 200, body = Page<ListingChange>)))]
 pub async fn list(
     State(state): State<AppState>,
     _: Admin,
@@ -40,11 +33,8 @@ pub async fn list(
 /// Approve a change
 ///
 /// Guests see it at once. If the partner has replaced it meanwhile, it is not found.
-#[utoipa::path(post, path = "/v1/admin/changes/{id}/approve", tag = "admins",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = ListingChange), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/changes/{id}/approve", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = ListingChange)))]
 pub async fn approve(
     State(state): State<AppState>,
     Admin(caller): Admin,
@@ -58,11 +48,8 @@ pub async fn approve(
 /// Return a change
 ///
 /// The hotel stays as it is. Its partner reads the reason in the hotel's `change`.
-#[utoipa::path(post, path = "/v1/admin/changes/{id}/return", tag = "admins",
-    request_body = ReturnBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = ListingChange), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/changes/{id}/return", request_body = ReturnBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = ListingChange)))]
 pub async fn send_back(
     State(state): State<AppState>,
     Admin(caller): Admin,

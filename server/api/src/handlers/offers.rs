@@ -4,7 +4,7 @@
 use axum::extract::State;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::offer::{OffersParams, OffersView};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::MaybePrincipal;
 use holdfast_http::caching::Keep;
@@ -17,9 +17,8 @@ use http::HeaderMap;
 ///
 /// Every room type with every rate plan, oldest first: with its price if available, otherwise with
 /// the reasons.
-#[utoipa::path(get, path = "/v1/hotels/{id}/offers", tag = "guests",
-    params(("id" = String, Path), OffersParams), security((), ("bearer" = [])),
-    responses((status = 200, body = OffersView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/offers", params(OffersParams),
+    responses((status = 200, body = OffersView)))]
 pub async fn read(
     State(state): State<AppState>,
     MaybePrincipal(principal): MaybePrincipal,

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use holdfast_api_types::organisation::{PartnerBody, PartnerView, PartnersQuery};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use holdfast_http::auth::{Admin, Guest, Partner};
 use holdfast_http::body::{Json, MaybeJson};
@@ -15,26 +15,15 @@ use holdfast_marketplace::Done;
 use holdfast_marketplace::catalogue::partners::Organisation;
 use holdfast_marketplace::catalogue::view::partner_view;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 use super::Empty;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(found, read))
-        .routes(routes!(list))
-        .routes(routes!(approve))
-        .routes(routes!(suspend))
-}
 
 /// Found an organisation
 ///
 /// You become its owner: refresh your tokens to act for it. It can prepare hotels at once, and sell
 /// once an admin has approved it.
-#[utoipa::path(post, path = "/v1/partner", tag = "organisations", request_body = PartnerBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = ["guest"])),
-    responses((status = 201, body = PartnerView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/partner", request_body = PartnerBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = PartnerView)))]
 pub async fn found(
     State(state): State<AppState>,
     Guest(caller): Guest,
@@ -51,9 +40,7 @@ pub async fn found(
 ///
 /// That of a token from the command line or an external issuer exists from its first hotel,
 /// invitation or API key on.
-#[utoipa::path(get, path = "/v1/partner", tag = "organisations",
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/partner", responses((status = 200, body = PartnerView)))]
 pub async fn read(State(state): State<AppState>, partner: Partner) -> Result<Reply, Problem> {
     Ok(Reply::ok(&partner_view(&state.app.organisation(partner.org)?)))
 }
@@ -61,9 +48,8 @@ pub async fn read(State(state): State<AppState>, partner: Partner) -> Result<Rep
 /// List organisations
 ///
 /// By id. `/v1/admin/users` shows who belongs to one.
-#[utoipa::path(get, path = "/v1/admin/partners", tag = "admins", params(PartnersQuery),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<PartnerView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/partners", params(PartnersQuery),
+    responses((status = 200, body = Page<PartnerView>)))]
 pub async fn list(
     State(state): State<AppState>,
     _: Admin,
@@ -76,11 +62,8 @@ pub async fn list(
 ///
 /// Its hotels can then be approved. After a suspension, those that it took off sale go on sale
 /// again.
-#[utoipa::path(post, path = "/v1/admin/partners/{id}/approve", tag = "admins",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/partners/{id}/approve", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = PartnerView)))]
 pub async fn approve(
     State(state): State<AppState>,
     Admin(caller): Admin,
@@ -95,11 +78,8 @@ pub async fn approve(
 /// Suspend an organisation
 ///
 /// Takes all its hotels off sale. It can still read, and serve existing bookings.
-#[utoipa::path(post, path = "/v1/admin/partners/{id}/suspend", tag = "admins",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = PartnerView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/partners/{id}/suspend", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = PartnerView)))]
 pub async fn suspend(
     State(state): State<AppState>,
     Admin(caller): Admin,

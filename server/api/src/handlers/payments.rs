@@ -6,7 +6,7 @@ use axum::extract::{Path, Request, State};
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::payment::{AmountBody, OpenPayment, PaymentSettings, PaymentSettingsView};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{BookingId, HotelId};
 use holdfast_http::auth::{Admin, Manager, Principal};
 use holdfast_http::body::{self, Json, MaybeJson};
@@ -19,37 +19,16 @@ use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::payments::provider_webhooks::Signed;
 use holdfast_marketplace::{Done, clock};
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 use super::Empty;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(confirm))
-        .routes(routes!(received))
-        .routes(routes!(refunded))
-        .routes(routes!(corrections::refund))
-        .routes(routes!(corrections::write_off))
-        .routes(routes!(corrections::reverse))
-        .routes(routes!(of_hotel))
-        .routes(routes!(settings, set_settings))
-        .routes(routes!(refunds))
-        .routes(routes!(webhook))
-}
 
 /// Confirm a PromptPay transfer
 ///
 /// Says that the amount of the code has arrived, which makes the booking. After the window, it is
 /// made at the same price if its rooms are free; otherwise the reply has the payment as `to_refund`.
 /// A transfer that is known already changes nothing.
-#[utoipa::path(post, path = "/v1/bookings/{id}/payment/confirm", tag = "partners",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`booking.state`: it has no code", body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/confirm", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = BookingView)))]
 pub async fn confirm(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -66,14 +45,8 @@ pub async fn confirm(
 ///
 /// The guest has paid outside any provider: what is due after a change or a declined charge, a fee,
 /// or a scheduled balance ahead of its date. The card is then not charged for it.
-#[utoipa::path(post, path = "/v1/bookings/{id}/payment/received", tag = "partners",
-    request_body = AmountBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`booking.state`: the provider is being asked, or it is archived",
-            body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/received", request_body = AmountBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = BookingView)))]
 pub async fn received(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -90,11 +63,8 @@ pub async fn received(
 /// Record a refund by hand
 ///
 /// The hotel has returned all or a part of `payment.to_refund`.
-#[utoipa::path(post, path = "/v1/bookings/{id}/payment/refunded", tag = "partners",
-    request_body = AmountBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/refunded", request_body = AmountBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = BookingView)))]
 pub async fn refunded(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -123,10 +93,8 @@ async fn reply(
 ///
 /// PromptPay codes that are not paid, until a week after their window, money that has to be refunded
 /// by hand, and money that guests owe and no card will pay. In no particular order.
-#[utoipa::path(get, path = "/v1/hotels/{id}/payments", tag = "partners",
-    params(("id" = String, Path), Paging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<OpenPayment>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/payments", params(Paging),
+    responses((status = 200, body = Page<OpenPayment>)))]
 pub async fn of_hotel(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -139,9 +107,8 @@ pub async fn of_hotel(
 /// List what has to be refunded by hand
 ///
 /// Of all hotels, hotel by hotel.
-#[utoipa::path(get, path = "/v1/admin/refunds", tag = "admins", params(Paging),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<OpenPayment>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/refunds", params(Paging),
+    responses((status = 200, body = Page<OpenPayment>)))]
 pub async fn refunds(
     State(state): State<AppState>,
     _: Admin,
@@ -155,10 +122,8 @@ pub async fn refunds(
 /// Read a hotel's payment settings
 ///
 /// Its PromptPay payee, and when the balance after a deposit is charged.
-#[utoipa::path(get, path = "/v1/hotels/{id}/payment-settings", tag = "partners",
-    params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PaymentSettingsView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/payment-settings",
+    responses((status = 200, body = PaymentSettingsView)))]
 pub async fn settings(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -171,11 +136,8 @@ pub async fn settings(
 /// Change a hotel's payment settings
 ///
 /// For owners. Bookings and codes that exist keep what they were made with.
-#[utoipa::path(put, path = "/v1/hotels/{id}/payment-settings", tag = "partners",
-    request_body = PaymentSettings,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PaymentSettingsView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/hotels/{id}/payment-settings", request_body = PaymentSettings,
+    params(("If-Match" = String, Header)), responses((status = 200, body = PaymentSettingsView)))]
 pub async fn set_settings(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -193,11 +155,10 @@ pub async fn set_settings(
 /// The provider's signature takes the place of a token: `Stripe-Signature` for `stripe`, Standard
 /// Webhooks for `promptpay`. The body is the provider's own. `mock` takes anything and does nothing.
 /// Repeat a webhook until it is answered with 204.
-#[utoipa::path(post, path = "/v1/payments/webhooks/{provider}", tag = "admins",
+#[utoipa::path(post, path = "/v1/payments/webhooks/{provider}",
     params(("provider" = String, Path, description = "The provider's name.", example = "mock",
         pattern = "^(mock|stripe|promptpay)$")),
-    responses((status = 204, description = "It is recorded, or needs no action."),
-        (status = "default", body = Document)))]
+    responses((status = 204, description = "It is recorded, or needs no action.")))]
 pub async fn webhook(
     State(state): State<AppState>,
     provider: Result<Path<String>, axum::extract::rejection::PathRejection>,

@@ -5,7 +5,7 @@ pub mod files;
 use axum::extract::State;
 use holdfast_api_types::page::{Page, Paging, of_ids};
 use holdfast_api_types::photo::{PhotoBody, PhotoId, PhotoPatch, PhotoUpload, PhotoView};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::Json;
@@ -23,10 +23,8 @@ use super::imports::uploads::OwnUrl;
 /// Send its file with the request in `upload`, then read the photo until it is `ready` or `refused`.
 /// It is turned upright, loses its metadata, and gets up to four sizes as JPEG and WebP. It may have
 /// 51 megapixels as a JPEG, and 12 in any format with 8 bits per channel.
-#[utoipa::path(post, path = "/v1/hotels/{id}/photos", tag = "partners", request_body = PhotoBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 201, body = PhotoUpload), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/photos", request_body = PhotoBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = PhotoUpload)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -45,10 +43,8 @@ pub async fn create(
 ///
 /// Oldest first, with those of its room types and those that are not ready. `position` says in which
 /// order guests see them.
-#[utoipa::path(get, path = "/v1/hotels/{id}/photos", tag = "partners",
-    params(("id" = String, Path), Paging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<PhotoView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/photos", params(Paging),
+    responses((status = 200, body = Page<PhotoView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -63,9 +59,7 @@ pub async fn list(
 /// Read a photo
 ///
 /// It says what became of the upload. Returns the `ETag` for changes.
-#[utoipa::path(get, path = "/v1/photos/{id}", tag = "partners", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PhotoView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/photos/{id}", responses((status = 200, body = PhotoView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -78,10 +72,8 @@ pub async fn read(
 /// Change a photo
 ///
 /// Its description, its room type or its place. The first photo of the hotel itself is its cover.
-#[utoipa::path(patch, path = "/v1/photos/{id}", tag = "partners", request_body = PhotoPatch,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PhotoView), (status = "default", body = Document)))]
+#[utoipa::path(patch, path = "/v1/photos/{id}", request_body = PhotoPatch,
+    params(("If-Match" = String, Header)), responses((status = 200, body = PhotoView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -96,9 +88,7 @@ pub async fn change(
 /// Delete a photo
 ///
 /// It leaves every page at once. Caches may still have its files.
-#[utoipa::path(delete, path = "/v1/photos/{id}", tag = "partners", params(("id" = String, Path)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/photos/{id}", responses((status = 204)))]
 pub async fn delete(
     State(state): State<AppState>,
     Manager(caller): Manager,

@@ -4,7 +4,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::privacy::ExportView;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::AnyPrincipal;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
@@ -14,8 +14,7 @@ use holdfast_marketplace::{origin, waits};
 ///
 /// Everything that is held about you, as one document. Bookings that others have made under your
 /// address are included once you have verified it.
-#[utoipa::path(get, path = "/v1/me/export", tag = "identity", security(("bearer" = [])),
-    responses((status = 200, body = ExportView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/me/export", responses((status = 200, body = ExportView)))]
 pub async fn export(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -31,8 +30,7 @@ pub async fn export(
 /// loses its guest and requests for good; dates and amounts stay. Bookings that you have made under
 /// other addresses stay as they are. Refused while a stay is not over or money is not settled, and
 /// for the last owner of an organisation.
-#[utoipa::path(delete, path = "/v1/me", tag = "identity", security(("bearer" = [])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/me", responses((status = 204)))]
 pub async fn erase(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,

@@ -4,7 +4,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::page::Page;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::promo::{PromoBody, PromoView, PromosParams, WhosePromo};
 use holdfast_engine::promo::{Promo, PromoCode};
 use holdfast_http::auth::Manager;
@@ -26,10 +26,8 @@ fn resource(state: &AppState, promo: &Promo) -> Resource<PromoView> {
 ///
 /// Holds with this code get the discount, within its periods and limits. A hold reserves the use
 /// and the amount, a booking commits them, and expiry, release or cancellation returns them.
-#[utoipa::path(post, path = "/v1/promo-codes", tag = "partners", request_body = PromoBody,
-    params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 201, body = PromoView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/promo-codes", request_body = PromoBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = PromoView)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -47,9 +45,8 @@ pub async fn create(
 /// List promotion codes
 ///
 /// Sorted by code.
-#[utoipa::path(get, path = "/v1/promo-codes", tag = "partners", params(PromosParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<PromoView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/promo-codes", params(PromosParams),
+    responses((status = 200, body = Page<PromoView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -61,10 +58,8 @@ pub async fn list(
 /// Read a promotion code
 ///
 /// Includes its reserved and committed uses.
-#[utoipa::path(get, path = "/v1/promo-codes/{code}", tag = "partners",
-    params(("code" = String, Path), WhosePromo),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PromoView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/promo-codes/{code}", params(WhosePromo),
+    responses((status = 200, body = PromoView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -79,10 +74,8 @@ pub async fn read(
 ///
 /// Existing holds and bookings keep their discount. A limit below the current use is accepted; the
 /// code then gives no more discounts.
-#[utoipa::path(put, path = "/v1/promo-codes/{code}", tag = "partners", request_body = PromoBody,
-    params(("code" = String, Path), WhosePromo, ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PromoView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/promo-codes/{code}", request_body = PromoBody,
+    params(WhosePromo, ("If-Match" = String, Header)), responses((status = 200, body = PromoView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -100,10 +93,8 @@ pub async fn change(
 ///
 /// It gives no more discounts; existing holds and bookings keep theirs. The code can be used for a
 /// new promotion.
-#[utoipa::path(delete, path = "/v1/promo-codes/{code}", tag = "partners",
-    params(("code" = String, Path), WhosePromo),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PromoView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/promo-codes/{code}", params(WhosePromo),
+    responses((status = 200, body = PromoView)))]
 pub async fn remove(
     State(state): State<AppState>,
     Manager(principal): Manager,

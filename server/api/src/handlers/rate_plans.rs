@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::page::{OptionalPaging, Page};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::rate_plan::{RatePlanBody, RatePlanView};
 use holdfast_engine::catalogue::RatePlan;
 use holdfast_engine::ids::{RatePlanId, RoomTypeId};
@@ -24,11 +24,8 @@ fn resource(state: &AppState, rate_plan: &RatePlan) -> Resource<RatePlanView> {
 /// Create a rate plan
 ///
 /// It can be booked once it has prices and its room type has an allotment.
-#[utoipa::path(post, path = "/v1/room-types/{id}/rate-plans", tag = "partners",
-    request_body = RatePlanBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 201, body = RatePlanView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/room-types/{id}/rate-plans", request_body = RatePlanBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = RatePlanView)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -44,10 +41,8 @@ pub async fn create(
 /// List a room type's rate plans
 ///
 /// Oldest first, without removed ones.
-#[utoipa::path(get, path = "/v1/room-types/{id}/rate-plans", tag = "partners",
-    params(("id" = String, Path), OptionalPaging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<RatePlanView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/room-types/{id}/rate-plans", params(OptionalPaging),
+    responses((status = 200, body = Page<RatePlanView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -62,9 +57,7 @@ pub async fn list(
 /// Read a rate plan
 ///
 /// Returns the `ETag` for changes.
-#[utoipa::path(get, path = "/v1/rate-plans/{id}", tag = "partners",
-    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/rate-plans/{id}", responses((status = 200, body = RatePlanView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -77,10 +70,8 @@ pub async fn read(
 /// Change a rate plan
 ///
 /// Replaces all data that the partner sets; fields that are left out get their defaults.
-#[utoipa::path(put, path = "/v1/rate-plans/{id}", tag = "partners", request_body = RatePlanBody,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/rate-plans/{id}", request_body = RatePlanBody,
+    params(("If-Match" = String, Header)), responses((status = 200, body = RatePlanView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -98,9 +89,8 @@ pub async fn change(
 /// `state.in_use` while there are holds or current or future bookings, or while another plan
 /// derives its prices from it. Refused with 409 `hotel.incomplete` if guests could then book
 /// nothing at a hotel that is on sale.
-#[utoipa::path(delete, path = "/v1/rate-plans/{id}", tag = "partners",
-    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RatePlanView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/rate-plans/{id}",
+    responses((status = 200, body = RatePlanView)))]
 pub async fn remove(
     State(state): State<AppState>,
     Manager(principal): Manager,

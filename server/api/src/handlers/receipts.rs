@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::receipt::{
     Format, HotelSellerView, ListParams, ReadParams, ReceiptBody, ReceiptId, ReceiptView,
     SellerBody, VoidBody,
@@ -20,8 +20,6 @@ use holdfast_http::state::AppState;
 use holdfast_marketplace::receipts::{Receipts, Sheet};
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use utoipa::ToSchema;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// A PDF file.
 #[derive(ToSchema)]
@@ -29,24 +27,13 @@ use utoipa_axum::routes;
 #[expect(dead_code, reason = "the form of a body that is not text")]
 struct Pdf(Vec<u8>);
 
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(issue, of_booking))
-        .routes(routes!(read))
-        .routes(routes!(void))
-        .routes(routes!(of_hotel))
-        .routes(routes!(seller, set_seller))
-}
-
 /// Issue a receipt
 ///
 /// For the money that the hotel has received for the booking and keeps, less what its valid receipts
 /// state after their credit notes. It gets the hotel's next number, and never changes. It replaces
 /// the booking's voided receipts and keeps their buyer; then only the hotel may ask for it.
-#[utoipa::path(post, path = "/v1/bookings/{id}/receipts", tag = "receipts",
-    request_body = Option<ReceiptBody>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)), security(("bearer" = [])),
-    responses((status = 201, body = ReceiptView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/receipts", request_body = Option<ReceiptBody>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = ReceiptView)))]
 pub async fn issue(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -66,9 +53,8 @@ pub async fn issue(
 ///
 /// Oldest first, with voided ones and credit notes. A credit note is issued by itself, a moment after
 /// money that a receipt states has gone back.
-#[utoipa::path(get, path = "/v1/bookings/{id}/receipts", tag = "receipts",
-    params(("id" = String, Path), Paging), security(("bearer" = [])),
-    responses((status = 200, body = Page<ReceiptView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/bookings/{id}/receipts", params(Paging),
+    responses((status = 200, body = Page<ReceiptView>)))]
 pub async fn of_booking(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -83,11 +69,9 @@ pub async fn of_booking(
 ///
 /// As JSON, or in the requested language as HTML or PDF: by `format`, otherwise by `Accept`. It is
 /// kept for 2,000 days.
-#[utoipa::path(get, path = "/v1/receipts/{id}", tag = "receipts",
-    params(("id" = String, Path), ReadParams), security(("bearer" = [])),
+#[utoipa::path(get, path = "/v1/receipts/{id}", params(ReadParams),
     responses((status = 200, content((ReceiptView = "application/json"), (String = "text/html"),
-            (inline(Pdf) = "application/pdf"))),
-        (status = "default", body = Document)))]
+            (inline(Pdf) = "application/pdf")))))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -125,10 +109,8 @@ pub async fn read(
 /// It keeps its number and its content, and says that it is void. The booking's next receipt
 /// replaces it. Its credit notes become void with it. A credit note that is voided alone is issued
 /// again if the money is still gone. No money moves. Voiding it again changes nothing.
-#[utoipa::path(post, path = "/v1/receipts/{id}/void", tag = "receipts", request_body = VoidBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = ReceiptView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/receipts/{id}/void", request_body = VoidBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = ReceiptView)))]
 pub async fn void(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -144,10 +126,8 @@ pub async fn void(
 /// List a hotel's receipts
 ///
 /// By number, with voided ones and credit notes.
-#[utoipa::path(get, path = "/v1/hotels/{id}/receipts", tag = "receipts",
-    params(("id" = String, Path), ListParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<ReceiptView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/receipts", params(ListParams),
+    responses((status = 200, body = Page<ReceiptView>)))]
 pub async fn of_hotel(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -160,9 +140,8 @@ pub async fn of_hotel(
 /// Read a hotel's seller
 ///
 /// The business that its next receipts name. Without one, they name only the hotel.
-#[utoipa::path(get, path = "/v1/hotels/{id}/seller", tag = "receipts",
-    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = HotelSellerView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/seller",
+    responses((status = 200, body = HotelSellerView)))]
 pub async fn seller(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -175,10 +154,8 @@ pub async fn seller(
 /// Name a hotel's seller
 ///
 /// A tax invoice needs it. Receipts that were issued before stay as they are.
-#[utoipa::path(put, path = "/v1/hotels/{id}/seller", tag = "receipts", request_body = SellerBody,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = HotelSellerView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/hotels/{id}/seller", request_body = SellerBody,
+    params(("If-Match" = String, Header)), responses((status = 200, body = HotelSellerView)))]
 pub async fn set_seller(
     State(state): State<AppState>,
     Manager(caller): Manager,

@@ -4,9 +4,9 @@
 
 use axum::extract::State;
 use holdfast_api_types::inventory::{Range, key, nights};
-use holdfast_api_types::page;
 use holdfast_api_types::inventory::{Range, key, nights};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::page;
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::report::{
     DailyReport, PaceParams, PaceReport, SummaryParams, SummaryReport,
 };
@@ -25,10 +25,8 @@ use serde::Serialize;
 /// Sorted by room type, oldest first, then by night; nights without rooms are left out. Reports
 /// reach back as far as bookings stay in memory, 30 days by default. The PostgreSQL mirror has the
 /// same figures for any date.
-#[utoipa::path(get, path = "/v1/hotels/{id}/reports/daily", tag = "partners",
-    params(("id" = String, Path), Range),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = DailyReport), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/reports/daily", params(Range),
+    responses((status = 200, body = DailyReport)))]
 pub async fn daily(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -51,10 +49,8 @@ pub async fn daily(
 ///
 /// For each night: what is on the books now, what was at an earlier time, and the pickup between
 /// the two.
-#[utoipa::path(get, path = "/v1/hotels/{id}/reports/pace", tag = "partners",
-    params(("id" = String, Path), PaceParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = PaceReport), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/reports/pace", params(PaceParams),
+    responses((status = 200, body = PaceReport)))]
 pub async fn pace(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -71,10 +67,8 @@ pub async fn pace(
 ///
 /// Occupancy, ADR and RevPAR of all room types and nights together; sales by channel; lead time,
 /// length of stay, cancellations and earnings of the arrivals. The earnings add up to their ledgers.
-#[utoipa::path(get, path = "/v1/hotels/{id}/reports/summary", tag = "partners",
-    params(("id" = String, Path), SummaryParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = SummaryReport), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/reports/summary", params(SummaryParams),
+    responses((status = 200, body = SummaryReport)))]
 pub async fn summary(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::page::{OptionalPaging, Page};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::room_type::{RoomTypeBody, RoomTypeView};
 use holdfast_engine::catalogue::RoomType;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
@@ -24,11 +24,8 @@ fn resource(state: &AppState, room_type: &RoomType) -> Resource<RoomTypeView> {
 /// Create a room type
 ///
 /// It can be booked once it has a rate plan, an allotment and prices.
-#[utoipa::path(post, path = "/v1/hotels/{id}/room-types", tag = "partners",
-    request_body = RoomTypeBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 201, body = RoomTypeView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/hotels/{id}/room-types", request_body = RoomTypeBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = RoomTypeView)))]
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -45,10 +42,8 @@ pub async fn create(
 /// List a hotel's room types
 ///
 /// Oldest first, without removed ones.
-#[utoipa::path(get, path = "/v1/hotels/{id}/room-types", tag = "partners",
-    params(("id" = String, Path), OptionalPaging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<RoomTypeView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/room-types", params(OptionalPaging),
+    responses((status = 200, body = Page<RoomTypeView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -63,9 +58,7 @@ pub async fn list(
 /// Read a room type
 ///
 /// Returns the `ETag` for changes.
-#[utoipa::path(get, path = "/v1/room-types/{id}", tag = "partners",
-    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/room-types/{id}", responses((status = 200, body = RoomTypeView)))]
 pub async fn read(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -78,10 +71,8 @@ pub async fn read(
 /// Change a room type
 ///
 /// Replaces all data that the partner sets; fields that are left out get their defaults.
-#[utoipa::path(put, path = "/v1/room-types/{id}", tag = "partners", request_body = RoomTypeBody,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/room-types/{id}", request_body = RoomTypeBody,
+    params(("If-Match" = String, Header)), responses((status = 200, body = RoomTypeView)))]
 pub async fn change(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -99,9 +90,8 @@ pub async fn change(
 /// `state.in_use` while there are holds, blocks, or current or future bookings; `booking_ids` lists
 /// the bookings. Refused with 409 `hotel.incomplete` if guests could then book nothing at a hotel
 /// that is on sale.
-#[utoipa::path(delete, path = "/v1/room-types/{id}", tag = "partners",
-    params(("id" = String, Path)), security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = RoomTypeView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/room-types/{id}",
+    responses((status = 200, body = RoomTypeView)))]
 pub async fn remove(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::page::{Page, Paging, of_ids};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::saved_search::{SavedSearchBody, SavedSearchView};
 use holdfast_engine::ids::SavedSearchId;
 use holdfast_http::auth::AnyPrincipal;
@@ -18,10 +18,9 @@ use http::StatusCode;
 ///
 /// You can keep 20. With `notify`, you get a mail when the lowest price that it finds has fallen by
 /// 1 % or more: at most one mail a day, and only once your address is verified.
-#[utoipa::path(post, path = "/v1/me/saved-searches", tag = "guests",
-    request_body = SavedSearchBody, params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = [])),
-    responses((status = 201, body = SavedSearchView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/me/saved-searches", request_body = SavedSearchBody,
+    params(("Idempotency-Key" = String, Header)),
+    responses((status = 201, body = SavedSearchView)))]
 pub async fn create(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -38,9 +37,8 @@ pub async fn create(
 /// List your saved searches
 ///
 /// Oldest first, also those whose dates are past.
-#[utoipa::path(get, path = "/v1/me/saved-searches", tag = "guests", params(Paging),
-    security(("bearer" = [])),
-    responses((status = 200, body = Page<SavedSearchView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/me/saved-searches", params(Paging),
+    responses((status = 200, body = Page<SavedSearchView>)))]
 pub async fn list(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -56,9 +54,7 @@ pub async fn list(
 /// Delete a saved search
 ///
 /// No further mail about it is sent.
-#[utoipa::path(delete, path = "/v1/me/saved-searches/{id}", tag = "guests",
-    params(("id" = String, Path)), security(("bearer" = [])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/me/saved-searches/{id}", responses((status = 204)))]
 pub async fn delete(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,

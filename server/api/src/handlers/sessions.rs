@@ -7,7 +7,7 @@ use holdfast_api_types::account::{
 };
 use holdfast_api_types::check::Check;
 use holdfast_api_types::page::{Page, Paging, of_ids};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::SessionId;
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{AnyPrincipal, MaybePrincipal};
@@ -18,25 +18,13 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::view::tokens_view;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(register))
-        .routes(routes!(sign_in))
-        .routes(routes!(refresh))
-        .routes(routes!(sign_out))
-        .routes(routes!(list))
-        .routes(routes!(end))
-}
 
 /// Register
 ///
 /// Creates a guest's account and signs it in. A mail asks to verify the address. If the reply is
 /// lost, sign in.
-#[utoipa::path(post, path = "/v1/auth/register", tag = "identity", request_body = RegisterBody,
-    responses((status = 201, body = TokensView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/register", request_body = RegisterBody,
+    responses((status = 201, body = TokensView)))]
 pub async fn register(
     State(state): State<AppState>,
     ClientNetwork(from): ClientNetwork,
@@ -52,8 +40,8 @@ pub async fn register(
 ///
 /// Starts a session. After ten wrong passwords in a row, the account is closed to your network
 /// address for up to 15 minutes.
-#[utoipa::path(post, path = "/v1/auth/token", tag = "identity", request_body = SignInBody,
-    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/token", request_body = SignInBody,
+    responses((status = 200, body = TokensView)))]
 pub async fn sign_in(
     State(state): State<AppState>,
     ClientNetwork(from): ClientNetwork,
@@ -69,8 +57,8 @@ pub async fn sign_in(
 ///
 /// A refresh token works once; using it again ends its session. The new tokens have the role that
 /// the user has now.
-#[utoipa::path(post, path = "/v1/auth/refresh", tag = "identity", request_body = RefreshBody,
-    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/refresh", request_body = RefreshBody,
+    responses((status = 200, body = TokensView)))]
 pub async fn refresh(
     State(state): State<AppState>,
     Json(body): Json<RefreshBody>,
@@ -83,9 +71,8 @@ pub async fn refresh(
 ///
 /// Ends the session of the refresh token, or without one, that of the access token. Within a
 /// second, no node accepts its tokens.
-#[utoipa::path(post, path = "/v1/auth/logout", tag = "identity",
-    request_body = Option<SignOutBody>, security((), ("bearer" = [])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/logout", request_body = Option<SignOutBody>,
+    responses((status = 204)))]
 pub async fn sign_out(
     State(state): State<AppState>,
     MaybePrincipal(caller): MaybePrincipal,
@@ -108,9 +95,8 @@ pub async fn sign_out(
 /// List your sessions
 ///
 /// One for each sign-in, oldest first.
-#[utoipa::path(get, path = "/v1/me/sessions", tag = "identity", params(Paging),
-    security(("bearer" = [])),
-    responses((status = 200, body = Page<SessionView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/me/sessions", params(Paging),
+    responses((status = 200, body = Page<SessionView>)))]
 pub async fn list(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
@@ -122,9 +108,7 @@ pub async fn list(
 /// End a session
 ///
 /// Signs one of your devices out.
-#[utoipa::path(delete, path = "/v1/me/sessions/{id}", tag = "identity",
-    params(("id" = String, Path)), security(("bearer" = [])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/me/sessions/{id}", responses((status = 204)))]
 pub async fn end(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,

@@ -2,7 +2,6 @@
 
 use holdfast_api_types::language::states::StatesView;
 use holdfast_api_types::language::{Language, Spoken};
-use holdfast_api_types::problem::Document;
 use holdfast_http::caching::Keep;
 use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
@@ -12,8 +11,8 @@ use http::HeaderMap;
 ///
 /// The values of `status` and `state` are the same in every language. This lists a label for each
 /// of them, in Thai or English.
-#[utoipa::path(get, path = "/v1/states", tag = "guests", params(Spoken),
-    responses((status = 200, body = StatesView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/states", params(Spoken),
+    responses((status = 200, body = StatesView)))]
 pub async fn list(headers: HeaderMap, Query(Spoken { lang }): Query<Spoken>) -> Reply {
     let language = Language::choose(lang, &headers);
     Reply::ok(&StatesView::of(language)).language(language).etag_of_content().kept(Keep::Minute)

@@ -2,7 +2,7 @@
 
 use axum::extract::{Path, State};
 use holdfast_api_types::page::Paging;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::tax::{TaxesBody, TaxesView, scope_named};
 use holdfast_http::auth::Admin;
 use holdfast_http::body::Json;
@@ -14,9 +14,8 @@ use holdfast_http::state::AppState;
 /// Read a province's taxes
 ///
 /// Today's rates, and all entries by page. `country` has the rates for provinces without their own.
-#[utoipa::path(get, path = "/v1/admin/taxes/{province}", tag = "admins",
-    params(("province" = String, Path), Paging), security(("bearer" = ["admin"])),
-    responses((status = 200, body = TaxesView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/taxes/{province}", params(Paging),
+    responses((status = 200, body = TaxesView)))]
 pub async fn read(
     State(state): State<AppState>,
     _: Admin,
@@ -32,11 +31,8 @@ pub async fn read(
 /// New rates apply from a given check-in date; existing holds and bookings keep their price.
 /// `country` sets the rates for provinces without their own. `If-Match` is optional, and is checked
 /// against the one table that all provinces share.
-#[utoipa::path(put, path = "/v1/admin/taxes/{province}", tag = "admins",
-    request_body = TaxesBody,
-    params(("province" = String, Path), ("If-Match" = Option<String>, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = TaxesView), (status = "default", body = Document)))]
+#[utoipa::path(put, path = "/v1/admin/taxes/{province}", request_body = TaxesBody,
+    params(("If-Match" = Option<String>, Header)), responses((status = 200, body = TaxesView)))]
 pub async fn set(
     State(state): State<AppState>,
     Admin(principal): Admin,

@@ -5,7 +5,7 @@ use holdfast_api_types::account::{TokensView, check_name, check_password};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::organisation::{AcceptBody, InvitationBody, InvitationView, MemberView};
 use holdfast_api_types::page::{Page, Paging, of_ids};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{InvitationId, UserId};
 use holdfast_http::arrival::ClientNetwork;
 use holdfast_http::auth::{MaybePrincipal, Partner};
@@ -18,26 +18,13 @@ use holdfast_http::state::AppState;
 use holdfast_marketplace::accounts::teams::Acceptance;
 use holdfast_marketplace::accounts::view::tokens_view;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(invite, invitations))
-        .routes(routes!(withdraw))
-        .routes(routes!(accept))
-        .routes(routes!(members))
-        .routes(routes!(remove))
-}
 
 /// Invite a colleague
 ///
 /// For owners. Mails a token that is valid for 7 days, and replaces an earlier invitation to that
 /// address.
-#[utoipa::path(post, path = "/v1/partner/invitations", tag = "organisations",
-    request_body = InvitationBody, params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 201, body = InvitationView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/partner/invitations", request_body = InvitationBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = InvitationView)))]
 pub async fn invite(
     State(state): State<AppState>,
     partner: Partner,
@@ -54,9 +41,8 @@ pub async fn invite(
 /// List open invitations
 ///
 /// For owners. Oldest first.
-#[utoipa::path(get, path = "/v1/partner/invitations", tag = "organisations", params(Paging),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<InvitationView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/partner/invitations", params(Paging),
+    responses((status = 200, body = Page<InvitationView>)))]
 pub async fn invitations(
     State(state): State<AppState>,
     partner: Partner,
@@ -68,9 +54,7 @@ pub async fn invitations(
 /// Withdraw an invitation
 ///
 /// For owners. Its token no longer works.
-#[utoipa::path(delete, path = "/v1/partner/invitations/{id}", tag = "organisations",
-    params(("id" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/partner/invitations/{id}", responses((status = 204)))]
 pub async fn withdraw(
     State(state): State<AppState>,
     partner: Partner,
@@ -82,10 +66,8 @@ pub async fn withdraw(
 /// Accept an invitation
 ///
 /// Adds the account of the invited address to the organisation, or creates one, and signs it in.
-#[utoipa::path(post, path = "/v1/auth/invitations/{token}/accept", tag = "organisations",
-    request_body = Option<AcceptBody>, params(("token" = String, Path)),
-    security((), ("bearer" = [])),
-    responses((status = 200, body = TokensView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/auth/invitations/{token}/accept",
+    request_body = Option<AcceptBody>, responses((status = 200, body = TokensView)))]
 pub async fn accept(
     State(state): State<AppState>,
     MaybePrincipal(caller): MaybePrincipal,
@@ -107,9 +89,8 @@ pub async fn accept(
 /// List your organisation's users
 ///
 /// Oldest account first.
-#[utoipa::path(get, path = "/v1/partner/users", tag = "organisations", params(Paging),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<MemberView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/partner/users", params(Paging),
+    responses((status = 200, body = Page<MemberView>)))]
 pub async fn members(
     State(state): State<AppState>,
     partner: Partner,
@@ -122,9 +103,7 @@ pub async fn members(
 ///
 /// For owners. The user becomes a guest and is signed out everywhere. The organisation's invitations
 /// to them and from them are withdrawn. API keys that they created stay.
-#[utoipa::path(delete, path = "/v1/partner/users/{id}", tag = "organisations",
-    params(("id" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/partner/users/{id}", responses((status = 204)))]
 pub async fn remove(
     State(state): State<AppState>,
     partner: Partner,

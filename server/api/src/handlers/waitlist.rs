@@ -4,7 +4,7 @@ use axum::extract::State;
 use holdfast_api_types::hold::HoldBody;
 use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::waitlist::{WaitBody, WaitlistView};
 use holdfast_engine::ids::{HotelId, WaitId};
 use holdfast_http::auth::{AnyPrincipal, Manager};
@@ -21,9 +21,8 @@ use http::StatusCode;
 ///
 /// For rooms that cannot be held now. First come, first served. An offer is a hold of up to two
 /// hours (`ttl_s`) at the price of that time.
-#[utoipa::path(post, path = "/v1/waitlist", tag = "guests", request_body = WaitBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = [])),
-    responses((status = 201, body = WaitlistView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/waitlist", request_body = WaitBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = WaitlistView)))]
 pub async fn join(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -43,9 +42,7 @@ pub async fn join(
 /// Read a waitlist entry
 ///
 /// Returns its status, and the hold if there is an offer.
-#[utoipa::path(get, path = "/v1/waitlist/{id}", tag = "guests", params(("id" = String, Path)),
-    security(("bearer" = [])),
-    responses((status = 200, body = WaitlistView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/waitlist/{id}", responses((status = 200, body = WaitlistView)))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -58,9 +55,7 @@ pub async fn read(
 /// Leave a waitlist
 ///
 /// An offer that was not booked is released.
-#[utoipa::path(delete, path = "/v1/waitlist/{id}", tag = "guests", params(("id" = String, Path)),
-    security(("bearer" = [])),
-    responses((status = 200, body = WaitlistView), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/waitlist/{id}", responses((status = 200, body = WaitlistView)))]
 pub async fn leave(
     State(state): State<AppState>,
     AnyPrincipal(principal): AnyPrincipal,
@@ -74,10 +69,8 @@ pub async fn leave(
 ///
 /// Entries that wait or have an offer come first, in the order in which they are served. Those that
 /// have ended follow, for as long as they are kept.
-#[utoipa::path(get, path = "/v1/hotels/{id}/waitlist", tag = "partners",
-    params(("id" = String, Path), Paging),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<WaitlistView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/waitlist", params(Paging),
+    responses((status = 200, body = Page<WaitlistView>)))]
 pub async fn of_hotel(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -3,7 +3,7 @@
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_api_types::webhook::{
     DeliveryId, DeliveryView, QueuedView, WebhookBody, WebhookId, WebhookPatch, WebhookView,
 };
@@ -16,30 +16,16 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::events::view::is_event_type;
 use http::StatusCode;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 use super::{Empty, Resource};
-
-pub fn router() -> OpenApiRouter<AppState> {
-    OpenApiRouter::new()
-        .routes(routes!(create, list))
-        .routes(routes!(read, change, remove))
-        .routes(routes!(rotate))
-        .routes(routes!(test))
-        .routes(routes!(deliveries))
-        .routes(routes!(redeliver))
-}
 
 /// Create a webhook
 ///
 /// For owners. From now on, your events of these types are posted to `url`, as `GET /v1/events`
 /// shows them: at least once, and in order for each hotel. They are signed by the Standard Webhooks
 /// specification. Store `secret` now: it is not shown again.
-#[utoipa::path(post, path = "/v1/webhooks", tag = "webhooks",
-    request_body = WebhookBody, params(("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 201, body = WebhookView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/webhooks", request_body = WebhookBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = WebhookView)))]
 pub async fn create(
     State(state): State<AppState>,
     partner: Partner,
@@ -55,9 +41,8 @@ pub async fn create(
 /// List webhooks
 ///
 /// For owners. Oldest first.
-#[utoipa::path(get, path = "/v1/webhooks", tag = "webhooks", params(Paging),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<WebhookView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/webhooks", params(Paging),
+    responses((status = 200, body = Page<WebhookView>)))]
 pub async fn list(
     State(state): State<AppState>,
     partner: Partner,
@@ -69,9 +54,7 @@ pub async fn list(
 /// Read a webhook
 ///
 /// For owners. It says whether deliveries fail, and when the next attempt is due.
-#[utoipa::path(get, path = "/v1/webhooks/{id}", tag = "webhooks",
-    params(("id" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 200, body = WebhookView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/webhooks/{id}", responses((status = 200, body = WebhookView)))]
 pub async fn read(
     State(state): State<AppState>,
     partner: Partner,
@@ -84,10 +67,8 @@ pub async fn read(
 ///
 /// For owners. With a `url`, or the status `active`, earlier failures are forgotten, and the first
 /// undelivered event is sent at once.
-#[utoipa::path(patch, path = "/v1/webhooks/{id}", tag = "webhooks", request_body = WebhookPatch,
-    params(("id" = String, Path), ("If-Match" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = WebhookView), (status = "default", body = Document)))]
+#[utoipa::path(patch, path = "/v1/webhooks/{id}", request_body = WebhookPatch,
+    params(("If-Match" = String, Header)), responses((status = 200, body = WebhookView)))]
 pub async fn change(
     State(state): State<AppState>,
     partner: Partner,
@@ -103,9 +84,7 @@ pub async fn change(
 /// Remove a webhook
 ///
 /// For owners. Its undelivered events and its delivery log are dropped.
-#[utoipa::path(delete, path = "/v1/webhooks/{id}", tag = "webhooks",
-    params(("id" = String, Path)), security(("bearer" = ["partner"])),
-    responses((status = 204), (status = "default", body = Document)))]
+#[utoipa::path(delete, path = "/v1/webhooks/{id}", responses((status = 204)))]
 pub async fn remove(
     State(state): State<AppState>,
     partner: Partner,
@@ -118,11 +97,8 @@ pub async fn remove(
 ///
 /// For owners. Store `secret` now: it is not shown again. For a day, messages are signed with the
 /// last secret too. Rotating again ends that at once.
-#[utoipa::path(post, path = "/v1/webhooks/{id}/rotate-secret", tag = "webhooks",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 200, body = WebhookView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/webhooks/{id}/rotate-secret", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = WebhookView)))]
 pub async fn rotate(
     State(state): State<AppState>,
     partner: Partner,
@@ -138,11 +114,8 @@ pub async fn rotate(
 /// Send a test message
 ///
 /// For owners. A message of the type `webhook.test` is sent once, even if the webhook is disabled.
-#[utoipa::path(post, path = "/v1/webhooks/{id}/test", tag = "webhooks",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 202, body = QueuedView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/webhooks/{id}/test", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 202, body = QueuedView)))]
 pub async fn test(
     State(state): State<AppState>,
     partner: Partner,
@@ -156,9 +129,8 @@ pub async fn test(
 /// Read a webhook's delivery log
 ///
 /// For owners. About the last hundred attempts, newest first.
-#[utoipa::path(get, path = "/v1/webhooks/{id}/deliveries", tag = "webhooks",
-    params(("id" = String, Path), Paging), security(("bearer" = ["partner"])),
-    responses((status = 200, body = Page<DeliveryView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/webhooks/{id}/deliveries", params(Paging),
+    responses((status = 200, body = Page<DeliveryView>)))]
 pub async fn deliveries(
     State(state): State<AppState>,
     partner: Partner,
@@ -172,11 +144,9 @@ pub async fn deliveries(
 ///
 /// For owners. A message of the delivery log is sent once more, with the same `webhook-id` and out
 /// of order, even if the webhook is disabled.
-#[utoipa::path(post, path = "/v1/webhooks/{id}/deliveries/{delivery}/redeliver", tag = "webhooks",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("delivery" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"])),
-    responses((status = 202, body = QueuedView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/webhooks/{id}/deliveries/{delivery}/redeliver",
+    request_body = Option<Empty>, params(("Idempotency-Key" = String, Header)),
+    responses((status = 202, body = QueuedView)))]
 pub async fn redeliver(
     State(state): State<AppState>,
     partner: Partner,

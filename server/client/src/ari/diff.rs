@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use anyhow::anyhow;
+use holdfast_api_types::ari::format::Options;
 use holdfast_api_types::ari::{Line, Refusal};
-use holdfast_api_types::ari_format::Options;
 use holdfast_engine::Night;
 use serde_json::Value;
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use anyhow::{Context, bail};
 use bytes::Bytes;
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::ari_format::{
+use holdfast_api_types::ari::format::{
     Decoder, Encoding, Format, Numbering, Options, Parsed, Step, Survey, SurveyStep,
 };
 use holdfast_engine::money::{Currency, iso4217};

@@ -12,7 +12,7 @@ impl RequestContext<'_> {
         let Self { operation, method, trace, .. } = self;
         let elapsed = self.started.elapsed();
         let door = match operation {
-            Some(operation) => operation.path.as_str(),
+            Some(operation) => operation.path,
             None => self.path.as_ref().map_or("none", MatchedPath::as_str),
         };
         match operation {

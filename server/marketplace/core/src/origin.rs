@@ -1,4 +1,4 @@
-//! Where the current request came from: its door, its actor, its kind of address and its trace.
+//! Where the current request came from: its operation, its actor, its kind of address and its trace.
 //!
 //! A listener runs each request in a [`scope`], and [`App`](crate::App) puts that origin into every
 //! command, so use cases need not know about it. **Invariant**: an origin contains no address and
@@ -29,10 +29,10 @@ pub fn current() -> Option<Origin> {
     ORIGIN.try_with(Cell::get).ok().flatten()
 }
 
-/// Names the door and the actor of the current request, if its listener could not know them.
-pub fn name(door: DoorCode, actor: u128) {
+/// Names the operation and the actor of the current request, if its listener could not know them.
+pub fn name(operation: OperationCode, actor: u128) {
     if let Some(origin) = current() {
-        ORIGIN.with(|known| known.set(Some(Origin { door: door.0, actor, ..origin })));
+        ORIGIN.with(|known| known.set(Some(Origin { door: operation.0, actor, ..origin })));
     }
 }
 
@@ -43,12 +43,12 @@ pub(crate) fn stamp(command: &mut Command) {
     }
 }
 
-/// The number of a door: a hash of its name, so that every build agrees without a table. The
-/// highest bit marks an operator's door.
+/// The number of an operation: a hash of its name, so that every build agrees without a table. The
+/// highest bit marks an operator's call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub struct DoorCode(pub u32);
+pub struct OperationCode(pub u32);
 
-impl DoorCode {
+impl OperationCode {
     const OPERATOR: u32 = 1 << 31;
 
     /// Of the public operation with this `operationId`. Never 0, which means unknown.
@@ -113,10 +113,10 @@ mod tests {
     }
 
     #[test]
-    fn the_number_of_a_door_never_changes() {
+    fn the_number_of_an_operation_never_changes() {
         // BLAKE3 of nothing begins with af 13 49 b9.
-        assert_eq!(DoorCode::public(""), DoorCode(0x3949_13af));
-        assert_eq!(DoorCode::operator(""), DoorCode(0xb949_13af));
+        assert_eq!(OperationCode::public(""), OperationCode(0x3949_13af));
+        assert_eq!(OperationCode::operator(""), OperationCode(0xb949_13af));
     }
 
     #[test]

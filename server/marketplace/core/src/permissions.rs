@@ -4,6 +4,7 @@
 //! Whether a hotel or a booking belongs to the caller is decided by its use case.
 
 mod operations;
+pub mod operator_calls;
 
 use holdfast_api_types::error::permission::PermissionError;
 use holdfast_api_types::organisation::Status;
@@ -11,7 +12,7 @@ use holdfast_api_types::principal::{Credential, Principal, Role, Scope};
 use http::Method;
 
 pub use self::operations::Operation;
-use crate::origin::DoorCode;
+use crate::origin::OperationCode;
 use crate::{App, Error};
 
 /// The callers of an operation.
@@ -85,8 +86,8 @@ impl Operation {
     }
 
     /// Its number in the audit trail.
-    pub fn code(self) -> DoorCode {
-        DoorCode::public(&self.id())
+    pub fn code(self) -> OperationCode {
+        OperationCode::public(&self.id())
     }
 
     /// With placeholders, such as `/v1/holds/{id}`.

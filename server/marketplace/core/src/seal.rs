@@ -14,7 +14,7 @@
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
 use chacha20poly1305::{Key, XChaCha20Poly1305, XNonce};
-use holdfast_api_types::email_address;
+use holdfast_api_types::email;
 use zeroize::Zeroizing;
 
 use crate::random;
@@ -74,12 +74,12 @@ impl Sealer {
     /// A guest's id, derived from the e-mail address. Without the deployment's key, nobody can
     /// compute it or find the address from it.
     pub fn guest_digest(&self, address: &str) -> u128 {
-        self.digest(email_address::stored_spelling(address).as_bytes())
+        self.digest(email::stored_spelling(address).as_bytes())
     }
 
     /// All ids under which records of an address may be stored: one for each of its spellings.
     pub fn guest_digests(&self, address: &str) -> Vec<u128> {
-        email_address::spellings(address).iter().map(|it| self.digest(it.as_bytes())).collect()
+        email::spellings(address).iter().map(|it| self.digest(it.as_bytes())).collect()
     }
 
     /// A digest that needs the deployment's key, so that stored digests reveal no personal data.

@@ -2,7 +2,7 @@
 //!
 //! **Invariant:** of all that a client has written, only a checked address is in a header.
 
-use holdfast_api_types::email_address::with_ascii_domain;
+use holdfast_api_types::email::with_ascii_domain;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::message;
 use holdfast_engine::codec::{Decode, Encode};

@@ -15,7 +15,7 @@ use holdfast_engine::ids::{BookingId, PartnerId, RatePlanId};
 use crate::audit::params::{AuditParams, HistoryParams, RateHistoryParams};
 use crate::audit::view::{DoorNames, Viewer};
 use crate::audit::{self, Audit, Found, Query, Span};
-use crate::origin::DoorCode;
+use crate::origin::OperationCode;
 use crate::permissions::{Operation, operation_id, operator_calls};
 use crate::{Error, Marketplace, waits};
 
@@ -24,7 +24,7 @@ pub static DOORS: LazyLock<DoorNames> = LazyLock::new(|| {
     let public = Operation::ALL.iter().map(|operation| (operation.code().0, operation.id()));
     let operators = operator_calls::CALLS.iter().map(|(path, method, _)| {
         let name = operation_id(method.as_str(), path);
-        (DoorCode::operator(&name).0, name)
+        (OperationCode::operator(&name).0, name)
     });
     public.chain(operators).collect()
 });

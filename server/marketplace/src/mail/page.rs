@@ -6,7 +6,7 @@
 use std::time::{Duration, UNIX_EPOCH};
 
 use askama::Template;
-use holdfast_api_types::email_address::with_ascii_domain;
+use holdfast_api_types::email::with_ascii_domain;
 use holdfast_engine::civil::LogTimeMs;
 use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};

@@ -5,7 +5,7 @@
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use holdfast_api_types::email_address::with_ascii_domain;
+use holdfast_api_types::email::with_ascii_domain;
 use http::uri::Authority;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::authentication::Credentials;

@@ -9,8 +9,8 @@ use std::{fmt, fs};
 
 use bincode::{Decode, Encode};
 use bytes::Bytes;
+use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::error::photo::PhotoError;
-use holdfast_api_types::import::Fault;
 use holdfast_blobs::Headers;
 use holdfast_blobs::files::Blob;
 pub use holdfast_blobs::files::{Error, check_space, in_time};
@@ -104,7 +104,7 @@ pub fn storage_error(error: Error) -> crate::Error {
         "the files of photos cannot be reached: uploads wait or are answered 503, and guests \
          may see hotels without photos. Check the object store, or the members and their disks"
     );
-    PhotoError::Upload(Fault::Storage).into()
+    PhotoError::Upload(ImportError::Storage).into()
 }
 
 /// Writes a file that has no digest: it appears whole or not at all. One writer at a time.

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use holdfast_api_types::error::photo::PhotoError;
-use holdfast_api_types::found::Covers;
 use holdfast_api_types::photo::{Photo, PhotoId, PhotoView, Size};
 use holdfast_api_types::principal::Principal;
+use holdfast_api_types::search::cards::Covers;
 use holdfast_api_types::text::Text;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, RoomTypeId};

@@ -10,8 +10,8 @@ use std::pin::pin;
 
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
+use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::error::photo::PhotoError;
-use holdfast_api_types::import::Fault;
 use holdfast_api_types::photo::Refusal;
 use holdfast_engine::ids::PartnerId;
 use holdfast_images::pixels;
@@ -39,10 +39,12 @@ impl Seats {
     pub fn take(&self, partner: PartnerId) -> Result<Seat<'_>, PhotoError> {
         let mut taken = self.0.lock();
         if taken.get(&partner).is_some_and(|own| *own >= ARRIVING_PER_PARTNER_MAX) {
-            return Err(PhotoError::Upload(Fault::TooMany { most: ARRIVING_PER_PARTNER_MAX }));
+            return Err(PhotoError::Upload(ImportError::TooMany {
+                most: ARRIVING_PER_PARTNER_MAX,
+            }));
         }
         if taken.values().sum::<usize>() >= ARRIVING_MAX {
-            return Err(PhotoError::Upload(Fault::Full));
+            return Err(PhotoError::Upload(ImportError::Full));
         }
         *taken.entry(partner).or_default() += 1;
         Ok(Seat(self, partner))
@@ -89,7 +91,7 @@ impl Media {
         most: u64,
     ) -> Result<Option<Received>, Error> {
         if self.app.reader().registry().count(Table::PhotoFiles as u8) >= PHOTOS_MAX {
-            return Err(PhotoError::Upload(Fault::Full).into());
+            return Err(PhotoError::Upload(ImportError::Full).into());
         }
         files::check_space(self.app.node()).map_err(on_disk)?;
         let dir = self.dir.clone();
@@ -114,7 +116,7 @@ impl Media {
             Ok(Some(Received { file: file.into_std().await, bytes, digest }))
         };
         let received = timeout(PHOTO_RECEIVE_TIMEOUT, received).await;
-        received.map_err(|_| PhotoError::Upload(Fault::TooSlow))?
+        received.map_err(|_| PhotoError::Upload(ImportError::TooSlow))?
     }
 
     /// Makes and stores the sizes, or says why the file is no photo.

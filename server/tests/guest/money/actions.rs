@@ -13,7 +13,7 @@ use super::model::{Entry, Status};
 use super::provider::report_of;
 use super::run::{Run, date, post, satang};
 use crate::guest::cards::amount;
-use crate::guest::house::Caller;
+use crate::guest::test_node::Caller;
 
 /// A longer ledger would come near the number of steps at which a card is no longer charged.
 const STEPS_MAX: usize = 32;
@@ -223,14 +223,14 @@ impl Run {
         self.reach(&name(asker), true);
         let caller = match asker {
             Asker::Guest => self.guest(at),
-            Asker::Marketplace => self.house.admin(),
+            Asker::Marketplace => self.app.admin(),
             _ => self.desk(),
         };
         (asker, caller)
     }
 
     fn staff(&mut self) -> Caller {
-        if self.rng.random_bool(0.25) { self.house.admin() } else { self.desk() }
+        if self.rng.random_bool(0.25) { self.app.admin() } else { self.desk() }
     }
 
     async fn change(&mut self, at: usize) {
@@ -426,7 +426,7 @@ impl Run {
         assert!(entry.state == State::Failed || owed <= owed_before, "it is owed again");
         // A provider may repeat its reports.
         for _ in 0..2 {
-            let app = &self.house.state.app;
+            let app = &self.app.state.app;
             if entry.kind == Kind::Refund {
                 Box::pin(refund_failed(app, id, entry.number)).await.unwrap();
             } else {

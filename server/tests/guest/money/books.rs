@@ -147,7 +147,7 @@ pub fn start_mirror(run: &Run, postgres: &Postgres, schema: &str) -> JoinSet<()>
     let section =
         File { url: Some(postgres.url()), schema: Some(schema.to_owned()), ..File::default() };
     let settings = section.check(postgres.dir()).unwrap().unwrap();
-    let mirror = Mirror::new(run.house.state.node().clone(), settings, schema, &DOORS);
+    let mirror = Mirror::new(run.app.state.node().clone(), settings, schema, &DOORS);
     let mut running = JoinSet::new();
     running.spawn(mirror.run());
     running

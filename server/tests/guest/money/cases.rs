@@ -21,7 +21,7 @@ async fn a_chargeback_settles_goodwill_whose_refund_has_failed() {
     run.report(at, dispute).await;
     run.compare_booking(at).await;
     assert_eq!(run.stays[at].open, (0, 0));
-    run.house.close().await;
+    run.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -42,7 +42,7 @@ async fn goodwill_from_a_reversed_payment_does_not_charge_and_refund_a_card_in_t
     let card = run.provider.card(run.stays[at].id.0);
     let moved: Vec<_> = card.entries.iter().map(|entry| (entry.kind, entry.amount)).collect();
     assert_eq!(moved, [(Kind::Capture, 100_000), (Kind::Refund, 100_000), (Kind::Charge, 200_000)]);
-    run.house.close().await;
+    run.app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -58,5 +58,5 @@ async fn a_declined_balance_stays_listed_when_a_longer_stay_raises_the_deposit()
     run.compare_booking(at).await;
     run.compare_lists().await;
     assert_eq!(run.stays[at].open, (0, 500_000));
-    run.house.close().await;
+    run.app.close().await;
 }

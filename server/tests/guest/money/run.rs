@@ -18,7 +18,7 @@ use tempfile::TempDir;
 
 use super::model::{Entry, Model, Status, Sums};
 use super::provider::Provider;
-use crate::guest::house::{Answer, Caller, Hotel, House, booking};
+use crate::guest::test_node::{Answer, Caller, Hotel, TestNode, booking};
 
 /// By rate plan.
 const DEPOSIT_PERCENTS: [i64; 3] = [100, 25, 0];
@@ -51,7 +51,7 @@ impl Drop for Trace {
 }
 
 pub struct Run {
-    pub house: House,
+    pub app: TestNode,
     pub hotel: Hotel,
     pub provider: Provider,
     /// Has the directory `outbox`.
@@ -89,8 +89,8 @@ pub async fn post(caller: &Caller, path: &str, body: &Value) -> Answer {
     caller.post(path, &holdfast_server::random::bits().to_string(), body).await
 }
 
-async fn put(house: &House, path: String, body: &Value) {
-    house.partner("chain").send(Request::put(path).if_match("*").json(body)).await.expect(200);
+async fn put(app: &TestNode, path: String, body: &Value) {
+    app.partner("chain").send(Request::put(path).if_match("*").json(body)).await.expect(200);
 }
 
 /// Whether the worker has nothing to do. This only decides how long the test waits.
@@ -114,10 +114,10 @@ impl Run {
         let outbox = mail_dir.path().join("outbox");
         std::fs::create_dir(&outbox).unwrap();
         let mail = json!({"from": "desk@example.com", "dir": outbox});
-        let house = Box::pin(House::open_paying_with(payments, mail)).await;
-        let followers = || house.state.reader().registry().count(Table::LettersFollowed as u8);
+        let app = Box::pin(TestNode::open_paying_with(payments, mail)).await;
+        let followers = || app.state.reader().registry().count(Table::LettersFollowed as u8);
         until("mail follows the feed", async || followers() == 1).await;
-        let hotel = house.hotel("Andaman Pearl", (DEPOSIT_PERCENTS.len(), 40), |_| {}).await;
+        let hotel = app.hotel("Andaman Pearl", (DEPOSIT_PERCENTS.len(), 40), |_| {}).await;
         for (kind, percent) in hotel.kinds.iter().zip(DEPOSIT_PERCENTS) {
             let mut plan = json!({
                 "name": {"th": "ราคา", "en": "Rate"}, "tax_inclusive": true,
@@ -129,10 +129,10 @@ impl Run {
             if percent < 100 {
                 plan["deposit"] = json!({"percent_bp": percent * 100});
             }
-            put(&house, format!("/v1/rate-plans/{}", kind.rate_plan), &plan).await;
+            put(&app, format!("/v1/rate-plans/{}", kind.rate_plan), &plan).await;
         }
         Self {
-            house,
+            app,
             hotel,
             provider,
             mail_dir,
@@ -160,11 +160,11 @@ impl Run {
     }
 
     pub fn guest(&self, at: usize) -> Caller {
-        self.house.guest(&format!("guest{at}"))
+        self.app.guest(&format!("guest{at}"))
     }
 
     pub fn desk(&self) -> Caller {
-        self.house.partner("chain")
+        self.app.partner("chain")
     }
 
     pub async fn book_at_random(&mut self) {
@@ -208,7 +208,7 @@ impl Run {
         self.reach(kind, true);
 
         let settings = format!("/v1/hotels/{}/payment-settings", self.hotel.id);
-        put(&self.house, settings, &json!({"balance_days": balance_days})).await;
+        put(&self.app, settings, &json!({"balance_days": balance_days})).await;
         let email = format!("guest{at}@example.com");
         let caller = self.guest(at);
         let mut hold = self.hotel.hold(&date(check_in), &date(check_out), 1);
@@ -234,7 +234,7 @@ impl Run {
     }
 
     pub async fn pass_a_day(&mut self) {
-        self.house.wait(86_400);
+        self.app.wait(86_400);
         self.today += 1;
         self.trace.lines.push(format!("{} begins", date(self.today)));
         for at in 0..self.stays.len() {
@@ -269,7 +269,7 @@ impl Run {
 
     pub async fn wait_until_idle(&self, at: usize) {
         let id = self.stays[at].id;
-        until("the worker is idle", async || is_idle(&self.house.state.app, id)).await;
+        until("the worker is idle", async || is_idle(&self.app.state.app, id)).await;
     }
 
     /// Waits for the worker, and compares the API's booking with the model and the provider.
@@ -311,7 +311,7 @@ impl Run {
         let path = format!("/v1/hotels/{}/payments", self.hotel.id);
         assert_eq!(list(&self.desk(), &path).await, open, "the hotel's list");
         open.retain(|_, (to_refund, _)| *to_refund > 0);
-        assert_eq!(list(&self.house.admin(), "/v1/admin/refunds").await, open, "the admin's list");
+        assert_eq!(list(&self.app.admin(), "/v1/admin/refunds").await, open, "the admin's list");
     }
 }
 

@@ -48,7 +48,7 @@ struct Chip {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/audit").await?;
+    ctx.may(Operation::SearchAudit).await?;
     let (choices, found) = match ctx.param("q") {
         Some(typed) => (meanings(&ctx, typed.trim()).await?, None),
         None => (Vec::new(), Some(search(&ctx).await)),

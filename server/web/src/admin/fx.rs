@@ -24,7 +24,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/fx").await?;
+    ctx.may(Operation::GetFxRates).await?;
     ctx.render(&Page {
         ctx: &ctx,
         fx: FxView::of(&ctx.state.app.fx_rates()?),
@@ -40,7 +40,7 @@ impl Page<'_> {
 }
 
 async fn save(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/admin/fx").await?;
+    let caller = ctx.may(Operation::SetFxRates).await?;
     let (fields, rates): (Vec<_>, Vec<_>) = rows(&form).into_iter().unzip();
     let body = FxBody {
         date: form.text("/date").to_owned(),
@@ -83,7 +83,7 @@ fn at_fields(mut problem: Problem, fields: &[[String; 2]]) -> Problem {
 }
 
 async fn upload(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/admin/fx").await?;
+    let caller = ctx.may(Operation::SetFxRates).await?;
     let mut pieces = form.file()?.content.pieces;
     let mut file = Vec::new();
     while let Some(piece) = waits::outside(pieces.try_next()).await? {

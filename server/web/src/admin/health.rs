@@ -45,7 +45,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/overview").await?;
+    ctx.may(Operation::GetOverview).await?;
     let (overview, mirror) =
         Box::pin(join(ctx.state.inspector.overview(), parts::mirror(&ctx))).await;
     let overview = overview?;
@@ -145,7 +145,7 @@ impl Live<'_> {
 }
 
 async fn retry(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/dead-letters/retry").await?;
+    let caller = ctx.may(Operation::RetryDeadLetters).await?;
     let done = ctx.state.mailer.retry_dead_letters(&caller, form.key(&caller, &())?).await?;
     ctx.done("/admin/health", ctx.t("Mails queued again: {0}.").with(done.made.queued))
 }

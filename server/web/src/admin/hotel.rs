@@ -46,7 +46,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/admin/hotels").await?;
+    let caller = ctx.may(Operation::ListAllHotels).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     ctx.render(&Page {
         ctx: &ctx,
@@ -90,7 +90,7 @@ impl Page<'_> {
 }
 
 async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/hotels/{id}/approve").await?;
+    let caller = ctx.may(Operation::ApproveHotel).await?;
     let ApprovalBody { version } = form.body(json!({"version": form.number("/version")?}))?;
     let key = Some(form.key(&caller, &version)?);
     let by = ctx.state.on_behalf_of(&caller);
@@ -102,7 +102,7 @@ async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 async fn suspend(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/hotels/{id}/suspend").await?;
+    let caller = ctx.may(Operation::SuspendHotel).await?;
     let key = Some(form.key(&caller, &())?);
     let by = ctx.state.on_behalf_of(&caller);
     by.set_hotel_status(id, None, HotelStatus::Suspended, key).await?;
@@ -110,7 +110,7 @@ async fn suspend(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 async fn approve_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/changes/{id}/approve").await?;
+    let caller = ctx.may(Operation::ApproveChange).await?;
     let key = form.key(&caller, &Verdict::Approved)?;
     let done = ctx.state.on_behalf_of(&caller).moderate(id, Verdict::Approved, key).await;
     done.map_err(|error| overtaken(&ctx, error))?;
@@ -118,7 +118,7 @@ async fn approve_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> A
 }
 
 async fn return_change(ctx: PageContext, Id(id): Id<ChangeId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/changes/{id}/return").await?;
+    let caller = ctx.may(Operation::ReturnChange).await?;
     let verdict = ReturnBody { reason: form.text("/reason").to_owned() }.check()?;
     let key = form.key(&caller, &verdict)?;
     let done = ctx.state.on_behalf_of(&caller).moderate(id, verdict, key).await;

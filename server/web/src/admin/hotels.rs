@@ -49,7 +49,7 @@ pub struct Filter {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/hotels").await?;
+    ctx.may(Operation::ListAllHotels).await?;
     let partner = ctx.param("partner").as_deref().map(partner_id).transpose()?;
     let filter = Filter { name: ctx.param("q"), status: ctx.param("status"), partner };
     let list = found(&ctx, filter, ctx.query(&["cursor"])?).await?.map(|hotel| Row {

@@ -16,7 +16,7 @@ struct Page<'a> {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/overview").await?;
+    ctx.may(Operation::GetOverview).await?;
     let overview = ctx.state.inspector.overview().await?;
     ctx.render(&Page { ctx: &ctx, queues: waiting::queues(&ctx, true).await?, overview })
 }

@@ -60,7 +60,7 @@ impl Row {
 }
 
 async fn all(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/partners").await?;
+    ctx.may(Operation::ListPartners).await?;
     let list = found(&ctx, ctx.param("status"), ctx.query(&["cursor"])?).await?;
     ctx.render(&All { ctx: &ctx, list })
 }
@@ -81,7 +81,7 @@ pub async fn found(
 }
 
 async fn one(ctx: PageContext, Id(id): Id<PartnerId>) -> Answer {
-    ctx.may("get /v1/admin/partners").await?;
+    ctx.may(Operation::ListPartners).await?;
     let row = Row::of(&ctx, ctx.state.organisation(id)?);
     let reader = ctx.state.reader();
     let all = reader.hotels_of(id);
@@ -99,13 +99,13 @@ pub fn owners(ctx: &PageContext, partner: PartnerId) -> Result<Vec<String>, Prob
 }
 
 async fn approve(ctx: PageContext, Id(id): Id<PartnerId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/partners/{id}/approve").await?;
+    let caller = ctx.may(Operation::ApprovePartner).await?;
     ctx.state.on_behalf_of(&caller).approve_partner(id, Some(form.key(&caller, &())?)).await?;
     ctx.done(form.page(), ctx.t("The partner is approved."))
 }
 
 async fn suspend(ctx: PageContext, Id(id): Id<PartnerId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/admin/partners/{id}/suspend").await?;
+    let caller = ctx.may(Operation::SuspendPartner).await?;
     ctx.state.on_behalf_of(&caller).suspend_partner(id, Some(form.key(&caller, &())?)).await?;
     ctx.done(form.page(), ctx.t("The partner is suspended, and its hotels are off sale."))
 }

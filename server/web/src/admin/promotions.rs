@@ -76,13 +76,13 @@ pub fn router() -> Router {
 
 impl Owner {
     /// By the page's path, if the user may use `operation`.
-    async fn of(ctx: &PageContext, operation: &'static str) -> Result<Self, Problem> {
+    async fn of(ctx: &PageContext, operation: Operation) -> Result<Self, Problem> {
         let Some(rest) = ctx.path().strip_prefix(CONSOLE) else {
             let caller = ctx.may(operation).await?;
             let partner = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
             return Ok(Self { caller, partner, name: None, base: PORTAL.to_owned() });
         };
-        ctx.may("get /v1/admin/partners").await?;
+        ctx.may(Operation::ListPartners).await?;
         let caller = ctx.may(operation).await?;
         let partner = ctx.state.on_behalf_of(&caller).promo_partner(rest.split('/').nth(1), "")?;
         let name = Some(ctx.state.app.organisation(partner)?.partner.name);
@@ -100,7 +100,7 @@ impl Owner {
 }
 
 async fn choose(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/partners").await?;
+    ctx.may(Operation::ListPartners).await?;
     let list = partners::found(&ctx, None, ctx.query(&["cursor"])?).await?;
     ctx.render(&Partners { ctx: &ctx, list })
 }
@@ -119,7 +119,7 @@ async fn codes(ctx: PageContext) -> Answer {
     if ctx.path() == PORTAL && ctx.role() == Some(Role::Admin) {
         return ctx.see(CONSOLE);
     }
-    let owner = Owner::of(&ctx, "get /v1/promo-codes").await?;
+    let owner = Owner::of(&ctx, Operation::ListPromoCodes).await?;
     let partner_id = Some(owner.partner.to_string());
     let params = PromosParams { partner_id, ..ctx.query(&["cursor"])? };
     let list = ctx.state.on_behalf_of(&owner.caller).list_promos(&params)?;

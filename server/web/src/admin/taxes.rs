@@ -23,7 +23,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/taxes/{province}").await?;
+    ctx.may(Operation::GetTaxes).await?;
     let scope = ctx.param("province").map_or(Ok(Scope::Country), |it| scope_named(&it))?;
     let taxes = ctx.state.read_taxes(scope, &ctx.query(&["cursor"])?)?;
     let table = ctx.state.reader().taxes();
@@ -74,7 +74,7 @@ impl Page<'_> {
 }
 
 async fn save(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/admin/taxes/{province}").await?;
+    let caller = ctx.may(Operation::SetTaxes).await?;
     let share = |name, most: u16| match form.decimal(name, 2)? {
         Some(bp) if !(0..=i64::from(most)).contains(&bp) => {
             let detail = ctx.t("Enter a number from {0} to {1}.").with(0).with(percent(most));

@@ -26,7 +26,7 @@ struct Row {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/admin/users").await?;
+    ctx.may(Operation::ListUsers).await?;
     if ctx.uses_issuer() {
         return ctx.see("/admin");
     }

@@ -45,7 +45,7 @@ pub async fn begin(
 }
 
 pub async fn callback(ctx: PageContext, headers: HeaderMap) -> Answer {
-    let issuer = ctx.frame.issuer();
+    let issuer = ctx.site.issuer();
     let issuer =
         issuer.ok_or_else(|| Problem::new(StatusCode::NOT_FOUND, "route.not_found", ""))?;
     let attempt =
@@ -80,7 +80,7 @@ async fn finish(
     let (principal, session) = waits::outside(Box::pin(issuer.finish(attempt, &code))).await?;
     let mut answer = ctx.see(next.unwrap_or(home(principal.role)));
     if let Ok(reply) = &mut answer {
-        ctx.frame.keep_issuer_session(&session, reply.headers_mut())?;
+        ctx.site.keep_issuer_session(&session, reply.headers_mut())?;
     }
     Ok(answer)
 }
@@ -100,13 +100,13 @@ pub async fn sign_out(ctx: &PageContext, issuer: SignIn<'_>) -> Answer {
             ctx.t("You have signed out here. The sign-in service does not answer, and may still know you."),
         )?,
     };
-    ctx.frame.remove_issuer_session(reply.headers_mut());
+    ctx.site.remove_issuer_session(reply.headers_mut());
     Ok(ctx.signed_out(reply))
 }
 
 /// What an attempt is bound to. It stays the same when another tab signs in meanwhile.
 fn browser<'a>(ctx: &'a PageContext, headers: &'a HeaderMap) -> &'a str {
-    ctx.frame.jar.get(headers, Cookie::Browser).filter(|it| !it.is_empty()).unwrap_or(&ctx.secret)
+    ctx.site.jar.get(headers, Cookie::Browser).filter(|it| !it.is_empty()).unwrap_or(&ctx.secret)
 }
 
 fn leave(ctx: &PageContext, title: &str, text: &str, url: &str) -> Answer {
@@ -152,7 +152,7 @@ fn failed(ctx: &PageContext, failure: Failure, next: &str, sign_out: Option<&str
 impl PageContext {
     /// Whether people sign in at an external issuer, and so have no account here.
     pub fn uses_issuer(&self) -> bool {
-        self.frame.issuer().is_some()
+        self.site.issuer().is_some()
     }
 
     /// The reply to a form whose session has ended. Signing in leads back to `page`.

@@ -13,7 +13,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ari::LineOutcome;
-use holdfast_http::auth::extract::Lasting;
+use holdfast_http::auth::extract::OngoingPermission;
 use holdfast_http::reply_queue::{Gone, Replies};
 use holdfast_http::state::AppState;
 use holdfast_http::stream_bounds::idle_for;
@@ -37,7 +37,7 @@ pub struct Terms {
     /// Maximum time without an accepted line.
     pub idle: Duration,
     /// The stream ends with it.
-    pub permission: Lasting,
+    pub permission: OngoingPermission,
     /// The language of the results.
     pub language: Language,
 }

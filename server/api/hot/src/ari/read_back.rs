@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_api_types::ari::format::{Digest, Export};
 use holdfast_api_types::ari::{DigestParams, DigestView, ExportFormat, ExportParams, Line};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::Manager;
 use holdfast_http::middleware::streamed;
 use holdfast_http::query::Query;
@@ -28,12 +28,9 @@ use super::{CSV, NDJSON, source_name};
 /// be written.
 ///
 /// The lines include every change up to `Engine-Index`, and may include later ones.
-#[utoipa::path(get, path = "/v1/ari", tag = "ari", params(ExportParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses(
-        (status = 200, description = "The stored values.",
-            content((Line = "application/x-ndjson"), (String = "text/csv"))),
-        (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/ari", params(ExportParams),
+    responses((status = 200, description = "The stored values.",
+            content((Line = "application/x-ndjson"), (String = "text/csv")))))]
 pub async fn export(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -65,9 +62,8 @@ fn accepted(headers: &HeaderMap) -> ExportFormat {
 /// parts. Compute them from your own data as `docs/guides/ari.md` describes. Three calls find a
 /// difference: by month, then that month by room type, then that room type by night. Holds and
 /// bookings do not change a digest.
-#[utoipa::path(get, path = "/v1/ari/digest", tag = "ari", params(DigestParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = DigestView), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/ari/digest", params(DigestParams),
+    responses((status = 200, body = DigestView)))]
 pub async fn digest(
     State(state): State<AppState>,
     Manager(principal): Manager,

@@ -7,7 +7,7 @@ use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::cause::NoShowBody;
 use holdfast_api_types::desk::DeskParams;
 use holdfast_api_types::page::Page;
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{BookingId, HotelId};
 use holdfast_http::auth::Manager;
 use holdfast_http::body::MaybeJson;
@@ -26,10 +26,8 @@ use crate::handlers::Empty;
 /// Sorted by check-in date, then id. Dates are the agreed ones, even if a guest has left early. A
 /// booking that does not change while you read the pages appears exactly once. Archived bookings
 /// are no longer listed, but can still be read by id.
-#[utoipa::path(get, path = "/v1/hotels/{id}/bookings", tag = "partners",
-    params(("id" = String, Path), DeskParams),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = Page<BookingView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/hotels/{id}/bookings", params(DeskParams),
+    responses((status = 200, body = Page<BookingView>)))]
 pub async fn list(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -44,14 +42,9 @@ pub async fn list(
 /// Check a guest in
 ///
 /// Possible from 00:00 on the check-in day until the check-out time on the check-out day.
-#[utoipa::path(post, path = "/v1/bookings/{id}/check-in", tag = "partners",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
-        ("If-Match" = Option<String>, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`booking.state`", body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/check-in", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header), ("If-Match" = Option<String>, Header)),
+    responses((status = 200, body = BookingView)))]
 pub async fn check_in(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -68,14 +61,9 @@ pub async fn check_in(
 /// Check a guest out
 ///
 /// An early check-out frees the remaining nights; the agreed price does not change.
-#[utoipa::path(post, path = "/v1/bookings/{id}/check-out", tag = "partners",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
-        ("If-Match" = Option<String>, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`booking.state`", body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/check-out", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header), ("If-Match" = Option<String>, Header)),
+    responses((status = 200, body = BookingView)))]
 pub async fn check_out(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -94,14 +82,9 @@ pub async fn check_out(
 /// Possible from 00:00 on the check-in day until 48 hours after 00:00 on the check-out day. The
 /// first night stays sold, and later ones are available again. The fee is that of cancelling at
 /// check-in time, unless you lower it; the reply contains the amounts to settle.
-#[utoipa::path(post, path = "/v1/bookings/{id}/no-show", tag = "partners",
-    request_body = Option<NoShowBody>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header),
-        ("If-Match" = Option<String>, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView),
-        (status = 409, description = "`booking.state`", body = Document),
-        (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/no-show", request_body = Option<NoShowBody>,
+    params(("Idempotency-Key" = String, Header), ("If-Match" = Option<String>, Header)),
+    responses((status = 200, body = BookingView)))]
 pub async fn no_show(
     State(state): State<AppState>,
     Manager(caller): Manager,

@@ -6,7 +6,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::moderation::ApprovalBody;
 use holdfast_api_types::organisation::{TransferBody, partner_id};
 use holdfast_api_types::page::{Page, Paging};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Admin;
@@ -39,9 +39,8 @@ pub struct Filter {
 /// List hotels
 ///
 /// All partners' hotels in every status, oldest first.
-#[utoipa::path(get, path = "/v1/admin/hotels", tag = "admins", params(Filter),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = Page<HotelView>), (status = "default", body = Document)))]
+#[utoipa::path(get, path = "/v1/admin/hotels", params(Filter),
+    responses((status = 200, body = Page<HotelView>)))]
 pub async fn list(
     State(state): State<AppState>,
     _: Admin,
@@ -60,11 +59,8 @@ pub fn listed(state: &AppState, filter: &Filter) -> Result<Reply, Problem> {
 /// Approve a hotel
 ///
 /// Puts a pending or suspended hotel on sale. Its organisation must be approved.
-#[utoipa::path(post, path = "/v1/admin/hotels/{id}/approve", tag = "admins",
-    request_body = Option<ApprovalBody>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/approve", request_body = Option<ApprovalBody>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn approve(
     State(state): State<AppState>,
     Admin(principal): Admin,
@@ -82,11 +78,8 @@ pub async fn approve(
 /// Suspend a hotel
 ///
 /// Takes the hotel off sale immediately; existing holds and bookings stay.
-#[utoipa::path(post, path = "/v1/admin/hotels/{id}/suspend", tag = "admins",
-    request_body = Option<Empty>,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/suspend", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn suspend(
     State(state): State<AppState>,
     Admin(principal): Admin,
@@ -104,11 +97,8 @@ pub async fn suspend(
 ///
 /// Gives it to another approved organisation, with its rooms, prices and bookings. Promotions stay
 /// with the old one, and a change that waits is dropped.
-#[utoipa::path(post, path = "/v1/admin/hotels/{id}/transfer", tag = "admins",
-    request_body = TransferBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["admin"])),
-    responses((status = 200, body = HotelView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/transfer", request_body = TransferBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn transfer(
     State(state): State<AppState>,
     Admin(principal): Admin,

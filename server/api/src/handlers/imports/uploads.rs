@@ -3,7 +3,7 @@
 use axum::extract::{FromRequestParts, Path, Request, State};
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::{UploadBody, UploadView};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
 use holdfast_http::file_body::FileBody;
@@ -43,9 +43,8 @@ struct UploadedFile(String);
 ///
 /// Send the file with the request in `upload`, then import it as `{"object": …}`, both within an
 /// hour. A dry run leaves the upload in place; a real import uses it up.
-#[utoipa::path(post, path = "/v1/imports/uploads", tag = "ari", request_body = UploadBody,
-    params(("Idempotency-Key" = String, Header)), security(("bearer" = ["partner"])),
-    responses((status = 201, body = UploadView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/imports/uploads", request_body = UploadBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 201, body = UploadView)))]
 pub async fn presign(
     State(state): State<AppState>,
     Partner { principal, org }: Partner,
@@ -63,11 +62,11 @@ pub async fn presign(
 /// This is `upload.url` in a deployment without an object store. The body must have exactly the
 /// announced size. Sending again replaces the file of an import. A photo takes one file, and is
 /// `ready` or `refused` when this returns.
-#[utoipa::path(put, path = "/v1/uploads/{token}", tag = "ari",
+#[utoipa::path(put, path = "/v1/uploads/{token}",
     params(("token" = String, Path, description = "The secret part of `upload.url`.",
         pattern = "^hfu_[0-9a-f]{96}$")),
     request_body(content = UploadedFile, content_type = "application/octet-stream"),
-    responses((status = 204), (status = "default", body = Document)))]
+    responses((status = 204)))]
 pub async fn put(
     State(state): State<AppState>,
     Path(token): Path<String>,

@@ -4,7 +4,7 @@ use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::payment::{CorrectionBody, ReversalBody};
-use holdfast_api_types::problem::{Document, Problem};
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::BookingId;
 use holdfast_http::auth::Manager;
 use holdfast_http::body::{Json, MaybeJson};
@@ -20,11 +20,8 @@ use super::reply;
 ///
 /// Lowers the price or the fee by at most what the guest has paid and would not get back anyway. A
 /// card gets the money from its provider; what came by hand is listed as `to_refund`.
-#[utoipa::path(post, path = "/v1/bookings/{id}/refunds", tag = "partners",
-    request_body = CorrectionBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/refunds", request_body = CorrectionBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = BookingView)))]
 pub async fn refund(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -42,11 +39,8 @@ pub async fn refund(
 /// Write off what a guest owes
 ///
 /// Gives up at most `payment.owed_by_guest`. It leaves the hotel's list, and no card is charged for it.
-#[utoipa::path(post, path = "/v1/bookings/{id}/payment/write-off", tag = "partners",
-    request_body = CorrectionBody,
-    params(("id" = String, Path), ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/write-off", request_body = CorrectionBody,
+    params(("Idempotency-Key" = String, Header)), responses((status = 200, body = BookingView)))]
 pub async fn write_off(
     State(state): State<AppState>,
     Manager(caller): Manager,
@@ -65,13 +59,11 @@ pub async fn write_off(
 ///
 /// Takes back what staff have entered by mistake, by a second step. What is then owed is charged or
 /// listed as if the first had never been entered.
-#[utoipa::path(post, path = "/v1/bookings/{id}/payment/steps/{n}/reverse", tag = "partners",
+#[utoipa::path(post, path = "/v1/bookings/{id}/payment/steps/{n}/reverse",
     request_body = Option<ReversalBody>,
-    params(("id" = String, Path),
-        ("n" = u8, Path, description = "The step's `number`.", example = 1, maximum = 127),
+    params(("n" = u8, Path, description = "The step's `number`.", example = 1, maximum = 127),
         ("Idempotency-Key" = String, Header)),
-    security(("bearer" = ["partner"]), ("bearer" = ["admin"])),
-    responses((status = 200, body = BookingView), (status = "default", body = Document)))]
+    responses((status = 200, body = BookingView)))]
 pub async fn reverse(
     State(state): State<AppState>,
     Manager(caller): Manager,

@@ -9,12 +9,12 @@ use holdfast_engine::command::{
 use holdfast_engine::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::quote::tax::Scope;
 use holdfast_engine::{Command, Reader, Verb};
-use holdfast_marketplace::origin::DoorCode;
+use holdfast_marketplace::origin::OperationCode;
 
 pub fn who(command: &Command) -> String {
     let door = command.origin.as_ref().map_or(0, |origin| origin.door);
     match command.verb.principal() {
-        _ if DoorCode(door).is_operator() => "operator".to_owned(),
+        _ if OperationCode(door).is_operator() => "operator".to_owned(),
         None => "system".to_owned(),
         Some(Principal::Guest(id)) => format!("guest {}", UserId(id)),
         Some(Principal::Partner(id)) => format!("partner {}", PartnerId(id)),

@@ -3,7 +3,7 @@
 //! **Invariant:** the numbers rise, and depend only on the input and on where they start.
 
 use holdfast_api_types::ari::Refusal;
-use holdfast_api_types::ari_format::Parsed;
+use holdfast_api_types::ari::format::Parsed;
 use holdfast_api_types::json::push_line;
 use holdfast_api_types::language::Message;
 

@@ -16,7 +16,7 @@ use utoipa::ToSchema;
 
 pub use crate::audit::params::{AuditParams, HistoryParams, RateHistoryParams};
 use crate::audit::{Found, params, values};
-use crate::origin::{AddressClass, DoorCode};
+use crate::origin::{AddressClass, OperationCode};
 
 /// One change: what it was, when, and by whom.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
@@ -111,7 +111,8 @@ impl Viewer {
             at: instant::utc(change.at_ms),
             hotel_id: change.hotel.map(|id| id.to_string()),
             partner_id: change.partner.filter(|id| is_own(*id)).map(|id| id.to_string()),
-            role: if DoorCode(door).is_operator() { "operator" } else { role.name() }.to_owned(),
+            role: if OperationCode(door).is_operator() { "operator" } else { role.name() }
+                .to_owned(),
             actor: known(by.actor).map(actor_name).or_else(|| principal.clone()),
             principal,
             door: (door != 0).then(operation_name),

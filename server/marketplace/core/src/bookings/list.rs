@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::desk::{DeskQuery, cursor_of};
-use holdfast_api_types::email_address::spellings;
+use holdfast_api_types::email::spellings;
 use holdfast_api_types::gazetteer::fold;
 use holdfast_api_types::page::Page;
 use holdfast_engine::booking::Booking;

@@ -50,12 +50,12 @@ pub struct InPath {
 }
 
 pub async fn blank(ctx: PageContext) -> Answer {
-    let owner = Owner::of(&ctx, "get /v1/promo-codes").await?;
+    let owner = Owner::of(&ctx, Operation::ListPromoCodes).await?;
     owner.render(&ctx, ctx.t("New promotion"), &Page::of(&ctx, &owner, None))
 }
 
 pub async fn page(ctx: PageContext, Path(path): Path<InPath>) -> Answer {
-    let owner = Owner::of(&ctx, "get /v1/promo-codes/{code}").await?;
+    let owner = Owner::of(&ctx, Operation::GetPromoCode).await?;
     let promo = path.promo(&ctx, &owner)?;
     let title = ctx.t("Promotion {0}").with(&promo.code);
     owner.render(&ctx, &title, &Page::of(&ctx, &owner, Some(&promo)))
@@ -161,7 +161,7 @@ fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
 }
 
 pub async fn create(ctx: PageContext, form: Form) -> Answer {
-    let Owner { caller, partner, base, .. } = Owner::of(&ctx, "post /v1/promo-codes").await?;
+    let Owner { caller, partner, base, .. } = Owner::of(&ctx, Operation::CreatePromoCode).await?;
     let fields = fields(&ctx, &form)?;
     if fields.code.is_none() {
         return Err(ctx.own_fault("/code", ctx.t("Enter a code.")));
@@ -179,7 +179,7 @@ pub async fn create(ctx: PageContext, form: Form) -> Answer {
 }
 
 pub async fn change(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
-    let owner = Owner::of(&ctx, "put /v1/promo-codes/{code}").await?;
+    let owner = Owner::of(&ctx, Operation::UpdatePromoCode).await?;
     let promo = path.promo(&ctx, &owner)?;
     let fields = fields(&ctx, &form)?;
     let is_own =
@@ -198,7 +198,7 @@ pub async fn change(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> A
 }
 
 pub async fn remove(ctx: PageContext, Path(path): Path<InPath>, form: Form) -> Answer {
-    let owner = Owner::of(&ctx, "delete /v1/promo-codes/{code}").await?;
+    let owner = Owner::of(&ctx, Operation::DeletePromoCode).await?;
     let promo = path.promo(&ctx, &owner)?;
     ctx.state.on_behalf_of(&owner.caller).remove_promo(&promo, Some(form.version()?)).await?;
     ctx.done(&owner.base, ctx.t("The promotion {0} is removed.").with(&promo.code))

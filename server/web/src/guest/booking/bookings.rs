@@ -53,7 +53,7 @@ struct TransferPage<'a> {
 }
 
 pub async fn list(ctx: PageContext) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/bookings").await?;
+    let caller = ctx.may_as_guest(Operation::ListBookings).await?;
     let before = ctx.param("before").and_then(|it| it.parse().ok());
     let (bookings, older) =
         ctx.state.on_behalf_of(&caller).own_bookings(before, OWN_BOOKINGS_PER_PAGE);
@@ -66,7 +66,7 @@ pub async fn list(ctx: PageContext) -> Answer {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
     let (booking, _) = &current_booking(&ctx.state.app, &caller, id).await?;
     let summary = Summary::of_booking(&ctx, booking)?;
     if matches!(booking.status, BookingStatus::AwaitingPayment | BookingStatus::Expired) {

@@ -23,7 +23,7 @@ struct Page<'a> {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
     let settled = cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
     let settled = settled.map_err(|problem| plainly(&ctx, problem))?;
@@ -46,7 +46,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
 }
 
 pub async fn cancel(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("delete /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::CancelBooking).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     if !matches!(found.booking.status, Status::Cancelled(_)) {

@@ -60,7 +60,7 @@ struct Line {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
     let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
     if !found.is_active() {
@@ -103,7 +103,7 @@ fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem>
 }
 
 pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("patch /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
     let mut draft = draft(&ctx, &StayFields::of_form(&form))?;
     draft.cause.expected_fee = Some(expected_fee(&ctx, &form)?);
@@ -112,7 +112,7 @@ pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
     let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
     if !found.is_active() || booking.guest.is_none() {
@@ -122,7 +122,7 @@ pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
 }
 
 pub async fn guest(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("patch /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
     let body = json!({"guest": super::pay::guest(&form), "requests": form.text("/requests")});
     let draft = form.body::<ChangeBody>(body)?.check()?;
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;

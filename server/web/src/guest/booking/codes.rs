@@ -40,39 +40,39 @@ async fn page(ctx: PageContext, task: Task) -> Answer {
     if ctx.uses_issuer() {
         return ctx.see("/login");
     }
-    ctx.may_anyone("post /v1/auth/token").await?;
+    ctx.may_anyone(Operation::SignIn).await?;
     ctx.render(&Page { ctx: &ctx, task })
 }
 
 async fn forgot(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/password/forgot").await?;
+    ctx.may_anyone(Operation::RequestPasswordReset).await?;
     let email = Check::one(|check| check_email(form.text("/email"), check))?;
     ctx.state.accounts.forgot_password(&email, from).await?;
     ctx.done("/password/reset", ctx.t("If this address has an account, we have sent it a code."))
 }
 
 async fn reset(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/password/reset").await?;
+    ctx.may_anyone(Operation::ResetPassword).await?;
     let password = Check::one(|check| check_password("/password", form.raw("/password"), check))?;
     ctx.state.accounts.reset_password(&code(&form), &password, from).await?;
     ctx.done("/login", ctx.t("Your password is changed. Sign in with it."))
 }
 
 async fn verify(ctx: PageContext, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/email/verify").await?;
+    ctx.may_anyone(Operation::VerifyEmail).await?;
     ctx.state.accounts.verify_email(&code(&form)).await?;
     let next = if ctx.user.is_some() { "/profile" } else { "/login" };
     ctx.done(next, ctx.t("Your e-mail address is verified."))
 }
 
 async fn resend(ctx: PageContext) -> Answer {
-    let caller = ctx.may("post /v1/auth/email/resend").await?;
+    let caller = ctx.may(Operation::ResendVerification).await?;
     ctx.state.accounts.resend_verification(caller.user).await?;
     ctx.done("/verify", ctx.t("We have sent you a new code."))
 }
 
 async fn accept(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
-    ctx.may_anyone("post /v1/auth/invitations/{token}/accept").await?;
+    ctx.may_anyone(Operation::AcceptInvitation).await?;
     let password = Some(form.raw("/password")).filter(|text| !text.is_empty());
     let how = Check::one(|check| Acceptance {
         caller: ctx.user.as_ref().map(|user| &*user.principal),

@@ -58,7 +58,7 @@ struct CardPage<'a> {
 
 /// Also where a guest comes back from the card provider, whose answer then makes the booking.
 pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/holds/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetHold).await?;
     let (held, hotel) = ctx.state.on_behalf_of(&caller).visible_hold(Some(id))?;
     let status = held.status_at(ctx.state.now_ms());
     let mut card = None;
@@ -114,12 +114,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
                 name: user.and_then(|it| it.name.as_deref()).unwrap_or_default(),
                 email: user.map_or("", |it| &it.email),
             })?;
-            ctx.frame.jar.set(
-                reply.headers_mut(),
-                Cookie::Held,
-                &id.to_string(),
-                HOLD_S_REMEMBERED,
-            );
+            ctx.site.jar.set(reply.headers_mut(), Cookie::Held, &id.to_string(), HOLD_S_REMEMBERED);
             Ok(reply)
         }
         _ => {
@@ -133,7 +128,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
 }
 
 pub async fn extend(ctx: PageContext, Id(id): Id<HoldId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("post /v1/holds/{id}/extend").await?;
+    let caller = ctx.may_as_guest(Operation::ExtendHold).await?;
     let key = form.key(&caller, &HOLD_TTL_S_DEFAULT)?;
     match ctx.state.on_behalf_of(&caller).extend_hold(id, HOLD_TTL_S_DEFAULT, key).await {
         Ok(_) => ctx.done(format!("/holds/{id}"), ctx.t("You have more time.")),
@@ -142,7 +137,7 @@ pub async fn extend(ctx: PageContext, Id(id): Id<HoldId>, form: Form) -> Answer 
 }
 
 pub async fn release(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
-    let caller = ctx.may_as_guest("delete /v1/holds/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::ReleaseHold).await?;
     match ctx.state.on_behalf_of(&caller).release_hold(id).await {
         Ok(_) => ctx.see(format!("/holds/{id}")),
         Err(error) => refused(&ctx, id, error),

@@ -86,7 +86,7 @@ pub fn guest(form: &Form) -> Value {
 }
 
 pub async fn book(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("post /v1/bookings").await?;
+    let caller = ctx.may_as_guest(Operation::CreateBooking).await?;
     let method = form.text("/payment/method");
     let token = form.optional("/payment/token").filter(|_| method == MOCK);
     let return_url =
@@ -123,7 +123,7 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
 /// Stops waiting for a transfer or a card. If the money came first, the hold's page leads to the
 /// booking.
 pub async fn abandon(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest("delete /v1/bookings/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::CancelBooking).await?;
     let hold = Box::pin(ctx.state.on_behalf_of(&caller).abandon_payment(id)).await?;
     ctx.see(format!("/holds/{hold}"))
 }

@@ -2,7 +2,7 @@
 
 use holdfast_api_types::account::{Password, ProfileBody, SessionView, UserView, check_password};
 use holdfast_api_types::check::Check;
-use holdfast_api_types::email_address::normal_form;
+use holdfast_api_types::email::normal_form;
 use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_http::pages::ClientNetwork;
 use holdfast_marketplace::accounts::AccountError;
@@ -46,7 +46,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    let caller = ctx.may("get /v1/me").await?;
+    let caller = ctx.may(Operation::GetProfile).await?;
     if let Some(user) = ctx.user.as_ref().filter(|_| ctx.uses_issuer()) {
         let name = user.name.as_deref().unwrap_or_default();
         return ctx.render(&IssuerPage { ctx: &ctx, name, email: &user.email, id: caller.user });
@@ -57,7 +57,7 @@ async fn page(ctx: PageContext) -> Answer {
 }
 
 async fn change(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/me").await?;
+    let caller = ctx.may(Operation::UpdateProfile).await?;
     let body: ProfileBody =
         form.body(json!({"name": form.text("/name"), "language": form.optional("/language")}))?;
     ctx.state.accounts.change_profile(&caller, Some(form.version()?), body.check()?).await?;
@@ -69,7 +69,7 @@ async fn change_password(
     ClientNetwork(from): ClientNetwork,
     form: Form,
 ) -> Answer {
-    let caller = ctx.may("post /v1/auth/password/change").await?;
+    let caller = ctx.may(Operation::ChangePassword).await?;
     let old = Password::new(form.raw("/old"));
     let new = Check::one(|check| check_password("/new", form.raw("/new"), check))?;
     match ctx.state.accounts.change_password(&caller, &old, &new, from).await {
@@ -84,13 +84,13 @@ async fn change_password(
 }
 
 async fn end_session(ctx: PageContext, Id(id): Id<SessionId>) -> Answer {
-    let caller = ctx.may("delete /v1/me/sessions/{id}").await?;
+    let caller = ctx.may(Operation::EndSession).await?;
     ctx.state.accounts.end_session(&caller, id).await?;
     ctx.done("/profile", ctx.t("That device is signed out."))
 }
 
 async fn export(ctx: PageContext) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/me/export").await?;
+    let caller = ctx.may_as_guest(Operation::ExportAccount).await?;
     let node = ctx.state.clone();
     let export = async move {
         let view = node.export_own_data(&caller).await?;
@@ -106,7 +106,7 @@ async fn export(ctx: PageContext) -> Answer {
 }
 
 async fn erase_page(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/me").await?;
+    ctx.may(Operation::GetProfile).await?;
     if ctx.uses_issuer() {
         return ctx.see("/profile");
     }
@@ -114,7 +114,7 @@ async fn erase_page(ctx: PageContext) -> Answer {
 }
 
 async fn erase(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/me").await?;
+    let caller = ctx.may(Operation::EraseAccount).await?;
     let email = ctx.state.accounts.account(caller.user)?.profile.email;
     if normal_form(form.text("/email")) != normal_form(&email) {
         return Err(ctx.own_fault("/email", ctx.t("This is not the address of your account.")));

@@ -13,7 +13,7 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; font-src da
     base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 pub async fn issue(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("post /v1/bookings/{id}/receipts").await?;
+    let caller = ctx.may_as_guest(Operation::IssueReceipt).await?;
     let body: ReceiptBody = form.body(json!({"buyer": {
         "name": form.text("/buyer/name"),
         "address": form.optional("/buyer/address"),
@@ -28,7 +28,7 @@ pub async fn issue(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answe
 }
 
 pub async fn html(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/receipts/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetReceipt).await?;
     let (sheet, _) = sheet(&ctx, &caller, id)?;
     let html = ctx.in_bulk(async move { Ok(sheet.html()?) }).await?;
     let headers = [
@@ -40,7 +40,7 @@ pub async fn html(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
 }
 
 pub async fn pdf(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/receipts/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetReceipt).await?;
     pdf_for(&ctx, &caller, id).await
 }
 

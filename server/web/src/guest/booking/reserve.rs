@@ -29,7 +29,7 @@ pub async fn reserve(ctx: PageContext, form: Form) -> Answer {
     if ctx.user.is_none() {
         return sign_in_first(&ctx, &fields);
     }
-    let caller = ctx.may_as_guest("post /v1/holds").await?;
+    let caller = ctx.may_as_guest(Operation::CreateHold).await?;
     let draft = fields.hold(&ctx)?.check()?;
     let key = form.key(&caller, &draft.meaning())?;
     let problem = match ctx.state.on_behalf_of(&caller).hold(&draft, key).await {
@@ -48,7 +48,7 @@ pub fn sign_in_first(ctx: &PageContext, fields: &StayFields) -> Answer {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may_as_guest("get /v1/hotels/{id}/offers").await?;
+    ctx.may_as_guest(Operation::GetOffers).await?;
     let fields = StayFields::of_query(&ctx);
     let draft = fields.hold(&ctx)?.check()?;
     let seen = fields.total(&ctx)?;

@@ -53,7 +53,7 @@ struct Item {
 }
 
 pub async fn list(ctx: PageContext) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/me/saved-searches").await?;
+    let caller = ctx.may_as_guest(Operation::ListSavedSearches).await?;
     let saved = saved_searches_of(&ctx.state.app, caller.user)?;
     let items = saved.iter().rev().map(|it| Item::of(&ctx, it)).collect::<Result<_, _>>()?;
     let is_verified = ctx.user.as_ref().is_some_and(|user| user.is_verified);
@@ -61,7 +61,7 @@ pub async fn list(ctx: PageContext) -> Answer {
 }
 
 pub async fn save(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may_as_guest("post /v1/me/saved-searches").await?;
+    let caller = ctx.may_as_guest(Operation::CreateSavedSearch).await?;
     let body = SavedSearchBody {
         name: form.text("/name").to_owned(),
         search: parse_query(&saved_part(form.text("query")))?,
@@ -74,7 +74,7 @@ pub async fn save(ctx: PageContext, form: Form) -> Answer {
 }
 
 pub async fn delete(ctx: PageContext, Id(id): Id<SavedSearchId>) -> Answer {
-    let caller = ctx.may_as_guest("delete /v1/me/saved-searches/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::DeleteSavedSearch).await?;
     delete_saved_search(&ctx.state.app, &caller, id).await?;
     ctx.done("/saved-searches", ctx.t("The saved search is deleted."))
 }

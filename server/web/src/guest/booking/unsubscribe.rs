@@ -7,8 +7,8 @@ use axum::extract::Request;
 use holdfast_api_types::error::account::AccountError;
 use holdfast_http::pages::read_body;
 use holdfast_marketplace::Error;
-use holdfast_marketplace::saved_searches::unsubscribe;
 use holdfast_marketplace::accounts::AccountError;
+use holdfast_marketplace::saved_searches::unsubscribe;
 
 use crate::prelude::*;
 
@@ -22,12 +22,12 @@ struct Page<'a> {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may_anyone("post /v1/auth/email/unsubscribe").await?;
+    ctx.may_anyone(Operation::Unsubscribe).await?;
     ctx.render(&Page { ctx: &ctx, is_done: false })
 }
 
 pub async fn stop(ctx: PageContext, request: Request) -> Answer {
-    ctx.may_anyone("post /v1/auth/email/unsubscribe").await?;
+    ctx.may_anyone(Operation::Unsubscribe).await?;
     // In either encoding, the body says nothing new. It is read so that the connection stays usable.
     read_body(request).await?;
     let token = ctx.param("token").unwrap_or_default();

@@ -30,7 +30,7 @@ struct Item<'a> {
 }
 
 pub async fn list(ctx: PageContext) -> Answer {
-    let caller = ctx.may_as_guest("get /v1/waitlist/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::GetWaitlistEntry).await?;
     let app = ctx.state.app.clone();
     let entries = ctx.in_bulk(async move { Ok(app.on_behalf_of(&caller).own_waitlist()) }).await?;
     let items = entries.iter().take(OWN_WAITLIST_SHOWN_MAX).map(|entry| Item::of(&ctx, entry));
@@ -43,7 +43,7 @@ pub async fn join(ctx: PageContext, form: Form) -> Answer {
     if ctx.user.is_none() {
         return sign_in_first(&ctx, &fields);
     }
-    let caller = ctx.may_as_guest("post /v1/waitlist").await?;
+    let caller = ctx.may_as_guest(Operation::JoinWaitlist).await?;
     let draft = HoldDraft { ttl_s: WAITLIST_OFFER_S_MAX, ..wish.hold(&ctx)?.check()? };
     let key = form.key(&caller, &draft.meaning())?;
     let Err(error) = ctx.state.on_behalf_of(&caller).join_waitlist(&draft, key).await else {
@@ -56,7 +56,7 @@ pub async fn join(ctx: PageContext, form: Form) -> Answer {
 }
 
 pub async fn leave(ctx: PageContext, Id(id): Id<WaitId>) -> Answer {
-    let caller = ctx.may_as_guest("delete /v1/waitlist/{id}").await?;
+    let caller = ctx.may_as_guest(Operation::LeaveWaitlist).await?;
     ctx.state.on_behalf_of(&caller).leave_waitlist(id).await?;
     ctx.done("/waitlist", ctx.t("You have left the waitlist."))
 }

@@ -54,7 +54,7 @@ struct Day {
 
 /// The calendar alone, for the script.
 pub async fn part(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    ctx.may_anyone("get /v1/hotels/{id}/calendar").await?;
+    ctx.may_anyone(Operation::GetCalendar).await?;
     let (hotel, mut trip) = hotel::open(&ctx, id)?;
     trip.read(&ctx)?;
     ctx.render(&Calendar::of(&ctx, &hotel, &trip)?)

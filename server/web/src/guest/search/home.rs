@@ -40,7 +40,7 @@ struct Popular {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may_anyone("get /v1/search").await?;
+    ctx.may_anyone(Operation::Search).await?;
     let search = Search::usual(&ctx);
     let popular = POPULAR.iter().filter_map(|(id, scene)| {
         let place = DestinationView::of(&ctx.state.destination(id)?, ctx.language);

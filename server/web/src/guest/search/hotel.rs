@@ -36,7 +36,7 @@ struct Page<'a> {
 
 /// A script that sends `HX-Request` gets only the rooms.
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    ctx.may_anyone("get /v1/hotels/{id}/offers").await?;
+    ctx.may_anyone(Operation::GetOffers).await?;
     let (hotel, mut trip) = open(&ctx, id)?;
     let read = trip.read(&ctx);
     if let (Some(check_in), Some(check_out)) = (ctx.param("arrive"), ctx.param("depart")) {

@@ -30,7 +30,7 @@ struct Suggestions<'a> {
 
 /// The options of the type-ahead.
 pub async fn suggestions(ctx: PageContext) -> Answer {
-    ctx.may_anyone("get /v1/destinations").await?;
+    ctx.may_anyone(Operation::SuggestDestinations).await?;
     let name = ctx.param("q").unwrap_or_default();
     let (found, _) = ctx.state.match_destination(&name, SUGGESTIONS_MAX, ctx.language);
     ctx.render(&Suggestions { ctx: &ctx, found })

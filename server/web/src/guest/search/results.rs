@@ -69,7 +69,7 @@ struct Card {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may_anyone("get /v1/search").await?;
+    ctx.may_anyone(Operation::Search).await?;
     if ctx.params().next().is_none() {
         return ctx.see("/");
     }

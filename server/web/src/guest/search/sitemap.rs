@@ -41,14 +41,14 @@ struct Sitemap<'a> {
 }
 
 pub async fn robots(ctx: PageContext) -> Answer {
-    ctx.may_anyone("get /v1/search").await?;
+    ctx.may_anyone(Operation::Search).await?;
     let rules = NOT_CRAWLED.map(|path| format!("Disallow: {path}\n")).concat();
     Ok(format!("User-agent: *\n{rules}\nSitemap: {}/sitemap.xml\n", ctx.origin).into_response())
 }
 
 /// The index, or with `part` that many hotels on, by the order in which they were created.
 pub async fn sitemap(ctx: PageContext) -> Answer {
-    ctx.may_anyone("get /v1/search").await?;
+    ctx.may_anyone(Operation::Search).await?;
     let parts = ctx.state.reader().hotels_count().div_ceil(SITEMAP_HOTELS_MAX).max(1);
     let sitemap = match ctx.param("part").map(|part| part.parse::<u32>()) {
         None => Sitemap { origin: &ctx.origin, parts: Some(parts), pages: Vec::new() },

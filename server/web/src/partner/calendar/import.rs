@@ -52,7 +52,7 @@ impl Page<'_> {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/imports/{id}").await?;
+    let caller = ctx.may(Operation::GetImport).await?;
     show(&ctx, ctx.state.on_behalf_of(&caller).own_hotel(id)?).await
 }
 
@@ -65,7 +65,7 @@ async fn show(ctx: &PageContext, hotel: Arc<Hotel>) -> Answer {
 }
 
 pub async fn spreadsheet(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/ari").await?;
+    let caller = ctx.may(Operation::ReadAri).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let named = id.to_string();
     let from = ctx.param("from");
@@ -93,7 +93,7 @@ pub fn download(name: &str, body: Body) -> Response {
 
 /// Keeps the file, and begins its dry run.
 pub async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/inventory/import").await?;
+    let caller = ctx.may(Operation::CreateImport).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let dates = dates(&form);
     let file = form.file()?;
@@ -109,7 +109,7 @@ pub async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer
 
 /// Imports the file of a dry run.
 pub async fn apply(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/inventory/import").await?;
+    let caller = ctx.may(Operation::CreateImport).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let upload = form.text("file").parse().map_err(|_| ImportError::UploadUnknown)?;
     let job = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;

@@ -44,7 +44,7 @@ async fn own_job(
 }
 
 pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {
-    let caller = ctx.may("get /v1/imports/{id}").await?;
+    let caller = ctx.may(Operation::GetImport).await?;
     let (hotel, id, mut job) = own_job(&ctx, &caller, &hotel, &job).await?;
     let file = match ctx.param("file").and_then(|file| file.parse().ok()) {
         Some(id) if ctx.state.imports.has_upload(hotel.partner, id)? => Some(id.to_string()),
@@ -65,7 +65,7 @@ pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) 
 }
 
 pub async fn report(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {
-    let caller = ctx.may("get /v1/imports/{id}/report").await?;
+    let caller = ctx.may(Operation::GetImportReport).await?;
     let (_, id, _) = own_job(&ctx, &caller, &hotel, &job).await?;
     let imports = Arc::clone(&ctx.state.imports);
     let (_, pieces) = ctx.state.detached(async move { imports.report(&caller, id).await }).await?;

@@ -28,7 +28,7 @@ struct Page<'a> {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/inventory").await?;
+    let caller = ctx.may(Operation::GetInventory).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let outer = ctx.clone();
     let render = async move {

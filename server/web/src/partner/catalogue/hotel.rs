@@ -63,13 +63,13 @@ pub fn is_placed(draft: &HotelDraft) -> bool {
 }
 
 async fn new(ctx: PageContext) -> Answer {
-    ctx.may("get /v1/hotels").await?;
+    ctx.may(Operation::ListHotels).await?;
     let e = Editor::new(&ctx, ctx.path(), Saved::default(), None);
     ctx.render(&NewHotel { ctx: &ctx, say: Labels(&ctx), e })
 }
 
 async fn add(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels").await?;
+    let caller = ctx.may(Operation::CreateHotel).await?;
     let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
     let mut typed = Typed::new(&ctx, &form, Currency::THB);
     let changes = listing(&ctx, &mut typed);
@@ -81,7 +81,7 @@ async fn add(ctx: PageContext, form: Form) -> Answer {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>, part: Part) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
+    let caller = ctx.may(Operation::ListRoomTypes).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let e =
         Editor::new(&ctx, ctx.path(), saved(&ctx, &proposed(&ctx, &hotel)), Some(hotel.version));
@@ -89,7 +89,7 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>, part: Part) -> Answer {
 }
 
 async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> Answer {
-    let caller = ctx.may("put /v1/hotels/{id}").await?;
+    let caller = ctx.may(Operation::UpdateHotel).await?;
     let caller = ctx.state.on_behalf_of(&caller);
     let mut hotel = caller.own_hotel(id)?;
     let currency = iso4217::find(form.text("/currency")).unwrap_or(hotel.draft.currency);
@@ -115,7 +115,7 @@ async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> 
 }
 
 async fn withdraw(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/hotels/{id}").await?;
+    let caller = ctx.may(Operation::UpdateHotel).await?;
     ctx.state.on_behalf_of(&caller).withdraw_change(id, form.version()?).await?;
     ctx.done(format_args!("/partner/hotels/{id}"), ctx.t("Your change is withdrawn."))
 }

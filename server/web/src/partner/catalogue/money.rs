@@ -31,7 +31,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/payment-settings").await?;
+    let caller = ctx.may(Operation::GetPaymentSettings).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let hotel = by.own_hotel(id)?;
     let settings = by.read_payment_settings(id)?;
@@ -63,7 +63,7 @@ fn saved_seller(seller: Option<SellerView>) -> Saved {
 }
 
 async fn set_settings(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/hotels/{id}/payment-settings").await?;
+    let caller = ctx.may(Operation::SetPaymentSettings).await?;
     let mut typed = Typed::new(&ctx, &form, Currency::THB);
     let body = json!({
         "promptpay": form.optional("/promptpay").map(payee),
@@ -76,7 +76,7 @@ async fn set_settings(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answ
 }
 
 async fn set_seller(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/hotels/{id}/seller").await?;
+    let caller = ctx.may(Operation::SetSeller).await?;
     let typed = Typed::new(&ctx, &form, Currency::THB);
     let body: SellerBody = form.body(json!({
         "name": typed.text("/name"),

@@ -36,7 +36,7 @@ async fn page(ctx: PageContext) -> Answer {
         Some(Role::Admin) => return ctx.see("/admin/hotels"),
         Some(Role::Partner) => {}
     }
-    let caller = ctx.may("get /v1/hotels").await?;
+    let caller = ctx.may(Operation::ListHotels).await?;
     let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
     let hotels = ctx.state.hotels_of_partner(org, &ctx.query(&["cursor"])?)?;
     // An external issuer's organisation is stored with its first write, and may have only its
@@ -53,7 +53,7 @@ async fn found(ctx: PageContext, form: Form) -> Answer {
     if ctx.role() == Some(Role::Partner) {
         return ctx.see("/partner");
     }
-    let caller = ctx.may("post /v1/partner").await?;
+    let caller = ctx.may(Operation::CreatePartner).await?;
     let name = PartnerBody { name: form.text("/name").to_owned() }.check()?;
     ctx.state.accounts.found(&caller, &name, form.key(&caller, &name)?).await?;
     ctx.done("/partner", ctx.t("Your organisation is registered. Now add your first hotel."))

@@ -41,7 +41,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
+    let caller = ctx.may(Operation::ListRoomTypes).await?;
     let app = &ctx.state.app;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let has_seller = Receipts { app, caller: &caller }.seller(id)?.seller.is_some();
@@ -56,7 +56,7 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn submit(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/submit").await?;
+    let caller = ctx.may(Operation::SubmitHotel).await?;
     let done = ctx.state.on_behalf_of(&caller).submit_hotel(id, form.key(&caller, &())?).await?;
     ctx.done(address(&done.made, ""), ctx.t("Your hotel is submitted."))
 }

@@ -43,7 +43,7 @@ pub fn router() -> Router {
 }
 
 async fn album(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/photos").await?;
+    let caller = ctx.may(Operation::ListPhotos).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let subjects = subjects(&ctx, &hotel);
     let removed = (String::new(), ctx.t("Room types that were removed").to_owned());
@@ -62,7 +62,7 @@ async fn album(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/photos").await?;
+    let caller = ctx.may(Operation::CreatePhoto).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let draft = read(&form)?;
     let file = form.file()?;
@@ -81,7 +81,7 @@ async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 async fn page(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("get /v1/photos/{id}").await?;
+    let caller = ctx.may(Operation::GetPhoto).await?;
     let (_, photo) = own(&ctx, &caller, &within)?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(within.0)?;
     let mut saved = Saved::default();
@@ -96,7 +96,7 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
 }
 
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/photos/{id}").await?;
+    let caller = ctx.may(Operation::UpdatePhoto).await?;
     let (id, photo) = own(&ctx, &caller, &within)?;
     let Draft { alt, room_type } = read(&form)?;
     let is_moved = room_type.map(|id| id.to_string()) != photo.room_type_id;
@@ -108,7 +108,7 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
 
 /// It names the new place and not a step, so that sending it twice moves the photo once.
 async fn reorder(ctx: PageContext, within: Within, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/photos/{id}").await?;
+    let caller = ctx.may(Operation::UpdatePhoto).await?;
     let (id, _) = own(&ctx, &caller, &within)?;
     let position = form.text("/position").parse().ok();
     let amendment = Amendment { alt: None, room_type: None, position };
@@ -117,7 +117,7 @@ async fn reorder(ctx: PageContext, within: Within, form: Form) -> Answer {
 }
 
 async fn delete(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("delete /v1/photos/{id}").await?;
+    let caller = ctx.may(Operation::DeletePhoto).await?;
     ctx.state.photos.delete(&caller, own(&ctx, &caller, &within)?.0).await?;
     ctx.done(all_photos(&within), ctx.t("The photo is deleted."))
 }

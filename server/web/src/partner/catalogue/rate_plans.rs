@@ -45,7 +45,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("get /v1/rate-plans/{id}").await?;
+    let caller = ctx.may(Operation::GetRatePlan).await?;
     let subject = Subject::own(&ctx, &caller, &within)?;
     let draft = subject.plan.as_ref().map_or_else(plan_form::usual, |plan| plan.draft.clone());
     let saved = plan_form::saved(&ctx, &draft, subject.hotel.draft.currency);
@@ -60,7 +60,7 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
 
 /// The example for what is typed so far. It changes nothing.
 async fn example(ctx: PageContext, within: Within, form: Form) -> Answer {
-    let caller = ctx.may("get /v1/rate-plans/{id}").await?;
+    let caller = ctx.may(Operation::GetRatePlan).await?;
     let subject = Subject::own(&ctx, &caller, &within)?;
     let trial = Trial { price: form.text("price"), adults: form.text("adults") };
     ctx.render(&Example::of(&ctx, &subject, subject.tried(&ctx, &form).ok(), trial))
@@ -68,8 +68,7 @@ async fn example(ctx: PageContext, within: Within, form: Form) -> Answer {
 
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let is_new = within.1.parse::<RatePlanId>().is_err();
-    let operation =
-        if is_new { "post /v1/room-types/{id}/rate-plans" } else { "put /v1/rate-plans/{id}" };
+    let operation = if is_new { Operation::CreateRatePlan } else { Operation::UpdateRatePlan };
     let principal = ctx.may(operation).await?;
     let caller = ctx.state.on_behalf_of(&principal);
     let subject = Subject::own(&ctx, &principal, &within)?;
@@ -88,7 +87,7 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
 }
 
 async fn remove(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("delete /v1/rate-plans/{id}").await?;
+    let caller = ctx.may(Operation::DeleteRatePlan).await?;
     let Subject { hotel, plan, .. } = Subject::own(&ctx, &caller, &within)?;
     let plan = plan.ok_or_else(|| Problem::not_found("rate_plan"))?;
     ctx.state.on_behalf_of(&caller).remove_rate_plan(plan.id).await?;

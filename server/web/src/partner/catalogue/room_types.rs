@@ -57,7 +57,7 @@ pub fn own(
 }
 
 async fn list(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
+    let caller = ctx.may(Operation::ListRoomTypes).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let paging = Paging { limit: Some(ROOM_TYPES_SHOWN_MAX), ..ctx.query(&["cursor"])? };
     let room_types =
@@ -66,21 +66,21 @@ async fn list(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn new(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/room-types").await?;
+    let caller = ctx.may(Operation::ListRoomTypes).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let e = Editor::new(&ctx, ctx.path(), saved(None), None);
     ctx.render(&Edit { ctx: &ctx, say: Labels(&ctx), hotel: &hotel, room_type: None, e })
 }
 
 async fn page(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("get /v1/room-types/{id}").await?;
+    let caller = ctx.may(Operation::GetRoomType).await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
     let e = Editor::new(&ctx, ctx.path(), saved(Some(&found.draft)), Some(found.version));
     ctx.render(&Edit { ctx: &ctx, say: Labels(&ctx), hotel: &hotel, room_type: Some(&found), e })
 }
 
 async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/room-types").await?;
+    let caller = ctx.may(Operation::CreateRoomType).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let draft = read(&ctx, &form, &hotel, None)?.check()?;
     let key = form.key(&caller, &draft)?;
@@ -90,7 +90,7 @@ async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
-    let caller = ctx.may("put /v1/room-types/{id}").await?;
+    let caller = ctx.may(Operation::UpdateRoomType).await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
     let body = read(&ctx, &form, &hotel, Some(&found.draft))?;
     if body.check()? != found.draft {
@@ -101,7 +101,7 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
 }
 
 async fn remove(ctx: PageContext, within: Within) -> Answer {
-    let caller = ctx.may("delete /v1/room-types/{id}").await?;
+    let caller = ctx.may(Operation::DeleteRoomType).await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
     ctx.state.on_behalf_of(&caller).remove_room_type(found.id).await?;
     ctx.done(address(&hotel, "/rooms"), ctx.t("The room type is removed."))

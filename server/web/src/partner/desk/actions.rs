@@ -26,19 +26,19 @@ pub fn router() -> Router {
 }
 
 async fn check_in(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/check-in").await?;
+    let caller = ctx.may(Operation::CheckIn).await?;
     let done = ctx.state.on_behalf_of(&caller).check_in(id, None, form.key(&caller, &())?).await?;
     ctx.done(form.page(), ctx.t("{0} is checked in.").with(short_name(&ctx, &done.made)))
 }
 
 async fn check_out(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/check-out").await?;
+    let caller = ctx.may(Operation::CheckOut).await?;
     let done = ctx.state.on_behalf_of(&caller).check_out(id, None, form.key(&caller, &())?).await?;
     ctx.done(form.page(), ctx.t("{0} is checked out.").with(short_name(&ctx, &done.made)))
 }
 
 async fn no_show(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/no-show").await?;
+    let caller = ctx.may(Operation::ReportNoShow).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     let draft = fee_and_reason(&form, &found.booking)?;
@@ -49,7 +49,7 @@ async fn no_show(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer 
 }
 
 async fn cancel(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/bookings/{id}").await?;
+    let caller = ctx.may(Operation::CancelBooking).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     by.own_hotel(found.hotel.id)?;

@@ -55,7 +55,7 @@ pub fn router() -> Router {
 }
 
 async fn list(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/blocks").await?;
+    let caller = ctx.may(Operation::ListBlocks).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let reader = ctx.state.reader();
     // Newest first.
@@ -66,7 +66,7 @@ async fn list(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn one(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
-    let caller = ctx.may("get /v1/blocks/{id}").await?;
+    let caller = ctx.may(Operation::GetBlock).await?;
     let (hotel, id) = in_hotel(&ctx, &caller, ids)?;
     let (block, _) = ctx.state.on_behalf_of(&caller).own_block(id)?;
     if block.hotel != hotel.ix {
@@ -76,7 +76,7 @@ async fn one(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
 }
 
 async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/hotels/{id}/blocks").await?;
+    let caller = ctx.may(Operation::CreateBlock).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let hotel = by.own_hotel(id)?;
     let fields = fields(&ctx, &hotel, &form)?;
@@ -86,7 +86,7 @@ async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 async fn change(ctx: PageContext, Id(id): Id<BlockId>, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/blocks/{id}").await?;
+    let caller = ctx.may(Operation::UpdateBlock).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let (block, hotel) = by.own_block(id)?;
     check_version(Some(form.version()?), block.version)?;
@@ -96,7 +96,7 @@ async fn change(ctx: PageContext, Id(id): Id<BlockId>, form: Form) -> Answer {
 }
 
 async fn release(ctx: PageContext, Id(id): Id<BlockId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/blocks/{id}").await?;
+    let caller = ctx.may(Operation::ReleaseBlock).await?;
     ctx.state.on_behalf_of(&caller).release_block(id, None).await?;
     ctx.done(form.page(), ctx.t("The block is released."))
 }

@@ -64,7 +64,7 @@ struct Question {
 }
 
 pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
-    let caller = ctx.may("get /v1/bookings/{id}/history").await?;
+    let caller = ctx.may(Operation::GetBookingHistory).await?;
     let (hotel, id) = in_hotel(&ctx, &caller, ids)?;
     let (view, booking) = current_booking(&ctx.state.app, &caller, id).await?;
     if booking.terms.hotel != hotel.ix {
@@ -97,7 +97,7 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
 }
 
 pub async fn receipt(ctx: PageContext, Id(id): Id<ReceiptId>) -> Answer {
-    let caller = ctx.may("get /v1/receipts/{id}").await?;
+    let caller = ctx.may(Operation::GetReceipt).await?;
     pdf_for(&ctx, &caller, id).await
 }
 

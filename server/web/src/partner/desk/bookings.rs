@@ -21,7 +21,7 @@ struct Page<'a> {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/bookings").await?;
+    let caller = ctx.may(Operation::ListHotelBookings).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let query = match query(&ctx, &hotel) {
         Ok(query) => query,

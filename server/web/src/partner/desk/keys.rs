@@ -24,7 +24,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    let caller = ctx.may("get /v1/partner/api-keys").await?;
+    let caller = ctx.may(Operation::ListApiKeys).await?;
     let org = caller.org.ok_or_else(no_page)?;
     let keys = ctx.state.accounts.api_keys(Some(org), None, API_KEYS_MAX)?.into_iter().map(|key| {
         let has_expired = key.draft.has_expired(ctx.state.now_ms());
@@ -34,7 +34,7 @@ async fn page(ctx: PageContext) -> Answer {
 }
 
 async fn create(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/partner/api-keys").await?;
+    let caller = ctx.may(Operation::CreateApiKey).await?;
     if !form.flag("/scopes") {
         return Err(ctx.own_fault("/scopes", ctx.t("Tick at least one.")));
     }
@@ -53,7 +53,7 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
 }
 
 async fn revoke(ctx: PageContext, Id(id): Id<ApiKeyId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/partner/api-keys/{id}").await?;
+    let caller = ctx.may(Operation::RevokeApiKey).await?;
     ctx.state.accounts.revoke_api_key(&caller, id).await?;
     ctx.done(form.page(), ctx.t("The key is revoked."))
 }

@@ -25,7 +25,7 @@ pub fn router() -> Router {
 }
 
 async fn transfer(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/payment/confirm").await?;
+    let caller = ctx.may(Operation::ConfirmTransfer).await?;
     Box::pin(ctx.state.on_behalf_of(&caller).confirm_transfer(id, form.key(&caller, &())?)).await?;
     let notice = match ctx.state.reader().booking(id) {
         Some(_) => ctx.t("The transfer is recorded, and the booking is made."),
@@ -35,7 +35,7 @@ async fn transfer(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 async fn received(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/payment/received").await?;
+    let caller = ctx.may(Operation::RecordPayment).await?;
     let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? }.check()?;
     let key = form.key(&caller, &amount.meaning())?;
     let done = ctx.state.on_behalf_of(&caller).record_received(id, &amount, key).await;
@@ -44,7 +44,7 @@ async fn received(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 async fn refunded(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/payment/refunded").await?;
+    let caller = ctx.may(Operation::RecordRefund).await?;
     let amount = AmountBody { amount: typed_amount(&ctx, &caller, id, &form).await? }.check()?;
     let key = form.key(&caller, &amount.meaning())?;
     let done = ctx.state.on_behalf_of(&caller).record_refunded(id, &amount, key).await;
@@ -53,7 +53,7 @@ async fn refunded(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 async fn goodwill(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/refunds").await?;
+    let caller = ctx.may(Operation::GrantRefund).await?;
     let (amount, reason) = typed_correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
@@ -64,7 +64,7 @@ async fn goodwill(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 async fn write_off(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/payment/write-off").await?;
+    let caller = ctx.may(Operation::WriteOff).await?;
     let (amount, reason) = typed_correction(typed_amount(&ctx, &caller, id, &form).await?, &form)?;
     let key = form.key(&caller, &(&amount, &reason))?;
     let by = ctx.state.on_behalf_of(&caller);
@@ -75,7 +75,7 @@ async fn write_off(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answe
 }
 
 async fn reverse(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/bookings/{id}/payment/steps/{n}/reverse").await?;
+    let caller = ctx.may(Operation::ReversePaymentStep).await?;
     let Ok(number) = form.text("step").parse::<u8>() else {
         return Err(ctx.own_fault("step", ctx.t("Choose the entry that is wrong.")));
     };

@@ -36,7 +36,7 @@ struct Tile {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/reports/summary").await?;
+    let caller = ctx.may(Operation::GetSummaryReport).await?;
     let reports = Reports::of_hotel(&ctx.state, &caller, id)?;
     let hotel = reports.hotel.clone();
     let today = hotel.zone.night_at(ctx.state.now_ms());

@@ -41,8 +41,8 @@ struct List {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/bookings").await?;
-    ctx.may("get /v1/hotels/{id}/payments").await?;
+    let caller = ctx.may(Operation::ListHotelBookings).await?;
+    ctx.may(Operation::ListOpenPayments).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let state = ctx.state.clone();
     let work = async move {

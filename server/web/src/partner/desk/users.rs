@@ -24,21 +24,21 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext) -> Answer {
-    let caller = ctx.may("get /v1/partner/users").await?;
+    let caller = ctx.may(Operation::ListMembers).await?;
     if ctx.uses_issuer() {
         return ctx.see("/partner");
     }
     let org = caller.org.ok_or_else(no_page)?;
     let members = ctx.state.list_members(org, &ctx.query(&["cursor"])?)?;
     let mut invitations = Vec::new();
-    if ctx.may("get /v1/partner/invitations").await.is_ok() {
+    if ctx.may(Operation::ListInvitations).await.is_ok() {
         invitations.extend(ctx.state.list_invitations(org)?.into_iter().map(|(_, view)| view));
     }
     ctx.render(&Page { ctx: &ctx, own_id: caller.user.to_string(), members, invitations })
 }
 
 async fn invite(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/partner/invitations").await?;
+    let caller = ctx.may(Operation::CreateInvitation).await?;
     let body: InvitationBody = form.body(json!({
         "email": form.text("/email"),
         "role": form.text("/role"),
@@ -50,13 +50,13 @@ async fn invite(ctx: PageContext, form: Form) -> Answer {
 }
 
 async fn withdraw(ctx: PageContext, Id(id): Id<InvitationId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/partner/invitations/{id}").await?;
+    let caller = ctx.may(Operation::WithdrawInvitation).await?;
     ctx.state.accounts.withdraw(&caller, id).await?;
     ctx.done(form.page(), ctx.t("The invitation is withdrawn."))
 }
 
 async fn remove(ctx: PageContext, Id(id): Id<UserId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/partner/users/{id}").await?;
+    let caller = ctx.may(Operation::RemoveMember).await?;
     ctx.state.accounts.remove_member(&caller, id).await?;
     ctx.done(form.page(), ctx.t("The user is no longer in your organisation."))
 }

@@ -33,7 +33,7 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may("get /v1/hotels/{id}/waitlist").await?;
+    let caller = ctx.may(Operation::ListHotelWaitlist).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let paging = Paging { limit: Some(DESK_ROWS_MAX), cursor: ctx.param("cursor"), lang: None };
     let app = ctx.state.app.clone();
@@ -44,7 +44,7 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 async fn remove(ctx: PageContext, Id(id): Id<WaitId>, form: Form) -> Answer {
-    let caller = ctx.may("delete /v1/waitlist/{id}").await?;
+    let caller = ctx.may(Operation::LeaveWaitlist).await?;
     ctx.state.on_behalf_of(&caller).leave_waitlist(id).await?;
     ctx.done(form.page(), ctx.t("The guest is off the waitlist."))
 }

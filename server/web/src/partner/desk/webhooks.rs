@@ -42,20 +42,20 @@ fn address(id: impl std::fmt::Display) -> String {
 }
 
 async fn list(ctx: PageContext) -> Answer {
-    let caller = ctx.may("get /v1/webhooks").await?;
+    let caller = ctx.may(Operation::ListWebhooks).await?;
     let webhooks = ctx.state.webhooks.list(&caller, &ctx.query(&["cursor"])?)?;
     ctx.render(&List { ctx: &ctx, webhooks })
 }
 
 async fn one(ctx: PageContext, Id(id): Id<WebhookId>) -> Answer {
-    let caller = ctx.may("get /v1/webhooks/{id}/deliveries").await?;
+    let caller = ctx.may(Operation::ListDeliveries).await?;
     let webhook = ctx.state.webhooks.read(&caller, id)?;
     let deliveries = ctx.state.webhooks.deliveries(&caller, id, &ctx.query(&["cursor"])?)?;
     ctx.render(&One { ctx: &ctx, webhook: &webhook, deliveries })
 }
 
 async fn create(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/webhooks").await?;
+    let caller = ctx.may(Operation::CreateWebhook).await?;
     let draft = WebhookBody { url: form.text("/url").to_owned(), types: types(&ctx, &form)? }
         .check(is_event_type)?;
     let done =
@@ -64,13 +64,13 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
 }
 
 async fn rotate(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
-    let caller = ctx.may("post /v1/webhooks/{id}/rotate-secret").await?;
+    let caller = ctx.may(Operation::RotateWebhookSecret).await?;
     let done = ctx.state.webhooks.rotate(&caller, id, form.key(&caller, &())?).await?;
     show_secret(&ctx, done.made)
 }
 
 async fn change(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/webhooks/{id}").await?;
+    let caller = ctx.may(Operation::UpdateWebhook).await?;
     // Naming the address makes the webhook forget its failures.
     let before = ctx.state.webhooks.read(&caller, id)?.url;
     let url = Some(form.text("/url").to_owned()).filter(|url| *url != before);
@@ -81,7 +81,7 @@ async fn change(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
 }
 
 async fn set_status(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
-    let caller = ctx.may("patch /v1/webhooks/{id}").await?;
+    let caller = ctx.may(Operation::UpdateWebhook).await?;
     let patch: WebhookPatch = form.body(json!({"status": form.text("/status")}))?;
     ctx.state.webhooks.amend(&caller, id, None, &patch.check(is_event_type)?).await?;
     ctx.done(address(id), ctx.t("The webhook is saved."))
@@ -91,8 +91,8 @@ async fn set_status(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answ
 async fn send(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
     let delivery = form.optional("delivery");
     let operation = match delivery {
-        Some(_) => "post /v1/webhooks/{id}/deliveries/{delivery}/redeliver",
-        None => "post /v1/webhooks/{id}/test",
+        Some(_) => Operation::Redeliver,
+        None => Operation::TestWebhook,
     };
     let caller = ctx.may(operation).await?;
     let again = delivery.map(str::parse).transpose().map_err(|_| Problem::not_found("delivery"))?;
@@ -101,7 +101,7 @@ async fn send(ctx: PageContext, Id(id): Id<WebhookId>, form: Form) -> Answer {
 }
 
 async fn remove(ctx: PageContext, Id(id): Id<WebhookId>) -> Answer {
-    let caller = ctx.may("delete /v1/webhooks/{id}").await?;
+    let caller = ctx.may(Operation::DeleteWebhook).await?;
     ctx.state.webhooks.remove(&caller, id).await?;
     ctx.done("/partner/webhooks", ctx.t("The webhook is removed."))
 }

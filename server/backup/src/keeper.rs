@@ -26,9 +26,6 @@ use crate::settings::Backup;
 #[derive(Debug, Default)]
 pub struct BackupStatus(Mutex<Report>);
 
-/// The earlier name of [`BackupStatus`].
-pub type Told = BackupStatus;
-
 /// A report on the backup.
 #[derive(Debug, Clone, Default)]
 pub struct Report {

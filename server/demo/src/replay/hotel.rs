@@ -176,7 +176,7 @@ async fn write_nights(
             ),
             Some(_) => bail!("a line was not applied: {result}"),
             None => {
-                ensure!(result["summary"]["code"].is_null(), "the stream ended early: {result}")
+                ensure!(result["summary"]["code"].is_null(), "the stream ended early: {result}");
             }
         }
     }

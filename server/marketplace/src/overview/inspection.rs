@@ -3,6 +3,8 @@
 //! Questions and answers are JSON, so that builds can add fields. **Invariant:** no leader is
 //! needed, and a node that does not answer is named, never silently left out.
 
+use std::sync::Arc;
+
 use std::collections::BTreeMap;
 use std::io;
 

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
 use holdfast_api_types::error::photo::PhotoError;
-use holdfast_api_types::import::{Fault, UploadTarget};
+use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::import::UploadTarget;
 use holdfast_api_types::instant;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;
 use holdfast_api_types::photo::{Announced, PhotoId, PhotoUpload, Refusal};
@@ -33,7 +34,7 @@ use crate::{Done, Error};
 
 /// The folder of uploads within this cluster's part of the store.
 const FOLDER: &str = "open";
-const UNKNOWN: Error = Error::Photo(PhotoError::Upload(Fault::UploadUnknown));
+const UNKNOWN: Error = Error::Photo(PhotoError::Upload(ImportError::UploadUnknown));
 
 impl Media {
     /// Adds a photo that waits for its file. Without a store, the URL is `own_url` and a token.
@@ -104,7 +105,7 @@ impl Media {
         let _seat = self.seats.take(hotel.partner)?;
         if let Some(bytes) = self.awaited(state) {
             let received = self.receive(file, bytes).await?.filter(|it| it.bytes == bytes);
-            let received = received.ok_or(PhotoError::Upload(Fault::UploadSize { bytes }))?;
+            let received = received.ok_or(PhotoError::Upload(ImportError::UploadSize { bytes }))?;
             let sent = received.digest;
             let outcome = self.process(received).await?;
             return self.settle(hotel.id, id, sent, outcome).await;

@@ -11,7 +11,7 @@ use holdfast_api_types::saved_search::SavedSearchView;
 
 use crate::accounts::view::user_view;
 use crate::bookings::view::show_booking;
-use crate::holds::view::show_waitlist_entry;
+use crate::holds::waitlist::view::show_entry;
 use crate::privacy::limits::EXPORT_ITEMS_MAX;
 use crate::receipts::Receipts;
 use crate::saved_searches::saved_searches_of;
@@ -49,7 +49,7 @@ impl Marketplace {
             let names = Names::of(app.reader(), &hotel, &hold.terms);
             holds.push(HoldView::of(hold, hold.status_at(now), &names));
         }
-        let waitlist = found.waitlist.iter().map(|entry| show_waitlist_entry(app, entry));
+        let waitlist = found.waitlist.iter().map(|entry| show_entry(app, entry));
         let saved = saved_searches_of(app, caller.user)?;
         let saved = saved.iter().map(|it| SavedSearchView::of(it.id, it.created_ms, &it.draft));
         let invitations = found.invitations.iter().map(|(invitation, invitee)| InvitedView {

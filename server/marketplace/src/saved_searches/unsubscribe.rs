@@ -10,7 +10,6 @@ use holdfast_api_types::saved_search::SavedSearchDraft;
 use holdfast_engine::ids::UserId;
 
 use super::{List, Watch};
-use crate::accounts::AccountError;
 use crate::accounts::sealed::Sealed;
 use crate::seal::Sealer;
 use crate::{App, Done, Error};

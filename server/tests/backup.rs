@@ -5,11 +5,11 @@
 mod cutting;
 mod drill;
 mod files;
-mod making;
-mod points;
 #[allow(dead_code, reason = "other tests use the rest of it")]
 #[path = "../../replication/tests/archive/house.rs"]
-mod test_server;
+mod house;
+mod making;
+mod points;
 mod writing;
 
 use holdfast_testkit::{hotel, nodes, server};

@@ -49,9 +49,9 @@ impl Service {
 }
 
 fn publish(app: &TestServer, target: Target) -> Runner {
-    let app = &app.server.state().app;
-    let mut runner = Runner::new(app.node().clone());
-    runner.spawn(Publisher::new(app.clone(), target).job());
+    let core = &app.server.state().app;
+    let mut runner = Runner::new(core.node().clone());
+    runner.spawn(Publisher::new(core.clone(), target).job());
     runner
 }
 

@@ -21,8 +21,8 @@ use holdfast_snapshot::backup::{Hash, Start};
 use tempfile::TempDir;
 use tokio::sync::watch;
 
+use crate::backup::house::{book, bytes, find, open_hotel, options, pass};
 use crate::backup::making::{self, CLUSTER};
-use crate::backup::test_server::{book, bytes, find, open_hotel, options, pass};
 
 /// Days that the test simulates, with one booking each.
 const DAYS: u128 = 24;

@@ -160,20 +160,20 @@ async fn a_new_leader_credits_a_chargeback_that_nobody_has_followed() {
     let booking = book(&app, &hotel, 1).await;
     let desk = app.partner("chain");
     issue(&desk, &booking, &json!({})).await.expect(201);
-    let app = &app.state.app;
+    let core = &app.state.app;
     let id: BookingId = booking.trim_start_matches("/v1/bookings/").parse().unwrap();
     for (kind, amount) in [(Kind::Capture, TOTAL), (Kind::Dispute, 50_000)] {
-        let recorded = app.transact(|transaction| {
+        let recorded = core.transact(|transaction| {
             let step = Step::new(kind, State::Done, Amount(amount));
-            record(transaction, RecordStep::next(&app.reader().booking(id).unwrap(), step));
+            record(transaction, RecordStep::next(&core.reader().booking(id).unwrap(), step));
             Ok::<_, Error>(())
         });
         recorded.await.unwrap();
     }
     assert_eq!(documents(&desk, &booking).await.len(), 1);
 
-    let mut runner = Runner::new(app.node().clone());
-    runner.spawn(CreditNotes::default().job(app.clone()));
+    let mut runner = Runner::new(core.node().clone());
+    runner.spawn(CreditNotes::default().job(core.clone()));
     let note = document(&desk, &booking, 2).await.body;
     assert!(note["total"]["amount"] == -50_000 && note["corrects"]["reason"] == "chargeback");
     assert!(runner.stop().await);

@@ -145,9 +145,9 @@ async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_on
     assert_eq!(count(&app, Table::PriceWatches), SAVED_SEARCHES_PER_USER_MAX - 2);
 
     save(&bob, "Bob's", phuket()).await;
-    let (app, id) = (&app.state.app, ann.user["id"].as_str().unwrap().parse().unwrap());
-    assert_eq!(saved_searches_of(app, id).unwrap().len(), SAVED_SEARCHES_PER_USER_MAX - 1);
-    app.transact(|transaction| remove_saved_searches(transaction, id)).await.unwrap();
+    let (core, id) = (&app.state.app, ann.user["id"].as_str().unwrap().parse().unwrap());
+    assert_eq!(saved_searches_of(core, id).unwrap().len(), SAVED_SEARCHES_PER_USER_MAX - 1);
+    core.transact(|transaction| remove_saved_searches(transaction, id)).await.unwrap();
     assert_eq!([Table::SavedSearches, Table::PriceWatches].map(|it| count(&app, it)), [1, 1]);
     app.wait(25 * 86_400);
     until("the watch expires", async || count(&app, Table::PriceWatches) == 0).await;

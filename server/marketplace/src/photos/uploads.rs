@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::{Stream, TryStreamExt};
-use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::error::import::ImportError;
+use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::import::UploadTarget;
 use holdfast_api_types::instant;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;

@@ -103,6 +103,8 @@ fn rests_on_this_node(response: &Response) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use holdfast_api_types::error::calendar::CalendarError;
+    use holdfast_api_types::error::refused::Decided;
     use holdfast_api_types::error::{Error, KeyError};
 
     #[test]
@@ -116,6 +118,8 @@ mod tests {
         assert!(!confirmed(Problem::bad_request("request.malformed", "no")));
         assert!(!confirmed(Problem::forbidden("no")));
         assert!(!confirmed(Problem::unavailable("engine.busy", "no", 1)));
+        let partly_saved = CalendarError::PartlySaved(Decided { index: 7, replayed: false });
+        assert!(!confirmed(Error::from(partly_saved).into()));
         let mut judged = Problem::conflict("booking.state", "no");
         judged.index = Some(7);
         assert!(!confirmed(judged));

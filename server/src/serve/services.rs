@@ -4,7 +4,6 @@ use std::io;
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use holdfast_api::handlers::audit::DOORS;
 use holdfast_api::ops::OpsState;
 use holdfast_api_types::search::cards::Cards;
 use holdfast_blobs::Store;

@@ -6,6 +6,7 @@ use holdfast_engine::Night;
 use holdfast_engine::ari::LineRefusal;
 use holdfast_engine::money::Amount;
 
+use super::refused::Decided;
 use crate::calendar::edit::{Field, Nights};
 use crate::calendar::rows::Row;
 
@@ -44,7 +45,7 @@ pub enum CalendarError {
     Refused(LineRefusal),
     /// The engine wrote some rows and refused others, because rooms were sold or the catalogue
     /// changed after the check.
-    PartlySaved,
+    PartlySaved(Decided),
     /// The token is not this caller's for this hotel, or one of its rows is gone.
     UndoInvalid,
     /// The nights were changed again after the edit.

@@ -180,11 +180,12 @@ fn of_calendar(error: CalendarError) -> Problem {
         CalendarError::Refused(refusal) => {
             Problem::conflict("calendar.refused", crate::ari::Refusal::from(refusal).message)
         }
-        CalendarError::PartlySaved => Problem::conflict(
+        CalendarError::PartlySaved(decided) => Problem::conflict(
             "calendar.refused",
             "Only a part was saved, because the hotel changed at the same moment. Check the \
              calendar, and save again.",
-        ),
+        )
+        .decided(Some(decided)),
         CalendarError::UndoInvalid => {
             Problem::field("/undo", "field.invalid", "This change can no longer be undone.")
         }

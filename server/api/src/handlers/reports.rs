@@ -4,7 +4,6 @@
 
 use axum::extract::State;
 use holdfast_api_types::inventory::{Range, key, nights};
-use holdfast_api_types::inventory::{Range, key, nights};
 use holdfast_api_types::page;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::report::{

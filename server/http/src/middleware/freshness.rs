@@ -1,7 +1,5 @@
 //! Waits until this node's state is as fresh as a request's headers require.
 
-use std::time::Duration;
-
 use holdfast_api_types::position::{digits, parse_position};
 use holdfast_api_types::problem::Problem;
 use holdfast_marketplace::clock::millis_up;

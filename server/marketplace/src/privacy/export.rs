@@ -11,10 +11,10 @@ use holdfast_api_types::saved_search::SavedSearchView;
 
 use crate::accounts::view::user_view;
 use crate::bookings::view::show_booking;
-use crate::holds::waitlist::view::show_entry;
 use crate::privacy::limits::EXPORT_ITEMS_MAX;
 use crate::receipts::Receipts;
 use crate::saved_searches::saved_searches_of;
+use crate::waitlist::view::show_entry;
 use crate::{Error, Marketplace};
 
 impl Marketplace {

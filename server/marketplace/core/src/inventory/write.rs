@@ -5,6 +5,7 @@
 
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::calendar::CalendarError;
+use holdfast_api_types::error::refused::Decided;
 use holdfast_engine::Outcome;
 use holdfast_engine::ari::{Line, LineOutcome, LineRefusal};
 use holdfast_engine::catalogue::Hotel;
@@ -49,7 +50,10 @@ impl OnBehalfOf<'_> {
         let is_changed = outcomes.made.contains(&LineOutcome::Applied);
         match first_refusal(&outcomes.made) {
             None => Ok((checked, outcomes.with(is_changed))),
-            Some(_) if is_changed => Err(CalendarError::PartlySaved.into()),
+            Some(_) if is_changed => {
+                let decided = Decided { index: outcomes.index, replayed: outcomes.replayed };
+                Err(CalendarError::PartlySaved(decided).into())
+            }
             Some(refusal) => Err(CalendarError::Refused(refusal).into()),
         }
     }

@@ -15,8 +15,10 @@ use crate::outbound::Service;
 
 pub const ISSUER: Service = Service { name: "issuer", timeout: FETCH_TIMEOUT };
 
-/// Calls are rare, so no connection stays open.
-pub static HTTP: LazyClient = LazyClient::new(Some(0));
+/// Calls are rare, so each has its own client, and changed root certificates need no restart.
+pub async fn client_for(url: &Url) -> anyhow::Result<reqwest::Client> {
+    LazyClient::new(Some(0)).for_url(url).await.cloned()
+}
 
 /// OpenID Connect Discovery 1.0, section 3.
 #[derive(Deserialize)]
@@ -69,7 +71,7 @@ pub fn trusted_from(source: &Url, named: &str) -> Option<Url> {
 }
 
 async fn document<T: DeserializeOwned>(url: &Url) -> anyhow::Result<T> {
-    let response = HTTP.for_url(url).await?.get(url.clone()).send().await?;
+    let response = client_for(url).await?.get(url.clone()).send().await?;
     ensure!(response.status().is_success(), "the answer is {}", response.status());
     json(response).await
 }

@@ -7,7 +7,7 @@ use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Response, StatusCode, Url};
 use serde::Deserialize;
 
-use crate::accounts::oidc::fetch::{self, HTTP, ISSUER};
+use crate::accounts::oidc::fetch::{self, ISSUER};
 use crate::accounts::oidc::settings::Client;
 use crate::accounts::oidc::sign_in::Failure;
 
@@ -71,8 +71,7 @@ async fn exchange(
 }
 
 async fn post(client: &Client, url: &Url, fields: &[(&str, &str)]) -> anyhow::Result<Response> {
-    let mut request = HTTP
-        .for_url(url)
+    let mut request = fetch::client_for(url)
         .await?
         .post(url.clone())
         .header(ACCEPT, "application/json")

@@ -7,7 +7,6 @@ use axum::extract::Request;
 use holdfast_api_types::error::account::AccountError;
 use holdfast_http::pages::read_body;
 use holdfast_marketplace::Error;
-use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::saved_searches::unsubscribe;
 
 use crate::prelude::*;

@@ -44,7 +44,7 @@ pub async fn join(ctx: PageContext, form: Form) -> Answer {
         return sign_in_first(&ctx, &fields);
     }
     let caller = ctx.may_as_guest(Operation::JoinWaitlist).await?;
-    let draft = HoldDraft { ttl_s: WAITLIST_OFFER_S_MAX, ..wish.hold(&ctx)?.check()? };
+    let draft = HoldDraft { ttl_s: WAITLIST_OFFER_S_MAX, ..fields.hold(&ctx)?.check()? };
     let key = form.key(&caller, &draft.meaning())?;
     let Err(error) = ctx.state.on_behalf_of(&caller).join_waitlist(&draft, key).await else {
         return ctx.done("/waitlist", ctx.t("You are on the waitlist."));

@@ -55,7 +55,7 @@ pub fn problem_of(ctx: &PageContext, hotel: &Hotel, error: Error) -> Problem {
             let Refusal { code, message: detail, .. } = refusal.into();
             Problem::new(StatusCode::UNPROCESSABLE_ENTITY, &code, detail)
         }
-        CalendarError::PartlySaved => ctx.own_problem(ctx.t(
+        CalendarError::PartlySaved(_) => ctx.own_problem(ctx.t(
             "Only a part was saved, because the hotel changed at the same moment. Check the calendar, and save again.",
         )),
         CalendarError::UndoInvalid => ctx.own_problem(ctx.t("This change can no longer be undone.")),

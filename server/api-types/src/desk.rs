@@ -42,6 +42,10 @@ pub struct DeskParams {
     /// Created or changed at this time or later.
     #[param(example = "2027-04-13T06:00:00Z", format = DateTime)]
     pub changed_since: Option<String>,
+    /// Words that must all be in the booking's references, or in its guest's name, e-mail address or
+    /// telephone number. A part of a word is enough, and case does not matter.
+    #[param(max_length = 254)]
+    pub q: Option<String>,
     /// Page size, 1 to 200. Default 50. A page may have fewer items although `next_cursor` is set.
     pub limit: Option<usize>,
     /// `next_cursor` of the previous page.
@@ -66,12 +70,14 @@ pub struct DeskQuery {
     /// Empty for any status.
     pub statuses: Vec<BookingStatus>,
     pub changed_since_ms: LogTimeMs,
+    /// Empty for any booking.
+    pub words: String,
     pub limit: usize,
     pub after: Option<(Night, BookingId)>,
 }
 
 impl DeskQuery {
-    /// Whether the query selects a booking.
+    /// Whether the query selects a booking, leaving its words aside.
     pub fn means(&self, booking: &Booking) -> bool {
         booking.changed_ms >= self.changed_since_ms
             && (self.statuses.is_empty() || self.statuses.contains(&booking.status.into()))
@@ -113,9 +119,10 @@ impl DeskParams {
         if dates.to < dates.from {
             return Err(Problem::field("?to", "date.order", "must not be before `from`"));
         }
+        let words = page::search_text(self.q.as_deref())?;
         let limit = page::limit(self.limit)?;
         let after = self.cursor.as_deref().map(position_of).transpose()?;
-        Ok(DeskQuery { dates, statuses, changed_since_ms, limit, after })
+        Ok(DeskQuery { dates, statuses, changed_since_ms, words, limit, after })
     }
 }
 

@@ -18,7 +18,7 @@ use std::sync::LazyLock;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-pub use fold::{Key, Match, Query, fold};
+pub use fold::{Key, Match, Query, containing, fold};
 pub use suggest::{SCORE_BYTES, Score};
 
 /// A province of Thailand by its administrative code, which is also its ISO 3166-2:TH number.

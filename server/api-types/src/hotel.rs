@@ -4,6 +4,7 @@ use holdfast_engine::catalogue::{
     AgeBands, ChildCharge, HotelDraft, HotelStatus, TaxProfile as EngineTaxProfile,
 };
 use holdfast_engine::codec::Encode;
+use holdfast_engine::ids::PartnerId;
 use holdfast_engine::limits::{ADULT_AGE, MAX_STAY_DEFAULT, MAX_STAY_MAX};
 use holdfast_engine::money::Currency;
 use holdfast_engine::zone::{self, Zone};
@@ -289,6 +290,17 @@ pub enum Status {
 }
 
 same_variants!(Status, HotelStatus: Draft, Pending, Live, Suspended);
+
+/// Which hotels an admin lists; `None` matches all.
+#[derive(Debug, Clone, Default)]
+pub struct HotelFilter {
+    /// A part of the name, in Thai or English.
+    pub name: Option<String>,
+    pub status: Option<Status>,
+    /// Whether a change of the listing waits for an admin.
+    pub is_changed: Option<bool>,
+    pub partner: Option<PartnerId>,
+}
 
 impl HotelBody {
     pub fn of(draft: &HotelDraft) -> Self {

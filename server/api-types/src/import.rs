@@ -130,6 +130,18 @@ pub struct ImportAccepted {
     pub status: Status,
 }
 
+/// An import in a list.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct ImportSummary {
+    pub id: String,
+    pub status: Status,
+    /// Whether it only says what would happen.
+    pub dry_run: bool,
+    pub created_at: String,
+    /// The lines so far, by status.
+    pub counts: Counts,
+}
+
 /// An import.
 #[derive(Debug, Serialize, ToSchema)]
 pub struct ImportView {

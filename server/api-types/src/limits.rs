@@ -46,6 +46,9 @@ pub const OFFERS_PAGE_DEFAULT: usize = PAGE_MAX;
 /// Longest query for destinations, in characters.
 pub const DESTINATION_QUERY_CHARS_MAX: usize = 100;
 
+/// Longest search in a list of bookings or hotels, in characters.
+pub const LIST_SEARCH_CHARS_MAX: usize = 254;
+
 /// Default number of suggested destinations.
 pub const DESTINATIONS_DEFAULT: usize = 10;
 

@@ -6,11 +6,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use holdfast_engine::civil::LogTimeMs;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::digest::fingerprint;
-use crate::limits::{PAGE_DEFAULT, PAGE_MAX};
+use crate::limits::{LIST_SEARCH_CHARS_MAX, PAGE_DEFAULT, PAGE_MAX};
 use crate::message;
 use crate::problem::Problem;
 
@@ -89,6 +90,21 @@ pub fn limit(asked: Option<usize>) -> Result<usize, Problem> {
             message!("must be between 1 and {high}", high = PAGE_MAX),
         )),
     }
+}
+
+/// The `q` that a list is searched for; empty if there is none.
+pub fn search_text(asked: Option<&str>) -> Result<String, Problem> {
+    let text = asked.unwrap_or_default();
+    if text.chars().count() > LIST_SEARCH_CHARS_MAX {
+        let detail = message!("must have at most {most} characters", most = LIST_SEARCH_CHARS_MAX);
+        return Err(Problem::field("?q", "text.too_long", detail));
+    }
+    Ok(text.to_owned())
+}
+
+/// A key for [`of_ids`] that puts the newest first. The id's random bits break ties.
+pub fn newest_first(created_ms: LogTimeMs, id: u128) -> u128 {
+    !((u128::from(created_ms.0) << 64) | (id & u128::from(u64::MAX)))
 }
 
 /// Encodes a key as an opaque text.

@@ -55,6 +55,35 @@ enum PaymentMethod {
     Promptpay,
 }
 
+/// The payment methods of this deployment, for one hold.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct PaymentOptions {
+    /// Also those that cannot pay for this hold.
+    pub methods: Vec<PaymentOption>,
+}
+
+/// A payment method, and whether it can pay for a hold.
+#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+pub struct PaymentOption {
+    #[schema(value_type = PaymentMethod)]
+    pub method: &'static str,
+    /// `accepted`, or the reason why it is not.
+    pub acceptance: Acceptance,
+    /// Whether the guest can enter a card on the provider's own page, so that no token is needed.
+    pub has_card_page: bool,
+}
+
+/// Whether a method can pay for a stay. `needs_card`: nothing is due at booking, so only a card
+/// guarantees the stay. `not_taken`: not by this hotel, or not in its currency.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[schema(as = PaymentAcceptance)]
+#[serde(rename_all = "snake_case")]
+pub enum Acceptance {
+    Accepted,
+    NeedsCard,
+    NotTaken,
+}
+
 impl PaymentBody {
     pub(crate) fn check(&self, check: &mut Check) {
         let words =

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use holdfast_api_types::page::Paging;
 use holdfast_blobs::Store;
 use holdfast_blobs::aws::{self, Api, EVENTBRIDGE, SQS};
 use holdfast_marketplace::imports::Inbox;
@@ -188,7 +189,7 @@ impl Bucket {
     fn jobs(&self) -> Vec<String> {
         let state = self.app.server.state();
         let hotel = state.app.reader().hotel_by_id(self.hotel.id.parse().unwrap()).unwrap();
-        let jobs = state.imports.newest(&hotel, 10);
+        let jobs = state.imports.of_hotel(&hotel, &Paging::default()).unwrap().items;
         jobs.iter().map(|(id, _)| format!("/v1/imports/{id}")).collect()
     }
 }

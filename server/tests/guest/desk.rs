@@ -1,8 +1,9 @@
 //! The front desk's list: arrivals, departures, guests in the hotel and changes, page by page.
 
+use holdfast_api_types::limits::LIST_SEARCH_CHARS_MAX;
 use serde_json::{Value, json};
 
-use crate::guest::test_node::{Caller, Hotel, TestNode};
+use crate::guest::test_node::{Caller, Hotel, TestNode, booking};
 
 const DAY_S: u64 = 86_400;
 
@@ -149,5 +150,29 @@ async fn a_hotels_bookings_are_only_for_its_partner_and_admins() {
     ] {
         desk.get(&format!("{path}?{query}")).await.refuses(status, code);
     }
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_hotels_bookings_are_found_by_words_of_their_reference_or_guest() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let guest = app.guest("ann");
+    let stay = hotel.hold("2027-01-20", "2027-01-21", 1);
+    let somchai = guest.books("first", &stay).await.id();
+    let mut order = booking(&guest.holds("second", &stay).await, "tok_ok");
+    order["guest"] = json!({"name": "Ann Lee", "email": "ann@example.com"});
+    let ann = guest.post("/v1/bookings", "second", &order).await.expect(201);
+    let desk = app.partner("chain");
+    assert_eq!(listed(&desk, &hotel, "q=SOMCHAI").await, [somchai]);
+    assert_eq!(listed(&desk, &hotel, "q=lee%20ann@example").await, [ann.id()]);
+    let by_reference = format!("q={}", ann.body["reference"].as_str().unwrap());
+    assert_eq!(listed(&desk, &hotel, &by_reference).await, [ann.id()]);
+    assert!(listed(&desk, &hotel, "q=lee%20somchai").await.is_empty());
+
+    let path = format!("/v1/hotels/{}/bookings?q=", hotel.id);
+    let too_long = "a".repeat(LIST_SEARCH_CHARS_MAX + 1);
+    desk.get(&format!("{path}{too_long}")).await.refuses(422, "text.too_long");
+    app.partner("rival").get(&format!("{path}lee")).await.refuses(404, "hotel.not_found");
     app.close().await;
 }

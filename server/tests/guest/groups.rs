@@ -109,6 +109,32 @@ async fn released_rooms_are_offered_to_waiting_guests() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_lists_their_own_waitlist_entries_with_the_newest_open_one_first() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Full", (1, 1), |_| {}).await;
+    app.guest("bob").holds("h", &hotel.hold("2027-01-20", "2027-01-23", 1)).await;
+    let ann = app.guest("ann");
+    let mut entries = Vec::new();
+    for check_out in ["2027-01-21", "2027-01-22", "2027-01-23"] {
+        let wish = hotel.hold("2027-01-20", check_out, 1);
+        entries.push(ann.post("/v1/waitlist", check_out, &wish).await.expect(201).id());
+        app.wait(1);
+    }
+    ann.delete(&format!("/v1/waitlist/{}", entries[2])).await.expect(200);
+
+    let first = ann.get("/v1/waitlist?limit=2").await.expect(200).body;
+    assert_eq!(first["items"][0]["id"], json!(entries[1]));
+    assert_eq!(first["items"][1]["id"], json!(entries[0]));
+    let cursor = first["next_cursor"].as_str().unwrap();
+    let last = ann.get(&format!("/v1/waitlist?cursor={cursor}")).await.expect(200).body;
+    assert_eq!(last["items"][0]["id"], json!(entries[2]));
+    for other in [app.guest("bob"), app.partner("rival")] {
+        assert_eq!(other.get("/v1/waitlist").await.expect(200).body["items"], json!([]));
+    }
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotel_lists_its_own_waitlist_in_pages_with_open_entries_first() {
     let app = TestNode::open().await;
     let hotel = app.hotel("Full", (1, 1), |_| {}).await;

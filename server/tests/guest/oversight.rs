@@ -58,6 +58,52 @@ async fn a_new_name_waits_for_the_admin_who_approves_exactly_what_they_read() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_partner_withdraws_its_change_before_an_admin_decides() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let partner = app.partner("chain");
+    rename(&partner, &hotel, "Sand", 3).await.expect(200);
+    let path = format!("/v1/hotels/{}/change", hotel.id);
+    app.partner("rival").delete(&path).await.refuses(404, "hotel.not_found");
+    let stale = Request::delete(&path).if_match("\"999\"");
+    partner.send(stale).await.refuses(412, "precondition.failed");
+    assert!(page(&partner, &hotel).await.body["change"].is_object());
+
+    for _ in 0..2 {
+        let own = partner.delete(&path).await.expect(200).body;
+        assert_eq!((&own["name"]["en"], own.get("change")), (&json!("Sea"), None));
+    }
+    assert_eq!(app.admin().get("/v1/admin/changes").await.body["items"], json!([]));
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_admin_finds_hotels_by_name_by_organisation_and_by_a_waiting_change() {
+    let app = TestNode::open().await;
+    let sea = app.hotel("SeaView", (1, 5), |_| {}).await;
+    app.hotel("Hill", (1, 5), |_| {}).await;
+    let partner = app.partner("chain");
+    rename(&partner, &sea, "Sand", 3).await.expect(200);
+    let own = format!("partner_id={}", partner.get("/v1/partner").await.id());
+    let (_, rival) = app.founder("rival@example.com").await;
+    let rivals = format!("partner_id={rival}");
+    for (query, wanted) in [
+        ("q=sea%20v", json!(["SeaView"])),
+        ("changed=true", json!(["SeaView"])),
+        ("changed=false", json!(["Hill"])),
+        ("changed=true&q=hill", json!([])),
+        (own.as_str(), json!(["SeaView", "Hill"])),
+        (rivals.as_str(), json!([])),
+    ] {
+        let found = app.admin().get(&format!("/v1/admin/hotels?{query}")).await.expect(200).body;
+        let names = found["items"].as_array().unwrap().iter().map(|it| it["name"]["en"].clone());
+        assert_eq!(names.collect::<Value>(), wanted, "{query}");
+    }
+    partner.get("/v1/admin/hotels?q=sea").await.refuses(403, "auth.forbidden");
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
     let app = TestNode::open().await;
     let (sea, bad) =

@@ -246,6 +246,27 @@ async fn a_guest_who_never_comes_back_leaves_no_money_reserved_and_no_page_open(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_abandons_stripes_page_and_pays_the_same_hold_in_another_way() {
+    let (till, _stripe) = Till::with_stripe().await;
+    let mut order = till.order(20, with_guest(None)).await;
+    redirect_of(&till, &order).await;
+    let path = format!("/v1/holds/{}/payment", order["hold_id"].as_str().unwrap());
+    for other in [till.app.guest("bob"), till.app.partner("rival")] {
+        other.delete(&path).await.refuses(404, "hold.not_found");
+    }
+    assert_ne!(hold_of(&till, &order).await["status"], "active");
+
+    let guest = till.app.guest("ann");
+    for _ in 0..2 {
+        assert_eq!(guest.delete(&path).await.expect(200).body["status"], "active");
+    }
+    order["payment"] = json!({"method": "stripe", "token": "pm_card_visa"});
+    guest.post("/v1/bookings", "another", &order).await.expect(201);
+    assert_eq!(guest.delete(&path).await.expect(200).body["status"], "confirmed");
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_return_url_must_be_a_web_address_and_needs_the_agreement_to_later_charges() {
     let (till, _stripe) = Till::with_stripe().await;
     let mut order = till.order(20, with_guest(None)).await;

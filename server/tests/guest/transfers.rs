@@ -195,6 +195,28 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_hold_lists_the_methods_that_can_pay_for_it() {
+    let till = open(None).await;
+    let methods = async || {
+        let order = till.order(20, Value::Null).await;
+        let path = format!("/v1/holds/{}/payment-methods", order["hold_id"].as_str().unwrap());
+        till.app.guest("bob").get(&path).await.refuses(404, "hold.not_found");
+        till.app.guest("ann").get(&path).await.expect(200).body["methods"].clone()
+    };
+    let without_payee = json!([
+        {"method": "mock", "acceptance": "accepted", "has_card_page": false},
+        {"method": "promptpay", "acceptance": "not_taken", "has_card_page": false},
+    ]);
+    assert_eq!(methods().await, without_payee);
+    let settings = format!("/v1/hotels/{}/payment-settings", till.hotel.id);
+    till.put(&settings, &json!({"promptpay": "+66812345678"})).await.expect(200);
+    assert_eq!(methods().await[1]["acceptance"], "accepted");
+    till.set_deposit(0).await;
+    assert_eq!(methods().await[1]["acceptance"], "needs_card");
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
     let till = open(Some("+66812345678")).await;
     let mut order = till.order(20, json!({"method": "promptpay"})).await;

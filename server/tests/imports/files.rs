@@ -4,7 +4,7 @@ use std::io::Write;
 
 use flate2::write::GzEncoder;
 use holdfast_api_types::limits::IMPORT_BYTES_MAX;
-use holdfast_server::client::Request;
+use holdfast_server::client::{Limits, Request};
 use holdfast_testkit::nodes::until;
 use http::header::CONTENT_ENCODING;
 use serde_json::{Value, json};
@@ -20,6 +20,25 @@ fn part(file_name: &str, content: &str) -> String {
         "--cut\r\nContent-Disposition: form-data; name=\"file\"; filename=\"{file_name}\"\r\n\
          Content-Type: application/vnd.ms-excel\r\n\r\n{content}\r\n"
     )
+}
+
+#[tokio::test]
+async fn a_hotel_lists_its_imports_newest_first() {
+    let (_dir, server, partner) = alone().await;
+    let file = partner.deltas([(0, "1")]);
+    let tried = partner.import(&partner.file("?dry_run=true", CSV, file.clone())).await;
+    let imported = partner.import(&partner.file("", CSV, file)).await;
+    let path = format!("/v1/hotels/{}/imports?limit=1", partner.hotel.id);
+    let first: Value = partner.client.get(&path).await.unwrap().ok().unwrap();
+    let next = format!("{path}&cursor={}", first["next_cursor"].as_str().unwrap());
+    let last: Value = partner.client.get(&next).await.unwrap().ok().unwrap();
+    for field in ["id", "status", "dry_run", "created_at", "counts"] {
+        assert_eq!(first["items"][0][field], imported[field]);
+        assert_eq!(last["items"][0][field], tried[field]);
+    }
+    assert!(last["next_cursor"].is_null());
+    let rival = server.client("partner", "rival", Limits::default());
+    refused(&rival.get(&path).await.unwrap(), 404, "hotel.not_found");
 }
 
 #[tokio::test]

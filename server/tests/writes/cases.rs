@@ -250,6 +250,16 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
             let etag = world.etag(&owner, &path).await;
             Case::new(operation, &owner, path, 200).matching(etag).says(hotel_body(4))
         }
+        "DELETE /v1/hotels/{id}/change" => {
+            let hotel = world.whole_hotel().await;
+            world.submit(&hotel).await;
+            world.approve(&hotel).await;
+            let mut body = hotel_body(3);
+            body["name"]["en"] = json!("Renamed");
+            let path = format!("/v1/hotels/{hotel}");
+            world.does(&owner, Request::put(&path).if_match("*").json(&body)).await;
+            Case::new(operation, &owner, format!("{path}/change"), 200)
+        }
         "POST /v1/hotels/{id}/submit" => {
             let path = format!("/v1/hotels/{}/submit", world.whole_hotel().await);
             Case::new(operation, &owner, path, 200).says(json!({}))

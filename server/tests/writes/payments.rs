@@ -17,9 +17,13 @@ pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Cas
         return case.matching(etag).says(json!({"balance_days": 7}));
     }
     let night = world.nights();
-    let mut order = booking_body(&world.hold(guest, night).await, "Somchai");
+    let hold = world.hold(guest, night).await;
+    let mut order = booking_body(&hold, "Somchai");
     order["payment"] = json!({"method": "promptpay"});
     let id = world.posts(guest, "/v1/bookings", &order).await.field("id").unwrap();
+    if operation == "DELETE /v1/holds/{id}/payment" {
+        return Case::new(operation, guest, format!("/v1/holds/{hold}/payment"), 200);
+    }
     let (booking, action) = (format!("/v1/bookings/{id}"), operation.rsplit('/').next().unwrap());
     // Step 0 is the transfer that the hotel confirms.
     let path = operation.trim_start_matches("POST ").replace("{id}", &id).replace("{n}", "0");

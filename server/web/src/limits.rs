@@ -67,8 +67,6 @@ pub const IMPORT_CHANGES_SHOWN_MAX: usize = 100;
 pub const REPORT_PAGE_NIGHTS_MAX: u16 = 366;
 /// Rows in each list of a hotel's day.
 pub const DESK_ROWS_MAX: usize = 200;
-/// Characters that are read of a search for bookings.
-pub const BOOKING_SEARCH_CHARS_MAX: usize = 254;
 /// Changes that the page of a booking shows.
 pub const BOOKING_HISTORY_ROWS_MAX: usize = 200;
 /// Characters of a guest's name in the message about the last action.

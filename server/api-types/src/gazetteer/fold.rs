@@ -172,6 +172,13 @@ pub fn fold(text: &str) -> String {
     folded.split(' ').filter(|word| !word.is_empty()).map(spelling).collect::<Vec<_>>().join(" ")
 }
 
+/// Tells whether a name contains `typed`, whatever the case and the spaces.
+pub fn containing(typed: Option<&str>) -> impl Fn(&str) -> bool + use<> {
+    let plain = |text: &str| fold(text).replace(' ', "");
+    let typed = typed.map(plain);
+    move |name| typed.as_ref().is_none_or(|typed| plain(name).contains(typed))
+}
+
 /// Thai keyboards allow the tone mark before the vowel; the vowel belongs first.
 fn push_vowel(folded: &mut String, vowel: char) {
     let tone = folded.chars().next_back().filter(|c| ('\u{e48}'..='\u{e4b}').contains(c));

@@ -1,9 +1,10 @@
-//! Holds: read, extend, release.
+//! Holds: read, extend, release, and the ways to pay for them.
 
 use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_api_types::hold::{ExtendBody, HoldView};
+use holdfast_api_types::payment::PaymentOptions;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::HoldId;
@@ -59,6 +60,37 @@ pub async fn release(
     Id(id): Id<HoldId>,
 ) -> Result<Reply, Problem> {
     changed(&state, &state.on_behalf_of(&principal).release_hold(id).await?)
+}
+
+/// List the payment methods for a hold
+///
+/// Each method of this deployment, and whether it can pay for this hold.
+#[utoipa::path(get, path = "/v1/holds/{id}/payment-methods",
+    responses((status = 200, body = PaymentOptions)))]
+pub async fn payment_methods(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<HoldId>,
+) -> Result<Reply, Problem> {
+    let (hold, hotel) = state.on_behalf_of(&principal).visible_hold(Some(id))?;
+    Ok(Reply::ok(&PaymentOptions { methods: state.payment_options(&hotel, &hold.terms)? }))
+}
+
+/// Abandon the payment of a hold
+///
+/// Stops waiting for a guest who is on the provider's page, or for a transfer. The hold goes on, and
+/// can be paid in another way with a new key. Otherwise nothing changes, so check `status`: it is
+/// `confirmed` if the money came first.
+#[utoipa::path(delete, path = "/v1/holds/{id}/payment", responses((status = 200, body = HoldView)))]
+pub async fn abandon_payment(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Id(id): Id<HoldId>,
+) -> Result<Reply, Problem> {
+    let caller = state.on_behalf_of(&principal);
+    Box::pin(caller.abandon_payment_of_hold(id)).await?;
+    let (hold, hotel) = caller.visible_hold(Some(id))?;
+    Ok(Reply::ok(&show_hold(&state.app, &hotel, &hold, hold.status_at(state.now_ms()))?))
 }
 
 /// The reply to a command whose outcome is a hold: the hold as it was then, so that retries get the

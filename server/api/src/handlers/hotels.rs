@@ -13,7 +13,7 @@ use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
 use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::caching::Keep;
-use holdfast_http::etag::IfMatch;
+use holdfast_http::etag::{IfMatch, MaybeIfMatch};
 use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
@@ -97,6 +97,22 @@ pub async fn change(
 ) -> Result<Reply, Problem> {
     let changed = state.on_behalf_of(&principal).change_hotel(id, version, &body).await?;
     Ok(resource(&state, &changed.made).changed(&changed))
+}
+
+/// Withdraw a change of the listing
+///
+/// Drops the hotel's `change`, whether it waits for an admin or was returned. If there is none,
+/// nothing changes.
+#[utoipa::path(delete, path = "/v1/hotels/{id}/change",
+    params(("If-Match" = Option<String>, Header)), responses((status = 200, body = HotelView)))]
+pub async fn withdraw_change(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    MaybeIfMatch(version): MaybeIfMatch,
+) -> Result<Reply, Problem> {
+    let withdrawn = state.on_behalf_of(&principal).withdraw_change(id, version).await?;
+    Ok(resource(&state, &withdrawn.made).changed(&withdrawn))
 }
 
 /// Submit a draft for approval

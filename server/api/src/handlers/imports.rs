@@ -12,7 +12,8 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api_hot::ari::options;
 use holdfast_api_types::ari::DateOrder;
 use holdfast_api_types::error::import::ImportError;
-use holdfast_api_types::import::{ImportAccepted, ImportView, ObjectBody, Status};
+use holdfast_api_types::import::{ImportAccepted, ImportSummary, ImportView, ObjectBody, Status};
+use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_http::auth::Manager;
@@ -24,6 +25,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::imports::{ImportRequest, Reading};
+use holdfast_marketplace::waits;
 use http::{StatusCode, header};
 use serde::Deserialize;
 use utoipa::ToSchema;
@@ -108,6 +110,24 @@ pub async fn create(
     let accepted = ImportAccepted { id: done.made.to_string(), status: Status::Pending };
     let place = format!("/v1/imports/{}", accepted.id);
     Ok(Reply::new(StatusCode::ACCEPTED, &accepted).done(&done).location(&place))
+}
+
+/// List a hotel's imports
+///
+/// Newest first, with dry runs. An import is kept for up to a week after its end.
+#[utoipa::path(get, path = "/v1/hotels/{id}/imports", params(Paging),
+    responses((status = 200, body = Page<ImportSummary>)))]
+pub async fn list(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
+    let imports = state.imports.clone();
+    let work = async move { imports.of_hotel(&hotel, &paging).map_err(Problem::from) };
+    let jobs = waits::outside(state.lanes.bulk().run(work)).await?;
+    Ok(Reply::ok(&jobs.map(|(id, job)| job.into_summary(id))))
 }
 
 /// Read an import

@@ -1,4 +1,6 @@
-//! The waitlist: wait for rooms, read the entry, leave, and list the entries of a hotel.
+//! The waitlist: wait for rooms, read the entry, leave, and list the entries of a guest or hotel.
+
+use std::sync::Arc;
 
 use axum::extract::State;
 use holdfast_api_types::hold::HoldBody;
@@ -7,6 +9,7 @@ use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::waitlist::{WaitBody, WaitlistView};
 use holdfast_engine::ids::{HotelId, WaitId};
+use holdfast_engine::waitlist::Entry;
 use holdfast_http::auth::{AnyPrincipal, Manager};
 use holdfast_http::body::Json;
 use holdfast_http::idempotency::IdempotencyKey;
@@ -14,7 +17,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::waitlist::view::show_entry;
-use holdfast_marketplace::waits;
+use holdfast_marketplace::{App, waits};
 use http::StatusCode;
 
 /// Join a waitlist
@@ -37,6 +40,22 @@ pub async fn join(
     let view = show_entry(&state.app, &joined.made)?;
     let location = format!("/v1/waitlist/{}", view.id);
     Ok(Reply::new(StatusCode::CREATED, &view).location(&location).done(&joined))
+}
+
+/// List your waitlist entries
+///
+/// Entries that wait or have an offer come first, and those that have ended follow, for as long as
+/// they are kept. Both are sorted newest first.
+#[utoipa::path(get, path = "/v1/waitlist", params(Paging),
+    responses((status = 200, body = Page<WaitlistView>)))]
+pub async fn list(
+    State(state): State<AppState>,
+    AnyPrincipal(principal): AnyPrincipal,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    let app = state.app.clone();
+    let work = async move { show_page(&app, app.on_behalf_of(&principal).own_waitlist(&paging)?) };
+    Ok(Reply::ok(&waits::outside(state.lanes.bulk().run(work)).await?))
 }
 
 /// Read a waitlist entry
@@ -78,12 +97,13 @@ pub async fn of_hotel(
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
     let app = state.app.clone();
-    let work = async move {
-        let Page { items, next_cursor } =
-            app.on_behalf_of(&principal).hotel_waitlist(id, &paging)?;
-        let views = items.iter().map(|entry| show_entry(&app, entry));
-        let items = views.collect::<Result<Vec<_>, _>>()?;
-        Ok::<_, Problem>(Page { items, next_cursor })
-    };
+    let work =
+        async move { show_page(&app, app.on_behalf_of(&principal).hotel_waitlist(id, &paging)?) };
     Ok(Reply::ok(&waits::outside(state.lanes.bulk().run(work)).await?))
+}
+
+fn show_page(app: &App, page: Page<Arc<Entry>>) -> Result<Page<WaitlistView>, Problem> {
+    let views = page.items.iter().map(|entry| show_entry(app, entry));
+    let items = views.collect::<Result<Vec<_>, _>>()?;
+    Ok(Page { items, next_cursor: page.next_cursor })
 }

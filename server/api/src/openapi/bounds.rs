@@ -55,6 +55,8 @@ const LISTS: &[(&str, usize)] = &[
     ("ImportView.errors", IMPORT_LISTED_MAX),
     ("KeySet.keys", holdfast_marketplace::accounts::limits::SIGNING_KEYS_MAX),
     ("Overview.nodes", OVERVIEW_NODES_MAX),
+    // One for each payment method.
+    ("PaymentOptions.methods", 3),
     ("TaxEntryView.vat_covers", 3),
     ("TaxesView.vat_covers", 3),
     ("age_bands", AGE_BANDS_MAX),

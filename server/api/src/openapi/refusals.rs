@@ -260,7 +260,8 @@ fn own(operation: Operation) -> &'static [Codes] {
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
         ReportNoShow => &[CAUSE, TEXT],
         CheckIn | CheckOut | ConfirmTransfer => &[&["booking.state"]],
-        ListHotelBookings | GetRatePlanHistory => &[RANGE, &["instant.invalid"]],
+        ListHotelBookings => &[RANGE, &["instant.invalid", "text.too_long"]],
+        GetRatePlanHistory => &[RANGE, &["instant.invalid"]],
         GetDailyReport | GetPaceReport | GetSummaryReport => &[RANGE, &["instant.invalid"]],
 
         RecordPayment | RecordRefund => &[&["booking.state", "payment.amount"]],
@@ -282,6 +283,7 @@ fn own(operation: Operation) -> &'static [Codes] {
         SetSeller | ReturnChange => &[TEXT],
 
         CreateHotel | UpdateHotel => &[HOTEL, TEXT],
+        ListAllHotels => &[&["partner.not_found", "text.too_long"]],
         SubmitHotel | SuspendHotel => &[HOTEL_STATE],
         ApproveHotel => &[HOTEL_STATE, &["partner.state", "precondition.failed"]],
         TransferHotel => &[HOTEL_STATE, &["partner.not_found", "partner.state"]],

@@ -15,7 +15,7 @@ pub(super) async fn list(
     State(state): State<AppState>,
     Query(filter): Query<approval::Filter>,
 ) -> Result<Reply, Problem> {
-    approval::listed(&state, &filter)
+    approval::listed(&state, filter).await
 }
 
 pub(super) async fn set_on_sale<const ON_SALE: bool>(

@@ -2,7 +2,6 @@
 
 pub mod view;
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, Thing};
@@ -42,12 +41,15 @@ impl OnBehalfOf<'_> {
             .ok_or(Error::NotFound(Thing::Waitlist))
     }
 
-    /// The caller's entries: the open ones first, and then the newest. It reads all entries, so run
-    /// it as bulk work.
-    pub fn own_waitlist(self) -> Vec<Arc<Entry>> {
-        let mut entries = self.app.reader().waitlist_entries_by(self.acting());
-        entries.sort_by_key(|entry| Reverse((entry.is_open(), entry.created_ms)));
-        entries
+    /// A page of the caller's entries: the open ones first, and then the newest. It reads all
+    /// entries, so run it as bulk work.
+    pub fn own_waitlist(self, paging: &Paging) -> Result<Page<Arc<Entry>>, Error> {
+        let entries = self.app.reader().waitlist_entries_by(self.acting());
+        let key = |entry: &Entry| {
+            let age = page::newest_first(entry.created_ms, entry.id.0);
+            (u128::from(!entry.is_open()) << 127) | (age >> 1)
+        };
+        Ok(page::of_ids(paging, entries.into_iter().map(|entry| (key(&entry), entry)))?)
     }
 
     /// A page of the entries of a hotel that the caller manages: the open ones first, in the order

@@ -9,8 +9,9 @@ use bytes::Bytes;
 use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::import::ImportError;
-use holdfast_api_types::import::{CellChange, ImportView, ProgressView, ReportView};
+use holdfast_api_types::import::{CellChange, ImportSummary, ImportView, ProgressView, ReportView};
 use holdfast_api_types::instant;
+use holdfast_api_types::page::{self, Paging};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::ImportId;
@@ -24,6 +25,18 @@ use crate::imports::{Imports, files, report};
 
 const SENT: Quota =
     Quota { per_partner: REPORTS_SENT_PER_PARTNER_MAX, all: REPORTS_SENT_MAX, bytes: 0 };
+
+impl Job {
+    pub fn into_summary(self, id: ImportId) -> ImportSummary {
+        ImportSummary {
+            id: id.to_string(),
+            status: self.status(),
+            dry_run: self.dry_run,
+            created_at: instant::utc(self.created_ms),
+            counts: self.progress.counts.0,
+        }
+    }
+}
 
 impl Imports {
     /// With English texts.
@@ -96,13 +109,18 @@ impl Imports {
         Ok((bytes, stream::iter(start).map(Ok).chain(rest).boxed()))
     }
 
-    /// The newest jobs of a hotel that the caller manages. It reads all jobs.
-    pub fn newest(&self, hotel: &Hotel, most: usize) -> Vec<(ImportId, Job)> {
+    /// A page of the jobs of a hotel that the caller manages, newest first. It reads all jobs, so run
+    /// it as bulk work.
+    pub fn of_hotel(
+        &self,
+        hotel: &Hotel,
+        paging: &Paging,
+    ) -> Result<page::Page<(ImportId, Job)>, Error> {
         let is_own = |job: &Job| job.hotel == hotel.id && job.partner == hotel.partner;
-        let own = self.app.rows(None).filter(|(_, job)| is_own(job));
-        let mut own: Vec<_> = own.map(|(id, job)| (ImportId(id), job)).collect();
-        own.sort_by_key(|(_, job)| job.created_ms);
-        own.into_iter().rev().take(most).collect()
+        let own = self.app.rows::<Job>(None).filter(|(_, job)| is_own(job));
+        let own =
+            own.map(|(id, job)| (page::newest_first(job.created_ms, id), (ImportId(id), job)));
+        Ok(page::of_ids(paging, own)?)
     }
 
     /// Some of the changes in the report of a dry run, by their position.

@@ -6,9 +6,9 @@
 mod entry;
 mod words;
 
-use crate::admin::hotels::Filter;
 use holdfast_api_types::account::UserFilter;
 use holdfast_api_types::check::Check;
+use holdfast_api_types::hotel::HotelFilter;
 use holdfast_api_types::page::Paging;
 use holdfast_api_types::stay::check_night;
 use holdfast_engine::civil::LogTimeMs;
@@ -97,7 +97,7 @@ async fn meanings(ctx: &PageContext, typed: &str) -> Result<Vec<(String, String)
         return Ok(vec![(narrowed(ctx, "principal", &account.user.id.to_string()), String::new())]);
     }
     let paging = Paging { limit: Some(CONSOLE_SHORT_LIST_MAX), ..Paging::default() };
-    let named = Filter { name: Some(typed.to_owned()), ..Filter::default() };
+    let named = HotelFilter { name: Some(typed.to_owned()), ..HotelFilter::default() };
     let hotels = hotels::found(ctx, named, paging.clone()).await?.items;
     let partners = partners::found(ctx, None, paging).await?.items;
     let hotels = hotels.iter().map(|it| ("hotel", it.id.to_string()));

@@ -2,12 +2,10 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::hotel::Status;
+use holdfast_api_types::hotel::{HotelFilter, Status};
 use holdfast_api_types::organisation::partner_id;
 use holdfast_api_types::page::{Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::ids::PartnerId;
-use holdfast_marketplace::App;
 
 use super::labels;
 use super::waiting::{self, Queue};
@@ -40,21 +38,21 @@ struct Row {
     partner: String,
 }
 
-/// Which hotels to list.
-#[derive(Default)]
-pub struct Filter {
-    pub name: Option<String>,
-    pub status: Option<String>,
-    pub partner: Option<PartnerId>,
-}
-
 pub async fn page(ctx: PageContext) -> Answer {
     ctx.may(Operation::ListAllHotels).await?;
     let partner = ctx.param("partner").as_deref().map(partner_id).transpose()?;
-    let filter = Filter { name: ctx.param("q"), status: ctx.param("status"), partner };
-    let list = found(&ctx, filter, ctx.query(&["cursor"])?).await?.map(|hotel| Row {
+    let word = ctx.param("status");
+    let status = STATUSES.into_iter().find(|it| Some(it.0) == word.as_deref()).map(|it| it.1);
+    let is_changed = (word.as_deref() == Some(CHANGED)).then_some(true);
+    let list = if word.is_some() && status.is_none() && is_changed.is_none() {
+        List { items: Vec::new(), next_cursor: None }
+    } else {
+        let filter = HotelFilter { name: ctx.param("q"), status, is_changed, partner };
+        found(&ctx, filter, ctx.query(&["cursor"])?).await?
+    };
+    let list = list.map(|hotel| Row {
         status: hotel.status.into(),
-        is_changed: is_changed(&ctx.state.app, &hotel),
+        is_changed: ctx.state.app.has_change_waiting(&hotel),
         province: ctx.province(hotel.draft.province),
         partner: labels::partner_name(&ctx, hotel.partner),
         hotel,
@@ -68,29 +66,11 @@ pub async fn page(ctx: PageContext) -> Answer {
 /// Oldest first.
 pub async fn found(
     ctx: &PageContext,
-    filter: Filter,
+    filter: HotelFilter,
     paging: Paging,
 ) -> Result<List<Arc<Hotel>>, Problem> {
     let app = ctx.state.app.clone();
-    let read = async move {
-        let is_named = labels::containing(filter.name.as_deref());
-        let has_status = |hotel: &Hotel| match filter.status.as_deref() {
-            None => true,
-            Some(CHANGED) => is_changed(&app, hotel),
-            Some(word) => STATUSES.contains(&(word, hotel.status.into())),
-        };
-        let is_wanted = |hotel: &Hotel| {
-            filter.partner.is_none_or(|id| id == hotel.partner)
-                && has_status(hotel)
-                && (is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th))
-        };
-        app.find_hotels(&paging, is_wanted).map_err(Problem::from)
-    };
-    ctx.in_bulk(read).await
-}
-
-fn is_changed(app: &App, hotel: &Hotel) -> bool {
-    app.change_of(hotel).is_some_and(|change| change.is_waiting())
+    ctx.in_bulk(async move { app.find_hotels(&filter, &paging).map_err(Problem::from) }).await
 }
 
 impl Page<'_> {

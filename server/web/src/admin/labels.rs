@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 
-use holdfast_api_types::gazetteer::fold;
 use holdfast_engine::ids::PartnerId;
 use serde::Serialize;
 
@@ -20,13 +19,6 @@ pub fn tone(ctx: &PageContext, status: impl Serialize) -> &'static str {
 
 pub fn partner_name(ctx: &PageContext, id: PartnerId) -> String {
     ctx.state.reader().partner(id).map_or_else(|| id.to_string(), |it| it.name.clone())
-}
-
-/// Tells whether a name contains `typed`, whatever the case and the spaces.
-pub fn containing(typed: Option<&str>) -> impl Fn(&str) -> bool + use<> {
-    let plain = |text: &str| fold(text).replace(' ', "");
-    let typed = typed.map(plain);
-    move |name| typed.as_ref().is_none_or(|typed| plain(name).contains(typed))
 }
 
 /// `12,345`.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_api_types::account::UserFilter;
+use holdfast_api_types::gazetteer::containing;
 use holdfast_api_types::hotel::Status as HotelStatus;
 use holdfast_api_types::organisation::{Rank, Status};
 use holdfast_api_types::page::{self, Page as List, Paging};
@@ -72,7 +73,7 @@ pub async fn found(
     paging: Paging,
 ) -> Result<List<Row>, Problem> {
     let app = ctx.state.app.clone();
-    let is_named = labels::containing(ctx.param("q").as_deref());
+    let is_named = containing(ctx.param("q").as_deref());
     let is_wanted = move |it: &Organisation| {
         status.as_ref().is_none_or(|word| word == it.status.name()) && is_named(&it.partner.name)
     };

@@ -17,6 +17,7 @@ use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::bookings::view::show_booking;
+use holdfast_marketplace::waits;
 
 use super::changed;
 use crate::handlers::Empty;
@@ -35,8 +36,16 @@ pub async fn list(
     Query(params): Query<DeskParams>,
 ) -> Result<Reply, Problem> {
     let hotel = state.on_behalf_of(&principal).own_hotel(id)?;
-    let found = state.hotel_bookings(&hotel, &params.check()?, "");
-    Ok(Reply::ok(&found.map(|booking| show_booking(&state.app, &hotel, &booking))))
+    let query = params.check()?;
+    let is_search = !query.words.is_empty();
+    let app = state.app.clone();
+    let work = async move {
+        let found = app.hotel_bookings(&hotel, &query);
+        Ok::<_, Problem>(found.map(|booking| show_booking(&app, &hotel, &booking)))
+    };
+    let page =
+        if is_search { waits::outside(state.lanes.bulk().run(work)).await? } else { work.await? };
+    Ok(Reply::ok(&page))
 }
 
 /// Check a guest in

@@ -1,13 +1,13 @@
 //! Operations for admins: list hotels, approve, suspend, transfer.
 
 use axum::extract::State;
-use holdfast_api_types::hotel::{HotelView, Status};
+use holdfast_api_types::hotel::{HotelFilter, HotelView, Status};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::moderation::ApprovalBody;
 use holdfast_api_types::organisation::{TransferBody, partner_id};
-use holdfast_api_types::page::{Page, Paging};
+use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_api_types::problem::Problem;
-use holdfast_engine::catalogue::{Hotel, HotelStatus};
+use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::ids::HotelId;
 use holdfast_http::auth::Admin;
 use holdfast_http::body::{Json, MaybeJson};
@@ -15,6 +15,7 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::waits;
 use serde::Deserialize;
 
 use super::resource;
@@ -28,6 +29,13 @@ pub struct Filter {
     /// Only hotels with this status.
     #[param(inline)]
     status: Option<Status>,
+    /// Only hotels whose Thai or English name contains this. Case and spaces do not matter.
+    #[param(max_length = 254)]
+    q: Option<String>,
+    /// Only hotels with a change of their listing that waits for an admin; if `false`, only others.
+    changed: Option<bool>,
+    /// Only hotels of this organisation.
+    partner_id: Option<String>,
     /// Page size, 1 to 200. Default 50.
     limit: Option<usize>,
     /// `next_cursor` of the previous page.
@@ -46,14 +54,25 @@ pub async fn list(
     _: Admin,
     Query(filter): Query<Filter>,
 ) -> Result<Reply, Problem> {
-    listed(&state, &filter)
+    listed(&state, filter).await
 }
 
 /// The same for a caller whose permission was checked.
-pub fn listed(state: &AppState, filter: &Filter) -> Result<Reply, Problem> {
-    let paging = Paging { limit: filter.limit, cursor: filter.cursor.clone(), lang: filter.lang };
-    let is_wanted = |hotel: &Hotel| filter.status.is_none_or(|it| it == Status::from(hotel.status));
-    Ok(Reply::ok(&state.find_hotels(&paging, is_wanted)?.map(|hotel| state.hotel_view(&hotel))))
+pub async fn listed(state: &AppState, asked: Filter) -> Result<Reply, Problem> {
+    let name = page::search_text(asked.q.as_deref())?;
+    let is_search = !name.is_empty();
+    let filter = HotelFilter {
+        name: is_search.then_some(name),
+        status: asked.status,
+        is_changed: asked.changed,
+        partner: asked.partner_id.as_deref().map(partner_id).transpose()?,
+    };
+    let paging = Paging { limit: asked.limit, cursor: asked.cursor, lang: asked.lang };
+    let app = state.app.clone();
+    let work = async move { app.find_hotels(&filter, &paging).map_err(Problem::from) };
+    let found =
+        if is_search { waits::outside(state.lanes.bulk().run(work)).await? } else { work.await? };
+    Ok(Reply::ok(&found.map(|hotel| state.hotel_view(&hotel))))
 }
 
 /// Approve a hotel

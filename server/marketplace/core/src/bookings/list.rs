@@ -36,14 +36,9 @@ impl OnBehalfOf<'_> {
 }
 
 impl App {
-    /// One page of a hotel's bookings that match the query and have all the words, if there are any.
-    pub fn hotel_bookings(
-        &self,
-        hotel: &Hotel,
-        query: &DeskQuery,
-        words: &str,
-    ) -> Page<Arc<Booking>> {
-        let words = fold(words);
+    /// One page of a hotel's bookings that match the query. With words, run it as bulk work.
+    pub fn hotel_bookings(&self, hotel: &Hotel, query: &DeskQuery) -> Page<Arc<Booking>> {
+        let words = fold(&query.words);
         let mut items = Vec::new();
         let mut last = None;
         let positions = self.reader().bookings_of_hotel(hotel.ix, query.dates, query.after);

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
-use holdfast_api_types::hotel::HotelBody;
+use holdfast_api_types::gazetteer::containing;
+use holdfast_api_types::hotel::{HotelBody, HotelFilter, Status};
 use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
 use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
@@ -27,12 +28,19 @@ impl App {
         Ok(page::of_positions(paging, own)?)
     }
 
-    /// A page of the hotels that are wanted, of all partners, oldest first.
+    /// A page of the hotels of all partners, oldest first. With a name, run it as bulk work.
     pub fn find_hotels(
         &self,
+        filter: &HotelFilter,
         paging: &Paging,
-        is_wanted: impl Fn(&Hotel) -> bool,
     ) -> Result<Page<Arc<Hotel>>, Error> {
+        let is_named = containing(filter.name.as_deref());
+        let is_wanted = |hotel: &Hotel| {
+            filter.partner.is_none_or(|partner| partner == hotel.partner)
+                && filter.status.is_none_or(|status| status == Status::from(hotel.status))
+                && filter.is_changed.is_none_or(|wanted| wanted == self.has_change_waiting(hotel))
+                && (is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th))
+        };
         let wanted = self.all_hotels().filter(|hotel| is_wanted(hotel));
         Ok(page::of_positions(paging, wanted.map(|hotel| (hotel.ix.0, hotel)))?)
     }

@@ -3,6 +3,8 @@
 //! A hotel has at most one such change. **Invariant:** a change's content never changes under its
 //! id, so an admin approves exactly what they have read.
 
+use std::sync::Arc;
+
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::moderation::Verdict;
 use holdfast_api_types::principal::Role;
@@ -87,6 +89,10 @@ impl App {
         Some(Change { current: Listing::of(&hotel.draft), ..change })
     }
 
+    pub fn has_change_waiting(&self, hotel: &Hotel) -> bool {
+        self.change_of(hotel).is_some_and(|change| change.is_waiting())
+    }
+
     /// The changes that wait for an admin, oldest first, after the one with this id.
     pub fn changes_waiting(&self, after: Option<u128>) -> impl Iterator<Item = Change> {
         self.rows(after).filter_map(|(id, Waiting(hotel))| {
@@ -126,18 +132,24 @@ impl OnBehalfOf<'_> {
         Ok(draft)
     }
 
-    /// Drops the change of this version of a hotel, whether it waits or was returned.
-    pub async fn withdraw_change(self, id: HotelId, version: u32) -> Result<(), Error> {
+    /// Drops a hotel's change, whether it waits or was returned. If the caller names a `version` of
+    /// the hotel, it must match.
+    pub async fn withdraw_change(
+        self,
+        id: HotelId,
+        version: Option<u32>,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
         let applied = self.transact(None, |transaction| {
             let hotel = self.own_hotel(id)?;
-            super::check_version(Some(version), hotel.version)?;
+            super::check_version(version, hotel.version)?;
             if let Some(change) = transaction.get::<Change>(id.0)? {
                 discard(transaction, id)?;
                 transaction.note(note(change.id, &hotel, "withdrawn"));
             }
             Ok::<_, Error>(())
         });
-        applied.await.map(drop)
+        let applied = applied.await?;
+        Ok(applied.with(self.own_hotel(id)?))
     }
 
     /// Approves or returns a change that waits; for admins.

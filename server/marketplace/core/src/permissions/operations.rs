@@ -60,7 +60,10 @@ operations! {
         GetHold: GET "/v1/holds/{id}", SignedIn, [BookingsRead];
         ReleaseHold: DELETE "/v1/holds/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         ExtendHold: POST "/v1/holds/{id}/extend", SignedIn, [BookingsWrite];
+        ListPaymentMethods: GET "/v1/holds/{id}/payment-methods", SignedIn, [BookingsRead];
+        AbandonPayment: DELETE "/v1/holds/{id}/payment", SignedIn, [BookingsWrite], WhileSuspended;
         JoinWaitlist: POST "/v1/waitlist", SignedIn, [BookingsWrite];
+        ListWaitlistEntries: GET "/v1/waitlist", SignedIn, [BookingsRead];
         GetWaitlistEntry: GET "/v1/waitlist/{id}", SignedIn, [BookingsRead];
         LeaveWaitlist: DELETE "/v1/waitlist/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         CreateBooking: POST "/v1/bookings", SignedIn, [BookingsWrite];
@@ -74,6 +77,7 @@ operations! {
         ListHotels: GET "/v1/hotels", Partners, Scope::ALL;
         GetHotel: GET "/v1/hotels/{id}", Anyone, Scope::ALL;
         UpdateHotel: PUT "/v1/hotels/{id}", Managers, [CatalogueWrite];
+        WithdrawChange: DELETE "/v1/hotels/{id}/change", Managers, [CatalogueWrite];
         SubmitHotel: POST "/v1/hotels/{id}/submit", Managers, [CatalogueWrite];
         CreateRoomType: POST "/v1/hotels/{id}/room-types", Managers, [CatalogueWrite];
         ListRoomTypes: GET "/v1/hotels/{id}/room-types", Managers, Scope::ALL;
@@ -147,6 +151,7 @@ operations! {
         EditCalendar: POST "/v1/hotels/{id}/calendar/edit", Partners, [AriWrite];
         UndoCalendarEdit: POST "/v1/hotels/{id}/calendar/undo", Partners, [AriWrite];
         CreateImport: POST "/v1/hotels/{id}/inventory/import", Managers, [AriWrite];
+        ListImports: GET "/v1/hotels/{id}/imports", Managers, [AriRead, AriWrite];
         GetImport: GET "/v1/imports/{id}", Managers, [AriRead, AriWrite];
         GetImportReport: GET "/v1/imports/{id}/report", Managers, [AriRead, AriWrite];
         CreateUpload: POST "/v1/imports/uploads", Partners, [AriWrite];

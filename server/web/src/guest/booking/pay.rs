@@ -5,11 +5,11 @@
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::payment::payee::PROMPTPAY;
+use holdfast_api_types::payment::{Acceptance, PaymentOption};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::BookingId;
 use holdfast_marketplace::Error;
-use holdfast_marketplace::bookings::purchase::methods::Acceptance;
 use holdfast_marketplace::bookings::purchase::{Purchase, PurchaseOutcome};
 
 use super::hold::refused;
@@ -30,17 +30,18 @@ impl PaymentMethods {
     pub fn of(ctx: &PageContext, hotel: &Hotel, terms: &Terms) -> Result<Self, Problem> {
         let mut offered = Vec::new();
         let mut notes = Vec::new();
-        for method in ctx.state.payments().methods() {
+        for option in ctx.state.payment_options(hotel, terms)? {
+            let PaymentOption { method, acceptance, has_card_page } = option;
             match method {
                 MOCK => offered.push((method, ctx.t("Test card"))),
-                PROMPTPAY => match ctx.state.promptpay_acceptance(hotel, terms)? {
+                PROMPTPAY => match acceptance {
                     Acceptance::Accepted => offered.push((method, ctx.t("PromptPay (scan a QR code)"))),
                     Acceptance::NeedsCard => notes.push(ctx.t(
                         "PromptPay is not offered: nothing is due now, so a card guarantees the stay.",
                     )),
-                    Acceptance::NoPayee => notes.push(ctx.t("This hotel does not take PromptPay.")),
+                    Acceptance::NotTaken => notes.push(ctx.t("This hotel does not take PromptPay.")),
                 },
-                _ if ctx.state.has_card_page(method, terms.currency) => {
+                _ if has_card_page => {
                     offered.push((method, ctx.t("Credit or debit card")));
                 }
                 _ => notes.push(ctx.t("This stay cannot be paid for by card.")),
@@ -123,7 +124,7 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
 /// Stops waiting for a transfer or a card. If the money came first, the hold's page leads to the
 /// booking.
 pub async fn abandon(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest(Operation::CancelBooking).await?;
+    let caller = ctx.may_as_guest(Operation::AbandonPayment).await?;
     let hold = Box::pin(ctx.state.on_behalf_of(&caller).abandon_payment(id)).await?;
     ctx.see(format!("/holds/{hold}"))
 }

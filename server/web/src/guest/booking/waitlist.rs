@@ -2,6 +2,7 @@
 
 use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_api_types::instant;
+use holdfast_api_types::page::Paging;
 use holdfast_api_types::waitlist::WaitlistView;
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
@@ -30,10 +31,13 @@ struct Item<'a> {
 }
 
 pub async fn list(ctx: PageContext) -> Answer {
-    let caller = ctx.may_as_guest(Operation::GetWaitlistEntry).await?;
+    let caller = ctx.may_as_guest(Operation::ListWaitlistEntries).await?;
     let app = ctx.state.app.clone();
-    let entries = ctx.in_bulk(async move { Ok(app.on_behalf_of(&caller).own_waitlist()) }).await?;
-    let items = entries.iter().take(OWN_WAITLIST_SHOWN_MAX).map(|entry| Item::of(&ctx, entry));
+    let paging = Paging { limit: Some(OWN_WAITLIST_SHOWN_MAX), ..Paging::default() };
+    let work =
+        async move { app.on_behalf_of(&caller).own_waitlist(&paging).map_err(Problem::from) };
+    let entries = ctx.in_bulk(work).await?.items;
+    let items = entries.iter().map(|entry| Item::of(&ctx, entry));
     ctx.render(&Page { ctx: &ctx, items: items.collect::<Result<_, _>>()? })
 }
 

@@ -9,6 +9,7 @@ use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::FileType;
 use holdfast_api_types::instant;
+use holdfast_api_types::page::Paging;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_marketplace::imports::{Job, Review, ReviewRequest, Verdict};
@@ -52,15 +53,16 @@ impl Page<'_> {
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
-    let caller = ctx.may(Operation::GetImport).await?;
+    let caller = ctx.may(Operation::ListImports).await?;
     show(&ctx, ctx.state.on_behalf_of(&caller).own_hotel(id)?).await
 }
 
 async fn show(ctx: &PageContext, hotel: Arc<Hotel>) -> Answer {
     let imports = Arc::clone(&ctx.state.imports);
     let own = Arc::clone(&hotel);
-    let newest = async move { Ok(imports.newest(&own, IMPORTS_LISTED_MAX)) };
-    let jobs = ctx.in_bulk(newest).await?;
+    let paging = Paging { limit: Some(IMPORTS_LISTED_MAX), ..Paging::default() };
+    let newest = async move { imports.of_hotel(&own, &paging).map_err(Problem::from) };
+    let jobs = ctx.in_bulk(newest).await?.items;
     ctx.render(&Page { ctx, hotel: &hotel, nights: ctx.state.app.sellable_nights(&hotel), jobs })
 }
 

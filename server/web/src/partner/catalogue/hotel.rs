@@ -115,8 +115,8 @@ async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> 
 }
 
 async fn withdraw(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may(Operation::UpdateHotel).await?;
-    ctx.state.on_behalf_of(&caller).withdraw_change(id, form.version()?).await?;
+    let caller = ctx.may(Operation::WithdrawChange).await?;
+    ctx.state.on_behalf_of(&caller).withdraw_change(id, Some(form.version()?)).await?;
     ctx.done(format_args!("/partner/hotels/{id}"), ctx.t("Your change is withdrawn."))
 }
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use holdfast_api_types::desk::{DeskParams, DeskQuery, OnParam, STATUSES};
+use holdfast_api_types::limits::LIST_SEARCH_CHARS_MAX;
 use holdfast_api_types::page::Page as Listed;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
 use super::stays::Stay;
-use crate::limits::BOOKING_SEARCH_CHARS_MAX;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -31,11 +31,9 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
             return ctx.render(&Page { ctx: &ctx, hotel: &hotel, found });
         }
     };
-    let words = ctx.param("q").unwrap_or_default();
-    let words: String = words.chars().take(BOOKING_SEARCH_CHARS_MAX).collect();
     let runner = ctx.clone();
     let work = async move {
-        let found = ctx.state.hotel_bookings(&hotel, &query, &words);
+        let found = ctx.state.hotel_bookings(&hotel, &query);
         ctx.render(&Page { ctx: &ctx, hotel: &hotel, found })
     };
     runner.in_bulk(work).await
@@ -48,6 +46,7 @@ fn is_filtered(ctx: &PageContext) -> bool {
 /// Without a filter, the stays that are not over.
 fn query(ctx: &PageContext, hotel: &Hotel) -> Result<DeskQuery, Problem> {
     let mut params: DeskParams = ctx.query(&["on", "from", "to", "status", "cursor"])?;
+    params.q = ctx.param("q").map(|words| words.chars().take(LIST_SEARCH_CHARS_MAX).collect());
     if !is_filtered(ctx) {
         params.on = Some(OnParam::Departure);
         params.from = Some(hotel.zone.night_at(ctx.state.now_ms()).to_string());

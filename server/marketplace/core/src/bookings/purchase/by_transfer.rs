@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::gazetteer::Gazetteer;
+use holdfast_api_types::payment::Acceptance;
 use holdfast_engine::booking::{Booking, Payment, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Along, AwaitTransfer, Pay};
@@ -15,7 +16,6 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::{Code as Refusal, Principal};
 
 use super::Purchase;
-use super::methods::Acceptance;
 use crate::app::Applied;
 use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX, TRANSFERS_MAX};
 use crate::payments::by_hand::Open;
@@ -31,7 +31,9 @@ impl Purchase<'_> {
             // A free stay gets no code.
             Acceptance::Accepted if terms.total == Amount::ZERO => Ok(()),
             Acceptance::Accepted => self.one_more(self.by.app.row(self.asker())?).map(drop),
-            Acceptance::NeedsCard | Acceptance::NoPayee => Err(PaymentError::MethodNotTaken.into()),
+            Acceptance::NeedsCard | Acceptance::NotTaken => {
+                Err(PaymentError::MethodNotTaken.into())
+            }
         }
     }
 

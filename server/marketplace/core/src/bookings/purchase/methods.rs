@@ -1,27 +1,37 @@
 //! Which methods can pay for a stay, and the end of a payment that the guest gives up.
 //!
-//! **Invariant:** a request to book and the page that offers the methods ask the same functions.
+//! **Invariant:** a request to book and the list of the methods ask the same functions.
 
 use holdfast_api_types::error::Error;
 use holdfast_api_types::payment::payee::Payee;
+use holdfast_api_types::payment::{Acceptance, PaymentOption};
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::hold::Terms;
+use holdfast_engine::hold::{Status, Terms};
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::{Amount, Currency};
 
 use crate::app::{App, OnBehalfOf};
 
-/// Whether PromptPay can pay for a stay.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Acceptance {
-    Accepted,
-    /// Without a deposit, only a card guarantees the stay.
-    NeedsCard,
-    /// Nobody takes the hotel's transfers, or its prices are not in baht.
-    NoPayee,
-}
-
 impl App {
+    /// Each of the deployment's methods, and whether it can pay for a stay.
+    pub fn payment_options(
+        &self,
+        hotel: &Hotel,
+        terms: &Terms,
+    ) -> Result<Vec<PaymentOption>, Error> {
+        let mut options = Vec::new();
+        for method in self.payments().methods() {
+            let acceptance = match self.payments().provider(method) {
+                None => self.promptpay_acceptance(hotel, terms)?,
+                Some(provider) if provider.takes(terms.currency) => Acceptance::Accepted,
+                Some(_) => Acceptance::NotTaken,
+            };
+            let has_card_page = self.has_card_page(method, terms.currency);
+            options.push(PaymentOption { method, acceptance, has_card_page });
+        }
+        Ok(options)
+    }
+
     pub fn promptpay_acceptance(&self, hotel: &Hotel, terms: &Terms) -> Result<Acceptance, Error> {
         if terms.total == Amount::ZERO {
             return Ok(Acceptance::Accepted);
@@ -30,7 +40,7 @@ impl App {
             return Ok(Acceptance::NeedsCard);
         }
         let has_payee = self.promptpay_payee(hotel)?.is_some() && terms.currency == Currency::THB;
-        Ok(if has_payee { Acceptance::Accepted } else { Acceptance::NoPayee })
+        Ok(if has_payee { Acceptance::Accepted } else { Acceptance::NotTaken })
     }
 
     /// Who gets a hotel's transfers: its own payee, or else the marketplace's.
@@ -47,6 +57,19 @@ impl App {
 }
 
 impl OnBehalfOf<'_> {
+    /// Stops waiting for the card or the transfer of a hold, if it waits for its guest.
+    pub async fn abandon_payment_of_hold(self, id: HoldId) -> Result<(), Error> {
+        // Another node may have just begun the payment.
+        self.app.catch_up().await?;
+        let (hold, _) = self.visible_hold(Some(id))?;
+        let Status::Confirming(payment) = hold.status_at(self.app.now_ms()) else { return Ok(()) };
+        match Box::pin(self.abandon_payment(BookingId(payment.intent))).await {
+            // A payment that waits for its provider, and not for the guest, goes on.
+            Ok(_) | Err(Error::NotFound(_)) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
     /// Stops waiting for the card or the transfer that would make this booking. Returns its hold.
     pub async fn abandon_payment(self, id: BookingId) -> Result<HoldId, Error> {
         if let Some(checkout) = self.app.checkout(id)? {

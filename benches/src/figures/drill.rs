@@ -13,7 +13,7 @@ use holdfast_engine::{Admission, Command, Verb};
 use holdfast_replication::{Node, Options};
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::backup::archiver::{Archiver, Source};
-use holdfast_server::backup::keeper::{Keeper, Told};
+use holdfast_server::backup::keeper::{Keeper, BackupStatus};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
@@ -173,7 +173,7 @@ impl Lost {
         row("a snapshot taken and uploaded to the backup", &short(time), &speed);
         let settings =
             Backup { to: String::new(), every: EVERY, snapshot_every: PATIENCE, keep: PATIENCE };
-        let told = Arc::new(Told::default());
+        let told = Arc::new(BackupStatus::default());
         let (_stop, stopping) = watch::channel(false);
         let keeping = tokio::spawn(Keeper::new(source, settings, Arc::clone(&told)).run(stopping));
         self.book(scale.of(50_000)).await?;

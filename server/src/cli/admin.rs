@@ -105,7 +105,7 @@ async fn answer(Args { target, json, call }: Args) -> anyhow::Result<bool> {
         Call::Member(call) => return members::run(&target, call, json).await,
         Call::Leader(call) => members::transfer(&target.client()?, call, json).await?,
         Call::Version(members::VersionCall::Switch) => {
-            members::switch_versions(&target.client()?, json).await?
+            members::switch_versions(&target.client()?, json).await?;
         }
         Call::Identity(call) => identity::run(&target.client()?, call, json).await?,
         Call::Certs(call) => cluster::certs(call)?.show(json)?,

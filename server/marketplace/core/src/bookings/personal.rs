@@ -91,7 +91,6 @@ mod tests {
     use holdfast_api_types::booking::draft::GuestData;
 
     use super::*;
-    use holdfast_api_types::booking::draft::GuestData;
 
     #[test]
     fn personal_data_survives_encryption_and_decryption() {

@@ -33,7 +33,7 @@ pub struct TooFew {
 }
 
 /// Raises the limit as far as allowed and shares it out. `peers`: connections from other nodes;
-/// `others`: descriptors of the threads of the doors, and of the operations listener with TLS.
+/// `others`: descriptors of the request threads, and of the operations listener with TLS.
 pub fn take(peers: usize, others: usize) -> Result<Budget, TooFew> {
     share_out(raise(), peers + others).map(|budget| Budget { peers, ..budget })
 }

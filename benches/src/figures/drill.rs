@@ -13,7 +13,7 @@ use holdfast_engine::{Admission, Command, Verb};
 use holdfast_replication::{Node, Options};
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::backup::archiver::{Archiver, Source};
-use holdfast_server::backup::keeper::{Keeper, BackupStatus};
+use holdfast_server::backup::keeper::{BackupStatus, Keeper};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
 use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};

@@ -1,7 +1,6 @@
-//! Why a use case failed.
+//! Why a use case failed: the one error of the service layer.
 //!
-//! It owns the reasons and the data needed to describe them. Texts, statuses and document fields
-//! belong to the contract.
+//! Each feature nests its own reasons in it. `error/` gives each reason its HTTP status and text.
 
 pub mod account;
 pub mod account_status;

@@ -167,7 +167,7 @@ impl SavedSearchView {
 #[derive(Clone, Encode, Decode)]
 pub struct SavedSearchDraft {
     pub name: String,
-    /// The parameters as JSON; only the contract reads them.
+    /// The parameters as JSON; see [`SavedQuery`].
     pub query: String,
     /// Whether a fall of its price is mailed.
     pub notify: bool,

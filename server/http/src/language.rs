@@ -1,6 +1,6 @@
 //! The language that a request asks for, whatever its operation, and the headers that answer it.
 //!
-//! The contract owns the texts. **Invariant:** a reply names a language only if its texts for
+//! The catalogue has the texts. **Invariant:** a reply names a language only if its texts for
 //! people are in that language, and then it varies by `Accept-Language`.
 
 use std::convert::Infallible;

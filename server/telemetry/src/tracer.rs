@@ -104,7 +104,7 @@ impl Tracer {
     /// Begins the span of a sampled request.
     pub fn begin(self: &Arc<Self>, ids: Ids, began: Instant, exchange: Exchange) -> Span {
         let timeline = Timeline::default();
-        timeline.mark(Stage::Door, began);
+        timeline.mark(Stage::Handler, began);
         self.open.lock().insert(ids.span, (timeline.clone(), None));
         Span { exchange, timeline, tracer: Arc::clone(self), ids, began }
     }

@@ -73,7 +73,7 @@ fn see(request: &Request, reply: &Reply) {
 
 /// Fails if the description does not allow the reply.
 pub fn check(seen: &Seen<'_>) {
-    // Methods are case-sensitive (RFC 9110, 9.1), so no door accepts `get`.
+    // Methods are case-sensitive (RFC 9110, 9.1), so no handler accepts `get`.
     if seen.method.bytes().any(|byte| byte.is_ascii_lowercase()) {
         return;
     }

@@ -4,7 +4,7 @@ use holdfast_api_types::rate_plan::MealPlan;
 
 use crate::prelude::*;
 
-/// The contract's word, and its label.
+/// The API's word, and its label.
 const WORDS: &[(&str, &str)] = &[
     ("wifi", "Wi-Fi"),
     ("parking", "Parking"),
@@ -102,7 +102,7 @@ impl PageContext {
         found.map_or(word, |(_, english)| self.language.text(english))
     }
 
-    /// Each with the contract's word.
+    /// Each with the API's word.
     pub fn meal_plans(&self) -> [(String, &'static str); 5] {
         use MealPlan::{AllInclusive, Breakfast, FullBoard, HalfBoard, RoomOnly};
         let all = [RoomOnly, Breakfast, HalfBoard, FullBoard, AllInclusive];

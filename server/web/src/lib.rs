@@ -1,6 +1,6 @@
 //! Pages for guests, partners and admins, rendered on the server (`docs/guides/pages.md`, ADR 0051).
 //!
-//! A page calls use cases and shows the contract's views; it never calls the API. **Invariant:**
+//! A page calls use cases and shows their results; it never calls the API. **Invariant:**
 //! every page works without JavaScript, and every action is a POST with a token of its browser
 //! or, to unsubscribe, of a mail.
 

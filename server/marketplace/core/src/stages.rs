@@ -15,7 +15,7 @@ use crate::limits::STAGE_MARKS_MAX;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
     /// Checks, parsing and quoting; for a read, everything.
-    Door,
+    Handler,
     /// Reserving rooms in escrow, or confirming that there are none.
     Admission,
     /// From the submission of a command until this node begins to apply it.
@@ -46,7 +46,7 @@ impl Timeline {
         }
         // The request continues after a decision, as a booking does with its payment.
         if let Some((last @ Stage::Reply, _)) = marks.last_mut() {
-            *last = Stage::Door;
+            *last = Stage::Handler;
         }
         marks.push((stage, at));
     }

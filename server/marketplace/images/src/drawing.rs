@@ -96,9 +96,9 @@ impl Drawing {
 
     /// The picture in this width and height; `None` if one is zero.
     pub fn draw(self, frame: (u32, u32)) -> Option<RgbImage> {
-        let mut dice = Dice::of(&self.to_string());
-        let light = Light::any(&mut dice);
-        let mut scene = Scene { canvas: Canvas::new(frame)?, dice, light, setting: self.setting };
+        let mut rng = Rng::of(&self.to_string());
+        let light = Light::any(&mut rng);
+        let mut scene = Scene { canvas: Canvas::new(frame)?, rng, light, setting: self.setting };
         scene.landscape();
         match self.motif {
             Motif::Front => scene.front(),
@@ -109,7 +109,7 @@ impl Drawing {
             Motif::Twin => scene.bedroom(2),
             Motif::Bathroom => scene.bathroom(),
         }
-        let is_mirrored = scene.dice.below(2) == 0;
+        let is_mirrored = scene.rng.below(2) == 0;
         scene.canvas.finish(is_mirrored)
     }
 }
@@ -124,15 +124,15 @@ impl fmt::Display for Drawing {
 /// A drawing under way.
 struct Scene {
     canvas: Canvas,
-    dice: Dice,
+    rng: Rng,
     light: Light,
     setting: Setting,
 }
 
 /// Numbers that follow from a text.
-pub struct Dice(blake3::OutputReader);
+pub struct Rng(blake3::OutputReader);
 
-impl Dice {
+impl Rng {
     pub fn of(seed: &str) -> Self {
         Self(blake3::Hasher::new().update(seed.as_bytes()).finalize_xof())
     }

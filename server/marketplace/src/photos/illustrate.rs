@@ -3,7 +3,7 @@
 use holdfast_api_types::words;
 use holdfast_engine::catalogue::{Hotel, Text};
 use holdfast_images::drawing::limits::DRAWING_VARIANTS;
-use holdfast_images::drawing::{Dice, Drawing, Motif, Setting};
+use holdfast_images::drawing::{Drawing, Motif, Rng, Setting};
 
 use crate::Error;
 use crate::photos::Media;
@@ -42,14 +42,14 @@ impl Media {
 
     /// The same for the same name.
     fn illustrations(&self, hotel: &Hotel, setting: Setting) -> Vec<Entry> {
-        let mut dice = Dice::of(&hotel.draft.name.en);
+        let mut rng = Rng::of(&hotel.draft.name.en);
         let has_pool = words::amenities(hotel.draft.amenities).any(|word| word == "pool");
         let mut own = vec![Motif::Front, Motif::Terrace, Motif::View, Motif::Bathroom];
         if has_pool {
             own.insert(1, Motif::Pool);
         }
         // Any of the first two may be the cover, so that a page of results is varied.
-        own.swap(0, dice.below(3) / 2);
+        own.swap(0, rng.below(3) / 2);
         let mut motifs: Vec<_> = own.into_iter().map(|motif| (None, motif)).collect();
         for room_type in self.app.room_types_of(hotel) {
             let is_twin =
@@ -57,7 +57,7 @@ impl Media {
             motifs.push((Some(room_type.id), if is_twin { Motif::Twin } else { Motif::Double }));
         }
         let entry = |(room_type, motif)| {
-            let variant = dice.below(DRAWING_VARIANTS.into()) as u8;
+            let variant = rng.below(DRAWING_VARIANTS.into()) as u8;
             let id = self.app.mint(hotel.id.group());
             let state = State::Drawn(Drawing { setting, motif, variant });
             Entry { id, version: 1, room_type, alt: Text::default(), state }

@@ -80,7 +80,7 @@ impl Converter {
 
 fn names(stage: Stage) -> (&'static str, &'static str) {
     match stage {
-        Stage::Door => ("door", "holdfast.stage.door.duration"),
+        Stage::Handler => ("door", "holdfast.stage.door.duration"),
         Stage::Admission => ("admission", "holdfast.stage.admission.duration"),
         Stage::Log => ("log", "holdfast.stage.log.duration"),
         Stage::Apply => ("apply", "holdfast.stage.apply.duration"),

@@ -13,7 +13,7 @@ const TEAK: u32 = 0x9a6238;
 
 impl Scene {
     pub(super) fn front(&mut self) {
-        let (middle, ground) = (self.dice.between(620.0, 880.0), 850.0);
+        let (middle, ground) = (self.rng.between(620.0, 880.0), 850.0);
         let way = [
             (middle - 60.0, ground),
             (middle + 60.0, ground),
@@ -21,19 +21,18 @@ impl Scene {
             (middle - 200.0, HEIGHT),
         ];
         self.canvas.shape(&way, self.light.on(0xe2d2b4));
-        let half = if self.setting == Setting::City || self.dice.below(2) == 0 {
+        let half = if self.setting == Setting::City || self.rng.below(2) == 0 {
             self.block((middle, ground))
         } else {
             let colours =
-                (self.dice.pick([TEAK, 0xfbf6ec, 0xc08a56, 0xf3e2c3]), self.dice.pick(ROOFS));
+                (self.rng.pick([TEAK, 0xfbf6ec, 0xc08a56, 0xf3e2c3]), self.rng.pick(ROOFS));
             for (right, up, size) in [(-370.0, 30.0, 0.72), (370.0, 30.0, 0.72), (0.0, 0.0, 1.15)] {
                 self.bungalow((middle + right, ground - up), size, colours);
             }
             470.0
         };
         for side in [-1.0, 1.0] {
-            let (beyond, height) =
-                (self.dice.between(70.0, 170.0), self.dice.between(400.0, 560.0));
+            let (beyond, height) = (self.rng.between(70.0, 170.0), self.rng.between(400.0, 560.0));
             self.tree((middle + side * (half + beyond), 900.0), height);
             self.blossoms((middle + side * 190.0, 872.0), 44.0);
             self.blossoms((middle + side * 420.0, 975.0), 62.0);
@@ -43,12 +42,12 @@ impl Scene {
     /// A house of several floors; returns half its width.
     fn block(&mut self, (x, ground): Point) -> f32 {
         let is_tall = self.setting == Setting::City;
-        let floors = if is_tall { 4 + self.dice.below(3) } else { 2 + self.dice.below(2) };
-        let bays = if is_tall { 4 + self.dice.below(3) } else { 6 + self.dice.below(3) };
+        let floors = if is_tall { 4 + self.rng.below(3) } else { 2 + self.rng.below(2) };
+        let bays = if is_tall { 4 + self.rng.below(3) } else { 6 + self.rng.below(3) };
         let (half, top) = (bays as f32 * 50.0 + 15.0, ground - 125.0 - floors as f32 * 95.0);
         let (wall, accent) =
-            (self.light.on(self.dice.pick(WALLS)), self.light.on(self.dice.pick(ACCENTS)));
-        let roof = self.light.on(self.dice.pick(ROOFS));
+            (self.light.on(self.rng.pick(WALLS)), self.light.on(self.rng.pick(ACCENTS)));
+        let roof = self.light.on(self.rng.pick(ROOFS));
         self.canvas.fade([x - half, top, 2.0 * half, ground - top], wall, wall.darker(0.08));
         if is_tall {
             self.canvas.rect([x - half - 14.0, top - 20.0, 2.0 * half + 28.0, 24.0], roof);
@@ -66,7 +65,7 @@ impl Scene {
             );
         }
         self.canvas.rect([x - half, top, 2.0 * half, 12.0], SHADE.faint(0.15));
-        let rail = self.dice.pick([wall.lighter(0.6), self.light.on(TEAK), accent]);
+        let rail = self.rng.pick([wall.lighter(0.6), self.light.on(TEAK), accent]);
         for (floor, bay) in (0..floors).flat_map(|floor| (0..bays).map(move |bay| (floor, bay))) {
             let (left, y) =
                 (x - half + 32.0 + 100.0 * bay as f32, top + 24.0 + 95.0 * floor as f32);
@@ -133,7 +132,7 @@ impl Scene {
 
     fn window(&mut self, area: Area, frame: Colour) {
         let [x, y, width, height] = area;
-        let (top, bottom) = if self.light.has_lamps && self.dice.below(4) > 0 {
+        let (top, bottom) = if self.light.has_lamps && self.rng.below(4) > 0 {
             (LAMP, rgb(0xf5ad52))
         } else {
             (
@@ -147,11 +146,11 @@ impl Scene {
     }
 
     pub(super) fn pool(&mut self) {
-        let deck = self.light.on(self.dice.pick([0xeadfc9, 0xc79a68, 0xd9d5cc]));
+        let deck = self.light.on(self.rng.pick([0xeadfc9, 0xc79a68, 0xd9d5cc]));
         self.railing(650.0);
         self.canvas.fade([0.0, 650.0, WIDTH, 350.0], deck.darker(0.08), deck);
-        let water = rgb(self.dice.pick([0x22b8d6, 0x1fc0bd, 0x2b9fdd])).mix(self.light.water, 0.25);
-        let (left, right) = (self.dice.between(170.0, 330.0), self.dice.between(1_170.0, 1_330.0));
+        let water = rgb(self.rng.pick([0x22b8d6, 0x1fc0bd, 0x2b9fdd])).mix(self.light.water, 0.25);
+        let (left, right) = (self.rng.between(170.0, 330.0), self.rng.between(1_170.0, 1_330.0));
         let rim = |by: f32| {
             [
                 (left - by, 765.0 - by),
@@ -167,20 +166,20 @@ impl Scene {
             (HEIGHT, water.lighter(0.25)),
         );
         for _ in 0..34 {
-            let (x, y) = (self.dice.between(left, right - 90.0), self.dice.between(785.0, 990.0));
+            let (x, y) = (self.rng.between(left, right - 90.0), self.rng.between(785.0, 990.0));
             self.canvas.curve([(x, y), (x + 40.0, y + 9.0), (x + 85.0, y)], 3.5, WHITE.faint(0.35));
         }
         let (accent, ring) =
-            (self.light.on(self.dice.pick(ACCENTS)), (self.dice.between(400.0, 1_100.0), 885.0));
+            (self.light.on(self.rng.pick(ACCENTS)), (self.rng.between(400.0, 1_100.0), 885.0));
         for (radii, colour) in [((66.0, 25.0), accent.lighter(0.2)), ((32.0, 10.0), water)] {
             self.canvas.oval(ring, radii, colour);
         }
         for x in [110.0, 1_390.0] {
-            let height = self.dice.between(430.0, 580.0);
+            let height = self.rng.between(430.0, 580.0);
             self.tree((x, 725.0), height);
             self.blossoms((x, 735.0), 46.0);
         }
-        let first = self.dice.between(400.0, 520.0);
+        let first = self.rng.between(400.0, 520.0);
         for x in [first, first + 540.0] {
             self.parasol((x, 722.0), accent);
             self.lounger((x - 185.0, 728.0), accent);
@@ -214,7 +213,7 @@ impl Scene {
     }
 
     fn railing(&mut self, floor: f32) {
-        let colour = self.light.on(self.dice.pick([TEAK, 0xffffff, 0x39424e]));
+        let colour = self.light.on(self.rng.pick([TEAK, 0xffffff, 0x39424e]));
         self.canvas.rect([0.0, floor - 80.0, WIDTH, 80.0], WHITE.faint(0.14));
         self.canvas.rect([0.0, floor - 86.0, WIDTH, 9.0], colour);
         for post in 0..13 {
@@ -225,9 +224,9 @@ impl Scene {
     pub(super) fn terrace(&mut self) {
         self.railing(770.0);
         self.planks(770.0, self.light.on(0xb98552));
-        let (accent, wood) = (self.light.on(self.dice.pick(ACCENTS)), self.light.on(0x5e3d27));
+        let (accent, wood) = (self.light.on(self.rng.pick(ACCENTS)), self.light.on(0x5e3d27));
         for (x, y) in
-            [(self.dice.between(400.0, 470.0), 930.0), (self.dice.between(1_010.0, 1_080.0), 905.0)]
+            [(self.rng.between(400.0, 470.0), 930.0), (self.rng.between(1_010.0, 1_080.0), 905.0)]
         {
             self.canvas.oval((x, y), (235.0, 20.0), SHADE.faint(0.16));
             for side in [-1.0, 1.0] {
@@ -255,7 +254,7 @@ impl Scene {
         }
         self.potted((80.0, 900.0), 330.0);
         self.potted((1_430.0, 960.0), 380.0);
-        let sag = self.dice.between(200.0, 330.0);
+        let sag = self.rng.between(200.0, 330.0);
         self.canvas.curve([(0.0, 60.0), (750.0, 60.0 + sag), (WIDTH, 60.0)], 3.0, wood);
         for lantern in 1..10 {
             let along = lantern as f32 / 10.0;
@@ -288,10 +287,10 @@ impl Scene {
     }
 
     pub(super) fn view(&mut self) {
-        let x = self.dice.between(650.0, 1_000.0);
+        let x = self.rng.between(650.0, 1_000.0);
         match self.setting {
             Setting::Beach | Setting::River => {
-                let accent = self.light.on(self.dice.pick(ACCENTS));
+                let accent = self.light.on(self.rng.pick(ACCENTS));
                 self.parasol((x, 920.0), accent);
                 self.lounger((x - 185.0, 930.0), accent);
                 self.lounger((x + 25.0, 930.0), accent);

@@ -22,12 +22,12 @@ impl Scene {
         let light = self.light;
         self.canvas.rect([-9.0, -9.0, WIDTH + 18.0, HEIGHT + 18.0], light.horizon);
         self.canvas.fade([0.0, 0.0, WIDTH, HORIZON], light.zenith, light.horizon);
-        let sun = (self.dice.between(150.0, 1_350.0), light.sun_y);
+        let sun = (self.rng.between(150.0, 1_350.0), light.sun_y);
         self.canvas.glow(sun, 330.0, light.sun.faint(0.5));
         self.canvas.oval(sun, (44.0, 44.0), light.sun);
-        for _ in 0..2 + self.dice.below(4) {
-            let (x, y) = (self.dice.between(-60.0, 1_400.0), self.dice.between(70.0, 330.0));
-            let size = self.dice.between(0.6, 1.3);
+        for _ in 0..2 + self.rng.below(4) {
+            let (x, y) = (self.rng.between(-60.0, 1_400.0), self.rng.between(70.0, 330.0));
+            let size = self.rng.between(0.6, 1.3);
             let sky = light.zenith.mix(light.horizon, y / HORIZON);
             let colour =
                 sky.mix(light.horizon.lighter(0.6), if light.has_lamps { 0.3 } else { 0.8 });
@@ -44,7 +44,7 @@ impl Scene {
     pub(super) fn ridge(&mut self, base: f32, height: f32, top: Colour, foot: Colour) {
         let waves = [(230.0, 0.5), (97.0, 0.22), (41.0, 0.06)];
         let waves = waves.map(|(length, share)| {
-            (length * self.dice.between(0.8, 1.3), share, self.dice.between(0.0, 6.3))
+            (length * self.rng.between(0.8, 1.3), share, self.rng.between(0.0, 6.3))
         });
         let rise = |x: f32| waves.iter().map(|it| (x / it.0 + it.2).sin() * it.1).sum::<f32>();
         let line = (0..=100).map(|step| step as f32 * 15.0);
@@ -58,10 +58,10 @@ impl Scene {
         self.canvas.fade([0.0, top, WIDTH, 260.0], far, colour.lighter(0.25));
         self.canvas.rect([0.0, top + 258.0, WIDTH, HEIGHT], colour.lighter(0.25));
         for at in 0..60 {
-            let down = self.dice.between(6.0, 300.0);
+            let down = self.rng.between(6.0, 300.0);
             let (x, shine) = match at % 3 {
-                0 => (sun_x + self.dice.between(-0.4, 0.3) * (down + 80.0), 0.5),
-                _ => (self.dice.between(0.0, WIDTH), 0.2),
+                0 => (sun_x + self.rng.between(-0.4, 0.3) * (down + 80.0), 0.5),
+                _ => (self.rng.between(0.0, WIDTH), 0.2),
             };
             let ripple = [x, top + down, 24.0 + down * 0.3, 2.5 + down / 90.0];
             self.canvas.round(ripple, 3.0, self.light.sun.faint(shine));
@@ -70,16 +70,16 @@ impl Scene {
 
     fn sea(&mut self, sun_x: f32) {
         for haze in [0.65, 0.55, 0.4, 0.25] {
-            let (x, half) = (self.dice.between(0.0, WIDTH), self.dice.between(50.0, 190.0));
-            let height = self.dice.between(60.0, 190.0);
+            let (x, half) = (self.rng.between(0.0, WIDTH), self.rng.between(50.0, 190.0));
+            let height = self.rng.between(60.0, 190.0);
             let colour = self.light.far(0x2f6b55, haze);
             self.canvas.oval((x, HORIZON + 20.0), (half * 0.6, height), colour);
             self.canvas.oval((x + half * 0.6, HORIZON + 20.0), (half, height * 0.55), colour);
         }
         self.water(HORIZON, self.light.water, sun_x);
-        let boat = (self.dice.between(100.0, 1_400.0), HORIZON + 60.0);
+        let boat = (self.rng.between(100.0, 1_400.0), HORIZON + 60.0);
         self.boat(boat, 0.5);
-        let (sand, slope) = (self.light.on(0xf4e0b5), self.dice.between(-0.06, 0.06));
+        let (sand, slope) = (self.light.on(0xf4e0b5), self.rng.between(-0.06, 0.06));
         for (top, colour) in [(716.0, WHITE.faint(0.7)), (734.0, sand.darker(0.08)), (756.0, sand)]
         {
             let shore = |x: f32| (x, top + (x - 750.0) * slope + (x / 130.0).sin() * 9.0);
@@ -93,7 +93,7 @@ impl Scene {
     pub(super) fn boat(&mut self, (x, y): Point, size: f32) {
         let at = |right: f32, up: f32| (x + right * size, y - up * size);
         let (wood, awning) =
-            (self.light.on(0x7a4526), self.dice.pick([0xd9483b, 0xf2b134, 0x2b6cb0]));
+            (self.light.on(0x7a4526), self.rng.pick([0xd9483b, 0xf2b134, 0x2b6cb0]));
         self.canvas.oval(at(0.0, -8.0), (105.0 * size, 7.0 * size), rgb(0).faint(0.15));
         for right in [-50.0, 25.0] {
             self.canvas.line(at(right, 5.0), at(right, 52.0), 4.0 * size, wood);
@@ -108,14 +108,14 @@ impl Scene {
         for (base, tallest, haze) in
             [(620.0, 400.0, 0.7), (690.0, 380.0, 0.45), (780.0, 300.0, 0.2)]
         {
-            let mut x = self.dice.between(-60.0, 0.0);
+            let mut x = self.rng.between(-60.0, 0.0);
             while x < WIDTH {
                 let (width, height) =
-                    (self.dice.between(60.0, 135.0), self.dice.between(0.35, 1.0) * tallest);
+                    (self.rng.between(60.0, 135.0), self.rng.between(0.35, 1.0) * tallest);
                 let colour =
-                    self.light.far(self.dice.pick([0x4a6285, 0x5d7396, 0x7d8597, 0x3f5573]), haze);
+                    self.light.far(self.rng.pick([0x4a6285, 0x5d7396, 0x7d8597, 0x3f5573]), haze);
                 self.tower([x, base - height, width, height], colour, haze < 0.6);
-                x += width + self.dice.between(-6.0, 26.0);
+                x += width + self.rng.between(-6.0, 26.0);
             }
         }
         self.canvas.rect([0.0, 770.0, WIDTH, 230.0], self.light.on(0x3f7a52));
@@ -125,13 +125,13 @@ impl Scene {
     fn tower(&mut self, [x, y, width, height]: [f32; 4], colour: Colour, has_windows: bool) {
         self.canvas.rect([x, y, width, HEIGHT - y], colour);
         self.canvas.rect([x + width * 0.78, y, width * 0.22, HEIGHT - y], colour.darker(0.1));
-        if self.dice.below(3) == 0 {
+        if self.rng.below(3) == 0 {
             self.canvas.rect([x + width * 0.25, y - 22.0, width * 0.5, 23.0], colour);
             self.canvas.line((x + width / 2.0, y), (x + width / 2.0, y - 66.0), 4.0, colour);
         }
         let rows = if has_windows { (height / 26.0) as usize } else { 0 };
         for (row, column) in (0..rows).flat_map(|row| (0..3).map(move |column| (row, column))) {
-            let is_lit = self.light.has_lamps && self.dice.below(5) < 2;
+            let is_lit = self.light.has_lamps && self.rng.below(5) < 2;
             let (left, top) =
                 (x + width * (0.1 + 0.22 * column as f32), y + 14.0 + 26.0 * row as f32);
             let glass = if is_lit { LAMP.faint(0.85) } else { self.light.horizon.faint(0.25) };
@@ -140,7 +140,7 @@ impl Scene {
     }
 
     fn mountains(&mut self) {
-        let green = self.dice.pick([0x2f7050, 0x3c7a45, 0x28665c]);
+        let green = self.rng.pick([0x2f7050, 0x3c7a45, 0x28665c]);
         for (base, height, haze) in
             [(450.0, 170.0, 0.72), (540.0, 150.0, 0.5), (640.0, 120.0, 0.26)]
         {
@@ -156,13 +156,13 @@ impl Scene {
     fn river(&mut self, sun_x: f32) {
         let hills = self.light.far(0x3c7a55, 0.68);
         self.ridge(500.0, 70.0, hills, hills.lighter(0.15));
-        let x = self.dice.between(200.0, 1_300.0);
+        let x = self.rng.between(200.0, 1_300.0);
         for (right, size) in [(-150.0, 0.55), (150.0, 0.55), (0.0, 1.0)] {
             self.chedi((x + right, 545.0), size);
         }
         self.bushes(548.0, 26.0);
         self.water(556.0, self.light.water.mix(rgb(0x5f9a86), 0.45), sun_x);
-        let boat = (self.dice.between(150.0, 1_350.0), 660.0);
+        let boat = (self.rng.between(150.0, 1_350.0), 660.0);
         self.boat(boat, 0.9);
         let bank = self.light.on(0x6aa84f);
         self.ridge(800.0, 22.0, bank, bank.darker(0.12));

@@ -1,6 +1,6 @@
 //! The times of day, and what they do to colours.
 
-use super::Dice;
+use super::Rng;
 use super::canvas::{Colour, rgb};
 
 /// The light of a lamp.
@@ -31,8 +31,8 @@ const TIMES: [([u32; 5], f32, f32); 7] = [
 ];
 
 impl Light {
-    pub fn any(dice: &mut Dice) -> Self {
-        let (colours, share, sun_y) = dice.pick(TIMES);
+    pub fn any(rng: &mut Rng) -> Self {
+        let (colours, share, sun_y) = rng.pick(TIMES);
         let [zenith, horizon, sun, water, tint] = colours.map(rgb);
         Self { zenith, horizon, sun, sun_y, water, tint: (tint, share), has_lamps: share > 0.3 }
     }

@@ -9,19 +9,19 @@ impl Scene {
         let is_palm = match self.setting {
             Setting::Beach => true,
             Setting::Mountain => false,
-            Setting::City | Setting::River => self.dice.below(2) == 0,
+            Setting::City | Setting::River => self.rng.below(2) == 0,
         };
         if is_palm { self.palm(foot, height) } else { self.broadleaf(foot, height * 0.8) }
     }
 
     fn palm(&mut self, (x, y): Point, height: f32) {
-        let lean = self.dice.between(-0.22, 0.22) * height;
+        let lean = self.rng.between(-0.22, 0.22) * height;
         let (top, bark) = ((x + lean, y - height), self.light.on(0x8a6240));
         self.canvas.oval((x, y), (height * 0.12, height * 0.016), rgb(0).faint(0.12));
         self.canvas.curve([(x, y), (x, y - height * 0.55), top], height * 0.036, bark);
         for frond in 0..11 {
-            let angle = -0.55 + 0.424 * frond as f32 + self.dice.between(-0.1, 0.1);
-            let length = height * self.dice.between(0.34, 0.44);
+            let angle = -0.55 + 0.424 * frond as f32 + self.rng.between(-0.1, 0.1);
+            let length = height * self.rng.between(0.34, 0.44);
             let tip =
                 (top.0 + angle.cos() * length, top.1 - angle.sin() * length * 0.7 + length * 0.16);
             let middle = ((top.0 + tip.0) / 2.0, (top.1 + tip.1) / 2.0);
@@ -43,10 +43,9 @@ impl Scene {
             let branch = [(x, y), (x, y - height * 0.4), (x + right * height, y - height * 0.62)];
             self.canvas.curve(branch, height * 0.04, bark);
         }
-        let green = self.light.on(self.dice.pick([0x2c7446, 0x3a8549, 0x2a6b50]));
+        let green = self.light.on(self.rng.pick([0x2c7446, 0x3a8549, 0x2a6b50]));
         for blob in 0..22 {
-            let (angle, far) =
-                (self.dice.between(0.0, 6.3), self.dice.between(0.08, 0.25) * height);
+            let (angle, far) = (self.rng.between(0.0, 6.3), self.rng.between(0.08, 0.25) * height);
             let centre = (x + angle.cos() * far, y - height * 0.72 + angle.sin() * far * 0.7);
             let radius = height * (0.15 - blob as f32 * 0.003);
             self.canvas.oval(
@@ -61,8 +60,8 @@ impl Scene {
     pub(super) fn bushes(&mut self, y: f32, radius: f32) {
         let mut x = 0.0;
         while x < WIDTH + radius {
-            let size = radius * self.dice.between(0.7, 1.35);
-            let green = self.light.on(self.dice.pick([0x2c7446, 0x3a8549, 0x4c9650]));
+            let size = radius * self.rng.between(0.7, 1.35);
+            let green = self.light.on(self.rng.pick([0x2c7446, 0x3a8549, 0x4c9650]));
             self.canvas.oval((x, y), (size * 1.2, size), green);
             x += radius * 1.2;
         }
@@ -77,10 +76,10 @@ impl Scene {
                 green,
             );
         }
-        let petal = self.light.on(self.dice.pick([0xf0568c, 0xffd35c, 0xffffff, 0xff8552]));
+        let petal = self.light.on(self.rng.pick([0xf0568c, 0xffd35c, 0xffffff, 0xff8552]));
         for _ in 0..14 {
             let at =
-                (x + self.dice.between(-1.2, 1.2) * size, y - self.dice.between(0.1, 0.8) * size);
+                (x + self.rng.between(-1.2, 1.2) * size, y - self.rng.between(0.1, 0.8) * size);
             self.canvas.oval(at, (size * 0.09, size * 0.09), petal);
         }
     }
@@ -88,7 +87,7 @@ impl Scene {
     pub(super) fn potted(&mut self, (x, y): Point, height: f32) {
         let rim = (x, y - height * 0.28);
         for leaf in 0..9 {
-            let (angle, length) = (0.6 + 0.24 * leaf as f32, height * self.dice.between(0.55, 0.8));
+            let (angle, length) = (0.6 + 0.24 * leaf as f32, height * self.rng.between(0.55, 0.8));
             let at = |turn: f32, share: f32| {
                 (
                     rim.0 + (angle + turn).cos() * length * share,
@@ -101,6 +100,6 @@ impl Scene {
         let (wide, narrow) = (height * 0.15, height * 0.11);
         let pot = [(x - wide, rim.1), (x + wide, rim.1), (x + narrow, y), (x - narrow, y)];
         self.canvas.oval((x, y), (wide * 1.3, wide * 0.18), rgb(0).faint(0.15));
-        self.canvas.shape(&pot, rgb(self.dice.pick([0xc46f47, 0xf1ece2, 0x3d4654])));
+        self.canvas.shape(&pot, rgb(self.rng.pick([0xc46f47, 0xf1ece2, 0x3d4654])));
     }
 }

@@ -11,9 +11,8 @@ const LINEN: Colour = rgb(0xfdfbf6);
 impl Scene {
     /// Walls and floor; returns the colour of the wood.
     fn room(&mut self, window: Area) -> Colour {
-        let wall =
-            rgb(self.dice.pick([0xf4ecdd, 0xe4ebe4, 0xf1e1d3, 0xdfe7ee, 0xece8e1, 0xd9e3d2]));
-        let wood = rgb(self.dice.pick([0xb98552, 0x8a5a38, 0xd2ab7c, 0x6f4a34]));
+        let wall = rgb(self.rng.pick([0xf4ecdd, 0xe4ebe4, 0xf1e1d3, 0xdfe7ee, 0xece8e1, 0xd9e3d2]));
+        let wood = rgb(self.rng.pick([0xb98552, 0x8a5a38, 0xd2ab7c, 0x6f4a34]));
         let [x, y, width, height] = window;
         self.canvas.wall(window, wall.lighter(0.2), wall.darker(0.1));
         for share in [0.0, 0.5, 1.0] {
@@ -35,9 +34,9 @@ impl Scene {
     }
 
     pub(super) fn bedroom(&mut self, beds: u8) {
-        let left = self.dice.between(970.0, 1_030.0);
+        let left = self.rng.between(970.0, 1_030.0);
         let wood = self.room([left, 130.0, 1_420.0 - left, 600.0]);
-        let accent = rgb(self.dice.pick(ACCENTS));
+        let accent = rgb(self.rng.pick(ACCENTS));
         for x in [left - 55.0, 1_390.0] {
             for fold in 0..5 {
                 let cloth = accent.lighter(if fold % 2 == 0 { 0.55 } else { 0.42 });
@@ -45,16 +44,16 @@ impl Scene {
             }
         }
         self.canvas.line((left - 70.0, 104.0), (1_495.0, 104.0), 9.0, wood.darker(0.4));
-        if self.dice.below(2) == 0 {
+        if self.rng.below(2) == 0 {
             let panel =
-                self.dice.pick([wood.lighter(0.25), accent.lighter(0.45), accent.darker(0.2)]);
+                self.rng.pick([wood.lighter(0.25), accent.lighter(0.45), accent.darker(0.2)]);
             self.canvas.rect([170.0, 0.0, 620.0, FLOOR - 16.0], panel);
             for slat in 1..20 {
                 self.canvas
                     .rect([170.0 + 31.0 * slat as f32, 0.0, 2.0, FLOOR - 16.0], SHADE.faint(0.1));
             }
         }
-        let pictures = 1 + self.dice.below(3);
+        let pictures = 1 + self.rng.below(3);
         for picture in 0..pictures {
             let width = 420.0 / pictures as f32;
             self.picture([280.0 + width * picture as f32, 200.0, width - 20.0, 180.0], accent);
@@ -72,7 +71,7 @@ impl Scene {
             self.bed((255.0, 140.0), wood, accent);
             self.bed((705.0, 140.0), wood, accent);
         }
-        let height = self.dice.between(280.0, 400.0);
+        let height = self.rng.between(280.0, 400.0);
         self.potted((1_390.0, 900.0), height);
         self.armchair((1_150.0, 890.0), wood, accent);
     }
@@ -82,11 +81,10 @@ impl Scene {
         let (right, bottom) = (x + width - 14.0, y + height - 14.0);
         self.canvas.rect(area, rgb(0x3a2f2a));
         self.canvas.rect([x + 5.0, y + 5.0, width - 10.0, height - 10.0], LINEN);
-        let sun = (x + width * self.dice.between(0.35, 0.65), y + 58.0);
+        let sun = (x + width * self.rng.between(0.35, 0.65), y + 58.0);
         self.canvas.oval(sun, (22.0, 22.0), rgb(0xeab04a));
         for colour in [accent.lighter(0.5), accent] {
-            let peak =
-                (x + width * self.dice.between(0.2, 0.8), y + self.dice.between(70.0, 120.0));
+            let peak = (x + width * self.rng.between(0.2, 0.8), y + self.rng.between(70.0, 120.0));
             self.canvas.shape(&[(x + 14.0, bottom), peak, (right, bottom)], colour);
         }
     }
@@ -155,13 +153,13 @@ impl Scene {
     pub(super) fn bathroom(&mut self) {
         let wood = self.room([740.0, 150.0, 620.0, 470.0]);
         let (tile, metal) =
-            (rgb(self.dice.pick(ACCENTS)).lighter(0.5), rgb(self.dice.pick([0xb8923f, 0x4b5563])));
+            (rgb(self.rng.pick(ACCENTS)).lighter(0.5), rgb(self.rng.pick([0xb8923f, 0x4b5563])));
         self.canvas.rect([0.0, 0.0, 620.0, FLOOR], tile);
         for joint in 1..13 {
             self.canvas.rect([0.0, 62.0 * joint as f32, 620.0, 2.0], WHITE.faint(0.5));
             self.canvas.rect([(62.0 * joint as f32).min(618.0), 0.0, 2.0, FLOOR], WHITE.faint(0.5));
         }
-        let corner = self.dice.pick([20.0, 150.0]);
+        let corner = self.rng.pick([20.0, 150.0]);
         self.canvas.glow((310.0, 320.0), 290.0, LAMP.faint(0.45));
         self.canvas.round([170.0, 150.0, 280.0, 340.0], corner, metal);
         self.canvas.round([179.0, 159.0, 262.0, 322.0], corner - 8.0, rgb(0xdcebf0));

@@ -125,7 +125,7 @@ impl Values {
     }
 }
 
-/// The bounds of numbers are checked here too, because the contract words them in minor units.
+/// The bounds of numbers are checked here too, because the API words them in minor units.
 fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
     let currency = iso4217::find(form.text("/currency")).unwrap_or(Currency::THB);
     let outside = |name, least: &str, most: &str| {

@@ -135,7 +135,7 @@ impl Search {
 }
 
 impl SearchRun {
-    /// The contract's view, with an item for each of `result`.
+    /// The API's view, with an item for each of `result`.
     pub fn page(&self, ctx: &PageContext) -> SearchPage<'_> {
         let wording = Wording { language: ctx.language, cards: &ctx.state.cards };
         search_page(&self.params, &self.request, &self.result, wording)

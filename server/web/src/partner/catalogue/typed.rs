@@ -1,6 +1,6 @@
 //! Reads the numbers and rows of a form in the units that people type, and reports all faults.
 //!
-//! Rows are sorted and unused ones dropped, so they are checked here: the contract's pointers would
+//! Rows are sorted and unused ones dropped, so they are checked here: the API's pointers would
 //! name other rows.
 
 use std::ops::RangeInclusive;
@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 
 use crate::prelude::*;
 
-/// The values of a count that the contract has as one byte.
+/// The values of a count that the API has as one byte.
 pub const COUNT: RangeInclusive<i64> = 0..=u8::MAX as i64;
 
 pub struct Typed<'a> {
@@ -71,7 +71,7 @@ impl<'a> Typed<'a> {
         minute
     }
 
-    /// A choice and its number as the contract has them, such as `{"percent_bp": 5000}`; `null` if
+    /// A choice and its number as the API has them, such as `{"percent_bp": 5000}`; `null` if
     /// nothing is chosen. A fixed amount may be up to `most` minor units.
     pub fn charge(&mut self, at: &str, most: i64) -> Value {
         let name = &format!("{at}/value");

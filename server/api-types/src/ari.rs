@@ -17,6 +17,7 @@ use utoipa::ToSchema;
 
 use super::check::parse_minute;
 use crate::position::parse_position;
+use crate::variants::same_variants;
 
 pub use prices::{PriceRange, PriceUnit};
 pub use read_back::{DigestParams, DigestParts, DigestView, ExportFormat, ExportParams, Selected};
@@ -248,15 +249,7 @@ pub enum OnConflict {
     Clamp,
 }
 
-impl From<OnConflict> for EngineOnConflict {
-    fn from(choice: OnConflict) -> Self {
-        match choice {
-            OnConflict::Accept => Self::Accept,
-            OnConflict::Reject => Self::Reject,
-            OnConflict::Clamp => Self::Clamp,
-        }
-    }
-}
+same_variants!(OnConflict, EngineOnConflict: Accept, Reject, Clamp);
 
 impl Line<'_> {
     /// Dates and days in the engine's types. [`format::Names`] resolves the ids.

@@ -230,35 +230,30 @@ impl From<CalendarError> for Error {
     }
 }
 
-impl From<Problem> for Error {
-    fn from(problem: Problem) -> Self {
-        Self::Invalid(problem)
-    }
+/// Implements `From` for reasons that a variant only wraps.
+macro_rules! from_reasons {
+    ($($reason:ty => $variant:ident,)+) => {$(
+        impl From<$reason> for Error {
+            fn from(reason: $reason) -> Self {
+                Self::$variant(reason)
+            }
+        }
+    )+};
 }
 
-/// The thing was not found.
-impl From<Thing> for Error {
-    fn from(thing: Thing) -> Self {
-        Self::NotFound(thing)
-    }
-}
-
-impl From<KeyError> for Error {
-    fn from(error: KeyError) -> Self {
-        Self::Key(error)
-    }
-}
-
-impl From<ReceiptError> for Error {
-    fn from(error: ReceiptError) -> Self {
-        Self::Receipt(error)
-    }
-}
-
-impl From<PaymentError> for Error {
-    fn from(error: PaymentError) -> Self {
-        Self::Payment(error)
-    }
+from_reasons! {
+    Problem => Invalid,
+    Thing => NotFound,
+    KeyError => Key,
+    ReceiptError => Receipt,
+    PaymentError => Payment,
+    AccountError => Account,
+    EventError => Event,
+    import::ImportError => Import,
+    photo::PhotoError => Photo,
+    promo::PromoError => Promo,
+    search::SearchError => Search,
+    WebhookError => Webhook,
 }
 
 /// What a hotel lacks.

@@ -25,6 +25,7 @@ use crate::instant::{self, Local};
 use crate::limits::OFFERS_PAGE_DEFAULT;
 use crate::page;
 use crate::problem::{Blocker, Problem};
+use crate::variants::same_variants;
 
 /// The stay.
 #[derive(Debug, Clone, Deserialize, IntoParams)]
@@ -219,16 +220,7 @@ fn quote(offer: &Offer, about: Offered<'_>) -> Option<StayQuote> {
     quotes.reduce(StayQuote::plus)
 }
 
-impl From<EngineState> for OfferState {
-    fn from(state: EngineState) -> Self {
-        match state {
-            EngineState::Available => Self::Available,
-            EngineState::HeldOut => Self::HeldOut,
-            EngineState::SoldOut => Self::SoldOut,
-            EngineState::Closed => Self::Closed,
-        }
-    }
-}
+same_variants!(OfferState, EngineState: Available, HeldOut, SoldOut, Closed);
 
 /// The offers of a hotel for one stay.
 #[derive(Debug, Clone, Serialize, ToSchema)]

@@ -26,6 +26,7 @@ use crate::gazetteer::{Gazetteer, Kind};
 use crate::limits::{LIST_ITEMS_MAX, RADIUS_KM_DEFAULT, RADIUS_KM_MAX};
 use crate::message;
 use crate::problem::Problem;
+use crate::variants::same_variants;
 
 /// A search. Exactly one of `destination`, `bbox` and `near` is required.
 #[derive(Debug, Clone, Serialize, Deserialize, IntoParams)]
@@ -109,17 +110,7 @@ pub enum SortWord {
     Distance,
 }
 
-impl From<SortWord> for Sort {
-    fn from(word: SortWord) -> Self {
-        match word {
-            SortWord::Recommended => Self::Recommended,
-            SortWord::Price => Self::Price,
-            SortWord::PriceDesc => Self::PriceDesc,
-            SortWord::Stars => Self::Stars,
-            SortWord::Distance => Self::Distance,
-        }
-    }
-}
+same_variants!(SortWord, Sort: Recommended, Price, PriceDesc, Stars, Distance);
 
 impl SearchParams {
     pub fn check(&self) -> Result<SearchRequest, Problem> {

@@ -61,57 +61,31 @@ pub trait IdKind: std::str::FromStr {
     const NAME: &'static str;
 }
 
-impl IdKind for holdfast_engine::ids::HotelId {
-    const NAME: &'static str = "hotel";
+macro_rules! id_kinds {
+    ($($id:ty => $name:literal,)+) => {$(
+        impl IdKind for $id {
+            const NAME: &'static str = $name;
+        }
+    )+};
 }
-impl IdKind for holdfast_engine::ids::RoomTypeId {
-    const NAME: &'static str = "room_type";
-}
-impl IdKind for holdfast_engine::ids::RatePlanId {
-    const NAME: &'static str = "rate_plan";
-}
-impl IdKind for holdfast_engine::ids::ImportId {
-    const NAME: &'static str = "import";
-}
-impl IdKind for holdfast_engine::ids::HoldId {
-    const NAME: &'static str = "hold";
-}
-impl IdKind for holdfast_engine::ids::BookingId {
-    const NAME: &'static str = "booking";
-}
-impl IdKind for holdfast_api_types::receipt::ReceiptId {
-    const NAME: &'static str = "receipt";
-}
-impl IdKind for holdfast_api_types::photo::PhotoId {
-    const NAME: &'static str = "photo";
-}
-impl IdKind for holdfast_engine::ids::BlockId {
-    const NAME: &'static str = "block";
-}
-impl IdKind for holdfast_engine::ids::WaitId {
-    const NAME: &'static str = "waitlist";
-}
-impl IdKind for holdfast_engine::ids::PartnerId {
-    const NAME: &'static str = "partner";
-}
-impl IdKind for holdfast_engine::ids::UserId {
-    const NAME: &'static str = "user";
-}
-impl IdKind for holdfast_engine::ids::SessionId {
-    const NAME: &'static str = "session";
-}
-impl IdKind for holdfast_engine::ids::InvitationId {
-    const NAME: &'static str = "invitation";
-}
-impl IdKind for holdfast_engine::ids::ApiKeyId {
-    const NAME: &'static str = "api_key";
-}
-impl IdKind for holdfast_engine::ids::SavedSearchId {
-    const NAME: &'static str = "saved_search";
-}
-impl IdKind for holdfast_engine::ids::ChangeId {
-    const NAME: &'static str = "change";
-}
-impl IdKind for holdfast_api_types::webhook::WebhookId {
-    const NAME: &'static str = "webhook";
+
+id_kinds! {
+    holdfast_engine::ids::HotelId => "hotel",
+    holdfast_engine::ids::RoomTypeId => "room_type",
+    holdfast_engine::ids::RatePlanId => "rate_plan",
+    holdfast_engine::ids::ImportId => "import",
+    holdfast_engine::ids::HoldId => "hold",
+    holdfast_engine::ids::BookingId => "booking",
+    holdfast_api_types::receipt::ReceiptId => "receipt",
+    holdfast_api_types::photo::PhotoId => "photo",
+    holdfast_engine::ids::BlockId => "block",
+    holdfast_engine::ids::WaitId => "waitlist",
+    holdfast_engine::ids::PartnerId => "partner",
+    holdfast_engine::ids::UserId => "user",
+    holdfast_engine::ids::SessionId => "session",
+    holdfast_engine::ids::InvitationId => "invitation",
+    holdfast_engine::ids::ApiKeyId => "api_key",
+    holdfast_engine::ids::SavedSearchId => "saved_search",
+    holdfast_engine::ids::ChangeId => "change",
+    holdfast_api_types::webhook::WebhookId => "webhook",
 }

@@ -44,12 +44,6 @@ pub enum AccountError {
     },
 }
 
-impl From<AccountError> for Error {
-    fn from(error: AccountError) -> Self {
-        Self::Account(error)
-    }
-}
-
 /// Refuses one more if there are `most` already.
 pub fn check_room(count: usize, most: usize) -> Result<(), Error> {
     if count < most { Ok(()) } else { Err(AccountError::Full { most }.into()) }

@@ -2,7 +2,6 @@
 
 use http::StatusCode;
 
-use crate::error::Error;
 use crate::problem::Problem;
 
 #[derive(Debug, Clone)]
@@ -17,12 +16,6 @@ pub enum EventError {
     Full,
     /// This node does not have the whole audit trail yet.
     AuditIncomplete,
-}
-
-impl From<EventError> for Error {
-    fn from(error: EventError) -> Self {
-        Self::Event(error)
-    }
 }
 
 impl From<EventError> for Problem {

@@ -46,12 +46,6 @@ pub fn is_temporary(error: &Error) -> bool {
     matches!(Problem::from(error.clone()).status.as_u16(), 408 | 429 | 500..)
 }
 
-impl From<ImportError> for Error {
-    fn from(error: ImportError) -> Self {
-        Self::Import(error)
-    }
-}
-
 impl From<ImportError> for Problem {
     fn from(error: ImportError) -> Self {
         match error {

@@ -2,7 +2,6 @@
 
 use http::StatusCode;
 
-use crate::error::Error;
 use crate::error::import::ImportError;
 use crate::limits::{PHOTO_BYTES_MAX, PHOTOS_PER_HOTEL_MAX};
 use crate::message;
@@ -21,12 +20,6 @@ pub enum PhotoError {
     BadRange,
     /// The file was not taken, for a reason that the file of an import can have too.
     Upload(ImportError),
-}
-
-impl From<PhotoError> for Error {
-    fn from(error: PhotoError) -> Self {
-        Self::Photo(error)
-    }
 }
 
 impl From<PhotoError> for Problem {

@@ -1,18 +1,11 @@
 //! Why a change of a promotion was refused, and the problem document for it.
 
-use crate::error::Error;
 use crate::problem::Problem;
 
 #[derive(Debug, Clone, Copy)]
 pub enum PromoError {
     CodeChanged,
     PartnerChanged,
-}
-
-impl From<PromoError> for Error {
-    fn from(error: PromoError) -> Self {
-        Self::Promo(error)
-    }
 }
 
 impl From<PromoError> for Problem {

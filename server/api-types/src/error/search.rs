@@ -1,6 +1,5 @@
 //! Why reference rates cannot be used or set, and the HTTP status of each reason.
 
-use crate::error::Error;
 use crate::problem::Problem;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -11,12 +10,6 @@ pub enum SearchError {
     RatesExpired,
     /// New rates are of a day that has begun nowhere.
     RatesInFuture,
-}
-
-impl From<SearchError> for Error {
-    fn from(error: SearchError) -> Self {
-        Self::Search(error)
-    }
 }
 
 impl From<SearchError> for Problem {

@@ -2,7 +2,6 @@
 
 use http::StatusCode;
 
-use crate::error::Error;
 use crate::message;
 use crate::problem::Problem;
 
@@ -12,12 +11,6 @@ pub enum WebhookError {
     UrlForbidden,
     /// `most` tests and redeliveries of the webhook are waiting.
     Busy { most: usize },
-}
-
-impl From<WebhookError> for Error {
-    fn from(error: WebhookError) -> Self {
-        Self::Webhook(error)
-    }
 }
 
 impl From<WebhookError> for Problem {

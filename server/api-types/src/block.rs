@@ -65,7 +65,6 @@ pub struct BlockBody {
     pub lines: Vec<BlockLineBody>,
     pub status: BlockKind,
     /// At the start of this day, local to the hotel, the remaining rooms go back on sale.
-    #[serde(default)]
     #[schema(format = Date)]
     pub release_at: Option<String>,
 }
@@ -74,17 +73,12 @@ pub struct BlockBody {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BlockPatch {
-    #[serde(default)]
     pub name: Option<String>,
-    #[serde(default)]
     pub from: Option<String>,
-    #[serde(default)]
     pub to: Option<String>,
     /// The new list of all lines, 1 to 16, each with a different room type.
-    #[serde(default)]
     #[schema(min_items = 1, max_items = 16)]
     pub lines: Option<Vec<BlockLineBody>>,
-    #[serde(default)]
     pub status: Option<BlockKind>,
     /// `null` to disable the automatic release.
     #[serde(default, deserialize_with = "super::nullable")]

@@ -32,11 +32,9 @@ pub struct BookingBody {
     pub guest: GuestBody,
     pub payment: PaymentBody,
     /// Free-text requests to the hotel.
-    #[serde(default)]
     #[schema(max_length = 1_000)]
     pub requests: Option<String>,
     /// The total that the guest has agreed to pay.
-    #[serde(default)]
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
     /// If the hold has expired, hold the rooms again at today's price, up to `expected_total`,

@@ -115,18 +115,14 @@ pub struct CancelParams {
     pub dry_run: bool,
     /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
     /// side. If you relay a guest's wish, say `guest`: only then does the policy's fee apply.
-    #[serde(default)]
     #[param(inline)]
     pub initiated_by: Option<Initiator>,
     /// For hotels and admins: a lower fee than the policy's, in minor units; 0 waives it.
-    #[serde(default)]
     pub fee: Option<u64>,
     /// The fee that you were shown, in minor units. If it is another now, nothing is cancelled.
-    #[serde(default)]
     pub expected_fee: Option<u64>,
     /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
     /// leave personal data out.
-    #[serde(default)]
     #[param(max_length = 500)]
     pub reason: Option<String>,
 }
@@ -147,10 +143,8 @@ impl CancelParams {
 #[serde(deny_unknown_fields)]
 pub struct NoShowBody {
     /// A lower fee than the policy's; 0 waives it.
-    #[serde(default)]
     pub fee: Option<Sum>,
     /// The guest reads it, and it stays in the audit trail, so leave personal data out.
-    #[serde(default)]
     #[schema(max_length = 500)]
     pub reason: Option<String>,
 }

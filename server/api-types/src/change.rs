@@ -21,40 +21,30 @@ use crate::problem::Problem;
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeBody {
-    #[serde(default)]
     #[schema(example = "2027-04-13", format = Date)]
     pub check_in: Option<String>,
-    #[serde(default)]
     #[schema(example = "2027-04-16", format = Date)]
     pub check_out: Option<String>,
     /// The new list of all lines, 1 to 16. Rooms with the same type, plan and party as before are
     /// kept, and kept nights keep their price.
-    #[serde(default)]
     #[schema(min_items = 1, max_items = 16)]
     pub lines: Option<Vec<LineBody>>,
-    #[serde(default)]
     pub guest: Option<GuestBody>,
-    #[serde(default)]
     #[schema(max_length = 1_000)]
     pub requests: Option<String>,
     /// The new total that you have agreed to pay; if it differs, the change is refused with the
     /// actual total.
-    #[serde(default)]
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
     /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
     /// side. Only at the guest's wish are nights retained that are no longer free to cancel.
-    #[serde(default)]
     pub initiated_by: Option<Initiator>,
     /// For hotels and admins: a lower `balance.retained` than the policy's; 0 waives it.
-    #[serde(default)]
     pub fee: Option<Sum>,
     /// The `balance.retained` that a dry run has shown. If it is another now, nothing changes.
-    #[serde(default)]
     pub expected_fee: Option<Sum>,
     /// The guest and the hotel read it. That of a hotel or an admin stays in the audit trail, so
     /// leave personal data out.
-    #[serde(default)]
     #[schema(max_length = 500)]
     pub reason: Option<String>,
 }

@@ -46,28 +46,22 @@ pub struct HoldBody {
     #[schema(min_items = 1, max_items = 16)]
     pub lines: Vec<LineBody>,
     /// Duration of the hold in seconds. Default and maximum: 15 minutes.
-    #[serde(default)]
     #[schema(minimum = 1, maximum = 900)]
     pub ttl_s: Option<u32>,
     /// A promotion code of the hotel's partner; case does not matter.
-    #[serde(default)]
     #[schema(example = "SONGKRAN", max_length = 32)]
     pub promo_code: Option<String>,
     /// The total that you have agreed to pay; if it differs, the hold is refused with the actual
     /// quote.
-    #[serde(default)]
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
     /// Your own reference for the hold; you must never have used it before.
-    #[serde(default)]
     #[schema(max_length = 128)]
     pub client_reference: Option<String>,
     /// The group block from which to take all the rooms.
-    #[serde(default)]
     pub block_id: Option<String>,
     /// How it was sold, such as `phone`: up to 32 lower-case letters, digits and underscores. Only
     /// for partners and admins. Default: `direct` for guests, otherwise `partner`.
-    #[serde(default)]
     pub channel: Option<String>,
     /// Whether the stay is free of charge. Only for partners and admins, and not with `promo_code`.
     #[serde(default)]
@@ -181,7 +175,6 @@ fn check_reference(text: &str, check: &mut Check) -> String {
 #[serde(deny_unknown_fields)]
 pub struct ExtendBody {
     /// New duration in seconds from now. Default and maximum: 15 minutes.
-    #[serde(default)]
     #[schema(minimum = 1, maximum = 900)]
     pub ttl_s: Option<u32>,
 }

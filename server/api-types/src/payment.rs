@@ -276,7 +276,6 @@ pub struct CorrectionBody {
     /// At least 1.
     pub amount: Sum,
     /// The guest reads it, and it stays in the audit trail, so leave personal data out.
-    #[serde(default)]
     #[schema(max_length = 500)]
     pub reason: Option<String>,
 }
@@ -295,7 +294,6 @@ impl CorrectionBody {
 #[serde(deny_unknown_fields)]
 pub struct ReversalBody {
     /// The guest reads it, and it stays in the audit trail, so leave personal data out.
-    #[serde(default)]
     #[schema(max_length = 500)]
     pub reason: Option<String>,
 }
@@ -312,12 +310,10 @@ impl ReversalBody {
 pub struct PaymentSettings {
     /// Who gets PromptPay transfers: a Thai mobile number in E.164, or a tax id of 13 digits.
     /// Without it, the marketplace does, if it has an id.
-    #[serde(default)]
     #[schema(example = "+66812345678", pattern = r"^(\+66[689][0-9]{8}|[0-9]{13})$")]
     pub promptpay: Option<String>,
     /// After a deposit, the rest is charged to the card this many days before check-in. Without it,
     /// the guest pays the rest at the hotel.
-    #[serde(default)]
     #[schema(maximum = 365)]
     pub balance_days: Option<u16>,
 }

@@ -50,31 +50,24 @@ pub enum Discount {
 pub struct PromoBody {
     /// 1 to 32 characters of A–Z, 0–9, `-` and `_`; case does not matter. It cannot change, so
     /// updates may leave it out.
-    #[serde(default)]
     #[schema(example = "SONGKRAN", max_length = 32)]
     pub code: Option<String>,
     pub discount: Discount,
     /// ISO 4217 currency of all amounts in this promotion. Default THB. Only hotels with this
     /// currency accept it.
-    #[serde(default)]
     #[schema(example = "THB")]
     pub currency: Option<String>,
     /// First date on which it can be booked, local to the hotel; both dates are inclusive.
-    #[serde(default)]
     #[schema(format = Date)]
     pub book_from: Option<String>,
-    #[serde(default)]
     #[schema(format = Date)]
     pub book_until: Option<String>,
     /// First night of eligible stays; all nights must be within these dates, which are inclusive.
-    #[serde(default)]
     #[schema(format = Date)]
     pub stay_from: Option<String>,
-    #[serde(default)]
     #[schema(format = Date)]
     pub stay_until: Option<String>,
     /// Minimum nights of the stay. Default 1.
-    #[serde(default)]
     #[schema(minimum = 1, maximum = 365)]
     pub min_nights: Option<u16>,
     /// Your hotels that accept it, at most 256; empty for all.
@@ -82,14 +75,11 @@ pub struct PromoBody {
     #[schema(max_items = 256)]
     pub hotel_ids: Vec<String>,
     /// Maximum number of holds and bookings that use it. Default: unlimited.
-    #[serde(default)]
     pub uses_max: Option<u32>,
     /// Maximum total discount over all uses. Default: unlimited.
-    #[serde(default)]
     #[schema(value_type = Option<MoneyBody>)]
     pub money_max: Option<Money>,
     /// The promotion's partner; required for admins.
-    #[serde(default)]
     pub partner_id: Option<String>,
 }
 

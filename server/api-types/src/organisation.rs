@@ -53,6 +53,9 @@ pub struct PartnersQuery {
     /// Only organisations with this status.
     #[param(inline)]
     pub status: Option<Status>,
+    /// Only organisations whose name contains this. Case and spaces do not matter.
+    #[param(max_length = 254)]
+    pub q: Option<String>,
     pub limit: Option<usize>,
     pub cursor: Option<String>,
     #[param(inline)]

@@ -130,6 +130,19 @@ async fn a_suspended_organisation_sells_nothing_but_serves_its_guests() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn organisations_are_found_by_a_part_of_their_name() {
+    let app = TestNode::open().await;
+    let (_, id) = app.founder("owner@example.com").await;
+    let admin = app.admin();
+    let found = admin.get("/v1/admin/partners?q=DA%20man").await.expect(200).body;
+    assert_eq!(found["items"][0]["id"], id);
+    for query in ["q=gulf", "q=daman&status=approved"] {
+        let found = admin.get(&format!("/v1/admin/partners?{query}")).await.expect(200).body;
+        assert_eq!(found["items"], json!([]), "{query}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hotel_goes_to_an_approved_organisation_with_its_bookings() {
     let app = TestNode::open().await;
     let (hotel, seller) = (app.hotel("Sea", (1, 5), |_| {}).await, app.partner("chain"));

@@ -111,6 +111,21 @@ async fn a_dry_run_changes_nothing_and_says_what_the_import_then_does() {
 }
 
 #[tokio::test]
+async fn a_file_with_a_digest_is_imported_only_while_the_hotel_has_that_digest() {
+    let (_dir, _server, partner) = alone().await;
+    let path = format!("/v1/ari/digest?hotel={}", partner.hotel.id);
+    let seen: Value = partner.client.get(&path).await.unwrap().json().unwrap();
+    let query = format!("?digest={}", seen["digest"].as_str().unwrap());
+    let file = || partner.file(&query, CSV, partner.deltas([(0, "1")]));
+    let first = file();
+    let job = partner.import(&first).await;
+    refused(&partner.send(&file()).await, 412, "precondition.failed");
+    // A repetition gets its first answer, although the import has changed the digest.
+    assert_eq!(partner.import(&first).await["id"], job["id"]);
+    assert_eq!(partner.allotments().await[0], ROOMS + 1);
+}
+
+#[tokio::test]
 async fn errors_beyond_the_report_are_counted_and_stop_no_later_line() {
     let (_dir, _server, partner) = alone().await;
     for errors in [10_000, 10_001, 11_000] {

@@ -45,6 +45,9 @@ pub struct Params {
     /// it. A file that contradicts it is refused.
     #[param(inline)]
     dates: Option<DateOrder>,
+    /// The `digest` of `GET /v1/ari/digest?hotel={id}`, read before the dry run. The file is
+    /// refused with 412 unless the hotel still has this digest when the file is queued.
+    digest: Option<String>,
 }
 
 /// An upload, or the lines themselves.
@@ -102,8 +105,9 @@ pub async fn create(
         let hotel = &node.on_behalf_of(&principal).own_hotel(hotel)?;
         let key = &|meaning: &[u8]| key.bind(node.sealer(), &principal, &meaning);
         let dry_run = params.dry_run;
+        let digest = params.digest.as_deref();
         let import =
-            ImportRequest { principal: &principal, hotel, reading, dry_run, language, key };
+            ImportRequest { principal: &principal, hotel, reading, dry_run, digest, language, key };
         node.imports.accept(import, body.source().await?).await
     };
     let done = state.detached(work).await?;

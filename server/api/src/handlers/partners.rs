@@ -2,7 +2,7 @@
 
 use axum::extract::State;
 use holdfast_api_types::organisation::{PartnerBody, PartnerView, PartnersQuery};
-use holdfast_api_types::page::{Page, Paging};
+use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use holdfast_http::auth::{Admin, Guest, Partner};
@@ -11,9 +11,9 @@ use holdfast_http::idempotency::IdempotencyKey;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
-use holdfast_marketplace::Done;
 use holdfast_marketplace::catalogue::partners::Organisation;
 use holdfast_marketplace::catalogue::view::partner_view;
+use holdfast_marketplace::{Done, waits};
 use http::StatusCode;
 
 use super::Empty;
@@ -55,7 +55,7 @@ pub async fn list(
     _: Admin,
     Query(query): Query<PartnersQuery>,
 ) -> Result<Reply, Problem> {
-    listed(&state, query)
+    listed(&state, query).await
 }
 
 /// Approve an organisation
@@ -92,11 +92,19 @@ pub async fn suspend(
 }
 
 /// A page of organisations, for admins and operators.
-pub fn listed(state: &AppState, query: PartnersQuery) -> Result<Reply, Problem> {
-    let PartnersQuery { status, limit, cursor, lang } = query;
-    let is_wanted = |it: &Organisation| status.is_none_or(|status| status == it.status);
-    let page = state.find_organisations(&Paging { limit, cursor, lang }, is_wanted)?;
-    Ok(Reply::ok(&page.map(|it| partner_view(&it))))
+pub async fn listed(state: &AppState, query: PartnersQuery) -> Result<Reply, Problem> {
+    let PartnersQuery { status, q, limit, cursor, lang } = query;
+    let name = page::search_text(q.as_deref())?;
+    let is_search = !name.is_empty();
+    let paging = Paging { limit, cursor, lang };
+    let app = state.app.clone();
+    let work = async move {
+        let name = is_search.then_some(name.as_str());
+        app.find_organisations(status, name, &paging).map_err(Problem::from)
+    };
+    let found =
+        if is_search { waits::outside(state.lanes.bulk().run(work)).await? } else { work.await? };
+    Ok(Reply::ok(&found.map(|it| partner_view(&it))))
 }
 
 pub fn decided(done: &Done<Organisation>) -> Reply {

@@ -315,7 +315,9 @@ fn own(operation: Operation) -> &'static [Codes] {
         GetAriSource => &[&["not_found"]],
         EditCalendar => &[RANGE, &["calendar.refused", "calendar.warning", "precondition.failed"]],
         UndoCalendarEdit => &[&["calendar.refused", "precondition.failed"]],
-        CreateImport => &[FILES, UPLOAD, &["currency.unknown", "upload.missing"]],
+        CreateImport => {
+            &[FILES, UPLOAD, &["currency.unknown", "precondition.failed", "upload.missing"]]
+        }
         GetImportReport => &[FILES, &["import.file_lost", "import.running"]],
         CreateUpload => &[FILES],
         SendUpload => &[FILES, UPLOAD],
@@ -337,6 +339,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["user.not_found", "user.unverified"],
         ],
         CreatePartner => &[TEXT, &["user.has_role", "user.not_found"]],
+        ListPartners => &[&["text.too_long"]],
         GetPartner => &[&["partner.not_found"]],
         RemoveMember => &[&["partner.last_owner"]],
         CreateInvitation => &[&["email.invalid", "auth.too_often"]],

@@ -144,7 +144,7 @@ async fn organisations(
     State(state): State<AppState>,
     Query(query): Query<PartnersQuery>,
 ) -> Answer {
-    partners::listed(&state, query)
+    partners::listed(&state, query).await
 }
 
 async fn approve(State(state): State<AppState>, Id(id): Id<PartnerId>) -> Answer {

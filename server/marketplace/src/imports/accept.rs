@@ -34,6 +34,8 @@ pub struct ImportRequest<'a> {
     pub hotel: &'a Hotel,
     pub reading: Reading,
     pub dry_run: bool,
+    /// The digest that the hotel's values must still have when the file is queued.
+    pub digest: Option<&'a str>,
     pub language: Language,
     /// Binds the caller's idempotency key to the meaning of its request.
     pub key: &'a (dyn Fn(&[u8]) -> Idempotency + Sync),
@@ -61,7 +63,9 @@ pub(crate) struct Received {
 
 impl ImportRequest<'_> {
     fn key(&self, source: &impl codec::Encode) -> Idempotency {
-        (self.key)(&meaning(source, &self.reading, self.dry_run))
+        let mut meaning = meaning(source, &self.reading, self.dry_run);
+        meaning.extend(self.digest.unwrap_or_default().bytes());
+        (self.key)(&meaning)
     }
 }
 
@@ -168,6 +172,11 @@ impl Imports {
         used: Option<UploadId>,
         object: Option<u128>,
     ) -> Result<Applied, Error> {
+        if let Some(expected) = request.digest
+            && self.digest_of_hotel(request.principal, request.hotel.id).await? != expected
+        {
+            return Err(Error::VersionMismatch);
+        }
         let queued = self.app.attempt(Some(key), |transaction| {
             transaction.by_caller(request.principal)?;
             if let Some(object) = object {

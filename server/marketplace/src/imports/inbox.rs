@@ -194,6 +194,7 @@ impl Inbox {
             hotel: &hotel,
             reading: name.reading,
             dry_run: name.dry_run,
+            digest: None,
             language: Language::En,
             key: &|_: &[u8]| key,
         };

@@ -15,7 +15,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::encode;
-use holdfast_engine::ids::{ImportId, UploadId};
+use holdfast_engine::ids::{HotelId, ImportId, UploadId};
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
@@ -58,7 +58,7 @@ impl Imports {
     }
 
     async fn review(&self, request: &ReviewRequest, upload: UploadId) -> Result<Review, Error> {
-        let digest = self.digest_of_hotel(request).await?;
+        let digest = self.digest_of_hotel(&request.caller, request.hotel.id).await?;
         let job = self.queue_and_wait(request, upload, Some(digest.clone())).await?;
         Ok(Review { upload, job, digest })
     }
@@ -71,7 +71,7 @@ impl Imports {
     ) -> Result<Verdict, Error> {
         // An upload that is gone has been imported by an earlier click, whose job is found below.
         if self.has_upload(request.hotel.partner, shown.upload)?
-            && self.digest_of_hotel(request).await? != shown.digest
+            && self.digest_of_hotel(&request.caller, request.hotel.id).await? != shown.digest
         {
             let again = self.review(request, shown.upload).await?;
             let before = Arc::clone(&self).hash_of_report(&request.caller, shown.job).await?;
@@ -83,12 +83,14 @@ impl Imports {
         Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, None).await?))
     }
 
-    async fn digest_of_hotel(&self, request: &ReviewRequest) -> Result<String, Error> {
+    pub(super) async fn digest_of_hotel(
+        &self,
+        caller: &Principal,
+        hotel: HotelId,
+    ) -> Result<String, Error> {
         let app = self.app.clone();
-        let request = request.clone();
-        let digest = spawn_blocking(move || {
-            app.on_behalf_of(&request.caller).digest_of_hotel(request.hotel.id)
-        });
+        let caller = caller.clone();
+        let digest = spawn_blocking(move || app.on_behalf_of(&caller).digest_of_hotel(hotel));
         digest.await.map_err(|_| Error::Internal)?
     }
 
@@ -130,6 +132,7 @@ impl Imports {
             hotel,
             reading: reading.ok_or(ImportError::Encoding)?,
             dry_run: digest.is_some(),
+            digest: None,
             language: *language,
             key,
         };

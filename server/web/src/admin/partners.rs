@@ -3,9 +3,8 @@
 use std::sync::Arc;
 
 use holdfast_api_types::account::UserFilter;
-use holdfast_api_types::gazetteer::containing;
 use holdfast_api_types::hotel::Status as HotelStatus;
-use holdfast_api_types::organisation::{Rank, Status};
+use holdfast_api_types::organisation::{PartnersQuery, Rank, Status};
 use holdfast_api_types::page::{self, Page as List, Paging};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::PartnerId;
@@ -62,22 +61,22 @@ impl Row {
 
 async fn all(ctx: PageContext) -> Answer {
     ctx.may(Operation::ListPartners).await?;
-    let list = found(&ctx, ctx.param("status"), ctx.query(&["cursor"])?).await?;
+    let PartnersQuery { status, .. } = ctx.query(&["status"])?;
+    let list = found(&ctx, status, ctx.query(&["cursor"])?).await?;
     ctx.render(&All { ctx: &ctx, list })
 }
 
 /// Those whose name contains the page's parameter `q`, by id.
 pub async fn found(
     ctx: &PageContext,
-    status: Option<String>,
+    status: Option<Status>,
     paging: Paging,
 ) -> Result<List<Row>, Problem> {
     let app = ctx.state.app.clone();
-    let is_named = containing(ctx.param("q").as_deref());
-    let is_wanted = move |it: &Organisation| {
-        status.as_ref().is_none_or(|word| word == it.status.name()) && is_named(&it.partner.name)
+    let name = ctx.param("q");
+    let read = async move {
+        app.find_organisations(status, name.as_deref(), &paging).map_err(Problem::from)
     };
-    let read = async move { app.find_organisations(&paging, is_wanted).map_err(Problem::from) };
     Ok(ctx.in_bulk(read).await?.map(|it| Row::of(ctx, it)))
 }
 

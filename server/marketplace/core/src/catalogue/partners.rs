@@ -5,6 +5,7 @@
 //! approved organisation has hotels on sale.
 
 use holdfast_api_types::error::{Error, Thing};
+use holdfast_api_types::gazetteer::containing;
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::Idempotency;
@@ -53,12 +54,18 @@ impl App {
         Ok(Organisation { partner: Partner::clone(&partner), status: self.partner_status(id) })
     }
 
-    /// A page of the organisations that are wanted, by id.
+    /// A page of the organisations with this status whose name contains `name`, by id. With a
+    /// name, run it as bulk work.
     pub fn find_organisations(
         &self,
+        status: Option<Status>,
+        name: Option<&str>,
         paging: &Paging,
-        is_wanted: impl Fn(&Organisation) -> bool,
     ) -> Result<Page<Organisation>, Error> {
+        let is_named = containing(name);
+        let is_wanted = |it: &Organisation| {
+            status.is_none_or(|status| status == it.status) && is_named(&it.partner.name)
+        };
         let all = self.reader().partners().filter_map(|id| self.organisation(id).ok());
         Ok(page::of_ids(paging, all.filter(is_wanted).map(|it| (it.partner.id.0, it)))?)
     }

@@ -29,7 +29,7 @@ use crate::limits::BACKUP_SEGMENTS_AHEAD;
 
 /// What to restore, and where.
 #[derive(Debug)]
-pub struct Asked {
+pub struct RestoreRequest {
     pub from: Store,
     pub at: At,
     pub nodes: Vec<NewNode>,
@@ -66,21 +66,21 @@ pub struct Made {
 }
 
 /// Restores the backup; `tell` receives progress messages.
-pub async fn restore(asked: &Asked, tell: impl Fn(&str)) -> anyhow::Result<Made> {
-    let given = Hash(seal::key_name(&asked.keys.deployment));
-    restore_with(asked, Some(given), tell).await
+pub async fn restore(request: &RestoreRequest, tell: impl Fn(&str)) -> anyhow::Result<Made> {
+    let given = Hash(seal::key_name(&request.keys.deployment));
+    restore_with(request, Some(given), tell).await
 }
 
 /// `given` names the deployment key, if it must be the backup's.
 async fn restore_with(
-    asked: &Asked,
+    request: &RestoreRequest,
     given: Option<Hash>,
     tell: impl Fn(&str),
 ) -> anyhow::Result<Made> {
-    let survey = Survey::read(&asked.from).await?;
-    check_nodes(&asked.nodes, &survey)?;
-    let plans = plan::plans(&survey, asked.at)?;
-    let erased = read_erasures(asked).await?;
+    let survey = Survey::read(&request.from).await?;
+    check_nodes(&request.nodes, &survey)?;
+    let plans = plan::plans(&survey, request.at)?;
+    let erased = read_erasures(request).await?;
     let mut failed = Vec::new();
     for plan in &plans {
         let Manifest { index, keys, .. } = plan.base;
@@ -88,8 +88,8 @@ async fn restore_with(
             bail!("the keys do not belong to this backup: guests' data could never be decrypted");
         }
         tell(&format!("fetching the snapshot at entry {index}"));
-        let mut making = Making::begin(asked, survey.group)?;
-        let fetched = making.snapshot(&asked.from, &plan.base).await;
+        let mut making = Making::begin(request, survey.group)?;
+        let fetched = making.snapshot(&request.from, &plan.base).await;
         if let Err(error) = fetched {
             let name = &plan.base.name;
             tell(&format!("{name} cannot be used: {error:#}"));
@@ -97,26 +97,26 @@ async fn restore_with(
             continue;
         }
         tell(&format!("reading {} segments of the log", plan.segments.len()));
-        making.log(asked, plan, &survey).await?;
+        making.log(request, plan, &survey).await?;
         tell("fetching the audit trail");
         let log_dirs: Vec<_> = making.nodes.iter().map(|(node, _)| node.log_dir()).collect();
-        audit::restore(&asked.from, index, &log_dirs, &tell).await?;
+        audit::restore(&request.from, index, &log_dirs, &tell).await?;
         tell("fetching photos and the files of imports");
         let roots: Vec<_> = making.nodes.iter().map(|(node, _)| node.root()).collect();
         let fetched =
-            Box::pin(files::restore(&asked.from, making.made.index, &roots, &tell)).await?;
+            Box::pin(files::restore(&request.from, making.made.index, &roots, &tell)).await?;
         making.made.files = fetched.files;
         making.made.files_lost = fetched.lost;
-        return making.finish(asked, &erased);
+        return making.finish(request, &erased);
     }
-    bail!("{} cannot be restored: {}", asked.at, failed.join("; "))
+    bail!("{} cannot be restored: {}", request.at, failed.join("; "))
 }
 
-async fn read_erasures(asked: &Asked) -> anyhow::Result<List> {
-    let places: Vec<_> = asked.erasures.places.iter().chain([&asked.from]).collect();
+async fn read_erasures(request: &RestoreRequest) -> anyhow::Result<List> {
+    let places: Vec<_> = request.erasures.places.iter().chain([&request.from]).collect();
     let (list, wrong) = erasures::read(&places).await?;
     ensure!(
-        wrong.is_empty() || asked.erasures.accept_loss,
+        wrong.is_empty() || request.erasures.accept_loss,
         "erased people could come back: {}. To restore all the same, use --accept-lost-erasures, \
          and erase them again",
         wrong.join("; ")
@@ -170,11 +170,11 @@ struct Making {
 }
 
 impl Making {
-    fn begin(asked: &Asked, group: u16) -> anyhow::Result<Self> {
+    fn begin(request: &RestoreRequest, group: u16) -> anyhow::Result<Self> {
         let mut nodes = Vec::new();
         let mut voters = BTreeMap::new();
         let mut of = 0;
-        for NewNode { data_dir, cluster } in &asked.nodes {
+        for NewNode { data_dir, cluster } in &request.nodes {
             let restored = Restored::begin(data_dir)?;
             let role = match cluster {
                 None => Role::Alone,
@@ -217,8 +217,13 @@ impl Making {
     }
 
     /// Adds the entries after the snapshot, up to the requested point.
-    async fn log(&mut self, asked: &Asked, plan: &Plan, survey: &Survey) -> anyhow::Result<()> {
-        let fetch = async |name: String| (asked.from.get(&name).await, name);
+    async fn log(
+        &mut self,
+        request: &RestoreRequest,
+        plan: &Plan,
+        survey: &Survey,
+    ) -> anyhow::Result<()> {
+        let fetch = async |name: String| (request.from.get(&name).await, name);
         let mut segments =
             stream::iter(plan.segments.clone()).map(fetch).buffered(BACKUP_SEGMENTS_AHEAD);
         while let Some((bytes, name)) = segments.next().await {
@@ -232,12 +237,12 @@ impl Making {
                 )
             };
             let bytes = bytes.with_context(cannot)?;
-            let put = tokio::task::block_in_place(|| self.segment(&bytes, asked.at, plan.until));
+            let put = tokio::task::block_in_place(|| self.segment(&bytes, request.at, plan.until));
             if put.with_context(cannot)? {
                 break;
             }
         }
-        if let At::Index(index) = asked.at {
+        if let At::Index(index) = request.at {
             let last = self.made.index;
             ensure!(
                 last == index,
@@ -275,14 +280,14 @@ impl Making {
         Ok(false)
     }
 
-    fn finish(self, asked: &Asked, erased: &List) -> anyhow::Result<Made> {
+    fn finish(self, request: &RestoreRequest, erased: &List) -> anyhow::Result<Made> {
         let finish = || -> anyhow::Result<()> {
             for rebuild in self.rebuilds {
                 rebuild.finish()?;
             }
             for (restored, role) in self.nodes {
                 restored.leave_erasures(erased)?;
-                restored.finish(role, &asked.keys)?;
+                restored.finish(role, &request.keys)?;
             }
             Ok(())
         };

@@ -212,7 +212,7 @@ async fn check_reference(partner: &Client, hotel: &Hotel, story: &Story) {
     let request = load::hold_request(hotel, story, &format!("{}-other", story.reference));
     let reply = partner.settle(&request).await.unwrap().reply;
     let code = reply.code();
-    // If rooms are short, the door refuses before the log checks references.
+    // If rooms are short, the endpoint refuses before the log checks references.
     let short = story.room_type != 0 && code == "inventory.insufficient";
     assert!(
         reply.status == 409 && (short || code == "reference.duplicate"),

@@ -13,7 +13,7 @@ use holdfast_testkit::{described, hotel, nodes};
 use std::io::Write as _;
 use std::net::SocketAddr;
 
-use api::{Doors, Fate, Honesty, Place};
+use api::{Fate, Honesty, Place, SharedClient};
 use history::History;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits};
@@ -84,8 +84,8 @@ impl RestartableServer {
     async fn record(&self, number: usize, seed: u64, honesty: Honesty) -> History {
         let place = self.place(number);
         let history = History::new(place.given);
-        let doors = Doors::new(vec![self.partner.clone()], place, &history, honesty);
-        let askers = (0..ASKERS).map(|asker| ask(&doors, seed.wrapping_add(asker)));
+        let shared = SharedClient::new(vec![self.partner.clone()], place, &history, honesty);
+        let askers = (0..ASKERS).map(|asker| ask(&shared, seed.wrapping_add(asker)));
         futures_util::future::join_all(askers).await;
         history
     }
@@ -101,9 +101,9 @@ impl Drop for RestartableServer {
 }
 
 /// A client that sends one request after the other.
-async fn ask(doors: &Doors<'_>, seed: u64) {
+async fn ask(shared: &SharedClient<'_>, seed: u64) {
     let mut dice = StdRng::seed_from_u64(seed);
-    let mut asker = doors.history.asker();
+    let mut asker = shared.history.asker();
     for _ in 0..REQUESTS {
         let fate = match dice.random_range(0..20) {
             0 => Fate::GivenUp(dice.random_range(0..40)),
@@ -112,16 +112,16 @@ async fn ask(doors: &Doors<'_>, seed: u64) {
         };
         let (what, roll) = (dice.random_range(0..100), dice.random_range(0..1_000));
         let cell = dice.random_range(0..CELLS);
-        let (hold, booking) = (doors.known_hold(roll), doors.known_booking(roll));
+        let (hold, booking) = (shared.known_hold(roll), shared.known_booking(roll));
         asker = match (what, hold, booking) {
-            (0..18, Some(hold), _) => doors.release(asker, hold, fate).await,
-            (18..36, Some(hold), _) => doors.confirm(asker, hold, fate).await,
-            (36..46, _, Some(booking)) => doors.cancel(asker, booking, fate).await,
-            (46..54, ..) => doors.look(asker, cell).await,
-            (54..57, ..) => doors.allot(asker, cell, dice.random_range(0..=2)).await,
+            (0..18, Some(hold), _) => shared.release(asker, hold, fate).await,
+            (18..36, Some(hold), _) => shared.confirm(asker, hold, fate).await,
+            (36..46, _, Some(booking)) => shared.cancel(asker, booking, fate).await,
+            (46..54, ..) => shared.look(asker, cell).await,
+            (54..57, ..) => shared.allot(asker, cell, dice.random_range(0..=2)).await,
             _ => {
                 let to = dice.random_range(cell + 1..=CELLS);
-                doors.hold(asker, (cell, to), fate).await
+                shared.hold(asker, (cell, to), fate).await
             }
         };
     }
@@ -157,7 +157,7 @@ async fn every_history_of_the_whole_stack_is_linearizable() {
     app.close().await;
 }
 
-/// Checks that a door with a fault that only concurrency reveals is caught.
+/// Checks that an endpoint with a fault that only concurrency reveals is caught.
 async fn is_caught(honesty: Honesty) {
     let app = open().await;
     let mut dice = StdRng::seed_from_u64(1);
@@ -175,12 +175,12 @@ async fn is_caught(honesty: Honesty) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
-async fn a_door_that_refuses_because_of_requests_in_flight_is_caught() {
+async fn an_endpoint_that_refuses_because_of_requests_in_flight_is_caught() {
     is_caught(Honesty::RefusesOnEscrow).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
-async fn a_door_that_repeats_old_refusals_is_caught() {
+async fn an_endpoint_that_repeats_old_refusals_is_caught() {
     is_caught(Honesty::RefusesFromMemory).await;
 }
 

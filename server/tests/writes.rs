@@ -1,4 +1,4 @@
-//! Every door that writes, and who may call any door. The doors come from the description, so that
+//! Every endpoint that writes, and who may call any endpoint. The endpoints come from the description, so that
 //! a new one cannot be left out.
 //!
 //! The nodes run in this process; a test can stop a node from applying entries, so that it lags.

@@ -16,7 +16,7 @@ use holdfast_server::backup::archiver::{Archiver, Source};
 use holdfast_server::backup::keeper::{BackupStatus, Keeper};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
-use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
+use holdfast_server::backup::restore::{Made, NewNode, RestoreRequest, restore};
 use holdfast_server::client::{Client, Limits, Request};
 use holdfast_server::config::{Backup, Config, Flags};
 use holdfast_server::data_dir::{SharedKeys, peek_operator};
@@ -258,9 +258,11 @@ async fn restored(dir: &Path) -> anyhow::Result<(Made, Vec<PathBuf>)> {
     }
     let from = Store::open(&place(dir), false)?;
     let keys = SharedKeys::read(&dir.join("keys"))?;
-    let made =
-        restore(&Asked { from, at: At::Latest, nodes, keys, erasures: Default::default() }, |_| {})
-            .await?;
+    let made = restore(
+        &RestoreRequest { from, at: At::Latest, nodes, keys, erasures: Default::default() },
+        |_| {},
+    )
+    .await?;
     Ok((made, files))
 }
 

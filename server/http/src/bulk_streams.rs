@@ -36,7 +36,7 @@ struct Places {
 }
 
 /// The place of a stream; released when none of its data is in memory.
-pub struct Place {
+pub struct StreamPermit {
     places: Arc<Places>,
     partner: PartnerId,
 }
@@ -59,7 +59,7 @@ impl Streams {
     }
 
     /// Returns a place for a new stream; 429 if the partner has too many, 503 if the node has.
-    pub fn open(&self, partner: PartnerId) -> Result<Place, Problem> {
+    pub fn open(&self, partner: PartnerId) -> Result<StreamPermit, Problem> {
         let Places { of_partners, open, per_partner, per_node } = &*self.places;
         // Relaxed: an independent limit; it publishes nothing.
         let claim = |open: usize| (open < *per_node).then_some(open + 1);
@@ -71,7 +71,7 @@ impl Streams {
             ));
         }
         // Dropping it returns the node's place if the partner has none left.
-        let place = Place { places: Arc::clone(&self.places), partner };
+        let place = StreamPermit { places: Arc::clone(&self.places), partner };
         let mut of_partner = of_partners.entry(partner).or_insert(0);
         *of_partner += 1;
         let fits = *of_partner <= *per_partner;
@@ -102,7 +102,7 @@ impl Streams {
     }
 }
 
-impl Drop for Place {
+impl Drop for StreamPermit {
     fn drop(&mut self) {
         // Relaxed: as in `open`.
         self.places.open.fetch_sub(1, Ordering::Relaxed);

@@ -11,14 +11,14 @@ use holdfast_engine::ids::PartnerId;
 use tokio::task::yield_now;
 
 use crate::auth::Principal;
-use crate::bulk_streams::Place;
+use crate::bulk_streams::StreamPermit;
 use crate::reply_queue::{self, Gone, Replies};
 use crate::state::AppState;
 use crate::stream_bounds::Bounds;
 
 impl AppState {
     /// A place for a stream of this organisation, or of an admin.
-    pub fn open_stream(&self, org: Option<PartnerId>) -> Result<Place, Problem> {
+    pub fn open_stream(&self, org: Option<PartnerId>) -> Result<StreamPermit, Problem> {
         // No organisation has these ids.
         const PENDING: PartnerId = PartnerId(0);
         const ADMINS: PartnerId = PartnerId(1);

@@ -62,9 +62,9 @@ struct Lane {
 }
 
 /// A request's place in its class.
-pub struct Place {
+pub struct LanePermit {
     class: Class,
-    place: waits::Place,
+    place: waits::WorkPermit,
     /// The threads to run on, if not the current ones.
     threads: Option<Handle>,
 }
@@ -106,7 +106,7 @@ impl Lanes {
     }
 
     /// Returns a place for a request, possibly after a short wait; 503 if there is none.
-    pub async fn enter(&self, class: Class) -> Result<Place, Problem> {
+    pub async fn enter(&self, class: Class) -> Result<LanePermit, Problem> {
         let lane = match class {
             Class::Read => &self.reads,
             Class::Hold => &self.holds,
@@ -123,7 +123,11 @@ impl Lanes {
             } else {
                 None
             };
-        Ok(Place { class, place: waits::Place::new(Arc::clone(&lane.places), permit), threads })
+        Ok(LanePermit {
+            class,
+            place: waits::WorkPermit::new(Arc::clone(&lane.places), permit),
+            threads,
+        })
     }
 
     /// The low-priority threads, for reads that go on after they have waited.
@@ -192,7 +196,7 @@ impl Drop for Waits<'_> {
     }
 }
 
-impl Place {
+impl LanePermit {
     /// Runs a handler in this place; `None` if it panicked. Dropping the future stops the handler.
     pub async fn run<F>(mut self, handler: F) -> Option<F::Output>
     where

@@ -13,7 +13,7 @@ use axum::body::{Body, Bytes};
 use futures_util::stream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
-use super::bulk_streams::Place;
+use super::bulk_streams::StreamPermit;
 use super::stream_bounds::Bounds;
 
 type Waiting = (Bytes, OwnedSemaphorePermit);
@@ -22,7 +22,7 @@ type Waiting = (Bytes, OwnedSemaphorePermit);
 struct Unread {
     /// The queue and the stream's place, which is occupied while results wait. `None` after the
     /// stream was closed.
-    waiting: Mutex<Option<(mpsc::UnboundedReceiver<Waiting>, Place)>>,
+    waiting: Mutex<Option<(mpsc::UnboundedReceiver<Waiting>, StreamPermit)>>,
     /// Pieces that the connection has taken.
     taken: AtomicU64,
     /// Unless the sender has said so, the body ends with an error: a part must not look like all.
@@ -44,7 +44,7 @@ pub struct Replies {
 pub struct Gone;
 
 /// The sending half and the reply's body.
-pub fn channel(bounds: &Bounds, place: Place) -> (Replies, Body) {
+pub fn channel(bounds: &Bounds, place: StreamPermit) -> (Replies, Body) {
     let (sender, receiver) = mpsc::unbounded_channel::<Waiting>();
     let waiting = Mutex::new(Some((receiver, place)));
     let unread = Arc::new(Unread { waiting, taken: AtomicU64::new(0), is_complete: false.into() });

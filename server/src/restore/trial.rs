@@ -13,7 +13,7 @@ use holdfast_engine::digest::Digest;
 use holdfast_replication::verify::{Scope, verify_stopped};
 use holdfast_replication::{GroupId, Node, Options};
 
-use super::{Asked, NewNode, restore, restore_with};
+use super::{NewNode, RestoreRequest, restore, restore_with};
 use crate::data_dir::{DataDir, SharedKeys};
 
 #[derive(Debug)]
@@ -57,7 +57,7 @@ impl Trial<'_> {
     }
 
     async fn restore(&self, root: &Path, tell: impl Fn(&str)) -> anyhow::Result<u64> {
-        let asked = |keys| Asked {
+        let request = |keys| RestoreRequest {
             from: self.from.clone(),
             at: self.expected.as_ref().map_or(At::Latest, |(index, _)| At::Index(*index)),
             nodes: vec![NewNode { data_dir: root.to_owned(), cluster: None }],
@@ -65,12 +65,12 @@ impl Trial<'_> {
             erasures: Sources::default(),
         };
         let made = if let Some(keys) = self.keys {
-            restore(&asked(SharedKeys::read(keys)?), tell).await?
+            restore(&request(SharedKeys::read(keys)?), tell).await?
         } else {
             // Nothing is decrypted, so the keys of any new data directory will do.
             let other = self.scratch.join("other");
             DataDir::open_in(&other, None)?;
-            restore_with(&asked(SharedKeys::read(&other.join("keys"))?), None, tell).await?
+            restore_with(&request(SharedKeys::read(&other.join("keys"))?), None, tell).await?
         };
         Ok(made.index)
     }

@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
-use crate::remembered::{self, Asked};
+use crate::remembered::{self, RecordedRequest};
 use crate::spec::{self, Op, Ret, Rooms};
 
 /// A client that sends one request after the other.
@@ -112,7 +112,7 @@ impl History {
         let requests =
             recorded.requests.iter().enumerate().filter(|(_, request)| !request.withdrawn);
         let requests: Vec<_> = requests
-            .map(|(number, request)| Asked {
+            .map(|(number, request)| RecordedRequest {
                 op: &request.op,
                 asked: place(number, Happened::Asked).unwrap(),
                 heard: place(number, Happened::Heard).zip(request.answer.as_ref()),

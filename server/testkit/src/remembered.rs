@@ -10,7 +10,7 @@ use stateright::semantics::SequentialSpec;
 
 use crate::spec::{Op, Ret, Rooms};
 
-pub struct Asked<'a> {
+pub struct RecordedRequest<'a> {
     pub op: &'a Op,
     /// Positions in the order of all events.
     pub asked: usize,
@@ -19,8 +19,8 @@ pub struct Asked<'a> {
 }
 
 /// Whether some order that fits the times explains all replies.
-pub fn is_linearizable(rooms: Rooms, requests: &[Asked<'_>]) -> bool {
-    let answered = |request: &Asked<'_>| request.heard.is_some();
+pub fn is_linearizable(rooms: Rooms, requests: &[RecordedRequest<'_>]) -> bool {
+    let answered = |request: &RecordedRequest<'_>| request.heard.is_some();
     let bits = requests.iter().enumerate().filter(|(_, request)| answered(request));
     let all: u64 = bits.map(|(number, _)| 1 << number).sum();
     let mut seen = HashSet::from([(0, rooms.clone())]);
@@ -30,7 +30,7 @@ pub fn is_linearizable(rooms: Rooms, requests: &[Asked<'_>]) -> bool {
             return true;
         }
         for (number, request) in requests.iter().enumerate() {
-            let waits = |(earlier, other): (usize, &Asked<'_>)| {
+            let waits = |(earlier, other): (usize, &RecordedRequest<'_>)| {
                 let is_before = other.heard.is_some_and(|(heard, _)| heard < request.asked);
                 is_before && happened & (1 << earlier) == 0
             };

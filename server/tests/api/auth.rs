@@ -1,4 +1,4 @@
-//! The key that tokens are signed with. The tests in `writes` check who may call which door.
+//! The key that tokens are signed with. The tests in `writes` check who may call which endpoint.
 
 use holdfast_server::client::Request;
 use serde_json::Value;

@@ -41,12 +41,12 @@ async fn guest_of(admin: &Client, path: &str) -> Value {
     admin.get(path).await.unwrap().ok::<Value>().unwrap()["guest"].take()
 }
 
-fn sign(door: &str) -> Request {
+fn sign(endpoint: &str) -> Request {
     let mut body = json!({"email": EMAIL, "password": PASSWORD});
-    if door == "register" {
+    if endpoint == "register" {
         body["name"] = json!(NAME);
     }
-    Request::post(format!("/v1/auth/{door}")).json(&body)
+    Request::post(format!("/v1/auth/{endpoint}")).json(&body)
 }
 
 /// The files below `path` that contain one of these byte strings.

@@ -1,4 +1,4 @@
-//! Names with invisible characters or too many marks: every door that takes a name refuses them,
+//! Names with invisible characters or too many marks: every endpoint that takes a name refuses them,
 //! with a code and the field.
 
 use holdfast_server::client::Request;
@@ -10,7 +10,7 @@ use crate::api::test_server::{
 };
 
 #[tokio::test]
-async fn names_with_invisible_characters_are_refused_at_every_door() {
+async fn names_with_invisible_characters_are_refused_at_every_endpoint() {
     let app = TestServer::open().await;
     let (partner, guest) = (app.partner("chain-a"), app.guest("g"));
     let hotel = app.hotel(&partner).await;

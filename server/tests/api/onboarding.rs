@@ -101,7 +101,7 @@ async fn a_hotel_lies_in_its_province_or_near_it() {
 }
 
 #[tokio::test]
-async fn provinces_are_understood_as_people_write_them_at_every_door() {
+async fn provinces_are_understood_as_people_write_them_at_every_endpoint() {
     let app = TestServer::open().await;
     let (partner, admin) = (app.partner("chain-a"), app.admin());
     for (text, code, lat, lon) in [

@@ -1,6 +1,6 @@
 //! The order of refusals: the caller's permission is checked before the rest of the request.
 //!
-//! Covers every operation of the description, so that a new door cannot be left out.
+//! Covers every operation of the description, so that a new endpoint cannot be left out.
 
 use holdfast_server::client::{Client, Reply, Request};
 use http::{HeaderName, Method};
@@ -87,7 +87,7 @@ async fn missing_permission_is_reported_before_any_other_error() {
             let reply = ask(caller, &broken).await;
             if call.is_for(role) {
                 problem(&reply, 400, "engine.position");
-                // The door itself also accepts this role.
+                // The endpoint itself also accepts this role.
                 let reply = ask(caller, &call.request()).await;
                 assert!(![401, 403].contains(&reply.status), "{name} {role}: {}", reply.status);
             } else {

@@ -27,13 +27,13 @@ async fn personal_data_reaches_no_log_metric_trace_or_refusal() {
     let guest = guest.with_token(&token).unwrap();
     book_and_cancel(&guest, &node.client("partner"), &node.hotel(3).await).await;
     send_names_in_wrong_places(&guest).await;
-    for (door, password, status) in [
+    for (endpoint, password, status) in [
         ("register", "Zetterlund 1", 201),
         ("token", "Zetterlund 1", 200),
         ("token", "Zetterlund 2", 401),
     ] {
         let body = json!({"email": EMAIL, "password": password});
-        let reply = guest.send(&Request::post(format!("/v1/auth/{door}")).json(&body)).await;
+        let reply = guest.send(&Request::post(format!("/v1/auth/{endpoint}")).json(&body)).await;
         assert_eq!(reply.unwrap().status, status);
     }
     let audit = node.client("admin").get("/v1/admin/audit?limit=200").await.unwrap();

@@ -130,7 +130,7 @@ async fn only_its_partner_and_admins_read_a_hotel_back() {
     let app = TestServer::open().await;
     let (partner, other) = (app.partner("chain-a"), app.partner("chain-b"));
     let hotel = app.hotel(&partner).await;
-    for door in ["/v1/ari", "/v1/ari/digest"] {
+    for endpoint in ["/v1/ari", "/v1/ari/digest"] {
         for (client, query, status, code) in [
             (&other, format!("hotel={}", hotel.id), 404, "hotel.not_found"),
             (&other, format!("room_type={}", hotel.room_type), 404, "room_type.not_found"),
@@ -138,13 +138,13 @@ async fn only_its_partner_and_admins_read_a_hotel_back() {
             (&partner, format!("from={}&to={}", night(2), night(1)), 422, "date.order"),
         ] {
             problem(
-                &client.send(&Request::get(format!("{door}?{query}"))).await.unwrap(),
+                &client.send(&Request::get(format!("{endpoint}?{query}"))).await.unwrap(),
                 status,
                 code,
             );
         }
-        get(&app.admin(), &format!("{door}?hotel={}", hotel.id)).await;
-        get(&partner, &format!("{door}?to=2020-01-01")).await;
+        get(&app.admin(), &format!("{endpoint}?hotel={}", hotel.id)).await;
+        get(&partner, &format!("{endpoint}?to=2020-01-01")).await;
     }
     assert_eq!(get(&other, "/v1/ari").await, "");
     let unknown = partner.send(&Request::get("/v1/ari/digest?fields=sold")).await.unwrap();

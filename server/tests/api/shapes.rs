@@ -1,5 +1,5 @@
-//! Values of the wrong type at every described door: other types, lists instead of objects, unknown
-//! parameters. The doors come from the served description, so that a new one cannot be left out.
+//! Values of the wrong type at every described endpoint: other types, lists instead of objects, unknown
+//! parameters. The endpoints come from the served description, so that a new one cannot be left out.
 
 use holdfast_server::client::{Client, Request};
 use http::Method;
@@ -53,7 +53,7 @@ fn wrong() -> Vec<Value> {
     ]
 }
 
-struct Door {
+struct Endpoint {
     method: Method,
     path: String,
     schema: Option<Value>,
@@ -63,7 +63,7 @@ struct Door {
     client: Client,
 }
 
-impl Door {
+impl Endpoint {
     fn request(&self, query: &str) -> Request {
         let path = format!("{}{query}", self.path);
         Request::new(self.method.clone(), path).key(key()).if_match("*")
@@ -71,13 +71,13 @@ impl Door {
 }
 
 /// Every described operation, with a client that may call it, and paths whose ids could exist.
-async fn doors(app: &TestServer) -> (Value, Vec<Door>) {
+async fn endpoints(app: &TestServer) -> (Value, Vec<Endpoint>) {
     let partner = app.partner("chain-a");
     let hotel = app.hotel(&partner).await;
     let (_, digits) = hotel.id.split_once('_').unwrap();
     let document: Value =
         app.anyone().send(&Request::get("/openapi.json")).await.unwrap().ok().unwrap();
-    let mut doors = Vec::new();
+    let mut endpoints = Vec::new();
     for (template, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {
             let Ok(method) = method.to_uppercase().parse::<Method>() else { continue };
@@ -111,7 +111,7 @@ async fn doors(app: &TestServer) -> (Value, Vec<Door>) {
             let query = operation["parameters"].as_array().into_iter().flatten();
             let query = query.filter(|one| one["in"] == "query");
             let query = query.map(|one| one["name"].as_str().unwrap().to_owned()).collect();
-            let mut door = Door {
+            let mut endpoint = Endpoint {
                 method,
                 path,
                 schema: any.map(|media| media["schema"].clone()),
@@ -122,21 +122,21 @@ async fn doors(app: &TestServer) -> (Value, Vec<Door>) {
             let callers = [app.anyone(), app.guest("g"), app.partner("chain-a"), app.admin()];
             for caller in callers {
                 // An invalid body shows who may call the operation, without any effect.
-                let request = match door.schema {
-                    Some(_) => door.request("").bytes("application/json", "\"\""),
-                    None => door.request(""),
+                let request = match endpoint.schema {
+                    Some(_) => endpoint.request("").bytes("application/json", "\"\""),
+                    None => endpoint.request(""),
                 };
                 let status = caller.send(&request).await.unwrap().status;
-                door.client = caller;
+                endpoint.client = caller;
                 if status != 401 && status != 403 {
                     break;
                 }
             }
-            doors.push(door);
+            endpoints.push(endpoint);
         }
     }
-    assert!(doors.len() > 50, "{}", doors.len());
-    (document, doors)
+    assert!(endpoints.len() > 50, "{}", endpoints.len());
+    (document, endpoints)
 }
 
 /// The schema itself, after following `$ref` and the object side of a choice.
@@ -224,21 +224,21 @@ fn for_people(text: &str, what: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refusals_do_not_reveal_the_implementation() {
     let app = TestServer::open().await;
-    let (document, doors) = doors(&app).await;
+    let (document, endpoints) = endpoints(&app).await;
     let mut sent = 0;
-    for door in &doors {
-        for name in &door.query {
+    for endpoint in &endpoints {
+        for name in &endpoint.query {
             for value in ["x", "-1", "1.5", "99999999999999999999", "", "%C3%28", "1&a=b"] {
-                let request = door.request(&format!("?{name}={value}"));
-                let reply = door.client.send(&request).await.unwrap();
+                let request = endpoint.request(&format!("?{name}={value}"));
+                let reply = endpoint.client.send(&request).await.unwrap();
                 for_people(
                     &shown(&reply),
-                    &format!("{} {}?{name}={value}", door.method, door.path),
+                    &format!("{} {}?{name}={value}", endpoint.method, endpoint.path),
                 );
                 sent += 1;
             }
         }
-        let Some(schema) = &door.schema else { continue };
+        let Some(schema) = &endpoint.schema else { continue };
         let whole = sample(&document, schema, 4);
         let mut found = Vec::new();
         places(&whole, "", &mut found);
@@ -246,11 +246,21 @@ async fn refusals_do_not_reveal_the_implementation() {
             for wrong in wrong() {
                 let mut body = whole.clone();
                 *body.pointer_mut(&place).unwrap() = wrong;
-                let kind = if door.is_object { "application/json" } else { "application/x-ndjson" };
-                let request = door.request("").bytes(kind, format!("{body}\n"));
-                let reply = door.client.send(&request).await.unwrap();
-                assert!(reply.status < 500, "{} {}: {}", door.method, door.path, shown(&reply));
-                for_people(&shown(&reply), &format!("{} {} {body}", door.method, door.path));
+                let kind =
+                    if endpoint.is_object { "application/json" } else { "application/x-ndjson" };
+                let request = endpoint.request("").bytes(kind, format!("{body}\n"));
+                let reply = endpoint.client.send(&request).await.unwrap();
+                assert!(
+                    reply.status < 500,
+                    "{} {}: {}",
+                    endpoint.method,
+                    endpoint.path,
+                    shown(&reply)
+                );
+                for_people(
+                    &shown(&reply),
+                    &format!("{} {} {body}", endpoint.method, endpoint.path),
+                );
                 sent += 1;
             }
         }
@@ -260,15 +270,17 @@ async fn refusals_do_not_reveal_the_implementation() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_list_instead_of_an_object_is_refused_at_every_door() {
+async fn a_list_instead_of_an_object_is_refused_at_every_endpoint() {
     let app = TestServer::open().await;
-    let (document, doors) = doors(&app).await;
-    let mut doors_asked = 0;
+    let (document, endpoints) = endpoints(&app).await;
+    let mut endpoints_asked = 0;
     // To an import, a list is a file.
-    for door in doors.iter().filter(|door| door.schema.is_some() && !door.path.ends_with("/import"))
+    for endpoint in endpoints
+        .iter()
+        .filter(|endpoint| endpoint.schema.is_some() && !endpoint.path.ends_with("/import"))
     {
-        doors_asked += 1;
-        let whole = sample(&document, door.schema.as_ref().unwrap(), 4);
+        endpoints_asked += 1;
+        let whole = sample(&document, endpoint.schema.as_ref().unwrap(), 4);
         let mut found = Vec::new();
         places(&whole, "", &mut found);
         for place in found {
@@ -276,23 +288,24 @@ async fn a_list_instead_of_an_object_is_refused_at_every_door() {
             let list: Vec<Value> = fields.values().cloned().collect();
             let mut body = whole.clone();
             *body.pointer_mut(&place).unwrap() = Value::Array(list);
-            let what = format!("{} {} {body}", door.method, door.path);
-            if door.is_object {
-                let request = door.request("").json(&body);
-                let reply = door.client.send(&request).await.unwrap();
+            let what = format!("{} {} {body}", endpoint.method, endpoint.path);
+            if endpoint.is_object {
+                let request = endpoint.request("").json(&body);
+                let reply = endpoint.client.send(&request).await.unwrap();
                 assert_eq!(reply.status, 422, "{what}: {}", shown(&reply));
                 let errors: Value = reply.json().unwrap();
                 let pointer = errors["errors"][0]["pointer"].as_str().unwrap_or_default();
                 // Another field may be wrong too, and reported first.
                 assert!(pointer == place || !pointer.is_empty(), "{what}: {errors}");
             } else {
-                let request = door.request("").bytes("application/x-ndjson", format!("{body}\n"));
-                let text = shown(&door.client.send(&request).await.unwrap());
+                let request =
+                    endpoint.request("").bytes("application/x-ndjson", format!("{body}\n"));
+                let text = shown(&endpoint.client.send(&request).await.unwrap());
                 assert!(text.contains("\"rejected\":1"), "{what}: {text}");
             }
         }
     }
-    assert!(doors_asked >= 15, "{doors_asked}");
+    assert!(endpoints_asked >= 15, "{endpoints_asked}");
     app.server.shutdown().await;
 }
 
@@ -318,15 +331,15 @@ async fn a_list_of_field_values_is_not_accepted_as_a_hold() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_parameter_that_a_call_does_not_know_is_refused_on_every_call() {
     let app = TestServer::open().await;
-    let (_, doors) = doors(&app).await;
-    for door in &doors {
-        let what = format!("{} {}", door.method, door.path);
-        let reply = door.client.send(&door.request("?no_such=1")).await.unwrap();
+    let (_, endpoints) = endpoints(&app).await;
+    for endpoint in &endpoints {
+        let what = format!("{} {}", endpoint.method, endpoint.path);
+        let reply = endpoint.client.send(&endpoint.request("?no_such=1")).await.unwrap();
         assert_eq!((reply.status, reply.code().as_str()), (422, "field.unknown"), "{what}");
         let document: Value = reply.json().unwrap();
         assert_eq!(document["errors"][0]["pointer"], "?no_such", "{what}");
         // Every operation accepts a language for the reply.
-        let reply = door.client.send(&door.request("?lang=th")).await.unwrap();
+        let reply = endpoint.client.send(&endpoint.request("?lang=th")).await.unwrap();
         assert_ne!(reply.code(), "field.unknown", "{what}: {}", shown(&reply));
     }
     app.server.shutdown().await;
@@ -335,10 +348,10 @@ async fn a_parameter_that_a_call_does_not_know_is_refused_on_every_call() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_call_answers_in_the_requested_language() {
     let app = TestServer::open().await;
-    let (_, doors) = doors(&app).await;
-    for door in &doors {
-        let what = format!("{} {}", door.method, door.path);
-        assert!(door.query.iter().any(|name| name == "lang"), "{what}");
+    let (_, endpoints) = endpoints(&app).await;
+    for endpoint in &endpoints {
+        let what = format!("{} {}", endpoint.method, endpoint.path);
+        assert!(endpoint.query.iter().any(|name| name == "lang"), "{what}");
         for (query, accepted, language, title) in [
             ("?no_such=1&lang=th", "en", "th", "ไม่รู้จักฟิลด์นี้"),
             ("?no_such=1&lang=en", "th", "en", "Unknown field"),
@@ -346,8 +359,8 @@ async fn every_call_answers_in_the_requested_language() {
             ("?lang=de", "th", "th", "ค่าไม่ถูกต้อง"),
             ("?lang=en&lang=th", "de", "en", "Duplicate field"),
         ] {
-            let request = door.request(query).header(http::header::ACCEPT_LANGUAGE, accepted);
-            let reply = door.client.send(&request).await.unwrap();
+            let request = endpoint.request(query).header(http::header::ACCEPT_LANGUAGE, accepted);
+            let reply = endpoint.client.send(&request).await.unwrap();
             assert_eq!(reply.field("title").as_deref(), Some(title), "{what}{query}");
             assert_eq!(crate::api::languages::language_of(&reply), Some(language), "{what}{query}");
         }

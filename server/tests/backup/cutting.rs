@@ -12,7 +12,7 @@ use holdfast_server::backup::archiver::Source;
 use holdfast_server::backup::keeper::{BackupStatus, Keeper};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
-use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
+use holdfast_server::backup::restore::{Made, NewNode, RestoreRequest, restore};
 use holdfast_server::backup::survey::Survey;
 use holdfast_server::backup::verify::verify;
 use holdfast_server::config::Backup;
@@ -91,7 +91,7 @@ async fn open(dir: &Path, day: u64) -> (Node, Arc<DrivenTime>) {
 async fn restored(dir: &TempDir, at: At, point: &Point) -> Made {
     let data_dir: PathBuf = dir.path().join("restored");
     let nodes = vec![NewNode { data_dir: data_dir.clone(), cluster: None }];
-    let asked = Asked {
+    let asked = RestoreRequest {
         from: place(dir),
         at,
         nodes,

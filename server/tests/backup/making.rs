@@ -12,7 +12,7 @@ use holdfast_replication::{DrivenTime, GroupId, Node, Options};
 use holdfast_server::backup::archiver::{Archiver, Source};
 use holdfast_server::backup::place::Store;
 use holdfast_server::backup::plan::At;
-use holdfast_server::backup::restore::{Asked, Made, NewNode, restore};
+use holdfast_server::backup::restore::{Made, NewNode, RestoreRequest, restore};
 use holdfast_server::data_dir::SharedKeys;
 use holdfast_server::seal::key_name;
 use holdfast_snapshot::backup::{Hash, Segment, Start};
@@ -131,9 +131,9 @@ impl Making {
         Ok((made, digest))
     }
 
-    pub fn asked(&self, at: At, data_dir: &Path) -> Asked {
+    pub fn asked(&self, at: At, data_dir: &Path) -> RestoreRequest {
         let nodes = vec![NewNode { data_dir: data_dir.to_owned(), cluster: None }];
-        Asked {
+        RestoreRequest {
             from: self.place(),
             at,
             nodes,

@@ -74,7 +74,7 @@ impl Story {
     async fn take(&mut self, client: &Client, kind: Kind, request: Request) -> Taken {
         let sent = client.send(&request).await;
         let (answer, taken) = match sent {
-            // The door does not know the outcome.
+            // The endpoint does not know the outcome.
             Ok(reply) if reply.status >= 500 => (None, Taken::InDoubt),
             Ok(reply) => (Some(reply), Taken::Answered),
             Err(Error::Connect { .. } | Error::Broken(_)) => (None, Taken::Gone),

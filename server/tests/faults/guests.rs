@@ -39,10 +39,10 @@ impl Guests {
     pub fn start(clients: &[Client], ledger: &Arc<Ledger>, run: usize) -> Self {
         let (mut tasks, home) = (JoinSet::new(), Arc::new(AtomicBool::new(false)));
         for number in 0..clients.len() * GUESTS {
-            let mut doors = clients.to_vec();
-            doors.rotate_left(number % clients.len());
+            let mut nodes = clients.to_vec();
+            nodes.rotate_left(number % clients.len());
             let guest = Guest {
-                doors,
+                nodes,
                 ledger: ledger.clone(),
                 dice: StdRng::seed_from_u64((run * 1_000 + number) as u64),
                 name: format!("g-{run}-{number}"),
@@ -61,7 +61,7 @@ impl Guests {
 }
 
 struct Guest {
-    doors: Vec<Client>,
+    nodes: Vec<Client>,
     ledger: Arc<Ledger>,
     dice: StdRng,
     name: String,
@@ -156,10 +156,10 @@ impl Guest {
     async fn ask(&mut self, request: &Request) -> (Reply, bool) {
         let give_up = clock::instant() + PATIENCE;
         let mut in_doubt = false;
-        let first = self.dice.random_range(0..self.doors.len());
-        self.doors.rotate_left(first);
+        let first = self.dice.random_range(0..self.nodes.len());
+        self.nodes.rotate_left(first);
         loop {
-            let last = match self.doors[0].send(request).await {
+            let last = match self.nodes[0].send(request).await {
                 Ok(reply) if is_answer(&reply) => {
                     if reply.is_success() {
                         self.ledger.beat.acknowledged();
@@ -177,7 +177,7 @@ impl Guest {
             };
             assert!(clock::instant() < give_up, "{request:?} is not answered; the last: {last}");
             tokio::time::sleep(AGAIN_AFTER).await;
-            self.doors.rotate_left(1);
+            self.nodes.rotate_left(1);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The served description covers the guests' doors, and all its references resolve.
+//! The served description covers the guests' endpoints, and all its references resolve.
 
 use serde_json::Value;
 
@@ -21,7 +21,7 @@ fn references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_guests_door_is_described_and_every_reference_resolves() {
+async fn every_guests_endpoint_is_described_and_every_reference_resolves() {
     let app = TestNode::open().await;
     let document = app.nobody().get("/openapi.json").await.expect(200).body;
     for (path, methods) in [

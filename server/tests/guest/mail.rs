@@ -67,8 +67,8 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
     let invitation = smtp.mail("o@example.com", 1).await;
     let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
-    let door = format!("invitations/{}/accept", token.unwrap());
-    app.nobody().auth(&door, json!({"password": "mango and sticky rice"})).await.expect(200);
+    let endpoint = format!("invitations/{}/accept", token.unwrap());
+    app.nobody().auth(&endpoint, json!({"password": "mango and sticky rice"})).await.expect(200);
 
     let booked = book(&app, &hotel, "สมชาย@example.com", "th").await;
     let (reference, path) =

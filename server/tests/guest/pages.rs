@@ -186,7 +186,7 @@ async fn of_many_blockers_some_are_named_and_the_others_counted() {
     }
     // A year without prices and rooms.
     let stay = "check_in=2027-03-12&check_out=2028-03-11";
-    let asked = |door: &str| format!("/v1/hotels/{}/{door}?{stay}", hotel.id);
+    let asked = |endpoint: &str| format!("/v1/hotels/{}/{endpoint}?{stay}", hotel.id);
     let nobody = app.nobody();
     let named = |one: &Value| {
         let more = one["more_blockers"].as_u64().unwrap_or(0);
@@ -196,10 +196,10 @@ async fn of_many_blockers_some_are_named_and_the_others_counted() {
     let alone = format!("{}&rate_plan_id={plan}", asked("explain"));
     let (all, none) = named(&nobody.get(&alone).await.expect(200).body["offers"][0]);
     assert_eq!((all, none), (2 * 365, 0), "of one plan all are named");
-    for (door, list) in [("explain", "offers"), ("offers", "items")] {
-        let found = nobody.get(&asked(door)).await.expect(200).body;
+    for (endpoint, list) in [("explain", "offers"), ("offers", "items")] {
+        let found = nobody.get(&asked(endpoint)).await.expect(200).body;
         let found: Vec<_> = found[list].as_array().unwrap().iter().map(named).collect();
-        assert_eq!(found, [(10_000 / 16, all - 10_000 / 16); 16], "{door}");
+        assert_eq!(found, [(10_000 / 16, all - 10_000 / 16); 16], "{endpoint}");
     }
     app.close().await;
 }

@@ -16,9 +16,9 @@ pub struct Device {
 }
 
 impl Caller {
-    /// Calls a door under `/v1/auth`.
-    pub async fn auth(&self, door: &str, body: Value) -> Answer {
-        self.send(Request::post(format!("/v1/auth/{door}")).json(&body)).await
+    /// Calls an endpoint under `/v1/auth`.
+    pub async fn auth(&self, endpoint: &str, body: Value) -> Answer {
+        self.send(Request::post(format!("/v1/auth/{endpoint}")).json(&body)).await
     }
 }
 
@@ -51,7 +51,7 @@ impl TestNode {
         outbox::token(&self.state.settings.data_dir, to, prefix)
     }
 
-    /// Invites an address; returns the door under `/v1/auth` that accepts it.
+    /// Invites an address; returns the endpoint under `/v1/auth` that accepts it.
     pub async fn invite(&self, owner: &Caller, email: &str, role: &str) -> String {
         let key = format!("{email}-{}", self.mails(email).len());
         let body = json!({"email": email, "role": role});
@@ -61,8 +61,8 @@ impl TestNode {
 
     /// A new user in the owner's organisation.
     pub async fn colleague(&self, owner: &Caller, email: &str, role: &str) -> Device {
-        let door = self.invite(owner, email, role).await;
-        self.device(self.nobody().auth(&door, json!({"password": PASSWORD})).await)
+        let endpoint = self.invite(owner, email, role).await;
+        self.device(self.nobody().auth(&endpoint, json!({"password": PASSWORD})).await)
     }
 
     /// The owner of a new organisation, and its id.

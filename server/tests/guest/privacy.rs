@@ -208,10 +208,10 @@ async fn the_last_owner_is_not_erased_and_invitations_end_with_their_sender_or_i
     eve.delete("/v1/me").await.expect(204);
     assert_eq!(ann.get("/v1/partner/invitations").await.body["items"], json!([]));
 
-    let door = app.invite(&ann, "late@example.com", "staff").await;
+    let endpoint = app.invite(&ann, "late@example.com", "staff").await;
     let bob = app.colleague(&ann, BOB, "owner").await.caller;
     ann.delete("/v1/me").await.expect(204);
-    let accepted = app.nobody().auth(&door, json!({"password": PASSWORD})).await;
+    let accepted = app.nobody().auth(&endpoint, json!({"password": PASSWORD})).await;
     accepted.refuses(404, "invitation.not_found");
     assert_eq!(bob.get("/v1/partner/users").await.body["items"].as_array().unwrap().len(), 1);
     bob.delete("/v1/me").await.refuses(409, "partner.last_owner");

@@ -1,4 +1,4 @@
-//! A hotel's reports at the doors, with figures worked out by hand.
+//! A hotel's reports at the endpoints, with figures worked out by hand.
 
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use holdfast_api_types::organisation::Rank;
 use holdfast_engine::Idempotency;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
-use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::accounts::users::Affiliation;
 use holdfast_marketplace::limits::PENDING_WRITES_MAX;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
@@ -71,15 +71,15 @@ async fn an_organisation_keeps_an_owner_even_if_two_remove_each_other() {
 async fn an_invitation_does_not_open_an_existing_account() {
     let app = TestNode::open().await;
     let (ann, bob) = (app.register("ann@example.com").await, app.register("bob@example.com").await);
-    let door = app.invite(&app.partner("chain"), "ann@example.com", "staff").await;
-    let guessed = app.nobody().auth(&door, json!({"password": "a new password"})).await;
+    let endpoint = app.invite(&app.partner("chain"), "ann@example.com", "staff").await;
+    let guessed = app.nobody().auth(&endpoint, json!({"password": "a new password"})).await;
     guessed.refuses(401, "auth.invalid_credentials");
-    bob.caller.auth(&door, json!({})).await.refuses(422, "field.required");
-    let joined = app.device(ann.caller.auth(&door, json!({})).await);
+    bob.caller.auth(&endpoint, json!({})).await.refuses(422, "field.required");
+    let joined = app.device(ann.caller.auth(&endpoint, json!({})).await);
     assert_eq!((&joined.user["id"], &joined.user["role"]), (&ann.user["id"], &json!("partner")));
-    ann.caller.auth(&door, json!({})).await.refuses(404, "invitation.not_found");
-    let door = app.invite(&app.partner("rival"), "ann@example.com", "owner").await;
-    app.nobody().auth(&door, json!({"password": PASSWORD})).await.refuses(409, "user.has_role");
+    ann.caller.auth(&endpoint, json!({})).await.refuses(404, "invitation.not_found");
+    let endpoint = app.invite(&app.partner("rival"), "ann@example.com", "owner").await;
+    app.nobody().auth(&endpoint, json!({"password": PASSWORD})).await.refuses(409, "user.has_role");
     app.close().await;
 }
 
@@ -87,8 +87,8 @@ async fn an_invitation_does_not_open_an_existing_account() {
 async fn an_invitation_ends_when_it_is_replaced_or_withdrawn_its_sender_leaves_or_it_expires() {
     let app = TestNode::open().await;
     let (owner, _) = app.founder("one@example.com").await;
-    let has_ended = async |door: String| {
-        let answer = app.nobody().auth(&door, json!({"password": PASSWORD})).await;
+    let has_ended = async |endpoint: String| {
+        let answer = app.nobody().auth(&endpoint, json!({"password": PASSWORD})).await;
         answer.refuses(404, "invitation.not_found");
     };
     let replaced = app.invite(&owner.caller, "new@example.com", "owner").await;
@@ -133,7 +133,7 @@ async fn invitations_do_not_return_with_their_senders_rights() {
     let (owner, partner) = app.founder("one@example.com").await;
     let identity = &app.state.accounts;
     let id = owner.user["id"].as_str().unwrap().parse().unwrap();
-    let member = |rank| Standing::Member(partner.parse().unwrap(), rank);
+    let member = |rank| Affiliation::Member(partner.parse().unwrap(), rank);
     let before_demotion = app.invite(&owner.caller, "a@example.com", "owner").await;
     identity.set_role(id, member(Rank::Staff)).await.unwrap();
     identity.set_role(id, member(Rank::Owner)).await.unwrap();
@@ -170,7 +170,7 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
     let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
     let of_hotel = |rest: &str| Request::get(format!("/v1/hotels/{}{rest}", hotel.id));
     let history = format!("/v1/rate-plans/{}/history", hotel.kinds[0].rate_plan);
-    let doors = [
+    let endpoints = [
         ("ari:read", of_hotel("/inventory")),
         ("ari:read", Request::get(history)),
         ("ari:write", Request::post("/v1/ari")),
@@ -186,7 +186,7 @@ async fn an_api_key_can_do_what_its_scopes_say_and_nothing_else() {
     ];
     for scope in ["ari:read", "ari:write", "bookings:read", "bookings:write", "catalogue:write"] {
         let (key, _) = api_key(&app, scope).await;
-        for (needed, request) in &doors {
+        for (needed, request) in &endpoints {
             let status = key.send(request.clone()).await.status;
             let may = [scope, "any"].contains(needed);
             assert!(

@@ -18,7 +18,7 @@ const ZONES: [&str; 6] = [
 ];
 const HOUR_S: u64 = 3_600;
 
-/// Whether each door, by its name, accepts one night from `check_in` on.
+/// Whether each endpoint, by its name, accepts one night from `check_in` on.
 async fn takes(
     app: &TestNode,
     hotel: &Hotel,
@@ -67,7 +67,7 @@ async fn takes(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_door_has_the_hotels_own_today_in_any_zone_at_any_hour() {
+async fn every_endpoint_has_the_hotels_own_today_in_any_zone_at_any_hour() {
     let app = TestNode::open().await;
     let mut hotels = Vec::new();
     for (at, zone) in ZONES.iter().enumerate() {
@@ -92,8 +92,8 @@ async fn every_door_has_the_hotels_own_today_in_any_zone_at_any_hour() {
                 (today, true),
                 (today.tomorrow().unwrap(), true),
             ] {
-                for (door, taken) in takes(&app, hotel, day, now_s).await {
-                    assert_eq!(taken, ahead, "{door}: {day} in {zone} at {now}");
+                for (endpoint, taken) in takes(&app, hotel, day, now_s).await {
+                    assert_eq!(taken, ahead, "{endpoint}: {day} in {zone} at {now}");
                     days += 1;
                 }
             }

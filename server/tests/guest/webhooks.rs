@@ -66,8 +66,8 @@ impl Hook {
         Self { receiver, owner, path: format!("{WEBHOOKS}/{}", made.id()), secret }
     }
 
-    async fn post(&self, door: &str) -> Answer {
-        self.owner.post(&format!("{}/{door}", self.path), &key(), &json!({})).await
+    async fn post(&self, endpoint: &str) -> Answer {
+        self.owner.post(&format!("{}/{endpoint}", self.path), &key(), &json!({})).await
     }
 
     async fn patch(&self, change: Value) -> Answer {

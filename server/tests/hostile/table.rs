@@ -20,7 +20,7 @@ const LEFT_KIB_MAX: u64 = 1024;
 
 /// The listener that a row is sent to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Door {
+pub enum Listener {
     Public,
     Ops,
 }
@@ -43,7 +43,7 @@ pub enum Expect {
     Problem(u16, &'static str),
     /// A successful reply with a body.
     Fine(u16),
-    /// A reply of the protocol layer, without a body: there was no request that a door could
+    /// A reply of the protocol layer, without a body: there was no request that an endpoint could
     /// answer.
     Bare(u16),
     /// The connection is closed without a reply.
@@ -56,7 +56,7 @@ pub enum Expect {
 
 pub struct Row {
     pub name: String,
-    door: Door,
+    listener: Listener,
     way: Way,
     /// `{guest}`, `{partner}` and `{admin}` are replaced by tokens.
     bytes: Vec<u8>,
@@ -71,7 +71,13 @@ pub fn shown(text: &str) -> String {
 
 /// Exactly these bytes.
 pub fn raw(name: impl Into<String>, bytes: impl Into<Vec<u8>>, expect: Expect) -> Row {
-    Row { name: name.into(), door: Door::Public, way: Way::Http1, bytes: bytes.into(), expect }
+    Row {
+        name: name.into(),
+        listener: Listener::Public,
+        way: Way::Http1,
+        bytes: bytes.into(),
+        expect,
+    }
 }
 
 /// A head without a body; `lines` have no line ends.
@@ -109,7 +115,7 @@ pub fn post(
 
 impl Row {
     pub fn ops(self) -> Self {
-        Self { door: Door::Ops, name: format!("operators: {}", self.name), ..self }
+        Self { listener: Listener::Ops, name: format!("operators: {}", self.name), ..self }
     }
 
     pub fn half_closed(self) -> Self {
@@ -122,9 +128,9 @@ impl Row {
 
     /// Sends the row; returns the result in the words of [`Expect`].
     fn run(&self, node: &Node, tokens: &[(&str, String)]) -> String {
-        let to = match self.door {
-            Door::Public => node.http,
-            Door::Ops => node.ops,
+        let to = match self.listener {
+            Listener::Public => node.http,
+            Listener::Ops => node.ops,
         };
         let mut bytes = self.bytes.clone();
         for (who, token) in tokens {

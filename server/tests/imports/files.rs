@@ -177,7 +177,7 @@ async fn a_file_that_is_too_large_cut_off_or_no_longer_permitted_leaves_nothing(
         let head = format!(
             "POST {} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {}\r\nIdempotency-Key: a\r\n\
              Content-Type: text/csv\r\nContent-Length: {bytes}\r\n\r\n",
-            partner.door("").path(),
+            partner.endpoint("").path(),
             api_key.field("key").unwrap(),
         );
         socket.write_all(&[head.into_bytes(), vec![b'a'; 1 << 20]].concat()).await.unwrap();

@@ -66,12 +66,12 @@ impl Partner {
     }
 
     /// Without a key and a body.
-    pub fn door(&self, query: &str) -> Request {
+    pub fn endpoint(&self, query: &str) -> Request {
         Request::post(format!("/v1/hotels/{}/inventory/import{query}", self.hotel.id))
     }
 
     pub fn file(&self, query: &str, media_type: &str, file: impl Into<Bytes>) -> Request {
-        self.door(query).key(key()).bytes(media_type, file)
+        self.endpoint(query).key(key()).bytes(media_type, file)
     }
 
     pub async fn send(&self, request: &Request) -> Reply {

@@ -29,7 +29,7 @@ async fn put(opened: &Value, file: &str) -> Reply {
 }
 
 fn naming(partner: &Partner, query: &str, opened: &Value) -> Request {
-    partner.door(query).key(key()).json(&json!({"object": opened["object"]}))
+    partner.endpoint(query).key(key()).json(&json!({"object": opened["object"]}))
 }
 
 /// What holds wherever uploads are kept. Leaves a report and a rival's upload there.

@@ -1,4 +1,4 @@
-//! One client at the doors: it sends requests over HTTP, abandons some, and repeats others with
+//! One client at the endpoints: it sends requests over HTTP, abandons some, and repeats others with
 //! their key.
 //!
 //! Owns the translation between the specification and the API, and some deliberate faults.
@@ -24,7 +24,7 @@ const AGAIN_AFTER: Duration = Duration::from_millis(10);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Honesty {
     Honest,
-    /// Refuses because of holds that are still in flight, as a door that trusts escrow would.
+    /// Refuses because of holds that are still in flight, as an endpoint that trusts escrow would.
     RefusesOnEscrow,
     /// Remembers a refusal and repeats it.
     RefusesFromMemory,
@@ -51,7 +51,7 @@ pub struct Place<'a> {
 }
 
 /// What the clients of one history share.
-pub struct Doors<'a> {
+pub struct SharedClient<'a> {
     /// One per node. Each request starts at another node than the one before, and goes on to the
     /// next if that node does not answer.
     clients: Vec<Client>,
@@ -72,7 +72,7 @@ fn unique(what: &str) -> String {
     format!("{what}-{}", NEXT.fetch_add(1, SeqCst))
 }
 
-impl<'a> Doors<'a> {
+impl<'a> SharedClient<'a> {
     pub fn new(
         clients: Vec<Client>,
         place: Place<'a>,
@@ -157,10 +157,10 @@ impl<'a> Doors<'a> {
             }],
         });
         let request = Request::post("/v1/holds").key(unique("hold")).json(&body);
-        let door = self.next_door();
+        let node = self.next_node();
         let mut first = None;
         if let Fate::GivenUp(turns) | Fate::Repeated(turns) = fate {
-            first = self.answered_within(door, &request, turns).await;
+            first = self.answered_within(node, &request, turns).await;
             if first.is_none() && matches!(fate, Fate::GivenUp(_)) {
                 return self.history.asker();
             }
@@ -183,7 +183,7 @@ impl<'a> Doors<'a> {
             if let Some(reply) = first {
                 break reply;
             }
-            match self.attempt(door + attempts, &request).await {
+            match self.attempt(node + attempts, &request).await {
                 Attempt::Answered(reply) => first = Some(reply),
                 Attempt::Undone => {}
                 Attempt::Unknown => _ = other.get_or_insert_with(again),
@@ -273,7 +273,7 @@ impl<'a> Doors<'a> {
         let request = Request::post(format!("/v1/ari?source={}", unique("source")))
             .bytes("application/x-ndjson", format!("{line}\n"));
         // Sent only once, because a repeated line gets another result.
-        let Ok(reply) = self.door(self.next_door()).send(&request).await else {
+        let Ok(reply) = self.client(self.next_node()).send(&request).await else {
             return self.history.asker();
         };
         let text = String::from_utf8_lossy(&reply.body).into_owned();
@@ -293,7 +293,7 @@ impl<'a> Doors<'a> {
         let fresh = (HeaderName::from_static("engine-read"), "linearizable");
         let stale = self.honesty == Honesty::ReadsWhatIsThere;
         let request = if stale { request } else { request.header(fresh.0, fresh.1) };
-        let page: Value = self.answer(self.next_door(), &request).await.ok().unwrap();
+        let page: Value = self.answer(self.next_node(), &request).await.ok().unwrap();
         let kind = &hotel.room_types[self.place.kind].id;
         let found = page["items"].as_array().unwrap().iter();
         let cell = found.clone().find(|cell| cell["room_type_id"] == **kind).unwrap();
@@ -303,31 +303,31 @@ impl<'a> Doors<'a> {
     }
 
     /// The node to which the next request goes first.
-    fn next_door(&self) -> usize {
+    fn next_node(&self) -> usize {
         self.asked.fetch_add(1, SeqCst)
     }
 
-    fn door(&self, door: usize) -> &Client {
-        &self.clients[door % self.clients.len()]
+    fn client(&self, node: usize) -> &Client {
+        &self.clients[node % self.clients.len()]
     }
 
     /// The answer, or `None` if the request was abandoned. The request names no position that the
     /// client has seen, so a lagging node must notice by itself.
     async fn send(&self, request: Request, fate: Fate) -> Option<Reply> {
-        let door = self.next_door();
+        let node = self.next_node();
         match fate {
-            Fate::Answered => Some(self.answer(door, &request).await),
-            Fate::GivenUp(turns) => self.answered_within(door, &request, turns).await,
-            Fate::Repeated(turns) => match self.answered_within(door, &request, turns).await {
+            Fate::Answered => Some(self.answer(node, &request).await),
+            Fate::GivenUp(turns) => self.answered_within(node, &request, turns).await,
+            Fate::Repeated(turns) => match self.answered_within(node, &request, turns).await {
                 Some(reply) => Some(reply),
                 // The repetition goes to another node.
-                None => Some(self.answer(door + 1, &request).await),
+                None => Some(self.answer(node + 1, &request).await),
             },
         }
     }
 
     /// Disconnects after so many turns of the scheduler.
-    async fn answered_within(&self, door: usize, request: &Request, turns: u8) -> Option<Reply> {
+    async fn answered_within(&self, node: usize, request: &Request, turns: u8) -> Option<Reply> {
         let patience = async {
             for _ in 0..u32::from(turns) * 4 {
                 tokio::task::yield_now().await;
@@ -335,7 +335,7 @@ impl<'a> Doors<'a> {
         };
         tokio::select! {
             biased;
-            attempt = self.attempt(door, request) => match attempt {
+            attempt = self.attempt(node, request) => match attempt {
                 Attempt::Answered(reply) => Some(reply),
                 Attempt::Undone | Attempt::Unknown => None,
             },
@@ -344,9 +344,9 @@ impl<'a> Doors<'a> {
     }
 
     /// Sends a request until it is answered, to one node after the other.
-    async fn answer(&self, door: usize, request: &Request) -> Reply {
+    async fn answer(&self, node: usize, request: &Request) -> Reply {
         for attempts in 0.. {
-            if let Attempt::Answered(reply) = self.attempt(door + attempts, request).await {
+            if let Attempt::Answered(reply) = self.attempt(node + attempts, request).await {
                 return reply;
             }
         }
@@ -355,8 +355,8 @@ impl<'a> Doors<'a> {
 
     /// Sends a request once. There is no answer while an earlier attempt runs, or if the node does
     /// not know the outcome.
-    async fn attempt(&self, door: usize, request: &Request) -> Attempt {
-        let attempt = match self.door(door).send(request).await {
+    async fn attempt(&self, node: usize, request: &Request) -> Attempt {
+        let attempt = match self.client(node).send(request).await {
             Ok(reply) if reply.code() == "idempotency.in_progress" => Attempt::Undone,
             Ok(reply) if reply.status == 503 && reply.code() != "engine.outcome_unknown" => {
                 Attempt::Undone

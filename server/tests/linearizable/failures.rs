@@ -14,7 +14,7 @@ use holdfast_testkit::soak::sized;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
-use super::api::{Doors, Honesty, Place};
+use super::api::{Honesty, Place, SharedClient};
 use super::described;
 use super::history::History;
 use super::hotel::Hotel;
@@ -70,7 +70,7 @@ async fn open(mut nodes: Nodes) -> (Nodes, Hotel) {
 }
 
 /// Clients with a short timeout, because they can ask two other nodes.
-fn doors_of(nodes: &Nodes) -> Vec<Client> {
+fn clients_of(nodes: &Nodes) -> Vec<Client> {
     let limits = Limits { request: Duration::from_secs(2), ..Limits::default() };
     let token = nodes.up[&1].token("partner", "partner");
     let client = |node| described::client(&nodes.url(node), limits.clone());
@@ -119,15 +119,15 @@ async fn histories_of_three_nodes_whose_leader_fails_are_linearizable() {
         .unwrap_or_else(|| holdfast_server::random::bits() as u64);
     let mut dice = StdRng::seed_from_u64(seed);
     let (mut nodes, hotel) = open(Nodes::new(3)).await;
-    let clients = doors_of(&nodes);
+    let clients = clients_of(&nodes);
     let (mut requests, mut unanswered, mut undecided) = (0, 0, 0);
     for number in 0..usize::try_from(histories).unwrap() {
         let failure = FAILURES[number % FAILURES.len()];
         let place = place(&hotel, number);
         let history = History::new(place.given);
-        let doors = Doors::new(clients.clone(), place, &history, Honesty::Honest);
+        let shared = SharedClient::new(clients.clone(), place, &history, Honesty::Honest);
         let (draws, after) = (dice.random::<u64>(), dice.random_range(2..12));
-        let askers = (0..ASKERS).map(|asker| ask(&doors, draws.wrapping_add(asker)));
+        let askers = (0..ASKERS).map(|asker| ask(&shared, draws.wrapping_add(asker)));
         let asked = futures_util::future::join_all(askers);
         let leader = nodes.leader().await;
         let fails = fail((&mut nodes, leader), failure, (&history, after));
@@ -173,7 +173,7 @@ async fn plain_reads_from_a_node_that_is_cut_off_are_not_linearizable() {
     let (nodes, ways) = Nodes::behind_relays(3);
     let relays = Relays::start(&ways).await;
     let (nodes, hotel) = open(nodes).await;
-    let clients = doors_of(&nodes);
+    let clients = clients_of(&nodes);
     let cut = nodes.follower().await;
     for other in (1..=3).filter(|other| *other != cut) {
         relays.cut(cut, other);
@@ -186,8 +186,9 @@ async fn plain_reads_from_a_node_that_is_cut_off_are_not_linearizable() {
     {
         let history = History::new(i32::try_from(GIVEN).unwrap());
         let number = usize::from(fits);
-        let writes = Doors::new(at(leader), place(&hotel, number), &history, Honesty::Honest);
-        let reads = Doors::new(at(elsewhere), place(&hotel, number), &history, honesty);
+        let writes =
+            SharedClient::new(at(leader), place(&hotel, number), &history, Honesty::Honest);
+        let reads = SharedClient::new(at(elsewhere), place(&hotel, number), &history, honesty);
         let asker = history.asker();
         let asker = writes.hold(asker, (0, 1), super::api::Fate::Answered).await;
         reads.look(asker, 0).await;

@@ -1,4 +1,4 @@
-//! Who may call each described door, and what others learn about a resource that is not theirs.
+//! Who may call each described endpoint, and what others learn about a resource that is not theirs.
 
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Reply, Request};

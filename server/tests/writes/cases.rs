@@ -25,12 +25,12 @@ pub const KEYLESS_POSTS: [&str; 3] =
 pub struct Case {
     pub operation: String,
     pub who: Who,
-    /// Another principal who may use this door.
+    /// Another principal who may use this endpoint.
     pub other: Who,
     method: Method,
     pub path: String,
     body: Option<Value>,
-    /// Another valid body for this door, if there is one.
+    /// Another valid body for this endpoint, if there is one.
     other_body: Option<Value>,
     pub if_match: Option<String>,
     pub status: u16,

@@ -1,4 +1,4 @@
-//! The rules of `Idempotency-Key` at every door that takes one, according to the description.
+//! The rules of `Idempotency-Key` at every endpoint that takes one, according to the description.
 
 use std::time::Duration;
 

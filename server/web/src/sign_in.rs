@@ -86,7 +86,7 @@ async fn sign_out(ctx: PageContext) -> Answer {
 }
 
 fn next<'f>(form: &'f Form, session: &SignedIn) -> &'f str {
-    local_path(form.text("next")).unwrap_or(home(session.account.user.standing.role()))
+    local_path(form.text("next")).unwrap_or(home(session.account.user.affiliation.role()))
 }
 
 fn home(role: Role) -> &'static str {

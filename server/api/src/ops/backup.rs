@@ -22,7 +22,7 @@ use super::state::{LongWork, OpsState};
 /// The target.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Asked {
+pub struct BackupRequest {
     /// `s3://bucket/prefix`, `file:///directory` or a directory on the node's machine. Default: the
     /// configured place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -50,7 +50,7 @@ pub(super) async fn write(
     Extension(ops): Extension<Arc<OpsState>>,
     Extension(long_work): Extension<LongWork>,
     Extension(last): Extension<LastPlace>,
-    Given(request): Given<Asked>,
+    Given(request): Given<BackupRequest>,
 ) -> Result<Json<BackedUp>, Problem> {
     let Ok(alone) = long_work.try_acquire_owned() else {
         return Err(Problem::conflict(

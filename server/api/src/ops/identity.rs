@@ -21,7 +21,7 @@ use holdfast_http::state::AppState;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::AccountError;
 use holdfast_marketplace::accounts::keys::{PublicKey, key_id};
-use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::accounts::users::Affiliation;
 use holdfast_marketplace::privacy::Named;
 use serde::Deserialize;
 use serde_json::json;
@@ -99,18 +99,18 @@ async fn set_role(
     Id(id): Id<UserId>,
     Json(new): Json<NewRole>,
 ) -> Answer {
-    let standing = match (new.role.as_str(), new.partner_id.as_deref()) {
-        ("guest", None) => Standing::Guest,
-        ("admin", None) => Standing::Admin,
-        ("owner", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Owner),
-        ("staff", Some(partner)) => Standing::Member(partner_id(partner)?, Rank::Staff),
+    let affiliation = match (new.role.as_str(), new.partner_id.as_deref()) {
+        ("guest", None) => Affiliation::Guest,
+        ("admin", None) => Affiliation::Admin,
+        ("owner", Some(partner)) => Affiliation::Member(partner_id(partner)?, Rank::Owner),
+        ("staff", Some(partner)) => Affiliation::Member(partner_id(partner)?, Rank::Staff),
         _ => {
             let detail = "must be guest or admin without a partner, or owner or staff with one";
             return Err(Problem::field("/role", "field.invalid", detail));
         }
     };
     state.app.catch_up().await?;
-    Ok(accounts::shown(&state.accounts.set_role(id, standing).await?.made))
+    Ok(accounts::shown(&state.accounts.set_role(id, affiliation).await?.made))
 }
 
 async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> Answer {

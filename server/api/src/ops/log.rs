@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Asked {
+pub struct LogQuery {
     /// Read forwards from this index; without it, backwards from `to`.
     pub from: Option<u64>,
     /// Included. Default: the last applied entry.
@@ -60,7 +60,7 @@ pub struct CommandView {
 
 pub(super) async fn read(
     State(state): State<AppState>,
-    Query(asked): Query<Asked>,
+    Query(asked): Query<LogQuery>,
 ) -> Result<Json<Entries>, Problem> {
     super::check_limit(asked.limit, LOG_PAGE_ENTRIES_MAX)?;
     let first = state.node().status().purged.map_or(0, |purged| purged + 1);
@@ -97,7 +97,7 @@ pub(super) async fn from_disk<T: Send + 'static>(
 fn page(
     state: &AppState,
     mut indexes: impl Iterator<Item = u64>,
-    asked: Asked,
+    asked: LogQuery,
 ) -> io::Result<Entries> {
     let mut items = Vec::new();
     let mut work = 0;

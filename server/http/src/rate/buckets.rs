@@ -13,10 +13,10 @@ use governor::state::StateStore;
 const WAYS: usize = 8;
 
 /// A caller's hash, and when its bucket is full again. The hash 0 means an empty slot.
-type Place = (u64, u64);
+type Slot = (u64, u64);
 
 pub struct Buckets {
-    sets: Box<[Mutex<[Place; WAYS]>]>,
+    sets: Box<[Mutex<[Slot; WAYS]>]>,
 }
 
 impl Buckets {
@@ -43,15 +43,15 @@ impl StateStore for Buckets {
             return measure(None).map(|(answer, _)| answer);
         };
         let mut set = set.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = set.iter().position(|place| place.0 == key);
-        let state = known.and_then(|at| set.get(at)).map(|place| Nanos::from(place.1));
+        let known = set.iter().position(|slot| slot.0 == key);
+        let state = known.and_then(|at| set.get(at)).map(|slot| Nanos::from(slot.1));
         let (answer, full_at) = measure(state)?;
-        let place = match known {
+        let slot = match known {
             Some(at) => set.get_mut(at),
-            None => set.iter_mut().min_by_key(|place| place.1),
+            None => set.iter_mut().min_by_key(|slot| slot.1),
         };
-        if let Some(place) = place {
-            *place = (key, full_at.as_u64());
+        if let Some(slot) = slot {
+            *slot = (key, full_at.as_u64());
         }
         Ok(answer)
     }

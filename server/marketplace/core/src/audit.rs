@@ -18,7 +18,7 @@ mod trail;
 pub mod values;
 pub mod view;
 
-pub use self::query::{Filter, Found, Order, Query};
+pub use self::query::{ChangePage, Filter, Order, Query};
 pub use self::redact::redact;
 pub use self::segment::{Damage, Segment};
 pub use self::span::Span;

@@ -15,16 +15,16 @@ use crate::limits::TURNS_MAX;
 
 /// A place among the requests that this node works on.
 #[derive(Debug)]
-pub struct Place {
+pub struct WorkPermit {
     places: Arc<Semaphore>,
     permit: Option<OwnedSemaphorePermit>,
 }
 
 tokio::task_local! {
-    static PLACE: RefCell<Place>;
+    static PERMIT: RefCell<WorkPermit>;
 }
 
-impl Place {
+impl WorkPermit {
     pub fn new(places: Arc<Semaphore>, permit: OwnedSemaphorePermit) -> Self {
         Self { places, permit: Some(permit) }
     }
@@ -32,13 +32,13 @@ impl Place {
     /// Runs a request in this place, which is free again when it ends and whenever it waits
     /// [`outside`].
     pub async fn run<F: Future>(self, request: F) -> F::Output {
-        PLACE.scope(RefCell::new(self), request).await
+        PERMIT.scope(RefCell::new(self), request).await
     }
 }
 
 /// Waits for something outside this node, without occupying a place.
 pub async fn outside<F: Future>(wait: F) -> F::Output {
-    let left = PLACE.try_with(|place| {
+    let left = PERMIT.try_with(|place| {
         let mut place = place.borrow_mut();
         place.permit.take().map(|_| Arc::clone(&place.places))
     });
@@ -47,7 +47,7 @@ pub async fn outside<F: Future>(wait: F) -> F::Output {
         && let Ok(permit) = places.acquire_owned().await
     {
         // The place exists, as checked above.
-        let _ = PLACE.try_with(|place| place.borrow_mut().permit = Some(permit));
+        let _ = PERMIT.try_with(|place| place.borrow_mut().permit = Some(permit));
     }
     output
 }

@@ -9,7 +9,7 @@ use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 use crate::Error;
 use crate::accounts::lockout::Failures;
 use crate::accounts::teams::{Invitation, Team};
-use crate::accounts::users::{Address, Standing, User};
+use crate::accounts::users::{Address, Affiliation, User};
 use crate::accounts::{AccountError, Identity};
 use crate::registry::Transaction;
 
@@ -52,7 +52,8 @@ impl Identity {
         transaction: &mut Transaction<'_>,
         id: UserId,
     ) -> Result<(), Error> {
-        let Standing::Member(partner, Rank::Owner) = User::get(transaction, id)?.standing else {
+        let Affiliation::Member(partner, Rank::Owner) = User::get(transaction, id)?.affiliation
+        else {
             return Ok(());
         };
         let members = Team::get(transaction, partner)?.members;
@@ -68,7 +69,7 @@ impl Identity {
         id: UserId,
     ) -> Result<Option<PartnerId>, Error> {
         let Some(mut user) = transaction.get::<User>(id.0)? else { return Ok(None) };
-        if let Some(partner) = user.standing.partner() {
+        if let Some(partner) = user.affiliation.partner() {
             let mut team = Team::get(transaction, partner)?;
             team.members.remove(&id);
             transaction.put(partner.0, &team);
@@ -77,6 +78,6 @@ impl Identity {
         transaction.remove::<User>(id.0);
         transaction.remove::<Address>(user.address);
         transaction.remove::<Failures>(user.address);
-        Ok(user.standing.partner())
+        Ok(user.affiliation.partner())
     }
 }

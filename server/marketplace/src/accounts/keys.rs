@@ -194,10 +194,10 @@ impl Keys {
 
     pub(crate) fn access_token(&self, user: &User, session: SessionId) -> String {
         self.sign(&Claims {
-            org: user.standing.partner().map(|partner| partner.to_string()),
+            org: user.affiliation.partner().map(|partner| partner.to_string()),
             sid: Some(session.to_string()),
-            owner: user.standing.rank() == Some(Rank::Owner),
-            ..self.claims(user.standing.role(), &user.id.to_string(), ACCESS_TTL_S)
+            owner: user.affiliation.rank() == Some(Rank::Owner),
+            ..self.claims(user.affiliation.role(), &user.id.to_string(), ACCESS_TTL_S)
         })
     }
 

@@ -19,7 +19,7 @@ use crate::accounts::sealed::Sealed;
 use crate::accounts::sessions::Session;
 use crate::accounts::tally::Tally;
 use crate::accounts::teams::{Invitation, Team};
-use crate::accounts::users::{Address, Standing, User};
+use crate::accounts::users::{Address, Affiliation, User};
 use crate::registry::Row;
 
 /// Two empty lists.
@@ -35,7 +35,7 @@ fn accounts_keep_their_layout() {
     let user = User {
         id: UserId(1),
         version: 2,
-        standing: Standing::Member(PartnerId(3), Rank::Staff),
+        affiliation: Affiliation::Member(PartnerId(3), Rank::Staff),
         is_verified: true,
         is_locked: false,
         created_ms: LogTimeMs(4),

@@ -36,7 +36,7 @@ impl Marketplace {
     /// The name or address of a user of the caller's organisation.
     pub fn colleague_name(&self, caller: &Principal, id: UserId) -> Option<String> {
         let Account { user, profile } = self.accounts.account(id).ok()?;
-        (user.standing.partner()? == caller.org?).then(|| profile.name.unwrap_or(profile.email))
+        (user.affiliation.partner()? == caller.org?).then(|| profile.name.unwrap_or(profile.email))
     }
 
     /// The caller's live sessions, each with its id.

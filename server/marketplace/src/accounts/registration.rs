@@ -9,7 +9,7 @@ use crate::accounts::passwords::Hash;
 use crate::accounts::sealed::Sealed;
 use crate::accounts::sessions::SignedIn;
 use crate::accounts::tally::Counted;
-use crate::accounts::users::{Account, Address, Standing, User};
+use crate::accounts::users::{Account, Address, Affiliation, User};
 use crate::accounts::{AccountError, Identity, Network};
 use crate::catalogue::check_version;
 use crate::registry::Transaction;
@@ -38,11 +38,11 @@ impl Identity {
     /// for operators.
     pub async fn provide(
         &self,
-        (profile, standing): (&Profile, Standing),
+        (profile, affiliation): (&Profile, Affiliation),
         password: &Password,
         from: Network,
     ) -> Result<Done<()>, Error> {
-        standing.partner().map(|partner| self.app.organisation(partner)).transpose()?;
+        affiliation.partner().map(|partner| self.app.organisation(partner)).transpose()?;
         let password = self.hash(password, from).await?;
         let provided = self.app.transact(|transaction| {
             let mut user = match User::at(transaction, self.address(&profile.email))? {
@@ -50,7 +50,7 @@ impl Identity {
                 None => self.new_user(transaction, profile, password)?,
             };
             transaction.by_caller(&Principal::operator())?;
-            self.move_user(transaction, &mut user, standing)?;
+            self.move_user(transaction, &mut user, affiliation)?;
             self.reset(transaction, user, password, from);
             Ok(())
         });
@@ -74,7 +74,7 @@ impl Identity {
         let user = User {
             id,
             version: 1,
-            standing: Standing::Guest,
+            affiliation: Affiliation::Guest,
             is_verified: false,
             is_locked: false,
             created_ms: self.app.now_ms(),
@@ -156,11 +156,15 @@ impl Identity {
     }
 
     /// Gives a user any role; for operators, who may leave an organisation without an owner.
-    pub async fn set_role(&self, id: UserId, standing: Standing) -> Result<Done<Account>, Error> {
-        standing.partner().map(|partner| self.app.organisation(partner)).transpose()?;
+    pub async fn set_role(
+        &self,
+        id: UserId,
+        affiliation: Affiliation,
+    ) -> Result<Done<Account>, Error> {
+        affiliation.partner().map(|partner| self.app.organisation(partner)).transpose()?;
         let operator = Principal::operator();
         let set = |transaction: &mut Transaction<'_>, user: &mut User| {
-            self.move_user(transaction, user, standing)
+            self.move_user(transaction, user, affiliation)
         };
         self.change_user(&operator, id, set).await
     }

@@ -17,7 +17,7 @@ use crate::accounts::limits::{SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_
 use crate::accounts::lockout::Claim;
 use crate::accounts::secret::{Purpose, Secret};
 use crate::accounts::tally::Counted;
-use crate::accounts::users::{Account, Standing, User};
+use crate::accounts::users::{Account, Affiliation, User};
 use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
 use crate::{Done, Error, random};
@@ -130,13 +130,13 @@ impl Identity {
         let Some(session) = session else { return Ok(None) };
         let Some(mut user) = self.app.row::<User>(session.user.0)? else { return Ok(None) };
         if session.as_guest {
-            user.standing = Standing::Guest;
+            user.affiliation = Affiliation::Guest;
         }
-        let is_owner = user.standing.rank() == Some(Rank::Owner);
+        let is_owner = user.affiliation.rank() == Some(Rank::Owner);
         let principal = Principal {
-            role: user.standing.role(),
+            role: user.affiliation.role(),
             user: user.id,
-            org: user.standing.partner(),
+            org: user.affiliation.partner(),
             subject: user.id.to_string(),
             expires_s: session.end_ms().0 / 1_000,
             credential: Credential::Session { id: session.id, is_owner },
@@ -214,7 +214,7 @@ impl Identity {
 
     fn tokens(&self, mut user: User, session: &Session) -> Result<SignedIn, Error> {
         if session.as_guest {
-            user.standing = Standing::Guest;
+            user.affiliation = Affiliation::Guest;
         }
         let name = (session.id.0, session.generation);
         Ok(SignedIn {

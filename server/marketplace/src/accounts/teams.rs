@@ -1,7 +1,7 @@
 //! The users of a partner organisation: founding one, joining it, and leaving it.
 //!
 //! Handlers check that the caller is an owner. **Invariant:** a user is in a team exactly if their
-//! standing names that organisation; only `move_user` changes either. No invitation that is older
+//! affiliation names that organisation; only `move_user` changes either. No invitation that is older
 //! than a user's removal lets them back in.
 
 mod invitations;
@@ -20,7 +20,7 @@ use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, UserId};
 pub use self::invitations::{Acceptance, Invitation};
 use crate::accounts::limits::{MAILED_OWNERS_MAX, MEMBERS_MAX};
 use crate::accounts::mail::Kind;
-use crate::accounts::users::{Standing, User};
+use crate::accounts::users::{Affiliation, User};
 use crate::accounts::{AccountError, Identity};
 use crate::catalogue::partners::{self, Organisation};
 use crate::registry::{Row, Table, Transaction};
@@ -51,20 +51,20 @@ pub(crate) fn partner_of(caller: &Principal) -> Result<PartnerId, Error> {
 }
 
 impl Identity {
-    /// Gives a user another standing, and updates the teams. The caller stores the user.
+    /// Gives a user another affiliation, and updates the teams. The caller stores the user.
     pub(crate) fn move_user(
         &self,
         transaction: &mut Transaction<'_>,
         user: &mut User,
-        to: Standing,
+        to: Affiliation,
     ) -> Result<(), Error> {
-        if user.standing == to {
+        if user.affiliation == to {
             return Ok(());
         }
         for open in self.invitations_involving(transaction, user)? {
             open.end(transaction, "withdrawn");
         }
-        for partner in user.standing.partner().into_iter().chain(to.partner()) {
+        for partner in user.affiliation.partner().into_iter().chain(to.partner()) {
             let mut team = Team::get(transaction, partner)?;
             team.members.remove(&user.id);
             if let Some(rank) = to.rank().filter(|_| to.partner() == Some(partner)) {
@@ -73,7 +73,7 @@ impl Identity {
             }
             transaction.put(partner.0, &team);
         }
-        user.set_standing(transaction, to);
+        user.set_affiliation(transaction, to);
         Ok(())
     }
 
@@ -82,9 +82,9 @@ impl Identity {
         &self,
         transaction: &mut Transaction<'_>,
         user: &mut User,
-        to: Standing,
+        to: Affiliation,
     ) -> Result<(), Error> {
-        if user.standing != Standing::Guest {
+        if user.affiliation != Affiliation::Guest {
             return Err(AccountError::NotAGuest.into());
         }
         self.move_user(transaction, user, to)
@@ -100,7 +100,7 @@ impl Identity {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
             let id = PartnerId(self.mint());
             let mut user = User::get(transaction, caller.user)?;
-            self.join(transaction, &mut user, Standing::Member(id, Rank::Owner))?;
+            self.join(transaction, &mut user, Affiliation::Member(id, Rank::Owner))?;
             user.put(transaction);
             partners::apply(transaction, id, name)?;
             transaction.answer(&id);
@@ -123,7 +123,7 @@ impl Identity {
             if is_last && caller.session().is_some() && !is_pending {
                 return Err(AccountError::LastOwner.into());
             }
-            self.move_user(transaction, user, Standing::Guest)
+            self.move_user(transaction, user, Affiliation::Guest)
         });
         Ok(removed.await?.with(()))
     }

@@ -22,7 +22,7 @@ use crate::registry::{Row, Table, Transaction};
 
 /// A user's role, with its organisation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum Standing {
+pub enum Affiliation {
     Guest,
     Member(PartnerId, Rank),
     Admin,
@@ -34,7 +34,7 @@ pub struct User {
     pub id: UserId,
     /// Increases with every change of the profile.
     pub version: u32,
-    pub standing: Standing,
+    pub affiliation: Affiliation,
     /// Whether the user has shown that they read the address's mail.
     pub is_verified: bool,
     /// By an operator.
@@ -71,7 +71,7 @@ impl Row for Address {
     const TABLE: Table = Table::Addresses;
 }
 
-impl Standing {
+impl Affiliation {
     pub const fn role(self) -> Role {
         match self {
             Self::Guest => Role::Guest,
@@ -124,10 +124,10 @@ impl User {
     }
 
     pub(crate) const fn acting(&self) -> Principal {
-        match self.standing {
-            Standing::Guest => Principal::Guest(self.id.0),
-            Standing::Member(partner, _) => Principal::Partner(partner.0),
-            Standing::Admin => Principal::Admin(self.id.0),
+        match self.affiliation {
+            Affiliation::Guest => Principal::Guest(self.id.0),
+            Affiliation::Member(partner, _) => Principal::Partner(partner.0),
+            Affiliation::Admin => Principal::Admin(self.id.0),
         }
     }
 
@@ -136,13 +136,17 @@ impl User {
     }
 
     /// Tokens state their role, so a user who loses rights is signed out everywhere.
-    pub(crate) fn set_standing(&mut self, transaction: &mut Transaction<'_>, standing: Standing) {
-        let before = std::mem::replace(&mut self.standing, standing);
-        if before != Standing::Guest {
+    pub(crate) fn set_affiliation(
+        &mut self,
+        transaction: &mut Transaction<'_>,
+        affiliation: Affiliation,
+    ) {
+        let before = std::mem::replace(&mut self.affiliation, affiliation);
+        if before != Affiliation::Guest {
             self.end_sessions(transaction, None);
         }
-        let note = self.note("role_changed").changed(before.name(), standing.name());
-        transaction.note(Note { partner: standing.partner().or(before.partner()), ..note });
+        let note = self.note("role_changed").changed(before.name(), affiliation.name());
+        transaction.note(Note { partner: affiliation.partner().or(before.partner()), ..note });
     }
 
     pub(crate) fn remember(&mut self, network: Network) {
@@ -178,8 +182,8 @@ impl Identity {
                 return Ok((found, last));
             }
             last = Some(user.id.0);
-            if filter.role.is_none_or(|role| role == user.standing.role())
-                && filter.partner.is_none_or(|partner| Some(partner) == user.standing.partner())
+            if filter.role.is_none_or(|role| role == user.affiliation.role())
+                && filter.partner.is_none_or(|partner| Some(partner) == user.affiliation.partner())
             {
                 found.push(self.opened(user)?);
             }

@@ -28,9 +28,9 @@ pub fn user_view(Account { user, profile }: &Account) -> UserView {
         email_verified: user.is_verified,
         name: profile.name.clone(),
         language: profile.language,
-        role: user.standing.role(),
-        partner_id: user.standing.partner().map(|partner| partner.to_string()),
-        partner_role: user.standing.rank(),
+        role: user.affiliation.role(),
+        partner_id: user.affiliation.partner().map(|partner| partner.to_string()),
+        partner_role: user.affiliation.rank(),
         locked: user.is_locked,
         version: user.version,
         created_at: instant::utc(user.created_ms),
@@ -62,6 +62,6 @@ pub fn api_key_view(stored: ApiKey) -> ApiKeyView {
 }
 
 pub fn member_view(Account { user, profile }: Account) -> MemberView {
-    let role = user.standing.rank().unwrap_or(Rank::Staff);
+    let role = user.affiliation.rank().unwrap_or(Rank::Staff);
     MemberView { id: user.id.to_string(), email: profile.email, name: profile.name, role }
 }

@@ -14,7 +14,7 @@ use holdfast_engine::ids::{BookingId, PartnerId, RatePlanId};
 
 use crate::audit::params::{AuditParams, HistoryParams, RateHistoryParams};
 use crate::audit::view::{DoorNames, Viewer};
-use crate::audit::{self, Audit, Found, Query, Span};
+use crate::audit::{self, Audit, ChangePage, Query, Span};
 use crate::origin::OperationCode;
 use crate::permissions::{Operation, operation_id, operator_calls};
 use crate::{Error, Marketplace, waits};
@@ -95,7 +95,7 @@ impl AuditSearch {
     /// Finds one page, and lets `show` convert it on a thread that may block.
     pub async fn run<T: Send + 'static>(
         self,
-        show: impl FnOnce(Viewer, Found) -> T + Send + 'static,
+        show: impl FnOnce(Viewer, ChangePage) -> T + Send + 'static,
     ) -> Result<T, Error> {
         let Self { audit, viewer, query } = self;
         // Searches queue for a long time, and must not keep guests' reads waiting.
@@ -128,7 +128,7 @@ impl AuditSearch {
     }
 }
 
-fn lines(viewer: &Viewer, found: &Found) -> Vec<u8> {
+fn lines(viewer: &Viewer, found: &ChangePage) -> Vec<u8> {
     let mut lines = Vec::new();
     for change in &found.changes {
         // Texts and JSON values, written to memory: this cannot fail.

@@ -16,7 +16,7 @@ use holdfast_engine::{Command, Principal as Booker, Verb};
 use crate::accounts::{AccountError, Identity};
 use crate::erasure::Erasure;
 use crate::privacy::Privacy;
-use crate::privacy::find::Found;
+use crate::privacy::find::PersonalRecords;
 use crate::privacy::limits::ERASED_RECORDS_MAX;
 use crate::registry::Transaction;
 use crate::saved_searches::remove_saved_searches;
@@ -135,7 +135,12 @@ impl Privacy {
         Ok(())
     }
 
-    fn check(&self, erasure: &Erasure, spellings: &[u128], found: &Found) -> Result<(), Error> {
+    fn check(
+        &self,
+        erasure: &Erasure,
+        spellings: &[u128],
+        found: &PersonalRecords,
+    ) -> Result<(), Error> {
         let now = self.app.now_ms();
         let is_paying =
             found.holds.iter().any(|hold| matches!(hold.status_at(now), HoldStatus::Confirming(_)));

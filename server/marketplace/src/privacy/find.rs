@@ -37,7 +37,7 @@ pub(crate) struct Person {
 
 /// What a search has found. Each list has at most [`EXPORT_ITEMS_MAX`] items.
 #[derive(Default)]
-pub(crate) struct Found {
+pub(crate) struct PersonalRecords {
     /// Those that the person has made as a guest, and those under their address.
     pub bookings: BTreeMap<BookingId, Arc<Booking>>,
     /// The number of older bookings that are left out.
@@ -89,9 +89,13 @@ impl Privacy {
     }
 
     /// Blocks.
-    pub(crate) fn find(&self, person: &Person, with_archive: bool) -> Result<Found, Error> {
+    pub(crate) fn find(
+        &self,
+        person: &Person,
+        with_archive: bool,
+    ) -> Result<PersonalRecords, Error> {
         let reader = self.app.reader();
-        let mut found = Found::default();
+        let mut found = PersonalRecords::default();
         // In the direction in which bookings move, so that none is missed.
         reader.for_each_booking(|booking| {
             if person.has(booking) {
@@ -139,7 +143,7 @@ impl Privacy {
         Ok(false)
     }
 
-    fn add_archived(&self, found: &mut Found, person: &Person) -> Result<(), Error> {
+    fn add_archived(&self, found: &mut PersonalRecords, person: &Person) -> Result<(), Error> {
         let read = self.app.node().for_each_archived(|booking| {
             if person.has(&booking) {
                 self.add(found, Arc::new(booking));
@@ -148,7 +152,7 @@ impl Privacy {
         read.map_err(unreadable_archive)
     }
 
-    fn add(&self, found: &mut Found, booking: Arc<Booking>) {
+    fn add(&self, found: &mut PersonalRecords, booking: Arc<Booking>) {
         found.has_open_stay |= self.is_open(&booking);
         found.bookings.insert(booking.id, booking);
         if found.bookings.len() > EXPORT_ITEMS_MAX {

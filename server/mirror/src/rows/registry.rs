@@ -15,8 +15,8 @@ table! {
     USERS { name: "users" }
     fn account(user: &User);
     id: Text = user.id,
-    role: Text = user.standing.role().name(),
-    partner_id: Text = user.standing.partner(),
+    role: Text = user.affiliation.role().name(),
+    partner_id: Text = user.affiliation.partner(),
     verified: Bool = user.is_verified,
     locked: Bool = user.is_locked,
     created_at: Timestamptz = user.created_ms,

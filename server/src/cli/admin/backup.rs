@@ -8,7 +8,7 @@ mod check;
 use std::path::PathBuf;
 
 use anyhow::ensure;
-use holdfast_api::ops::backup::{Asked as Wanted, BackedUp};
+use holdfast_api::ops::backup::{BackedUp, BackupRequest};
 use holdfast_api_types::instant;
 use holdfast_backup::erasures::Sources;
 use holdfast_backup::plan::At;
@@ -21,7 +21,7 @@ use super::{node, time};
 use crate::cli::output;
 use crate::cli::progress::Progress;
 use crate::config::{Config, Flags, environment};
-use crate::restore::{self, Asked, Made, NewNode, if_empty, keys_of};
+use crate::restore::{self, Made, NewNode, RestoreRequest, if_empty, keys_of};
 use crate::serve::StopSignal;
 
 #[derive(Debug, clap::Args)]
@@ -105,7 +105,7 @@ async fn write(target: &Target, mut to: Option<String>, json: bool) -> anyhow::R
         );
         *dir = std::path::absolute(&dir)?.display().to_string();
     }
-    let request = Request::post("/v1/ops/backup").json(&Wanted { to });
+    let request = Request::post("/v1/ops/backup").json(&BackupRequest { to });
     let progress = Progress::start("writing a backup", None);
     let written = node::ask_patiently(target, request, |written| {
         let (step, bytes) = match written.snapshot_bytes {
@@ -171,7 +171,7 @@ pub async fn restore(
         places: places.collect::<Result<_, _>>()?,
         accept_loss: args.accept_lost_erasures,
     };
-    let asked = Asked { from: args.source.open()?, at: args.at, nodes, keys, erasures };
+    let asked = RestoreRequest { from: args.source.open()?, at: args.at, nodes, keys, erasures };
     let progress = Progress::start("listing the backup", Some(asked.from.clone()));
     let made =
         unless_stopped(Box::pin(restore::restore(&asked, |step| progress.step(step)))).await?;

@@ -1,7 +1,7 @@
 //! `holdfast admin log`: entries of the replicated log, in words.
 
 use holdfast_api::limits::{LOG_PAGE_ENTRIES_MAX, LOG_PAGE_WORK_MAX};
-use holdfast_api::ops::log::{Asked, Entries};
+use holdfast_api::ops::log::{Entries, LogQuery};
 use holdfast_client::Client;
 
 use super::node;
@@ -26,18 +26,18 @@ pub struct Args {
 
 pub async fn run(client: &Client, args: Args, json: bool) -> anyhow::Result<()> {
     let Args { from, to, limit, all } = args;
-    let mut asked = Asked { from, to, limit: usize::try_from(limit)?, all };
+    let mut query = LogQuery { from, to, limit: usize::try_from(limit)?, all };
     let mut items = Vec::new();
     // An idle log has whole pages of ticks.
     let next = loop {
-        let page: Entries = node::get(client, "log", &asked).await?;
-        asked.limit = asked.limit.saturating_sub(page.items.len());
+        let page: Entries = node::get(client, "log", &query).await?;
+        query.limit = query.limit.saturating_sub(page.items.len());
         items.extend(page.items);
         let commands: usize = items.iter().map(|entry| entry.commands.len()).sum();
-        if page.next.is_none() || asked.limit == 0 || commands >= LOG_PAGE_WORK_MAX {
+        if page.next.is_none() || query.limit == 0 || commands >= LOG_PAGE_WORK_MAX {
             break page.next;
         }
-        *(if from.is_some() { &mut asked.from } else { &mut asked.to }) = page.next;
+        *(if from.is_some() { &mut query.from } else { &mut query.to }) = page.next;
     };
     items.sort_unstable_by_key(|entry| entry.index);
     output::show(&Entries { items, next }, json, table)?;

@@ -9,7 +9,7 @@ use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::org_of;
 use holdfast_api_types::problem::Problem;
 use holdfast_marketplace::accounts::Error;
-use holdfast_marketplace::accounts::users::Standing;
+use holdfast_marketplace::accounts::users::Affiliation;
 use holdfast_marketplace::random;
 
 use super::OWNER;
@@ -43,14 +43,14 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
         return Ok(Accounts::Withheld("an external issuer keeps the accounts"));
     }
     let people = [
-        ("Somchai Jaidee", Standing::Guest),
-        ("Malee Srisuk", Standing::Member(org_of(OWNER), Rank::Owner)),
-        ("Pim Rattanakul", Standing::Admin),
+        ("Somchai Jaidee", Affiliation::Guest),
+        ("Malee Srisuk", Affiliation::Member(org_of(OWNER), Rank::Owner)),
+        ("Pim Rattanakul", Affiliation::Admin),
     ];
     let identity = &state.accounts;
     let mut accounts = Vec::new();
-    for (name, standing) in people {
-        let role = standing.role().name();
+    for (name, affiliation) in people {
+        let role = affiliation.role().name();
         let email = format!("{role}@demo.example");
         let profile =
             Profile { email: email.clone(), name: Some(name.into()), language: Language::En };
@@ -60,7 +60,7 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
         .then(password);
         if let Some(password) = password.as_deref().map(Password::new) {
             identity
-                .provide((&profile, standing), &password, identity.network(address))
+                .provide((&profile, affiliation), &password, identity.network(address))
                 .await
                 .map_err(failed)?;
         }

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use crate::hostile::table::Expect::{self, Problem};
 use crate::hostile::table::{Row, raw};
 
-/// A request with these header lines to a door that needs a token.
+/// A request with these header lines to an endpoint that needs a token.
 fn asked(name: &str, lines: &str, expect: Expect) -> Row {
     raw(
         format!("token: {name}"),

@@ -94,7 +94,7 @@ async fn one(ctx: PageContext, Id(id): Id<PartnerId>) -> Answer {
 pub fn owners(ctx: &PageContext, partner: PartnerId) -> Result<Vec<String>, Problem> {
     let filter = UserFilter { partner: Some(partner), ..UserFilter::default() };
     let (team, _) = ctx.state.accounts.accounts(&filter, None, page::limit(None)?)?;
-    let owners = team.into_iter().filter(|it| it.user.standing.rank() == Some(Rank::Owner));
+    let owners = team.into_iter().filter(|it| it.user.affiliation.rank() == Some(Rank::Owner));
     Ok(owners.take(CONSOLE_SHORT_LIST_MAX).map(|it| it.profile.email).collect())
 }
 

@@ -4,7 +4,7 @@ use holdfast_api_types::account::UsersQuery;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::page::Page as List;
 use holdfast_engine::ids::PartnerId;
-use holdfast_marketplace::accounts::users::{Account, Standing};
+use holdfast_marketplace::accounts::users::{Account, Affiliation};
 
 use super::labels;
 use crate::prelude::*;
@@ -41,14 +41,14 @@ pub async fn page(ctx: PageContext) -> Answer {
 fn found(ctx: &PageContext) -> Result<List<Row>, Problem> {
     let filter = ctx.query::<UsersQuery>(&["email", "role", "partner_id"])?.check()?;
     Ok(ctx.state.list_users(&filter, &ctx.query(&["cursor"])?)?.map(|account| {
-        let standing = account.user.standing;
-        let role = match standing {
-            Standing::Guest => ctx.t("Guest"),
-            Standing::Member(_, Rank::Owner) => ctx.t("Owner"),
-            Standing::Member(_, Rank::Staff) => ctx.t("Staff"),
-            Standing::Admin => ctx.t("Admin"),
+        let affiliation = account.user.affiliation;
+        let role = match affiliation {
+            Affiliation::Guest => ctx.t("Guest"),
+            Affiliation::Member(_, Rank::Owner) => ctx.t("Owner"),
+            Affiliation::Member(_, Rank::Staff) => ctx.t("Staff"),
+            Affiliation::Admin => ctx.t("Admin"),
         };
-        let partner = standing.partner().map(|id| (id, labels::partner_name(ctx, id)));
+        let partner = affiliation.partner().map(|id| (id, labels::partner_name(ctx, id)));
         Row { role, partner, since: ctx.date(in_thailand(account.user.created_ms)), account }
     }))
 }

@@ -32,7 +32,7 @@ pub fn is_complete(text: &[u8]) -> bool {
 /// A position in a JSON list. It follows only brackets and strings; [`read`] checks each item.
 #[derive(Default)]
 pub struct List {
-    place: Place,
+    phase: Phase,
     /// Open brackets and braces of the current item.
     depth: u32,
     in_string: bool,
@@ -40,7 +40,7 @@ pub struct List {
 }
 
 #[derive(Default, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum Phase {
     #[default]
     Before,
     FirstItem,
@@ -51,7 +51,7 @@ enum Place {
 impl List {
     /// Reads up to the next byte that belongs to no item.
     pub fn find_delimiter(&mut self, text: &[u8]) -> Option<usize> {
-        if matches!(self.place, Place::Before | Place::After) {
+        if matches!(self.phase, Phase::Before | Phase::After) {
             return text.iter().position(|byte| !byte.is_ascii_whitespace());
         }
         text.iter().position(|byte| {
@@ -70,17 +70,17 @@ impl List {
 
     /// Moves past a delimiter, if it may stand here.
     pub fn pass(&mut self, delimiter: u8, follows_item: bool) -> Result<(), Refusal> {
-        self.place = match (self.place, follows_item, delimiter) {
-            (Place::Before, false, b'[') => Place::FirstItem,
-            (Place::FirstItem | Place::LaterItem, true, b',') => Place::LaterItem,
-            (Place::FirstItem, _, b']') | (Place::LaterItem, true, b']') => Place::After,
+        self.phase = match (self.phase, follows_item, delimiter) {
+            (Phase::Before, false, b'[') => Phase::FirstItem,
+            (Phase::FirstItem | Phase::LaterItem, true, b',') => Phase::LaterItem,
+            (Phase::FirstItem, _, b']') | (Phase::LaterItem, true, b']') => Phase::After,
             _ => return Err(no_list()),
         };
         Ok(())
     }
 
     pub fn check_end(&self) -> Result<(), Refusal> {
-        if self.place == Place::After { Ok(()) } else { Err(no_list()) }
+        if self.phase == Phase::After { Ok(()) } else { Err(no_list()) }
     }
 }
 

@@ -34,11 +34,11 @@ pub struct Names {
 struct Last {
     index: u64,
     ids: [Option<String>; 6],
-    found: Found,
+    found: ResolvedNames,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Found {
+struct ResolvedNames {
     target: Target,
     rate_plan: Option<RatePlanIx>,
     currency: Currency,
@@ -77,7 +77,7 @@ impl Names {
     }
 
     fn resolve(&mut self, line: &Line<'_>, seq: u64) -> Result<Resolved, Refusal> {
-        let Found { target, rate_plan, currency } = self.find(line)?;
+        let ResolvedNames { target, rate_plan, currency } = self.find(line)?;
         if line.currency.as_deref().is_some_and(|code| code.as_bytes() != currency.0) {
             let detail =
                 message!("The hotel's prices are in {currency}.", currency = currency.code());
@@ -90,7 +90,7 @@ impl Names {
         Ok(Resolved { line, currency, nights: self.reader.nights_written(&line) })
     }
 
-    fn find(&mut self, line: &Line<'_>) -> Result<Found, Refusal> {
+    fn find(&mut self, line: &Line<'_>) -> Result<ResolvedNames, Refusal> {
         let ids = [
             line.hotel.as_deref(),
             line.room_type.as_deref(),
@@ -111,7 +111,7 @@ impl Names {
         Ok(found)
     }
 
-    fn look_up(&mut self, line: &Line<'_>) -> Result<Found, Refusal> {
+    fn look_up(&mut self, line: &Line<'_>) -> Result<ResolvedNames, Refusal> {
         let (hotel, room_type) = match line.room_type.as_deref() {
             Some(id) => self.room_type(id).ok_or(LineRefusal::UnknownRoomType)?,
             None => (self.whole_hotel(line)?, None),
@@ -123,7 +123,7 @@ impl Names {
         let rate_plan = named.map(|(room_type, id)| self.rate_plan(room_type, id)).transpose()?;
         self.written.check(&self.reader, line, &hotel, room_type.as_deref(), rate_plan)?;
         let target = room_type.map_or(Target::Hotel(hotel.ix), |it| Target::RoomType(it.ix));
-        Ok(Found { target, rate_plan, currency: hotel.draft.currency })
+        Ok(ResolvedNames { target, rate_plan, currency: hotel.draft.currency })
     }
 
     fn room_type(&self, id: &str) -> Option<(Arc<Hotel>, Option<Arc<RoomType>>)> {

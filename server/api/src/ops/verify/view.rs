@@ -34,7 +34,7 @@ pub struct Report {
     pub commands: u64,
     /// Number of all findings; `findings` lists the first ones.
     pub found: u64,
-    pub findings: Vec<Found>,
+    pub findings: Vec<FindingView>,
     /// Digest of each part of the state after the last entry.
     pub digest: BTreeMap<String, String>,
     /// Whether the running node's state was compared with the replayed one.
@@ -43,7 +43,7 @@ pub struct Report {
 
 /// One inconsistency.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found {
+pub struct FindingView {
     /// The entry after which it was found.
     pub index: u64,
     /// The part of the state.
@@ -63,7 +63,7 @@ pub struct DigestAt {
     pub parts: BTreeMap<String, String>,
 }
 
-impl From<&Finding> for Found {
+impl From<&Finding> for FindingView {
     fn from(finding: &Finding) -> Self {
         let Finding { index, part, id, night, expected, found } = finding.clone();
         let night = night.map(|night| night.to_string());
@@ -75,13 +75,14 @@ impl Report {
     /// `node`: the digest of the running node's state after the same entry.
     pub fn new(scope: Scope, verified: &Verified, node: Option<&Digest>) -> Self {
         let last = verified.entries.map(|entries| entries.1);
-        let mut findings: Vec<Found> = verified.findings.iter().map(Found::from).collect();
+        let mut findings: Vec<FindingView> =
+            verified.findings.iter().map(FindingView::from).collect();
         let mut found = verified.found;
         for (part, expected, is) in
             node.into_iter().flat_map(|node| verified.digest.differences(node))
         {
             found += 1;
-            findings.push(Found {
+            findings.push(FindingView {
                 index: last.unwrap_or(0),
                 part: "digest".to_owned(),
                 id: part.to_owned(),

@@ -54,7 +54,7 @@ pub struct Query {
 
 /// One page.
 #[derive(Debug)]
-pub struct Found {
+pub struct ChangePage {
     pub changes: Vec<Change>,
     /// The span of the next page; `None` on the last one.
     pub rest: Option<Span>,
@@ -64,7 +64,7 @@ pub struct Found {
 
 impl Query {
     /// Blocks.
-    pub(crate) fn run(mut self, store: &Store, now_ms: u64) -> Result<Found, Error> {
+    pub(crate) fn run(mut self, store: &Store, now_ms: u64) -> Result<ChangePage, Error> {
         // Files expire as a whole, and differ between nodes; this limit is the same everywhere.
         let kept_ms = now_ms.saturating_sub(AUDIT_KEPT_MS);
         let Filter { since_ms, until_ms, .. } = self.filter;
@@ -78,7 +78,7 @@ impl Query {
         let oldest = store.next(Span::ALL, Order::OldestFirst);
         let expired = oldest.filter(|head| (1..kept_ms).contains(&head.first_ms)).map(|_| kept_ms);
         let complete_since_ms = store.complete_since(now_ms).max(expired);
-        Ok(Found { changes, rest: has_more.then_some(self.span), complete_since_ms })
+        Ok(ChangePage { changes, rest: has_more.then_some(self.span), complete_since_ms })
     }
 
     /// Narrows the span as it goes. Returns whether something is left of it.

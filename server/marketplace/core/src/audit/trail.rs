@@ -19,7 +19,7 @@ use crate::audit::limits::{
     AUDIT_SEARCHES_MAX, AUDIT_SEARCHES_WAITING_MAX,
 };
 use crate::audit::store::Store;
-use crate::audit::{Damage, Found, Query, Segment, Span, peers};
+use crate::audit::{ChangePage, Damage, Query, Segment, Span, peers};
 
 /// Why the audit trail cannot be read or written.
 #[derive(Debug, thiserror::Error)]
@@ -115,7 +115,7 @@ impl Audit {
     pub async fn search<T: Send + 'static>(
         &self,
         query: Query,
-        show: impl FnOnce(Found) -> T + Send + 'static,
+        show: impl FnOnce(ChangePage) -> T + Send + 'static,
     ) -> Result<T, Error> {
         let _queued = self.queue.try_acquire().or(Err(Error::Busy))?;
         // The semaphore is never closed.

@@ -15,7 +15,7 @@ use serde_json::Value;
 use utoipa::ToSchema;
 
 pub use crate::audit::params::{AuditParams, HistoryParams, RateHistoryParams};
-use crate::audit::{Found, params, values};
+use crate::audit::{ChangePage, params, values};
 use crate::origin::{AddressClass, OperationCode};
 
 /// One change: what it was, when, and by whom.
@@ -75,7 +75,7 @@ pub struct Viewer {
 }
 
 impl Viewer {
-    pub fn page(&self, found: &Found) -> AuditPage {
+    pub fn page(&self, found: &ChangePage) -> AuditPage {
         AuditPage {
             items: found.changes.iter().map(|change| self.record(change)).collect(),
             next_cursor: found.rest.map(params::cursor_of),

@@ -66,12 +66,12 @@ impl Row for Transfer {
 
 /// The codes that one principal has asked for in a day.
 #[derive(Debug, Clone, Copy, Encode, Decode)]
-pub(crate) struct Asked {
+pub(crate) struct CodeCount {
     pub codes: u32,
     pub until_ms: LogTimeMs,
 }
 
-impl Row for Asked {
+impl Row for CodeCount {
     const TABLE: Table = Table::TransfersAsked;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

@@ -22,7 +22,7 @@ use crate::accounts::sealed::Sealed;
 use crate::accounts::secret::Purpose;
 use crate::accounts::sessions::SignedIn;
 use crate::accounts::tally::Counted;
-use crate::accounts::users::{Standing, User};
+use crate::accounts::users::{Affiliation, User};
 use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
 use crate::{Done, Error, random};
@@ -133,7 +133,7 @@ impl Identity {
         team.invitations.push(id);
         transaction.put(partner.0, &team);
         transaction.put(id.0, &invitation);
-        let after = Some(Standing::Member(partner, invitee.rank).name().to_owned());
+        let after = Some(Affiliation::Member(partner, invitee.rank).name().to_owned());
         transaction.note(Note { after, ..Note::new(Topic::Invitation, &id, "sent").of(partner) });
         transaction.answer(&(id, expires_ms));
         Ok(())
@@ -145,7 +145,7 @@ impl Identity {
         transaction: &mut Transaction<'_>,
         user: &User,
     ) -> Result<Vec<Invitation>, Error> {
-        let Some(partner) = user.standing.partner() else { return Ok(Vec::new()) };
+        let Some(partner) = user.affiliation.partner() else { return Ok(Vec::new()) };
         let addresses = self.addresses_of(user);
         let mut found = Vec::new();
         for id in Team::get(transaction, partner)?.invitations {
@@ -182,15 +182,15 @@ impl Identity {
             transaction.get::<Invitation>(secret.id)?.ok_or(Thing::Invitation)?;
             let sender = open.by.map(|id| transaction.get::<User>(id.0)).transpose()?;
             let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
-            let owner = Standing::Member(open.partner, Rank::Owner);
-            if sender.is_some_and(|sender| sender.standing != owner || sender.is_locked) {
+            let owner = Affiliation::Member(open.partner, Rank::Owner);
+            if sender.is_some_and(|sender| sender.affiliation != owner || sender.is_locked) {
                 return Err(Thing::Invitation.into());
             }
             caller.map(|caller| transaction.by_caller(caller)).transpose()?;
             transaction.by(user.acting(), user.id);
             open.end(transaction, "accepted");
             user.is_verified = true;
-            self.join(transaction, &mut user, Standing::Member(open.partner, rank))?;
+            self.join(transaction, &mut user, Affiliation::Member(open.partner, rank))?;
             self.begin_session(transaction, user.unless_locked()?, from, false)
         };
         let address = self.address(&email);

@@ -20,7 +20,7 @@ use crate::app::Applied;
 use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX, TRANSFERS_MAX};
 use crate::payments::by_hand::Open;
 use crate::payments::promptpay::{Code, PromptPay};
-use crate::payments::transfer::{Asked, Transfer};
+use crate::payments::transfer::{CodeCount, Transfer};
 
 const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
@@ -43,16 +43,16 @@ impl Purchase<'_> {
         id
     }
 
-    fn one_more(&self, asked: Option<Asked>) -> Result<Asked, Error> {
+    fn one_more(&self, count: Option<CodeCount>) -> Result<CodeCount, Error> {
         let now = self.by.app.now_ms();
-        let asked = asked.unwrap_or(Asked { codes: 0, until_ms: now + DAY_MS });
+        let count = count.unwrap_or(CodeCount { codes: 0, until_ms: now + DAY_MS });
         let is_guest = self.by.acting().is_guest();
-        if asked.codes >= if is_guest { CODES_PER_GUEST_MAX } else { CODES_PER_ORGANISATION_MAX } {
-            let left_s = asked.until_ms.0.saturating_sub(now.0).div_ceil(1_000);
+        if count.codes >= if is_guest { CODES_PER_GUEST_MAX } else { CODES_PER_ORGANISATION_MAX } {
+            let left_s = count.until_ms.0.saturating_sub(now.0).div_ceil(1_000);
             let retry_after_s = left_s.try_into().unwrap_or(u32::MAX);
             return Err(PaymentError::TooManyCodes { retry_after_s }.into());
         }
-        Ok(Asked { codes: asked.codes + 1, ..asked })
+        Ok(CodeCount { codes: count.codes + 1, ..count })
     }
 
     /// The answer is the id that the booking will have.
@@ -103,8 +103,8 @@ impl Purchase<'_> {
         let awaited = app.attempt(Some(self.idempotency), |transaction| {
             transaction.by_caller(self.by.principal)?;
             transaction.check_room::<Transfer>(TRANSFERS_MAX)?;
-            let asked = self.one_more(transaction.get(self.asker())?)?;
-            transaction.put(self.asker(), &asked);
+            let count = self.one_more(transaction.get(self.asker())?)?;
+            transaction.put(self.asker(), &count);
             let taken = transaction.get::<Transfer>(Transfer::id(&reference))?;
             if taken.is_some_and(|other| other.booking.id != id) {
                 return Err(Error::judged(Refusal::HoldConfirming.into(), app.reader()));

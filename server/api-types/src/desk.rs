@@ -159,7 +159,7 @@ pub fn check_instant(pointer: &str, text: &str, check: &mut Check) -> LogTimeMs 
 }
 
 /// A booking's position as an opaque text.
-pub fn cursor_of((check_in, id): (Night, BookingId)) -> String {
+pub fn cursor_of(check_in: Night, id: BookingId) -> String {
     let mut key = check_in.0.to_be_bytes().to_vec();
     key.extend(id.0.to_be_bytes());
     encode_cursor(&key)
@@ -182,7 +182,7 @@ mod tests {
     #[test]
     fn a_position_survives_its_cursor() {
         let position = (Night(20_850), BookingId(u128::MAX - 7));
-        assert_eq!(position_of(&cursor_of(position)).unwrap(), position);
+        assert_eq!(position_of(&cursor_of(position.0, position.1)).unwrap(), position);
         assert!(position_of("AAAA").is_err());
     }
 

@@ -101,12 +101,7 @@ pub struct CellView {
 }
 
 impl CellView {
-    pub fn of(
-        room_type_id: &str,
-        night: Night,
-        (cell, given): (Cell, Given),
-        version: &str,
-    ) -> Self {
+    pub fn of(room_type_id: &str, night: Night, cell: Cell, given: Given, version: &str) -> Self {
         Self {
             room_type_id: room_type_id.to_owned(),
             night: night.to_string(),

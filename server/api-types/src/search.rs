@@ -168,7 +168,7 @@ impl SearchParams {
                     return None;
                 }
                 let [lat, lon] = degrees("?near", text, [90.0, 180.0], check)?;
-                Some(SearchPlace::Area(circle((lat, lon), radius_km)))
+                Some(SearchPlace::Area(circle(lat, lon, radius_km)))
             }
             _ => {
                 let detail = "requires exactly one of `destination`, `bbox` and `near`";
@@ -236,7 +236,7 @@ impl SearchParams {
     }
 
     /// The cursor of the page after this key and hotel, which has used these rates.
-    pub fn cursor_after(&self, (key, hotel): (i64, HotelId), rates: Option<&Rates>) -> String {
+    pub fn cursor_after(&self, key: i64, hotel: HotelId, rates: Option<&Rates>) -> String {
         let mut bytes = Vec::with_capacity(36);
         bytes.extend_from_slice(&self.digest());
         bytes.extend_from_slice(&key.to_be_bytes());
@@ -270,7 +270,7 @@ fn check_destination(id: &str, check: &mut Check) -> Option<SearchPlace> {
     };
     Some(SearchPlace::Area(match found.kind {
         Kind::Province => Area::Province(found.province),
-        _ => circle((millionths(found.lat), millionths(found.lon)), found.radius_km),
+        _ => circle(millionths(found.lat), millionths(found.lon), found.radius_km),
     }))
 }
 
@@ -309,7 +309,7 @@ fn degrees<const N: usize>(
     Some(values.map(millionths))
 }
 
-fn circle((lat_e6, lon_e6): (i32, i32), radius_km: f64) -> Area {
+fn circle(lat_e6: i32, lon_e6: i32, radius_km: f64) -> Area {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "0 to 500 km")]
     let radius_m = (radius_km * 1_000.0).round() as u32;
     Area::Circle { lat_e6, lon_e6, radius_m }

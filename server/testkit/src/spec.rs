@@ -106,7 +106,7 @@ impl Rooms {
         self.holds.get(&number).map(|hold| hold.state)
     }
 
-    fn hold(&mut self, number: Number, (from, to): (usize, usize), rooms: i32) -> Ret {
+    fn hold(&mut self, number: Number, from: usize, to: usize, rooms: i32) -> Ret {
         let short: Vec<_> = (from..to).filter(|&cell| self.free(cell) < rooms).collect();
         if !short.is_empty() {
             return Ret::Short(short);
@@ -154,7 +154,7 @@ impl SequentialSpec for Rooms {
 
     fn invoke(&mut self, op: &Op) -> Ret {
         match *op {
-            Op::Hold { number, from, to, rooms } => self.hold(number, (from, to), rooms),
+            Op::Hold { number, from, to, rooms } => self.hold(number, from, to, rooms),
             Op::Release(number) => self.release(number),
             Op::Confirm(number) => self.confirm(number),
             Op::Cancel(number) => self.cancel(number),

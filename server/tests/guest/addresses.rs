@@ -116,7 +116,7 @@ async fn an_account_whose_address_is_no_longer_accepted_can_sign_in() {
     let email = "pat.@my_host.example";
     let profile = Profile { email: email.into(), name: None, language: Language::En };
     let from = identity.network([127, 0, 0, 1].into());
-    identity.provide((&profile, Affiliation::Guest), &Password::new(PASSWORD), from).await.unwrap();
+    identity.provide(&profile, Affiliation::Guest, &Password::new(PASSWORD), from).await.unwrap();
     app.sign_in(email, PASSWORD).await.expect(200);
     app.close().await;
 }

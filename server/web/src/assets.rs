@@ -15,7 +15,8 @@ use crate::prelude::*;
 
 const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assets.rs"));
 
-static ASSETS: LazyLock<Vec<Asset>> = LazyLock::new(|| FILES.iter().map(Asset::of).collect());
+static ASSETS: LazyLock<Vec<Asset>> =
+    LazyLock::new(|| FILES.iter().map(|&(name, bytes)| Asset::of(name, bytes)).collect());
 
 struct Asset {
     name: &'static str,
@@ -53,14 +54,14 @@ fn serve(uri: &Uri, asked: &HeaderMap) -> Answer {
 }
 
 impl Asset {
-    fn of(&(name, bytes): &(&'static str, &'static [u8])) -> Self {
+    fn of(name: &'static str, bytes: &'static [u8]) -> Self {
         let mut bytes = Cow::Borrowed(bytes);
         if let Some(text) = str::from_utf8(&bytes).ok().filter(|text| text.contains("asset:")) {
             let mut text = text.to_owned();
-            for other in FILES {
-                let mention = format!("asset:{}", other.0);
+            for &(other, content) in FILES {
+                let mention = format!("asset:{other}");
                 if text.contains(&mention) {
-                    text = text.replace(&mention, &Self::of(other).address);
+                    text = text.replace(&mention, &Self::of(other, content).address);
                 }
             }
             bytes = Cow::Owned(text.into_bytes());

@@ -117,8 +117,7 @@ pub async fn stream_lines(
     let permission = OngoingPermission::of(&request)?;
     let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
     let names = Names::new(state.reader().clone(), partner.org, None);
-    let mut reader =
-        LineReader::new(state.clone(), (request.into_body(), pace.line), options, names);
+    let mut reader = LineReader::new(state.clone(), request.into_body(), pace.line, options, names);
     if expects {
         let begun = waits::outside(timeout(pace.body, reader.receive())).await;
         begun.map_err(|_elapsed| body::too_late("No part of the body arrived in time"))?;

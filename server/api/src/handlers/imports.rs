@@ -90,7 +90,9 @@ struct ImportForm {
 pub async fn create(
     State(state): State<AppState>,
     Manager(principal): Manager,
-    (Id(hotel), key, Query(params)): (Id<HotelId>, IdempotencyKey, Query<Params>),
+    Id(hotel): Id<HotelId>,
+    key: IdempotencyKey,
+    Query(params): Query<Params>,
     request: Request,
 ) -> Result<Reply, Problem> {
     let language = language::asked(&request);

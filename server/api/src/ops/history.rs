@@ -72,7 +72,7 @@ pub(super) async fn read(
     let now = match (&*std::mem::take(&mut filter.subjects), filter.night.take()) {
         (&[id], None) if params.hold.is_some() => hold(&state, HoldId(id), filter),
         (&[id], None) if params.booking.is_some() => booking(&state, BookingId(id), filter).await?,
-        (&[id], Some(night)) => cell(&state, (RoomTypeId(id), night), filter)?,
+        (&[id], Some(night)) => cell(&state, RoomTypeId(id), night, filter)?,
         _ => {
             let detail = "must come with `night`, unless `hold` or `booking` is given alone";
             return Err(Problem::field("?room_type", "field.invalid", detail).of_request());
@@ -119,7 +119,8 @@ async fn booking(
 
 fn cell(
     state: &AppState,
-    (id, night): (RoomTypeId, Night),
+    id: RoomTypeId,
+    night: Night,
     filter: &mut Filter,
 ) -> Result<Option<Value>, Problem> {
     let reader = state.reader();
@@ -128,8 +129,10 @@ fn cell(
     filter.cell = Some((id, night));
     let version = holdfast_api_types::position::position_text(reader.promised_at(room_type.ix));
     let cell = reader.cells(room_type.ix, night, night).pop();
-    let rooms = cell.map(|(_, cell)| (cell, reader.out_of_order(room_type.ix).given(night, cell)));
-    Ok(rooms.map(|rooms| json!(CellView::of(&id.to_string(), night, rooms, &version))))
+    Ok(cell.map(|(_, cell)| {
+        let given = reader.out_of_order(room_type.ix).given(night, cell);
+        json!(CellView::of(&id.to_string(), night, cell, given, &version))
+    }))
 }
 
 fn shown(view: &Value) -> Value {

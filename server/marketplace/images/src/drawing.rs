@@ -98,7 +98,8 @@ impl Drawing {
     pub fn draw(self, frame: (u32, u32)) -> Option<RgbImage> {
         let mut rng = Rng::of(&self.to_string());
         let light = Light::any(&mut rng);
-        let mut scene = Scene { canvas: Canvas::new(frame)?, rng, light, setting: self.setting };
+        let mut scene =
+            Scene { canvas: Canvas::new(frame.0, frame.1)?, rng, light, setting: self.setting };
         scene.landscape();
         match self.motif {
             Motif::Front => scene.front(),

@@ -51,7 +51,7 @@ impl Format {
     }
 
     /// The name of a file: `<stem>-<longer side>.<extension>`.
-    pub fn name(self, stem: &str, (width, height): (u32, u32)) -> String {
+    pub fn name(self, stem: &str, width: u32, height: u32) -> String {
         format!("{stem}-{}.{}", width.max(height), self.extension())
     }
 
@@ -84,12 +84,13 @@ impl Format {
 
 /// The width and height of each size of a photo, smallest first. None is larger than the photo.
 pub fn frames(photo: (u32, u32)) -> Vec<(u32, u32)> {
-    let mut frames: Vec<_> = PHOTO_SIDES.map(|side| fit(photo, side)).into();
+    let (width, height) = photo;
+    let mut frames: Vec<_> = PHOTO_SIDES.map(|side| fit(width, height, side)).into();
     frames.dedup();
     frames
 }
 
-fn fit((width, height): (u32, u32), side: u32) -> (u32, u32) {
+fn fit(width: u32, height: u32, side: u32) -> (u32, u32) {
     let longer = width.max(height);
     let scaled = |length: u32| ((length * side + longer / 2) / longer).max(1);
     if longer <= side { (width, height) } else { (scaled(width), scaled(height)) }
@@ -100,8 +101,9 @@ pub fn sizes_of(upload: Vec<u8>) -> Result<Vec<Encoded>, Refusal> {
     // A decoder that panics has met a file that it did not expect.
     catch_unwind(|| {
         let (photo, orientation) = decode::decode(upload)?;
-        let largest = frames(photo.dimensions()).pop().ok_or(Refusal::Damaged)?;
-        let mut upright = DynamicImage::from(resized(photo, largest).ok_or(Refusal::Damaged)?);
+        let (width, height) = frames(photo.dimensions()).pop().ok_or(Refusal::Damaged)?;
+        let mut upright =
+            DynamicImage::from(resized(photo, width, height).ok_or(Refusal::Damaged)?);
         upright.apply_orientation(orientation);
         encoded(upright.into_rgb8()).ok_or(Refusal::Damaged)
     })
@@ -111,7 +113,7 @@ pub fn sizes_of(upload: Vec<u8>) -> Result<Vec<Encoded>, Refusal> {
 fn encoded(largest: RgbImage) -> Option<Vec<Encoded>> {
     let mut all = Vec::new();
     for frame in frames(largest.dimensions()).into_iter().rev() {
-        let image = resized(largest.clone(), frame)?;
+        let image = resized(largest.clone(), frame.0, frame.1)?;
         for format in Format::ALL {
             all.push(Encoded { frame, format, content: format.encode(&image)? });
         }
@@ -120,7 +122,7 @@ fn encoded(largest: RgbImage) -> Option<Vec<Encoded>> {
 }
 
 /// By the Lanczos filter.
-fn resized(image: RgbImage, (width, height): (u32, u32)) -> Option<RgbImage> {
+fn resized(image: RgbImage, width: u32, height: u32) -> Option<RgbImage> {
     if image.dimensions() == (width, height) {
         return Some(image);
     }

@@ -76,7 +76,7 @@ impl Identity {
     ) -> Result<Done<ApiKeyView>, Error> {
         let partner = partner_of(caller)?;
         let acting = self.app.on_behalf_of(caller);
-        let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), (id.0, 0), salt);
+        let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), id.0, 0, salt);
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
             let now = self.app.now_ms();

@@ -31,8 +31,9 @@ impl Identity {
         };
         match self.user_at(address)? {
             Some(user) => {
-                let name = (user.id.0, (self.app.now_ms() + RESET_MS).0);
-                let token = Purpose::Reset.make(self.app.sealer(), name, user.reset_salt);
+                let until_ms = self.app.now_ms() + RESET_MS;
+                let token =
+                    Purpose::Reset.make(self.app.sealer(), user.id.0, until_ms.0, user.reset_salt);
                 self.mail_to(&self.opened(user)?, Kind::Reset, &token).await;
             }
             None => self.outbox.rehearse().await,
@@ -106,8 +107,13 @@ impl Identity {
     }
 
     pub(crate) async fn mail_verification(&self, account: &Account) {
-        let name = (account.user.id.0, (self.app.now_ms() + INVITATION_MS).0);
-        let token = Purpose::Verification.make(self.app.sealer(), name, account.user.address);
+        let until_ms = self.app.now_ms() + INVITATION_MS;
+        let token = Purpose::Verification.make(
+            self.app.sealer(),
+            account.user.id.0,
+            until_ms.0,
+            account.user.address,
+        );
         self.mail_to(account, Kind::Verification, &token).await;
     }
 

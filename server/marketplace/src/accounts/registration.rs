@@ -38,7 +38,8 @@ impl Identity {
     /// for operators.
     pub async fn provide(
         &self,
-        (profile, affiliation): (&Profile, Affiliation),
+        profile: &Profile,
+        affiliation: Affiliation,
         password: &Password,
         from: Network,
     ) -> Result<Done<()>, Error> {

@@ -46,7 +46,7 @@ impl Purpose {
         all.into_iter().find(|purpose| text.starts_with(purpose.prefix()))
     }
 
-    pub(crate) fn make(self, sealer: &Sealer, (id, number): (u128, u64), salt: u128) -> String {
+    pub(crate) fn make(self, sealer: &Sealer, id: u128, number: u64, salt: u128) -> String {
         let prefix = self.prefix();
         let proof = sealer.digest(&codec::encode(&(prefix, id, number, salt)));
         format!("{prefix}{id:032x}{number:016x}{proof:032x}")
@@ -63,7 +63,7 @@ impl Purpose {
 impl Secret<'_> {
     /// Whether we made it with this salt. Hashes are compared in constant time.
     pub fn is_genuine(&self, sealer: &Sealer, salt: u128) -> bool {
-        let ours = self.purpose.make(sealer, (self.id, self.number), salt);
+        let ours = self.purpose.make(sealer, self.id, self.number, salt);
         blake3::hash(ours.as_bytes()) == blake3::hash(self.text.as_bytes())
     }
 }
@@ -78,7 +78,7 @@ mod tests {
         let holds = |purpose: Purpose, text: &str, sealer: &Sealer, salt| {
             purpose.read(text).is_some_and(|secret| secret.is_genuine(sealer, salt))
         };
-        let text = Purpose::Verification.make(&sealer, (5, 6), 7);
+        let text = Purpose::Verification.make(&sealer, 5, 6, 7);
         assert!(holds(Purpose::Verification, &text, &sealer, 7));
         assert!(!holds(Purpose::Verification, &text, &sealer, 8));
         assert!(!holds(Purpose::Verification, &text, &Sealer::new(&[2; 32]), 7));

@@ -216,11 +216,15 @@ impl Identity {
         if session.as_guest {
             user.affiliation = Affiliation::Guest;
         }
-        let name = (session.id.0, session.generation);
+        let secret = |purpose: Purpose| {
+            purpose.make(self.app.sealer(), session.id.0, session.generation, session.salt)
+        };
+        let refresh_token = secret(Purpose::Refresh);
+        let cookie = secret(Purpose::Cookie);
         Ok(SignedIn {
             access_token: self.keys().access_token(&user, session.id),
-            refresh_token: Purpose::Refresh.make(self.app.sealer(), name, session.salt),
-            cookie: Purpose::Cookie.make(self.app.sealer(), name, session.salt),
+            refresh_token,
+            cookie,
             account: self.opened(user)?,
         })
     }

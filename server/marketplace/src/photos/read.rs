@@ -113,7 +113,7 @@ impl Media {
             State::Awaited { .. } | State::Refused { .. } => return None,
         };
         let size = |frame: (u32, u32)| {
-            let url = |format: Format| format!("{base}/{}", format.name(&stem, frame));
+            let url = |format: Format| format!("{base}/{}", format.name(&stem, frame.0, frame.1));
             let (url, webp_url) = (url(Format::Jpeg), url(Format::Webp));
             Size { width: frame.0, height: frame.1, url, webp_url }
         };

@@ -135,7 +135,8 @@ impl Media {
         let set = Set { origin: self.origin, id: self.app.mint(0) };
         let stem = set.to_string();
         let frame = sizes.first().map_or((0, 0), |largest| largest.frame);
-        let named = |it: pixels::Encoded| (it.format.name(&stem, it.frame), it.content);
+        let named =
+            |it: pixels::Encoded| (it.format.name(&stem, it.frame.0, it.frame.1), it.content);
         let files: Vec<(String, Vec<u8>)> = sizes.into_iter().map(named).collect();
         let digests =
             files.iter().map(|(name, content)| (name.clone(), Digest::of(content))).collect();

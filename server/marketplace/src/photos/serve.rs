@@ -63,7 +63,7 @@ impl Media {
         let frame = frames(drawing::FRAME).into_iter().find(|frame| frame.0 == side);
         let frame =
             frame.filter(|_| self.app.has_row::<Mark>(Mark::ILLUSTRATED)).ok_or(NOT_FOUND)?;
-        let path = self.dir.join(DRAWN).join(format.name(&drawing.to_string(), frame));
+        let path = self.dir.join(DRAWN).join(format.name(&drawing.to_string(), frame.0, frame.1));
         let kept = spawn_blocking({
             let path = path.clone();
             || fs::read(path)

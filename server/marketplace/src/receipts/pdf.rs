@@ -104,7 +104,7 @@ impl Sheet {
             (std::slice::from_ref(&self.total), Style { between, is_flush_right: true, ..BOLD }),
         ] {
             pen.make_room(GAP + LEADING * style.size);
-            pen.file.rule(pen.at, (MARGIN, RIGHT));
+            pen.file.rule(pen.at, MARGIN, RIGHT);
             for row in rows {
                 pen.at.1 += GAP / 4.0;
                 pen.pair(row, style);

@@ -130,7 +130,10 @@ impl Runner {
                     self.dispatch(&batch).await?;
                     self.follower.advance(&batch);
                 }
-                Some(ended) = self.slots.turns.join_next() => self.slots.ended(ended?),
+                Some(ended) = self.slots.turns.join_next() => {
+                    let (turn, next) = ended?;
+                    self.slots.ended(turn, next);
+                }
                 Some(stored) = self.storing.join_next() => stored??,
                 _ = looks.tick() => {
                     self.slots.start_due(app.now_ms());

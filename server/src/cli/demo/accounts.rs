@@ -60,7 +60,7 @@ pub async fn provide(server: &Server, renews: bool) -> anyhow::Result<Accounts> 
         .then(password);
         if let Some(password) = password.as_deref().map(Password::new) {
             identity
-                .provide((&profile, affiliation), &password, identity.network(address))
+                .provide(&profile, affiliation, &password, identity.network(address))
                 .await
                 .map_err(failed)?;
         }

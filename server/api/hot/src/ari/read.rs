@@ -43,7 +43,8 @@ enum Then {
 impl LineReader {
     pub fn new(
         state: AppState,
-        (body, idle): (Body, Duration),
+        body: Body,
+        idle: Duration,
         options: Options,
         names: Names,
     ) -> Self {

@@ -48,7 +48,8 @@ struct UploadedFile(String);
 pub async fn presign(
     State(state): State<AppState>,
     Partner { principal, org }: Partner,
-    (key, OwnUrl(url)): (IdempotencyKey, OwnUrl),
+    key: IdempotencyKey,
+    OwnUrl(url): OwnUrl,
     Json(body): Json<UploadBody>,
 ) -> Result<Reply, Problem> {
     let file = body.check()?;

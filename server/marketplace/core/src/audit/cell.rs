@@ -7,7 +7,7 @@ use holdfast_snapshot::feed::What;
 use holdfast_snapshot::feed::record::{Changed, Rooms, Terms, Written};
 
 /// Whether it wrote the cell or its prices, or is about a stay that has or had rooms there.
-pub fn touches(what: &What, (room_type, night): (RoomTypeId, Night)) -> bool {
+pub fn touches(what: &What, room_type: RoomTypeId, night: Night) -> bool {
     let has = |from: Night, to: Night, rooms: &[Rooms]| {
         (from..to).contains(&night) && rooms.iter().any(|it| it.room_type == room_type)
     };

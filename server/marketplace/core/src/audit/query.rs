@@ -183,6 +183,6 @@ impl Filter {
         let changes = |night| matches!(what, What::InventoryChanged(it) if cell::writes(it, night));
         self.subjects.iter().all(|id| *id != 0 && keys::subjects(what).contains(id))
             && self.night.is_none_or(changes)
-            && self.cell.is_none_or(|it| cell::touches(what, it))
+            && self.cell.is_none_or(|(room_type, night)| cell::touches(what, room_type, night))
     }
 }

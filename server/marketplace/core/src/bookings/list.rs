@@ -51,7 +51,10 @@ impl App {
             });
             if examined == LISTED_BOOKINGS_MAX || (booking.is_some() && items.len() == query.limit)
             {
-                return Page { items, next_cursor: last.map(cursor_of) };
+                return Page {
+                    items,
+                    next_cursor: last.map(|(check_in, id)| cursor_of(check_in, id)),
+                };
             }
             items.extend(booking);
             last = Some((check_in, id));

@@ -76,8 +76,8 @@ impl OnBehalfOf<'_> {
             let cells = reader.cells(ix, from, to);
             let withdrawn = reader.out_of_order(ix);
             cells.into_iter().map(move |(night, cell)| {
-                let rooms = (cell, withdrawn.given(night, cell));
-                (key((ix.0, night)), CellView::of(&id, night, rooms, &version))
+                let given = withdrawn.given(night, cell);
+                (key((ix.0, night)), CellView::of(&id, night, cell, given, &version))
             })
         });
         Ok(page::cut(most, cells))

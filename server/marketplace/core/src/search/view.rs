@@ -23,7 +23,9 @@ pub fn search_page<'a>(
     SearchPage {
         items: items.map(|one| found_item(one, request, found, wording, edition)).collect(),
         total: found.total,
-        next_cursor: found.next_after.map(|last| params.cursor_after(last, found.rates.as_ref())),
+        next_cursor: found
+            .next_after
+            .map(|(key, hotel)| params.cursor_after(key, hotel, found.rates.as_ref())),
     }
 }
 

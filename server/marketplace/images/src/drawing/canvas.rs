@@ -57,7 +57,7 @@ pub struct Canvas {
 }
 
 impl Canvas {
-    pub fn new((width, height): (u32, u32)) -> Option<Self> {
+    pub fn new(width: u32, height: u32) -> Option<Self> {
         let scale = Transform::from_scale(width as f32 / WIDTH, height as f32 / HEIGHT);
         Some(Self { pixmap: Pixmap::new(width, height)?, scale })
     }

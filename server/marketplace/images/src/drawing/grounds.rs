@@ -24,10 +24,10 @@ impl Scene {
         let half = if self.setting == Setting::City || self.rng.below(2) == 0 {
             self.block((middle, ground))
         } else {
-            let colours =
-                (self.rng.pick([TEAK, 0xfbf6ec, 0xc08a56, 0xf3e2c3]), self.rng.pick(ROOFS));
+            let wall = self.rng.pick([TEAK, 0xfbf6ec, 0xc08a56, 0xf3e2c3]);
+            let roof = self.rng.pick(ROOFS);
             for (right, up, size) in [(-370.0, 30.0, 0.72), (370.0, 30.0, 0.72), (0.0, 0.0, 1.15)] {
-                self.bungalow((middle + right, ground - up), size, colours);
+                self.bungalow((middle + right, ground - up), size, wall, roof);
             }
             470.0
         };
@@ -92,7 +92,7 @@ impl Scene {
     }
 
     /// A house with a steep gable.
-    fn bungalow(&mut self, (x, y): Point, size: f32, (wall, roof): (u32, u32)) {
+    fn bungalow(&mut self, (x, y): Point, size: f32, wall: u32, roof: u32) {
         let at = |right: f32, up: f32| (x + right * size, y - up * size);
         let area = |right: f32, up: f32, width: f32, height: f32| {
             [x + right * size, y - up * size, width * size, height * size]
@@ -295,7 +295,7 @@ impl Scene {
                 self.lounger((x - 185.0, 930.0), accent);
                 self.lounger((x + 25.0, 930.0), accent);
             }
-            Setting::Mountain => self.bungalow((x, 840.0), 0.5, (TEAK, ROOFS[1])),
+            Setting::Mountain => self.bungalow((x, 840.0), 0.5, TEAK, ROOFS[1]),
             Setting::City => {
                 self.railing(880.0);
                 self.planks(880.0, self.light.on(0xb98552));

@@ -69,7 +69,7 @@ fn after<'a>(text: &'a [u8], start: &[u8]) -> Option<&'a [u8]> {
 }
 
 /// Checks the sides, and the memory that the decoder needs for so many pixels.
-fn check_fits((width, height): (u32, u32), bytes: impl Fn(u64) -> u64) -> Result<(), Refusal> {
+fn check_fits(width: u32, height: u32, bytes: impl Fn(u64) -> u64) -> Result<(), Refusal> {
     let pixels = u64::from(width) * u64::from(height);
     if pixels == 0 {
         return Err(Refusal::Damaged);
@@ -96,7 +96,7 @@ fn jpeg(file: &[u8]) -> Result<(RgbImage, Orientation), Refusal> {
     let (by, planes) = (scale.map_or(1, |it| u64::from(it.0)), u64::from(info.components));
     // A progressive file has all its coefficients in memory, at two bytes each.
     let kept = if decoder.buffers_all_coefficients() == Some(false) { 0 } else { 2 * planes };
-    check_fits(sides, |pixels| pixels * kept + pixels / (by * by) * (planes + 3))?;
+    check_fits(sides.0, sides.1, |pixels| pixels * kept + pixels / (by * by) * (planes + 3))?;
     // The decoder would fill the rest of a truncated file with grey.
     let at = decoder.inner_reader().position().ok().and_then(|at| usize::try_from(at).ok());
     at.and_then(|at| memmem::find(file.get(at..)?, b"\xff\xd9")).ok_or(Refusal::Damaged)?;
@@ -147,7 +147,7 @@ fn webp(file: &[u8]) -> Result<(RgbImage, Orientation), Refusal> {
 /// Decodes to three bytes a pixel, with white behind what is transparent.
 fn on_white(mut decoder: impl ImageDecoder) -> Result<(RgbImage, Orientation), Refusal> {
     let ((width, height), colour) = (decoder.dimensions(), decoder.color_type());
-    check_fits((width, height), |pixels| pixels * (u64::from(colour.bytes_per_pixel()) + 3))?;
+    check_fits(width, height, |pixels| pixels * (u64::from(colour.bytes_per_pixel()) + 3))?;
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
     let mut samples = vec![0; usize::try_from(decoder.total_bytes()).or(Err(Refusal::TooLarge))?];
     decoder.read_image(&mut samples).map_err(refusal)?;

@@ -89,7 +89,7 @@ impl Identity {
             if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
                 return Ok(done);
             }
-            let token = &Purpose::Invitation.make(self.app.sealer(), (id, 0), open.salt);
+            let token = &Purpose::Invitation.make(self.app.sealer(), id, 0, open.salt);
             let organisation = &self.app.organisation(partner)?.partner.name;
             let kind = Kind::Invitation { organisation };
             let language = invitee.language;

@@ -66,7 +66,7 @@ impl File {
         page.end_marked_content().end_text();
     }
 
-    pub fn rule(&mut self, (page, y): Position, (left, right): (f32, f32)) {
+    pub fn rule(&mut self, (page, y): Position, left: f32, right: f32) {
         let page = reach(&mut self.pages, page).set_stroke_gray(0.5).set_line_width(0.5);
         page.move_to(left, HEIGHT - y).line_to(right, HEIGHT - y).stroke();
     }

@@ -117,7 +117,7 @@ impl Slots {
         }
     }
 
-    pub fn ended(&mut self, (turn, next): (Turn, Next)) {
+    pub fn ended(&mut self, turn: Turn, next: Next) {
         let Turn { id, mut progress, is_proven, attempts, .. } = turn;
         let Some(slot) = self.by_id.get_mut(&id) else { return };
         let next = if slot.is_woken { Next::Now } else { next };

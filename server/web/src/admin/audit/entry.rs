@@ -62,7 +62,10 @@ impl Entry {
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),
             by: link("principal", &record.actor),
             facts: facts.take(AUDIT_VALUES_SHOWN_MAX).collect(),
-            values: values.into_iter().map(|it| words::value(ctx, it)).collect(),
+            values: values
+                .into_iter()
+                .map(|(field, before, after)| words::value(ctx, field, before, after))
+                .collect(),
             values_left_out,
         }
     }

@@ -25,7 +25,9 @@ pub fn role(ctx: &PageContext, role: &str) -> &'static str {
 /// The fields that say who pays are put in words. Others keep the path that the API gives them.
 pub fn value(
     ctx: &PageContext,
-    (field, before, after): (String, String, String),
+    field: String,
+    before: String,
+    after: String,
 ) -> (String, String, String) {
     let who = |code: String| match serde_json::from_value::<Initiator>(json!(code)) {
         Ok(initiator) => initiator_name(ctx, initiator).to_owned(),

@@ -35,7 +35,7 @@ pub enum Tone {
 }
 
 impl Part {
-    fn new(title: &'static str, (tone, advice): (Tone, &'static str)) -> Self {
+    fn new(title: &'static str, tone: Tone, advice: &'static str) -> Self {
         Self { title, tone, facts: Vec::new(), advice, error: None }
     }
 
@@ -60,7 +60,7 @@ const WELL: (Tone, &str) = (Tone::Good, "");
 pub fn cluster(ctx: &PageContext, nodes: &[NodeHealth]) -> Part {
     let status = ctx.state.node().status();
     let answering = nodes.iter().filter(|node| node.reachable).count();
-    let state = if status.stuck.is_some() || !nodes.iter().any(|node| node.leads) {
+    let (tone, advice) = if status.stuck.is_some() || !nodes.iter().any(|node| node.leads) {
         (Tone::Bad, ctx.t("Bookings may fail. Call an operator now."))
     } else if answering < nodes.len() {
         (Tone::Warn, ctx.t("A node does not answer. Ask an operator to bring it back."))
@@ -69,16 +69,19 @@ pub fn cluster(ctx: &PageContext, nodes: &[NodeHealth]) -> Part {
     } else {
         WELL
     };
-    Part { error: status.stuck.map(|why| why.to_string()), ..Part::new(ctx.t("Cluster"), state) }
-        .fact(ctx.t("Nodes that answer"), ctx.t("{0} of {1}").with(answering).with(nodes.len()))
-        .fact(ctx.t("Writes waiting here"), count(status.queued))
-        .fact(ctx.t("Free disk space here"), megabytes(status.disk_free))
+    Part {
+        error: status.stuck.map(|why| why.to_string()),
+        ..Part::new(ctx.t("Cluster"), tone, advice)
+    }
+    .fact(ctx.t("Nodes that answer"), ctx.t("{0} of {1}").with(answering).with(nodes.len()))
+    .fact(ctx.t("Writes waiting here"), count(status.queued))
+    .fact(ctx.t("Free disk space here"), megabytes(status.disk_free))
 }
 
 pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
     let backup = ctx.state.inspector.copies.backup();
     let error = backup.as_ref().and_then(|backup| backup.error.clone());
-    let state = if backup.is_none() && age_s.is_none() {
+    let (tone, advice) = if backup.is_none() && age_s.is_none() {
         (Tone::Off, ctx.t("No backup is written. An operator can set one up."))
     } else if error.is_none() && age_s.is_some_and(|age| age < HEALTH_BACKUP_AGE_S_MAX) {
         WELL
@@ -86,7 +89,7 @@ pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
         let tone = if error.is_some() { Tone::Bad } else { Tone::Warn };
         (tone, ctx.t("The backup lacks recent bookings. Ask an operator to check it."))
     };
-    let part = Part { error, ..Part::new(ctx.t("Backup"), state) };
+    let part = Part { error, ..Part::new(ctx.t("Backup"), tone, advice) };
     age_s
         .into_iter()
         .fold(part, |part, age| part.fact(ctx.t("Age of the backup"), duration(ctx, age)))
@@ -95,7 +98,7 @@ pub fn backup(ctx: &PageContext, age_s: Option<u64>) -> Part {
 pub async fn mirror(ctx: &PageContext) -> Part {
     let title = ctx.t("Reporting mirror");
     let Some(reading) = ctx.state.inspector.copies.mirror() else {
-        return Part::new(title, (Tone::Off, ctx.t("No copy is kept in PostgreSQL.")));
+        return Part::new(title, Tone::Off, ctx.t("No copy is kept in PostgreSQL."));
     };
     let old = ctx.t("Reports from PostgreSQL may be out of date. Guests are not affected.");
     let wait = Duration::from_secs(HEALTH_MIRROR_WAIT_S);
@@ -103,16 +106,16 @@ pub async fn mirror(ctx: &PageContext) -> Part {
         Ok(Ok(status)) => status,
         failed => {
             let error = failed.ok().and_then(Result::err);
-            return Part { error, ..Part::new(title, (Tone::Bad, old)) };
+            return Part { error, ..Part::new(title, Tone::Bad, old) };
         }
     };
     let lag_s = Duration::try_from_secs_f64(status.lag_seconds).unwrap_or_default().as_secs();
-    let state = match status.state.as_str() {
+    let (tone, advice) = match status.state.as_str() {
         "following" if lag_s <= HEALTH_MIRROR_LAG_S_MAX => WELL,
         "failing" => (Tone::Bad, old),
         _ => (Tone::Warn, old),
     };
-    Part { error: status.error, ..Part::new(title, state) }
+    Part { error: status.error, ..Part::new(title, tone, advice) }
         .fact(ctx.t("Changes to copy"), count(status.lag_changes))
         .fact(ctx.t("Behind by"), duration(ctx, lag_s))
 }
@@ -120,12 +123,13 @@ pub async fn mirror(ctx: &PageContext) -> Part {
 pub fn feed(ctx: &PageContext) -> Part {
     let status = ctx.state.node().change_feed().status();
     let feed = Feed::from(&status);
-    let state = if feed.readers.iter().any(|it| it.behind_entries > HEALTH_READER_LAG_MAX) {
+    let (tone, advice) = if feed.readers.iter().any(|it| it.behind_entries > HEALTH_READER_LAG_MAX)
+    {
         (Tone::Warn, ctx.t("A reader is far behind. Tell an operator if it does not catch up."))
     } else {
         WELL
     };
-    let mut part = Part::new(ctx.t("Change feed"), state)
+    let mut part = Part::new(ctx.t("Change feed"), tone, advice)
         .fact(ctx.t("Changes kept"), count(feed.changes))
         .fact(ctx.t("Size on disk"), megabytes(feed.bytes));
     if let Some(at) = status.oldest_ms {
@@ -140,7 +144,7 @@ pub fn feed(ctx: &PageContext) -> Part {
 pub fn mail(ctx: &PageContext) -> Part {
     let backlog = ctx.state.inspector.mail_backlog();
     let wait_s = ctx.state.mailer.longest_wait_ms().map(|ms| ms / 1_000);
-    let state = if wait_s > Some(HEALTH_MAIL_WAIT_S_MAX) {
+    let (tone, advice) = if wait_s > Some(HEALTH_MAIL_WAIT_S_MAX) {
         (Tone::Warn, ctx.t("Mails are late. Ask an operator to check the mail server."))
     } else if backlog.given_up > 0 {
         (Tone::Warn, ctx.t("Some mails were given up. They are listed below."))
@@ -149,14 +153,14 @@ pub fn mail(ctx: &PageContext) -> Part {
     } else {
         WELL
     };
-    Part::new(ctx.t("Outgoing mail"), state)
+    Part::new(ctx.t("Outgoing mail"), tone, advice)
         .fact(ctx.t("Waiting to be sent"), count(backlog.waiting))
         .fact(ctx.t("Longest wait"), duration(ctx, wait_s.unwrap_or(0)))
         .fact(ctx.t("Given up"), count(backlog.given_up))
 }
 
 pub fn webhooks(ctx: &PageContext, enabled: u64, failing: u64) -> Part {
-    let state = if failing > 0 {
+    let (tone, advice) = if failing > 0 {
         (
             Tone::Warn,
             ctx.t("Some partners' systems do not take their events. Holdfast keeps trying."),
@@ -164,7 +168,7 @@ pub fn webhooks(ctx: &PageContext, enabled: u64, failing: u64) -> Part {
     } else {
         WELL
     };
-    Part::new(ctx.t("Webhooks"), state)
+    Part::new(ctx.t("Webhooks"), tone, advice)
         .fact(ctx.t("Enabled"), count(enabled))
         .fact(ctx.t("Failing"), count(failing))
 }

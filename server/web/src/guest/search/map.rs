@@ -98,7 +98,7 @@ impl Spot {
         format!("{:.1}%", self.1 * 100.0)
     }
 
-    fn is_near(self, other: Self, (across, up): (f64, f64)) -> bool {
+    fn is_near(self, other: Self, across: f64, up: f64) -> bool {
         (self.0 - other.0).abs() < across && (self.1 - other.1).abs() < up
     }
 }
@@ -148,8 +148,8 @@ fn gathered(singles: &[Pin], side: f64) -> Vec<Pin> {
         let up = PIN_HEIGHT / 2.0 / side;
         let Spot(x, y) = single.spot;
         let spot = Spot(x.max(across).min(1.0 - across), y.max(up).min(1.0 - up));
-        let room = |pin: &Pin| (across + (pin.width() / 2.0 + 4.0) / side, 2.0 * up);
-        match pins.iter_mut().find(|pin| pin.spot.is_near(spot, room(pin))) {
+        let room = |pin: &Pin| across + (pin.width() / 2.0 + 4.0) / side;
+        match pins.iter_mut().find(|pin| pin.spot.is_near(spot, room(pin), 2.0 * up)) {
             Some(pin) => pin.points.extend(&single.points),
             None => pins.push(Pin { spot, ..single.clone() }),
         }
@@ -170,8 +170,8 @@ fn names(ctx: &PageContext, view: View, pins: &[Pin], side: f64) -> Vec<(Spot, &
         let (x, y) = view.place((place.lon, place.lat));
         let width = text_width(name);
         let is_free = |spot: &Spot| {
-            let room = |other: f64| (width.midpoint(other) / side, 24.0 / side);
-            !taken.iter().any(|(other, wide)| spot.is_near(*other, room(*wide)))
+            let room = |other: f64| width.midpoint(other) / side;
+            !taken.iter().any(|(other, wide)| spot.is_near(*other, room(*wide), 24.0 / side))
         };
         let spot =
             [0.0, 26.0, -26.0].map(|down| Spot(x, y + down / side)).into_iter().find(is_free)?;

@@ -35,7 +35,7 @@ impl Saved {
     }
 
     /// A choice and its number, as `Typed::charge` reads them.
-    pub fn charge(&mut self, at: &str, (kind, value): (&str, String)) {
+    pub fn charge(&mut self, at: &str, kind: &str, value: String) {
         self.set(format_args!("{at}/kind"), kind);
         self.set(format_args!("{at}/value"), value);
     }

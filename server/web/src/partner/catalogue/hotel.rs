@@ -154,12 +154,12 @@ fn saved(ctx: &PageContext, draft: &HotelDraft) -> Saved {
         saved.set(format_args!("{at}/counts"), band.is_none_or(|band| band.counts));
         let Some(band) = band else { continue };
         saved.set(format_args!("{at}/up_to_age"), band.up_to_age);
-        let charge = match band.charge {
+        let (kind, value) = match band.charge {
             ChildCharge::Free => ("free", String::new()),
             ChildCharge::Fixed(amount) => ("fixed", ctx.major(amount.0, draft.currency)),
             ChildCharge::PercentBp(share) => ("percent", percent(share)),
         };
-        saved.charge(&at, charge);
+        saved.charge(&at, kind, value);
     }
     saved
 }

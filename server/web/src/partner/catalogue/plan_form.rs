@@ -46,23 +46,24 @@ pub fn saved(ctx: &PageContext, draft: &RatePlanDraft, currency: Currency) -> Sa
     saved.set("/meal_plan", ctx.code(MealPlan::from(draft.meal_plan)));
     saved.set("/tax_inclusive", draft.tax_inclusive);
     save_policy(&mut saved, &draft.policy, &major);
-    let deposit = match draft.deposit {
+    let (kind, value) = match draft.deposit {
         Deposit::Whole => ("", String::new()),
         Deposit::PercentBp(share) => penalty(Penalty::PercentBp(share), &major),
         Deposit::Nights(nights) => penalty(Penalty::Nights(nights), &major),
         Deposit::Fixed(amount) => penalty(Penalty::Fixed(amount), &major),
     };
-    saved.charge("/deposit", deposit);
+    saved.charge("/deposit", kind, value);
     saved.each("/derived_from/rate_plan", body.derived_from.map(|it| it.rate_plan));
     let by = draft.derived_from.map(|it| adjustment(it.by, &major));
-    saved.charge("/derived_from", by.unwrap_or(("percent_less", String::new())));
+    let (kind, value) = by.unwrap_or(("percent_less", String::new()));
+    saved.charge("/derived_from", kind, value);
     for (number, one) in draft.occupancy.prices.iter().enumerate() {
         saved.set(format_args!("/occupancy/{number}/adults"), one.adults);
-        let price = match one.price {
+        let (kind, value) = match one.price {
             OccupancyPrice::Changed(by) => adjustment(by, &major),
             OccupancyPrice::Fixed(price) => ("fixed", major(price.0)),
         };
-        saved.charge(&format!("/occupancy/{number}"), price);
+        saved.charge(&format!("/occupancy/{number}"), kind, value);
     }
     saved.each("/base_occupancy", body.base_occupancy);
     saved.each("/extra_adult", body.extra_adult.map(major));
@@ -87,7 +88,8 @@ fn save_policy(saved: &mut Saved, policy: &Policy, major: &impl Fn(i64) -> Strin
         saved.set(format_args!("{at}/until_time"), minute_text(minute));
         if let Some(tier) = tier {
             saved.set(format_args!("{at}/until_days"), tier.until_days);
-            saved.charge(&at, penalty(tier.penalty, major));
+            let (kind, value) = penalty(tier.penalty, major);
+            saved.charge(&at, kind, value);
         }
     }
 }

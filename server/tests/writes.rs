@@ -1,5 +1,5 @@
-//! Every endpoint that writes, and who may call any endpoint. The endpoints come from the description, so that
-//! a new one cannot be left out.
+//! Every endpoint that writes, and who may call any endpoint. The endpoints come from the
+//! description, so that a new one cannot be left out.
 //!
 //! The nodes run in this process; a test can stop a node from applying entries, so that it lags.
 //! `cases` has one request for each operation.

@@ -32,7 +32,7 @@ pub struct Nodes {
     /// Environment variables of a node's process.
     pub environment: BTreeMap<u64, Vec<(String, String)>>,
     /// A node's addresses; the same at every start.
-    doors: BTreeMap<u64, SocketAddr>,
+    public_addresses: BTreeMap<u64, SocketAddr>,
     /// The operations listener of a node, if it must be the same at every start.
     pub ops: BTreeMap<u64, SocketAddr>,
     /// The network namespace of a node, if it has one.
@@ -52,9 +52,18 @@ impl Nodes {
             let made = admin(&["cluster", "new", "--nodes", &addresses.join(",")], &dir);
             assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
         }
-        let doors = (1..).zip(free_ports(voters)).collect();
+        let public_addresses = (1..).zip(free_ports(voters)).collect();
         let (up, environment, ops, spaces, programs) = Default::default();
-        Self { dir, up, environment, doors, ops, spaces, programs, has_older_build: false }
+        Self {
+            dir,
+            up,
+            environment,
+            public_addresses,
+            ops,
+            spaces,
+            programs,
+            has_older_build: false,
+        }
     }
 
     /// Creates the files of a cluster whose nodes each run in a namespace with their own address.
@@ -64,7 +73,7 @@ impl Nodes {
         let made = admin(&["cluster", "new", "--nodes", &addresses.join(",")], &nodes.dir);
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
         for (node, (name, at)) in (1..).zip(spaces) {
-            nodes.doors.insert(node, SocketAddr::new(*at, 8080));
+            nodes.public_addresses.insert(node, SocketAddr::new(*at, 8080));
             nodes.spaces.insert(node, name.clone());
         }
         nodes
@@ -73,7 +82,7 @@ impl Nodes {
     /// Creates the files of a node that joins later; returns its address for other nodes.
     pub fn extend(&mut self, node: u64) -> String {
         let address = free_ports(1)[0].to_string();
-        self.doors.insert(node, free_ports(1)[0]);
+        self.public_addresses.insert(node, free_ports(1)[0]);
         let (id, at) = (node.to_string(), address.as_str());
         let made = admin(&["cluster", "extend", "--node", &id, "--address", at], &self.dir);
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
@@ -110,9 +119,9 @@ impl Nodes {
                 command
             }
         };
-        let door = self.doors[&node];
-        let ops = self.ops.get(&node).unwrap_or(&SocketAddr::new(door.ip(), 0)).to_string();
-        command.args(["serve", "--http", &door.to_string(), "--ops", &ops, "--config"]);
+        let public = self.public_addresses[&node];
+        let ops = self.ops.get(&node).unwrap_or(&SocketAddr::new(public.ip(), 0)).to_string();
+        command.args(["serve", "--http", &public.to_string(), "--ops", &ops, "--config"]);
         command.arg(self.file(node));
         if self.takes_election_timeout(node) {
             let millis = ELECTION_TIMEOUT.as_millis().to_string();
@@ -139,7 +148,7 @@ impl Nodes {
 
     /// The URL of a node, whether it runs or not.
     pub fn url(&self, node: u64) -> String {
-        format!("http://{}", self.doors[&node])
+        format!("http://{}", self.public_addresses[&node])
     }
 
     /// Creates the files of a cluster whose nodes are connected through `relays`, and returns each
@@ -163,7 +172,7 @@ impl Nodes {
 
     /// Appends to the configuration file of every existing node.
     pub fn configure(&self, text: &str) {
-        for node in self.doors.keys() {
+        for node in self.public_addresses.keys() {
             let had = std::fs::read_to_string(self.file(*node)).unwrap();
             std::fs::write(self.file(*node), format!("{had}\n{text}")).unwrap();
         }

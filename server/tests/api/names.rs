@@ -1,5 +1,5 @@
-//! Names with invisible characters or too many marks: every endpoint that takes a name refuses them,
-//! with a code and the field.
+//! Names with invisible characters or too many marks: every endpoint that takes a name refuses
+//! them, with a code and the field.
 
 use holdfast_server::client::Request;
 use http::Method;

@@ -1,5 +1,6 @@
-//! Values of the wrong type at every described endpoint: other types, lists instead of objects, unknown
-//! parameters. The endpoints come from the served description, so that a new one cannot be left out.
+//! Values of the wrong type at every described endpoint: other types, lists instead of objects,
+//! unknown parameters. The endpoints come from the served description, so that a new one cannot be
+//! left out.
 
 use holdfast_server::client::{Client, Request};
 use http::Method;

@@ -120,7 +120,7 @@ RELATIVE = {
 
 @schemathesis.check
 def what_is_described_is_understood(_context, response, case):
-    """Valid data is not refused for its form: the description would then allow what no endpoint takes."""
+    """Valid data is not refused for its form: the description would allow what no endpoint takes."""
     if not case.meta or not case.meta.generation.mode.is_positive or response.status_code not in (400, 422):
         return
     problem = response.json()

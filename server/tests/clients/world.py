@@ -1,6 +1,6 @@
 """What a tool cannot make up from the description: the thing that a call is about, in the state that it needs.
 
-Things are made through the endpoints by those whose they are, with the bodies that the description gives as examples.
+Things are made through the endpoints by their owners, with the bodies that the description gives as examples.
 """
 
 import contextlib

@@ -59,8 +59,8 @@ pub fn exchange_and_finish(to: SocketAddr, bytes: &[u8], patience: Duration) -> 
     looked_at(bytes, answer(&mut socket))
 }
 
-/// Checks an endpoint's reply against the description, whatever the request was. Replies of the protocol
-/// layer, which have no `Engine-Index`, are not checked.
+/// Checks an endpoint's reply against the description, whatever the request was. Replies of the
+/// protocol layer, which have no `Engine-Index`, are not checked.
 fn looked_at(asked: &[u8], got: Got) -> Got {
     let line = asked.split(|byte| *byte == b'\r').next().unwrap_or_default();
     let line = std::str::from_utf8(line).unwrap_or_default();

@@ -60,21 +60,21 @@ pub struct CommandView {
 
 pub(super) async fn read(
     State(state): State<AppState>,
-    Query(asked): Query<LogQuery>,
+    Query(request): Query<LogQuery>,
 ) -> Result<Json<Entries>, Problem> {
-    super::check_limit(asked.limit, LOG_PAGE_ENTRIES_MAX)?;
+    super::check_limit(request.limit, LOG_PAGE_ENTRIES_MAX)?;
     let first = state.node().status().purged.map_or(0, |purged| purged + 1);
     let applied = state.reader().applied_index();
-    let from = asked.from.unwrap_or(first);
-    let to = asked.to.map_or(applied, |to| to.min(applied));
-    if from < first || asked.to.is_some_and(|to| to < from) {
+    let from = request.from.unwrap_or(first);
+    let to = request.to.map_or(applied, |to| to.min(applied));
+    if from < first || request.to.is_some_and(|to| to < from) {
         let why = format!("must name entries that the log has, in order: {first} to {applied}");
         let field = if from < first { "?from" } else { "?to" };
         return Err(Problem::field(field, "field.range", Message::untranslated(why)).of_request());
     }
-    let read = move || match asked.from {
-        Some(_) => page(&state, from..=to, asked),
-        None => page(&state, (from..=to).rev(), asked),
+    let read = move || match request.from {
+        Some(_) => page(&state, from..=to, request),
+        None => page(&state, (from..=to).rev(), request),
     };
     from_disk(read).await.map(Json)
 }
@@ -97,11 +97,11 @@ pub(super) async fn from_disk<T: Send + 'static>(
 fn page(
     state: &AppState,
     mut indexes: impl Iterator<Item = u64>,
-    asked: LogQuery,
+    request: LogQuery,
 ) -> io::Result<Entries> {
     let mut items = Vec::new();
     let mut work = 0;
-    while items.len() < asked.limit
+    while items.len() < request.limit
         && work < LOG_PAGE_WORK_MAX
         && let Some(index) = indexes.next()
     {
@@ -110,12 +110,12 @@ fn page(
         let commands = match commands(&entry)? {
             Some(commands) => {
                 work += commands.len();
-                let wanted = commands.iter().filter(|it| asked.all || !is_routine(&it.verb));
+                let wanted = commands.iter().filter(|it| request.all || !is_routine(&it.verb));
                 wanted.map(|command| CommandView::of(command, state.reader())).collect()
             }
             None => vec![CommandView::of_raft(&entry)],
         };
-        if asked.all || !commands.is_empty() {
+        if request.all || !commands.is_empty() {
             let at = entry.at_ms().map(|ms| instant::utc(LogTimeMs(ms)));
             items.push(EntryView { index, term: entry.leader().0, at, commands });
         }

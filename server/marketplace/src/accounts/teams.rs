@@ -1,8 +1,8 @@
 //! The users of a partner organisation: founding one, joining it, and leaving it.
 //!
 //! Handlers check that the caller is an owner. **Invariant:** a user is in a team exactly if their
-//! affiliation names that organisation; only `move_user` changes either. No invitation that is older
-//! than a user's removal lets them back in.
+//! affiliation names that organisation; only `move_user` changes either. No invitation that is
+//! older than a user's removal lets them back in.
 
 mod invitations;
 

@@ -171,12 +171,14 @@ pub async fn restore(
         places: places.collect::<Result<_, _>>()?,
         accept_loss: args.accept_lost_erasures,
     };
-    let asked = RestoreRequest { from: args.source.open()?, at: args.at, nodes, keys, erasures };
-    let progress = Progress::start("listing the backup", Some(asked.from.clone()));
+    let restore_request =
+        RestoreRequest { from: args.source.open()?, at: args.at, nodes, keys, erasures };
+    let progress = Progress::start("listing the backup", Some(restore_request.from.clone()));
     let made =
-        unless_stopped(Box::pin(restore::restore(&asked, |step| progress.step(step)))).await?;
+        unless_stopped(Box::pin(restore::restore(&restore_request, |step| progress.step(step))))
+            .await?;
     drop(progress);
-    output::show(&made, json, |made| restored_text(made, &asked.nodes))
+    output::show(&made, json, |made| restored_text(made, &restore_request.nodes))
 }
 
 fn restored_text(made: &Made, nodes: &[NewNode]) -> String {

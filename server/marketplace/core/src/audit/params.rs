@@ -125,10 +125,13 @@ impl From<RateHistoryParams> for AuditParams {
     }
 }
 
-const NO_PRINCIPAL: &str = "must be the id of a user, partner or API key";
-const NO_DOOR: &str = "must be an `operationId`, such as `post_ari`";
-const NO_KIND: &str = "must be a type of change, such as `hold.created`";
-const NO_TRACE: &str = "must be 32 digits 0-9 a-f";
+/// The code and the text of a parameter's fault.
+type Fault = (&'static str, &'static str);
+
+const NO_PRINCIPAL: Fault = ("field.invalid", "must be the id of a user, partner or API key");
+const NO_DOOR: Fault = ("word.unknown", "must be an `operationId`, such as `post_ari`");
+const NO_KIND: Fault = ("word.unknown", "must be a type of change, such as `hold.created`");
+const NO_TRACE: Fault = ("field.invalid", "must be 32 digits 0-9 a-f");
 
 impl AuditParams {
     /// The names of the parameters.
@@ -166,7 +169,7 @@ impl AuditParams {
         .map(|(pointer, text, prefix)| {
             let id = |text: &str| any_id(text).filter(|_| text.split('_').next() == Some(prefix));
             let detail = message!("must be an id that begins with `{prefix}_`", prefix);
-            read(check, pointer, text.as_deref(), id, "field.invalid", detail)
+            read(check, pointer, text.as_deref(), id, ("field.invalid", detail))
         });
         let door = |name: &str| doors.iter().find(|door| door.1 == name).map(|door| *door.0);
         Filter {
@@ -175,31 +178,10 @@ impl AuditParams {
             subjects: subjects.into_iter().flatten().collect(),
             night: self.night.as_ref().map(|text| check_night("?night", text, check)),
             cell: None,
-            principal: read(
-                check,
-                "?principal",
-                self.principal.as_deref(),
-                any_id,
-                "field.invalid",
-                NO_PRINCIPAL,
-            ),
-            door: read(check, "?door", self.door.as_deref(), door, "word.unknown", NO_DOOR),
-            kind: read(
-                check,
-                "?type",
-                self.kind.as_deref(),
-                Kind::of_name,
-                "word.unknown",
-                NO_KIND,
-            ),
-            trace: read(
-                check,
-                "?trace_id",
-                self.trace_id.as_deref(),
-                trace,
-                "field.invalid",
-                NO_TRACE,
-            ),
+            principal: read(check, "?principal", self.principal.as_deref(), any_id, NO_PRINCIPAL),
+            door: read(check, "?door", self.door.as_deref(), door, NO_DOOR),
+            kind: read(check, "?type", self.kind.as_deref(), Kind::of_name, NO_KIND),
+            trace: read(check, "?trace_id", self.trace_id.as_deref(), trace, NO_TRACE),
             since_ms: self.since.as_ref().map(|text| check_instant("?since", text, check).0),
             until_ms: self.until.as_ref().map(|text| check_instant("?until", text, check).0),
         }
@@ -211,11 +193,11 @@ fn read<T>(
     pointer: &str,
     text: Option<&str>,
     parse: impl FnOnce(&str) -> Option<T>,
-    code: &str,
-    detail: impl Into<Message>,
+    fault: (&str, impl Into<Message>),
 ) -> Option<T> {
     let value = parse(text?);
     if value.is_none() {
+        let (code, detail) = fault;
         check.fault(pointer, code, detail);
     }
     value

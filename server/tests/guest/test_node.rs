@@ -21,12 +21,10 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Download, Limits, Reply, Request, Upload};
 use holdfast_server::config::{Config, Shares};
 use holdfast_server::data_dir::DataDir;
-use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::payments::Payments;
 use holdfast_server::payments::lapsed::Lapsed;
 use holdfast_server::state::AppState;
-use holdfast_telemetry::Telemetry;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -20,10 +20,8 @@ use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits, Reply, Request};
 use holdfast_server::config::Config;
 use holdfast_server::data_dir::DataDir;
-use holdfast_server::http::lanes::Lanes;
 use holdfast_server::http::listen::Listener;
 use holdfast_server::state::AppState;
-use holdfast_telemetry::Telemetry;
 use holdfast_testkit::nodes::{ELECTION_TIMEOUT, free_ports};
 use tempfile::TempDir;
 

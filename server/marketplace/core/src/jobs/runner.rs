@@ -60,7 +60,7 @@ impl Runner {
                 is_clean = false;
                 tracing::error!(
                     %error, job,
-                    "a listener stopped with an error, which is a bug: guests' requests may have \
+                    "a background job stopped with an error, which is a bug: guests' requests may have \
                      been cut off. Report it"
                 );
             }

@@ -65,7 +65,11 @@ pub fn reserve(mib: u64) -> Result<Touching, Error> {
     let start = map(bytes)?;
     // Pinned: pages are never returned one by one, because the host would have to provide them
     // again.
-    let (committed, pinned, zero, any_node, for_all) = (true, true, true, -1, false);
+    let committed = true;
+    let pinned = true;
+    let zero = true;
+    let any_node = -1;
+    let for_all = false;
     // SAFETY: `start..start + bytes` was just mapped, is zeroed and writable, is used by nothing
     // else and is never unmapped. The allocator accepts a null pointer for the arena id.
     let taken = unsafe {

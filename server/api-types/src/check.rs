@@ -107,7 +107,8 @@ pub fn parse_minute(text: &str) -> Option<u16> {
             .then(|| part.parse::<u16>().ok())
             .flatten()
     };
-    let (hour, minute) = (two(hour)?, two(minute)?);
+    let hour = two(hour)?;
+    let minute = two(minute)?;
     (hour < 24 && minute < 60).then_some(hour * 60 + minute)
 }
 

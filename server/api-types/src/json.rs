@@ -53,7 +53,8 @@ pub fn push_line(text: &mut Vec<u8>, value: &impl Serialize) {
 }
 
 fn malformed(error: &serde_json::Error, what: Read) -> Problem {
-    let (line, column) = (error.line(), error.column());
+    let line = error.line();
+    let column = error.column();
     let detail = match what {
         Read::Body if error.is_eof() => message!("The body is not valid JSON: it ends too early."),
         Read::Body => message!(

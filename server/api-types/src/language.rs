@@ -103,7 +103,9 @@ impl Language {
 
 /// The preferred language by weight, then by order. `*` stands for those that are not named.
 fn accepted<'h>(ranges: impl Iterator<Item = &'h str>) -> Language {
-    let (mut thai, mut english, mut other) = (None, None, None);
+    let mut thai = None;
+    let mut english = None;
+    let mut other = None;
     for (at, range) in ranges.enumerate() {
         let (tag, weight) = range.split_once(';').unwrap_or((range, ""));
         let best = match tag.trim().split('-').next().unwrap_or_default() {

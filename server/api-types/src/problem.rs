@@ -371,7 +371,8 @@ mod tests {
     #[test]
     fn quoted_input_is_shortened() {
         let quote = |text: &str| Message::untranslated(text.to_owned());
-        let (fits, long) = ("ก".repeat(PROBLEM_TEXT_CHARS_MAX), "ก".repeat(100_000));
+        let fits = "ก".repeat(PROBLEM_TEXT_CHARS_MAX);
+        let long = "ก".repeat(100_000);
         assert_eq!(Problem::conflict("c", quote(&fits)).detail, fits);
         let cut = format!("{fits}…");
         assert_eq!(Problem::conflict("c", quote(&long)).detail, cut);

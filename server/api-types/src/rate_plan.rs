@@ -331,7 +331,8 @@ mod tests {
     fn policies_out_of_order_or_range_are_refused() {
         let free = serde_json::json!({"percent_bp": 0});
         let tier = |days: u16, time: &str, penalty: &serde_json::Value| {
-            let (until_days, until_time) = (days, time);
+            let until_days = days;
+            let until_time = time;
             serde_json::json!({
                 "until_days": until_days, "until_time": until_time, "penalty": penalty
             })

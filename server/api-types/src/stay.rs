@@ -34,7 +34,8 @@ pub struct PartyParams<'a> {
 /// One text per room: adults, then a hyphen and the ages of the children.
 pub fn party_schema() -> Array {
     let room = ObjectBuilder::new().schema_type(Type::String);
-    let (adults, age) = ("([1-9][0-9]?|1[0-9]{2}|2[0-4][0-9]|25[0-5])", "(1[0-7]|[0-9])");
+    let adults = "([1-9][0-9]?|1[0-9]{2}|2[0-4][0-9]|25[0-5])";
+    let age = "(1[0-7]|[0-9])";
     let room = room.pattern(Some(format!("^{adults}(-({age}(,{age})*)?)?$")));
     ArrayBuilder::new()
         .items(room)
@@ -186,7 +187,8 @@ mod tests {
     }
 
     fn party(rooms: u16, adults: u16, ages: &str) -> Result<Party, Vec<String>> {
-        let (rooms, adults) = (Some(rooms), Some(adults));
+        let rooms = Some(rooms);
+        let adults = Some(adults);
         asked(PartyParams { rooms, adults, children_ages: Some(ages), party: &[] })
     }
 

@@ -112,7 +112,8 @@ fn check_length(
     check: &mut Check,
 ) {
     let length = text.graphemes(true).count();
-    let (least, most) = (*graphemes.start(), *graphemes.end());
+    let least = *graphemes.start();
+    let most = *graphemes.end();
     if length < least {
         check.fault(
             pointer,

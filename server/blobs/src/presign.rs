@@ -76,7 +76,8 @@ mod tests {
 
     #[test]
     fn a_token_is_valid_for_one_object_of_one_deployment() {
-        let (ours, theirs) = (Tokens::new(&[1; 32]), Tokens::new(&[2; 32]));
+        let ours = Tokens::new(&[1; 32]);
+        let theirs = Tokens::new(&[2; 32]);
         let token = ours.sign(7);
         assert_eq!(ours.verify(&token), Some(7));
         assert_eq!(theirs.verify(&token), None);

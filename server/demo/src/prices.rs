@@ -285,7 +285,8 @@ mod tests {
     fn one_value_needs_one_range_without_days() {
         let mut nights = nights(|_, _| 7);
         nights.iter_mut().for_each(|night| night.special = false);
-        let (from, to) = (date(2026, 11, 22), date(2027, 11, 21));
+        let from = date(2026, 11, 22);
+        let to = date(2027, 11, 21);
         assert_eq!(pack(&nights), [Range { from, to, days: None, value: 7 }]);
         assert!(pack::<u8>(&[]).is_empty());
     }

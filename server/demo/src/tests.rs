@@ -63,7 +63,8 @@ fn the_same_seed_gives_the_same_bytes_for_ever() {
 
 #[test]
 fn a_hotel_is_the_same_in_whatever_order_it_is_asked_for() {
-    let (one, other) = (Demo::new(settings(7, 50)), Demo::new(settings(7, 50)));
+    let one = Demo::new(settings(7, 50));
+    let other = Demo::new(settings(7, 50));
     let forward: Vec<_> = (0..50).map(|at| bytes(&one, at)).collect();
     let backward: Vec<_> = (0..50).rev().map(|at| bytes(&other, at)).collect();
     assert!(forward.iter().eq(backward.iter().rev()));
@@ -129,7 +130,8 @@ fn names_are_distinct_well_formed_and_in_two_languages() {
 #[test]
 fn hotels_have_room_types_and_room_types_have_plans() {
     let demo = Demo::new(settings(4, 1_000));
-    let (mut rooms, mut hotels) = (0, 0);
+    let mut rooms = 0;
+    let mut hotels = 0;
     for at in 0..demo.len() {
         let hotel = demo.hotel(at).unwrap();
         assert!((2..=8).contains(&hotel.rooms.len()), "{:?}", hotel.body.name);
@@ -172,8 +174,12 @@ fn hotels_stand_near_their_place_and_apart() {
 #[test]
 fn every_line_is_valid_and_every_night_of_every_plan_has_a_price() {
     let demo = Demo::new(settings(6, 300));
-    let (first, last) = (date(2026, 11, 22), date(2027, 11, 21));
-    let (mut lines, mut plans, mut closures, mut stays) = (0, 0, 0, 0);
+    let first = date(2026, 11, 22);
+    let last = date(2027, 11, 21);
+    let mut lines = 0;
+    let mut plans = 0;
+    let mut closures = 0;
+    let mut stays = 0;
     for at in 0..demo.len() {
         let hotel = demo.hotel(at).unwrap();
         let ids = ids(&hotel);

@@ -133,7 +133,8 @@ impl Predicate for Worthwhile {
 /// nothing else.
 pub fn page_headers(page: &str) -> [(HeaderName, HeaderValue); 3] {
     let hash = |tag: &str| {
-        let (open, close) = (format!("<{tag}>"), format!("</{tag}>"));
+        let open = format!("<{tag}>");
+        let close = format!("</{tag}>");
         let inside = page.split_once(&open).and_then(|(_, rest)| rest.split_once(&close));
         let inside = inside.map_or("", |(inside, _)| inside);
         STANDARD.encode(Sha256::digest(inside))

@@ -122,7 +122,8 @@ mod tests {
     #[test]
     fn a_partner_can_open_only_some_of_the_nodes_streams() {
         let streams = Streams::within(2, 3);
-        let (one, two) = (PartnerId(1), PartnerId(2));
+        let one = PartnerId(1);
+        let two = PartnerId(2);
         let first = streams.open(one).unwrap();
         let second = streams.open(one).unwrap();
         let refused = streams.open(one).err().unwrap();

@@ -166,7 +166,8 @@ impl Layers {
         at: &dyn Fn(usize) -> Source,
     ) -> Result<(), Error> {
         for (key, value) in table {
-            let (name, source) = (format!("{prefix}{}", key.get_ref()), at(key.span().start));
+            let name = format!("{prefix}{}", key.get_ref());
+            let source = at(key.span().start);
             match value.get_ref() {
                 DeValue::Table(inner) if reference::sections().any(|it| it == name) => {
                     self.sections.push(name.clone());

@@ -99,11 +99,14 @@ mod tests {
 
     #[test]
     fn a_directory_only_works_with_its_cluster_node_and_keys() {
-        let (dir, shared, others) = (tempfile::tempdir().unwrap(), keys('a'), keys('b'));
+        let dir = tempfile::tempdir().unwrap();
+        let shared = keys('a');
+        let others = keys('b');
         let asked = cluster(shared.path());
         let made = DataDir::open_in(dir.path(), Some(&asked)).unwrap();
         assert_eq!(*made.secrets().signing_seed, [0xaa; 32]);
-        let (identity, disk) = (made.identity().clone(), made.disk_id());
+        let identity = made.identity().clone();
+        let disk = made.disk_id();
         assert_eq!((identity.cluster_id, identity.node_id), (hex_id(7), 2));
         drop(made);
         let again = DataDir::open_in(dir.path(), Some(&asked)).unwrap();
@@ -123,7 +126,9 @@ mod tests {
 
     #[test]
     fn keys_may_move_between_a_directory_and_values_but_not_change() {
-        let (dir, shared, others) = (tempfile::tempdir().unwrap(), keys('a'), keys('b'));
+        let dir = tempfile::tempdir().unwrap();
+        let shared = keys('a');
+        let others = keys('b');
         let as_values = |keys: &Path| Cluster {
             keys: None,
             key_values: Some(SharedKeys::read(keys).unwrap()),

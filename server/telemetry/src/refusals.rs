@@ -115,7 +115,8 @@ impl Refusals {
 
     /// Writes the queue regularly until `stop` changes or closes, and then once more.
     pub async fn keep_writing(self: Arc<Self>, node: Node, mut stop: watch::Receiver<()>) {
-        let (mut is_last, mut is_failing) = (false, false);
+        let mut is_last = false;
+        let mut is_failing = false;
         while !is_last {
             is_last = timeout(REFUSALS_WRITE_EVERY, stop.changed()).await.is_ok();
             // The rest of the disk is reserved for the log.

@@ -181,7 +181,8 @@ mod tests {
 
     #[test]
     fn callers_who_ask_for_sampling_get_a_limited_number_of_samples() {
-        let (began, tracer) = (clock::instant(), tracer());
+        let began = clock::instant();
+        let tracer = tracer();
         assert!(!tracer.samples(101, false));
         let sampled = (0..100_000).filter(|_| tracer.samples(101, true)).count() as u64;
         let per_s = u64::from(SAMPLES_ASKED_PER_S_MAX);

@@ -115,7 +115,8 @@ impl Seen<'_> {
 fn operation(method: &str, path: &str) -> Option<(&'static str, &'static Value)> {
     let paths = DOCUMENT["paths"].as_object()?;
     let fits = |template: &str| {
-        let (mut wanted, mut found) = (template.split('/'), path.split('/'));
+        let mut wanted = template.split('/');
+        let mut found = path.split('/');
         loop {
             match (wanted.next(), found.next()) {
                 (None, None) => return true,

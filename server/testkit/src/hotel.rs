@@ -128,7 +128,8 @@ impl Hotel {
             items: Vec<Cell>,
             next_cursor: Option<String>,
         }
-        let (from, to) = (self.night(0), self.night(self.nights - 1));
+        let from = self.night(0);
+        let to = self.night(self.nights - 1);
         let first = format!("/v1/hotels/{}/inventory?from={from}&to={to}", self.id);
         let mut path = first.clone();
         let mut cells = HashMap::new();

@@ -83,7 +83,8 @@ impl Nodes {
     pub fn extend(&mut self, node: u64) -> String {
         let address = free_ports(1)[0].to_string();
         self.public_addresses.insert(node, free_ports(1)[0]);
-        let (id, at) = (node.to_string(), address.as_str());
+        let id = node.to_string();
+        let at = address.as_str();
         let made = admin(&["cluster", "extend", "--node", &id, "--address", at], &self.dir);
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
         address

@@ -99,7 +99,8 @@ impl Server {
             .spawn()
             .unwrap();
         let lines = lines_of(&mut child);
-        let (data_dir, said) = (data_dir.to_owned(), Vec::new());
+        let data_dir = data_dir.to_owned();
+        let said = Vec::new();
         let http = SocketAddr::from(([127, 0, 0, 1], 0));
         Self { child, data_dir, lines, said, http }
     }
@@ -193,7 +194,8 @@ impl Server {
 
     /// Sends a signal by name.
     pub fn signal(&self, name: &str) {
-        let (name, id) = (format!("-{name}"), self.child.id().to_string());
+        let name = format!("-{name}");
+        let id = self.child.id().to_string();
         assert!(Command::new("kill").args([&name, &id]).status().unwrap().success());
     }
 

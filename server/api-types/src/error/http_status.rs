@@ -534,7 +534,8 @@ fn reason(reason: Reason, night: Night) -> Message {
             message!("An arrival on this day can be booked at most {@days} ahead.", days)
         }
         Reason::CutOff(cut_off) => {
-            let (day, minute) = (night.minus(cut_off.days), cut_off.minute);
+            let day = night.minus(cut_off.days);
+            let minute = cut_off.minute;
             message!(
                 "Sales of this night ended on {day} at {hour}:{minute}.",
                 day,

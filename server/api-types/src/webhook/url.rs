@@ -32,7 +32,8 @@ impl Url {
         }
         let is_https = text.starts_with("https://");
         let uri: Uri = text.parse().ok().filter(|_| is_https || text.starts_with("http://"))?;
-        let (authority, host) = (uri.authority()?.as_str(), uri.host()?);
+        let authority = uri.authority()?.as_str();
+        let host = uri.host()?;
         let port = match authority.strip_prefix(host)? {
             "" if is_https => 443,
             "" => 80,
@@ -44,7 +45,8 @@ impl Url {
             None => return None,
         };
         let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-        let (authority, target) = (authority.to_owned(), format!("{}{query}", uri.path()));
+        let authority = authority.to_owned();
+        let target = format!("{}{query}", uri.path());
         (port != 0).then(|| Self { text: text.to_owned(), is_https, host, port, authority, target })
     }
 

@@ -26,7 +26,8 @@ pub fn flatten(document: &mut Value) {
 fn merged(composed: &Map<String, Value>, schemas: &Map<String, Value>) -> Map<String, Value> {
     let mut whole = composed.clone();
     let parts = whole.remove("allOf");
-    let (mut properties, mut required) = (Map::new(), BTreeSet::new());
+    let mut properties = Map::new();
+    let mut required = BTreeSet::new();
     for part in parts.iter().filter_map(Value::as_array).flatten() {
         let (part, optional) = resolved(part, schemas);
         let part = if part.contains_key("allOf") { merged(&part, schemas) } else { part };

@@ -173,7 +173,8 @@ fn endless(document: &Value, at: &str, schema: &Value, found: &mut Vec<String>) 
 #[test]
 fn every_list_is_paginated_or_limited() {
     let document = document();
-    let (mut pages, mut faults) = (0, Vec::new());
+    let mut pages = 0;
+    let mut faults = Vec::new();
     for (place, operation) in operations(&document) {
         let replies = operation["responses"].as_object().unwrap().iter();
         let good = replies.filter(|(status, _)| status.starts_with('2'));

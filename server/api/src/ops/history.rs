@@ -87,7 +87,8 @@ pub(super) async fn read(
             let command = record.trace_id.as_ref().map(|it| log::command_of(&state, entry, it));
             changes.push(Step { entry, command: command.transpose()?.flatten(), record });
         }
-        let (next_cursor, complete_since) = (page.next_cursor, page.complete_since);
+        let next_cursor = page.next_cursor;
+        let complete_since = page.complete_since;
         Ok(Json(History { now, changes, next_cursor, complete_since }))
     };
     log::from_disk(with_commands).await

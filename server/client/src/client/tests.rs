@@ -198,7 +198,8 @@ async fn a_refused_stream_says_why() {
 async fn connections_are_bounded() {
     let under_way = Arc::new(AtomicUsize::new(0));
     let most = Arc::new(AtomicUsize::new(0));
-    let (counted, seen) = (Arc::clone(&under_way), Arc::clone(&most));
+    let counted = Arc::clone(&under_way);
+    let seen = Arc::clone(&most);
     let answer = get(async move || {
         seen.fetch_max(counted.fetch_add(1, SeqCst) + 1, SeqCst);
         tokio::task::yield_now().await;

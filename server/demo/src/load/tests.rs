@@ -118,7 +118,8 @@ fn demo() -> Arc<Demo> {
 #[tokio::test]
 async fn everything_is_loaded_once_and_a_second_run_loads_nothing() {
     let market = Arc::new(Market { streams_left: 1_000.into(), ..Market::default() });
-    let (clients, demo) = (open(&market).await, demo());
+    let clients = open(&market).await;
+    let demo = demo();
     assert!(!is_complete(&demo, &clients).await.unwrap());
     let loaded = load(Arc::clone(&demo), &clients, true).await.unwrap();
     assert_eq!((loaded.found, loaded.added), (0, 20));
@@ -133,7 +134,8 @@ async fn everything_is_loaded_once_and_a_second_run_loads_nothing() {
 #[tokio::test]
 async fn an_interrupted_run_continues_where_it_stopped() {
     let market = Arc::new(Market { streams_left: 7.into(), ..Market::default() });
-    let (clients, demo) = (open(&market).await, demo());
+    let clients = open(&market).await;
+    let demo = demo();
     let error = load(Arc::clone(&demo), &clients, true).await.unwrap_err();
     assert!(error.to_string().contains("night.past"), "{error}");
     market.streams_left.store(1_000, SeqCst);

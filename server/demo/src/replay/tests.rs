@@ -17,9 +17,12 @@ const HEADER: &str = "hotel,lead_time,arrival_date_year,arrival_date_month,\
 fn csv(folder: &Path) -> PathBuf {
     let mut text = format!("{HEADER}\nH,3,2016,May,9,0,1,0,0,0,A,Check-Out,2016-05-10\n");
     for row in 0..60 {
-        let (arrival, nights, lead) = (10 + row % 10, 1 + row % 3, 3 + row % 7);
+        let arrival = 10 + row % 10;
+        let nights = 1 + row % 3;
+        let lead = 3 + row % 7;
         let kind = if row % 5 == 0 { "B" } else { "A" };
-        let (children, babies) = (row % 2, row % 3 / 2);
+        let children = row % 2;
+        let babies = row % 3 / 2;
         let status = if row % 4 == 0 {
             format!("Canceled,2016-05-{:02}", arrival - 2)
         } else {

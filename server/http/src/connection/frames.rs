@@ -27,7 +27,8 @@ pub(super) struct Frames {
 impl Frames {
     /// The state of a new connection.
     pub fn new() -> Self {
-        let (head, got) = ([0; FRAME_HEAD_BYTES], 0);
+        let head = [0; FRAME_HEAD_BYTES];
+        let got = 0;
         Self { head, got, left: PREFACE_BYTES, of_body: false, goes_on: false }
     }
 
@@ -93,7 +94,8 @@ mod tests {
         for part in [1, 8, 9, 11] {
             assert!(open(&[PREFACE, &ping, &whole[..part]]), "{part}");
         }
-        let (begun, more) = (frame(HEADERS, 0, b"abc"), frame(CONTINUATION, 0, &[]));
+        let begun = frame(HEADERS, 0, b"abc");
+        let more = frame(CONTINUATION, 0, &[]);
         assert!(open(&[PREFACE, &begun]));
         assert!(open(&[PREFACE, &begun, &more]));
         assert!(!open(&[PREFACE, &begun, &more, &frame(CONTINUATION, END_HEADERS, b"d")]));

@@ -31,7 +31,8 @@ pub(super) struct Socket<S> {
 
 impl<S> Socket<S> {
     pub fn new(stream: S, progress: Arc<Progress>) -> Self {
-        let (first, got) = ([0; HTTP2_BEGINS.len()], 0);
+        let first = [0; HTTP2_BEGINS.len()];
+        let got = 0;
         Self { stream, progress, first, got, frames: Frames::new() }
     }
 

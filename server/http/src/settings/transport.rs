@@ -291,7 +291,8 @@ mod tests {
     #[test]
     fn the_operations_listener_with_tls_is_beside_the_plain_one_by_default() {
         let made = rcgen::generate_simple_self_signed(vec!["a.example".to_owned()]).unwrap();
-        let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
+        let certificate = made.cert.pem();
+        let key = made.signing_key.serialize_pem();
         let tls = format!("[tls]\ncertificate_pem = {certificate:?}\nkey_pem = {key:?}\n");
         let address = |text: &str| ops(text).unwrap().ops_tls.unwrap().address.to_string();
         assert_eq!(address(&tls), "10.0.0.1:9443");

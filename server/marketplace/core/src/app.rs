@@ -87,7 +87,8 @@ impl App {
     /// `deployment_key` encrypts each guest's key.
     pub fn new(node: Node, deployment_key: &[u8; 32], payments: Payments) -> Self {
         let sealer = Sealer::new(deployment_key);
-        let (in_flight, hotel_names) = (InFlight::new(), HotelNames::new());
+        let in_flight = InFlight::new();
+        let hotel_names = HotelNames::new();
         Self(Arc::new(Inner { node, sealer, in_flight, payments, hotel_names, warned_s: 0.into() }))
     }
 

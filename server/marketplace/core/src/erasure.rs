@@ -78,7 +78,8 @@ mod tests {
         let erasure =
             Erasure { user: Some(UserId(2)), address: 3, owns_address: true, keys: vec![4] };
         let list = List { total: 5, erasures: [(1, erasure)].into() };
-        let (bytes, mut body) = (list.to_bytes(), Vec::new());
+        let bytes = list.to_bytes();
+        let mut body = Vec::new();
         codec::encode_into(&(5u64, 1u128, Some(2u128), 3u128, true, vec![4u128]), &mut body);
         assert_eq!((&bytes[..8], &bytes[40..]), (&b"HFERASE1"[..], &body[..]));
         assert_eq!(List::from_bytes(&bytes), Some(list));

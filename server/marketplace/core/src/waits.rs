@@ -56,7 +56,8 @@ pub async fn outside<F: Future>(wait: F) -> F::Output {
 /// provider. Only a few of them continue at once, each after everything else that is ready.
 pub async fn in_turn<F: Future>(wait: F) -> F::Output {
     static TURNS: Semaphore = Semaphore::const_new(TURNS_MAX);
-    let (mut wait, mut waited) = (pin!(wait), false);
+    let mut wait = pin!(wait);
+    let mut waited = false;
     let output = poll_fn(|context| {
         let polled = wait.as_mut().poll(context);
         waited |= polled.is_pending();
@@ -90,7 +91,8 @@ mod tests {
         });
         let (news, heard) = tokio::sync::watch::channel(());
         let waiting = JoinSet::from_iter((0..1_000).map(|_| {
-            let (mut heard, counts) = (heard.clone(), Arc::clone(&counts));
+            let mut heard = heard.clone();
+            let counts = Arc::clone(&counts);
             async move {
                 counts[0].fetch_add(1, Ordering::Relaxed);
                 in_turn(heard.changed()).await.unwrap();

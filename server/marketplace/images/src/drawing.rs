@@ -87,7 +87,8 @@ impl Drawing {
     }
 
     pub fn alt(self) -> Text {
-        let (setting, motif) = (SETTINGS[self.setting as usize], MOTIFS[self.motif as usize]);
+        let setting = SETTINGS[self.setting as usize];
+        let motif = MOTIFS[self.motif as usize];
         Text {
             th: format!("ภาพวาด{}{}", motif.2, setting.2),
             en: format!("Illustration of {} {}", motif.3, setting.3),
@@ -117,7 +118,8 @@ impl Drawing {
 
 impl fmt::Display for Drawing {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (setting, motif) = (SETTINGS[self.setting as usize], MOTIFS[self.motif as usize]);
+        let setting = SETTINGS[self.setting as usize];
+        let motif = MOTIFS[self.motif as usize];
         write!(out, "{EDITION}-{}-{}-{}", setting.1, motif.1, self.variant)
     }
 }

@@ -129,7 +129,8 @@ fn resized(image: RgbImage, width: u32, height: u32) -> Option<RgbImage> {
     let (from_width, from_height) = image.dimensions();
     let from =
         Image::from_vec_u8(from_width, from_height, image.into_raw(), PixelType::U8x3).ok()?;
-    let (mut to, options) = (Image::new(width, height, PixelType::U8x3), ResizeOptions::new());
+    let mut to = Image::new(width, height, PixelType::U8x3);
+    let options = ResizeOptions::new();
     let typed = from.typed_image::<U8x3>()?;
     Resizer::new().resize_typed(&typed, &mut to.typed_image_mut::<U8x3>()?, &options).ok()?;
     RgbImage::from_raw(width, height, to.into_vec())

@@ -108,7 +108,8 @@ impl Hasher {
 fn argon2id(password: &Password, like: Hash, memory: &mut Vec<Block>) -> argon2::Result<[u8; 32]> {
     let params = Params::new(like.memory_kib, like.passes, 1, None)?;
     memory.resize(params.block_count(), Block::default());
-    let (mut output, salt) = ([0; 32], like.salt.to_be_bytes());
+    let mut output = [0; 32];
+    let salt = like.salt.to_be_bytes();
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params).hash_password_into_with_memory(
         password.0.as_bytes(),
         &salt,

@@ -196,7 +196,8 @@ mod tests {
         let charged = [370_368, 37_037, 28_518, 3_704].map(Amount);
         let whole = total(&charged);
         for first in (1..whole.0 / 2).step_by(97) {
-            let (mut stated, mut before) = (Vec::new(), Amount::ZERO);
+            let mut stated = Vec::new();
+            let mut before = Amount::ZERO;
             for received in [Amount(first), Amount(2 * first), whole] {
                 let parts = rest(&charged, received, &stated).unwrap();
                 assert_eq!(total(&parts), received - before);
@@ -211,7 +212,8 @@ mod tests {
 
     #[test]
     fn no_part_is_negative_after_a_tax_has_fallen() {
-        let (charged, stated) = ([2_000, 0, 0, 0].map(Amount), [1_000, 100, 77, 0].map(Amount));
+        let charged = [2_000, 0, 0, 0].map(Amount);
+        let stated = [1_000, 100, 77, 0].map(Amount);
         assert_eq!(rest(&charged, Amount(2_000), &[stated]), Some([823, 0, 0, 0].map(Amount)));
     }
 }

@@ -57,7 +57,8 @@ fn refusals_are_found_newest_first_whether_written_or_queued() {
 #[test]
 fn a_refusal_is_shown_for_seven_days_and_deleted_within_the_next_hour() {
     let dir = TempDir::new().unwrap();
-    let (refusals, end) = (open(&dir), NOW + REFUSALS_KEPT_MS);
+    let refusals = open(&dir);
+    let end = NOW + REFUSALS_KEPT_MS;
     note(&refusals, "a", 1, NOW);
     refusals.write(end).unwrap();
     assert_eq!(traces(&refusals, &ALL, end), [1]);
@@ -69,7 +70,8 @@ fn a_refusal_is_shown_for_seven_days_and_deleted_within_the_next_hour() {
 #[test]
 fn a_file_is_deleted_when_a_million_refusals_are_newer() {
     let dir = TempDir::new().unwrap();
-    let (refusals, problem) = (open(&dir), Problem::conflict("a", ""));
+    let refusals = open(&dir);
+    let problem = Problem::conflict("a", "");
     let add = |refusals: &Refusals, count| {
         (0..count).for_each(|_| refusals.note(&refused(&problem, 1, NOW)));
         refusals.write(NOW).unwrap();
@@ -79,7 +81,8 @@ fn a_file_is_deleted_when_a_million_refusals_are_newer() {
     for number in 2..REFUSALS_KEPT / REFUSALS_PER_FILE_MAX {
         fs::hard_link(file(&dir, 1), file(&dir, number)).unwrap();
     }
-    let (refusals, almost) = (open(&dir), REFUSALS_PER_FILE_MAX - 1);
+    let refusals = open(&dir);
+    let almost = REFUSALS_PER_FILE_MAX - 1;
     assert_eq!(add(&refusals, almost), REFUSALS_KEPT + almost);
     assert_eq!(add(&refusals, 1), REFUSALS_KEPT);
     assert!(!file(&dir, 0).exists());
@@ -121,7 +124,8 @@ fn writing_continues_after_a_failure() {
 #[test]
 fn the_largest_refusal_is_kept_until_the_queue_is_full() {
     let code = codes::BLOCKERS.iter().map(|it| it.code).max_by_key(|it| it.len()).unwrap();
-    let (kind, plan) = (RoomTypeId(u128::MAX), RatePlanId(u128::MAX));
+    let kind = RoomTypeId(u128::MAX);
+    let plan = RatePlanId(u128::MAX);
     let blocker = Blocker {
         code: code.into(),
         night: Some("2027-04-13".into()),
@@ -148,7 +152,8 @@ fn the_largest_refusal_is_kept_until_the_queue_is_full() {
 
 #[test]
 fn only_a_few_refusals_of_a_flood_are_kept() {
-    let (began, dir) = (clock::instant(), TempDir::new().unwrap());
+    let began = clock::instant();
+    let dir = TempDir::new().unwrap();
     let refusals = open(&dir);
     (0..10_000).for_each(|_| note(&refusals, "rate.exceeded", 1, NOW));
     let kept = refusals.by_code(0).unwrap()["rate.exceeded"];

@@ -103,7 +103,8 @@ mod tests {
     use crate::ari::format::{Bounds, Encoding};
 
     fn survey(options: Options, file: &[u8]) -> Result<Option<DateOrder>, String> {
-        let (mut survey, mut pieces) = (Survey::new(options), file.chunks(7));
+        let mut survey = Survey::new(options);
+        let mut pieces = file.chunks(7);
         loop {
             match survey.step().map_err(|why| why.code)? {
                 SurveyStep::Pause => {}
@@ -118,7 +119,8 @@ mod tests {
 
     #[test]
     fn the_order_of_dates_is_that_of_the_whole_file() {
-        let (dmy, mdy) = (Some(DateOrder::Dmy), Some(DateOrder::Mdy));
+        let dmy = Some(DateOrder::Dmy);
+        let mdy = Some(DateOrder::Mdy);
         for (rows, dates, wanted) in [
             ("4/2/2027,4/5/2027|4/13/2027,4/13/2027", None, Ok(mdy)),
             ("4/2/2027,13.5.2027", None, Ok(dmy)),

@@ -146,7 +146,8 @@ impl Words<'_> {
 fn payment(pay: &Pay) -> String {
     match pay {
         Pay::Record(RecordStep { booking, number, step, .. }) => {
-            let (kind, state) = (step.kind.name(), format!("{:?}", step.state).to_lowercase());
+            let kind = step.kind.name();
+            let state = format!("{:?}", step.state).to_lowercase();
             let of = step.of.map(|of| format!(", for step {of}")).unwrap_or_default();
             format!("record step {number} of {booking}: {kind} of {} is {state}{of}", step.amount)
         }

@@ -134,7 +134,8 @@ impl MockServer {
 
     fn book(&mut self, hold: &str) -> (StatusCode, Value) {
         let stay = self.stays.remove(hold).unwrap();
-        let (keeps, forgets) = (self.once(Fault::KeepsAHold), self.once(Fault::ForgetsABooking));
+        let keeps = self.once(Fault::KeepsAHold);
+        let forgets = self.once(Fault::ForgetsABooking);
         self.each(&stay, |cell| {
             cell.held -= u32::from(!keeps);
             cell.sold += u32::from(!forgets);

@@ -63,7 +63,8 @@ impl Canvas {
     }
 
     pub fn finish(self, is_mirrored: bool) -> Option<RgbImage> {
-        let (width, height) = (self.pixmap.width(), self.pixmap.height());
+        let width = self.pixmap.width();
+        let height = self.pixmap.height();
         let samples = self.pixmap.pixels().iter().flat_map(|it| [it.red(), it.green(), it.blue()]);
         let mut image = RgbImage::from_raw(width, height, samples.collect())?;
         if is_mirrored {
@@ -100,8 +101,10 @@ impl Canvas {
 
     /// Light that fades towards its rim.
     pub fn glow(&mut self, centre: Point, radius: f32, colour: Colour) {
-        let (middle, stops) = (centre.into(), stops(colour, colour.faint(0.0)));
-        let (pad, same) = (SpreadMode::Pad, Transform::identity());
+        let middle = centre.into();
+        let stops = stops(colour, colour.faint(0.0));
+        let pad = SpreadMode::Pad;
+        let same = Transform::identity();
         let shader = RadialGradient::new(middle, 0.0, middle, radius, stops, pad, same);
         self.fill(oval(centre, (radius, radius)), shader);
     }
@@ -149,7 +152,8 @@ impl Canvas {
 }
 
 fn rounded([left, top, width, height]: Area, radius: f32) -> PathBuilder {
-    let (right, bottom) = (left + width, top + height);
+    let right = left + width;
+    let bottom = top + height;
     let radius = radius.min(width / 2.0).min(height / 2.0);
     let mut path = PathBuilder::new();
     path.move_to(left + radius, top);
@@ -187,6 +191,7 @@ fn stops(first: Colour, last: Colour) -> Vec<GradientStop> {
 }
 
 fn downwards(top: (f32, Colour), bottom: (f32, Colour)) -> Option<Shader<'static>> {
-    let (from, to) = ((0.0, top.0).into(), (0.0, bottom.0).into());
+    let from = (0.0, top.0).into();
+    let to = (0.0, bottom.0).into();
     LinearGradient::new(from, to, stops(top.1, bottom.1), SpreadMode::Pad, Transform::identity())
 }

@@ -13,7 +13,8 @@ const TEAK: u32 = 0x9a6238;
 
 impl Scene {
     pub(super) fn front(&mut self) {
-        let (middle, ground) = (self.rng.between(620.0, 880.0), 850.0);
+        let middle = self.rng.between(620.0, 880.0);
+        let ground = 850.0;
         let way = [
             (middle - 60.0, ground),
             (middle + 60.0, ground),
@@ -32,7 +33,8 @@ impl Scene {
             470.0
         };
         for side in [-1.0, 1.0] {
-            let (beyond, height) = (self.rng.between(70.0, 170.0), self.rng.between(400.0, 560.0));
+            let beyond = self.rng.between(70.0, 170.0);
+            let height = self.rng.between(400.0, 560.0);
             self.tree((middle + side * (half + beyond), 900.0), height);
             self.blossoms((middle + side * 190.0, 872.0), 44.0);
             self.blossoms((middle + side * 420.0, 975.0), 62.0);
@@ -44,9 +46,10 @@ impl Scene {
         let is_tall = self.setting == Setting::City;
         let floors = if is_tall { 4 + self.rng.below(3) } else { 2 + self.rng.below(2) };
         let bays = if is_tall { 4 + self.rng.below(3) } else { 6 + self.rng.below(3) };
-        let (half, top) = (bays as f32 * 50.0 + 15.0, ground - 125.0 - floors as f32 * 95.0);
-        let (wall, accent) =
-            (self.light.on(self.rng.pick(WALLS)), self.light.on(self.rng.pick(ACCENTS)));
+        let half = bays as f32 * 50.0 + 15.0;
+        let top = ground - 125.0 - floors as f32 * 95.0;
+        let wall = self.light.on(self.rng.pick(WALLS));
+        let accent = self.light.on(self.rng.pick(ACCENTS));
         let roof = self.light.on(self.rng.pick(ROOFS));
         self.canvas.fade([x - half, top, 2.0 * half, ground - top], wall, wall.darker(0.08));
         if is_tall {
@@ -67,8 +70,8 @@ impl Scene {
         self.canvas.rect([x - half, top, 2.0 * half, 12.0], SHADE.faint(0.15));
         let rail = self.rng.pick([wall.lighter(0.6), self.light.on(TEAK), accent]);
         for (floor, bay) in (0..floors).flat_map(|floor| (0..bays).map(move |bay| (floor, bay))) {
-            let (left, y) =
-                (x - half + 32.0 + 100.0 * bay as f32, top + 24.0 + 95.0 * floor as f32);
+            let left = x - half + 32.0 + 100.0 * bay as f32;
+            let y = top + 24.0 + 95.0 * floor as f32;
             self.window([left, y, 66.0, 66.0], wall.darker(0.25));
             self.canvas.rect([left - 9.0, y + 44.0, 84.0, 24.0], rail.faint(0.75));
             self.canvas.rect([left - 12.0, y + 66.0, 90.0, 7.0], wall.darker(0.2));
@@ -97,8 +100,9 @@ impl Scene {
         let area = |right: f32, up: f32, width: f32, height: f32| {
             [x + right * size, y - up * size, width * size, height * size]
         };
-        let (wall, roof, wood) =
-            (self.light.on(wall), self.light.on(roof), self.light.on(TEAK).darker(0.3));
+        let wall = self.light.on(wall);
+        let roof = self.light.on(roof);
+        let wood = self.light.on(TEAK).darker(0.3);
         self.canvas.fade(area(-150.0, 190.0, 300.0, 165.0), wall.darker(0.18), wall);
         for (right, height) in [(-125.0, 76.0), (-35.0, 122.0), (55.0, 76.0)] {
             self.window(area(right, 150.0, 70.0, height), wood);
@@ -150,7 +154,8 @@ impl Scene {
         self.railing(650.0);
         self.canvas.fade([0.0, 650.0, WIDTH, 350.0], deck.darker(0.08), deck);
         let water = rgb(self.rng.pick([0x22b8d6, 0x1fc0bd, 0x2b9fdd])).mix(self.light.water, 0.25);
-        let (left, right) = (self.rng.between(170.0, 330.0), self.rng.between(1_170.0, 1_330.0));
+        let left = self.rng.between(170.0, 330.0);
+        let right = self.rng.between(1_170.0, 1_330.0);
         let rim = |by: f32| {
             [
                 (left - by, 765.0 - by),
@@ -166,11 +171,12 @@ impl Scene {
             (HEIGHT, water.lighter(0.25)),
         );
         for _ in 0..34 {
-            let (x, y) = (self.rng.between(left, right - 90.0), self.rng.between(785.0, 990.0));
+            let x = self.rng.between(left, right - 90.0);
+            let y = self.rng.between(785.0, 990.0);
             self.canvas.curve([(x, y), (x + 40.0, y + 9.0), (x + 85.0, y)], 3.5, WHITE.faint(0.35));
         }
-        let (accent, ring) =
-            (self.light.on(self.rng.pick(ACCENTS)), (self.rng.between(400.0, 1_100.0), 885.0));
+        let accent = self.light.on(self.rng.pick(ACCENTS));
+        let ring = (self.rng.between(400.0, 1_100.0), 885.0);
         for (radii, colour) in [((66.0, 25.0), accent.lighter(0.2)), ((32.0, 10.0), water)] {
             self.canvas.oval(ring, radii, colour);
         }
@@ -188,7 +194,8 @@ impl Scene {
     }
 
     fn parasol(&mut self, (x, y): Point, colour: Colour) {
-        let (top, rim) = ((x, y - 270.0), y - 200.0);
+        let top = (x, y - 270.0);
+        let rim = y - 200.0;
         self.canvas.line((x, y), top, 6.0, self.light.on(TEAK).darker(0.2));
         for panel in 0..5 {
             let left = x - 150.0 + 60.0 * panel as f32;
@@ -200,7 +207,8 @@ impl Scene {
 
     /// From its left foot.
     fn lounger(&mut self, (x, y): Point, towel: Colour) {
-        let (wood, cloth) = (self.light.on(TEAK), self.light.on(0xfffaf0));
+        let wood = self.light.on(TEAK);
+        let cloth = self.light.on(0xfffaf0);
         self.canvas.oval((x + 85.0, y + 2.0), (90.0, 7.0), SHADE.faint(0.15));
         for right in [45.0, 145.0] {
             self.canvas.line((x + right, y), (x + right, y - 24.0), 7.0, wood);
@@ -224,7 +232,8 @@ impl Scene {
     pub(super) fn terrace(&mut self) {
         self.railing(770.0);
         self.planks(770.0, self.light.on(0xb98552));
-        let (accent, wood) = (self.light.on(self.rng.pick(ACCENTS)), self.light.on(0x5e3d27));
+        let accent = self.light.on(self.rng.pick(ACCENTS));
+        let wood = self.light.on(0x5e3d27);
         for (x, y) in
             [(self.rng.between(400.0, 470.0), 930.0), (self.rng.between(1_010.0, 1_080.0), 905.0)]
         {

@@ -26,7 +26,8 @@ impl Scene {
         self.canvas.glow(sun, 330.0, light.sun.faint(0.5));
         self.canvas.oval(sun, (44.0, 44.0), light.sun);
         for _ in 0..2 + self.rng.below(4) {
-            let (x, y) = (self.rng.between(-60.0, 1_400.0), self.rng.between(70.0, 330.0));
+            let x = self.rng.between(-60.0, 1_400.0);
+            let y = self.rng.between(70.0, 330.0);
             let size = self.rng.between(0.6, 1.3);
             let sky = light.zenith.mix(light.horizon, y / HORIZON);
             let colour =
@@ -70,7 +71,8 @@ impl Scene {
 
     fn sea(&mut self, sun_x: f32) {
         for haze in [0.65, 0.55, 0.4, 0.25] {
-            let (x, half) = (self.rng.between(0.0, WIDTH), self.rng.between(50.0, 190.0));
+            let x = self.rng.between(0.0, WIDTH);
+            let half = self.rng.between(50.0, 190.0);
             let height = self.rng.between(60.0, 190.0);
             let colour = self.light.far(0x2f6b55, haze);
             self.canvas.oval((x, HORIZON + 20.0), (half * 0.6, height), colour);
@@ -79,7 +81,8 @@ impl Scene {
         self.water(HORIZON, self.light.water, sun_x);
         let boat = (self.rng.between(100.0, 1_400.0), HORIZON + 60.0);
         self.boat(boat, 0.5);
-        let (sand, slope) = (self.light.on(0xf4e0b5), self.rng.between(-0.06, 0.06));
+        let sand = self.light.on(0xf4e0b5);
+        let slope = self.rng.between(-0.06, 0.06);
         for (top, colour) in [(716.0, WHITE.faint(0.7)), (734.0, sand.darker(0.08)), (756.0, sand)]
         {
             let shore = |x: f32| (x, top + (x - 750.0) * slope + (x / 130.0).sin() * 9.0);
@@ -92,8 +95,8 @@ impl Scene {
     /// A long-tail boat with its middle at the waterline.
     pub(super) fn boat(&mut self, (x, y): Point, size: f32) {
         let at = |right: f32, up: f32| (x + right * size, y - up * size);
-        let (wood, awning) =
-            (self.light.on(0x7a4526), self.rng.pick([0xd9483b, 0xf2b134, 0x2b6cb0]));
+        let wood = self.light.on(0x7a4526);
+        let awning = self.rng.pick([0xd9483b, 0xf2b134, 0x2b6cb0]);
         self.canvas.oval(at(0.0, -8.0), (105.0 * size, 7.0 * size), rgb(0).faint(0.15));
         for right in [-50.0, 25.0] {
             self.canvas.line(at(right, 5.0), at(right, 52.0), 4.0 * size, wood);
@@ -110,8 +113,8 @@ impl Scene {
         {
             let mut x = self.rng.between(-60.0, 0.0);
             while x < WIDTH {
-                let (width, height) =
-                    (self.rng.between(60.0, 135.0), self.rng.between(0.35, 1.0) * tallest);
+                let width = self.rng.between(60.0, 135.0);
+                let height = self.rng.between(0.35, 1.0) * tallest;
                 let colour =
                     self.light.far(self.rng.pick([0x4a6285, 0x5d7396, 0x7d8597, 0x3f5573]), haze);
                 self.tower([x, base - height, width, height], colour, haze < 0.6);
@@ -132,8 +135,8 @@ impl Scene {
         let rows = if has_windows { (height / 26.0) as usize } else { 0 };
         for (row, column) in (0..rows).flat_map(|row| (0..3).map(move |column| (row, column))) {
             let is_lit = self.light.has_lamps && self.rng.below(5) < 2;
-            let (left, top) =
-                (x + width * (0.1 + 0.22 * column as f32), y + 14.0 + 26.0 * row as f32);
+            let left = x + width * (0.1 + 0.22 * column as f32);
+            let top = y + 14.0 + 26.0 * row as f32;
             let glass = if is_lit { LAMP.faint(0.85) } else { self.light.horizon.faint(0.25) };
             self.canvas.rect([left, top, width * 0.15, 12.0], glass);
         }
@@ -144,7 +147,8 @@ impl Scene {
         for (base, height, haze) in
             [(450.0, 170.0, 0.72), (540.0, 150.0, 0.5), (640.0, 120.0, 0.26)]
         {
-            let (top, mist) = (self.light.far(green, haze), self.light.far(green, haze + 0.24));
+            let top = self.light.far(green, haze);
+            let mist = self.light.far(green, haze + 0.24);
             self.ridge(base, height, top, mist.lighter(0.15));
         }
         for (step, colour) in [0x6fae4e, 0x86bd55, 0x5fa048, 0x79b650].into_iter().enumerate() {
@@ -185,8 +189,8 @@ impl Scene {
         );
         self.canvas.oval((x, y - 95.0 * size), (54.0 * size, 72.0 * size), gold);
         for step in 0..4 {
-            let (half, up) =
-                ((62.0 + 13.0 * step as f32) * size, (92.0 - 23.0 * step as f32) * size);
+            let half = (62.0 + 13.0 * step as f32) * size;
+            let up = (92.0 - 23.0 * step as f32) * size;
             let colour = gold.darker(if step % 2 == 0 { 0.12 } else { 0.02 });
             self.canvas.round([x - half, y - up, 2.0 * half, 25.0 * size], 6.0, colour);
         }

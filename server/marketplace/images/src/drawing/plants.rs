@@ -16,7 +16,8 @@ impl Scene {
 
     fn palm(&mut self, (x, y): Point, height: f32) {
         let lean = self.rng.between(-0.22, 0.22) * height;
-        let (top, bark) = ((x + lean, y - height), self.light.on(0x8a6240));
+        let top = (x + lean, y - height);
+        let bark = self.light.on(0x8a6240);
         self.canvas.oval((x, y), (height * 0.12, height * 0.016), rgb(0).faint(0.12));
         self.canvas.curve([(x, y), (x, y - height * 0.55), top], height * 0.036, bark);
         for frond in 0..11 {
@@ -45,7 +46,8 @@ impl Scene {
         }
         let green = self.light.on(self.rng.pick([0x2c7446, 0x3a8549, 0x2a6b50]));
         for blob in 0..22 {
-            let (angle, far) = (self.rng.between(0.0, 6.3), self.rng.between(0.08, 0.25) * height);
+            let angle = self.rng.between(0.0, 6.3);
+            let far = self.rng.between(0.08, 0.25) * height;
             let centre = (x + angle.cos() * far, y - height * 0.72 + angle.sin() * far * 0.7);
             let radius = height * (0.15 - blob as f32 * 0.003);
             self.canvas.oval(
@@ -87,7 +89,8 @@ impl Scene {
     pub(super) fn potted(&mut self, (x, y): Point, height: f32) {
         let rim = (x, y - height * 0.28);
         for leaf in 0..9 {
-            let (angle, length) = (0.6 + 0.24 * leaf as f32, height * self.rng.between(0.55, 0.8));
+            let angle = 0.6 + 0.24 * leaf as f32;
+            let length = height * self.rng.between(0.55, 0.8);
             let at = |turn: f32, share: f32| {
                 (
                     rim.0 + (angle + turn).cos() * length * share,
@@ -97,7 +100,8 @@ impl Scene {
             let green = rgb(if leaf % 2 == 0 { 0x2b7049 } else { 0x449460 });
             self.canvas.leaf([rim, at(0.3, 0.7), at(-0.3, 0.7), at(0.0, 1.0)], green);
         }
-        let (wide, narrow) = (height * 0.15, height * 0.11);
+        let wide = height * 0.15;
+        let narrow = height * 0.11;
         let pot = [(x - wide, rim.1), (x + wide, rim.1), (x + narrow, y), (x - narrow, y)];
         self.canvas.oval((x, y), (wide * 1.3, wide * 0.18), rgb(0).faint(0.15));
         self.canvas.shape(&pot, rgb(self.rng.pick([0xc46f47, 0xf1ece2, 0x3d4654])));

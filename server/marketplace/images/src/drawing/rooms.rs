@@ -78,7 +78,8 @@ impl Scene {
 
     fn picture(&mut self, area: Area, accent: Colour) {
         let [x, y, width, height] = area;
-        let (right, bottom) = (x + width - 14.0, y + height - 14.0);
+        let right = x + width - 14.0;
+        let bottom = y + height - 14.0;
         self.canvas.rect(area, rgb(0x3a2f2a));
         self.canvas.rect([x + 5.0, y + 5.0, width - 10.0, height - 10.0], LINEN);
         let sun = (x + width * self.rng.between(0.35, 0.65), y + 58.0);
@@ -152,8 +153,8 @@ impl Scene {
 
     pub(super) fn bathroom(&mut self) {
         let wood = self.room([740.0, 150.0, 620.0, 470.0]);
-        let (tile, metal) =
-            (rgb(self.rng.pick(ACCENTS)).lighter(0.5), rgb(self.rng.pick([0xb8923f, 0x4b5563])));
+        let tile = rgb(self.rng.pick(ACCENTS)).lighter(0.5);
+        let metal = rgb(self.rng.pick([0xb8923f, 0x4b5563]));
         self.canvas.rect([0.0, 0.0, 620.0, FLOOR], tile);
         for joint in 1..13 {
             self.canvas.rect([0.0, 62.0 * joint as f32, 620.0, 2.0], WHITE.faint(0.5));

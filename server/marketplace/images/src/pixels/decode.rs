@@ -93,7 +93,8 @@ fn jpeg(file: &[u8]) -> Result<(RgbImage, Orientation), Refusal> {
     let enough = PHOTO_SIDES.into_iter().max().unwrap_or(SIDE_MAX);
     let scales = [(8, JpegScale::Eighth), (4, JpegScale::Quarter), (2, JpegScale::Half)];
     let scale = scales.into_iter().find(|(by, _)| sides.0.max(sides.1) >= enough * by);
-    let (by, planes) = (scale.map_or(1, |it| u64::from(it.0)), u64::from(info.components));
+    let by = scale.map_or(1, |it| u64::from(it.0));
+    let planes = u64::from(info.components);
     // A progressive file has all its coefficients in memory, at two bytes each.
     let kept = if decoder.buffers_all_coefficients() == Some(false) { 0 } else { 2 * planes };
     check_fits(sides.0, sides.1, |pixels| pixels * kept + pixels / (by * by) * (planes + 3))?;
@@ -119,7 +120,8 @@ fn png(file: &[u8]) -> Result<(RgbImage, Orientation), Refusal> {
 /// Only one opaque lossy frame. The lossless coder, which also codes transparency, builds tables
 /// whose size no header tells.
 fn webp(file: &[u8]) -> Result<(RgbImage, Orientation), Refusal> {
-    let (mut rest, mut frames) = (file.get(12..).unwrap_or_default(), Vec::new());
+    let mut rest = file.get(12..).unwrap_or_default();
+    let mut frames = Vec::new();
     while let Some((&[a, b, c, d, length @ ..], after)) = rest.split_first_chunk::<8>() {
         let length = u32::from_le_bytes(length) as usize;
         let chunk = after.get(..length).ok_or(Refusal::Damaged)?;
@@ -151,8 +153,8 @@ fn on_white(mut decoder: impl ImageDecoder) -> Result<(RgbImage, Orientation), R
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
     let mut samples = vec![0; usize::try_from(decoder.total_bytes()).or(Err(Refusal::TooLarge))?];
     decoder.read_image(&mut samples).map_err(refusal)?;
-    let (step, channels) =
-        (usize::from(colour.bytes_per_pixel()), usize::from(colour.channel_count()));
+    let step = usize::from(colour.bytes_per_pixel());
+    let channels = usize::from(colour.channel_count());
     let mut image = RgbImage::new(width, height);
     for (to, from) in image.pixels_mut().zip(samples.chunks_exact(step)) {
         let sample = |channel: usize| match from {

@@ -45,7 +45,8 @@ fn claims(keys: &Keys, more: &str) -> String {
 }
 
 fn claims_until(keys: &Keys, exp: u64, more: &str) -> String {
-    let (issuer, user) = (&keys.issuer, user_of(Role::Guest, "g"));
+    let issuer = &keys.issuer;
+    let user = user_of(Role::Guest, "g");
     format!(
         r#"{{"iss":"{issuer}","sub":"g","role":"guest","uid":"{user}","iat":1,"exp":{exp}{more}}}"#
     )
@@ -171,7 +172,8 @@ fn subjects_and_lifetimes_are_refused_one_past_their_bounds() {
 #[test]
 fn a_retired_key_verifies_only_what_it_signed_in_its_time() {
     let keys = keys("c1");
-    let (token, first) = (keys.mint(Role::Guest, "g", 3_600).unwrap(), keys.public()[0]);
+    let token = keys.mint(Role::Guest, "g", 3_600).unwrap();
+    let first = keys.public()[0];
     let issued_s = keys.verify(&token).unwrap().expires_s - 3_600;
     let retired = |at| vec![PublicKey { retired_s: Some(at), ..first }];
     for (public, verdict) in [

@@ -81,7 +81,8 @@ impl View {
     /// As the API's `bbox`.
     pub fn bbox(self) -> String {
         let (lon, lat) = self.centre;
-        let (across, up) = (self.width() / 2.0, self.span / 2.0);
+        let across = self.width() / 2.0;
+        let up = self.span / 2.0;
         format!("{:.4},{:.4},{:.4},{:.4}", lon - across, lat - up, lon + across, lat + up)
     }
 

@@ -45,7 +45,8 @@ fn numbers_are_read_exactly_or_refused() {
 
 #[test]
 fn a_date_needs_one_reading_or_a_declared_order() {
-    let (dmy, mdy) = (Some(DateOrder::Dmy), Some(DateOrder::Mdy));
+    let dmy = Some(DateOrder::Dmy);
+    let mdy = Some(DateOrder::Mdy);
     for (text, order, wanted) in [
         ("2027-04-01", dmy, "2027-04-01"),
         ("2027/4/1", None, "2027-04-01"),

@@ -29,7 +29,8 @@ fn drain(decoder: &mut Decoder) -> Vec<String> {
 }
 
 fn in_pieces(options: Options, input: &[u8], bytes: usize) -> Vec<String> {
-    let (mut decoder, mut found) = (Decoder::new(options), Vec::new());
+    let mut decoder = Decoder::new(options);
+    let mut found = Vec::new();
     for piece in input.chunks(bytes) {
         decoder.push(piece.to_vec().into());
         found.extend(drain(&mut decoder));
@@ -143,7 +144,8 @@ fn size_ratio_and_window_are_limited() {
             let options = Options { encoding, bounds, ..Options::default() };
             in_pieces(options, &compress(encoding, &text), usize::MAX).pop().unwrap()
         };
-        let (usual, bytes) = (Bounds::default(), text.len() as u64);
+        let usual = Bounds::default();
+        let bytes = text.len() as u64;
         assert_eq!(last(Bounds { stream_bytes: bytes, ..usual }), "100");
         assert_eq!(last(Bounds { stream_bytes: bytes - 1, ..usual }), "request.too_large");
         assert_eq!(last(Bounds { inflate_free: 0, ..usual }), "100");

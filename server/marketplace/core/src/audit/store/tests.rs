@@ -59,7 +59,8 @@ fn file(store: &Store, after: u64) -> PathBuf {
 }
 
 fn everything() -> Query {
-    let (filter, order) = (Filter::default(), Order::OldestFirst);
+    let filter = Filter::default();
+    let order = Order::OldestFirst;
     Query { filter, order, span: Span::ALL, limit: usize::MAX }
 }
 
@@ -79,7 +80,9 @@ fn pages_continue_at_a_node_with_other_segments() {
         (Order::NewestFirst, [52, 45, 38, 31, 24, 17, 10]),
     ] {
         for limit in 1..=8 {
-            let (mut found, mut rest, mut pages) = (Vec::new(), Some(Span::ALL), 0);
+            let mut found = Vec::new();
+            let mut rest = Some(Span::ALL);
+            let mut pages = 0;
             while let Some(span) = rest {
                 let query = Query { filter: filter.clone(), order, span, limit };
                 let page = query.run(&nodes[pages % 2].1, 0).unwrap();

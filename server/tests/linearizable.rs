@@ -13,7 +13,7 @@ use holdfast_testkit::{described, hotel, nodes};
 use std::io::Write as _;
 use std::net::SocketAddr;
 
-use api::{Fate, Honesty, Place, SharedClient};
+use api::{Fate, Honesty, Place, SharedCaller};
 use history::History;
 use holdfast_server::auth::Role;
 use holdfast_server::client::{Client, Limits};
@@ -84,7 +84,7 @@ impl RestartableServer {
     async fn record(&self, number: usize, seed: u64, honesty: Honesty) -> History {
         let place = self.place(number);
         let history = History::new(place.given);
-        let shared = SharedClient::new(vec![self.partner.clone()], place, &history, honesty);
+        let shared = SharedCaller::new(vec![self.partner.clone()], place, &history, honesty);
         let askers = (0..ASKERS).map(|asker| ask(&shared, seed.wrapping_add(asker)));
         futures_util::future::join_all(askers).await;
         history
@@ -101,7 +101,7 @@ impl Drop for RestartableServer {
 }
 
 /// A client that sends one request after the other.
-async fn ask(shared: &SharedClient<'_>, seed: u64) {
+async fn ask(shared: &SharedCaller<'_>, seed: u64) {
     let mut dice = StdRng::seed_from_u64(seed);
     let mut asker = shared.history.asker();
     for _ in 0..REQUESTS {

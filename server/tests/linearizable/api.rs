@@ -51,7 +51,7 @@ pub struct Place<'a> {
 }
 
 /// What the clients of one history share.
-pub struct SharedClient<'a> {
+pub struct SharedCaller<'a> {
     /// One per node. Each request starts at another node than the one before, and goes on to the
     /// next if that node does not answer.
     clients: Vec<Client>,
@@ -72,7 +72,7 @@ fn unique(what: &str) -> String {
     format!("{what}-{}", NEXT.fetch_add(1, SeqCst))
 }
 
-impl<'a> SharedClient<'a> {
+impl<'a> SharedCaller<'a> {
     pub fn new(
         clients: Vec<Client>,
         place: Place<'a>,

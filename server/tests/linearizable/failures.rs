@@ -14,7 +14,7 @@ use holdfast_testkit::soak::sized;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
-use super::api::{Honesty, Place, SharedClient};
+use super::api::{Honesty, Place, SharedCaller};
 use super::described;
 use super::history::History;
 use super::hotel::Hotel;
@@ -125,7 +125,7 @@ async fn histories_of_three_nodes_whose_leader_fails_are_linearizable() {
         let failure = FAILURES[number % FAILURES.len()];
         let place = place(&hotel, number);
         let history = History::new(place.given);
-        let shared = SharedClient::new(clients.clone(), place, &history, Honesty::Honest);
+        let shared = SharedCaller::new(clients.clone(), place, &history, Honesty::Honest);
         let (draws, after) = (dice.random::<u64>(), dice.random_range(2..12));
         let askers = (0..ASKERS).map(|asker| ask(&shared, draws.wrapping_add(asker)));
         let asked = futures_util::future::join_all(askers);
@@ -187,8 +187,8 @@ async fn plain_reads_from_a_node_that_is_cut_off_are_not_linearizable() {
         let history = History::new(i32::try_from(GIVEN).unwrap());
         let number = usize::from(fits);
         let writes =
-            SharedClient::new(at(leader), place(&hotel, number), &history, Honesty::Honest);
-        let reads = SharedClient::new(at(elsewhere), place(&hotel, number), &history, honesty);
+            SharedCaller::new(at(leader), place(&hotel, number), &history, Honesty::Honest);
+        let reads = SharedCaller::new(at(elsewhere), place(&hotel, number), &history, honesty);
         let asker = history.asker();
         let asker = writes.hold(asker, (0, 1), super::api::Fate::Answered).await;
         reads.look(asker, 0).await;

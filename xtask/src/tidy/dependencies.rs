@@ -31,6 +31,7 @@ pub const MAY_USE: [(&str, &[&str]); 26] = [
             "api-types",
             "http-client",
             "blobs",
+            "telemetry",
             "images",
             "marketplace-core",
         ],

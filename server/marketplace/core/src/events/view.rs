@@ -10,6 +10,7 @@ mod stays;
 use std::time::Duration;
 
 use holdfast_api_types::check::Check;
+use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::limits::EVENTS_WAIT_S_MAX;
 use holdfast_api_types::principal::Credential;
 use holdfast_api_types::problem::Problem;
@@ -51,7 +52,7 @@ impl EventParams {
         let hotel = self.hotel.as_deref().map(str::parse).transpose();
         Ok(Selection {
             limit: page::limit(self.limit)?,
-            hotel: hotel.map_err(|_| Problem::not_found("hotel"))?,
+            hotel: hotel.map_err(|_| Error::NotFound(Thing::Hotel))?,
             wait: Duration::from_secs(wait_s.into()),
             kinds,
             after,

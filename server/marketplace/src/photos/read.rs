@@ -114,8 +114,8 @@ impl Media {
         };
         let size = |frame: (u32, u32)| {
             let url = |format: Format| format!("{base}/{}", format.name(&stem, frame.0, frame.1));
-            let url = url(Format::Jpeg);
             let webp_url = url(Format::Webp);
+            let url = url(Format::Jpeg);
             Size { width: frame.0, height: frame.1, url, webp_url }
         };
         Some(frames(frame).into_iter().map(size).collect())

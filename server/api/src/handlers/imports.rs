@@ -47,6 +47,7 @@ pub struct Params {
     dates: Option<DateOrder>,
     /// The `digest` of `GET /v1/ari/digest?hotel={id}`, read before the dry run. The file is
     /// refused with 412 unless the hotel still has this digest when the file is queued.
+    #[param(pattern = "^[0-9a-f]{16}$")]
     digest: Option<String>,
 }
 

@@ -1,7 +1,7 @@
 //! Webhooks as one node takes part in them: any node manages them, and the leader sends.
 //!
-//! Requests write only an [`endpoint::Endpoint`], and the leader alone writes a
-//! [`progress::Progress`], so that neither keeps the other's transactions from succeeding.
+//! Requests write only an `endpoint::Endpoint`, and the leader alone writes a
+//! `progress::Progress`, so that neither keeps the other's transactions from succeeding.
 
 pub mod dial;
 mod endpoint;

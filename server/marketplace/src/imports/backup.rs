@@ -15,7 +15,7 @@ use crate::imports::limits::BACKUP_GRACE_EXTRA_MS;
 use crate::imports::queue::Queue;
 
 impl Imports {
-    /// Says that a backup copies the files at this interval. Call it before [`Self::run`].
+    /// Says that a backup copies the files at this interval. Call it before the jobs start.
     pub fn keep_for_backup(&self, every: Duration) {
         if matches!(self.files, Files::Disks(_)) {
             self.backup_grace_ms.get_or_init(|| every.as_secs() * 2_000 + BACKUP_GRACE_EXTRA_MS);

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 
-const catalogue = fs.readFileSync(new URL('../../../contract/locales/th.po', import.meta.url), 'utf8');
+const catalogue = fs.readFileSync(new URL('../../../api-types/locales/th.po', import.meta.url), 'utf8');
 
 const thai = new Map();
 for (const [, context, id, text] of catalogue.matchAll(/^(msgctxt .*\n)?msgid (.*)\nmsgstr (.*)$/gm)) {

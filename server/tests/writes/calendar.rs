@@ -58,7 +58,7 @@ async fn an_edit_and_its_undo_overwrite_only_what_their_sender_has_seen() {
     let undo_first = json!({"undo": first["undo"]});
     assert_refused(&send(&world, 1, "undo", &undo_first).await, 412, "precondition.failed");
     let altered = json!({"undo": format!("{}0", second["undo"].as_str().unwrap())});
-    assert_refused(&send(&world, 1, "undo", &altered).await, 422, "field.invalid");
+    assert_refused(&send(&world, 1, "undo", &altered).await, 422, "calendar.undo_invalid");
     succeed(&world, "undo", &json!({"undo": second["undo"]})).await;
     assert_eq!(succeed(&world, "undo", &undo_first).await["changed"], true);
     assert_eq!(succeed(&world, "undo", &undo_first).await["changed"], false);

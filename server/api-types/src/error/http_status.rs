@@ -156,7 +156,7 @@ fn of_calendar(error: CalendarError) -> Problem {
         }
         CalendarError::UnknownRow => {
             let detail = "must be ids of this hotel, its room types or its rate plans";
-            Problem::field("/rows", "field.invalid", detail)
+            Problem::field("/rows", "calendar.row_unknown", detail)
         }
         CalendarError::Unused { field, why } => {
             let refusal = match why {
@@ -187,7 +187,7 @@ fn of_calendar(error: CalendarError) -> Problem {
         )
         .decided(Some(decided)),
         CalendarError::UndoInvalid => {
-            Problem::field("/undo", "field.invalid", "This change can no longer be undone.")
+            Problem::field("/undo", "calendar.undo_invalid", "This change can no longer be undone.")
         }
     }
 }

@@ -313,8 +313,18 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["hotel.not_found", "room_type.not_found"],
         ],
         GetAriSource => &[&["not_found"]],
-        EditCalendar => &[RANGE, &["calendar.refused", "calendar.warning", "precondition.failed"]],
-        UndoCalendarEdit => &[&["calendar.refused", "precondition.failed"]],
+        EditCalendar => &[
+            RANGE,
+            &[
+                "calendar.refused",
+                "calendar.row_unknown",
+                "calendar.warning",
+                "precondition.failed",
+            ],
+        ],
+        UndoCalendarEdit => {
+            &[&["calendar.refused", "calendar.undo_invalid", "precondition.failed"]]
+        }
         CreateImport => {
             &[FILES, UPLOAD, &["currency.unknown", "precondition.failed", "upload.missing"]]
         }

@@ -6,6 +6,12 @@ super::codes! {
     ["age_bands.invalid", 422] "Invalid age bands"
         "The age bands are not in ascending order, are too many, or have charges out of range."
         "Send at most 8 bands, in ascending order up to age 17.";
+    ["calendar.row_unknown", 422] "Unknown row of the calendar"
+        "An id in `rows` is not this hotel's, nor that of one of its room types or rate plans."
+        "Read the hotel's room types and rate plans, and send their ids.";
+    ["calendar.undo_invalid", 422] "The edit cannot be undone"
+        "The token is not yours for this hotel, or one of its room types or rate plans is gone."
+        "Write the earlier values with a new edit.";
     ["calendar.warning", 422] "The edit needs your consent"
         "The edit of the calendar may have an effect that you do not intend; `detail` says which."
         "Correct the value, or send the edit again with `accept_warnings`.";

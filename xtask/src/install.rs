@@ -191,10 +191,25 @@ pub fn helm(sh: &Shell) -> Result<bool> {
     Ok(succeeds(sh, "command -v helm"))
 }
 
-/// `None` without micromamba, or if conda-forge has no build for this machine.
+/// The folder with conda-forge's build of the RocksDB that `librocksdb-sys` would compile.
+pub fn rocksdb(sh: &Shell) -> Option<PathBuf> {
+    let lock = sh.read_file(crate::root().join("Cargo.lock")).ok()?;
+    // The version of the crate ends with RocksDB's, as in "0.19.0+11.8.1".
+    let version = lock.split_once("name = \"librocksdb-sys\"")?.1.split(['+', '"']).nth(2)?;
+    conda_file(sh, "rocksdb", version, "lib/librocksdb.so")?.parent().map(Path::to_owned)
+}
+
 pub fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
+    conda_file(sh, name, version, &format!("bin/{program}"))
+}
+
+/// `None` without micromamba, or if conda-forge has no build for this machine.
+fn conda_file(sh: &Shell, name: &str, version: &str, file: &str) -> Option<PathBuf> {
+    // Stages run side by side, and share micromamba's cache.
+    static CONDA: Mutex<()> = Mutex::new(());
+    let _one_at_a_time = CONDA.lock();
     let home = cache().join(format!("conda-{name}-{version}"));
-    let installed = home.join("bin").join(program);
+    let installed = home.join(file);
     if !installed.exists() {
         let create = cmd!(sh, "micromamba create -y -q -p {home} -c conda-forge {name}={version}");
         create.quiet().ignore_stdout().run().ok()?;

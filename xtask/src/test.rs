@@ -75,11 +75,14 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
             });
         });
         stage("format", || check::format(sh))?;
+        beside(scope, sh, |sh| independent_stage("other lints", || check::without_compiler(sh)));
+        // Only now, so that the tools that others install are built without them.
+        sh.set_var("RUSTC_WORKSPACE_WRAPPER", crate::root().join("xtask/rustc-with-lints"));
+        borrow_rocksdb(sh);
         let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
         beside(scope, sh, move |sh| checkers.check(sh));
-        check::sources(sh)?;
-        let binary = stage("building the tests", || {
-            cmd!(sh, "cargo build --workspace --locked --quiet --tests").run()?;
+        let binary = stage("building the tests, with clippy and rustdoc", || {
+            cmd!(sh, "cargo build --workspace --locked --quiet --tests --examples").run()?;
             cargo::debug_binary(sh)
         })?;
         installing.join().expect("it does not panic");
@@ -93,6 +96,16 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
         independent_stage("tests of the next formats", || next_formats(sh));
         Ok(())
     })
+}
+
+/// Links conda-forge's build of our version of RocksDB, unless ours is compiled already.
+fn borrow_rocksdb(sh: &Shell) {
+    let builds = sh.read_dir(cargo::target_dir(sh).join("debug/build")).unwrap_or_default();
+    if !builds.iter().any(|build| build.join("out/librocksdb.a").exists())
+        && let Some(libraries) = install::rocksdb(sh)
+    {
+        set_default(sh, "ROCKSDB_LIB_DIR", libraries);
+    }
 }
 
 fn beside<'scope>(

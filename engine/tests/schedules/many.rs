@@ -44,7 +44,7 @@ fn explore<S: Scheduler + 'static>(name: &str, schedules: usize, by: fn(u64, usi
 
 #[test]
 fn the_mix_keeps_its_sums_under_random_schedules() {
-    explore("random", 1_500, |seed, count| RandomScheduler::new_from_seed(seed, count));
+    explore("random", 1_500, RandomScheduler::new_from_seed);
 }
 
 /// Few preemptions at unlikely places, which random schedules hardly ever reach.

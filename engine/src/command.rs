@@ -68,13 +68,15 @@ use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
 use crate::ids::PartnerId;
 
-/// Who makes a request.
+/// Who makes a request. The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub enum Principal {
     Guest(u128),
     /// A partner organisation.
     Partner(u128),
     Admin(u128),
+    /// A front end or reseller, with the powers of a guest. Only in logs with the second rules.
+    Agent(u128),
 }
 
 impl Principal {
@@ -82,6 +84,12 @@ impl Principal {
     #[must_use]
     pub const fn is_guest(self) -> bool {
         matches!(self, Self::Guest(_))
+    }
+
+    /// Whether it acts for hotels, as opposed to buying from them.
+    #[must_use]
+    pub const fn is_staff(self) -> bool {
+        matches!(self, Self::Partner(_) | Self::Admin(_))
     }
 
     /// Whether this principal may read and change what `owner` made in a hotel of `partner`.
@@ -94,7 +102,7 @@ impl Principal {
     #[must_use]
     pub fn acts_for(self, partner: PartnerId) -> bool {
         match self {
-            Self::Guest(_) => false,
+            Self::Guest(_) | Self::Agent(_) => false,
             Self::Partner(id) => id == partner.0,
             Self::Admin(_) => true,
         }
@@ -109,6 +117,7 @@ impl Principal {
             Self::Guest(id) => (0, Owner::GUEST, id),
             Self::Partner(id) => (1, 0, id),
             Self::Admin(id) => (2, 0, id),
+            Self::Agent(id) => (3, 0, id),
         };
         let digest = xxhash_rust::xxh3::xxh3_64_with_seed(&id.to_be_bytes(), seed);
         Owner(Owner::NAMED | kind | (digest & (Owner::GUEST - 1)))
@@ -125,7 +134,7 @@ impl Owner {
     const NAMED: u64 = 1 << (Self::BITS - 1);
     const GUEST: u64 = 1 << (Self::BITS - 2);
 
-    /// Whether it is a guest, as opposed to an organisation. Their shares differ.
+    /// Whether it is a guest, as opposed to an organisation or an agent. Their shares differ.
     #[must_use]
     pub const fn is_guest(self) -> bool {
         self.0 & Self::GUEST != 0

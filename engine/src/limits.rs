@@ -68,6 +68,8 @@ pub const PAYMENT_STEPS_MAX: usize = 128;
 /// Where a deployment limits a guest's share of a cell: one guest may hold one in this many of the
 /// rooms that would be free without that guest's holds, and always at least one.
 pub const QUOTA_SHARE_OF_FREE: u32 = 4;
+/// Room-nights in the live holds of one agent in one hotel, unless the log names another quota.
+pub const AGENT_ROOM_NIGHTS_DEFAULT: u32 = 3_000;
 /// Holds that one sweep expires.
 pub const SWEEP_MAX: u32 = 4_096;
 /// Entries of the expiry index that one sweep reads, outdated ones included.

@@ -4,10 +4,15 @@
 //! none of that has changed (optimistic concurrency control). So rules about accounts can change
 //! without a new version of the engine's rules. **Invariant**: no version is used for two writes
 //! of one key, even if the record was removed in between.
+//!
+//! The one record that apply reads is [`AGENT_QUOTA`].
 
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
 use crate::ids::{HotelId, PartnerId};
+
+/// The room-nights that one agent may hold in one hotel, as a `u32`; 0 for no limit.
+pub const AGENT_QUOTA: Key = Key { table: 66, id: 0 };
 
 /// Names a record. Keys are ordered by table, then by id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]

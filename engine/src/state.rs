@@ -1,5 +1,6 @@
 //! The state: one [`Writer`] that applies the log, any number of [`Reader`]s.
 
+mod agents;
 mod archive;
 pub mod arrivals;
 mod audit;

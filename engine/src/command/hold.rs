@@ -44,7 +44,7 @@ pub struct Hold {
     pub block: Option<BlockId>,
     /// The promotion whose code the guest entered.
     pub promo: Option<Box<promo::PromoRequest>>,
-    /// Never a guest's. A complimentary stay has no promotion.
+    /// Never a guest's or an agent's. A complimentary stay has no promotion.
     pub sale: Option<Box<Sale>>,
 }
 
@@ -187,7 +187,7 @@ impl Hold {
             && self.client_reference.as_ref().is_none_or(|text| text.len() <= REFERENCE_BYTES_MAX)
             && self.promo.as_ref().is_none_or(|asked| asked.is_valid())
             && self.sale.as_ref().is_none_or(|sale| {
-                !self.principal.is_guest()
+                self.principal.is_staff()
                     && sale.channel.as_deref().is_none_or(Sale::is_channel)
                     && !(sale.complimentary && self.promo.is_some())
             })
@@ -254,8 +254,8 @@ impl Hold {
         let Some(hotel) = guard.as_ref().and_then(|guard| guard.as_ref()) else {
             return Err(Code::NotFound.into());
         };
-        // Guests may hold rooms in any hotel; partners only in their own.
-        if !self.principal.is_guest() && !self.principal.acts_for(hotel.partner) {
+        // Guests and agents may hold rooms in any hotel; partners only in their own.
+        if self.principal.is_staff() && !self.principal.acts_for(hotel.partner) {
             return Err(Code::NotFound.into());
         }
         stay::check_dates(shared, hotel, self.stay, writer.now_ms)?;

@@ -61,7 +61,7 @@ impl Terms {
     #[must_use]
     pub fn channel(&self) -> &str {
         let named = self.sale().and_then(|sale| sale.channel.as_deref());
-        named.unwrap_or(Sale::usual_channel(self.principal.is_guest()))
+        named.unwrap_or(Sale::usual_channel(self.principal))
     }
 
     /// Whether it is free of charge.

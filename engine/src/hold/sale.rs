@@ -1,6 +1,6 @@
 //! How a stay was sold: its channel, and whether it is complimentary.
 //!
-//! **Invariant**: only a partner or an admin says either; a guest's own stay is direct and paid.
+//! **Invariant**: only a partner or an admin says either; the stays of guests and agents are paid.
 
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
@@ -20,10 +20,14 @@ impl Sale {
     /// What a complimentary stay takes off its price.
     pub const DISCOUNT: Discount = Discount::PercentBp(10_000);
 
-    /// The channel of a stay that names none: `direct` for guests, otherwise `partner`.
+    /// The channel of a stay that names none, by who made it.
     #[must_use]
-    pub const fn usual_channel(is_guest: bool) -> &'static str {
-        if is_guest { "direct" } else { "partner" }
+    pub const fn usual_channel(principal: Principal) -> &'static str {
+        match principal {
+            Principal::Guest(_) => "direct",
+            Principal::Agent(_) => "agent",
+            Principal::Partner(_) | Principal::Admin(_) => "partner",
+        }
     }
 
     /// Whether it has 1 to 32 lower-case letters, digits and underscores.
@@ -36,7 +40,7 @@ impl Sale {
     /// As commands and terms keep it: `None` if it says only what is usual for the principal.
     #[must_use]
     pub fn unless_usual(mut self, principal: Principal) -> Option<Box<Self>> {
-        self.channel.take_if(|channel| channel == Self::usual_channel(principal.is_guest()));
+        self.channel.take_if(|channel| channel == Self::usual_channel(principal));
         (self != Self::default()).then(|| Box::new(self))
     }
 }

@@ -31,6 +31,8 @@ pub enum Cap {
     RoomTypeRatePlans,
     /// Rate plans derived from one plan.
     DerivedRatePlans,
+    /// Room-nights in the live holds of one agent in one hotel.
+    AgentRoomNights,
 }
 
 impl Cap {
@@ -42,6 +44,7 @@ impl Cap {
             Self::Rooms => "rooms",
             Self::RoomNights => "room_nights",
             Self::CellShare => "cell_share",
+            Self::AgentRoomNights => "agent_room_nights",
             Self::HoldsKept => "holds_kept",
             Self::KeysKept => "keys_kept",
             Self::BookingsKept => "bookings_kept",

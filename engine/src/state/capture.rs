@@ -104,6 +104,7 @@ impl Writer {
             closures,
             keys,
             usage,
+            agent_holds: _,
             references,
             references_until,
             retiring,

@@ -140,6 +140,7 @@ impl Writer {
         if let Principal::Guest(guest) = principal {
             self.add_usage(UserId(guest), terms);
         }
+        self.agent_holds.add(terms);
         self.put_reference(principal, terms.client_reference(), Reference::live(id));
         self.reserve_promo(terms);
         // A revived hold already has a record.
@@ -194,6 +195,7 @@ impl Writer {
         if let Principal::Guest(guest) = terms.principal {
             self.subtract_usage(UserId(guest), terms);
         }
+        self.agent_holds.remove(terms);
     }
 
     /// Turns a live hold into a booking: its rooms become sold.
@@ -229,7 +231,8 @@ impl Writer {
     }
 
     /// Checks that a guest may hold this much more: holds, rooms and room-nights, then the share of
-    /// each cell if that is limited. Due holds do not count. Partners and admins have no quota.
+    /// each cell if that is limited. Due holds do not count. Agents have a quota of their own,
+    /// and partners and admins have none.
     ///
     /// The limit of room-nights is never below the hotel's longest stay, so that a guest can hold
     /// one room for it.
@@ -238,6 +241,9 @@ impl Writer {
         wish: &command::Hold,
         hotel: &Hotel,
     ) -> Result<(), Stop<Refusal>> {
+        if let Principal::Agent(agent) = wish.principal {
+            return Ok(self.check_agent_quota(agent, wish)?);
+        }
         let (Principal::Guest(guest), Some(settings)) = (wish.principal, self.shared.settings())
         else {
             return Ok(());

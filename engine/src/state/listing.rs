@@ -17,6 +17,7 @@ pub enum Booker {
     Guest(UserId),
     Partner(PartnerId),
     Admin(UserId),
+    Agent(UserId),
 }
 
 impl From<Principal> for Booker {
@@ -25,6 +26,7 @@ impl From<Principal> for Booker {
             Principal::Guest(id) => Self::Guest(UserId(id)),
             Principal::Partner(id) => Self::Partner(PartnerId(id)),
             Principal::Admin(id) => Self::Admin(UserId(id)),
+            Principal::Agent(id) => Self::Agent(UserId(id)),
         }
     }
 }
@@ -35,6 +37,7 @@ impl Booker {
             Self::Guest(id) => Principal::Guest(id.0),
             Self::Partner(id) => Principal::Partner(id.0),
             Self::Admin(id) => Principal::Admin(id.0),
+            Self::Agent(id) => Principal::Agent(id.0),
         }
     }
 }

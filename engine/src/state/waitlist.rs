@@ -172,7 +172,7 @@ impl Writer {
     pub(crate) fn may_wait(&self, hotel: HotelIx, principal: Principal) -> bool {
         let there = self.waiting.queues.get(&hotel).map_or(0, BTreeMap::len);
         let own = self.waiting.of_guest.get(&principal).copied().unwrap_or(0);
-        there < WAITLIST_PER_HOTEL_MAX && (!principal.is_guest() || own < WAITLIST_PER_GUEST_MAX)
+        there < WAITLIST_PER_HOTEL_MAX && (principal.is_staff() || own < WAITLIST_PER_GUEST_MAX)
     }
 
     /// Whether somebody waits for one of these room types on one of these nights.

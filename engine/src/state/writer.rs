@@ -8,6 +8,7 @@ use std::hash::RandomState;
 use std::sync::Arc;
 
 use super::Shared;
+use super::agents::AgentHolds;
 use super::bases::Bases;
 use super::blocks::Releases;
 use super::bounds::Bounds;
@@ -65,6 +66,7 @@ pub struct Writer {
     /// The live holds of all hotels.
     pub(super) live_holds: u64,
     pub(super) usage: Arc<Usages>,
+    pub(super) agent_holds: AgentHolds,
     /// Derived from the records.
     pub(crate) owners: Owners,
     /// Hashed with a secret, because clients choose the names.
@@ -112,6 +114,7 @@ impl Writer {
             hotel_holds: Vec::new(),
             live_holds: 0,
             usage: Arc::default(),
+            agent_holds: AgentHolds::default(),
             owners: Owners::default(),
             references: Arc::default(),
             references_until: BTreeMap::new(),

@@ -277,7 +277,7 @@ fn claim_of_hold(hold: &Hold) -> Option<Claim> {
     let terms = &hold.terms;
     let guest = match terms.principal {
         Principal::Guest(guest) => Some(guest),
-        Principal::Partner(_) | Principal::Admin(_) => None,
+        Principal::Partner(_) | Principal::Admin(_) | Principal::Agent(_) => None,
     };
     let live = LiveHold { hotel: terms.hotel, expires_ms: hold.expires_ms, guest };
     let (kind, rooms, block) = (Kind::Held, rooms_of(terms), terms.block());

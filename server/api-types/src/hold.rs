@@ -61,7 +61,7 @@ pub struct HoldBody {
     /// The group block from which to take all the rooms.
     pub block_id: Option<String>,
     /// How it was sold, such as `phone`: up to 32 lower-case letters, digits and underscores. Only
-    /// for partners and admins. Default: `direct` for guests, otherwise `partner`.
+    /// for partners and admins. Default: `direct` for guests, `agent` for agents, otherwise `partner`.
     pub channel: Option<String>,
     /// Whether the stay is free of charge. Only for partners and admins, and not with `promo_code`.
     #[serde(default)]

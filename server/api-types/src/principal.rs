@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use utoipa::ToSchema;
 
-/// The role of a user.
+/// The role of a caller.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 #[schema(as = UserRole)]
@@ -21,16 +21,18 @@ pub enum Role {
     Guest,
     Partner,
     Admin,
+    Agent,
 }
 
 impl Role {
-    pub const ALL: [Self; 3] = [Self::Guest, Self::Partner, Self::Admin];
+    pub const ALL: [Self; 4] = [Self::Guest, Self::Partner, Self::Admin, Self::Agent];
 
     pub fn name(self) -> &'static str {
         match self {
             Self::Guest => "guest",
             Self::Partner => "partner",
             Self::Admin => "admin",
+            Self::Agent => "agent",
         }
     }
 
@@ -40,13 +42,14 @@ impl Role {
             Self::Guest => "a guest",
             Self::Partner => "a partner",
             Self::Admin => "an admin",
+            Self::Agent => "an agent",
         }
     }
 }
 
 /// The text is not a role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("a role must be guest, partner or admin")]
+#[error("a role must be guest, partner, admin or agent")]
 pub struct NoRole;
 
 impl FromStr for Role {
@@ -83,7 +86,8 @@ pub enum Credential {
         /// Whether the user is an owner of the organisation, as opposed to staff.
         is_owner: bool,
     },
-    /// An API key. The principal's user id has the digits of the key's id.
+    /// An API key, whose id is the subject. A partner's user id has the digits of that id; an
+    /// agent has the same user id with every key.
     ApiKey(Vec<Scope>),
 }
 
@@ -155,7 +159,17 @@ impl Principal {
         if let Credential::Session { id, .. } = self.credential { Some(id) } else { None }
     }
 
-    /// The engine's principal: a guest or admin by user, a partner by organisation.
+    /// The id of the user or API key that acts, for the audit trail.
+    pub fn actor(&self) -> u128 {
+        match (self.role, &self.credential) {
+            (Role::Agent, Credential::ApiKey(_)) => {
+                self.subject.parse::<ApiKeyId>().map_or(self.user.0, |key| key.0)
+            }
+            _ => self.user.0,
+        }
+    }
+
+    /// The engine's principal: a guest, agent or admin by user, a partner by organisation.
     pub fn acting(&self) -> EnginePrincipal {
         match (self.role, self.org) {
             (Role::Guest, _) => EnginePrincipal::Guest(self.user.0),
@@ -163,6 +177,7 @@ impl Principal {
             // A partner token without an organisation is refused when it is read.
             (Role::Partner, None) => EnginePrincipal::Partner(self.user.0),
             (Role::Admin, _) => EnginePrincipal::Admin(self.user.0),
+            (Role::Agent, _) => EnginePrincipal::Agent(self.user.0),
         }
     }
 }
@@ -178,6 +193,7 @@ pub fn user_of(role: Role, subject: &str) -> UserId {
         Role::Guest => "guest",
         Role::Partner => "partner-user",
         Role::Admin => "admin",
+        Role::Agent => "agent",
     };
     UserId(in_first_group(digest_id(kind, subject)))
 }
@@ -191,7 +207,7 @@ pub fn api_key_id(minted: u128) -> ApiKeyId {
     ApiKeyId(minted & !KEY_MASK | KEY_MARK)
 }
 
-/// The public id of the user or API key in [`Principal::user`].
+/// The public id of the user or API key in [`Principal::actor`].
 pub fn actor_name(id: u128) -> String {
     if id & KEY_MASK == KEY_MARK { ApiKeyId(id).to_string() } else { UserId(id).to_string() }
 }

@@ -220,6 +220,10 @@ impl TestNode {
         self.caller(Role::Partner, subject)
     }
 
+    pub fn agent(&self, subject: &str) -> Caller {
+        self.caller(Role::Agent, subject)
+    }
+
     pub fn admin(&self) -> Caller {
         self.caller(Role::Admin, "root")
     }

@@ -55,7 +55,7 @@ pub fn operations(methods: &[&str]) -> Vec<String> {
 impl Case {
     pub fn new(operation: &str, who: &Who, path: impl Into<String>, status: u16) -> Self {
         let other = match who.0 {
-            Role::Guest => partner(),
+            Role::Guest | Role::Agent => partner(),
             Role::Partner => admin(),
             Role::Admin => Who(Role::Admin, "second".to_owned()),
         };

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::principal::{Principal, Role};
 use holdfast_marketplace::accounts::oidc::sign_in::{Failure, Session, SignIn};
 use holdfast_marketplace::waits;
 use http::{HeaderMap, header};
@@ -50,7 +50,10 @@ impl SiteState {
             return Resumed { has_changed: !sealed.is_empty(), ..Resumed::default() };
         };
         let verified = self.state.outside_issuer.as_ref().and_then(|it| it.verify(&session.token));
-        let user = verified.and_then(Result::ok).map(|principal| user_of(principal, &session));
+        let user = verified
+            .and_then(Result::ok)
+            .filter(|it| it.role != Role::Agent)
+            .map(|principal| user_of(principal, &session));
         Resumed { session: Some(Arc::new(session)), user, has_changed: false }
     }
 

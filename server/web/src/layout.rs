@@ -109,7 +109,9 @@ impl PageContext {
     pub(crate) fn main_links(&self) -> Vec<Link> {
         let own = [("/bookings", self.t("My bookings")), ("/profile", self.t("Profile"))];
         let work = match self.role() {
-            None => return self.links("", [("/partner", self.t("For hotels"))]),
+            None | Some(Role::Agent) => {
+                return self.links("", [("/partner", self.t("For hotels"))]);
+            }
             Some(Role::Guest) => ("/partner", self.t("For hotels")),
             Some(Role::Partner) => ("/partner", self.t("Hotel portal")),
             Some(Role::Admin) => ("/admin", self.t("Console")),

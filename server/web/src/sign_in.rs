@@ -91,7 +91,7 @@ fn next<'f>(form: &'f Form, session: &SignedIn) -> &'f str {
 
 fn home(role: Role) -> &'static str {
     match role {
-        Role::Guest => "/",
+        Role::Guest | Role::Agent => "/",
         Role::Partner => "/partner",
         Role::Admin => "/admin",
     }

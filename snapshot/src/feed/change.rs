@@ -56,6 +56,7 @@ pub enum Role {
     Guest,
     Partner,
     Admin,
+    Agent,
 }
 
 choices!(Role {
@@ -63,6 +64,7 @@ choices!(Role {
     Guest = 1, "guest";
     Partner = 2, "partner";
     Admin = 3, "admin";
+    Agent = 4, "agent";
 });
 
 impl Role {
@@ -73,6 +75,7 @@ impl Role {
             Self::Guest => "guest",
             Self::Partner => "partner",
             Self::Admin => "admin",
+            Self::Agent => "agent",
         }
     }
 }
@@ -81,7 +84,7 @@ impl Role {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Owner {
     pub role: Role,
-    /// For a guest, a digest; for a partner or an admin, the id.
+    /// For a guest or an agent, a digest; for a partner or an admin, the id.
     pub id: u128,
 }
 
@@ -108,6 +111,7 @@ impl From<Principal> for Owner {
             Principal::Guest(id) => (Role::Guest, id),
             Principal::Partner(id) => (Role::Partner, id),
             Principal::Admin(id) => (Role::Admin, id),
+            Principal::Agent(id) => (Role::Agent, id),
         };
         Self { role, id }
     }

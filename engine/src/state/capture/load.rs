@@ -400,6 +400,7 @@ impl Writer {
         self.share_basis(&mut hold.terms);
         if hold.is_live() {
             self.list_live(hold.terms.hotel, hold.expires_ms, hold.terms.id);
+            self.agent_holds.add(&hold.terms);
         }
         self.holds_count += 1;
         self.owners.add(hold.terms.principal.owner(), Kept::Holds);

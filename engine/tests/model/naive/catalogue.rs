@@ -14,7 +14,7 @@ use crate::world::traffic::ZONES;
 /// Whether a principal acts for a partner's hotels.
 pub fn acts(principal: Principal, partner: PartnerId) -> bool {
     match principal {
-        Principal::Guest(_) => false,
+        Principal::Guest(_) | Principal::Agent(_) => false,
         Principal::Partner(id) => id == partner.0,
         Principal::Admin(_) => true,
     }

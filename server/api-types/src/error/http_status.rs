@@ -392,6 +392,13 @@ fn of_refused(refused: &Refused) -> Problem {
         problem =
             problem.with("nearest", nearest.iter().map(NearestView::from).collect::<Vec<_>>());
     }
+    if refusal.cap == Some(Cap::AgentRoomNights) {
+        problem.set_detail(message!(
+            "This would be more room-nights than one agent may hold in one hotel; hold fewer, or \
+             release some."
+        ));
+        return if refused.exceeds_alone { problem } else { problem.retry_after(30) };
+    }
     if refused.exceeds_alone {
         problem.set_detail(message!(
             "This is more than one guest may hold at a time; request fewer rooms, or contact the \

@@ -191,6 +191,7 @@ fn limit_of(cap: Cap, reader: &Reader) -> Option<u32> {
         Cap::Holds => return Some(quota.holds),
         Cap::Rooms => return Some(quota.rooms),
         Cap::RoomNights => return Some(quota.room_nights),
+        Cap::AgentRoomNights => return Some(reader.agent_quota()),
         // Guests and organisations have different limits.
         Cap::HoldsKept | Cap::KeysKept | Cap::BookingsKept | Cap::CellShare => return None,
         Cap::Sources => SOURCES_PER_PARTNER_MAX,

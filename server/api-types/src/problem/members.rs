@@ -28,7 +28,7 @@ pub struct Members {
     hold_id: Option<String>,
     /// The limit that was reached, for `hold.quota_exceeded`.
     cap: Option<Cap>,
-    /// How much one guest may hold.
+    /// How much one guest or agent may hold.
     limit: Option<u32>,
     /// The path of the hold or booking that has the reference, for `reference.duplicate`.
     #[schema(pattern = "^/v1/")]
@@ -40,7 +40,7 @@ pub struct Members {
     oldest: Option<String>,
 }
 
-/// What the hold limits of a guest count.
+/// What the hold limits of a guest or an agent count.
 #[derive(ToSchema)]
 #[schema(rename_all = "snake_case")]
 #[expect(dead_code, reason = "the engine's words, for the description")]
@@ -49,4 +49,5 @@ enum Cap {
     Rooms,
     RoomNights,
     CellShare,
+    AgentRoomNights,
 }

@@ -386,6 +386,7 @@ pub fn codes_of(operation: Operation, described: &Value) -> Vec<&'static Known> 
         (operation.has(Flag::OwnAccounts), &["auth.external"]),
         (operation.needs_approval() && is_for_partners, &["partner.pending", "partner.suspended"]),
         (operation.method() != Method::GET, WRITING),
+        (operation.is_write_of_agents(), &["engine.upgrading"]),
         (described.get("requestBody").is_some(), BODY),
         (has_parameter(described, "cursor"), &["cursor.invalid"]),
         (has_parameter(described, "Idempotency-Key"), KEY),

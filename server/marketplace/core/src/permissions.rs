@@ -6,6 +6,7 @@
 mod operations;
 pub mod operator_calls;
 
+use holdfast_api_types::error::Unavailable;
 use holdfast_api_types::error::permission::PermissionError;
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::principal::{Credential, Principal, Role, Scope};
@@ -113,6 +114,16 @@ impl Operation {
         self.method() != Method::GET && !self.has(Flag::WhileSuspended)
     }
 
+    /// Whether an agent can use it to write. The log's first rules know no agents.
+    pub fn is_write_of_agents(self) -> bool {
+        self.method() != Method::GET
+            && match self.access() {
+                Access::SignedIn => true,
+                Access::Anyone => self.has(Flag::OwnAccounts),
+                _ => false,
+            }
+    }
+
     /// The status of the caller's organisation, if it restricts this operation.
     pub fn restriction(self, app: &App, caller: &Principal) -> Option<Status> {
         let organisation = caller.org.filter(|_| self.needs_approval())?;
@@ -146,7 +157,8 @@ impl Operation {
         }
     }
 
-    /// The same at the start of a request. It also counts the write of a pending organisation.
+    /// The same at the start of a request. It also counts the write of a pending organisation, and
+    /// refuses that of an agent while some node could not read it.
     pub async fn admit(
         self,
         app: &App,
@@ -154,6 +166,10 @@ impl Operation {
         has_external_issuer: bool,
     ) -> Result<(), Error> {
         self.check(app, caller, has_external_issuer).map_err(Error::Permission)?;
+        let is_agent = caller.is_some_and(|it| it.role == Role::Agent);
+        if is_agent && !app.reader().rules().at_least(2) && self.is_write_of_agents() {
+            return Err(Error::Unavailable(Unavailable::Upgrading));
+        }
         let pending = caller.filter(|it| self.restriction(app, it) == Some(Status::Pending));
         if let Some(organisation) = pending.and_then(|caller| caller.org) {
             Box::pin(app.count_pending_write(organisation)).await?;
@@ -197,15 +213,15 @@ mod tests {
             expires_s: 0,
             credential: Credential::Token,
         });
-        // Whether it admits nobody in particular, and then a guest, a partner and an admin.
+        // Whether it admits nobody in particular, and then a guest, a partner, an admin and an agent.
         for (access, without_token, by_role) in [
-            (Access::Open, true, [true, true, true]),
-            (Access::Anyone, true, [true, true, true]),
-            (Access::SignedIn, false, [true, true, true]),
-            (Access::Guests, false, [true, false, false]),
-            (Access::Partners, false, [false, true, false]),
-            (Access::Managers, false, [false, true, true]),
-            (Access::Admins, false, [false, false, true]),
+            (Access::Open, true, [true, true, true, true]),
+            (Access::Anyone, true, [true, true, true, true]),
+            (Access::SignedIn, false, [true, true, true, true]),
+            (Access::Guests, false, [true, false, false, false]),
+            (Access::Partners, false, [false, true, false, false]),
+            (Access::Managers, false, [false, true, true, false]),
+            (Access::Admins, false, [false, false, true, false]),
         ] {
             assert_eq!(access.check(None).is_ok(), without_token, "{access:?}");
             let admitted = callers.each_ref().map(|caller| access.check(Some(caller)).is_ok());

@@ -34,6 +34,8 @@ pub enum Table {
     ApiKeys = 12,
     ApiKeySeeds = 13,
     SigningKeys = 14,
+    AgentQuota = 66,
+    AgentKeys = 67,
     Imports = 15,
     ImportOutcomes = 16,
     ImportErrors = 17,
@@ -136,7 +138,7 @@ impl Transaction<'_> {
         &mut self,
         caller: &holdfast_api_types::principal::Principal,
     ) -> Result<(), Error> {
-        self.by(caller.acting(), caller.user);
+        self.by(caller.acting(), UserId(caller.actor()));
         let Some(session) = caller.session() else { return Ok(()) };
         let key = Key { table: Table::Sessions as u8, id: session.0 };
         let version = self.app.reader().registry().version(key).ok_or(Error::Revoked)?;

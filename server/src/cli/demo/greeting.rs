@@ -39,7 +39,7 @@ pub async fn print(server: &Server, demo: &Demo, accounts: &Accounts) -> anyhow:
     println!("PARTNER={owner}\n");
     println!("ADMIN={admin}\n");
     let more = format!("holdfast token --data-dir {data_dir} --role admin --sub demo-admin");
-    println!("To create another (--role guest, partner or admin): {more}\n");
+    println!("To create another (--role guest, partner, admin or agent): {more}\n");
     match example(&url, today(server.state())?).await? {
         Some(lines) => println!("{lines}"),
         None => println!("No rooms are available two weeks from now; search for other dates."),

@@ -41,7 +41,12 @@ impl Terms {
     /// The way it was sold, such as `direct`.
     #[must_use]
     pub fn channel(&self) -> &str {
-        let usual = holdfast_engine::hold::Sale::usual_channel(self.owner.role == Role::Guest);
+        let id = self.owner.id;
+        let usual = holdfast_engine::hold::Sale::usual_channel(match self.owner.role {
+            Role::Guest => holdfast_engine::Principal::Guest(id),
+            Role::Agent => holdfast_engine::Principal::Agent(id),
+            Role::System | Role::Partner | Role::Admin => holdfast_engine::Principal::Partner(id),
+        });
         self.sale.as_ref().map_or(usual, |sale| &sale.channel)
     }
 

@@ -19,6 +19,7 @@ pub fn who(command: &Command) -> String {
         Some(Principal::Guest(id)) => format!("guest {}", UserId(id)),
         Some(Principal::Partner(id)) => format!("partner {}", PartnerId(id)),
         Some(Principal::Admin(id)) => format!("admin {}", UserId(id)),
+        Some(Principal::Agent(id)) => format!("agent {}", UserId(id)),
     }
 }
 

@@ -32,9 +32,9 @@ pub struct AuditRecord {
     pub hotel_id: Option<String>,
     /// The partner that it was about at that time.
     pub partner_id: Option<String>,
-    /// `guest`, `partner`, `admin`, `operator`, or `system` for what nobody asked for.
+    /// `guest`, `partner`, `admin`, `agent`, `operator`, or `system` for what nobody asked for.
     pub role: String,
-    /// In whose name it was done: a user or a partner organisation.
+    /// In whose name it was done: a user, an agent or a partner organisation.
     pub principal: Option<String>,
     /// Who did it: a user or an API key.
     pub actor: Option<String>,

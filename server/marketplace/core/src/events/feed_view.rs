@@ -27,7 +27,7 @@ pub struct ChangeView {
 /// Who did it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ByView {
-    /// `system`, `guest`, `partner` or `admin`.
+    /// `system`, `guest`, `partner`, `admin` or `agent`.
     pub role: String,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub principal: Option<String>,

@@ -42,7 +42,7 @@ impl OnBehalfOf<'_> {
         let app = self.app;
         let reader = app.reader();
         let sale = draft.sale.clone().unless_usual(self.acting());
-        if sale.is_some() && self.acting().is_guest() {
+        if sale.is_some() && !self.acting().is_staff() {
             return Err(Error::SaleByGuest);
         }
         let hotel = self.holdable_hotel(draft)?;
@@ -88,14 +88,14 @@ impl OnBehalfOf<'_> {
         Ok(HoldRequest { hotel, hold, discount })
     }
 
-    /// Guests can hold rooms in hotels that were once visible to them, everyone else in hotels they
-    /// manage.
+    /// Guests and agents can hold rooms in hotels that were once visible to them, everyone else in
+    /// hotels they manage.
     fn holdable_hotel(self, draft: &HoldDraft) -> Result<Arc<Hotel>, Error> {
         let hotel = draft.hotel.and_then(|id| self.app.reader().hotel_by_id(id));
         hotel
             .filter(|hotel| match self.acting() {
                 // A suspended hotel remains known; the log refuses it as closed.
-                EnginePrincipal::Guest(_) => {
+                EnginePrincipal::Guest(_) | EnginePrincipal::Agent(_) => {
                     matches!(hotel.status, HotelStatus::Live | HotelStatus::Suspended)
                 }
                 staff => staff.acts_for(hotel.partner),
@@ -261,6 +261,7 @@ impl HoldRequest {
                 (room_nights, settings.quota.room_nights.max(longest))
             }
             Some(Cap::Holds) => (1, settings.quota.holds),
+            Some(Cap::AgentRoomNights) => (room_nights, app.reader().agent_quota()),
             _ => return,
         };
         refused.limit = Some(most);

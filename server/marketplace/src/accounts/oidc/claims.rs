@@ -39,7 +39,7 @@ impl Claims {
                 (Some(org_of(&qualified("organisation", name))), name.to_owned())
             }
             (Role::Partner, None) => (Some(org_of(&person)), user.to_string()),
-            (Role::Guest | Role::Admin, _) => (None, user.to_string()),
+            (Role::Guest | Role::Admin | Role::Agent, _) => (None, user.to_string()),
         };
         Ok(Principal { role, user, org, subject, expires_s, credential: Credential::Token })
     }
@@ -80,8 +80,8 @@ impl Claims {
 
     /// The highest role among its groups.
     fn role(&self, settings: &Settings) -> Option<Role> {
-        let Roles { guest, partner, admin } = &settings.roles;
-        [(Role::Admin, admin), (Role::Partner, partner), (Role::Guest, guest)]
+        let Roles { guest, partner, admin, agent } = &settings.roles;
+        [(Role::Admin, admin), (Role::Partner, partner), (Role::Agent, agent), (Role::Guest, guest)]
             .into_iter()
             .find_map(|(role, group)| {
                 self.lists(&settings.role_claim, group.as_ref()?).then_some(role)
@@ -175,6 +175,7 @@ mod tests {
         for (settings, role) in [
             (json!({}), Role::Admin),
             (json!({"roles": {"partner": "hoteliers"}}), Role::Partner),
+            (json!({"roles": {"guest": "guest", "agent": "hoteliers"}}), Role::Agent),
             (json!({"role_claim": "realm.roles"}), Role::Partner),
             (json!({"role_claim": "https://id.test/roles"}), Role::Guest),
             (json!({"role_claim": "absent", "everyone_is_guest": true}), Role::Guest),

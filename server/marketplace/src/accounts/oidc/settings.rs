@@ -83,12 +83,14 @@ pub struct Roles {
     pub guest: Option<String>,
     pub partner: Option<String>,
     pub admin: Option<String>,
+    pub agent: Option<String>,
 }
 
 impl Default for Roles {
     fn default() -> Self {
         let [guest, partner, admin] = ["guest", "partner", "admin"].map(|it| Some(it.to_owned()));
-        Self { guest, partner, admin }
+        // A group that happens to be called `agent` gives no role unless it is named.
+        Self { guest, partner, admin, agent: None }
     }
 }
 

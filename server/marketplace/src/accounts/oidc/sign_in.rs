@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::principal::{Principal, Role};
 use ring::digest::{SHA256, digest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -272,7 +272,9 @@ impl<'a> SignIn<'a> {
 
     async fn verify(self, token: &str) -> Result<Principal, Refused> {
         let token = Token::parse(token).ok_or(Refused::Invalid)?;
-        self.issuer.verify_or_fetch(&token).await
+        let principal = self.issuer.verify_or_fetch(&token).await?;
+        // An agent has no role on the pages.
+        if principal.role == Role::Agent { Err(Refused::NoRole) } else { Ok(principal) }
     }
 
     async fn endpoints(self) -> Result<Arc<Endpoints>, Failure> {

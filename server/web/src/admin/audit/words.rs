@@ -17,6 +17,7 @@ pub fn role(ctx: &PageContext, role: &str) -> &'static str {
         "guest" => ctx.t("Guest"),
         "partner" => ctx.t("Partner"),
         "admin" => ctx.t("Admin"),
+        "agent" => ctx.t("Agent"),
         "operator" => ctx.t("Operator"),
         _ => ctx.t("Automatic"),
     }

@@ -32,7 +32,7 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext) -> Answer {
     match ctx.role() {
-        None | Some(Role::Guest) => return ctx.render(&Founding { ctx: &ctx }),
+        None | Some(Role::Guest | Role::Agent) => return ctx.render(&Founding { ctx: &ctx }),
         Some(Role::Admin) => return ctx.see("/admin/hotels"),
         Some(Role::Partner) => {}
     }

@@ -89,6 +89,7 @@ fn who(ctx: &PageContext, caller: &Principal, record: &AuditRecord) -> String {
     }
     let who = match record.role.as_str() {
         "guest" => ctx.t("The guest"),
+        "agent" => ctx.t("An agent"),
         "partner" if actor.parse::<ApiKeyId>().is_ok() => ctx.t("A system with an API key"),
         "partner" => ctx.t("The hotel"),
         "admin" | "operator" => ctx.t("An admin"),

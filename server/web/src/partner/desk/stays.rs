@@ -75,6 +75,7 @@ pub fn rooms_label(ctx: &PageContext, quantity: u16, room_type: RoomTypeIx) -> S
 pub fn channel(ctx: &PageContext, name: &str) -> String {
     match name {
         "direct" => ctx.t("Booked by the guest").to_owned(),
+        "agent" => ctx.t("Booked by an agent").to_owned(),
         "partner" => ctx.t("Booked by the hotel").to_owned(),
         own => own.replace('_', " "),
     }

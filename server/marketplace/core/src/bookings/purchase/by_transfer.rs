@@ -38,8 +38,10 @@ impl Purchase<'_> {
     }
 
     fn asker(&self) -> u128 {
-        let (Principal::Guest(id) | Principal::Partner(id) | Principal::Admin(id)) =
-            self.by.acting();
+        let (Principal::Guest(id)
+        | Principal::Partner(id)
+        | Principal::Admin(id)
+        | Principal::Agent(id)) = self.by.acting();
         id
     }
 

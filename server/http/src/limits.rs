@@ -77,6 +77,9 @@ pub const PER_PRINCIPAL_DEFAULT: u32 = 50;
 /// Default limit of requests per second of one partner.
 pub const PER_PARTNER_DEFAULT: u32 = 200;
 
+/// Default limit of requests per second of one agent.
+pub const PER_AGENT_DEFAULT: u32 = 1_000;
+
 /// Default limit of requests per second from one address (one /64 for IPv6).
 pub const PER_ADDRESS_DEFAULT: u32 = 1_000;
 

@@ -1,4 +1,4 @@
-//! Rate limits: a token bucket per client address, per principal and per partner organisation.
+//! Rate limits: a token bucket per client address, per principal, per organisation and per agent.
 //!
 //! Confirming, changing and cancelling bookings uses separate buckets, so that a guest who has
 //! searched too much can still keep or cancel a room. [`super::lanes`] handles overload of the
@@ -37,12 +37,14 @@ pub enum Who {
     Nobody,
     Principal(u128),
     Partner(u128),
+    Agent(u128),
 }
 
 impl From<&Principal> for Who {
     fn from(principal: &Principal) -> Self {
         match (principal.role, principal.org) {
             (Role::Partner, Some(org)) => Self::Partner(org.0),
+            (Role::Agent, _) => Self::Agent(principal.user.0),
             _ => Self::Principal(principal.user.0),
         }
     }
@@ -63,10 +65,12 @@ struct Lane<C: Clock> {
     address: Option<Policy<C>>,
     principal: Option<Policy<C>>,
     partner: Option<Policy<C>>,
-    /// `RateLimit-Policy` for requests without a token, for principals, and for partners.
+    agent: Option<Policy<C>>,
+    /// `RateLimit-Policy` for requests without a token, for principals, partners and agents.
     for_nobody: Option<HeaderValue>,
     for_principals: Option<HeaderValue>,
     for_partners: Option<HeaderValue>,
+    for_agents: Option<HeaderValue>,
 }
 
 /// One limit of one group.
@@ -93,16 +97,22 @@ impl Rates {
 
 impl<C: Clock + Clone> Rates<C> {
     fn with_clock(shares: &Shares, clock: &C) -> Self {
-        let lane = |[address, principal, partner]: [&'static str; 3]| {
+        let lane = |[address, principal, partner, agent]: [&'static str; 4]| {
             Lane::new(
                 Policy::new(address, shares.per_address, clock),
                 Policy::new(principal, shares.per_principal, clock),
                 Policy::new(partner, shares.per_partner, clock),
+                Policy::new(agent, shares.per_agent, clock),
             )
         };
         Self {
-            others: lane(["address", "principal", "partner"]),
-            bookings: lane(["booking-address", "booking-principal", "booking-partner"]),
+            others: lane(["address", "principal", "partner", "agent"]),
+            bookings: lane([
+                "booking-address",
+                "booking-principal",
+                "booking-partner",
+                "booking-agent",
+            ]),
             busiest: Busiest::default(),
             clock: clock.clone(),
             hasher: RandomState::new(),
@@ -139,6 +149,10 @@ impl<C: Clock> Rates<C> {
                 Who::Partner(id) => {
                     described = &lane.for_partners;
                     (lane.partner.as_ref(), id)
+                }
+                Who::Agent(id) => {
+                    described = &lane.for_agents;
+                    (lane.agent.as_ref(), id)
                 }
             };
             refused =
@@ -185,6 +199,7 @@ impl<C: Clock> Lane<C> {
         address: Option<Policy<C>>,
         principal: Option<Policy<C>>,
         partner: Option<Policy<C>>,
+        agent: Option<Policy<C>>,
     ) -> Self {
         let text = |policies: [Option<&Policy<C>>; 2]| {
             let texts: Vec<_> = policies.into_iter().flatten().map(Policy::text).collect();
@@ -194,9 +209,11 @@ impl<C: Clock> Lane<C> {
             for_nobody: text([address.as_ref(), None]),
             for_principals: text([address.as_ref(), principal.as_ref()]),
             for_partners: text([address.as_ref(), partner.as_ref()]),
+            for_agents: text([address.as_ref(), agent.as_ref()]),
             address,
             principal,
             partner,
+            agent,
         }
     }
 }

@@ -214,6 +214,8 @@ impl Review {
         for (key, limit) in [
             ("limits.per_principal", config.limits.per_principal),
             ("limits.per_partner", config.limits.per_partner),
+            ("limits.per_agent", config.limits.per_agent),
+            ("limits.agent_room_nights", config.limits.agent_room_nights),
             ("limits.per_address", config.limits.per_address),
             ("limits.connections_per_address", config.limits.connections_per_address),
         ] {

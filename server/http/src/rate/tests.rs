@@ -7,8 +7,14 @@ use governor::clock::FakeRelativeClock;
 use super::*;
 use crate::limits::ADDRESS_ALARM_REQUESTS;
 
-const SHARES: Shares =
-    Shares { per_principal: 2, per_partner: 4, per_address: 100, connections_per_address: 0 };
+const SHARES: Shares = Shares {
+    per_principal: 2,
+    per_partner: 4,
+    per_agent: 8,
+    per_address: 100,
+    connections_per_address: 0,
+    agent_room_nights: 0,
+};
 
 fn rates(shares: &Shares) -> (Rates<FakeRelativeClock>, FakeRelativeClock) {
     let clock = FakeRelativeClock::default();
@@ -51,6 +57,14 @@ fn bookings_use_separate_buckets() {
     assert_eq!(taken(&rates, me(Class::Read), 1_000), 2 * RATE_BURST_S);
     assert_eq!(taken(&rates, (Class::Read, v4(1), Who::Nobody), 1_000), 0);
     assert_eq!(taken(&rates, me(Class::Booking), 1_000), 2 * RATE_BURST_S);
+}
+
+#[test]
+fn an_agent_has_its_own_rate() {
+    let (rates, _clock) = rates(&SHARES);
+    assert_eq!(taken(&rates, (Class::Hold, v4(1), Who::Agent(7)), 100), 8 * RATE_BURST_S);
+    assert_eq!(taken(&rates, (Class::Hold, v4(1), Who::Agent(8)), 1), 1);
+    assert_eq!(taken(&rates, (Class::Booking, v4(1), Who::Agent(7)), 1), 1);
 }
 
 #[test]
@@ -143,8 +157,7 @@ fn remaining_quotas_are_reported_in_the_format_of_the_draft() {
 
 #[test]
 fn without_limits_there_are_no_rate_limit_headers() {
-    let none =
-        Shares { per_principal: 0, per_partner: 0, per_address: 0, connections_per_address: 0 };
+    let none = Shares { per_principal: 0, per_partner: 0, per_agent: 0, per_address: 0, ..SHARES };
     let (rates, _clock) = rates(&none);
     let (told, refused) = rates.admit(Class::Read, v4(1), || Who::Principal(7));
     assert!(refused.is_none() && told.policy.is_none() && told.left.is_none());

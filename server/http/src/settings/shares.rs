@@ -5,10 +5,11 @@
 
 use std::fmt;
 
+use holdfast_engine::limits::AGENT_ROOM_NIGHTS_DEFAULT;
 use serde::Deserialize;
 
 use crate::limits::{
-    CONNECTIONS_PER_ADDRESS_DEFAULT, PER_ADDRESS_DEFAULT, PER_PARTNER_DEFAULT,
+    CONNECTIONS_PER_ADDRESS_DEFAULT, PER_ADDRESS_DEFAULT, PER_AGENT_DEFAULT, PER_PARTNER_DEFAULT,
     PER_PRINCIPAL_DEFAULT,
 };
 
@@ -20,11 +21,15 @@ pub struct Shares {
     pub per_principal: u32,
     /// Requests per second of one partner, over all its principals.
     pub per_partner: u32,
+    /// Requests per second of one agent, over all its keys.
+    pub per_agent: u32,
     /// Requests per second of one client address.
     pub per_address: u32,
     /// Connections from one address to the public listener. Does not apply to trusted proxies, but
     /// to loopback.
     pub connections_per_address: u32,
+    /// Room-nights in the live holds of one agent in one hotel. In a cluster, the leader's counts.
+    pub agent_room_nights: u32,
 }
 
 impl Shares {
@@ -32,18 +37,22 @@ impl Shares {
     pub const LOAD: Self = Self {
         per_principal: 1_000_000,
         per_partner: 1_000_000,
+        per_agent: 100_000_000,
         per_address: 1_000_000,
         connections_per_address: 100_000,
+        agent_room_nights: 1_000_000_000,
     };
 }
 
 impl fmt::Display for Shares {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { per_principal, per_partner, per_address, connections_per_address } = self;
+        let Self { per_principal, per_partner, per_address, connections_per_address, .. } = self;
+        let Self { per_agent, agent_room_nights, .. } = self;
         write!(
             f,
             "per_principal = {per_principal}, per_partner = {per_partner}, per_address = {per_address}, \
-             connections_per_address = {connections_per_address}"
+             connections_per_address = {connections_per_address}, per_agent = {per_agent}, \
+             agent_room_nights = {agent_room_nights}"
         )
     }
 }
@@ -53,8 +62,10 @@ impl Default for Shares {
         Self {
             per_principal: PER_PRINCIPAL_DEFAULT,
             per_partner: PER_PARTNER_DEFAULT,
+            per_agent: PER_AGENT_DEFAULT,
             per_address: PER_ADDRESS_DEFAULT,
             connections_per_address: CONNECTIONS_PER_ADDRESS_DEFAULT,
+            agent_room_nights: AGENT_ROOM_NIGHTS_DEFAULT,
         }
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 /// Payments of expired holds that are remembered until the providers have voided them.
 pub const LAPSED_PAYMENTS_MAX: usize = 65_536;
 
-/// Of those, how many per guest, partner or admin; beyond that, their own oldest one is dropped.
+/// Of those, how many per principal; beyond that, their own oldest one is dropped.
 pub const LAPSED_PER_PRINCIPAL_MAX: usize = 1_024;
 
 /// Bookings of a hotel examined for one page; the next page continues.
@@ -54,7 +54,7 @@ pub const TRANSFERS_MAX: usize = 1_000_000;
 /// PromptPay codes that one guest may ask for in a day.
 pub const CODES_PER_GUEST_MAX: u32 = 20;
 
-/// The same for a partner or an admin.
+/// The same for a partner, an agent or an admin.
 pub const CODES_PER_ORGANISATION_MAX: u32 = 2_000;
 
 /// How long a transfer for which no money came is kept after its window, in milliseconds.
@@ -76,7 +76,7 @@ pub const KEYS_IN_FLIGHT_MAX: usize = 65_536;
 /// Of those, how many per guest.
 pub const IN_FLIGHT_PER_GUEST_MAX: usize = 64;
 
-/// Of those, how many per partner or admin.
+/// Of those, how many per partner, agent or admin.
 pub const IN_FLIGHT_PER_ORGANISATION_MAX: usize = 4_096;
 
 /// Requests that continue at once after waiting for an event that may wake thousands at the same
@@ -133,6 +133,9 @@ pub const PENDING_WRITES_MAX: u32 = 300;
 
 /// How often a node checks whether the voters have changed, and then fetches the files that it lacks.
 pub const VOTERS_LOOK_EVERY: Duration = Duration::from_millis(250);
+
+/// How often the leader checks that the log has its configured quota of agents.
+pub const AGENT_QUOTA_LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Stages that are noted for one sampled request. Later ones count as part of the last.
 pub const STAGE_MARKS_MAX: usize = 32;

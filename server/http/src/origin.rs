@@ -18,7 +18,7 @@ pub fn of(request: &Request, operation: Option<OperationCode>, trace: &Trace) ->
         address: arrival.map_or(0, |arrival| AddressClass::of(arrival.address.0) as u8),
         trace: trace.trace_id.to_be_bytes(),
         span: if trace.sampled { trace.span_id } else { 0 },
-        actor: principal.map_or(0, |principal| principal.user.0),
+        actor: principal.map_or(0, Principal::actor),
     }
 }
 

@@ -8,6 +8,7 @@ use holdfast_api_types::account::{
     ForgotBody, PasswordBody, ProfileBody, RefreshBody, RegisterBody, ResetBody, SignInBody,
     SignOutBody, UnsubscribeBody, VerifyBody, check_email, check_name, check_password,
 };
+use holdfast_api_types::agent_key::AgentKeyBody;
 use holdfast_api_types::api_key::ApiKeyBody;
 use holdfast_api_types::block::{BlockBody, BlockPatch};
 use holdfast_api_types::booking::BookingBody;
@@ -85,6 +86,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
             body.password.as_deref().map(password).transpose()?;
             Check::one(|check| body.name.map(|name| check_name(&name, check)))?;
         }
+        b"AgentKeyBody" => _ = parse::<AgentKeyBody>(body)?.check()?,
         b"ApiKeyBody" => _ = parse::<ApiKeyBody>(body)?.check()?,
         b"AmountBody" => _ = parse::<AmountBody>(body)?.check()?,
         b"CorrectionBody" => _ = parse::<CorrectionBody>(body)?.check()?,

@@ -5,6 +5,7 @@
 //! refuses the resulting command for its format.
 
 pub mod account;
+pub mod agent_key;
 pub mod api_key;
 pub mod ari;
 pub mod block;

@@ -5,6 +5,7 @@
 //! does not exist.
 
 pub mod accounts;
+pub mod agent_keys;
 pub mod api_keys;
 pub mod audit;
 pub mod availability;
@@ -166,6 +167,8 @@ fn partners() -> OpenApiRouter<AppState> {
 fn admins() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(overview::read))
+        .routes(routes!(agent_keys::create, agent_keys::list))
+        .routes(routes!(agent_keys::revoke))
         .routes(routes!(hotels::approval::list))
         .routes(routes!(hotels::approval::approve))
         .routes(routes!(hotels::approval::suspend))

@@ -7,6 +7,7 @@
 //! **Invariant:** no password, token or API key is stored, except in a mail that waits to be sent.
 //! That, addresses and names are stored only encrypted.
 
+mod agent_keys;
 pub mod api_keys;
 mod authenticate;
 pub mod cache;

@@ -398,6 +398,16 @@ async fn of_admins(world: &World<'_>, operation: &str) -> Case {
             let body = json!({"date": "2020-01-02", "source": "ECB", "base": "EUR", "rates": []});
             Case::new(operation, &admin(), "/v1/admin/fx", 200).matching(etag).says(body)
         }
+        "POST /v1/admin/agent-keys" => {
+            let case = Case::new(operation, &admin(), "/v1/admin/agent-keys", 201);
+            case.says(json!({"agent": "one"})).or(json!({"agent": "two"}))
+        }
+        "DELETE /v1/admin/agent-keys/{id}" => {
+            let body = json!({"agent": "one"});
+            let id =
+                world.posts(&admin(), "/v1/admin/agent-keys", &body).await.field("id").unwrap();
+            Case::new(operation, &admin(), format!("/v1/admin/agent-keys/{id}"), 204)
+        }
         "POST /v1/admin/dead-letters/retry" => {
             Case::new(operation, &admin(), "/v1/admin/dead-letters/retry", 200)
         }

@@ -133,6 +133,7 @@ fn of(operation: Operation) -> Option<Value> {
         UpdateProfile => json!({"language": "th"}),
         CreatePartner => json!({"name": "Andaman Resorts"}),
         CreateInvitation => json!({"email": "malee@example.com", "role": "staff"}),
+        CreateAgentKey => json!({"agent": "siam-travel", "name": "Booking site"}),
         CreateApiKey => json!({"name": "Channel manager", "scopes": ["ari:write"]}),
         TransferHotel => json!({"partner": "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6"}),
         ReturnChange => json!({"reason": "A name may not contain a price."}),

@@ -2,6 +2,7 @@
 //!
 //! A retry may reach a node with the next release, which must recognise the request.
 
+use holdfast_api_types::agent_key::AgentKeyBody;
 use holdfast_api_types::api_key::ApiKeyBody;
 use holdfast_api_types::ari::DateOrder;
 use holdfast_api_types::block::BlockBody;
@@ -34,6 +35,7 @@ use serde_json::{Value, json};
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[
     ("patch /v1/bookings/{id}", 0xfc9c_67ae_0ec0_7591),
+    ("post /v1/admin/agent-keys", 0xcf84_494e_ec3c_64eb),
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
     ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
@@ -106,6 +108,7 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
             bytes(&(UserId(1), read::<SavedSearchBody>(example).check().unwrap().0))
         }
         "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
+        "post /v1/admin/agent-keys" => bytes(&read::<AgentKeyBody>(example).check().unwrap()),
         "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
         "post /v1/partner/invitations" => {
             bytes(&read::<InvitationBody>(example).check(Language::En).unwrap().meaning())

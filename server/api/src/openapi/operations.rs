@@ -35,7 +35,7 @@ impl Resource {
             "sessions" => ("session", "ses", "session.not_found"),
             "saved-searches" => ("saved search", "sav", "saved_search.not_found"),
             "invitations" => ("invitation", "inv", "invitation.not_found"),
-            "api-keys" => ("API key", "key", "api_key.not_found"),
+            "api-keys" | "agent-keys" => ("API key", "key", "api_key.not_found"),
             "imports" => ("import", "imp", "import.not_found"),
             "webhooks" => ("webhook", "whk", "webhook.not_found"),
             "changes" => ("change", "chg", "change.not_found"),

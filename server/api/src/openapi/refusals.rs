@@ -358,6 +358,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             TEXT,
             &["auth.email_taken", "field.required", "invitation.not_found", "user.has_role"],
         ],
+        CreateAgentKey => &[TEXT, &["engine.upgrading", "instant.invalid"]],
         CreateApiKey => &[TEXT, &["instant.invalid", "list.length"]],
         ListUsers => &[&["email.invalid", "partner.not_found"]],
 

@@ -63,6 +63,8 @@ const WORD: Form = Text(1, WORD_BYTES_MAX);
 pub const WORDS: &[(&str, &str, Form)] = &[
     ("adr", "Average daily rate: the revenue of a paid room-night, rounded half up.", Plain),
     ("adults", "Adults in each room.", ADULTS),
+    ("agent", "The agent's name.", LONG),
+    ("agent_id", "The agent's id, as the audit trail shows it.", Id("usr")),
     ("amenities", "Amenities, in the order of the vocabulary.", Plain),
     ("amount", "Minor units of the currency (satang for THB).", Plain),
     ("available", "Available rooms.", Plain),

@@ -6,6 +6,7 @@ use axum::Router;
 use axum::extract::State;
 use axum::routing::{delete, get, post, put};
 use holdfast_api_types::account::UsersQuery;
+use holdfast_api_types::agent_key::AgentKeyBody;
 use holdfast_api_types::instant;
 use holdfast_api_types::language::Message;
 use holdfast_api_types::organisation::{PartnersQuery, Rank, partner_id};
@@ -43,6 +44,7 @@ pub fn router() -> Router<AppState> {
         .route("/v1/ops/partners/{id}/suspend", post(suspend))
         .route("/v1/ops/api-keys", get(keys))
         .route("/v1/ops/api-keys/{id}", delete(revoke))
+        .route("/v1/ops/agent-keys", get(agent_keys).post(add_agent_key))
         .route("/v1/ops/signing-keys", get(signing_keys).post(rotate))
 }
 
@@ -163,6 +165,16 @@ async fn keys(State(state): State<AppState>, Query(query): Query<KeysQuery>) -> 
     let partner = query.partner_id.as_deref().map(partner_id).transpose()?;
     let paging = Paging { limit: query.limit, cursor: query.cursor, lang: None };
     Ok(Reply::ok(&state.list_api_keys(partner, &paging)?))
+}
+
+async fn agent_keys(State(state): State<AppState>, Query(paging): Query<Paging>) -> Answer {
+    Ok(Reply::ok(&state.accounts.agent_keys(&paging)?))
+}
+
+async fn add_agent_key(State(state): State<AppState>, Json(body): Json<AgentKeyBody>) -> Answer {
+    let (draft, operator) = (body.check()?, Principal::operator());
+    state.app.catch_up().await?;
+    Ok(Reply::ok(&state.accounts.add_agent_key(&operator, &draft, None).await?.made))
 }
 
 async fn revoke(State(state): State<AppState>, Id(id): Id<ApiKeyId>) -> Answer {

@@ -13,6 +13,7 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{ApiKeyId, PartnerId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 
+use crate::accounts::agent_keys::AgentKey;
 use crate::accounts::limits::{
     API_KEY_REPLAY_MS, API_KEY_USE_EVERY_MS, API_KEY_USES_AT_ONCE, API_KEYS_MAX,
 };
@@ -83,7 +84,7 @@ impl Identity {
             let salt = random::bits();
             // The mark leaves few random bits.
             let mut id = api_key_id(self.mint());
-            while transaction.get::<ApiKey>(id.0)?.is_some() {
+            while transaction.get::<ApiKey>(id.0)?.is_some() || self.app.has_row::<Seed>(id.0) {
                 id = api_key_id(self.mint());
             }
             if draft.has_expired(now) {
@@ -115,12 +116,15 @@ impl Identity {
         Ok(done.with(ApiKeyView { key, ..api_key_view(done.made.clone()) }))
     }
 
-    /// Removes a key of the caller's organisation; an admin may remove any.
+    /// Removes a key of the caller's organisation; an admin may remove any, also an agent's.
     pub async fn revoke_api_key(
         &self,
         caller: &Principal,
         id: ApiKeyId,
     ) -> Result<Done<()>, Error> {
+        if caller.role == Role::Admin && self.app.has_row::<AgentKey>(id.0) {
+            return self.revoke_agent_key(caller, id).await;
+        }
         let revoked = self.app.transact(|transaction| {
             let key = transaction.get::<ApiKey>(id.0)?;
             let key = key.filter(|it| caller.acting().acts_for(it.partner)).ok_or(Thing::ApiKey)?;
@@ -160,16 +164,17 @@ impl Identity {
 
     pub(crate) fn verify_api_key(&self, text: &str) -> Result<Principal, TokenRefusal> {
         let id = Purpose::ApiKey.read(text).ok_or(TokenRefusal::Invalid)?.id;
-        let key = self.app.row::<ApiKey>(id).ok().flatten();
-        let key = key.filter(|key| blake3::hash(text.as_bytes()) == key.hash);
-        let key = key.ok_or(TokenRefusal::Revoked)?;
+        let Some(key) = self.app.row::<ApiKey>(id).ok().flatten() else {
+            return self.verify_agent_key(id, text);
+        };
+        if blake3::hash(text.as_bytes()) != key.hash {
+            return Err(TokenRefusal::Revoked);
+        }
         let now = self.app.now_ms();
         if key.draft.has_expired(now) {
             return Err(TokenRefusal::Expired);
         }
-        if key.used_ms.is_none_or(|at| at + API_KEY_USE_EVERY_MS <= now) {
-            self.uses.lock().insert(key.id, now);
-        }
+        self.note_use(key.id, key.used_ms, now);
         Ok(Principal {
             role: Role::Partner,
             user: UserId(id),
@@ -178,6 +183,13 @@ impl Identity {
             expires_s: key.draft.expires_ms.map_or(u64::MAX, |at| at.0 / 1_000),
             credential: Credential::ApiKey(key.draft.scopes),
         })
+    }
+
+    /// Remembers a use of a key, unless the `stored` one is recent.
+    pub(crate) fn note_use(&self, id: ApiKeyId, stored: Option<LogTimeMs>, now: LogTimeMs) {
+        if stored.is_none_or(|at| at + API_KEY_USE_EVERY_MS <= now) {
+            self.uses.lock().insert(id, now);
+        }
     }
 
     /// Writes the uses that this node has seen. If that fails, they stay for the next time.
@@ -189,7 +201,12 @@ impl Identity {
         }
         let stored = self.app.transact(|transaction| {
             for &(id, at) in &uses {
-                if let Some(key) = transaction.get::<ApiKey>(id.0)? {
+                if self.app.has_row::<AgentKey>(id.0) {
+                    if let Some(key) = transaction.get::<AgentKey>(id.0)? {
+                        let used_ms = key.used_ms.max(Some(at));
+                        transaction.put(id.0, &AgentKey { used_ms, ..key });
+                    }
+                } else if let Some(key) = transaction.get::<ApiKey>(id.0)? {
                     transaction.put(id.0, &ApiKey { used_ms: key.used_ms.max(Some(at)), ..key });
                 }
             }

@@ -1,6 +1,7 @@
 //! The bytes of stored records never change: a node must read what earlier builds have written.
 
 use holdfast_api_types::account::Profile;
+use holdfast_api_types::agent_key::AgentKeyDraft;
 use holdfast_api_types::api_key::ApiKeyDraft;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::organisation::{Invitee, Rank};
@@ -10,6 +11,7 @@ use holdfast_engine::codec::{Encode, encode};
 use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, SessionId, UserId};
 
 use crate::accounts::Network;
+use crate::accounts::agent_keys::AgentKey;
 use crate::accounts::api_keys::{ApiKey, Seed};
 use crate::accounts::keys::PublicKey;
 use crate::accounts::lockout::Failures;
@@ -93,6 +95,15 @@ fn teams_and_keys_keep_their_layout() {
     };
     let draft = ("a", vec![0u32, 1, 2, 3, 4], None::<u64>);
     stored(&key, 12, (1u128, 2u128, draft, 3u128, 4u64, Some(5u64), [6u8; 32]));
+    let key = AgentKey {
+        id: ApiKeyId(1),
+        draft: AgentKeyDraft { agent: "a".into(), name: "b".into(), expires_ms: None },
+        created_by: UserId(3),
+        created_ms: LogTimeMs(4),
+        used_ms: Some(LogTimeMs(5)),
+        hash: [6; 32],
+    };
+    stored(&key, 67, (1u128, ("a", "b", None::<u64>), 3u128, 4u64, Some(5u64), [6u8; 32]));
     stored(&Seed { salt: 1, until_ms: LogTimeMs(2) }, 13, (1u128, 2u64));
     let public = vec![PublicKey { bytes: [1; 32], retired_s: Some(2) }];
     let keys = SigningKeys { seed: Sealed::default(), public };

@@ -72,6 +72,8 @@ pub const MEMBERS_MAX: usize = 1_000;
 pub const INVITATIONS_MAX: usize = 100;
 /// API keys of one organisation, expired ones included until they are revoked.
 pub const API_KEYS_MAX: usize = 100;
+/// API keys of all agents, expired ones included until they are revoked.
+pub const AGENT_KEYS_MAX: usize = 10_000;
 /// A retry of the request that created an API key gets the key for an hour; in milliseconds.
 pub const API_KEY_REPLAY_MS: u64 = 3_600_000;
 /// The last use of an API key is stored at most once a minute; in milliseconds.

@@ -13,6 +13,7 @@ const USER: &[&str] =
 const ERASED: &[&str] = &["id", "status", "keys_destroyed"];
 const PARTNER: &[&str] = &["id", "name", "status", "created_at"];
 const KEY: &[&str] = &["id", "partner_id", "name", "scopes", "last_used_at", "expires_at"];
+const AGENT_KEY: &[&str] = &["id", "agent", "agent_id", "name", "last_used_at", "expires_at"];
 const SIGNING_KEY: &[&str] = &["id", "status", "retired_at", "verifies_until"];
 
 #[derive(Debug, clap::Subcommand)]
@@ -23,7 +24,7 @@ pub enum Call {
     /// List, approve and suspend partner organisations
     #[command(subcommand)]
     Partner(PartnerCall),
-    /// List and revoke partners' API keys
+    /// List and revoke API keys, and create those of agents
     #[command(subcommand)]
     Key(KeyCall),
     /// List and rotate the keys that sign tokens
@@ -98,13 +99,28 @@ pub enum PartnerCall {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum KeyCall {
-    /// List API keys, oldest first
+    /// Create an API key for an agent; the key is shown only this once
+    Create {
+        /// The agent's name; a new name makes a new agent
+        #[arg(long, value_name = "NAME")]
+        agent: String,
+        /// What the key is for
+        #[arg(long)]
+        name: Option<String>,
+        /// When it stops working, such as 2028-01-01T00:00:00Z [default: never]
+        #[arg(long, value_name = "INSTANT")]
+        expires_at: Option<String>,
+    },
+    /// List the API keys of partners or of agents, oldest first
     List {
         /// Only the keys of this organisation
         #[arg(long, value_name = "ID")]
         partner: Option<PartnerId>,
+        /// The keys of agents instead of those of partners
+        #[arg(long, conflicts_with = "partner")]
+        agents: bool,
     },
-    /// Revoke an API key
+    /// Revoke an API key of a partner or an agent
     Revoke {
         /// The key's id, as `key list` shows it
         id: ApiKeyId,
@@ -129,7 +145,16 @@ pub async fn run(client: &Client, call: Call, json: bool) -> anyhow::Result<()> 
         Call::User(call @ UserCall::Erase { .. }) => (user(client, call).await?, ERASED),
         Call::User(call) => (user(client, call).await?, USER),
         Call::Partner(call) => (partner(client, call).await?, PARTNER),
-        Call::Key(KeyCall::List { partner }) => {
+        Call::Key(KeyCall::Create { agent, name, expires_at }) => {
+            let name = name.unwrap_or_default();
+            let body = json!({"agent": agent, "name": name, "expires_at": expires_at});
+            let request = Request::post("/v1/ops/agent-keys").json(&body);
+            (ask(client, request).await?, &["id", "agent", "key"][..])
+        }
+        Call::Key(KeyCall::List { agents: true, .. }) => {
+            (all(client, "agent-keys", json!({})).await?, AGENT_KEY)
+        }
+        Call::Key(KeyCall::List { partner, .. }) => {
             (all(client, "api-keys", json!({"partner_id": text(partner)})).await?, KEY)
         }
         Call::Key(KeyCall::Revoke { id }) => {

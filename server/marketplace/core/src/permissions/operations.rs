@@ -161,6 +161,9 @@ operations! {
         GetOverview: GET "/v1/admin/overview", Admins, [];
         SearchAudit: GET "/v1/admin/audit", Admins, [];
         ListUsers: GET "/v1/admin/users", Admins, [];
+        CreateAgentKey: POST "/v1/admin/agent-keys", Admins, [];
+        ListAgentKeys: GET "/v1/admin/agent-keys", Admins, [];
+        RevokeAgentKey: DELETE "/v1/admin/agent-keys/{id}", Admins, [];
         ListAllHotels: GET "/v1/admin/hotels", Admins, [];
         ApproveHotel: POST "/v1/admin/hotels/{id}/approve", Admins, [];
         SuspendHotel: POST "/v1/admin/hotels/{id}/suspend", Admins, [];

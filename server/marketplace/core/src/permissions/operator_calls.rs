@@ -44,6 +44,8 @@ pub const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/partners/{id}/suspend", Method::POST, &[]),
     ("/v1/ops/api-keys", Method::GET, &["partner_id", "limit", "cursor"]),
     ("/v1/ops/api-keys/{id}", Method::DELETE, &[]),
+    ("/v1/ops/agent-keys", Method::GET, &["limit", "cursor"]),
+    ("/v1/ops/agent-keys", Method::POST, &[]),
     ("/v1/ops/signing-keys", Method::GET, &[]),
     ("/v1/ops/signing-keys", Method::POST, &[]),
 ];

@@ -7,6 +7,7 @@ use holdfast_marketplace::origin::{AddressClass, OperationCode, Origin};
 use holdfast_marketplace::permissions::operation_id;
 
 use crate::arrival::Arrival;
+use crate::auth::Principal;
 use crate::trace::Trace;
 
 /// The origin of a request whose token was checked.

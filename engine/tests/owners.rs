@@ -6,11 +6,14 @@
 
 use holdfast_engine::ari::{Change, Line, LineOutcome, LineRefusal, Rules};
 use holdfast_engine::catalogue::HotelStatus;
-use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType, Allot, Hold, Release};
+use holdfast_engine::command::{
+    AddHotel, AddRatePlan, AddRoomType, Allot, Hold, Release, Transact,
+};
 use holdfast_engine::ids::{HoldId, HotelId, HotelIx, PartnerId, RatePlanId, RoomTypeId};
 use holdfast_engine::limits::{ENDED_HOLD_MS_KEPT, KEY_MS_KEPT};
 use holdfast_engine::money::Amount;
 use holdfast_engine::refusal::Cap;
+use holdfast_engine::registry::{AGENT_QUOTA, Value};
 use holdfast_engine::state::Decoded;
 use holdfast_engine::{
     Bounds, Code, Command, Idempotency, Outcome, Principal, Share, Shares, State, Verb,
@@ -68,6 +71,43 @@ fn hold_and_release(world: &mut World, product: Product, principal: Principal) -
         Outcome::Held { .. } => world.run(release(id, principal)),
         refused => refused,
     }
+}
+
+#[test]
+fn an_agent_holds_up_to_its_quota_in_each_hotel() {
+    let (agent, other) = (Principal::Agent(1), Principal::Agent(2));
+    let (mut world, product) = World::open(9);
+    let elsewhere = world.product();
+    world.offer(elsewhere, 0, 9, 9, 100_000);
+    let set = |world: &mut World, most: u32| {
+        let value = Value { bytes: holdfast_engine::codec::encode(&most), expires_ms: None };
+        let writes = vec![(AGENT_QUOTA, Some(value))];
+        world.run(Verb::Transact(Box::new(Transact { writes, ..Transact::default() })));
+        assert_eq!(world.reader.agent_quota(), most);
+    };
+    let held = |world: &mut World, product, whose| {
+        let wish = wish(world, product, whose);
+        cap(&world.run(Verb::Hold(wish)))
+    };
+    let reached = Some((Code::QuotaExceeded, Cap::AgentRoomNights));
+    set(&mut world, 4);
+    let first_ms = world.now;
+    let first = Hold { principal: agent, ttl_s: 60, ..world.wish(product, stay(5, 2), 2) };
+    assert_eq!(cap(&world.run(Verb::Hold(first))), None);
+    assert_eq!(held(&mut world, product, agent), reached);
+    assert_eq!(held(&mut world, elsewhere, agent), None);
+    assert_eq!(held(&mut world, product, other), None);
+    reloaded(&mut world, Bounds::default());
+    assert_eq!(held(&mut world, product, agent), reached);
+    // A hold that is due does not count, and neither does one that was released.
+    world.now = first_ms + 61_000;
+    assert_eq!(cap(&hold_and_release(&mut world, product, agent)), None);
+    for _ in 0..4 {
+        assert_eq!(held(&mut world, product, agent), None);
+    }
+    assert_eq!(held(&mut world, product, agent), reached);
+    set(&mut world, 0);
+    assert_eq!(held(&mut world, product, agent), None);
 }
 
 #[test]

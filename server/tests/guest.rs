@@ -2,6 +2,7 @@
 
 mod accounts;
 mod addresses;
+mod agents;
 mod archive;
 mod arrivals;
 mod bookings;

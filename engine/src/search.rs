@@ -9,5 +9,5 @@ mod summary;
 
 pub use page::Page;
 pub use places::{Area, Places};
-pub use query::{Comparison, Filters, Found, Query, Sort};
+pub use query::{Comparison, Filters, Found, Named, Query, Sort};
 pub(crate) use summary::Summaries;

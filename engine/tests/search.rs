@@ -159,6 +159,21 @@ proptest! {
         for plot in &plots {
             build(&mut world, plot);
         }
+        // By id, in the order asked: before any summary is known, and again with them.
+        let everywhere = Area::Circle { lat_e6: CENTRE.0, lon_e6: CENTRE.1, radius_m: 500_000 };
+        let asked = Query { now: world.now, ..query(everywhere, stay(from, nights), rooms, Sort::Price) };
+        let cheapest = naive(&world, &asked, plots.len());
+        let hotels = (0u32..).map(HotelIx).take(plots.len());
+        let mut ids: Vec<_> = hotels.map(|at| world.reader.hotel(at).unwrap().id).collect();
+        ids.push(HotelId(0));
+        ids.reverse();
+        let total_of = |id: &HotelId| cheapest.iter().find(|it| it.1 == *id).map(|it| it.0);
+        let totals: Vec<_> = ids.iter().map(total_of).collect();
+        for _ in 0..2 {
+            let named = world.reader.search_named(&asked, &ids).items;
+            let named: Vec<_> = named.iter().map(|it| it.as_ref().map(|it| it.1.total.0)).collect();
+            prop_assert_eq!(&named, &totals);
+        }
         let circle = Area::Circle { lat_e6: CENTRE.0, lon_e6: CENTRE.1, radius_m };
         let (west, east) = (CENTRE.1 + 100_000, CENTRE.1 + 500_000);
         let around = Area::Box { west, south: CENTRE.0 - 10, east, north: CENTRE.0 + 10 };

@@ -152,7 +152,7 @@ impl Steps for AddHotel {
         });
         writer.shared.hotels.push(Arc::clone(&hotel));
         writer.shared.hotel_ids.add(&self.id, hotel.ix.0);
-        writer.shared.place(&hotel, None);
+        writer.shared.place(&hotel);
         writer.partner_hotels(self.partner, hotel.ix);
         writer.count_draft(None, &hotel);
         writer.events.push(Event::HotelChanged(Arc::clone(&hotel)));

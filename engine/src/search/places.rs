@@ -140,7 +140,7 @@ impl Chunk {
 }
 
 impl Entry {
-    fn of(hotel: &Hotel) -> Self {
+    pub(super) fn of(hotel: &Hotel) -> Self {
         let draft = &hotel.draft;
         Self {
             hotel: hotel.ix,

@@ -3,6 +3,7 @@
 
 mod ahead;
 mod compare;
+mod named;
 mod question;
 mod ranked;
 mod split;
@@ -14,6 +15,7 @@ use std::sync::atomic::Ordering;
 use ahead::Ahead;
 pub use compare::Comparison;
 use compare::Scale;
+pub use named::Named;
 pub use question::{Filters, Found, Query, Sort};
 
 use super::page::{Best, Page};
@@ -40,10 +42,26 @@ impl Reader {
     /// As [`Self::search`], with prices compared in a currency of the caller's choice.
     #[must_use]
     pub fn search_by(&self, query: &Query, comparison: Comparison<'_>) -> Page {
+        self.answer(query, comparison, |asked| {
+            let nights = self.summaries_for(asked);
+            let lists = self.shared.places.near(query.area);
+            let ranked = nights.and_then(|nights| self.look_by_rank(asked, &lists, &nights));
+            ranked.unwrap_or_else(|| self.look_at_all(asked, &lists)).page()
+        })
+        .unwrap_or_default()
+    }
+
+    /// Gives `look` the query with the data that it needs. `None` for a stay outside the window.
+    fn answer<T>(
+        &self,
+        query: &Query,
+        comparison: Comparison<'_>,
+        look: impl FnOnce(&SearchRequest<'_>) -> T,
+    ) -> Option<T> {
         // Outside the window, the slots of a calendar belong to other nights.
         let within = |(first, end)| first <= query.stay.check_in && query.stay.check_out <= end;
         if !self.window().is_some_and(within) {
-            return Page::default();
+            return None;
         }
         let taxes = self.shared.taxes();
         // The nights and the date of departure.
@@ -57,10 +75,7 @@ impl Reader {
             rooms: query.party.rooms(),
             same: query.party.same_guests(),
         };
-        let nights = self.summaries_for(&asked);
-        let lists = self.shared.places.near(query.area);
-        let ranked = nights.and_then(|nights| self.look_by_rank(&asked, &lists, &nights));
-        ranked.unwrap_or_else(|| self.look_at_all(&asked, &lists)).page()
+        Some(look(&asked))
     }
 
     /// Reads the calendars of all hotels, in order.
@@ -98,13 +113,17 @@ impl Reader {
         if entry.sale == Sale::Home { *asked.home_is_past.get_or_init(ask) } else { ask() }
     }
 
-    fn look_at(&self, asked: &SearchRequest<'_>, candidate: &Candidate<'_>, best: &mut Best) {
-        let sums = match (self.known_sums(asked, candidate), asked.same) {
+    #[inline]
+    fn sums(&self, asked: &SearchRequest<'_>, candidate: &Candidate<'_>) -> Looked {
+        match (self.known_sums(asked, candidate), asked.same) {
             (Some(sums), _) => Looked::Sums(sums),
             (None, Some(guests)) => self.least_sums(asked, guests, candidate),
             (None, None) => Looked::ToBeSplit,
-        };
-        let sums = match sums {
+        }
+    }
+
+    fn look_at(&self, asked: &SearchRequest<'_>, candidate: &Candidate<'_>, best: &mut Best) {
+        let sums = match self.sums(asked, candidate) {
             Looked::Nothing => return,
             Looked::ToBeSplit => {
                 self.split_offer(asked, candidate).into_iter().for_each(|found| best.add(found));

@@ -15,6 +15,7 @@
 //! An unknown word is the number of the change that made it so. A search notes it, reads the
 //! calendars, and replaces exactly that word: if there was a change in between, it fails.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use crate::catalogue::Hotel;
@@ -200,10 +201,18 @@ impl Summaries {
 
 /// For the writer.
 impl Shared {
-    /// Puts a hotel, new or changed, where searches find it.
-    pub(crate) fn place(&self, hotel: &Hotel, before: Option<&Hotel>) {
-        let place = || self.places.place(hotel, before);
-        self.summaries.publish(hotel.ix, before.is_none(), place);
+    /// Puts a new hotel where searches find it.
+    pub(crate) fn place(&self, hotel: &Hotel) {
+        self.summaries.publish(hotel.ix, true, || self.places.place(hotel, None));
+    }
+
+    /// Replaces a hotel's record and places it. Both are one change for the summaries, because a
+    /// search by id takes the offerings from the record.
+    pub(crate) fn replace_hotel(&self, hotel: &Arc<Hotel>, before: Option<&Hotel>) {
+        self.summaries.publish(hotel.ix, before.is_none(), || {
+            self.hotels.replace(hotel.ix.0, Arc::clone(hotel));
+            self.places.place(hotel, before);
+        });
     }
 
     /// Called after cells were stored: a room type can be sold now on these nights, or no longer.

@@ -362,8 +362,7 @@ impl Writer {
     pub(crate) fn publish_hotel(&mut self, hotel: Hotel) -> Arc<Hotel> {
         let hotel = Arc::new(hotel);
         let before = self.shared.hotels.get_full(hotel.ix.0);
-        self.shared.hotels.replace(hotel.ix.0, Arc::clone(&hotel));
-        self.shared.place(&hotel, before.as_deref());
+        self.shared.replace_hotel(&hotel, before.as_deref());
         self.events.extend(before.map(|before| Event::Before(Before::Hotel(before))));
         self.events.push(Event::HotelChanged(Arc::clone(&hotel)));
         hotel

@@ -79,7 +79,7 @@ impl Reader {
     }
 
     #[inline]
-    fn rank<'a>(
+    pub(super) fn rank<'a>(
         &self,
         asked: &SearchRequest<'_>,
         candidate: Candidate<'a>,
@@ -103,7 +103,7 @@ impl Reader {
 }
 
 /// What the summaries say about a hotel.
-enum Rank<'a> {
+pub(super) enum Rank<'a> {
     /// It has nothing for the stay.
     Nothing,
     /// Only its calendars tell.

@@ -380,7 +380,7 @@ impl Writer {
         let Some(zone) = self.zone(&hotel.draft.zone) else { return false };
         Arc::make_mut(&mut hotel).zone = zone;
         shared.hotel_ids.add(&hotel.id, hotel.ix.0);
-        shared.place(&hotel, None);
+        shared.place(&hotel);
         self.partner_hotels(hotel.partner, hotel.ix);
         self.count_draft(None, &hotel);
         let at = hotel.ix.0;

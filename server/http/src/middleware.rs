@@ -237,12 +237,14 @@ impl Inner {
         let http2 = request.version() == Version::HTTP_2;
         let origin = origin::of(&request, context.operation.map(|it| it.code), &context.trace);
         // Boxed once, because everything around it copies it.
-        let answered: BoxFuture<'static, Response> =
-            if self.in_cluster && context.operation.is_some() && confirmed::may_change(&request) {
-                Box::pin(confirmed::refusals(self.state.clone(), request, handler))
-            } else {
-                handler.answer(request, &self.state)
-            };
+        let answered: BoxFuture<'static, Response> = if self.in_cluster
+            && context.operation.is_some_and(|it| it.class != Class::Read)
+            && confirmed::may_change(&request)
+        {
+            Box::pin(confirmed::refusals(self.state.clone(), request, handler))
+        } else {
+            handler.answer(request, &self.state)
+        };
         let answered =
             holdfast_marketplace::origin::scope(origin, context.observed.timed(answered));
         let limit = match (context.operation, &context.path) {

@@ -35,6 +35,7 @@ use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_api_types::receipt::{ReceiptBody, SellerBody, VoidBody};
 use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_api_types::saved_search::SavedSearchBody;
+use holdfast_api_types::search::availability::AvailabilityBody;
 use holdfast_api_types::tax::TaxesBody;
 use holdfast_api_types::webhook::{WebhookBody, WebhookPatch};
 use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
@@ -94,6 +95,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ReversalBody" => _ = parse::<ReversalBody>(body)?.check()?,
         b"PaymentSettings" => _ = parse::<PaymentSettings>(body)?.check()?,
         b"ApprovalBody" => _ = parse::<ApprovalBody>(body)?,
+        b"AvailabilityBody" => _ = parse::<AvailabilityBody>(body)?.check()?,
         b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,
         b"BlockPatch" => _ = parse::<BlockPatch>(body)?,
         b"BookingBody" => _ = parse::<BookingBody>(body)?.check()?,

@@ -58,6 +58,9 @@ pub const OVERVIEW_NODES_MAX: usize = 256;
 /// Longest wait for an event that a partner may ask for, in seconds.
 pub const EVENTS_WAIT_S_MAX: u32 = 30;
 
+/// Hotels in one request for availability.
+pub const AVAILABILITY_HOTELS_MAX: usize = 250;
+
 /// Default radius of a search near a point, in kilometres.
 pub const RADIUS_KM_DEFAULT: f64 = 10.0;
 

@@ -3,6 +3,7 @@
 //! **Invariant:** a cursor is bound to its query; with another query it is refused. It names the
 //! reference rates that its page has used, so that new ones do not reorder the later pages.
 
+pub mod availability;
 pub mod cards;
 pub mod request;
 pub mod results;

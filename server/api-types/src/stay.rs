@@ -95,15 +95,30 @@ pub fn check_party(params: PartyParams<'_>, check: &mut Check) -> Party {
     if !params.party.is_empty() {
         return check_rooms(params, check);
     }
-    let rooms = check.range("?rooms", params.rooms.unwrap_or(1), 1..=LINE_QUANTITY_MAX);
-    let adults = params.adults.unwrap_or(rooms.saturating_mul(ADULTS_PER_ROOM_DEFAULT));
+    let ages = params.children_ages.unwrap_or_default();
+    let ages = |check: &mut Check| check_ages("?children_ages", ages, check);
+    check_together("?", params.rooms, params.adults, ages, check)
+}
+
+/// Reads a party that is given for all rooms together. `ages` reads those of the children.
+pub fn check_together(
+    prefix: &str,
+    rooms: Option<u16>,
+    adults: Option<u16>,
+    ages: impl FnOnce(&mut Check) -> Vec<u8>,
+    check: &mut Check,
+) -> Party {
+    let rooms = rooms.unwrap_or(1);
+    let rooms = check.range(&format_args!("{prefix}rooms"), rooms, 1..=LINE_QUANTITY_MAX);
+    let adults = adults.unwrap_or(rooms.saturating_mul(ADULTS_PER_ROOM_DEFAULT));
     if adults < rooms {
-        check.fault("?adults", "occupancy.too_few", "each room needs at least one adult");
+        let detail = "each room needs at least one adult";
+        check.fault(&format_args!("{prefix}adults"), "occupancy.too_few", detail);
     }
-    let children = check_ages("?children_ages", params.children_ages.unwrap_or_default(), check);
+    let children = ages(check);
     if children.len() > CHILDREN_MAX * usize::from(rooms) {
         let detail = message!("at most {most} per room", most = CHILDREN_MAX);
-        check.fault("?children_ages", "list.too_long", detail);
+        check.fault(&format_args!("{prefix}children_ages"), "list.too_long", detail);
         return Party::together(rooms, adults, Vec::new());
     }
     Party::together(rooms, adults, children)

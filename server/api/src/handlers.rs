@@ -89,6 +89,7 @@ fn guests() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(destinations::suggest))
         .routes(routes!(holdfast_api_hot::search::search))
+        .routes(routes!(holdfast_api_hot::availability::read))
         .routes(routes!(saved_searches::create, saved_searches::list))
         .routes(routes!(saved_searches::delete))
         .routes(routes!(offers::read))

@@ -74,7 +74,7 @@ impl ServedOperation {
             name,
             method: name.method(),
             path,
-            class: Class::of(&name.method(), path),
+            class: if name.is_read() { Class::Read } else { Class::of(&name.method(), path) },
             code: name.code(),
             timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
             meters: Meters::default(),
@@ -157,6 +157,12 @@ mod tests {
     #[should_panic(expected = "PUT /v1/holds lacks its `Operation`")]
     fn a_route_without_a_row_is_not_served() {
         Operations::new(&Known::of_calls(&[("/v1/holds", Method::PUT, &[])]));
+    }
+
+    #[test]
+    fn a_question_in_a_body_is_a_read() {
+        assert_eq!(ServedOperation::new(Operation::GetAvailability).class, Class::Read);
+        assert!(!Operation::GetAvailability.needs_approval());
     }
 
     #[test]

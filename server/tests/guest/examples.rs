@@ -92,6 +92,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
     let line = walk.example("post", "/v1/ari");
     app.ari("examples", &line).await;
     for (caller, method, path, about) in [
+        (&guest, "post", "/v1/availability", ""),
         (&guest, "post", "/v1/holds", ""),
         (&guest, "post", "/v1/holds/{id}/extend", "hold"),
         (&guest, "post", "/v1/bookings", ""),

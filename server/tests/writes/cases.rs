@@ -48,6 +48,8 @@ pub fn operations(methods: &[&str]) -> Vec<String> {
     let mut found: Vec<_> = all.filter(of_those).collect();
     // It has a signature instead of a caller and a key; the tests of payments try it.
     found.retain(|operation| !operation.contains("/v1/payments/webhooks/"));
+    // It writes nothing and is open to all; `guest::availability` tries it.
+    found.retain(|operation| operation != "POST /v1/availability");
     found.sort();
     found
 }

@@ -1,8 +1,9 @@
-//! The busiest handlers: search, holds, bookings and the bulk stream.
+//! The busiest handlers: search, availability, holds, bookings and the bulk stream.
 //!
 //! They are a crate of their own because it is optimised in every build (ADR 0053).
 
 pub mod ari;
+pub mod availability;
 pub mod bookings;
 pub mod holds;
 pub mod limits;
@@ -20,6 +21,9 @@ pub fn direct_handler(request: &Request) -> Option<DirectHandler> {
         (&Method::POST, "/v1/holds") => |request, state| holds::create.call(request, state),
         (&Method::POST, "/v1/bookings") => |request, state| bookings::create.call(request, state),
         (&Method::GET, "/v1/search") => |request, state| search::search.call(request, state),
+        (&Method::POST, "/v1/availability") => {
+            |request, state| availability::read.call(request, state)
+        }
         _ => return None,
     })
 }

@@ -28,6 +28,7 @@ const SPOKEN: &[Operation] = &[
     Operation::GetImport,
     Operation::GetReceipt,
     Operation::Search,
+    Operation::GetAvailability,
     Operation::ListStateLabels,
     Operation::WriteAri,
 ];

@@ -33,6 +33,12 @@ const WIDTHS: [(&str, i64, u64); 8] = [
 const LISTS: &[(&str, usize)] = &[
     // One for each currency; ISO 4217 numbers them with three digits.
     ("AriCounts.prices", 1_000),
+    (
+        "AvailabilityBody.children_ages",
+        CHILDREN_MAX * holdfast_engine::limits::LINE_QUANTITY_MAX as usize,
+    ),
+    ("AvailabilityBody.hotel_ids", holdfast_api_types::limits::AVAILABILITY_HOTELS_MAX),
+    ("AvailabilityList.items", holdfast_api_types::limits::AVAILABILITY_HOTELS_MAX),
     ("BlockLineView.nights", BLOCK_NIGHTS_MAX as usize),
     ("CalendarView.days", CALENDAR_DAYS_MAX as usize),
     // The runs of three calendars, each with fewer than eight fields on average.

@@ -63,6 +63,9 @@ fn of(operation: Operation) -> Option<Value> {
             "date": "2027-01-01", "source": "ECB", "base": "EUR",
             "rates": [{"currency": "THB", "rate": "37.683"}, {"currency": "USD", "rate": "1.1172"}],
         }),
+        GetAvailability => json!({
+            "hotel_ids": [HOTEL], "check_in": "2027-04-13", "check_out": "2027-04-15", "adults": 2,
+        }),
         CreateSavedSearch => json!({
             "name": "Songkran in Phuket", "notify": true,
             "search": {"destination": "prv_83", "check_in": "2027-04-13", "check_out": "2027-04-15"},

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use holdfast_api_types::principal::Role;
 use holdfast_api_types::problem::codes::{self, Known};
 use holdfast_marketplace::permissions::{Access, Flag, Operation};
-use http::Method;
 use serde_json::Value;
 
 use super::has_parameter;
@@ -226,6 +225,9 @@ fn own(operation: Operation) -> &'static [Codes] {
     match operation {
         SuggestDestinations => &[&["text.too_long"]],
         Search => &[DATES, PARTY, SEARCH],
+        GetAvailability => {
+            &[DATES, &["list.length", "list.too_long", "occupancy.too_few", "request.too_large"]]
+        }
         CreateSavedSearch => &[DATES, PARTY, SEARCH, TEXT],
         GetOffers | ExplainStay => &[
             DATES,
@@ -386,7 +388,7 @@ pub fn codes_of(operation: Operation, described: &Value) -> Vec<&'static Known> 
         (operation.access() != Access::Open, CALLER),
         (operation.has(Flag::OwnAccounts), &["auth.external"]),
         (operation.needs_approval() && is_for_partners, &["partner.pending", "partner.suspended"]),
-        (operation.method() != Method::GET, WRITING),
+        (!operation.is_read(), WRITING),
         (operation.is_write_of_agents(), &["engine.upgrading"]),
         (described.get("requestBody").is_some(), BODY),
         (has_parameter(described, "cursor"), &["cursor.invalid"]),

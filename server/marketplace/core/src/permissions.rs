@@ -65,6 +65,8 @@ pub enum Flag {
     WhileSuspended,
     /// It has no meaning with an external issuer.
     OwnAccounts,
+    /// It changes nothing, although its question is sent as a body.
+    Reads,
 }
 
 struct Row {
@@ -109,9 +111,14 @@ impl Operation {
         self.row().flags.contains(&flag)
     }
 
+    /// Whether it changes nothing.
+    pub fn is_read(self) -> bool {
+        self.method() == Method::GET || self.has(Flag::Reads)
+    }
+
     /// Whether a suspended organisation may not use it, and a pending one only so often.
     pub fn needs_approval(self) -> bool {
-        self.method() != Method::GET && !self.has(Flag::WhileSuspended)
+        !self.is_read() && !self.has(Flag::WhileSuspended)
     }
 
     /// Whether an agent can use it to write. The log's first rules know no agents.

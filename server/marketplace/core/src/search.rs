@@ -1,5 +1,6 @@
 //! Search: the hotels of an area with rooms for a stay, each with its cheapest offer.
 
+pub mod availability;
 mod destinations;
 mod explain;
 mod fx;
@@ -18,7 +19,7 @@ use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan, RoomType};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::fx::Rates;
-use holdfast_engine::search::{Area, Comparison, Filters, Found, Page, Query, Sort};
+use holdfast_engine::search::{Area, Comparison, Filters, Found, Query, Sort};
 use holdfast_engine::stay::{self, Stay};
 use holdfast_engine::zone::{self, Zone};
 use holdfast_engine::{Code, Reader};
@@ -47,6 +48,14 @@ pub struct FoundOffer {
     pub hotel: Arc<Hotel>,
     pub room_type: Arc<RoomType>,
     pub rate_plan: Arc<RatePlan>,
+}
+
+impl FoundOffer {
+    fn of(reader: &Reader, hotel: Arc<Hotel>, found: Found) -> Option<Self> {
+        let room_type = reader.room_type(found.offering.room_type)?;
+        let rate_plan = reader.rate_plan(found.offering.rate_plan)?;
+        Some(Self { found, hotel, room_type, rate_plan })
+    }
 }
 
 impl App {
@@ -91,7 +100,7 @@ impl App {
             limit: request.limit,
         };
         let page = reader.search_by(&query, Comparison { currency, conversion: &conversion });
-        check_past(reader, &page, request.stay, now_ms)?;
+        check_past(reader, (page.ahead, page.past), request.stay, now_ms)?;
         let last = page.items.last().filter(|_| page.more);
         let next_after = last.map(|last| (last.key, last.id));
         let items = page.items.into_iter().filter_map(|found| {
@@ -99,9 +108,7 @@ impl App {
             if hotel.draft.currency != currency {
                 used.get_or_init(read);
             }
-            let room_type = reader.room_type(found.offering.room_type)?;
-            let rate_plan = reader.rate_plan(found.offering.rate_plan)?;
-            Some(FoundOffer { found, hotel, room_type, rate_plan })
+            FoundOffer::of(reader, hotel, found)
         });
         let items = items.collect();
         Ok(SearchResult { items, total: page.total, next_after, now_ms, rates: used.into_inner() })
@@ -146,14 +153,19 @@ fn around(hotel: &Hotel) -> Area {
     Area::Circle { lat_e6, lon_e6, radius_m: AROUND_HOTEL_M }
 }
 
-/// Refuses a check-in before today at every hotel in the area; if there is none, before today in
-/// the default time zone.
-fn check_past(reader: &Reader, found: &Page, stay: Stay, now_ms: LogTimeMs) -> Result<(), Error> {
-    if found.ahead {
+/// Refuses a check-in before today at every hotel that was considered; if there is none, before
+/// today in the default time zone.
+fn check_past(
+    reader: &Reader,
+    (ahead, past): (bool, bool),
+    stay: Stay,
+    now_ms: LogTimeMs,
+) -> Result<(), Error> {
+    if ahead {
         return Ok(());
     }
     let zone = Zone::find(zone::DEFAULT).ok_or(Error::Internal)?;
-    if found.past || stay.check_in < zone.night_at(now_ms) {
+    if past || stay.check_in < zone.night_at(now_ms) {
         return Err(Error::judged(Code::StayInPast.into(), reader));
     }
     Ok(())

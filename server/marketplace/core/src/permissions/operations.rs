@@ -48,6 +48,7 @@ operations! {
     "guests" {
         SuggestDestinations: GET "/v1/destinations", Open, Scope::ALL;
         Search: GET "/v1/search", Anyone, Scope::ALL;
+        GetAvailability: POST "/v1/availability", Anyone, Scope::ALL, Reads;
         ListStateLabels: GET "/v1/states", Open, [];
         GetOffers: GET "/v1/hotels/{id}/offers", Anyone, Scope::ALL;
         GetCalendar: GET "/v1/hotels/{id}/calendar", Anyone, Scope::ALL;

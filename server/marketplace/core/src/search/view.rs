@@ -1,27 +1,47 @@
-//! A page of search results as replies show it.
+//! Search results and the availability of named hotels, as replies show them.
 
 use holdfast_api_types::fx::FxUsed;
+use holdfast_api_types::language::Language;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::quote::{average_night, free_until};
 use holdfast_api_types::search::SearchParams;
+use holdfast_api_types::search::availability::{
+    AvailabilityItem, AvailabilityList, AvailabilityRequest,
+};
 use holdfast_api_types::search::request::SearchRequest;
 use holdfast_api_types::search::results::{FoundItem, FoundOffer, SearchPage, Wording};
 use holdfast_api_types::shown::Shown;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::money::fx::Rates;
 use holdfast_engine::money::{Amount, Currency};
-use holdfast_engine::registry::Version;
+use holdfast_engine::party::Party;
+use holdfast_engine::stay::Stay;
 
+use crate::search::availability::Availability;
 use crate::search::{FoundOffer as AppOffer, SearchResult};
 
 pub fn search_page<'a>(
     params: &SearchParams,
     request: &'a SearchRequest,
     found: &'a SearchResult,
-    wording: Wording<'_>,
+    Wording { language, cards }: Wording<'_>,
 ) -> SearchPage<'a> {
-    let items = found.items.iter();
-    let edition = wording.cards.edition();
+    let showing = Showing {
+        stay: request.stay,
+        party: &request.party,
+        currency: request.currency,
+        now_ms: found.now_ms,
+        rates: found.rates.as_ref(),
+        language,
+    };
+    let edition = cards.edition();
+    let items = found.items.iter().map(|one| FoundItem {
+        hotel: cards.of(&one.hotel, language, edition),
+        offer: showing.offer(one),
+        distance_km: one.found.distance_m.map(|metres| f64::from(metres) / 1_000.0),
+    });
     SearchPage {
-        items: items.map(|one| found_item(one, request, found, wording, edition)).collect(),
+        items: items.collect(),
         total: found.total,
         next_cursor: found
             .next_after
@@ -29,54 +49,76 @@ pub fn search_page<'a>(
     }
 }
 
-fn found_item<'a>(
-    one: &'a AppOffer,
-    request: &'a SearchRequest,
-    page: &SearchResult,
-    Wording { language, cards }: Wording<'_>,
-    edition: Option<Version>,
-) -> FoundItem<'a> {
-    let AppOffer { found, hotel, room_type, rate_plan } = one;
-    let draft = &hotel.draft;
-    let nights = request.stay.nights();
-    let until = free_until(&rate_plan.draft.policy, hotel, request.stay.check_in, page.now_ms);
-    let (approx, fx) = converted(found.total, draft.currency, request, page);
-    FoundItem {
-        hotel: cards.of(hotel, language, edition),
-        offer: FoundOffer {
+pub fn availability_list<'a>(
+    request: &'a AvailabilityRequest,
+    found: &'a Availability,
+    language: Language,
+) -> AvailabilityList<'a> {
+    let showing = Showing {
+        stay: request.stay,
+        party: &request.party,
+        currency: None,
+        now_ms: found.now_ms,
+        rates: found.rates.as_ref(),
+        language,
+    };
+    let items = request.hotels.iter().zip(&found.offers).map(|(id, one)| AvailabilityItem {
+        hotel_id: Shown(*id),
+        offer: one.as_ref().map(|one| showing.offer(one)),
+    });
+    AvailabilityList { items: items.collect() }
+}
+
+/// What all offers of a reply share.
+struct Showing<'a> {
+    stay: Stay,
+    party: &'a Party,
+    /// The guest's currency; `None` for the baht.
+    currency: Option<Currency>,
+    now_ms: LogTimeMs,
+    rates: Option<&'a Rates>,
+    language: Language,
+}
+
+impl<'a> Showing<'a> {
+    fn offer(&self, one: &'a AppOffer) -> FoundOffer<'a> {
+        let AppOffer { found, hotel, room_type, rate_plan } = one;
+        let draft = &hotel.draft;
+        let nights = self.stay.nights();
+        let until = free_until(&rate_plan.draft.policy, hotel, self.stay.check_in, self.now_ms);
+        let (approx, fx) = self.converted(found.total, draft.currency);
+        FoundOffer {
             room_type_id: Shown(room_type.id),
-            room_type_name: language.of(&room_type.draft.name),
+            room_type_name: self.language.of(&room_type.draft.name),
             rate_plan_id: Shown(rate_plan.id),
             meal_plan: rate_plan.draft.meal_plan.into(),
             nights,
             available: found.available,
-            party: found.split.as_deref().unwrap_or(request.party.even()),
+            party: found.split.as_deref().unwrap_or(self.party.even()),
             total: Money::new(found.total, draft.currency),
-            no_rate: approx.is_none() && draft.currency != request.compared_in(),
+            no_rate: approx.is_none() && draft.currency != self.compared_in(),
             approx,
             fx,
             average_night: average_night(found.total, nights, draft.currency),
             free_cancellation_until: until,
-        },
-        distance_km: found.distance_m.map(|metres| f64::from(metres) / 1_000.0),
+        }
     }
-}
 
-/// The total in the search's currency, and the rate. Neither is shown where nobody has asked for a
-/// currency and the hotel has the usual one.
-fn converted(
-    total: Amount,
-    from: Currency,
-    request: &SearchRequest,
-    page: &SearchResult,
-) -> (Option<Money>, Option<Box<FxUsed>>) {
-    let to = request.compared_in();
-    if from == to {
-        return (request.currency.map(|_| Money::new(total, to)), None);
+    fn compared_in(&self) -> Currency {
+        self.currency.unwrap_or(Currency::THB)
     }
-    let converted = page.rates.as_ref().and_then(|rates| {
-        let conversion = rates.conversion(from, to)?;
-        Some((Money::new(conversion.of(total)?, to), Box::new(FxUsed::of(rates, &conversion))))
-    });
-    converted.unzip()
+
+    /// The total in the guest's currency, and the rate. Neither is shown where nobody has asked for
+    /// a currency and the hotel has the usual one.
+    fn converted(&self, total: Amount, from: Currency) -> (Option<Money>, Option<Box<FxUsed>>) {
+        let to = self.compared_in();
+        if from == to {
+            return (self.currency.map(|_| Money::new(total, to)), None);
+        }
+        let converted = self.rates.and_then(|rates| {
+            let conversion = rates.conversion(from, to)?;
+            Some((Money::new(conversion.of(total)?, to), Box::new(FxUsed::of(rates, &conversion))))
+        });
+        converted.unzip()
+    }
 }

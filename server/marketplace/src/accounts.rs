@@ -10,10 +10,7 @@
 mod agent_keys;
 pub mod api_keys;
 mod authenticate;
-pub mod cache;
 mod erasure;
-pub mod jwt;
-pub mod keys;
 pub mod limits;
 mod lists;
 mod lockout;
@@ -51,6 +48,7 @@ use self::outbox::Outbox;
 use self::passwords::Hasher;
 pub use self::sealed::Sealed;
 pub use self::secret::Purpose;
+pub use crate::tokens::{cache, jwt, keys};
 use crate::{App, clock};
 
 /// The embedded identity on one node. Each module adds its use cases.

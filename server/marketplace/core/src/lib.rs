@@ -24,6 +24,7 @@ pub mod registry;
 pub mod seal;
 pub mod search;
 pub mod stages;
+pub mod tokens;
 pub mod voters;
 pub mod waitlist;
 pub mod waits;

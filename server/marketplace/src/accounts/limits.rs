@@ -2,22 +2,12 @@
 
 use std::time::Duration;
 
-/// Longest accepted bearer token, in bytes.
-pub const TOKEN_BYTES_MAX: usize = 4096;
-/// Slots in the cache of verified tokens; a newer token replaces an older one in its slot.
-pub const TOKEN_CACHE_SLOTS: usize = 16_384;
-/// Longest lifetime of a token created on the command line: 400 days.
-pub const TOKEN_TTL_S_MAX: u64 = 400 * 86_400;
-/// Longest subject of a token, in bytes.
-pub const SUBJECT_BYTES_MAX: usize = 256;
-/// Lifetime of an access token, in seconds.
-pub const ACCESS_TTL_S: u64 = 900;
+pub use crate::tokens::limits::*;
+
 /// A node whose state may be older asks a leader before it accepts a session or an API key.
 pub const REVOCATION_DELAY_MAX: Duration = Duration::from_secs(1);
 /// Signing keys that verify tokens, the current one included.
 pub const SIGNING_KEYS_MAX: usize = 64;
-/// Seconds after a rotation in which the old key may still have signed, on nodes that lag.
-pub const ROTATION_GRACE_S: u64 = 300;
 
 /// A session ends if it is not refreshed for 30 days; in milliseconds.
 pub const SESSION_IDLE_MS_MAX: u64 = 30 * 86_400_000;

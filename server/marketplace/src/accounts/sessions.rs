@@ -221,8 +221,10 @@ impl Identity {
         };
         let refresh_token = secret(Purpose::Refresh);
         let cookie = secret(Purpose::Cookie);
+        let (role, org) = (user.affiliation.role(), user.affiliation.partner());
+        let is_owner = user.affiliation.rank() == Some(Rank::Owner);
         Ok(SignedIn {
-            access_token: self.keys().access_token(&user, session.id),
+            access_token: self.keys().access_token(user.id, role, org, is_owner, session.id),
             refresh_token,
             cookie,
             account: self.opened(user)?,

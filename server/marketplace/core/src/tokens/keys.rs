@@ -13,21 +13,19 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ed25519_dalek::{Signature, Signer, SigningKey, Verifier, VerifyingKey};
 use holdfast_api_types::error::account::TokenRefusal;
-use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal, Role, org_of, user_of};
 use holdfast_engine::codec::{Decode, Encode};
-use holdfast_engine::ids::SessionId;
+use holdfast_engine::ids::{PartnerId, SessionId, UserId};
 use holdfast_engine::registry::Version;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-use crate::accounts::cache::TokenCache;
-use crate::accounts::jwt::Jwt;
-use crate::accounts::limits::{
+use crate::clock;
+use crate::tokens::cache::TokenCache;
+use crate::tokens::jwt::Jwt;
+use crate::tokens::limits::{
     ACCESS_TTL_S, ROTATION_GRACE_S, SUBJECT_BYTES_MAX, TOKEN_BYTES_MAX, TOKEN_TTL_S_MAX,
 };
-use crate::accounts::users::User;
-use crate::clock;
 
 /// The claims of a token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +103,7 @@ impl PublicKey {
         self.retired_s.map(|at| at + ROTATION_GRACE_S + TOKEN_TTL_S_MAX)
     }
 
-    pub(crate) fn is_valid(&self) -> bool {
+    pub fn is_valid(&self) -> bool {
         self.valid_until_s().is_none_or(|end| clock::wall_clock_s() < end)
     }
 
@@ -192,12 +190,20 @@ impl Keys {
         }))
     }
 
-    pub(crate) fn access_token(&self, user: &User, session: SessionId) -> String {
+    /// Creates the access token of a session. `is_owner` is about the user's organisation.
+    pub fn access_token(
+        &self,
+        user: UserId,
+        role: Role,
+        org: Option<PartnerId>,
+        is_owner: bool,
+        session: SessionId,
+    ) -> String {
         self.sign(&Claims {
-            org: user.affiliation.partner().map(|partner| partner.to_string()),
+            org: org.map(|partner| partner.to_string()),
             sid: Some(session.to_string()),
-            owner: user.affiliation.rank() == Some(Rank::Owner),
-            ..self.claims(user.affiliation.role(), &user.id.to_string(), ACCESS_TTL_S)
+            owner: is_owner,
+            ..self.claims(role, &user.to_string(), ACCESS_TTL_S)
         })
     }
 
@@ -229,8 +235,6 @@ impl Keys {
     }
 
     /// The principal of a token. Whether its session has ended is not checked here.
-    // Inlined for the reason given at `Identity::authenticate`.
-    #[inline]
     pub fn verify(&self, token: &str) -> Result<Arc<Principal>, TokenRefusal> {
         if token.len() > TOKEN_BYTES_MAX {
             return Err(TokenRefusal::Invalid);
@@ -297,22 +301,17 @@ impl Keys {
         serde_json::json!({"keys": self.public().iter().map(jwk).collect::<Vec<_>>()})
     }
 
-    #[inline]
-    pub(crate) fn version(&self) -> Option<Version> {
+    /// The version of the keys' record in the registry; `None` for the first key.
+    pub fn version(&self) -> Option<Version> {
         self.ring.load().version
     }
 
-    pub(crate) fn replace(
-        &self,
-        version: Option<Version>,
-        seed: &[u8; 32],
-        public: Vec<PublicKey>,
-    ) {
+    pub fn replace(&self, version: Option<Version>, seed: &[u8; 32], public: Vec<PublicKey>) {
         self.ring.store(Arc::new(Ring::new(version, SigningKey::from_bytes(seed), public)));
     }
 
     /// The id of the key that signs, and its seed unless it is the first key.
-    pub(crate) fn rotated_seed(&self) -> (String, Option<Zeroizing<[u8; 32]>>) {
+    pub fn rotated_seed(&self) -> (String, Option<Zeroizing<[u8; 32]>>) {
         let ring = self.ring.load();
         (ring.key_id.clone(), ring.version.map(|_| Zeroizing::new(ring.signing.to_bytes())))
     }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwapOption;
 use holdfast_api_types::principal::Principal;
 
-use crate::accounts::limits::TOKEN_CACHE_SLOTS;
+use crate::tokens::limits::TOKEN_CACHE_SLOTS;
 
 struct Entry {
     digest: blake3::Hash,

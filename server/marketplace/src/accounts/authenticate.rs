@@ -14,7 +14,7 @@ use crate::accounts::sessions::Session;
 
 impl Identity {
     /// The principal of one of our tokens or API keys, by this node's state.
-    // Inlined, like the rest of a cache hit: every request comes here, and this crate is not
+    // Inlined, like the lookup of the keys: every request comes here, and this crate is not
     // optimised in the demo's build, but the crate of its caller is.
     #[inline]
     pub fn authenticate(&self, token: &str) -> Result<Arc<Principal>, TokenRefusal> {

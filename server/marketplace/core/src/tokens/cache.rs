@@ -1,12 +1,13 @@
 //! Verified tokens, by the hash of their bytes.
 //!
 //! A fixed table: each hash has one slot, and a newer token replaces an older one. So it needs no
-//! lock and no eviction, and a lost entry only costs one signature check.
+//! eviction and allocates nothing, and a lost entry only costs one more check. Each slot has its own
+//! lock, which is held for a few instructions.
 
 use std::sync::Arc;
 
-use arc_swap::ArcSwapOption;
 use holdfast_api_types::principal::Principal;
+use parking_lot::Mutex;
 
 use crate::tokens::limits::TOKEN_CACHE_SLOTS;
 
@@ -16,25 +17,25 @@ struct Entry {
 }
 
 pub struct TokenCache {
-    slots: Box<[ArcSwapOption<Entry>]>,
+    slots: Box<[Mutex<Option<Entry>>]>,
 }
 
 impl TokenCache {
     pub fn new() -> Self {
-        Self { slots: (0..TOKEN_CACHE_SLOTS).map(|_| ArcSwapOption::empty()).collect() }
+        Self { slots: (0..TOKEN_CACHE_SLOTS).map(|_| Mutex::new(None)).collect() }
     }
 
-    // Inlined for the reason given at `Identity::authenticate`.
-    #[inline]
     pub fn get(&self, digest: &blake3::Hash) -> Option<Arc<Principal>> {
-        let entry = self.slots.get(slot(digest))?.load();
+        let entry = self.slots.get(slot(digest))?.lock();
         let entry = entry.as_ref()?;
         (entry.digest == *digest).then(|| entry.principal.clone())
     }
 
     pub fn put(&self, digest: blake3::Hash, principal: Arc<Principal>) {
         if let Some(place) = self.slots.get(slot(&digest)) {
-            place.store(Some(Arc::new(Entry { digest, principal })));
+            let older = place.lock().replace(Entry { digest, principal });
+            // After the lock is released.
+            drop(older);
         }
     }
 }
@@ -45,7 +46,6 @@ impl Default for TokenCache {
     }
 }
 
-#[inline]
 fn slot(digest: &blake3::Hash) -> usize {
     let [first, second, third, fourth, ..] = *digest.as_bytes();
     u32::from_le_bytes([first, second, third, fourth]) as usize % TOKEN_CACHE_SLOTS

@@ -44,7 +44,7 @@ impl<'t> Jwt<'t> {
     }
 }
 
-fn decode_json<T: DeserializeOwned>(part: &str) -> Option<T> {
+pub(super) fn decode_json<T: DeserializeOwned>(part: &str) -> Option<T> {
     serde_json::from_slice(&URL_SAFE_NO_PAD.decode(part).ok()?).ok()
 }
 

@@ -1,7 +1,8 @@
 //! The signing keys: create and verify the deployment's tokens (RFC 7519, with EdDSA of RFC 8037).
 //!
-//! Only Ed25519 is supported, so a token's header cannot select a weaker algorithm. Verified tokens
-//! are cached, because checking a signature costs as much as a whole hold.
+//! Only Ed25519 is supported, so a token's header cannot select a weaker algorithm. Checking a
+//! signature by its public key costs as much as a whole hold, so those of the key that signs are
+//! recognised by the private key (ADR 0067), and verified tokens are cached.
 //!
 //! **Invariant:** a token's own restrictions are respected: its key, audience and times. A token
 //! with unknown critical extensions is refused.
@@ -11,7 +12,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use ed25519_dalek::{Signature, Signer, SigningKey, Verifier, VerifyingKey};
+use ed25519_dalek::{Signature, Signer as _, SigningKey, Verifier, VerifyingKey};
 use holdfast_api_types::error::account::TokenRefusal;
 use holdfast_api_types::principal::{Credential, Principal, Role, org_of, user_of};
 use holdfast_engine::codec::{Decode, Encode};
@@ -22,10 +23,11 @@ use zeroize::Zeroizing;
 
 use crate::clock;
 use crate::tokens::cache::TokenCache;
-use crate::tokens::jwt::Jwt;
+use crate::tokens::jwt::{Jwt, decode_json};
 use crate::tokens::limits::{
     ACCESS_TTL_S, ROTATION_GRACE_S, SUBJECT_BYTES_MAX, TOKEN_BYTES_MAX, TOKEN_TTL_S_MAX,
 };
+use crate::tokens::signer::Signer;
 
 /// The claims of a token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -131,6 +133,10 @@ struct Ring {
     version: Option<Version>,
     signing: SigningKey,
     key_id: String,
+    /// The encoded header of the tokens that it signs.
+    head: String,
+    /// `None` if `signing` is not a key in use, as when its seed could not be decrypted.
+    signer: Option<Signer>,
     verifying: Vec<(String, VerifyingKey, PublicKey)>,
     cache: TokenCache,
 }
@@ -140,13 +146,30 @@ impl Ring {
         let unpacked = |key: PublicKey| {
             Some((key_id(&key.bytes), VerifyingKey::from_bytes(&key.bytes).ok()?, key))
         };
+        let own = signing.verifying_key().to_bytes();
+        let is_in_use = public.iter().any(|key| key.bytes == own && key.retired_s.is_none());
+        let signer = Signer::new(&signing).filter(|_| is_in_use);
         let verifying = public.into_iter().filter_map(unpacked).collect();
-        let key_id = key_id(signing.verifying_key().as_bytes());
-        Self { version, signing, key_id, verifying, cache: TokenCache::new() }
+        let key_id = key_id(&own);
+        let head = format!(r#"{{"typ":"JWT","alg":"{ALGORITHM}","kid":"{key_id}"}}"#);
+        let head = URL_SAFE_NO_PAD.encode(head);
+        Self { version, signing, key_id, head, signer, verifying, cache: TokenCache::new() }
+    }
+
+    /// The encoded claims of a token that the signing key has made. `None` does not refuse it.
+    fn own_payload<'t>(&self, token: &'t str) -> Option<&'t str> {
+        let signer = self.signer.as_ref()?;
+        let (signed, signature) = token.rsplit_once('.')?;
+        let payload = signed.strip_prefix(self.head.as_str())?.strip_prefix('.')?;
+        let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
+        signer.has_signed(signed.as_bytes(), &signature).then_some(payload)
     }
 
     /// The claims of a token that one of the keys has signed.
     fn claims(&self, token: &str) -> Result<Claims, TokenRefusal> {
+        if let Some(payload) = self.own_payload(token) {
+            return decode_json(payload).ok_or(TokenRefusal::Invalid);
+        }
         let jwt = Jwt::parse(token).ok_or(TokenRefusal::Invalid)?;
         let kid = jwt.header.kid.as_ref().ok_or(TokenRefusal::Invalid)?;
         if jwt.header.alg != ALGORITHM {
@@ -226,10 +249,9 @@ impl Keys {
 
     fn sign(&self, claims: &Claims) -> String {
         let ring = self.ring.load();
-        let head = format!(r#"{{"typ":"JWT","alg":"{ALGORITHM}","kid":"{}"}}"#, ring.key_id);
         // Serializing texts and numbers cannot fail.
         let claims = serde_json::to_string(claims).unwrap_or_default();
-        let signed = [head, claims].map(|part| URL_SAFE_NO_PAD.encode(part)).join(".");
+        let signed = format!("{}.{}", ring.head, URL_SAFE_NO_PAD.encode(claims));
         let signature = ring.signing.sign(signed.as_bytes()).to_bytes();
         format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
     }

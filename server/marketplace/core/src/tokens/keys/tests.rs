@@ -185,3 +185,37 @@ fn a_retired_key_verifies_only_what_it_signed_in_its_time() {
         assert_eq!(keys.verify(&token).map(drop), verdict);
     }
 }
+
+#[test]
+fn another_node_recognises_a_new_token_without_the_public_key() {
+    let token = keys("c1").access_token(UserId(1), Role::Guest, None, false, SessionId(2));
+    let node = keys("c1");
+    let ring = Ring::new(None, SigningKey::from_bytes(&[7; 32]), node.public());
+    node.ring.store(Arc::new(Ring { verifying: Vec::new(), ..ring }));
+    assert_eq!(node.verify(&token).unwrap().session(), Some(SessionId(2)));
+    let expired = signed(&keys("c1"), &head(&node, ""), &claims_until(&node, 2, ""));
+    assert_eq!(node.verify(&expired), Err(TokenRefusal::Expired));
+    for at in 0..token.len() {
+        let mut altered = token.clone();
+        altered.replace_range(at..=at, if token.as_bytes()[at] == b'A' { "Q" } else { "A" });
+        assert!(node.verify(&altered).is_err(), "altered at {at}");
+        assert!(node.verify(&token[..at]).is_err(), "cut at {at}");
+    }
+    let (text, _) = token.rsplit_once('.').unwrap();
+    let forged = SigningKey::from_bytes(&[8; 32]).sign(text.as_bytes()).to_bytes();
+    assert!(node.verify(&format!("{text}.{}", URL_SAFE_NO_PAD.encode(forged))).is_err());
+}
+
+#[test]
+fn a_seed_that_is_not_in_use_recognises_nothing() {
+    let keys = keys("c1");
+    let token = keys.mint(Role::Admin, "root", 60).unwrap();
+    let first = keys.public()[0];
+    // The seed that stands in for one that cannot be decrypted.
+    keys.replace(None, &[0; 32], vec![first]);
+    let forged = Keys::new("c1", &[0; 32]).mint(Role::Admin, "root", 60).unwrap();
+    assert_eq!(keys.verify(&forged), Err(TokenRefusal::UnknownKey));
+    assert!(keys.verify(&token).is_ok());
+    keys.replace(None, &[7; 32], vec![PublicKey { retired_s: Some(1), ..first }]);
+    assert_eq!(keys.verify(&token), Err(TokenRefusal::UnknownKey));
+}

@@ -1,20 +1,22 @@
-//! Admission: keeps requests without a chance out of the log. Lock-free, from any thread.
+//! Admission: keeps requests without a chance out of the log, from any thread.
 //!
 //! The rooms of an admitted request are reserved in *escrow*, an optimisation that correctness
 //! never depends on. If the applied state has too few rooms, the request is *refused*. In case of
-//! doubt (rooms promised to requests in flight, holds that are due) it is *contended*, and the log
-//! decides.
+//! doubt (rooms promised to requests in flight, holds that are due) it is *contended*, and becomes
+//! a [`Waiter`]. Only waiters, and the tickets that they wait for, take a lock.
 //!
 //! **Invariant**: what a ticket took is returned exactly once, when the ticket is dropped.
 
 pub(crate) mod demand;
 pub(crate) mod escrow;
+mod waiters;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 pub use self::demand::Demand;
 use self::escrow::Lease;
+pub use self::waiters::Waiter;
 use crate::civil::LogTimeMs;
 use crate::ids::{HotelIx, RoomTypeIx};
 use crate::inventory::Cell;
@@ -30,13 +32,15 @@ pub enum Admission {
     /// The rooms are reserved. The ticket belongs to the request and travels with it.
     Admitted(Ticket),
     /// The applied state has too few rooms. Tell the client only after leadership was confirmed,
-    /// with the nights that [`Reader::still_short`] then returns.
+    /// if [`Reader::is_short`] then still holds.
     Refused,
-    /// Requests in flight or due holds may make a difference: the log decides.
+    /// Requests in flight, waiters or due holds may make a difference: call [`Reader::wait`], or
+    /// let the log decide.
     Contended,
 }
 
-/// Rooms reserved in escrow for one request. Dropping it returns them.
+/// Rooms reserved in escrow for one request. Dropping it returns them, and lets waiters decide.
+/// Drop it only when the effect of its command is in this node's cells, or none is expected.
 #[derive(Debug)]
 pub struct Ticket {
     lease: Arc<Lease>,
@@ -69,13 +73,14 @@ impl Reader {
         self.shared.escrow.prefetch(demand);
     }
 
-    /// Reserves the rooms if there are enough. `now` is by the leader's log clock. Wait-free: a
-    /// load and a `fetch_add` per cell, and up to as many `fetch_sub` if a cell is short.
+    /// Reserves the rooms if there are enough and nobody waits for them. `now` is by the leader's
+    /// log clock. Wait-free unless a cell has waiters: a load and a `fetch_add` per cell, and up to
+    /// as many `fetch_sub` if a cell is short.
     #[must_use]
     pub fn admit(&self, hotel: HotelIx, demand: Demand, now: LogTimeMs) -> Admission {
         // Without a calendar nothing is taken. If one were created before the ticket is dropped,
         // the ticket would return rooms that it never took.
-        if !demand.rooms().iter().all(|&(room_type, _)| self.has_calendar(room_type)) {
+        if !self.has_calendars(&demand) {
             return Admission::Contended;
         }
         self.prefetch(&demand);
@@ -87,14 +92,23 @@ impl Reader {
         }
     }
 
+    /// From now on, tickets cover only one of `parts` equal parts of a cell's free rooms at a time,
+    /// but always one request. For a node that does not see what other nodes have in flight.
+    pub fn divide_escrow(&self, parts: u8) {
+        self.shared.escrow.divide(parts);
+    }
+
     #[inline]
-    fn has_calendar(&self, room_type: RoomTypeIx) -> bool {
-        self.shared.escrow.has(room_type) && self.shared.cells.row(room_type.0).is_some()
+    fn has_calendars(&self, demand: &Demand) -> bool {
+        demand.rooms().iter().all(|&(room_type, _)| {
+            self.shared.escrow.has(room_type) && self.shared.cells.row(room_type.0).is_some()
+        })
     }
 
     /// Whether the applied state alone has too few rooms on some night, and nothing is due at `now`
     /// that may free some.
-    fn is_short(&self, hotel: HotelIx, demand: &Demand, now: LogTimeMs) -> bool {
+    #[must_use]
+    pub fn is_short(&self, hotel: HotelIx, demand: &Demand, now: LogTimeMs) -> bool {
         let stay = demand.stay();
         self.undue(hotel, now, || {
             demand.rooms().iter().any(|&(room_type, rooms)| {

@@ -18,11 +18,17 @@ pub use shuttle::sync::atomic::{AtomicU16, AtomicU32, AtomicU64, AtomicUsize};
 pub use std::sync::atomic::{AtomicU16, AtomicU32, AtomicU64, AtomicUsize};
 
 // Shuttle schedules locks too, because threads may switch while one is held: code that holds a lock
-// uses atomics. Under loom, threads share nothing that locks.
+// uses atomics. Under loom, threads share no such lock.
 #[cfg(holdfast_sync = "shuttle")]
 pub use shuttle::sync::{Mutex, MutexGuard};
 #[cfg(not(holdfast_sync = "shuttle"))]
 pub use std::sync::{Mutex, MutexGuard};
+
+// A lock that threads share under loom too.
+#[cfg(not(holdfast_sync = "loom"))]
+pub use self::{Mutex as ScheduledMutex, MutexGuard as ScheduledMutexGuard};
+#[cfg(holdfast_sync = "loom")]
+pub use loom::sync::{Mutex as ScheduledMutex, MutexGuard as ScheduledMutexGuard};
 
 /// Locks a mutex, even a poisoned one. Only a panic of the writer poisons it, and that ends the
 /// node; other threads continue until then.

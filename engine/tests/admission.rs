@@ -1,12 +1,18 @@
-//! Admission: its three answers, and that all escrow is returned.
+//! Admission: its three answers, its waiters, and that all escrow is returned.
 
-use holdfast_engine::admission::{Admission, Demand, Ticket};
+use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
+
+use holdfast_engine::admission::{Admission, Demand, Ticket, Waiter};
 use holdfast_engine::ids::RoomTypeIx;
 use holdfast_engine::refusal::{Blocker, Layer, Reason};
 use holdfast_engine::stay::Stay;
 use holdfast_engine::{Night, Outcome, Verb};
 
 use crate::world::{MINUTE, Product, World, night, stay};
+
+/// Places in all lines of waiters.
+const PLACES_MAX: usize = 4;
 
 fn ask(world: &World, product: Product, stay: Stay, rooms: u32) -> Admission {
     let demand = Demand::of(stay, [(product.room_type, rooms)]);
@@ -98,7 +104,7 @@ fn a_ticket_sets_rooms_aside_and_returns_them_once() {
 }
 
 #[test]
-fn the_log_decides_when_only_escrow_has_too_few_rooms() {
+fn nothing_is_refused_when_only_escrow_has_too_few_rooms() {
     let (mut world, product) = World::open(3);
     let ticket = admitted(ask(&world, product, stay(2, 2), 2));
     assert!(matches!(ask(&world, product, stay(3, 1), 2), Admission::Contended));
@@ -175,4 +181,87 @@ fn invalid_stays_leave_no_escrow() {
         drop(ask(&world, product, stay, u32::MAX));
         assert_eq!(escrow(&world, product, 0..76), [0; 76], "{stay:?}");
     }
+}
+
+fn wait(world: &World, product: Product, stay: Stay, rooms: u32) -> Waiter {
+    let demand = Demand::of(stay, [(product.room_type, rooms)]);
+    world.reader.wait(product.hotel, demand, world.now, PLACES_MAX)
+}
+
+/// The answer of a waiter, if it has one.
+fn poll(waiter: &mut Waiter) -> Option<Admission> {
+    match Pin::new(waiter).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(admission) => Some(admission),
+        Poll::Pending => None,
+    }
+}
+
+#[test]
+fn a_waiter_holds_no_rooms_and_is_not_overtaken_on_any_of_its_nights() {
+    let (world, product) = World::open(1);
+    let ticket = admitted(ask(&world, product, stay(2, 1), 1));
+    let mut first = wait(&world, product, stay(2, 2), 1);
+    assert_eq!(escrow(&world, product, 2..4), [1, 0]);
+    assert!(matches!(ask(&world, product, stay(3, 1), 1), Admission::Contended));
+    let mut second = wait(&world, product, stay(3, 1), 1);
+    drop(admitted(ask(&world, product, stay(4, 1), 1)));
+    assert!(poll(&mut first).is_none() && poll(&mut second).is_none());
+    drop(ticket);
+    let ticket = admitted(poll(&mut first).unwrap());
+    assert!(poll(&mut second).is_none());
+    drop(ticket);
+    drop(admitted(poll(&mut second).unwrap()));
+    drop(admitted(ask(&world, product, stay(2, 2), 1)));
+}
+
+#[test]
+fn a_waiter_that_leaves_passes_on_its_place_or_its_ticket() {
+    let (world, product) = World::open(2);
+    let _ticket = admitted(ask(&world, product, stay(2, 1), 1));
+    let [first, second, mut third] =
+        [2, 1, 1].map(|rooms| wait(&world, product, stay(2, 1), rooms));
+    drop(first);
+    assert_eq!(escrow(&world, product, 2..3), [2]);
+    assert!(poll(&mut third).is_none());
+    drop(second);
+    drop(admitted(poll(&mut third).unwrap()));
+    assert_eq!(escrow(&world, product, 2..3), [1]);
+}
+
+#[test]
+fn a_request_beyond_the_places_of_the_lines_does_not_wait() {
+    let (world, product) = World::open(1);
+    let _ticket = admitted(ask(&world, product, stay(2, 1), 1));
+    let mut waiters: Vec<_> =
+        (0..PLACES_MAX).map(|_| wait(&world, product, stay(2, 1), 1)).collect();
+    assert!(waiters.iter_mut().all(|waiter| poll(waiter).is_none()));
+    let answer = poll(&mut wait(&world, product, stay(2, 1), 1));
+    assert!(matches!(answer, Some(Admission::Contended)), "{answer:?}");
+}
+
+#[test]
+fn while_holds_are_due_one_request_goes_to_the_log_and_the_others_wait_for_it() {
+    let (mut world, product) = World::open(1);
+    world.hold(product, stay(2, 1), 1);
+    world.now += 15 * MINUTE;
+    let [mut first, mut second, mut third] = [(); 3].map(|()| wait(&world, product, stay(2, 1), 1));
+    let ticket = admitted(poll(&mut first).unwrap());
+    world.hold(product, stay(2, 1), 1);
+    assert!(poll(&mut second).is_none());
+    drop(ticket);
+    assert!(matches!(poll(&mut second), Some(Admission::Refused)));
+    assert!(matches!(poll(&mut third), Some(Admission::Refused)));
+}
+
+#[test]
+fn a_divided_escrow_covers_a_part_of_the_free_rooms_but_always_one_request() {
+    let (world, product) = World::open(6);
+    world.reader.divide_escrow(3);
+    drop(admitted(ask(&world, product, stay(2, 1), 6)));
+    let tickets = [(); 2].map(|()| admitted(ask(&world, product, stay(2, 1), 1)));
+    assert!(matches!(ask(&world, product, stay(2, 1), 1), Admission::Contended));
+    let mut waiter = wait(&world, product, stay(2, 1), 1);
+    assert!(poll(&mut waiter).is_none());
+    drop(tickets);
+    drop(admitted(poll(&mut waiter).unwrap()));
 }

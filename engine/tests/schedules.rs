@@ -12,6 +12,7 @@ mod many;
 #[cfg(not(any(holdfast_sync = "loom", holdfast_sync = "shuttle")))]
 #[path = "stress.rs"]
 mod stress;
+mod waiters;
 
 /// Whether `HOLDFAST_BUG` puts this bug back (`engine/src/sync.rs`).
 pub fn has_bug(name: &str) -> bool {

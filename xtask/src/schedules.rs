@@ -9,16 +9,22 @@ use crate::cargo;
 use crate::soak::FULL_SIZE;
 use crate::stages::{independent_stage, say};
 
-/// Each injected bug, and words of the invariant that it violates. A failure without these words is
-/// another failure.
-const BUGS: [(&str, &str); 3] = [
-    ("drop_undo", "when nothing is under way"),
-    ("refuse_on_escrow", "on the word of requests that may still fail"),
-    ("return_ticket_twice", "when nothing is under way"),
+/// Each injected bug, words of the invariant that it violates, and the tests that find it. A
+/// failure without these words is another failure.
+const BUGS: [(&str, &str, Finders); 4] = [
+    ("drop_undo", "when nothing is under way", OF_ESCROW),
+    ("refuse_on_escrow", "on the word of requests that may still fail", OF_ESCROW),
+    ("return_ticket_twice", "when nothing is under way", OF_ESCROW),
+    ("wake_only_the_first", "sleeps although no ticket is ahead", OF_WAITERS),
 ];
 
-/// Loom finds each bug in this test. In most others it would try every schedule in vain.
-const LOOM_FINDS: &str = "checked::schedules::every::the_last_room";
+/// Parts of the names of tests: for loom, shuttle and threads. In most other tests loom would try
+/// every schedule in vain.
+type Finders = [&'static str; 3];
+
+const OF_ESCROW: Finders =
+    ["schedules::every::the_last_room", "schedules::many::the_mix", "schedules::stress"];
+const OF_WAITERS: Finders = ["waiters_get_their_answers"; 3];
 const ALL: &str = "checked::schedules";
 
 /// The engine's source, built with the atomics of each checker and with those of the machine.
@@ -45,13 +51,10 @@ impl Checkers {
             passes(schedules(sh, &self.shuttle, ALL).env("HOLDFAST_SCHEDULES", count))
         });
         independent_stage("schedules: injected bugs", || {
-            let checkers = [
-                ("loom", &self.loom, LOOM_FINDS),
-                ("shuttle", &self.shuttle, ALL),
-                ("threads", &self.threads, ALL),
-            ];
-            for (bug, invariant) in BUGS {
-                for (checker, binary, tests) in checkers {
+            let checkers =
+                [("loom", &self.loom), ("shuttle", &self.shuttle), ("threads", &self.threads)];
+            for (bug, invariant, finders) in BUGS {
+                for ((checker, binary), tests) in checkers.into_iter().zip(finders) {
                     let search = schedules(sh, binary, tests).env(FULL_SIZE, "1");
                     let (passed, output) = run(search.env("HOLDFAST_BUG", bug))?;
                     let is_found = !passed && output.contains(invariant);

@@ -9,16 +9,26 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::Demand;
+use super::waiters::Waiters;
+use crate::civil::Night;
 use crate::ids::RoomTypeIx;
 use crate::inventory::{Cell, Rows};
 use crate::prefetch::prefetch;
 use crate::stay::Stay;
-use crate::sync::{AtomicU16, AtomicU64, has_bug};
+use crate::sync::{AtomicU16, AtomicU32, AtomicU64, has_bug};
+
+/// The bit of a counter that marks a cell with waiters. To a newcomer it looks like more rooms in
+/// escrow than a cell can have. The mark and the rooms change by read-modify-writes of one word, so
+/// either a new waiter sees rooms returned, or whoever returns them sees the mark.
+const MARK: u16 = 1 << 15;
 
 /// The escrow counters of a state.
 #[derive(Debug)]
 pub struct Escrow {
     rows: Rows<AtomicU16>,
+    /// See [`crate::Reader::divide_escrow`].
+    parts: AtomicU32,
+    pub(super) waiters: Waiters,
 }
 
 /// There were too few rooms. Whatever had been taken was returned.
@@ -26,7 +36,18 @@ pub struct Short;
 
 impl Escrow {
     pub(crate) fn new(rows_max: u32) -> Self {
-        Self { rows: Rows::new(rows_max) }
+        Self { rows: Rows::new(rows_max), parts: AtomicU32::new(1), waiters: Waiters::new() }
+    }
+
+    pub(super) fn divide(&self, parts: u8) {
+        // Relaxed: a setting that orders nothing.
+        self.parts.store(u32::from(parts.max(1)), Ordering::Relaxed);
+    }
+
+    #[inline]
+    fn parts(&self) -> u32 {
+        // Relaxed: as in `divide`.
+        self.parts.load(Ordering::Relaxed)
     }
 
     pub(crate) fn set_horizon(&self, nights: u16) {
@@ -46,9 +67,9 @@ impl Escrow {
     }
 
     /// Rooms of a cell that are promised to requests in flight.
-    pub(crate) fn at(&self, room_type: RoomTypeIx, night: crate::Night) -> Option<u16> {
+    pub(crate) fn at(&self, room_type: RoomTypeIx, night: Night) -> Option<u16> {
         // Relaxed: a hint.
-        self.rows.row(room_type.0)?.slot(night).map(|slot| slot.load(Ordering::Relaxed))
+        self.rows.row(room_type.0)?.slot(night).map(|slot| slot.load(Ordering::Relaxed) & !MARK)
     }
 
     /// Prefetches the first night of each room type.
@@ -63,17 +84,21 @@ impl Escrow {
         }
     }
 
-    /// Takes the rooms of every night and room type, or none. Wait-free: a load and a `fetch_add`
-    /// per cell, and a `fetch_sub` for each cell already taken if a later one is short.
+    /// Takes the rooms of every night and room type, or none: a load and a `fetch_add` per cell,
+    /// and a `fetch_sub` for each cell already taken if a later one is short or has waiters.
     #[inline]
     pub(crate) fn take(&self, cells: &Rows<AtomicU64>, demand: &Demand) -> Result<(), Short> {
         let stay = demand.stay();
         for (position, &(room_type, rooms)) in demand.rooms().iter().enumerate() {
             let Err(taken) = self.take_nights(cells, room_type, stay, rooms) else { continue };
             if !has_bug("drop_undo") {
-                self.give_back_nights(room_type, stay, taken, rooms);
+                let mut is_marked = self.give_back_nights(room_type, stay, taken, rooms);
                 for &(earlier, rooms) in demand.rooms().iter().take(position) {
-                    self.give_back_nights(earlier, stay, stay.nights(), rooms);
+                    is_marked |= self.give_back_nights(earlier, stay, stay.nights(), rooms);
+                }
+                // A waiter may have taken these rooms for a ticket's.
+                if is_marked {
+                    self.waiters.advance(self, demand);
                 }
             }
             return Err(Short);
@@ -95,6 +120,7 @@ impl Escrow {
         else {
             return Ok(());
         };
+        let parts = self.parts();
         let mut taken = 0;
         let (escrow, cells) =
             (escrow.parts(stay.check_in, stay.nights()), cells.parts(stay.check_in, stay.nights()));
@@ -107,7 +133,7 @@ impl Escrow {
                     return Err(taken);
                 }
                 taken += 1;
-                if free - rooms < add(slot, rooms) {
+                if free - rooms < add(slot, rooms) * parts {
                     return Err(taken);
                 }
             }
@@ -115,37 +141,87 @@ impl Escrow {
         Ok(())
     }
 
-    /// Returns what [`Self::take`] took.
-    #[inline]
-    pub(crate) fn give_back(&self, demand: &Demand) {
+    /// Whether no ticket stands in a waiter's way: each cell has its rooms beside those in escrow,
+    /// or has none in escrow.
+    pub(super) fn leaves_room(&self, cells: &Rows<AtomicU64>, demand: &Demand) -> bool {
+        let stay = demand.stay();
+        let parts = self.parts();
+        demand.rooms().iter().all(|&(room_type, rooms)| {
+            let (Some(escrow), Some(cells)) = (self.rows.row(room_type.0), cells.row(room_type.0))
+            else {
+                return true;
+            };
+            let escrow = escrow.parts(stay.check_in, stay.nights()).flatten();
+            let cells = cells.parts(stay.check_in, stay.nights()).flatten();
+            escrow.zip(cells).all(|(slot, cell)| {
+                // Acquire: pairs with the Release in `subtract`.
+                let promised = u32::from(slot.load(Ordering::Acquire) & !MARK);
+                // Acquire: pairs with the writer's Release.
+                let free = Cell(cell.load(Ordering::Acquire)).free();
+                promised * parts <= free.saturating_sub(rooms)
+            })
+        })
+    }
+
+    /// Takes a waiter's rooms without a check. Its cells are marked, so nobody else takes any.
+    pub(super) fn grant(&self, demand: &Demand) {
+        let stay = demand.stay();
         for &(room_type, rooms) in demand.rooms() {
-            self.give_back_nights(room_type, demand.stay(), demand.stay().nights(), rooms);
+            let Some(row) = self.rows.row(room_type.0) else { continue };
+            for slot in row.parts(stay.check_in, stay.nights()).flatten() {
+                add(slot, rooms);
+            }
         }
     }
 
+    /// Marks a cell when its first waiter comes, and removes the mark when its last one leaves.
+    pub(super) fn toggle_mark(&self, room_type: RoomTypeIx, night: Night) {
+        if let Some(slot) = self.rows.row(room_type.0).and_then(|row| row.slot(night)) {
+            // Adding the highest bit flips it. Relaxed: see `MARK`.
+            slot.fetch_add(MARK, Ordering::Relaxed);
+        }
+    }
+
+    /// Returns what [`Self::take`] or [`Self::grant`] took, and lets the waiters for it move on.
     #[inline]
-    fn give_back_nights(&self, room_type: RoomTypeIx, stay: Stay, nights: u16, rooms: u32) {
+    pub(crate) fn give_back(&self, demand: &Demand) {
+        let stay = demand.stay();
+        let mut is_marked = false;
+        for &(room_type, rooms) in demand.rooms() {
+            is_marked |= self.give_back_nights(room_type, stay, stay.nights(), rooms);
+        }
+        if is_marked {
+            self.waiters.advance(self, demand);
+        }
+    }
+
+    /// Returns whether one of the cells has waiters.
+    #[inline]
+    fn give_back_nights(&self, room_type: RoomTypeIx, stay: Stay, nights: u16, rooms: u32) -> bool {
+        let mut seen = 0;
         if let Some(row) = self.rows.row(room_type.0) {
             for slot in row.parts(stay.check_in, nights).flatten() {
-                subtract(slot, rooms);
+                seen |= subtract(slot, rooms);
             }
         }
+        seen & MARK != 0
     }
 }
 
 /// Adds, and returns the previous value.
 #[inline]
-#[allow(clippy::cast_possible_truncation)] // At most `ROOMS_PER_CELL_MAX` were free.
+#[allow(clippy::cast_possible_truncation)] // No valid request has that many rooms.
 fn add(slot: &AtomicU16, rooms: u32) -> u32 {
     // Relaxed: a counter that orders nothing; the read-modify-write alone makes it exact.
     u32::from(slot.fetch_add(rooms as u16, Ordering::Relaxed))
 }
 
+/// Subtracts, and returns the previous value.
 #[inline]
 #[allow(clippy::cast_possible_truncation)] // As in `add`.
-fn subtract(slot: &AtomicU16, rooms: u32) {
-    // Relaxed: as in `add`.
-    slot.fetch_sub(rooms as u16, Ordering::Relaxed);
+fn subtract(slot: &AtomicU16, rooms: u32) -> u16 {
+    // Release: a waiter that sees a ticket returned also sees the effect of its command.
+    slot.fetch_sub(rooms as u16, Ordering::Release)
 }
 
 /// Number of leases. Additional threads share them, which only costs time.

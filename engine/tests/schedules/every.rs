@@ -17,6 +17,7 @@ use holdfast_engine::storage::index::{Growth, Index};
 use holdfast_engine::{Batch, Command, Reader, Verb, Writer};
 use loom::thread::JoinHandle;
 
+use super::waiters;
 use crate::world::{GUEST, MINUTE, Product, World, night, stay};
 
 /// Words of a thread's stack. The checker's default is too small for the engine.
@@ -55,7 +56,7 @@ fn explore_bare(
     println!("{invariant}: {} schedules", schedules.load(Ordering::Relaxed));
 }
 
-fn spawn<T: Send + 'static>(act: impl FnOnce() -> T + Send + 'static) -> JoinHandle<T> {
+pub fn spawn<T: Send + 'static>(act: impl FnOnce() -> T + Send + 'static) -> JoinHandle<T> {
     let thread = loom::thread::Builder::new().stack_size(STACK);
     thread.spawn(act).expect("a checker's thread can always be made")
 }
@@ -268,6 +269,15 @@ fn a_reader_sees_each_night_consistently() {
         looked.join().unwrap();
         log.join().unwrap();
     });
+}
+
+#[test]
+fn waiters_get_their_answers_in_order_under_every_schedule() {
+    for case in waiters::CASES {
+        explore_bare(&format!("a new waiter and a ticket, {case:?}"), 4, move || {
+            waiters::race(case)
+        });
+    }
 }
 
 /// 56 entries in 16 buckets, one short of a split of the first bucket, whose chain has an overflow.

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 use shuttle::scheduler::{PctScheduler, RandomScheduler, Scheduler};
 use shuttle::{Config, Runner};
 
+use super::waiters;
 use crate::mix::{self, Seen, Size};
 
 const SIZE: Size = Size { guests: 2, requests: 4, cuts: 2, looks: 4 };
@@ -51,4 +52,14 @@ fn the_mix_keeps_its_sums_under_random_schedules() {
 #[test]
 fn the_mix_keeps_its_sums_under_schedules_of_few_preemptions() {
     explore("few preemptions", 500, |seed, count| PctScheduler::new_from_seed(seed, 4, count));
+}
+
+#[test]
+fn waiters_get_their_answers_in_order_under_random_schedules() {
+    let schedules = number("HOLDFAST_SCHEDULES", 400) as usize / waiters::CASES.len() + 1;
+    for case in waiters::CASES {
+        let seed = number("HOLDFAST_SCHEDULES_SEED", 1);
+        let scheduler = RandomScheduler::new_from_seed(seed, schedules);
+        Runner::new(scheduler, config()).run(move || waiters::race(case));
+    }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::future::join;
-use holdfast_engine::Outcome;
+use holdfast_engine::{Outcome, Ticket};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::members::Members;
@@ -58,7 +58,7 @@ enum LeaderAt {
 }
 
 impl Forwarder {
-    pub fn one(self: &Arc<Self>, part: &Part) -> Submission {
+    pub fn one(self: &Arc<Self>, part: &Part, ticket: Option<Ticket>) -> Submission {
         let (answer, pending) = oneshot::channel();
         let busy = SubmitError::Busy { retry_after: BUSY_RETRY_AFTER };
         let Some(place) = self.shares.claim(part) else { return Pending::refused(busy) };
@@ -68,6 +68,8 @@ impl Forwarder {
         let (way, commands) = (self.clone(), vec![part.versioned()]);
         self.runtime.spawn(async move {
             let forwarded = way.forward(commands).await;
+            // Only now, when this node has applied the command: waiters decide by its cells.
+            drop(ticket);
             let applied = forwarded.and_then(|(place, outcomes)| {
                 let (index, ordinal) = (place.index, place.first_ordinal);
                 let outcome = outcomes.into_iter().next().ok_or(GIVEN_UP)?;

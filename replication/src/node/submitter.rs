@@ -29,9 +29,7 @@ impl Submitter {
             return Pending::refused(SubmitError::TooLarge { commands: 1, bytes });
         }
         if self.forwards() {
-            // Escrow is local to a node, so the ticket means nothing to the leader.
-            drop(ticket);
-            return self.forwarder.one(&part);
+            return self.forwarder.one(&part, ticket);
         }
         if space.is_low() {
             return Pending::refused(SubmitError::DiskFull);
@@ -74,7 +72,7 @@ impl Submitter {
 
     /// As [`Node::resubmit`](super::Node::resubmit).
     pub fn again(&self, command: Command) -> Submission {
-        self.forwarder.one(&Part::new(command, self.replica.reader.encoding()))
+        self.forwarder.one(&Part::new(command, self.replica.reader.encoding()), None)
     }
 
     fn forwards(&self) -> bool {

@@ -185,6 +185,12 @@ async fn any_node_takes_a_command_and_all_apply_it() {
     let many = follower.submit_many((50..90).map(add_partner).collect()).await;
     let many = many.expect("queued").await.expect("applied");
     assert_eq!(many.outcomes.len(), 40);
+    // A follower keeps a ticket until it has applied the command. Any state's ticket shows that.
+    let (_writer, reader) = crate::fixture::state_with_hotel();
+    let pending = follower.submit(add_partner(99), Some(ticket(&reader, 2)));
+    assert!(escrowed(&reader) == 2 || knows_partner(follower.reader(), 99));
+    pending.await.expect("applied");
+    assert_eq!(escrowed(&reader), 0);
     group.stop().await;
 }
 

@@ -19,7 +19,7 @@ use crate::clock::DrivenTime;
 
 pub(crate) const START_MS: u64 = 1_795_000_000_000;
 const PARTNER: PartnerId = PartnerId(1);
-const HOTEL: HotelIx = HotelIx(0);
+pub(crate) const HOTEL: HotelIx = HotelIx(0);
 const ROOM_TYPE: RoomTypeIx = RoomTypeIx(0);
 
 pub(crate) fn time() -> Arc<DrivenTime> {
@@ -121,10 +121,15 @@ pub(crate) fn state_with_hotel() -> (Writer, Reader) {
     (writer, reader)
 }
 
-/// Reserves `rooms` rooms of the small hotel in escrow, for one night.
-pub(crate) fn ticket(reader: &Reader, rooms: u32) -> Ticket {
+/// `rooms` rooms of the small hotel, for one night.
+pub(crate) fn demand(rooms: u32) -> Demand {
     let stay = Stay { check_in: night(), check_out: Night(night().0 + 1) };
-    match reader.admit(HOTEL, Demand::of(stay, [(ROOM_TYPE, rooms)]), LogTimeMs(START_MS)) {
+    Demand::of(stay, [(ROOM_TYPE, rooms)])
+}
+
+/// Reserves those rooms in escrow.
+pub(crate) fn ticket(reader: &Reader, rooms: u32) -> Ticket {
+    match reader.admit(HOTEL, demand(rooms), LogTimeMs(START_MS)) {
         Admission::Admitted(ticket) => ticket,
         other => panic!("{other:?}"),
     }

@@ -14,6 +14,8 @@
 //! Node: Clone                                        all clones are the same node
 //!   reader() -> &holdfast_engine::Reader
 //!   now_ms() -> u64                                  log time, never below applied log time
+//!   wait_for_rooms(HotelIx, Demand, admission_deadline()).await -> Option<Admission>
+//!       for a hold that admission found contended
 //!   submit(Command, Option<Ticket>) -> Submission
 //!       a Future<Result<Applied, SubmitError>>; the call itself queues the command, so dropping
 //!       the future loses nothing
@@ -89,6 +91,7 @@ pub use disk::DiskFailure;
 pub use holdfast_snapshot::{LoadError as SnapshotFileError, Meta as SnapshotHead};
 pub use log::{Damage, GuardError, GuardLag, LogDamage, LogError};
 pub use member::{Change, ChangeError, MemberRole, MemberStatus};
+pub use node::AdmissionDeadline;
 pub use node::{
     BackupLog, ChangeFeed, ConfirmError, FatalError, Freshness, Membership, NoAnswer, Node,
     OpenError, Question, Questions, Role, ScanError, Scanned, SnapshotTaker, Status, Stuck, Topic,

@@ -32,6 +32,17 @@ pub const ENTRIES_IN_FLIGHT_MAX: usize = 4;
 pub const BUSY_RETRY_AFTER: Duration = Duration::from_millis(250);
 /// How long a submission is waited for, from when it is queued. Then its outcome is called unknown.
 pub const SUBMIT_WAIT_MAX: Duration = Duration::from_secs(10);
+/// How long a hold waits for the tickets ahead of it. Then it goes to the log without one.
+pub const ADMISSION_WAIT_MAX: Duration = Duration::from_secs(2);
+/// Places of all holds that wait on a node: each has one per room type and night. Further holds go
+/// to the log without waiting.
+pub const ADMISSION_PLACES_MAX: usize = 65_536;
+/// How often a hold may join the lines. It joins again if rooms came free, or holds came due, while
+/// its refusal was confirmed.
+pub const ADMISSION_ROUNDS_MAX: usize = 8;
+/// A node of a cluster has at most one of this many parts of a cell's free rooms in flight, because
+/// the other nodes may be selling the same rooms.
+pub const ESCROW_PARTS_IN_CLUSTER: u8 = 3;
 /// How often the log gets a tick, busy or idle, so that log time and expiry go on.
 pub const TICK_EVERY: Duration = Duration::from_secs(1);
 

@@ -5,6 +5,7 @@
 //! **Invariant**: when [`Node::open`] returns, the node has applied all entries that it knows to be
 //! committed, and a standalone node leads. Its state follows from the log alone.
 
+mod admission;
 mod assemble;
 pub(crate) mod autopilot;
 mod backup_log;
@@ -42,6 +43,7 @@ use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
+pub use admission::AdmissionDeadline;
 pub use backup_log::BackupLog;
 pub use feed::{ChangeFeed, ConfirmError};
 pub use freshness::Freshness;

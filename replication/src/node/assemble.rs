@@ -36,7 +36,7 @@ use crate::clock::{LogClock, TimeSource};
 use crate::fresh::Completeness;
 use crate::heartbeats::Heartbeats;
 use crate::leadership::Leadership;
-use crate::limits::{CLOSED_QUEUED_MAX, FORWARDS_MAX};
+use crate::limits::{CLOSED_QUEUED_MAX, ESCROW_PARTS_IN_CLUSTER, FORWARDS_MAX};
 use crate::log::LogStore;
 use crate::member::{ANY_DISK, Change, NO_ID};
 use crate::network::Alone;
@@ -77,6 +77,9 @@ pub(super) struct Parts<'a> {
 pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<Node, OpenError> {
     let Parts { dir, group, node, cluster, time, applied, space, archive_days, able, .. } = parts;
     let Recovered { log, store, machine, reader, archive, feed, snapshots, .. } = recovered;
+    if cluster.is_some() {
+        reader.divide_escrow(ESCROW_PARTS_IN_CLUSTER);
+    }
     let me = Identity {
         cluster: cluster.map_or(0, |cluster| cluster.id),
         node,

@@ -11,12 +11,15 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use tempfile::TempDir;
 
 use super::*;
 use crate::OnProgress;
-use crate::fixture::{START_MS, add_partner, escrowed, knows_partner, small_hotel, ticket, time};
-use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX, TICK_EVERY};
+use crate::fixture::{
+    HOTEL, START_MS, add_partner, demand, escrowed, knows_partner, small_hotel, ticket, time,
+};
+use crate::limits::{ADMISSION_WAIT_MAX, ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX, TICK_EVERY};
 use holdfast_engine::civil::LogTimeMs;
 
 fn options(dir: &TempDir) -> Options {
@@ -218,6 +221,23 @@ async fn a_clock_years_ahead_of_the_log_is_not_followed_unless_the_operator_says
     let accepted = Options { time, accept_clock: true, ..options(&dir) };
     let node = Node::open(accepted).await.expect("opened");
     assert!(node.now_ms().0 >= START_MS + 10 * 365 * 24 * 3_600 * 1_000);
+    node.shutdown().await;
+}
+
+#[tokio::test]
+async fn a_wait_for_rooms_ends_at_its_deadline() {
+    let dir = directory();
+    let time = time();
+    let node = Node::open(Options { time: time.clone(), ..options(&dir) }).await.expect("opened");
+    node.submit_many(small_hotel()).await.expect("queued").await.expect("applied");
+    let all_rooms = ticket(node.reader(), 10);
+    let mut wait = Box::pin(node.wait_for_rooms(HOTEL, demand(1), node.admission_deadline()));
+    time.advance(ADMISSION_WAIT_MAX - Duration::from_millis(1));
+    assert!(wait.as_mut().now_or_never().is_none());
+    time.advance(Duration::from_millis(1));
+    assert!(wait.await.is_none());
+    drop(all_rooms);
+    assert_eq!(escrowed(node.reader()), 0, "it has left the line");
     node.shutdown().await;
 }
 

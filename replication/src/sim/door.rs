@@ -1,10 +1,14 @@
 //! Handles a request like a door of the server, but without HTTP: it asks admission before the log,
-//! and refuses only after a quorum has confirmed the leader. The steps are those of
-//! `server/marketplace/core/src/holds/request.rs`.
+//! waits if rooms are contended, and refuses only after a quorum has confirmed the leader. The
+//! steps are those of `server/marketplace/core/src/holds/request.rs`.
 
+use std::ops::ControlFlow;
+
+use holdfast_engine::command::Hold;
 use holdfast_engine::stay::Stay;
-use holdfast_engine::{Admission, Command, Verb};
+use holdfast_engine::{Admission, Command, Ticket, Verb};
 
+use crate::limits::ADMISSION_ROUNDS_MAX;
 use crate::node::Node;
 use crate::submit::Applied;
 
@@ -22,25 +26,46 @@ pub(crate) enum Answer {
 pub(crate) async fn ask(node: Node, command: Command) -> Answer {
     let mut ticket = None;
     if let (Verb::Hold(hold), Some(key)) = (&command.verb, command.idempotency) {
-        let (reader, demand) = (node.reader(), hold.demand());
-        match reader.admit(hold.hotel, demand.clone(), node.now_ms()) {
-            Admission::Admitted(taken) => ticket = Some(taken),
-            Admission::Contended => {}
-            Admission::Refused => {
-                if node.freshness().read_index().await.is_err() {
-                    return Answer::None;
-                }
-                let answered = reader.stored(key.key).is_some();
-                let short = reader.still_short(hold.hotel, &demand, node.now_ms());
-                if !answered && short.is_some() {
-                    let rooms = demand.rooms().iter().map(|(_, rooms)| *rooms).sum();
-                    return Answer::Refused { stay: hold.stay, rooms };
-                }
-            }
+        match admit(&node, hold, key.key).await {
+            ControlFlow::Continue(taken) => ticket = taken,
+            ControlFlow::Break(answer) => return answer,
         }
     }
     match node.submit(command, ticket).await {
         Ok(applied) => Answer::Applied(applied),
         Err(_) => Answer::None,
     }
+}
+
+/// Continues to the log, with a ticket or without, or ends with an answer.
+async fn admit(node: &Node, hold: &Hold, key: u128) -> ControlFlow<Answer, Option<Ticket>> {
+    let reader = node.reader();
+    let demand = hold.demand();
+    let mut must_wait = match reader.admit(hold.hotel, demand.clone(), node.now_ms()) {
+        Admission::Admitted(ticket) => return ControlFlow::Continue(Some(ticket)),
+        Admission::Contended => true,
+        Admission::Refused => false,
+    };
+    let deadline = node.admission_deadline();
+    for _ in 0..ADMISSION_ROUNDS_MAX {
+        if must_wait {
+            match node.wait_for_rooms(hold.hotel, demand.clone(), deadline).await {
+                Some(Admission::Admitted(ticket)) => return ControlFlow::Continue(Some(ticket)),
+                Some(Admission::Refused) => {}
+                Some(Admission::Contended) | None => break,
+            }
+        }
+        if node.freshness().read_index().await.is_err() {
+            return ControlFlow::Break(Answer::None);
+        }
+        if reader.stored(key).is_some() {
+            break;
+        }
+        if reader.is_short(hold.hotel, &demand, node.now_ms()) {
+            let rooms = demand.rooms().iter().map(|(_, rooms)| *rooms).sum();
+            return ControlFlow::Break(Answer::Refused { stay: hold.stay, rooms });
+        }
+        must_wait = true;
+    }
+    ControlFlow::Continue(None)
 }

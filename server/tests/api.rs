@@ -11,6 +11,7 @@ mod collector;
 mod demo;
 mod erasure;
 mod events;
+mod flash_sale;
 mod languages;
 mod mail;
 mod metrics;

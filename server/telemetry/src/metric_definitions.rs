@@ -22,6 +22,9 @@ const SIZES: &[f64] = &[1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0, 1_02
 /// Name, kind, unit, help.
 #[rustfmt::skip]
 pub const METRICS: &[(&str, Kind, &str, &str)] = &[
+    ("holdfast_admission_waits_total", Counter, "waits",
+        "Waits of holds for contended rooms, by `result`: admitted, refused, timeout or full; \
+         after the last two the log decides"),
     ("holdfast_applied_index", Gauge, "log index",
         "Last log index applied on this node"),
     ("holdfast_ari_lines_total", Counter, "lines",

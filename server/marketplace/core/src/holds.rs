@@ -1,5 +1,6 @@
 //! Holds: create, extend, release.
 
+mod nearest;
 mod agent_quota;
 pub mod preview;
 mod request;

@@ -16,7 +16,7 @@ use crate::limits::STAGE_MARKS_MAX;
 pub enum Stage {
     /// Checks, parsing and quoting; for a read, everything.
     Handler,
-    /// Reserving rooms in escrow, or confirming that there are none.
+    /// Reserving rooms in escrow, waiting for them, or confirming that there are none.
     Admission,
     /// From the submission of a command until this node begins to apply it.
     Log,

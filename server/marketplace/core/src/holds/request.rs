@@ -1,5 +1,5 @@
-//! Turns a request to hold into a command: resolves ids, quotes prices, and refuses hopeless
-//! demand.
+//! Turns a request to hold into a command: resolves ids, quotes prices, waits for contended
+//! rooms, and refuses hopeless demand.
 //!
 //! The quote contains the version of its inputs; the log accepts it if that is still current.
 //! **Invariant:** this module refuses for missing rooms only after a leader whose leadership was
@@ -7,9 +7,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::error::refused::{
-    Decided, NearestStay, Price, Quote, Refused, product_ids,
-};
+use holdfast_api_types::error::refused::{Decided, Price, Quote, Refused, product_ids};
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::hold::draft::{HoldDraft, LineDraft, NamedBlock};
 use holdfast_api_types::money::Expected;
@@ -24,8 +22,11 @@ use holdfast_engine::quote::Discount;
 use holdfast_engine::refusal::Cap;
 use holdfast_engine::stay::{self, RoomRequest};
 use holdfast_engine::{Code, Idempotency, Principal as EnginePrincipal};
+use holdfast_replication::limits::ADMISSION_ROUNDS_MAX;
 
+use super::nearest;
 use crate::app::{App, OnBehalfOf};
+use crate::waits;
 
 /// A hold's command, and its hotel.
 pub(crate) struct HoldRequest {
@@ -164,34 +165,71 @@ pub(crate) fn expected_in(
 impl HoldRequest {
     /// Runs admission. Returns a ticket if the rooms are reserved, nothing if the log must decide,
     /// and a refusal with every short night if there are too few rooms.
+    ///
+    /// It waits for the tickets that cover its rooms. So a caller with several requests submits
+    /// each as soon as it has a ticket, or it would wait for itself until the deadline.
     pub async fn admit(&self, app: &App, key: Idempotency) -> Result<Option<Ticket>, Error> {
-        let reader = app.reader();
         let hold = &self.hold;
         // The rooms available outside the block say nothing about those in the block.
         if hold.block.is_some() {
             return Ok(None);
         }
-        let demand = hold.demand();
-        match reader.admit(hold.hotel, demand.clone(), app.now_ms()) {
+        let must_wait = match app.reader().admit(hold.hotel, hold.demand(), app.now_ms()) {
             Admission::Admitted(ticket) => return Ok(Some(ticket)),
-            Admission::Contended => return Ok(None),
-            Admission::Refused => {}
-        }
-        // The leader gives the log index and time, once a quorum has confirmed its leadership; this
-        // node applies up to there before it checks again. A standalone node is its own quorum, and
-        // has applied all that it has acknowledged.
-        let index = if app.node().in_cluster() {
-            // Boxed: its timers are large, and most holds are not refused.
-            Box::pin(app.confirmed()).await?.index
-        } else {
-            reader.applied_index()
+            Admission::Contended => true,
+            Admission::Refused => false,
         };
-        // A retry may meet the rooms that its own first attempt has taken; the log knows the key.
-        let answered = reader.stored(key.key).is_some();
-        if answered || reader.still_short(hold.hotel, &demand, app.now_ms()).is_none() {
-            return Ok(None);
+        // Boxed: its timers are large, and most holds are admitted at once.
+        Box::pin(self.wait_or_refuse(app, key, must_wait)).await
+    }
+
+    async fn wait_or_refuse(
+        &self,
+        app: &App,
+        key: Idempotency,
+        mut must_wait: bool,
+    ) -> Result<Option<Ticket>, Error> {
+        let node = app.node();
+        let reader = app.reader();
+        let hold = &self.hold;
+        let deadline = node.admission_deadline();
+        for _ in 0..ADMISSION_ROUNDS_MAX {
+            if must_wait {
+                let wait = node.wait_for_rooms(hold.hotel, hold.demand(), deadline);
+                let end = waits::outside(wait).await;
+                count_wait(end.as_ref());
+                match end {
+                    Some(Admission::Admitted(ticket)) => return Ok(Some(ticket)),
+                    Some(Admission::Refused) => {}
+                    Some(Admission::Contended) | None => break,
+                }
+            }
+            // The leader gives the log index and time, once a quorum has confirmed its leadership;
+            // this node applies up to there before it checks again. A standalone node is its own
+            // quorum, and has applied all that it has acknowledged.
+            let index = if node.in_cluster() {
+                Box::pin(app.confirmed()).await?.index
+            } else {
+                reader.applied_index()
+            };
+            // A retry may meet the rooms that its own first attempt has taken; the log knows the
+            // key.
+            if reader.stored(key.key).is_some() {
+                break;
+            }
+            if reader.is_short(hold.hotel, &hold.demand(), app.now_ms()) {
+                return self.refuse(app, index);
+            }
+            // Rooms came free or holds came due. Not all who see that may go to the log.
+            must_wait = true;
         }
-        match stay::check_lines(reader, &self.hotel, hold, app.now_ms()) {
+        Ok(None)
+    }
+
+    /// The refusal for lack of rooms by the state at `index`, or nothing if the log must decide.
+    fn refuse(&self, app: &App, index: u64) -> Result<Option<Ticket>, Error> {
+        let reader = app.reader();
+        match stay::check_lines(reader, &self.hotel, &self.hold, app.now_ms()) {
             Err(refusal) if refusal.code == Code::InventoryInsufficient => {
                 let refused = Refused::new(refusal, reader).ok_or(Error::Internal)?;
                 let decided = Some(Decided { index, replayed: false });
@@ -212,7 +250,8 @@ impl HoldRequest {
             _ => {}
         }
         if !refused.blockers.is_empty() {
-            refused.nearest = Some(self.nearest(app));
+            refused.nearest =
+                Some(nearest::stays(app.reader(), &self.hotel, &self.hold, app.now_ms()));
         }
         Error::Refused(refused)
     }
@@ -267,14 +306,14 @@ impl HoldRequest {
         refused.limit = Some(most);
         refused.exceeds_alone = wanted > u64::from(most);
     }
+}
 
-    fn nearest(&self, app: &App) -> Vec<NearestStay> {
-        let found = app.reader().nearest_for(&self.hold, app.now_ms());
-        let several = self.hold.lines.len() > 1;
-        let stays = found.iter().map(|one| {
-            let stay = NearestStay::of(one, &self.hotel, app.reader());
-            if several { NearestStay { room_type: None, rate_plan: None, ..stay } } else { stay }
-        });
-        stays.collect()
-    }
+fn count_wait(end: Option<&Admission>) {
+    let result = match end {
+        Some(Admission::Admitted(_)) => "admitted",
+        Some(Admission::Refused) => "refused",
+        Some(Admission::Contended) => "full",
+        None => "timeout",
+    };
+    metrics::counter!("holdfast_admission_waits_total", "result" => result).increment(1);
 }

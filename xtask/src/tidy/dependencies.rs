@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates that it may depend on in any way, by their names
 /// without `holdfast-`.
-pub const MAY_USE: [(&str, &[&str]); 26] = [
+pub const MAY_USE: [(&str, &[&str]); 27] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -64,6 +64,7 @@ pub const MAY_USE: [(&str, &[&str]); 26] = [
         ],
     ),
     ("server/web", &["engine", "replication", "api-types", "marketplace", "http"]),
+    ("server/sdk", &["http-client"]),
     ("server/client", &["engine", "api-types", "http-client"]),
     ("server/demo", &["engine", "snapshot", "api-types", "client"]),
     ("server/testkit", &["api-types", "marketplace", "api", "client", "postgres"]),
@@ -85,6 +86,7 @@ pub const MAY_USE: [(&str, &[&str]); 26] = [
             "api",
             "web",
             "client",
+            "sdk",
             "demo",
             "testkit",
         ],
@@ -116,7 +118,8 @@ pub const NEVER_UNDER_ENGINE: [&str; 8] =
 pub const NEVER_IN_ENGINE: [&str; 4] = ["rand", "getrandom", "fastrand", "chrono"];
 
 /// Outside crates that the tests of another folder may use as well.
-const TESTED_WITH: [(&str, &str); 2] = [("axum", "server/client"), ("axum", "server/demo")];
+const TESTED_WITH: [(&str, &str); 3] =
+    [("axum", "server/sdk"), ("axum", "server/client"), ("axum", "server/demo")];
 
 /// Outside crates that further folders may use.
 const ALSO_IN: [(&str, &str); 3] =

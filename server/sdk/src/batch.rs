@@ -1,0 +1,193 @@
+//! Gathers concurrent calls of one route into batches, without a timer.
+//!
+//! A call joins the queue, and starts a sender unless all are busy. A sender takes what waits,
+//! sends it, hands out the results, and ends when nothing waits. So a call on an idle client goes
+//! at once, and batches grow with the load. Senders are tasks of their own and make one attempt
+//! per item: a caller that goes away affects nobody else, and ends its own retries.
+
+mod reply;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use reqwest::Method;
+use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tokio::sync::{Semaphore, oneshot};
+
+use crate::limits::{BATCH_BYTES_MAX, BATCH_ITEMS_MAX, QUEUE_ITEMS_MAX};
+use crate::nodes::Nodes;
+use crate::retry::Failure;
+use crate::{Error, ErrorKind};
+
+/// Serialises an item, once for all its attempts.
+pub fn encode(key: &str, body: &impl Serialize) -> Result<Bytes, Error> {
+    #[derive(Serialize)]
+    struct Keyed<'a, B> {
+        idempotency_key: &'a str,
+        #[serde(flatten)]
+        body: &'a B,
+    }
+    let mut json = Vec::with_capacity(512);
+    serde_json::to_writer(&mut json, &Keyed { idempotency_key: key, body })
+        .map_err(|error| Error::invalid(error.to_string()))?;
+    if json.len() >= BATCH_BYTES_MAX {
+        return Err(Error::invalid("the request is larger than the server allows"));
+    }
+    Ok(json.into())
+}
+
+struct Item<T> {
+    json: Bytes,
+    caller: oneshot::Sender<Result<T, Failure>>,
+}
+
+struct Queue<T> {
+    waiting: VecDeque<Item<T>>,
+    senders: usize,
+}
+
+pub struct Batcher<T> {
+    nodes: Arc<Nodes>,
+    path: &'static str,
+    headers: HeaderMap,
+    senders_max: usize,
+    queue: Mutex<Queue<T>>,
+    /// The free places of the queue.
+    places: Semaphore,
+}
+
+impl<T: DeserializeOwned + Send + 'static> Batcher<T> {
+    pub fn new(nodes: Arc<Nodes>, path: &'static str, senders_max: usize, minimal: bool) -> Self {
+        let mut headers = HeaderMap::new();
+        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        if minimal {
+            headers.insert("prefer", HeaderValue::from_static("return=minimal"));
+        }
+        let queue = Mutex::new(Queue { waiting: VecDeque::new(), senders: 0 });
+        Self { nodes, path, headers, senders_max, queue, places: Semaphore::new(QUEUE_ITEMS_MAX) }
+    }
+
+    /// Sends an item from [`encode`] once, in the next batch.
+    pub async fn attempt(self: &Arc<Self>, json: Bytes) -> Result<T, Failure> {
+        // The semaphore is never closed, and `take` gives the place back.
+        if let Ok(place) = self.places.acquire().await {
+            place.forget();
+        }
+        let (caller, result) = oneshot::channel();
+        if self.push(Item { json, caller }) {
+            tokio::spawn(Sender { batcher: Arc::clone(self), is_counted: true }.run());
+        }
+        result.await.unwrap_or_else(|_| {
+            Err(Failure::transient(ErrorKind::OutcomeUnknown, "the batch's runtime has stopped"))
+        })
+    }
+
+    /// Returns whether the caller must start a sender, which is then counted already.
+    fn push(&self, item: Item<T>) -> bool {
+        let mut queue = self.queue.lock();
+        queue.waiting.push_back(item);
+        let needs_sender = queue.senders < self.senders_max;
+        queue.senders += usize::from(needs_sender);
+        needs_sender
+    }
+
+    /// The next batch. If it is empty the sender no longer counts: both happen under one lock, so
+    /// that no item is left without a sender.
+    fn take(&self) -> Vec<Item<T>> {
+        let mut queue = self.queue.lock();
+        let waiting = queue.waiting.len();
+        let mut batch = Vec::with_capacity(waiting.min(BATCH_ITEMS_MAX));
+        let mut bytes = 0;
+        while batch.len() < BATCH_ITEMS_MAX
+            && let Some(item) = queue.waiting.pop_front()
+        {
+            if item.caller.is_closed() {
+                continue;
+            }
+            bytes += item.json.len() + 1;
+            if bytes > BATCH_BYTES_MAX {
+                queue.waiting.push_front(item);
+                break;
+            }
+            batch.push(item);
+        }
+        queue.senders -= usize::from(batch.is_empty());
+        let freed = waiting - queue.waiting.len();
+        drop(queue);
+        self.places.add_permits(freed);
+        batch
+    }
+
+    async fn send(&self, batch: Vec<Item<T>>) {
+        let turn = self.nodes.turn();
+        let body = Some(join(&batch));
+        let sent = self.nodes.send(turn, Method::POST, self.path, self.headers.clone(), body).await;
+        match sent.and_then(|response| reply::parse::<T>(&response.body, batch.len())) {
+            Ok(results) => {
+                for (item, result) in batch.into_iter().zip(results) {
+                    if let Err(failure) = &result {
+                        self.nodes.report(turn, failure);
+                    }
+                    // The caller may have gone.
+                    let _ = item.caller.send(result);
+                }
+            }
+            Err(failure) => {
+                self.nodes.report(turn, &failure);
+                // A refusal of the whole batch says nothing about the key of an item.
+                let failure = Failure { is_decision: false, ..failure };
+                for item in batch {
+                    let _ = item.caller.send(Err(failure.clone()));
+                }
+            }
+        }
+    }
+}
+
+fn join<T>(batch: &[Item<T>]) -> Bytes {
+    let bytes: usize = batch.iter().map(|item| item.json.len() + 1).sum();
+    let mut body = Vec::with_capacity(bytes + 12);
+    body.extend_from_slice(br#"{"items":["#);
+    for item in batch {
+        body.extend_from_slice(&item.json);
+        body.push(b',');
+    }
+    body.pop();
+    body.extend_from_slice(b"]}");
+    body.into()
+}
+
+struct Sender<T> {
+    batcher: Arc<Batcher<T>>,
+    is_counted: bool,
+}
+
+impl<T: DeserializeOwned + Send + 'static> Sender<T> {
+    async fn run(mut self) {
+        loop {
+            let batch = self.batcher.take();
+            if batch.is_empty() {
+                self.is_counted = false;
+                return;
+            }
+            self.batcher.send(batch).await;
+        }
+    }
+}
+
+/// A client can outlive the runtime of a sender. What waits then fails, and is retried.
+impl<T> Drop for Sender<T> {
+    fn drop(&mut self) {
+        if self.is_counted {
+            let mut queue = self.batcher.queue.lock();
+            queue.senders -= 1;
+            let abandoned = std::mem::take(&mut queue.waiting);
+            drop(queue);
+            self.batcher.places.add_permits(abandoned.len());
+        }
+    }
+}

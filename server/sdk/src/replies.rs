@@ -1,0 +1,61 @@
+//! The main fields of holds, bookings and offers. [`Client::send`](crate::Client::send) reads all.
+//!
+//! Statuses are texts, because later servers may add some. Instants are RFC 3339.
+
+use serde::{Deserialize, Serialize};
+
+/// An amount in the currency's minor unit, such as satang.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Money {
+    pub amount: i64,
+    pub currency: String,
+}
+
+/// The price of a stay.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct Quote {
+    pub total: Money,
+}
+
+/// Rooms that are held. A minimal reply may lack the optional fields.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct Hold {
+    pub id: String,
+    pub status: Option<String>,
+    pub expires_at: Option<String>,
+    pub quote: Option<Quote>,
+    pub booking_id: Option<String>,
+}
+
+/// A booking. A minimal reply may lack the optional fields.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct Booking {
+    pub id: String,
+    pub status: Option<String>,
+    pub reference: Option<String>,
+    pub total: Option<Money>,
+}
+
+/// What one hotel offers for a stay.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct Availability {
+    pub hotel_id: String,
+    /// `None` if the hotel has nothing for this stay.
+    pub offer: Option<Offer>,
+}
+
+/// A room type at a rate.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct Offer {
+    pub room_type_id: String,
+    pub rate_plan_id: String,
+    /// Rooms that are left.
+    pub available: u32,
+    pub total: Money,
+    pub free_cancellation_until: Option<String>,
+}

@@ -33,6 +33,7 @@ mod receipts;
 mod refusals;
 mod rules;
 mod saved_searches;
+mod sdk;
 mod shapes;
 mod test_server;
 mod tools;

@@ -169,9 +169,11 @@ struct Sender<T> {
 impl<T: DeserializeOwned + Send + 'static> Sender<T> {
     async fn run(mut self) {
         loop {
+            // Callers that are ready to run, such as those just answered, join this batch.
+            tokio::task::yield_now().await;
             let batch = self.batcher.take();
-            if batch.is_empty() {
-                self.is_counted = false;
+            self.is_counted = !batch.is_empty();
+            if !self.is_counted {
                 return;
             }
             self.batcher.send(batch).await;

@@ -106,7 +106,8 @@ impl Client {
         self.typed(Request::delete(path_of("holds", id)?), Effect::Idempotent).await
     }
 
-    /// Cancels a booking, for the fee of its policy. A repetition gets the first answer.
+    /// Cancels a booking. The fee of its policy applies only if this caller made the booking. A
+    /// repetition gets the first answer.
     pub async fn cancel(&self, id: &str) -> Result<Booking, Error> {
         self.typed(Request::delete(path_of("bookings", id)?), Effect::Idempotent).await
     }

@@ -4,6 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::Line;
+
 /// An amount in the currency's minor unit, such as satang.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Money {
@@ -58,4 +60,28 @@ pub struct Offer {
     pub available: u32,
     pub total: Money,
     pub free_cancellation_until: Option<String>,
+    party: Vec<Rooms>,
+}
+
+/// Rooms with the same guests.
+#[derive(Clone, Debug, Deserialize)]
+struct Rooms {
+    quantity: u16,
+    adults: u8,
+    #[serde(default)]
+    children_ages: Vec<u8>,
+}
+
+impl Offer {
+    /// The lines of a hold that costs `total`.
+    pub fn lines(&self) -> Vec<Line> {
+        let line = |rooms: &Rooms| Line {
+            room_type_id: self.room_type_id.clone(),
+            rate_plan_id: self.rate_plan_id.clone(),
+            quantity: rooms.quantity,
+            adults: rooms.adults,
+            children_ages: rooms.children_ages.clone(),
+        };
+        self.party.iter().map(line).collect()
+    }
 }

@@ -9,8 +9,9 @@ use serde::de::DeserializeOwned;
 use crate::Error;
 use crate::retry::{Effect, check_key};
 
-/// Routes that take a POST without an idempotency key, and ignore one.
-const KEYLESS: [&str; 3] = ["/v1/auth/", "/v1/ari", "/v1/availability"];
+/// Parts of the paths that take a POST without an idempotency key, and ignore one.
+const KEYLESS: [&str; 5] =
+    ["/v1/auth/", "/v1/ari", "/v1/availability", "/v1/payments/webhooks/", "/calendar/"];
 
 /// A request for [`Client::send`](crate::Client::send). Its path starts with `/` and includes the
 /// query, percent-encoded.
@@ -80,9 +81,10 @@ impl Request {
     }
 
     pub(crate) fn lacks_key(&self) -> bool {
+        let route = self.path.split('?').next().unwrap_or_default();
         self.method == Method::POST
             && self.key.is_none()
-            && !KEYLESS.iter().any(|&prefix| self.path.starts_with(prefix))
+            && !KEYLESS.iter().any(|&part| route.contains(part))
     }
 
     pub(crate) fn effect(&self) -> Effect {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::Money;
 
 /// Rooms to hold for a stay.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct HoldRequest {
     pub hotel_id: String,
@@ -46,13 +46,19 @@ impl HoldRequest {
             check_in: check_in.into(),
             check_out: check_out.into(),
             lines,
-            ..Self::default()
+            ttl_s: None,
+            promo_code: None,
+            expected_total: None,
+            client_reference: None,
+            channel: None,
+            block_id: None,
+            complimentary: false,
         }
     }
 }
 
 /// Rooms of one type at one rate.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Line {
     pub room_type_id: String,
@@ -77,13 +83,13 @@ impl Line {
             rate_plan_id: rate_plan_id.into(),
             quantity: 1,
             adults,
-            ..Self::default()
+            children_ages: Vec::new(),
         }
     }
 }
 
 /// A booking of a hold, or of a stay that is not held yet.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct BookingRequest {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -103,17 +109,31 @@ pub struct BookingRequest {
 impl BookingRequest {
     /// Books the rooms of a hold.
     pub fn for_hold(hold_id: impl Into<String>, guest: Guest, payment: Payment) -> Self {
-        Self { hold_id: Some(hold_id.into()), guest, payment, ..Self::default() }
+        Self {
+            hold_id: Some(hold_id.into()),
+            guest,
+            payment,
+            stay: None,
+            requests: None,
+            expected_total: None,
+        }
     }
 
     /// Holds and books in one call.
     pub fn for_stay(stay: HoldRequest, guest: Guest, payment: Payment) -> Self {
-        Self { stay: Some(stay), guest, payment, ..Self::default() }
+        Self {
+            stay: Some(stay),
+            guest,
+            payment,
+            hold_id: None,
+            requests: None,
+            expected_total: None,
+        }
     }
 }
 
 /// Who stays.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Guest {
     pub name: String,
@@ -124,12 +144,12 @@ pub struct Guest {
 
 impl Guest {
     pub fn new(name: impl Into<String>, email: impl Into<String>) -> Self {
-        Self { name: name.into(), email: email.into(), ..Self::default() }
+        Self { name: name.into(), email: email.into(), phone: None }
     }
 }
 
 /// How a booking is paid.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Payment {
     pub method: String,
@@ -145,17 +165,22 @@ pub struct Payment {
 impl Payment {
     /// A method without a token, such as `promptpay`.
     pub fn new(method: impl Into<String>) -> Self {
-        Self { method: method.into(), ..Self::default() }
+        Self { method: method.into(), token: None, return_url: None, later_charges_agreed: false }
     }
 
     /// A method with a token, such as `stripe`.
     pub fn with_token(method: impl Into<String>, token: impl Into<String>) -> Self {
-        Self { method: method.into(), token: Some(token.into()), ..Self::default() }
+        Self {
+            method: method.into(),
+            token: Some(token.into()),
+            return_url: None,
+            later_charges_agreed: false,
+        }
     }
 }
 
 /// A stay to look up in several hotels.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct AvailabilityRequest {
     pub hotel_ids: Vec<String>,
@@ -181,7 +206,8 @@ impl AvailabilityRequest {
             check_in: check_in.into(),
             check_out: check_out.into(),
             adults,
-            ..Self::default()
+            rooms: None,
+            children_ages: Vec::new(),
         }
     }
 }

@@ -110,11 +110,11 @@ where
 
 /// Refuses a key that the server would not take.
 pub fn check_key(key: &str) -> Result<(), Error> {
-    let is_printable = key.bytes().all(|byte| byte.is_ascii_graphic());
+    let is_printable = key.bytes().all(|byte| matches!(byte, b' '..=b'~'));
     if is_printable && (1..=KEY_CHARS_MAX).contains(&key.len()) {
         return Ok(());
     }
-    Err(Error::invalid(format!("a key must have 1 to {KEY_CHARS_MAX} visible ASCII characters")))
+    Err(Error::invalid(format!("a key must have 1 to {KEY_CHARS_MAX} printable ASCII characters")))
 }
 
 #[expect(clippy::disallowed_methods, reason = "the only place here that reads a clock")]

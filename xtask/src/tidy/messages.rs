@@ -13,8 +13,8 @@ use super::style;
 
 /// The modules that write for operators or for the API description, in English only.
 const ENGLISH_ONLY: &[&str] = &[
-    "backup", "cli", "client", "config", "demo", "docs", "mirror", "openapi", "ops", "testkit",
-    "tools",
+    "backup", "cli", "client", "config", "demo", "docs", "mirror", "openapi", "ops", "sdk",
+    "testkit", "tools",
 ];
 
 /// The macros and functions whose arguments are not looked up in a catalogue.

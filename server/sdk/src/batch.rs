@@ -18,7 +18,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Semaphore, oneshot};
 
-use crate::limits::{BATCH_BYTES_MAX, BATCH_ITEMS_MAX, QUEUE_ITEMS_MAX};
+use crate::limits::{GATHERED_BYTES_MAX, GATHERED_ITEMS_MAX, QUEUE_ITEMS_MAX};
 use crate::nodes::Nodes;
 use crate::retry::Failure;
 use crate::{Error, ErrorKind};
@@ -34,8 +34,8 @@ pub fn encode(key: &str, body: &impl Serialize) -> Result<Bytes, Error> {
     let mut json = Vec::with_capacity(512);
     serde_json::to_writer(&mut json, &Keyed { idempotency_key: key, body })
         .map_err(|error| Error::invalid(error.to_string()))?;
-    if json.len() >= BATCH_BYTES_MAX {
-        return Err(Error::invalid("the request is larger than the server allows"));
+    if json.len() >= GATHERED_BYTES_MAX {
+        return Err(Error::invalid("the request is larger than 256 KiB"));
     }
     Ok(json.into())
 }
@@ -100,16 +100,16 @@ impl<T: DeserializeOwned + Send + 'static> Batcher<T> {
     fn take(&self) -> Vec<Item<T>> {
         let mut queue = self.queue.lock();
         let waiting = queue.waiting.len();
-        let mut batch = Vec::with_capacity(waiting.min(BATCH_ITEMS_MAX));
+        let mut batch = Vec::with_capacity(waiting.min(GATHERED_ITEMS_MAX));
         let mut bytes = 0;
-        while batch.len() < BATCH_ITEMS_MAX
+        while batch.len() < GATHERED_ITEMS_MAX
             && let Some(item) = queue.waiting.pop_front()
         {
             if item.caller.is_closed() {
                 continue;
             }
             bytes += item.json.len() + 1;
-            if bytes > BATCH_BYTES_MAX {
+            if bytes > GATHERED_BYTES_MAX {
                 queue.waiting.push_front(item);
                 break;
             }

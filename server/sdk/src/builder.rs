@@ -57,7 +57,8 @@ impl Builder {
         Self { batches_in_flight, ..self }
     }
 
-    /// Asks for short replies to holds and bookings, with `Prefer: return=minimal`.
+    /// Asks for short replies to holds and bookings, with `Prefer: return=minimal`. They have
+    /// all that a new [`Hold`](crate::Hold) or [`Booking`](crate::Booking) shows.
     pub fn minimal_replies(self, minimal_replies: bool) -> Self {
         Self { minimal_replies, ..self }
     }

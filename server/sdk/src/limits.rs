@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 /// Items in one batch, as the server allows.
-pub const BATCH_ITEMS_MAX: usize = 256;
+pub const GATHERED_ITEMS_MAX: usize = 256;
 
-/// Bytes of the items of one batch with their commas: the server's 256 KiB without `{"items":[]}`.
-pub const BATCH_BYTES_MAX: usize = 256 * 1024 - 12;
+/// Bytes of the items of one batch with their commas. The whole body then has at most 256 KiB like
+/// any other request, so that no proxy needs a higher limit for batches.
+pub const GATHERED_BYTES_MAX: usize = 256 * 1024 - 12;
 
 /// Holds that wait for a batch, and as many bookings. Further calls wait for a place.
 pub const QUEUE_ITEMS_MAX: usize = 4_096;

@@ -20,25 +20,27 @@ pub struct Quote {
     pub total: Money,
 }
 
-/// Rooms that are held. A minimal reply may lack the optional fields.
+/// Rooms that are held.
 #[derive(Clone, Debug, Deserialize)]
 #[non_exhaustive]
 pub struct Hold {
     pub id: String,
-    pub status: Option<String>,
-    pub expires_at: Option<String>,
-    pub quote: Option<Quote>,
+    pub status: String,
+    pub expires_at: String,
+    pub quote: Quote,
     pub booking_id: Option<String>,
 }
 
-/// A booking. A minimal reply may lack the optional fields.
+/// A booking.
 #[derive(Clone, Debug, Deserialize)]
 #[non_exhaustive]
 pub struct Booking {
     pub id: String,
-    pub status: Option<String>,
-    pub reference: Option<String>,
-    pub total: Option<Money>,
+    pub status: String,
+    pub reference: String,
+    pub total: Money,
+    /// The version to send as `If-Match` with a change.
+    pub version: u32,
 }
 
 /// What one hotel offers for a stay.

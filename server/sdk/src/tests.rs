@@ -49,7 +49,10 @@ impl Exchange {
 }
 
 fn granted(id: &str) -> String {
-    let body = json!({"id": id, "status": "active", "expires_at": "2027-04-01T00:00:00Z"});
+    let body = json!({
+        "id": id, "status": "active", "expires_at": "2027-04-01T00:00:00Z",
+        "quote": {"total": {"amount": 100, "currency": "THB"}},
+    });
     format!(r#"{{"status":201,"body":{body},"later":[1]}}"#)
 }
 

@@ -49,7 +49,7 @@ async fn the_client_holds_books_and_cancels_and_each_call_has_its_own_result() {
     let booking = book(&url, &token, &hotel.id, &night(2), &night(4)).await.unwrap();
     let client = Client::builder([url]).token(token).minimal_replies(true).build().unwrap();
     let read = client.get_booking(&booking.id).await.unwrap();
-    assert_eq!(read.status.as_deref(), Some("confirmed"));
+    assert_eq!(read.status, "confirmed");
 
     let contested = stay(5);
     let results = join_all((0..5).map(|_| client.hold(&contested))).await;
@@ -64,12 +64,12 @@ async fn the_client_holds_books_and_cancels_and_each_call_has_its_own_result() {
     assert_eq!(extended.status(), 200);
     client.release(&holds[0].id).await.unwrap();
     let read = client.get_hold(&holds[0].id).await.unwrap();
-    assert_eq!(read.status.as_deref(), Some("released"));
+    assert_eq!(read.status, "released");
 
     let guest = Guest::new("Test Guest", "guest@test.invalid");
     let at_once = BookingRequest::for_stay(stay(8), guest, Payment::with_token("mock", "tok_ok"));
     let booking = client.book_with_key("at once", &at_once).await.unwrap();
     assert_eq!(client.book_with_key("at once", &at_once).await.unwrap().id, booking.id);
     let cancelled = client.cancel(&booking.id).await.unwrap();
-    assert_eq!(cancelled.status.as_deref(), Some("cancelled"));
+    assert_eq!(cancelled.status, "cancelled");
 }

@@ -1,6 +1,9 @@
 //! Registration, changes of one's own account, and what operators do to accounts.
 
+use std::ops::Range;
+
 use holdfast_api_types::account::{Password, Profile};
+use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::ids::UserId;
 
@@ -32,6 +35,30 @@ impl Identity {
         let done = done.await?;
         self.mail_verification(&done.made.account).await;
         Ok(done)
+    }
+
+    /// Creates a guest for each number, and signs it in. It is for benchmarks, which cannot wait for
+    /// a hash for each guest: all have one password, which nobody knows. No route leads here.
+    pub async fn register_for_load(&self, numbers: Range<usize>) -> Result<Vec<SignedIn>, Error> {
+        const PER_TRANSACTION: usize = 128;
+        let from = Network(0);
+        let password = Password::new(&random::bits().to_string());
+        let password = self.hash(&password, from).await?;
+        let mut all = Vec::with_capacity(numbers.len());
+        for first in numbers.clone().step_by(PER_TRANSACTION) {
+            let done = self.app.transact(|transaction| {
+                let mut some = Vec::new();
+                for number in (first..numbers.end).take(PER_TRANSACTION) {
+                    let email = format!("guest-{number}@load.example");
+                    let profile = Profile { email, name: None, language: Language::En };
+                    let user = self.new_user(transaction, &profile, password)?;
+                    some.push(self.begin_session(transaction, user, from, false)?);
+                }
+                Ok::<_, Error>(some)
+            });
+            all.extend(done.await?.made);
+        }
+        Ok(all)
     }
 
     /// Makes a verified account for an address, or takes over the one that it has as a reset does;

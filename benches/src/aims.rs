@@ -2,7 +2,7 @@
 //!
 //! A missed aim is printed like one that is met, and does not fail the run.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use self::Bound::{AtLeast, AtMost};
 use crate::report::big;
@@ -17,13 +17,24 @@ enum Bound {
     AtMost(f64),
 }
 
-pub const HOLD: Aim = Aim("hold over HTTP ÷ empty handler", AtLeast(0.55));
-pub const HOLD_BY_WRK: Aim = Aim("the same with wrk as the client", AtLeast(0.55));
-pub const HOLD_CPU: Aim = Aim("server's processor time per hold, µs", AtMost(25.0));
+pub const SINGLE_REDIS: Aim = Aim("single holds ÷ the faster of Redis and Valkey", AtLeast(1.5));
+pub const SINGLE_CPU: Aim = Aim("processor time of a single hold ÷ bare handler", AtMost(2.5));
+pub const SINGLE_BY_WRK: Aim = Aim("single holds ÷ bare handler, by wrk", AtLeast(0.45));
+pub const TAIL: Aim = Aim("p99 at half of the peak ÷ bare handler's", AtMost(2.5));
+pub const BATCH_RELEASED: Aim = Aim("holds in batches ÷ single holds of e0886f9d", AtLeast(5.0));
+pub const BATCH_REDIS: Aim = Aim("holds in batches ÷ pipelined Redis or Valkey", AtLeast(2.0));
+pub const BATCH_POSTGRES: Aim = Aim("holds in batches ÷ pipelined PostgreSQL", AtLeast(10.0));
+pub const BATCH_BOOKINGS: Aim = Aim("bookings in batches ÷ Redis's hold and confirm", AtLeast(2.0));
+pub const AVAILABILITY: Aim = Aim("250 hotels in one request ÷ in 250 requests", AtLeast(20.0));
+pub const AVAILABILITY_OFFERS: Aim = Aim("the same ÷ 250 requests for offers", AtLeast(20.0));
+pub const FLASH_COMMANDS: Aim = Aim("flash sale: commands in the log", AtMost(150.0));
+pub const FLASH_REFUSALS: Aim = Aim("flash sale: refusals ÷ bare handler", AtLeast(0.7));
+pub const LASTING_503: Aim = Aim("lasting peak: replies with 503", AtMost(0.0));
+pub const LASTING_RATE: Aim = Aim("lasting peak: last ten minutes ÷ first ten", AtLeast(0.9));
+pub const LASTING_GIB: Aim = Aim("lasting peak: highest resident memory, GiB", AtMost(8.0));
+
 pub const TRACED: Aim = Aim("time per hold with 1 % traced ÷ with none", AtMost(1.02));
-pub const TAIL: Aim = Aim("p99 at half of the peak ÷ empty handler's", AtMost(2.5));
 pub const HOT: Aim = Aim("holds of one room type and week ÷ of any", AtLeast(0.9));
-pub const REFUSED: Aim = Aim("refused hold ÷ empty handler", AtLeast(0.75));
 pub const BOOKED: Aim = Aim("hold and book, per request ÷ empty handler", AtLeast(0.5));
 pub const SAGA: Aim = Aim("hold, book and capture ÷ authorise only", AtLeast(0.8));
 pub const SAGA_FLOOR: Aim = Aim("the same, per request ÷ empty handler", AtLeast(0.4));
@@ -58,9 +69,6 @@ pub const MIRROR_LAG: Aim = Aim("mirror's lag at 2,000 bookings/s, p99, s", AtMo
 pub const MIRROR_BACKLOG: Aim = Aim("ten minutes of them caught up, s", AtMost(240.0));
 pub const BESIDE_MIRROR: Aim = Aim("hold p99 with the mirror ÷ without", AtMost(1.5));
 pub const RATE_BESIDE_MIRROR: Aim = Aim("holds/s with the mirror ÷ without", AtLeast(0.99));
-pub const REDIS_ALWAYS: Aim = Aim("hold over HTTP ÷ Redis, fsync always", AtLeast(2.7));
-pub const REDIS_EVERYSEC: Aim = Aim("hold over HTTP ÷ Redis, fsync everysec", AtLeast(2.2));
-pub const POSTGRES: Aim = Aim("hold over HTTP ÷ PostgreSQL function", AtLeast(5.5));
 pub const ONE_CALLER: Aim = Aim("one caller, p50 ÷ fdatasync", AtMost(1.6));
 pub const DURABLE_64: Aim = Aim("durable holds/s in process, 64 callers", AtLeast(120e3));
 pub const DURABLE_1024: Aim = Aim("durable holds/s in process, 1,024 callers", AtLeast(350e3));
@@ -76,34 +84,80 @@ pub const SEARCH_PAGE_P50: Aim = Aim("search page at 200/s, p50, ms", AtMost(3.0
 pub const SEARCH_PAGE_P99: Aim = Aim("search page at 200/s, p99, ms", AtMost(15.0));
 pub const CALENDAR_PAGE: Aim = Aim("calendar page + nights, 20 room types, ms", AtMost(150.0));
 
-static MEASURED: Mutex<Vec<(Aim, f64)>> = Mutex::new(Vec::new());
+static ROWS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 impl Aim {
     /// Keeps the value for [`print()`].
     pub fn measured(self, value: f64) {
-        MEASURED.lock().unwrap_or_else(PoisonError::into_inner).push((self, value));
+        self.compared(&[value]);
     }
 
-    fn row(self, value: f64) -> String {
-        let (sign, bound, is_met) = match self.1 {
-            AtLeast(bound) => ('≥', bound, value >= bound),
-            AtMost(bound) => ('≤', bound, value <= bound),
-        };
-        let verdict = if is_met { "met" } else { "missed" };
-        format!("{:<46} {:>10}  {sign} {:<9} {verdict}", self.0, big(value), big(bound))
+    /// The same with a value for each build.
+    pub fn compared(self, values: &[f64]) {
+        rows().push(self.row(values));
+    }
+
+    pub fn skipped(self, reason: &str) {
+        rows().push(format!("{:<46} {:>10}  {} {reason}", self.0, "skipped", self.bound()));
+    }
+
+    pub fn is_met(self, value: f64) -> bool {
+        match self.1 {
+            AtLeast(bound) => value >= bound,
+            AtMost(bound) => value <= bound,
+        }
+    }
+
+    fn bound(self) -> String {
+        match self.1 {
+            AtLeast(bound) => format!("≥ {:<9}", big(bound)),
+            AtMost(bound) => format!("≤ {:<9}", big(bound)),
+        }
+    }
+
+    fn row(self, values: &[f64]) -> String {
+        let mut row = format!("{:<46}", self.0);
+        for (nth, value) in values.iter().enumerate() {
+            let verdict = if self.is_met(*value) { "met" } else { "missed" };
+            row += &match nth {
+                0 => format!(" {:>10}  {} {verdict:<6}", big(*value), self.bound()),
+                _ => format!(" | {:>8} {verdict:<6}", big(*value)),
+            };
+        }
+        row.trim_end().to_owned()
+    }
+}
+
+fn rows() -> MutexGuard<'static, Vec<String>> {
+    ROWS.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Adds a row without a bound, with a value for each build; none without values.
+pub fn remark(name: &str, values: &[f64]) {
+    if let [first, others @ ..] = values {
+        let others = others.iter().map(|value| format!("{:21}| {:>8}", "", big(*value)));
+        rows().push(format!("{name:<46} {:>10}{}", big(*first), String::from_iter(others)));
+    }
+}
+
+/// Puts a line above the rows that follow, unless the table has it already.
+pub fn heading(text: String) {
+    let mut rows = rows();
+    if !rows.contains(&text) {
+        rows.push(text);
     }
 }
 
 /// Prints those that this run has measured.
 pub fn print() {
-    let measured = MEASURED.lock().unwrap_or_else(PoisonError::into_inner);
-    if !measured.is_empty() {
+    let rows = rows();
+    if !rows.is_empty() {
         println!(
             "\n== aims  [medians of the rounds above; docs/reference/performance.md explains them]"
         );
     }
-    for (aim, value) in &*measured {
-        println!("   {}", aim.row(*value));
+    for row in &*rows {
+        println!("   {row}");
     }
 }
 
@@ -114,13 +168,16 @@ mod tests {
     #[test]
     fn an_aim_is_met_only_by_a_number_on_the_right_side_of_its_bound() {
         for (aim, value, verdict) in [
-            (HOLD, 0.55, "met"),
-            (HOLD, 0.549, "missed"),
+            (SINGLE_BY_WRK, 0.45, "met"),
+            (SINGLE_BY_WRK, 0.449, "missed"),
             (TAIL, 2.5, "met"),
             (TAIL, 2.51, "missed"),
             (TAIL, f64::NAN, "missed"),
         ] {
-            assert!(aim.row(value).ends_with(verdict), "{}", aim.row(value));
+            assert!(aim.row(&[value]).ends_with(verdict), "{}", aim.row(&[value]));
         }
+        let both = TAIL.row(&[2.0, 3.0]);
+        let words: Vec<&str> = both.split_whitespace().collect();
+        assert!(words.ends_with(&["2.00", "≤", "2.50", "met", "|", "3.00", "missed"]), "{both}");
     }
 }

@@ -3,6 +3,7 @@
 //! The benchmark starts itself again in another role, so that server and client never share a
 //! process. Invariant: a child process ends when its value is dropped.
 
+use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
@@ -94,6 +95,28 @@ impl Child {
         let address = said.split_once("Open http://").and_then(|(_, rest)| rest.split(' ').next());
         child.address = address.context("the demo did not start")?.parse()?;
         Ok((child, said))
+    }
+
+    /// `holdfast serve` of this program, or else of this build. The caller sets the address once the
+    /// node has published it.
+    pub fn serve(
+        program: Option<&Path>,
+        config: &Path,
+        data_dir: &Path,
+        log: &Path,
+    ) -> anyhow::Result<Self> {
+        let own = std::env::current_exe()?;
+        let mut command = Command::new(program.unwrap_or(&own));
+        command.envs(program.is_none().then_some((ROLE, "cli")));
+        command.args(["serve", "--http", "127.0.0.1:0", "--ops", "127.0.0.1:0"]);
+        command.arg("--config").arg(config).arg("--data-dir").arg(data_dir);
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(File::create(log)?);
+        let process = command.spawn().with_context(|| format!("cannot run {command:?}"))?;
+        Ok(Self { process, address: SocketAddr::from(([127, 0, 0, 1], 0)) })
+    }
+
+    pub fn is_running(&mut self) -> bool {
+        matches!(self.process.try_wait(), Ok(None))
     }
 
     /// The process's id.

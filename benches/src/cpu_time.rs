@@ -16,13 +16,24 @@ pub struct CpuTime {
 impl CpuTime {
     /// What this process has used so far.
     pub fn of(process: u32) -> Self {
-        let process = Path::new("/proc").join(process.to_string());
-        let mut threads = BTreeMap::<String, Duration>::new();
-        let tasks = fs::read_dir(process.join("task")).into_iter().flatten().flatten();
-        for (name, time) in tasks.filter_map(|task| read(&task.path())) {
-            *threads.entry(name).or_default() += time;
+        Self::of_all(&[process])
+    }
+
+    pub fn of_all(processes: &[u32]) -> Self {
+        let mut used = Self::default();
+        for process in processes {
+            let process = Path::new("/proc").join(process.to_string());
+            let tasks = fs::read_dir(process.join("task")).into_iter().flatten().flatten();
+            for (name, time) in tasks.filter_map(|task| read(&task.path())) {
+                *used.threads.entry(name).or_default() += time;
+            }
+            used.total += read(&process).unwrap_or_default().1;
         }
-        Self { total: read(&process).unwrap_or_default().1, threads }
+        used
+    }
+
+    pub fn total(&self) -> Duration {
+        self.total
     }
 
     pub fn since(mut self, before: &Self) -> Self {

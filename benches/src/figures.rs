@@ -22,8 +22,6 @@ pub mod mirror;
 #[cfg(feature = "node")]
 pub mod overload;
 #[cfg(feature = "node")]
-pub mod peers;
-#[cfg(feature = "node")]
 pub mod photos;
 #[cfg(feature = "node")]
 pub mod reads;
@@ -31,7 +29,22 @@ pub mod reads;
 pub mod replay;
 pub mod search;
 pub mod snapshot;
+#[cfg(feature = "node")]
+pub mod targets;
 pub mod verify;
+
+use std::path::PathBuf;
+
+/// The binaries of `holdfast` that the table of targets measures.
+#[derive(Debug, Default)]
+pub struct Builds {
+    /// Without one, the server that is linked into this program.
+    pub first: Option<PathBuf>,
+    /// Its figures are printed beside those of the first.
+    pub beside: Option<PathBuf>,
+    /// An optimised build of the last release.
+    pub released: Option<PathBuf>,
+}
 
 /// The size of a benchmark.
 #[derive(Debug, Clone, Copy)]

@@ -26,6 +26,8 @@ pub type Maker = Box<dyn FnMut(&mut Vec<u8>, &[u8]) + Send>;
 pub enum Pace {
     /// As soon as it has the previous reply.
     Closed,
+    /// The same, but each connection ends after this many requests.
+    Each(u64),
     /// The same, but the connections start spread over this time, and so stay apart if all wait
     /// equally long.
     Spread(Duration),
@@ -66,27 +68,22 @@ async fn connections(
     time: Duration,
 ) -> anyhow::Result<Done> {
     let count = makers.len();
-    let mut streams = Vec::with_capacity(count);
+    let mut wires = Vec::with_capacity(count);
     for _ in 0..count {
-        let stream = TcpStream::connect(address).await?;
-        stream.set_nodelay(true)?;
-        streams.push(stream);
+        wires.push(Wire::connect(address).await?);
     }
+    let requests = if let Pace::Each(requests) = pace { requests } else { u64::MAX };
     let start = now();
     let until = start + time;
     let mut tasks = JoinSet::new();
-    for (nth, (stream, maker)) in (0u64..).zip(streams.into_iter().zip(makers)) {
+    for (nth, (wire, maker)) in (0u64..).zip(wires.into_iter().zip(makers)) {
         let pacer = Pacer::new(pace, count, nth, start);
-        tasks.spawn(connection(
-            Wire { stream, buffer: Vec::with_capacity(16 * 1_024), body: 0 },
-            maker,
-            pacer,
-            until,
-        ));
+        tasks.spawn(connection(wire, maker, pacer, until, requests));
     }
-    let mut done = Done { latencies: Latencies::new(), time, failed: Vec::new() };
-    while let Some(one) = tasks.join_next().await {
-        let (latencies, failed) = one??;
+    let results = tasks.join_all().await;
+    let mut done = Done { time: start.elapsed(), latencies: Latencies::new(), failed: Vec::new() };
+    for result in results {
+        let (latencies, failed) = result?;
         done.latencies.add(&latencies);
         for (status, count) in failed {
             match done.failed.iter_mut().find(|known| known.0 == status) {
@@ -95,7 +92,6 @@ async fn connections(
             }
         }
     }
-    done.time = start.elapsed();
     Ok(done)
 }
 
@@ -106,12 +102,13 @@ async fn connection(
     mut maker: Maker,
     mut pacer: Pacer,
     until: Instant,
+    requests: u64,
 ) -> anyhow::Result<OneDone> {
     let (mut latencies, mut failed) = (Latencies::new(), Vec::<(u16, u64)>::new());
     let mut request = Vec::with_capacity(2_048);
     loop {
         let start = pacer.next().await;
-        if start >= until {
+        if start >= until || latencies.count() == requests {
             return Ok((latencies, failed));
         }
         request.clear();
@@ -138,7 +135,7 @@ struct Pacer {
 impl Pacer {
     fn new(pace: Pace, connections: usize, nth: u64, start: Instant) -> Self {
         let (mean, due) = match pace {
-            Pace::Closed => (None, start),
+            Pace::Closed | Pace::Each(_) => (None, start),
             Pace::Spread(over) => (None, start + over.mul_f64(nth as f64 / connections as f64)),
             Pace::Open(per_s) => (Some(Duration::from_secs_f64(connections as f64 / per_s)), start),
         };
@@ -178,6 +175,18 @@ pub struct Wire {
 }
 
 impl Wire {
+    pub async fn connect(address: SocketAddr) -> std::io::Result<Self> {
+        let stream = TcpStream::connect(address).await?;
+        stream.set_nodelay(true)?;
+        Ok(Self { stream, buffer: Vec::with_capacity(16 * 1_024), body: 0 })
+    }
+
+    /// One request; returns status and body.
+    pub async fn send(&mut self, request: &[u8]) -> anyhow::Result<(u16, String)> {
+        let status = self.exchange(request).await?;
+        Ok((status, String::from_utf8_lossy(self.body()).into_owned()))
+    }
+
     /// Sends a request and reads the whole reply; returns its status.
     async fn exchange(&mut self, request: &[u8]) -> anyhow::Result<u16> {
         self.stream.write_all(request).await?;
@@ -206,12 +215,7 @@ impl Wire {
     /// One request on a new connection; returns status and body.
     pub fn once(address: SocketAddr, request: &[u8]) -> anyhow::Result<(u16, String)> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        runtime.block_on(async {
-            let stream = TcpStream::connect(address).await?;
-            let mut wire = Self { stream, buffer: Vec::new(), body: 0 };
-            let status = wire.exchange(request).await?;
-            Ok((status, String::from_utf8_lossy(wire.body()).into_owned()))
-        })
+        runtime.block_on(async { Self::connect(address).await?.send(request).await })
     }
 }
 

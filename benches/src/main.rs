@@ -1,7 +1,7 @@
 //! Benchmarks of Holdfast: every figure beside its floor or its competitors, in one run on this
 //! machine.
 //!
-//! `bench [--quick] [--dir DIR] [NAME…]`; without names it runs all. It fails if a figure cannot be
+//! `bench [OPTION…] [NAME…]`; without names it runs all. It fails if a figure cannot be
 //! measured, or exceeds a limit that it defines.
 
 #![cfg_attr(not(feature = "node"), allow(dead_code))] // Some of it needs a node.
@@ -26,6 +26,8 @@ mod peers;
 #[cfg(feature = "node")]
 mod plot;
 mod report;
+#[cfg(feature = "node")]
+mod rounds;
 mod stopwatch;
 #[cfg(feature = "node")]
 mod tokens;
@@ -36,15 +38,18 @@ mod wrk;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use figures::Scale;
+use figures::{Builds, Scale};
 
 /// The same allocator as the product's.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const USAGE: &str = "\
-usage: bench [--quick] [--dir DIR] [NAME...]
+usage: bench [OPTION...] [NAME...]
 
+  targets   the table of targets, beside a bare handler, Redis, Valkey and PostgreSQL; or one of its groups:
+            targets-single, targets-batches, targets-bookings, targets-availability, targets-flash
+  lasting   the peak of single holds for 70 minutes, which fails on a miss; only where it is named
   engine    holds a second in memory, on one core and on two
   parts     the engine part by part: cells alone, growth, retirement, a partner's writes
   admission rooms set aside and refused, on one core and on two
@@ -62,7 +67,7 @@ usage: bench [--quick] [--dir DIR] [NAME...]
             nodes' memory on one machine (20 GiB), so only where it is named
   replay    start-up time over a million log entries
   http      holds and searches through the door, beside a bare handler; or one of its parts:
-            http-holds, http-mixed, http-search, http-cluster
+            http-mixed, http-search, http-cluster
   traces    processor time of a hold through the door, with 1 % of the requests traced and with none
   overload  three times more searches than one core can answer, and bookings meanwhile
   ari       the bulk stream beside PostgreSQL and Redis, its memory, and holds beside it
@@ -74,12 +79,16 @@ usage: bench [--quick] [--dir DIR] [NAME...]
   outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
   photos    photos of 12 megapixels a minute on one core, and the memory of the worker
   pages     the search page beside a static asset, and the calendar page, on the demo's data
-  peers     the same holds in PostgreSQL and Redis
 
   --quick   a tenth of the work: whether it runs, not how fast
   --dir     where logs and databases are put [default: the system's temporary directory];
             must be on the disk to be measured, not in memory
-  --plots   a directory for charts of the comparisons (http, peers), as SVG";
+  --plots   a directory for charts of the comparisons (http, targets), as SVG
+  --binary  the `holdfast` that `targets` and `lasting` measure [default: the server in this program]
+  --beside  a second one, whose figures `targets` prints beside those of the first
+  --released
+            an optimised build of e0886f9d, for the row that compares with it
+  --minutes how long `lasting` runs [default: 70]";
 
 /// Memory first, because it counts resident bytes.
 const FIGURES: &[&str] = &[
@@ -102,7 +111,6 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "failover",
         "drill",
         "replay",
-        "http-holds",
         "http-mixed",
         "http-search",
         "http-cluster",
@@ -117,17 +125,22 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "outbox",
         "photos",
         "pages",
-        "peers",
+        "targets-single",
+        "targets-batches",
+        "targets-bookings",
+        "targets-availability",
+        "targets-flash",
+        "lasting",
     ]
 } else {
     &[]
 };
 
 /// Benchmarks that run a node in this process.
-const IN_PROCESS: &[&str] = &["durable", "feed", "cluster", "replay", "peers"];
+const IN_PROCESS: &[&str] = &["durable", "feed", "cluster", "replay"];
 
-/// It needs most of a machine's memory, so it runs alone.
-const DRILL: &str = "drill";
+/// One needs most of a machine's memory, and the other more than an hour.
+const ONLY_IF_NAMED: [&str; 2] = ["drill", "lasting"];
 
 /// Memory that the benchmarks of nodes reserve.
 #[cfg(feature = "node")]
@@ -137,6 +150,8 @@ struct Asked {
     names: Vec<String>,
     scale: Scale,
     dir: PathBuf,
+    builds: Builds,
+    minutes: u32,
 }
 
 fn main() -> ExitCode {
@@ -175,7 +190,7 @@ fn run() -> anyhow::Result<ExitCode> {
             reserve(asked.scale)?;
             reserved = true;
         }
-        if let Err(error) = figure(name, asked.scale, scratch.path()) {
+        if let Err(error) = figure(name, &asked, scratch.path()) {
             eprintln!("bench: {name}: {error:#}");
             code = ExitCode::FAILURE;
         }
@@ -185,8 +200,13 @@ fn run() -> anyhow::Result<ExitCode> {
 }
 
 fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
-    let mut asked =
-        Asked { names: Vec::new(), scale: Scale { quick: false }, dir: std::env::temp_dir() };
+    let mut asked = Asked {
+        names: Vec::new(),
+        scale: Scale { quick: false },
+        dir: std::env::temp_dir(),
+        builds: Builds::default(),
+        minutes: 70,
+    };
     let mut arguments = arguments;
     while let Some(argument) = arguments.next() {
         match argument.as_str() {
@@ -196,6 +216,14 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
                 plot::write_into(Path::new(&arguments.next().ok_or("--plots needs a directory")?));
             }
             "--dir" => asked.dir = arguments.next().ok_or("--dir needs a directory")?.into(),
+            "--binary" => asked.builds.first = Some(program(arguments.next())?),
+            "--beside" => asked.builds.beside = Some(program(arguments.next())?),
+            "--released" => asked.builds.released = Some(program(arguments.next())?),
+            "--minutes" => {
+                let minutes = arguments.next().and_then(|text| text.parse::<u32>().ok());
+                asked.minutes =
+                    minutes.filter(|it| *it > 0).ok_or("--minutes needs a number above 0")?;
+            }
             name => {
                 let is_meant =
                     |known: &&&str| **known == name || known.split('-').next() == Some(name);
@@ -206,13 +234,21 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
         }
     }
     if asked.names.is_empty() {
-        let all = FIGURES.iter().chain(NODE_FIGURES).filter(|name| **name != DRILL);
+        let all = FIGURES.iter().chain(NODE_FIGURES).filter(|name| !ONLY_IF_NAMED.contains(name));
         asked.names = all.copied().map(str::to_owned).collect();
     }
     Ok(asked)
 }
 
-fn figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
+/// The value of an option that names a build of `holdfast`.
+fn program(argument: Option<String>) -> Result<PathBuf, String> {
+    let named = argument.ok_or("the path of a build of holdfast is missing")?;
+    let path = std::fs::canonicalize(&named).ok().filter(|path| path.is_file());
+    path.ok_or_else(|| format!("{named} is not a program"))
+}
+
+fn figure(name: &str, asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
+    let scale = asked.scale;
     match name {
         "memory" => figures::memory::run(scale),
         "admission" => figures::admission::run(scale),
@@ -223,7 +259,7 @@ fn figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "calendar" => figures::explain::calendar(scale),
         "verify" => figures::verify::run(scale),
         "snapshot" => figures::snapshot::run(scale, scratch)?,
-        other => node_figure(other, scale, scratch)?,
+        other => node_figure(other, asked, scratch)?,
     }
     Ok(())
 }
@@ -249,7 +285,8 @@ fn reserve(_: Scale) -> anyhow::Result<()> {
 }
 
 #[cfg(feature = "node")]
-fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
+fn node_figure(name: &str, asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
+    let scale = asked.scale;
     let runtime = || tokio::runtime::Builder::new_multi_thread().enable_all().build();
     match name {
         "durable" => runtime()?.block_on(figures::durable::run(scale, scratch))?,
@@ -258,7 +295,6 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "failover" => runtime()?.block_on(figures::failover::run(scale, scratch))?,
         "drill" => runtime()?.block_on(figures::drill::run(scale, scratch))?,
         "replay" => runtime()?.block_on(figures::replay::run(scale, scratch))?,
-        "http-holds" => figures::http::holds::run(scale, scratch)?,
         "http-mixed" => figures::http::mixed::run(scale, scratch)?,
         "http-search" => figures::http::searches::run(scale, scratch)?,
         "http-cluster" => figures::http::cluster::run(scale, scratch)?,
@@ -273,12 +309,12 @@ fn node_figure(name: &str, scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         "outbox" => figures::http::outbox::run(scale, scratch)?,
         "photos" => figures::photos::run(scale, scratch)?,
         "pages" => figures::http::pages::run(scale, scratch)?,
-        _ => figures::peers::run(scale, scratch)?,
+        _ => figures::targets::run(name, scale, scratch, &asked.builds, asked.minutes)?,
     }
     Ok(())
 }
 
 #[cfg(not(feature = "node"))]
-fn node_figure(name: &str, _: Scale, _: &Path) -> anyhow::Result<()> {
+fn node_figure(name: &str, _: &Asked, _: &Path) -> anyhow::Result<()> {
     anyhow::bail!("{name} needs a node: build with the feature `node`")
 }

@@ -4,10 +4,128 @@ pub mod etcd;
 pub mod postgres;
 pub mod redis;
 
-/// Successful and refused holds in one load.
-pub struct Peer {
-    pub rate: f64,
-    pub latencies: crate::report::Latencies,
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use tokio::runtime::{Builder, Runtime};
+
+use self::postgres::Postgres;
+use self::redis::Redis;
+use crate::dice::Dice;
+use crate::report::{per_s, row};
+use crate::rounds::Sample;
+
+/// Every database has this many room types, each with [`ROOMS`] on every night of a year.
+pub const ROOM_TYPES: u32 = 2_500;
+pub const ROOMS: u32 = 400;
+
+pub const REDIS_AND_VALKEY: [&str; 2] = ["Redis", "Valkey"];
+pub const POSTGRES: &str = "PostgreSQL";
+
+/// One room for one to four nights.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Stay {
+    pub room_type: u32,
+    pub from: u32,
+    pub nights: u32,
+}
+
+impl Stay {
+    pub fn draw(dice: &mut Dice) -> Self {
+        let nights = 1 + dice.below(4);
+        Self { room_type: dice.below(ROOM_TYPES), from: dice.below(Year::NIGHTS - nights), nights }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Work {
+    Hold,
+    /// Hold and confirm.
+    Book,
+}
+
+/// Each connection sends `depth` stays, and then waits for all their answers.
+#[derive(Debug, Clone, Copy)]
+pub struct Shape {
+    pub connections: usize,
+    pub depth: usize,
+}
+
+/// A database that makes holds.
+pub enum Peer {
+    /// It starts afresh for every load.
+    Redis {
+        name: &'static str,
+        program: PathBuf,
+        scratch: PathBuf,
+    },
+    Postgres(Box<Postgres>),
+}
+
+impl Peer {
+    /// Those that this machine has and that do this work. Prints a row for each.
+    pub fn installed(scratch: &Path, work: Work) -> anyhow::Result<Vec<Self>> {
+        let mut peers = Vec::new();
+        for name in REDIS_AND_VALKEY {
+            if let Some(program) = redis::installed(name) {
+                row(&format!("{name} {}", redis::version(&program)?), "", redis::SETTINGS);
+                peers.push(Self::Redis { name, program, scratch: scratch.to_owned() });
+            } else {
+                row(name, "SKIPPED", "it is not installed");
+            }
+        }
+        if work == Work::Hold && postgres::installed().is_some() {
+            let runtime = runtime()?;
+            let postgres = runtime.block_on(Postgres::start(scratch, ROOM_TYPES, Year::NIGHTS))?;
+            row(&runtime.block_on(postgres.version())?, "", postgres::SETTINGS);
+            peers.push(Self::Postgres(Box::new(postgres)));
+        } else if work == Work::Hold {
+            row(POSTGRES, "SKIPPED", "it is not installed");
+        }
+        Ok(peers)
+    }
+
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Redis { name, .. } => name,
+            Self::Postgres(_) => POSTGRES,
+        }
+    }
+
+    /// Runs a load from one thread. Fails unless the database has stored all that it has answered.
+    pub fn measure(&self, work: Work, shape: Shape, time: Duration) -> anyhow::Result<Sample> {
+        let runtime = runtime()?;
+        match self {
+            Self::Redis { program, scratch, .. } => {
+                let redis = runtime.block_on(Redis::start(program, scratch))?;
+                runtime.block_on(redis.load(work, shape, time))
+            }
+            Self::Postgres(postgres) => runtime.block_on(postgres.load(shape, time)),
+        }
+    }
+
+    /// Tries some depths for `time` each, and returns the fastest.
+    pub fn best_pipeline(&self, work: Work, time: Duration) -> anyhow::Result<Shape> {
+        // Deep transactions wait for each other's locks.
+        let shapes = match self {
+            Self::Redis { .. } => [(16, 16), (16, 64), (8, 512)],
+            Self::Postgres(_) => [(16, 16), (8, 64), (4, 256)],
+        };
+        let mut best = (0.0, Shape { connections: 1, depth: 1 });
+        for (connections, depth) in shapes {
+            let shape = Shape { connections, depth };
+            let rate = self.measure(work, shape, time)?.rate();
+            row(&format!("trial: {}, {connections} × {depth}", self.name()), &per_s(rate), "");
+            if rate > best.0 {
+                best = (rate, shape);
+            }
+        }
+        Ok(best.1)
+    }
+}
+
+fn runtime() -> std::io::Result<Runtime> {
+    Builder::new_current_thread().enable_all().build()
 }
 
 /// New values for every night of a year of these room types.

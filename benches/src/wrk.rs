@@ -1,37 +1,39 @@
-//! The same holds sent by `wrk`, a second opinion beside our own load generator.
+//! Holds sent by `wrk`, a second opinion beside our own load generator.
 //!
 //! Tokens and bodies are written to files beforehand, so that its script only joins texts.
 
-use std::fs;
-use std::io::ErrorKind;
+use std::fs::File;
+use std::io::Write;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use tempfile::TempDir;
 
-use crate::guests::{HOLDS_OF_A_GUEST, Place, guests_within, write_body};
-use crate::stopwatch::rate;
-use crate::world::Requests;
+use crate::rounds::Sample;
 
-/// Different bodies; each request has its own key.
-const BODIES: usize = 100_003;
+/// Idempotency keys count up from here. Lua prints up to 14 digits of a number in full.
+pub const FIRST_KEY: usize = 10_000_000_000_000;
 
 const SCRIPT: &str = r#"
-local heads, tails, sent, per_guest = {}, {}, 0, 0
+local heads, tails, sent, first_key = {}, {}, 0, 0
 function init(args)
-  per_guest = tonumber(args[1])
+  first_key = tonumber(args[1])
   for token in io.lines("tokens") do
-    heads[#heads + 1] = "POST /v1/holds HTTP/1.1\r\nhost: " .. wrk.host .. ":" .. wrk.port
-      .. "\r\ncontent-type: application/json\r\nauthorization: Bearer " .. token .. "\r\nidempotency-key: "
+    heads[#heads + 1] = "POST /v1/holds HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n"
+      .. "authorization: Bearer " .. token .. "\r\nidempotency-key: "
   end
   for body in io.lines("bodies") do
     tails[#tails + 1] = "\r\ncontent-length: " .. #body .. "\r\n\r\n" .. body
   end
+  -- Marking all these texts again and again would cost more than the garbage.
+  collectgarbage("stop")
 end
 function request()
   sent = sent + 1
-  return heads[math.floor(sent / per_guest) % #heads + 1] .. sent .. tails[sent % #tails + 1]
+  return heads[sent % #heads + 1] .. (first_key + sent) .. tails[sent % #tails + 1]
 end
 function done(summary)
   local e = summary.errors
@@ -39,36 +41,41 @@ function done(summary)
 end
 "#;
 
-/// Holds per second from one thread of `wrk`; `None` if it is not installed. Fails if a request
-/// does.
+pub fn is_installed() -> bool {
+    Command::new("wrk").arg("--version").output().is_ok()
+}
+
+/// A directory with the script and its data.
+pub fn prepare(tokens: &[&str], bodies: &[String], scratch: &Path) -> anyhow::Result<TempDir> {
+    let dir = tempfile::tempdir_in(scratch)?;
+    let texts = [SCRIPT.to_owned(), tokens.join("\n"), bodies.join("\n")];
+    for (name, text) in ["run.lua", "tokens", "bodies"].into_iter().zip(texts) {
+        let mut file = File::create(dir.path().join(name))?;
+        file.write_all(text.as_bytes())?;
+        // Otherwise the disk would write it during the load.
+        file.sync_all()?;
+    }
+    Ok(dir)
+}
+
+/// Holds from one thread, after `sent` others. Fails if a request does.
 pub fn holds(
-    place: &Place,
+    dir: &Path,
+    address: SocketAddr,
     connections: usize,
     time: Duration,
-    scratch: &Path,
-) -> anyhow::Result<Option<f64>> {
-    let dir = tempfile::tempdir_in(scratch)?;
-    let tokens: Vec<String> = (0..guests_within(time)).map(|_| place.token()).collect();
-    let (mut requests, mut bodies) = (Requests::new(place.world, 7, 1), String::new());
-    for _ in 0..BODIES {
-        write_body(&mut bodies, &requests.draw());
-        bodies.push('\n');
-    }
-    for (name, text) in [("tokens", &*tokens.join("\n")), ("bodies", &bodies), ("run.lua", SCRIPT)]
-    {
-        fs::write(dir.path().join(name), text)?;
-    }
-    let (seconds, address) = (time.as_secs(), place.address);
-    let arguments =
-        format!("-t1 -c{connections} -d{seconds} -srun.lua http://{address} -- {HOLDS_OF_A_GUEST}");
-    let output = match Command::new("wrk").args(arguments.split(' ')).current_dir(&dir).output() {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-        output => output?,
-    };
+    sent: usize,
+) -> anyhow::Result<Sample> {
+    let arguments = format!(
+        "-t1 -c{connections} -d{} -srun.lua http://{address} -- {}",
+        time.as_secs(),
+        FIRST_KEY + sent,
+    );
+    let output = Command::new("wrk").args(arguments.split(' ')).current_dir(dir).output()?;
     let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     let [count, micros, failed] = summary(&said).with_context(|| format!("wrk said: {said}"))?;
     ensure!(failed == 0, "{failed} requests of wrk failed: {said}");
-    Ok(Some(rate(count, Duration::from_micros(micros))))
+    Ok(Sample { count, time: Duration::from_micros(micros), ..Sample::default() })
 }
 
 /// The numbers that the script prints at its end.

@@ -4,7 +4,6 @@
 
 pub mod ari;
 pub mod cluster;
-pub mod holds;
 pub mod listeners;
 pub mod mirrored;
 pub mod mixed;

@@ -1,38 +1,48 @@
-//! Redis with the usual Lua script, with its append-only file synced always or every second.
+//! Redis or Valkey with Lua scripts, over TCP, with its append-only file synced before every answer.
 //!
-//! Owns a private server on a socket in a scratch directory, removed when dropped, and a minimal
-//! RESP client.
+//! Owns a private server in a scratch directory, removed when dropped, and a minimal RESP client.
 
+use std::io::Write as _;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{bail, ensure};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufStream};
-use tokio::net::UnixStream;
+use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use super::{Peer, Year};
+use super::{ROOM_TYPES, ROOMS, Shape, Stay, Work, Year};
+use crate::child::free_addresses;
+use crate::cpu_time::CpuTime;
 use crate::dice::Dice;
-use crate::report::Latencies;
-use crate::stopwatch::{now, rate};
+use crate::rounds::Sample;
+use crate::stopwatch::now;
 
-/// KEYS: idempotency key, nights of the room type, guest, hold, expiry index.
-/// ARGV: hold, first night, first night after, rooms per night, expiry.
-const SCRIPT: &str = "
-    local known = redis.call('GET', KEYS[1])
-    if known then return known end
-    if redis.call('SCARD', KEYS[3]) >= 10 then return redis.error_reply('QUOTA') end
-    for night = ARGV[2], ARGV[3] - 1 do
-        local taken = tonumber(redis.call('HGET', KEYS[2], night) or '0')
-        if taken >= tonumber(ARGV[4]) then return redis.error_reply('SHORT') end
+const HOLD_SCRIPT: &str = include_str!("redis/hold.lua");
+const CONFIRM_SCRIPT: &str = include_str!("redis/confirm.lua");
+/// What both scripts answer if they succeed.
+const DONE: &[u8] = b":1\r\n";
+
+/// ARGV: room types, nights, rooms.
+const STOCK_SCRIPT: &str = "
+    local year = string.rep(struct.pack('<I4I4I4I4', ARGV[3], 150000, 0, 0), ARGV[2])
+    for room_type = 0, ARGV[1] - 1 do redis.call('SET', string.format('r%04d', room_type), year) end
+    return 'stocked'";
+
+/// ARGV: room types. Returns holds and bookings together, expiries, held nights and sold nights.
+const TOTALS_SCRIPT: &str = "
+    local held, sold = 0, 0
+    for room_type = 0, ARGV[1] - 1 do
+        local year = redis.call('GET', string.format('r%04d', room_type))
+        for at = 9, #year, 16 do
+            local more_held, more_sold = struct.unpack('<I4I4', year, at)
+            held, sold = held + more_held, sold + more_sold
+        end
     end
-    for night = ARGV[2], ARGV[3] - 1 do redis.call('HINCRBY', KEYS[2], night, 1) end
-    redis.call('HSET', KEYS[4], 'room', KEYS[2], 'from', ARGV[2], 'to', ARGV[3], 'guest', KEYS[3])
-    redis.call('SADD', KEYS[3], ARGV[1])
-    redis.call('ZADD', KEYS[5], ARGV[5], ARGV[1])
-    redis.call('SET', KEYS[1], ARGV[1], 'EX', 86400)
-    return ARGV[1]";
+    local records = redis.call('DBSIZE') - ARGV[1] - redis.call('EXISTS', 'expiry')
+    return table.concat({records, redis.call('ZCARD', 'expiry'), held, sold}, ' ')";
 
 /// ARGV: room type, night, allotment and price, for each night. It checks nothing.
 const WRITE_SCRIPT: &str = "
@@ -45,75 +55,62 @@ const NIGHTS_PER_CALL: usize = 100;
 
 /// Nothing forks during a load: the file is never rewritten, and there are no snapshots.
 /// A year of nights would otherwise be one packed list, which every access scans.
-pub const SETTINGS: [&str; 3] =
-    ["--appendonly yes", "--auto-aof-rewrite-percentage 0", "--hash-max-ziplist-entries 16"];
-
-/// When the append-only file is synced.
-#[derive(Debug, Clone, Copy)]
-pub enum Sync {
-    /// Before every answer.
-    Always,
-    /// Once a second: up to a second of answered holds is lost in a crash.
-    EverySecond,
-}
-
-impl Sync {
-    const fn option(self) -> &'static str {
-        match self {
-            Self::Always => "always",
-            Self::EverySecond => "everysec",
-        }
-    }
-}
+pub const SETTINGS: &str = "--appendonly yes --appendfsync always \
+    --auto-aof-rewrite-percentage 0 --hash-max-ziplist-entries 16";
 
 /// A running server.
 pub struct Redis {
     process: Child,
-    dir: tempfile::TempDir,
+    address: SocketAddr,
+    _dir: tempfile::TempDir,
 }
 
-/// The path of `redis-server`, from `REDIS_SERVER` or the PATH.
-pub fn installed() -> Option<PathBuf> {
-    if let Some(named) = std::env::var_os("REDIS_SERVER") {
+/// The server of "Redis" or "Valkey", from `REDIS_SERVER` or `VALKEY_SERVER`, or else the PATH.
+pub fn installed(name: &str) -> Option<PathBuf> {
+    if let Some(named) = std::env::var_os(format!("{}_SERVER", name.to_uppercase())) {
         return Some(named.into());
     }
+    let program = format!("{}-server", name.to_lowercase());
     let path = std::env::var_os("PATH")?;
-    std::env::split_paths(&path).map(|dir| dir.join("redis-server")).find(|file| file.exists())
+    std::env::split_paths(&path).map(|dir| dir.join(&program)).find(|file| file.exists())
 }
 
-/// `Redis 7.0.15` and the like.
+/// `7.0.15` and the like.
 pub fn version(program: &Path) -> anyhow::Result<String> {
     let said = String::from_utf8(Command::new(program).arg("--version").output()?.stdout)?;
     let number = said.split(' ').find_map(|word| word.strip_prefix("v="));
-    Ok(format!("Redis {}", number.unwrap_or("of unknown version")))
+    Ok(number.unwrap_or("of unknown version").to_owned())
 }
 
 impl Redis {
-    pub async fn start(program: &Path, scratch: &Path, sync: Sync) -> anyhow::Result<Self> {
+    pub async fn start(program: &Path, scratch: &Path) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
-        let socket = dir.path().join("socket");
+        let address = free_addresses(1)?[0];
         let process = Command::new(program)
             .current_dir(dir.path())
-            .args(SETTINGS.iter().flat_map(|setting| setting.split(' ')))
-            .args(["--save", "", "--appendfsync", sync.option()])
-            .args(["--port", "0", "--daemonize", "no", "--unixsocket"])
-            .arg(&socket)
+            .args(SETTINGS.split(' '))
+            .args(["--save", "", "--bind", "127.0.0.1", "--port", &address.port().to_string()])
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .spawn()?;
-        let redis = Self { process, dir };
+        let redis = Self { process, address, _dir: dir };
         let until = now() + Duration::from_secs(20);
-        // The socket appears when the server listens; there is nothing else to wait for.
-        while UnixStream::connect(&socket).await.is_err() {
-            ensure!(now() < until, "redis-server did not listen within 20 s");
+        while redis.connect().await.is_err() {
+            ensure!(now() < until, "{} did not listen within 20 s", program.display());
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         Ok(redis)
     }
 
+    async fn connect(&self) -> std::io::Result<TcpStream> {
+        let stream = TcpStream::connect(self.address).await?;
+        stream.set_nodelay(true)?;
+        Ok(stream)
+    }
+
     /// Writes a year without waiting for answers in between.
     pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
-        let mut stream = BufStream::new(UnixStream::connect(self.dir.path().join("socket")).await?);
+        let mut stream = BufStream::new(self.connect().await?);
         let script = ask(&mut stream, &["SCRIPT", "LOAD", WRITE_SCRIPT]).await?;
         let call = |rows: &[[String; 4]]| {
             let values = rows.as_flattened().iter().map(String::as_str);
@@ -129,32 +126,41 @@ impl Redis {
         Ok(time)
     }
 
-    /// Holds from this many connections, each waiting for its answer before it continues.
-    pub async fn load(
-        &self,
-        room_types: u32,
-        nights: u32,
-        connections: u64,
-        time: Duration,
-    ) -> anyhow::Result<Peer> {
-        let socket = self.dir.path().join("socket");
+    /// One load on a new server. Fails unless it has stored exactly what it has answered.
+    pub async fn load(&self, work: Work, shape: Shape, time: Duration) -> anyhow::Result<Sample> {
+        let mut control = BufStream::new(self.connect().await?);
+        let [room_types, year, rooms] = [ROOM_TYPES, Year::NIGHTS, ROOMS].map(|it| it.to_string());
+        ask(&mut control, &["EVAL", STOCK_SCRIPT, "0", &room_types, &year, &rooms]).await?;
+        let hold = ask(&mut control, &["SCRIPT", "LOAD", HOLD_SCRIPT]).await?;
+        let confirm = ask(&mut control, &["SCRIPT", "LOAD", CONFIRM_SCRIPT]).await?;
         let mut callers = Vec::new();
-        for nth in 0..connections {
-            let mut stream = BufStream::new(UnixStream::connect(&socket).await?);
-            let script = ask(&mut stream, &["SCRIPT", "LOAD", SCRIPT]).await?;
-            callers.push(Caller { stream, script, room_types, nights, dice: Dice::new(nth) });
+        for number in 0..shape.connections as u64 {
+            let confirm = (work == Work::Book).then(|| confirm.clone());
+            let stream = self.connect().await?;
+            callers.push(Caller { stream, number, hold: hold.clone(), confirm });
         }
+        let before = CpuTime::of(self.process.id());
         let start = now();
-        let until = start + time;
         let mut tasks = JoinSet::new();
         for caller in callers {
-            tasks.spawn(caller.run(until));
+            tasks.spawn(caller.run(shape.depth, start + time));
         }
-        let mut latencies = Latencies::new();
-        while let Some(done) = tasks.join_next().await {
-            latencies.add(&done??);
+        let mut count = 0;
+        let mut nights = 0;
+        for result in tasks.join_all().await {
+            let (more_stays, more_nights) = result?;
+            count += more_stays;
+            nights += more_nights;
         }
-        Ok(Peer { rate: rate(latencies.count(), start.elapsed()), latencies })
+        let time = start.elapsed();
+        let cpu = CpuTime::of(self.process.id()).since(&before);
+        let expected = match work {
+            Work::Hold => format!("{count} {count} {nights} 0"),
+            Work::Book => format!("{count} 0 0 {nights}"),
+        };
+        let stored = ask(&mut control, &["EVAL", TOTALS_SCRIPT, "0", &room_types]).await?;
+        ensure!(stored == expected, "the totals of Redis are {stored}, not {expected}");
+        Ok(Sample { count, time, cpu, ..Sample::default() })
     }
 }
 
@@ -167,51 +173,51 @@ impl Drop for Redis {
 }
 
 struct Caller {
-    stream: BufStream<UnixStream>,
-    script: String,
-    room_types: u32,
-    nights: u32,
-    dice: Dice,
+    stream: TcpStream,
+    /// Below 256; the first part of the ids that it makes.
+    number: u64,
+    /// The digests of the scripts.
+    hold: String,
+    confirm: Option<String>,
 }
 
 impl Caller {
-    async fn run(mut self, until: Instant) -> anyhow::Result<Latencies> {
-        let mut latencies = Latencies::new();
-        let mut start = now();
-        while start < until {
-            let dice = &mut self.dice;
-            let nights = 1 + dice.below(4);
-            let from = dice.below(self.nights - nights);
-            let hold = format!("{:032x}", dice.wide());
-            let key = format!("key:{:032x}", dice.wide());
-            let room = format!("room:{}", dice.below(self.room_types));
-            let guest = format!("guest:{:016x}", dice.next());
-            let hold_key = format!("hold:{hold}");
-            let (first, end) = (from.to_string(), (from + nights).to_string());
-            ask(
-                &mut self.stream,
-                &[
-                    "EVALSHA",
-                    &self.script,
-                    "5",
-                    &key,
-                    &room,
-                    &guest,
-                    &hold_key,
-                    "expiry",
-                    &hold,
-                    &first,
-                    &end,
-                    "400",
-                    "1798762500",
-                ],
-            )
-            .await?;
-            let done = now();
-            latencies.record(done - start);
-            start = done;
+    /// Returns its stays and their nights. It names its holds, so that a confirmation can follow
+    /// in the same pipeline. All values have a fixed width, and so a known length.
+    async fn run(mut self, depth: usize, until: Instant) -> anyhow::Result<(u64, u64)> {
+        let mut dice = Dice::new(self.number);
+        let mut calls = Vec::new();
+        let mut answers = vec![0; depth * DONE.len() * if self.confirm.is_some() { 2 } else { 1 }];
+        let mut stays: u64 = 0;
+        let mut all_nights = 0;
+        while now() < until {
+            calls.clear();
+            for _ in 0..depth {
+                let Stay { room_type, from, nights } = Stay::draw(&mut dice);
+                stays += 1;
+                all_nights += u64::from(nights);
+                let id = (self.number << 32) + stays;
+                write!(
+                    calls,
+                    "*8\r\n$7\r\nEVALSHA\r\n$40\r\n{}\r\n$1\r\n2\r\n$5\r\nr{room_type:04}\r\n\
+                     $11\r\nh{id:010x}\r\n$3\r\n{from:03}\r\n$1\r\n{nights}\r\n$13\r\n{}\r\n",
+                    self.hold,
+                    1_800_000_000_000 + stays,
+                )?;
+                if let Some(confirm) = &self.confirm {
+                    write!(
+                        calls,
+                        "*5\r\n$7\r\nEVALSHA\r\n$40\r\n{confirm}\r\n$1\r\n2\r\n\
+                         $11\r\nh{id:010x}\r\n$11\r\nb{id:010x}\r\n",
+                    )?;
+                }
+            }
+            self.stream.write_all(&calls).await?;
+            self.stream.read_exact(&mut answers).await?;
+            let is_done = answers.chunks(DONE.len()).all(|answer| answer == DONE);
+            ensure!(is_done, "Redis answered {:?}", String::from_utf8_lossy(&answers));
         }
-        Ok(latencies)
+        Ok((stays, all_nights))
     }
 }
 
@@ -221,7 +227,7 @@ fn request(words: &[&str]) -> String {
 }
 
 /// One command and its reply, which must be a bulk string.
-async fn ask(stream: &mut BufStream<UnixStream>, words: &[&str]) -> anyhow::Result<String> {
+async fn ask(stream: &mut BufStream<TcpStream>, words: &[&str]) -> anyhow::Result<String> {
     stream.write_all(request(words).as_bytes()).await?;
     stream.flush().await?;
     let mut line = String::new();

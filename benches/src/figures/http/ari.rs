@@ -17,7 +17,7 @@ use crate::figures::Scale;
 use crate::http_load::Pace;
 use crate::peers::Year;
 use crate::peers::postgres::{self, Postgres};
-use crate::peers::redis::{self, Redis, Sync};
+use crate::peers::redis::{self, Redis};
 use crate::plot::{self, Bar};
 use crate::report::{Includes, medians, per_s, row, short, title};
 use crate::stopwatch::{rate, timed};
@@ -64,8 +64,8 @@ fn speed(door: &Door, partner: &mut Partner, scale: Scale, scratch: &Path) -> an
     let year = partner.year;
     let start = |_| runtime.block_on(Postgres::start(scratch, year.room_types, Year::NIGHTS));
     let postgres = postgres::installed().map(start).transpose()?;
-    let start = |program: &Path| runtime.block_on(Redis::start(program, scratch, Sync::Always));
-    let redis = redis::installed().as_deref().map(start).transpose()?;
+    let start = |program: &Path| runtime.block_on(Redis::start(program, scratch));
+    let redis = redis::installed("Redis").as_deref().map(start).transpose()?;
     // The nights exist before they are measured, as with the others.
     redis.as_ref().map(|redis| runtime.block_on(redis.write(year))).transpose()?;
     let mut rounds = Vec::new();

@@ -13,7 +13,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title(
         "http-cluster",
         Includes::QuorumHttp,
-        "As http-holds, at the leader of three voters that share this machine's cores and disk. No node has
+        "Single holds at the leader of three voters that share this machine's cores and disk. No node has
          reserved memory, the single one neither. That one also saves hand-overs between threads (ADR 0028).",
     );
     let dir = tempfile::tempdir_in(scratch)?;

@@ -20,7 +20,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title(
         "http-mixed",
         Includes::Http,
-        "As http-holds, in requests per second. A booking takes two log entries: the payment's intent, then
+        "Requests per second on 64 connections. A booking takes two log entries: the payment's intent, then
          the confirmation. A refusal names every short night and looks for the nearest stays that would work.",
     );
     let door = Door::open(scratch, reserve_mib(scale))?;
@@ -37,10 +37,9 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         rates[LOADS.len()] = holds.run(&bare, &bare_place)?.show(round, "  empty handler");
         rounds.push(rates);
     }
-    let rates @ [spread, hot, booked, refused, floor] = medians(&rounds);
+    let rates @ [spread, hot, booked, _, floor] = medians(&rounds);
     aims::HOT.measured(hot / spread);
     aims::BOOKED.measured(booked / floor);
-    aims::REFUSED.measured(refused / floor);
     let bars = LOADS.iter().zip(rates).map(|((name, ..), rate)| Bar::ours(name, rate));
     let bars: Vec<_> = bars.chain([Bar::other("empty handler", floor)]).collect();
     Ok(plot::bars("mixed", "Other writes over HTTP", "requests per second, 64 connections", &bars)?)

@@ -26,7 +26,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title(
         "traces",
         Includes::Http,
-        "Holds as in http-holds, on two servers that take turns: one without `[telemetry]`, and one that
+        "Single holds on two servers that take turns: one without `[telemetry]`, and one that
          sends 1 % of its requests to a collector. Processor time of the whole server, the export
          included. Each round has new servers.",
     );

@@ -1,0 +1,134 @@
+//! The table of targets: Holdfast's binary beside a bare handler, Redis, Valkey and PostgreSQL.
+//!
+//! Each group of rows starts its own servers, so it gives the same figures alone as in a whole run.
+
+mod availability;
+mod batches;
+mod catalogue;
+mod flash_sale;
+mod holds;
+mod lasting;
+mod server;
+mod single;
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::ensure;
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+
+use self::catalogue::Size;
+use self::server::{Accounts, Server};
+use super::{Builds, Scale};
+use crate::aims::{self, Aim};
+use crate::child::Child;
+use crate::http_load::{Done, Maker, Pace, load};
+use crate::rounds::Sample;
+
+const BARE: &str = "bare handler";
+const NO_REDIS: &str = "neither redis-server nor valkey-server is installed";
+
+/// What all groups share.
+struct Setup<'a> {
+    scale: Scale,
+    scratch: &'a Path,
+    builds: &'a Builds,
+}
+
+/// Runs one group, or `lasting` for so many minutes.
+pub fn run(
+    name: &str,
+    scale: Scale,
+    scratch: &Path,
+    builds: &Builds,
+    minutes: u32,
+) -> anyhow::Result<()> {
+    let files = getrlimit(Resource::Nofile).maximum;
+    setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
+    let shown = |path: &PathBuf| path.display().to_string();
+    let first = builds.first.as_ref().map_or_else(|| "the benchmark's own build".to_owned(), shown);
+    let beside = builds.beside.as_ref().map(|path| format!("; after the bar: {}", shown(path)));
+    aims::heading(format!("targets of {first}{}", beside.unwrap_or_default()));
+    let setup = Setup { scale, scratch, builds };
+    match name {
+        "targets-single" => single::run(&setup),
+        "targets-batches" => batches::holds(&setup),
+        "targets-bookings" => batches::bookings(&setup),
+        "targets-availability" => availability::run(&setup),
+        "targets-flash" => {
+            let measured = flash_sale::run(&setup);
+            aims::LASTING_RATE.skipped("`./dev soak lasting` measures it, with 503s and memory");
+            measured
+        }
+        _ => lasting::run(&setup, minutes),
+    }
+}
+
+impl Setup<'_> {
+    /// The length of one load.
+    fn time(&self) -> Duration {
+        Duration::from_secs(if self.scale.quick { 1 } else { 2 })
+    }
+
+    /// A server of the first build, and one of the second if there is one.
+    fn start(&self, accounts: Option<&Accounts>, size: Size) -> anyhow::Result<Vec<Server>> {
+        let Builds { first, beside, .. } = self.builds;
+        let mut servers =
+            vec![Server::start("Holdfast", first.as_deref(), self.scratch, accounts, size)?];
+        if let Some(beside) = beside.as_deref() {
+            servers.push(Server::start("Holdfast 2", Some(beside), self.scratch, accounts, size)?);
+        }
+        Ok(servers)
+    }
+}
+
+/// Adds a row to the table with a figure for each build, or with the reason why there is none.
+fn compare(aim: Aim, servers: &[Server], otherwise: &str, figure: &dyn Fn(&str) -> Option<f64>) {
+    match servers.iter().map(|server| figure(server.name)).collect::<Option<Vec<_>>>() {
+        Some(figures) => aim.compared(&figures),
+        None => aim.skipped(otherwise),
+    }
+}
+
+/// Runs a load in which every request must succeed.
+fn measure(
+    server: &Child,
+    makers: Vec<Maker>,
+    pace: Pace,
+    time: Duration,
+) -> anyhow::Result<Sample> {
+    Sample::of(server.id(), || answered(server.address, makers, pace, time, &[]))
+}
+
+/// Runs a load that must have exactly these unsuccessful replies.
+fn answered(
+    address: SocketAddr,
+    makers: Vec<Maker>,
+    pace: Pace,
+    time: Duration,
+    expected: &[(u16, u64)],
+) -> anyhow::Result<Sample> {
+    let Done { latencies, time, failed } = load(address, makers, pace, time)?;
+    ensure!(failed == expected, "unsuccessful replies, by status: {failed:?}, not {expected:?}");
+    let p99 = Some(latencies.at(0.99));
+    Ok(Sample { count: latencies.count(), time, p99, ..Sample::default() })
+}
+
+/// A request with a JSON body, and with these lines of headers.
+fn post(path: &str, headers: &str, body: &str) -> String {
+    format!(
+        "POST {path} HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n{headers}\
+         content-length: {}\r\n\r\n{body}",
+        body.len()
+    )
+}
+
+fn get(path: &str, headers: &str) -> String {
+    format!("GET {path} HTTP/1.1\r\nhost: localhost\r\n{headers}\r\n")
+}
+
+/// The first text with this name in a JSON reply.
+fn text_field<'a>(reply: &'a str, name: &str) -> Option<&'a str> {
+    reply.split_once(&format!(r#""{name}":""#))?.1.split('"').next()
+}

@@ -1,0 +1,169 @@
+//! Holds and bookings that the Rust client gathers into batches, beside pipelined peers.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use holdfast_sdk::{BookingRequest, Client, Guest, Payment};
+use holdfast_server::auth::Role;
+use tokio::task::JoinSet;
+
+use super::catalogue::{Catalogue, Size};
+use super::holds::{Holds, TTL_S, bodies, guest_count};
+use super::server::{RELEASED, Server};
+use super::{NO_REDIS, Setup, compare, measure};
+use crate::aims;
+use crate::dice::Dice;
+use crate::figures::http::CONNECTIONS;
+use crate::guests::HOLDS_OF_A_GUEST;
+use crate::http_load::Pace;
+use crate::peers::{POSTGRES, Peer, REDIS_AND_VALKEY, Stay, Work};
+use crate::report::{Includes, title};
+use crate::rounds::{Rounds, Sample};
+use crate::stopwatch::now;
+
+/// Twice what the client has in flight, so that its batches are full.
+const CALLERS: u64 = 2_048;
+
+const BATCHES: &str = "batches";
+const FULL: &str = "full replies";
+const SINGLE: &str = "single holds";
+
+pub fn holds(setup: &Setup<'_>) -> anyhow::Result<()> {
+    title("targets-batches", Includes::Http, &format!(
+        "Holds of {CALLERS} concurrent callers of the Rust client, with an agent's token and a key for each hold. `batches`
+         has `Prefer: return=minimal`. Each peer runs at the fastest of its trials, in connections × depth. {RELEASED}
+         has {HOLDS_OF_A_GUEST} holds for each token, as in its own benchmark.",
+    ));
+    let servers = setup.start(None, Size::FULL)?;
+    let rounds = rounds(setup, &servers, Work::Hold)?;
+    let no_release = "no optimised build of it is named with --released";
+    for (aim, others, load, otherwise) in [
+        (aims::BATCH_RELEASED, &[RELEASED][..], SINGLE, no_release),
+        (aims::BATCH_REDIS, &REDIS_AND_VALKEY[..], BATCHES, NO_REDIS),
+        (aims::BATCH_POSTGRES, &[POSTGRES][..], BATCHES, "PostgreSQL is not installed"),
+    ] {
+        compare_both(aim, &servers, &rounds, rounds.fastest(others, load), otherwise);
+    }
+    Ok(rounds.plot("batches", "Holds in batches and pipelines", BATCHES)?)
+}
+
+pub fn bookings(setup: &Setup<'_>) -> anyhow::Result<()> {
+    title(
+        "targets-bookings",
+        Includes::Http,
+        "As targets-batches, but each call books a stay for a new customer and pays with the mock provider. The
+         time counts until the server has captured all payments. Redis and Valkey hold and confirm, without a payment.",
+    );
+    let servers = setup.start(None, Size::FULL)?;
+    let rounds = rounds(setup, &servers, Work::Book)?;
+    let peer = rounds.fastest(&REDIS_AND_VALKEY, BATCHES);
+    compare_both(aims::BATCH_BOOKINGS, &servers, &rounds, peer, NO_REDIS);
+    Ok(())
+}
+
+/// Adds the row of a target, and below it the same ratio with full replies.
+fn compare_both(
+    aim: aims::Aim,
+    servers: &[Server],
+    rounds: &Rounds,
+    other: Option<f64>,
+    otherwise: &str,
+) {
+    compare(aim, servers, otherwise, &|name| Some(rounds.rate(name, BATCHES)? / other?));
+    let full = servers.iter().filter_map(|server| Some(rounds.rate(server.name, FULL)? / other?));
+    aims::remark("  that has `return=minimal`; with full replies", &Vec::from_iter(full));
+}
+
+fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<Rounds> {
+    let time = setup.time();
+    let released = if work == Work::Hold { released(setup)? } else { None };
+    let mut peers = Vec::new();
+    for peer in Peer::installed(setup.scratch, work)? {
+        peers.push((peer.best_pipeline(work, time / 4)?, peer));
+    }
+    let mut rounds = Rounds::default();
+    let mut loads = 0;
+    for _ in setup.scale.rounds() {
+        for load in [BATCHES, FULL] {
+            loads += 1;
+            for server in servers {
+                // An agent may store a million keys, so each load has its own.
+                let client = Client::builder([format!("http://{}", server.child.address)])
+                    .token(server.token(Role::Agent, &format!("agent-{loads}"))?)
+                    .minimal_replies(load == BATCHES)
+                    .build()?;
+                let send = || callers(client, &server.catalogue, work, loads, time);
+                let mut sample = Sample::of(server.child.id(), send)?;
+                if work == Work::Book {
+                    sample.time += sample.afterwards;
+                }
+                rounds.add(server.name, load, &sample);
+            }
+        }
+        for (shape, peer) in &peers {
+            rounds.add(peer.name(), BATCHES, &peer.measure(work, *shape, time)?);
+        }
+        if let Some((server, holds)) = &released {
+            let sample = measure(&server.child, holds.makers(CONNECTIONS), Pace::Closed, time)?;
+            rounds.add(RELEASED, SINGLE, &sample);
+        }
+    }
+    rounds.print_medians();
+    Ok(rounds)
+}
+
+/// A server of the last release, and its guests.
+fn released(setup: &Setup<'_>) -> anyhow::Result<Option<(Server, Arc<Holds>)>> {
+    let Some(program) = setup.builds.released.as_deref() else { return Ok(None) };
+    let server = Server::start(RELEASED, Some(program), setup.scratch, None, Size::FULL)?;
+    let mut tokens = Vec::new();
+    for guest in 0..guest_count() / HOLDS_OF_A_GUEST {
+        let token = server.token(Role::Guest, &format!("guest-{guest}"))?;
+        tokens.extend(std::iter::repeat_n(token, HOLDS_OF_A_GUEST));
+    }
+    let holds = Holds::new(&Arc::from(tokens), bodies(&server.catalogue, TTL_S));
+    Ok(Some((server, holds)))
+}
+
+/// One load on one thread. Fails if a call does.
+fn callers(
+    client: Client,
+    catalogue: &Arc<Catalogue>,
+    work: Work,
+    seed: u64,
+    time: Duration,
+) -> anyhow::Result<Sample> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    runtime.block_on(async {
+        let start = now();
+        let mut tasks = JoinSet::new();
+        for number in 0..CALLERS {
+            let dice = Dice::new(seed * CALLERS + number);
+            tasks.spawn(caller(client.clone(), Arc::clone(catalogue), work, dice, start + time));
+        }
+        let count = tasks.join_all().await.into_iter().sum::<anyhow::Result<u64>>()?;
+        anyhow::Ok(Sample { count, time: start.elapsed(), ..Sample::default() })
+    })
+}
+
+async fn caller(
+    client: Client,
+    catalogue: Arc<Catalogue>,
+    work: Work,
+    mut dice: Dice,
+    until: Instant,
+) -> anyhow::Result<u64> {
+    let mut count = 0;
+    while now() < until {
+        let stay = catalogue.request(Stay::draw(&mut dice), TTL_S);
+        if work == Work::Hold {
+            client.hold(&stay).await?;
+        } else {
+            let guest = Guest::new("Somchai Jaidee", format!("{:x}@example.com", dice.next()));
+            let payment = Payment::with_token("mock", "tok_ok");
+            client.book(&BookingRequest::for_stay(stay, guest, payment)).await?;
+        }
+        count += 1;
+    }
+    Ok(count)
+}

@@ -1,0 +1,178 @@
+//! Hotels that are created through the API, so that any build can have them, and stays in them.
+
+use std::net::SocketAddr;
+
+use anyhow::{Context, ensure};
+use holdfast_engine::Night;
+use holdfast_engine::civil::LogTimeMs;
+use holdfast_sdk::{HoldRequest, Line};
+use holdfast_server::clock;
+
+use super::{post, text_field};
+use crate::http_load::Wire;
+use crate::peers::{ROOM_TYPES, ROOMS, Stay, Year};
+
+const ROOM_TYPES_PER_HOTEL: u32 = 5;
+/// Fewer than the bulk streams that a partner may have open.
+const CONNECTIONS: u32 = 8;
+
+const HOTEL: &str =
+    r#"{"name":{"th":"โรงแรม","en":"Hotel"},"province":"TH-10","lat":13.7,"lon":100.5,"stars":4}"#;
+const ROOM_TYPE: &str =
+    r#"{"name":{"th":"ห้อง","en":"Room"},"max_adults":2,"max_children":1,"max_occupancy":3}"#;
+const RATE_PLAN: &str = r#"{"name":{"th":"ราคา","en":"Plan"},"meal_plan":"room_only","tax_inclusive":false,
+    "cancellation":[{"until_days":3,"until_time":"18:00","penalty":{"percent_bp":0}},
+                    {"until_days":0,"until_time":"18:00","penalty":{"nights":1}}]}"#;
+
+#[derive(Debug, Clone, Copy)]
+pub struct Size {
+    pub hotels: u32,
+    /// Of each room type, on each night of a year.
+    pub rooms: u32,
+}
+
+impl Size {
+    /// What the peers have.
+    pub const FULL: Self = Self { hotels: ROOM_TYPES / ROOM_TYPES_PER_HOTEL, rooms: ROOMS };
+}
+
+/// The ids of a room type, its hotel and its rate plan.
+struct Offer {
+    hotel: String,
+    room_type: String,
+    rate_plan: String,
+}
+
+pub struct Catalogue {
+    offers: Vec<Offer>,
+    first: Night,
+}
+
+impl Catalogue {
+    pub fn load(
+        address: SocketAddr,
+        partner: &str,
+        admin: &str,
+        size: Size,
+    ) -> anyhow::Result<Self> {
+        // "Today" is earlier in every time zone.
+        let first = LogTimeMs(clock::wall_clock_ms()).night().plus(3);
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        runtime.block_on(async {
+            let mut tasks = Vec::new();
+            for number in 0..CONNECTIONS {
+                let mut loader = Loader {
+                    wire: Wire::connect(address).await?,
+                    partner: partner.to_owned(),
+                    admin: admin.to_owned(),
+                    number,
+                    sent: 0,
+                };
+                tasks.push(tokio::spawn(async move {
+                    let mut offers = Vec::new();
+                    for _ in (number..size.hotels).step_by(CONNECTIONS as usize) {
+                        offers.extend(loader.hotel(first, size.rooms).await?);
+                    }
+                    anyhow::Ok(offers)
+                }));
+            }
+            let mut offers = Vec::new();
+            for task in tasks {
+                offers.extend(task.await??);
+            }
+            anyhow::Ok(Self { offers, first })
+        })
+    }
+
+    pub fn hotel_ids(&self) -> Vec<&str> {
+        let offers = self.offers.iter().step_by(ROOM_TYPES_PER_HOTEL as usize);
+        offers.map(|offer| offer.hotel.as_str()).collect()
+    }
+
+    /// Check-in and check-out.
+    pub fn dates(&self, stay: Stay) -> (Night, Night) {
+        let check_in = self.first.plus(stay.from as u16);
+        (check_in, check_in.plus(stay.nights as u16))
+    }
+
+    /// The body of a request to hold one room for two.
+    pub fn hold(&self, stay: Stay, ttl_s: u32) -> String {
+        let Offer { hotel, room_type, rate_plan } = &self.offers[stay.room_type as usize];
+        let (check_in, check_out) = self.dates(stay);
+        format!(
+            r#"{{"hotel_id":"{hotel}","check_in":"{check_in}","check_out":"{check_out}","ttl_s":{ttl_s},"lines":[{{"room_type_id":"{room_type}","rate_plan_id":"{rate_plan}","quantity":1,"adults":2}}]}}"#
+        )
+    }
+
+    /// The same for the Rust client.
+    pub fn request(&self, stay: Stay, ttl_s: u32) -> HoldRequest {
+        let Offer { hotel, room_type, rate_plan } = &self.offers[stay.room_type as usize];
+        let (check_in, check_out) = self.dates(stay);
+        let lines = vec![Line::new(room_type, rate_plan, 2)];
+        let mut request =
+            HoldRequest::new(hotel, check_in.to_string(), check_out.to_string(), lines);
+        request.ttl_s = Some(ttl_s);
+        request
+    }
+}
+
+/// One connection that creates hotels.
+struct Loader {
+    wire: Wire,
+    partner: String,
+    admin: String,
+    number: u32,
+    /// Numbers the idempotency keys and the bulk lines.
+    sent: u64,
+}
+
+impl Loader {
+    async fn hotel(&mut self, first: Night, rooms: u32) -> anyhow::Result<Vec<Offer>> {
+        let hotel = self.create("/v1/hotels", HOTEL).await?;
+        let last = first.plus(Year::NIGHTS as u16 - 1);
+        let mut offers = Vec::new();
+        let mut lines = String::new();
+        for nth in 0..ROOM_TYPES_PER_HOTEL {
+            let room_type =
+                self.create(&format!("/v1/hotels/{hotel}/room-types"), ROOM_TYPE).await?;
+            let path = format!("/v1/room-types/{room_type}/rate-plans");
+            let rate_plan = self.create(&path, RATE_PLAN).await?;
+            lines += &format!(
+                r#"{{"seq":{},"room_type":"{room_type}","rate_plan":"{rate_plan}","from":"{first}","to":"{last}","allotment":{rooms},"price":{}}}"#,
+                self.sent,
+                150_000 + nth * 20_000,
+            );
+            lines.push('\n');
+            offers.push(Offer { hotel: hotel.clone(), room_type, rate_plan });
+        }
+        let request = self.request(&format!("/v1/ari?source=loader-{}", self.number), &lines);
+        let results = self.send(&request.replace("/json", "/x-ndjson")).await?;
+        ensure!(results.contains(&format!(r#""applied":{ROOM_TYPES_PER_HOTEL},"#)), "{results}");
+        for path in
+            [format!("/v1/hotels/{hotel}/submit"), format!("/v1/admin/hotels/{hotel}/approve")]
+        {
+            self.create(&path, "").await?;
+        }
+        Ok(offers)
+    }
+
+    /// Returns the id in the reply.
+    async fn create(&mut self, path: &str, body: &str) -> anyhow::Result<String> {
+        let request = self.request(path, body);
+        let reply = self.send(&request).await?;
+        Ok(text_field(&reply, "id").context("a reply without an id")?.to_owned())
+    }
+
+    fn request(&mut self, path: &str, body: &str) -> String {
+        self.sent += 1;
+        let token = if path.starts_with("/v1/admin") { &self.admin } else { &self.partner };
+        let key = format!("loader-{}-{}", self.number, self.sent);
+        post(path, &format!("authorization: Bearer {token}\r\nidempotency-key: {key}\r\n"), body)
+    }
+
+    async fn send(&mut self, request: &str) -> anyhow::Result<String> {
+        let (status, reply) = self.wire.send(request.as_bytes()).await?;
+        ensure!((200..300).contains(&status), "the catalogue was refused with {status}: {reply}");
+        Ok(reply)
+    }
+}

@@ -1,0 +1,115 @@
+//! Single holds by one guest after the other. All but their keys is ready before a load begins.
+
+use std::io::Write as _;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use anyhow::ensure;
+
+use super::catalogue::Catalogue;
+use crate::child::Child;
+use crate::dice::Dice;
+use crate::figures::http::CONNECTIONS;
+use crate::http_load::{Maker, Wire};
+use crate::peers::Stay;
+use crate::rounds::Sample;
+use crate::wrk;
+
+/// The longest lifetime, so that no hold expires during the rounds. The peers expire none either.
+pub const TTL_S: u32 = 900;
+/// Different stays; a prime, so that a guest who comes again has another.
+const STAYS: usize = 100_003;
+
+const HEAD: &str = "POST /v1/holds HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n\
+                    authorization: Bearer ";
+
+/// The requests for one server.
+pub struct Holds {
+    tokens: Arc<[String]>,
+    bodies: Vec<String>,
+    /// Also numbers the idempotency keys.
+    sent: AtomicUsize,
+}
+
+/// How many guests a peak load has. Faster machines mostly have more cores.
+pub fn guest_count() -> usize {
+    150_000 * std::thread::available_parallelism().map_or(2, |cores| cores.get().clamp(2, 8))
+}
+
+/// The bodies of holds for random stays.
+pub fn bodies(catalogue: &Catalogue, ttl_s: u32) -> Vec<String> {
+    let mut dice = Dice::new(7);
+    (0..STAYS).map(|_| catalogue.hold(Stay::draw(&mut dice), ttl_s)).collect()
+}
+
+/// Writes a request whose idempotency key is `number`.
+pub fn write(out: &mut Vec<u8>, token: &str, number: usize, body: &str) {
+    // Writing to memory cannot fail.
+    let _ = write!(
+        out,
+        "{HEAD}{token}\r\nidempotency-key: {}\r\ncontent-length: {}\r\n\r\n{body}",
+        wrk::FIRST_KEY + number,
+        body.len(),
+    );
+}
+
+impl Holds {
+    /// Each request has the next token; after the last one they begin again.
+    pub fn new(tokens: &Arc<[String]>, bodies: Vec<String>) -> Arc<Self> {
+        Arc::new(Self { tokens: Arc::clone(tokens), bodies, sent: AtomicUsize::new(0) })
+    }
+
+    pub fn sent(&self) -> usize {
+        self.advance(0)
+    }
+
+    pub fn makers(self: &Arc<Self>, connections: usize) -> Vec<Maker> {
+        let mut makers = Vec::<Maker>::new();
+        for _ in 0..connections {
+            let holds = Arc::clone(self);
+            makers.push(Box::new(move |out, _| holds.write_next(out)));
+        }
+        makers
+    }
+
+    /// A bare handler whose replies are as long as those of this server, which must have `status`.
+    pub fn bare_like(&self, address: SocketAddr, status: u16) -> anyhow::Result<Child> {
+        const SAMPLES: usize = 64;
+        let mut bytes = 0;
+        for _ in 0..SAMPLES {
+            let mut request = Vec::new();
+            self.write_next(&mut request);
+            let (answered, body) = Wire::once(address, &request)?;
+            ensure!(answered == status, "{answered}: {body}");
+            bytes += body.len();
+        }
+        Child::bare(bytes / SAMPLES)
+    }
+
+    /// The same requests, sent by `wrk`.
+    pub fn by_wrk(&self, server: &Child, time: Duration, scratch: &Path) -> anyhow::Result<Sample> {
+        let first = self.sent();
+        let unused = self.tokens.iter().cycle().skip(first % self.tokens.len());
+        let tokens: Vec<&str> = unused.take(self.tokens.len() / 3).map(String::as_str).collect();
+        let dir = wrk::prepare(&tokens, &self.bodies, scratch)?;
+        let send = || wrk::holds(dir.path(), server.address, CONNECTIONS, time, first);
+        let sample = Sample::of(server.id(), send)?;
+        // It does not count the requests that it abandons at the end.
+        self.advance(sample.count as usize + 2 * CONNECTIONS);
+        Ok(sample)
+    }
+
+    fn write_next(&self, out: &mut Vec<u8>) {
+        let number = self.advance(1);
+        let token = &self.tokens[number % self.tokens.len()];
+        write(out, token, number, &self.bodies[number % self.bodies.len()]);
+    }
+
+    fn advance(&self, requests: usize) -> usize {
+        // Relaxed: the numbers only need to be unique.
+        self.sent.fetch_add(requests, Ordering::Relaxed)
+    }
+}

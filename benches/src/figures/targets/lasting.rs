@@ -1,0 +1,164 @@
+//! The peak of single holds for longer than keys and ended holds must be kept.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{anyhow, ensure};
+use memchr::memmem::Finder;
+
+use super::catalogue::Size;
+use super::server::{Accounts, Server};
+use super::{Setup, holds, post, text_field};
+use crate::aims;
+use crate::cpu_time::CpuTime;
+use crate::figures::http::CONNECTIONS;
+use crate::http_load::{Maker, Pace, load};
+use crate::machine::{field, resident_bytes_of};
+use crate::report::{Includes, per_s, row, title};
+use crate::stopwatch::{now, rate};
+
+const TTL_S: u32 = 60;
+const MINUTE: Duration = Duration::from_secs(60);
+/// Access tokens are valid for 15 minutes.
+const REFRESH_EVERY: Duration = Duration::from_secs(600);
+/// The minutes at the start and at the end whose rates are compared.
+const COMPARED_MINUTES: usize = 10;
+
+/// Replies since the last row. Relaxed throughout: they publish nothing.
+#[derive(Default)]
+struct Counts {
+    held: AtomicU64,
+    unavailable: AtomicU64,
+}
+
+struct Guest {
+    access_token: String,
+    refresh_token: String,
+    refresh_at: Instant,
+}
+
+/// Fails if a target is missed, or if any request does.
+pub fn run(setup: &Setup<'_>, minutes: u32) -> anyhow::Result<()> {
+    title("lasting", Includes::Http, &format!(
+        "Single holds with ttl_s = {TTL_S} on {CONNECTIONS} connections for {minutes} minutes, without a pause. The guests take turns,
+         and each refreshes its session every ten minutes; those requests are not in the rate.",
+    ));
+    let accounts = Accounts::create(setup.scratch, holds::guest_count())?;
+    let program = setup.builds.first.as_deref();
+    let server = Server::start("Holdfast", program, setup.scratch, Some(&accounts), Size::FULL)?;
+    let counts = Arc::new(Counts::default());
+    let makers = makers(&server, &accounts, &counts);
+    let address = server.child.address;
+    let guests = thread::spawn(move || load(address, makers, Pace::Closed, MINUTE * minutes));
+    let start = now();
+    let mut rates = Vec::new();
+    for minute in 1..=minutes {
+        let before = CpuTime::of(server.child.id());
+        thread::sleep((MINUTE * minute).saturating_sub(start.elapsed()));
+        let held = counts.held.swap(0, Ordering::Relaxed);
+        let remark = format!(
+            "{} with 503; {} MiB resident; {} MiB on disk; server {}",
+            counts.unavailable.swap(0, Ordering::Relaxed),
+            resident_bytes_of(server.child.id()) >> 20,
+            server.disk_mib()?,
+            CpuTime::of(server.child.id()).since(&before).each(held),
+        );
+        row(&format!("minute {minute}"), &per_s(rate(held, MINUTE)), &remark);
+        rates.push(rate(held, MINUTE));
+        if guests.is_finished() {
+            break;
+        }
+    }
+    let failed = guests.join().map_err(|_| anyhow!("the load panicked"))??.failed;
+
+    let unavailable = failed.iter().find(|(status, _)| *status == 503).map_or(0, |found| found.1);
+    let status = std::fs::read_to_string(format!("/proc/{}/status", server.child.id()))?;
+    let highest_kib: f64 = field(&status, "VmHWM").trim_end_matches(" kB").parse()?;
+    let figures = [
+        (aims::LASTING_503, unavailable as f64),
+        (aims::LASTING_RATE, last_to_first(&rates)),
+        (aims::LASTING_GIB, highest_kib / f64::from(1 << 20)),
+    ];
+    for (aim, value) in figures {
+        aim.measured(value);
+    }
+    ensure!(failed.is_empty(), "unsuccessful replies, by status: {failed:?}");
+    ensure!(figures.iter().all(|(aim, value)| aim.is_met(*value)), "a target is missed");
+    Ok(())
+}
+
+/// In a run of less than twenty minutes, its halves are compared.
+fn last_to_first(rates: &[f64]) -> f64 {
+    let minutes = (rates.len() / 2).clamp(1, COMPARED_MINUTES);
+    rates.iter().rev().take(minutes).sum::<f64>() / rates.iter().take(minutes).sum::<f64>()
+}
+
+/// Each connection has guests of its own, whose refreshes are spread evenly over time.
+fn makers(server: &Server, accounts: &Accounts, counts: &Arc<Counts>) -> Vec<Maker> {
+    let bodies: Arc<[String]> = holds::bodies(&server.catalogue, TTL_S).into();
+    let all = accounts.access_tokens.len();
+    let start = now();
+    let mut makers = Vec::<Maker>::new();
+    for connection in 0..CONNECTIONS {
+        let guest = |nth: usize| Guest {
+            access_token: accounts.access_tokens[nth].clone(),
+            refresh_token: accounts.refresh_tokens[nth].clone(),
+            // The factor is a prime, which parts those who come one after the other.
+            refresh_at: start + REFRESH_EVERY.mul_f64((nth * 7_919 % all) as f64 / all as f64),
+        };
+        let mut guests: Vec<Guest> = (connection..all).step_by(CONNECTIONS).map(guest).collect();
+        let bodies = Arc::clone(&bodies);
+        let counts = Arc::clone(counts);
+        let held = Finder::new(r#""id":"hold_"#);
+        let unavailable = Finder::new(r#""status":503"#);
+        let mut sent: usize = 0;
+        makers.push(Box::new(move |out, reply| {
+            let turns = guests.len();
+            if held.find(reply).is_some() {
+                counts.held.fetch_add(1, Ordering::Relaxed);
+            } else if unavailable.find(reply).is_some() {
+                counts.unavailable.fetch_add(1, Ordering::Relaxed);
+            } else {
+                guests[sent % turns].take_tokens(&String::from_utf8_lossy(reply));
+            }
+            sent += 1;
+            let guest = &guests[sent % turns];
+            if now() < guest.refresh_at {
+                let number = sent * CONNECTIONS + connection;
+                holds::write(out, &guest.access_token, number, &bodies[number % bodies.len()]);
+            } else {
+                let body = format!(r#"{{"refresh_token":"{}"}}"#, guest.refresh_token);
+                out.extend_from_slice(post("/v1/auth/refresh", "", &body).as_bytes());
+            }
+        }));
+    }
+    makers
+}
+
+impl Guest {
+    /// Does nothing with a reply that has none.
+    fn take_tokens(&mut self, reply: &str) {
+        let tokens = text_field(reply, "access_token").zip(text_field(reply, "refresh_token"));
+        if let Some((access_token, refresh_token)) = tokens {
+            access_token.clone_into(&mut self.access_token);
+            refresh_token.clone_into(&mut self.refresh_token);
+            self.refresh_at += REFRESH_EVERY;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_ten_minutes_are_compared_with_the_first_ten_or_the_halves_of_a_short_run() {
+        let long = [vec![100.0; 10], vec![1.0; 50], vec![80.0; 10]].concat();
+        for (rates, expected) in [(&long[..], 0.8), (&[4.0, 9.0, 2.0][..], 0.5), (&[3.0][..], 1.0)]
+        {
+            assert!((last_to_first(rates) - expected).abs() < 1e-9, "{rates:?}");
+        }
+    }
+}

@@ -6,19 +6,20 @@ use std::path::PathBuf;
 use anyhow::{Context, Result};
 use xshell::{Shell, cmd};
 
-use crate::cargo;
 use crate::install::{self, Package};
 use crate::stages::{say, stage};
+use crate::{cargo, soak};
 
 /// The benchmarks that the build is optimised for. What they do not run is optimised for size.
-const LOAD: &str = "http ari engine parts search explain calendar verify snapshot durable feed";
+const LOAD: &str =
+    "targets http ari engine parts search explain calendar verify snapshot durable feed";
 
 /// What the benchmarks measure beside us; each run starts servers of its own.
-const PEERS: [Package; 3] = [
-    install::POSTGRES,
-    ("redis-server", "command -v \"${REDIS_SERVER:-redis-server}\""),
-    ("wrk", "command -v wrk"),
-];
+const PEERS: [Package; 2] = [install::POSTGRES, ("wrk", "command -v wrk")];
+
+/// The variable that names a peer's program, the program and its package, and conda-forge's version.
+const REDIS_AND_VALKEY: [(&str, &str, &str); 2] =
+    [("REDIS_SERVER", "redis-server", "8.8.0"), ("VALKEY_SERVER", "valkey-server", "9.1.0")];
 
 /// Counts how often each branch is taken under load, and builds again with these counts.
 pub fn build(sh: &Shell) -> Result<()> {
@@ -50,16 +51,74 @@ pub fn build(sh: &Shell) -> Result<()> {
 
 pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &PEERS)?;
+    install_redis_and_valkey(sh);
     install::unpacked(sh, "etcd-server", &["etcd"])?;
     // Memory is kept once it was touched. Otherwise every figure measures the hypervisor.
     sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
+    let has = |option: &str| arguments.iter().any(|argument| argument == option);
+    // With a binary that is named, no other is built.
+    let may_build = !has("--binary");
+    let mut arguments_with_builds = arguments.to_vec();
+    if may_build && !has("--beside") && runs(arguments, "targets") {
+        let demo = cargo::demo_binary(sh)?;
+        arguments_with_builds.extend(["--beside".to_owned(), demo.display().to_string()]);
+    }
+    if !has("--released")
+        && runs(arguments, "targets-batches")
+        && (may_build || sh.var_os("HOLDFAST_RELEASED_BUILD").is_some())
+    {
+        match soak::optimised_released_binary(sh) {
+            Ok(path) => {
+                arguments_with_builds.extend(["--released".to_owned(), path.display().to_string()]);
+            }
+            Err(error) => say(&format!("no build of the last release is measured: {error:#}")),
+        }
+    }
+    run_benchmarks(sh, &arguments_with_builds)
+}
+
+/// Runs the program as `release` built it, on the binary of that build unless another is named.
+pub fn run_benchmarks(sh: &Shell, arguments: &[String]) -> Result<()> {
     if let Ok(built_from) = sh.read_file(dist_dir(sh).join("sources"))
         && built_from == sources_digest(sh)?
     {
-        return Ok(sh.cmd(program(sh, "bench")?).args(arguments).run()?);
+        // The last `--binary` counts.
+        let command = sh.cmd(program(sh, "bench")?).arg("--binary").arg(program(sh, "holdfast")?);
+        return Ok(command.args(arguments).run()?);
     }
     say("building the benchmarks without LTO and PGO; run `./dev release` first for those");
     Ok(cmd!(sh, "cargo run --release --locked -p holdfast-benches -- {arguments...}").run()?)
+}
+
+/// Whether these arguments run a part, or one of its groups. Without a name they run all.
+fn runs(arguments: &[String], part: &str) -> bool {
+    let mut names = Vec::new();
+    let mut arguments = arguments.iter();
+    while let Some(argument) = arguments.next() {
+        if !argument.starts_with("--") {
+            names.push(argument.as_str());
+        } else if argument != "--quick" {
+            arguments.next();
+        }
+    }
+    names.is_empty() || names.iter().any(|&name| name.starts_with(part) || part.starts_with(name))
+}
+
+/// Takes the program that is named, or conda-forge's, or Debian's. The benchmarks skip one that
+/// cannot be had.
+fn install_redis_and_valkey(sh: &Shell) {
+    for (variable, name, version) in REDIS_AND_VALKEY {
+        if sh.var_os(variable).is_some() {
+            continue;
+        }
+        if let Some(program) = install::from_conda(sh, name, version, name) {
+            sh.set_var(variable, program);
+        } else if !install::succeeds(sh, &format!("command -v {name}"))
+            && let Err(error) = install::apt_install(sh, &[name])
+        {
+            say(&format!("{name} is not measured: {error:#}"));
+        }
+    }
 }
 
 /// The flags of this build differ, so it shares nothing with the others.
@@ -111,4 +170,23 @@ fn profdata(sh: &Shell) -> Result<PathBuf> {
         install::apt_install(sh, &[&format!("llvm-{major}")])?;
     }
     Ok(format!("llvm-profdata-{major}").into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_part_runs_if_it_or_one_of_its_groups_is_named_or_nothing_is() {
+        for (line, targets, batches) in [
+            ("--quick --plots docs/plots", true, true),
+            ("--quick targets", true, true),
+            ("--binary holdfast targets-single", true, false),
+            ("--dir targets engine", false, false),
+        ] {
+            let arguments: Vec<String> = line.split(' ').map(str::to_owned).collect();
+            assert_eq!(runs(&arguments, "targets"), targets, "{line}");
+            assert_eq!(runs(&arguments, "targets-batches"), batches, "{line}");
+        }
+    }
 }

@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 use crate::simulation::Simulator;
 use crate::stages::{independent_stage, new_seed, now, say};
 use crate::test::{self, nextest};
-use crate::{cargo, install, schedules};
+use crate::{cargo, install, release, schedules};
 
 /// The last release, from which a cluster must upgrade node by node.
 const LAST_RELEASE: &str = "e0886f9d";
@@ -20,7 +20,7 @@ pub const FULL_SIZE: &str = "HOLDFAST_TEST_SOAK";
 /// Runs for about so many minutes.
 type Part = fn(&Shell, u64) -> Result<()>;
 
-const PARTS: [(&str, Part); 12] = [
+const PARTS: [(&str, Part); 13] = [
     ("full", |sh, _| full(sh)),
     ("seeds", |sh, minutes| Simulator::build(sh)?.new_seeds(sh, minutes * 60)),
     ("properties", properties),
@@ -33,17 +33,21 @@ const PARTS: [(&str, Part); 12] = [
     ("doors", doors),
     ("hostile", hostile),
     ("proxies", proxies),
+    ("lasting", lasting),
 ];
 
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
-    let (minutes, names) = crate::leading_number(arguments, 30);
+    let minutes = arguments.iter().find_map(|argument| argument.parse::<u64>().ok());
+    let names = arguments.iter().filter(|argument| argument.parse::<u64>().is_err());
     let find = |name: &String| {
         let part = PARTS.into_iter().find(|(known, _)| known == name);
         part.with_context(|| format!("soak has no part {name}; `./dev help` lists them"))
     };
-    let named = names.iter().map(find).collect::<Result<Vec<_>>>()?;
+    let named = names.map(find).collect::<Result<Vec<_>>>()?;
     test::install_tools(sh)?;
     for (name, part) in if named.is_empty() { PARTS.to_vec() } else { named } {
+        // Keys and ended holds are kept for an hour, which `lasting` must outlast.
+        let minutes = minutes.unwrap_or(if name == "lasting" { 70 } else { 30 });
         independent_stage(&format!("soak: {name}"), || part(sh, minutes));
     }
     Ok(())
@@ -118,18 +122,29 @@ fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {
 
 /// The binary of the last release: the one that is named, or one that is built from the history.
 pub fn released_binary(sh: &Shell) -> Result<PathBuf> {
+    released(sh, &format!("holdfast-{LAST_RELEASE}"), "dev", "debug")
+}
+
+/// The same for benchmarks, with the profile `release`.
+pub fn optimised_released_binary(sh: &Shell) -> Result<PathBuf> {
+    released(sh, &format!("holdfast-{LAST_RELEASE}-release"), "release", "release")
+}
+
+fn released(sh: &Shell, name: &str, profile: &str, folder: &str) -> Result<PathBuf> {
     if let Some(named) = sh.var_os("HOLDFAST_RELEASED_BUILD") {
         return Ok(crate::root().join(named));
     }
-    let binary = install::cache().join(format!("holdfast-{LAST_RELEASE}"));
+    let binary = install::cache().join(name);
     if !binary.exists() {
         let work = sh.create_temp_dir()?;
         let root = crate::root();
         let _inside = sh.push_dir(work.path());
         cmd!(sh, "git clone --quiet --no-checkout {root} .").run()?;
         cmd!(sh, "git checkout --quiet {LAST_RELEASE}").run()?;
-        cmd!(sh, "cargo build --locked --package holdfast-server --target-dir target").run()?;
-        cmd!(sh, "install -D target/debug/holdfast {binary}").run()?;
+        cmd!(sh, "cargo build --locked --package holdfast-server --target-dir target")
+            .args(["--profile", profile])
+            .run()?;
+        cmd!(sh, "install -D target/{folder}/holdfast {binary}").run()?;
     }
     Ok(binary)
 }
@@ -156,4 +171,12 @@ fn proxies(sh: &Shell, minutes: u64) -> Result<()> {
         .env("HOLDFAST_TEST_BUILD", cargo::given_binary_or(sh, &named, cargo::release_binary)?)
         .env(FULL_SIZE, "1");
     repeat(minutes, || Ok(tests.run()?))
+}
+
+fn lasting(sh: &Shell, minutes: u64) -> Result<()> {
+    let mut arguments = vec!["lasting".to_owned(), "--minutes".to_owned(), minutes.to_string()];
+    if let Ok(named) = sh.var("HOLDFAST_TEST_BUILD") {
+        arguments.extend(["--binary".to_owned(), named]);
+    }
+    release::run_benchmarks(sh, &arguments)
 }

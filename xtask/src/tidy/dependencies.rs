@@ -91,7 +91,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
             "testkit",
         ],
     ),
-    ("benches", &["engine", "snapshot", "replication", "server", "mirror", "postgres"]),
+    ("benches", &["engine", "snapshot", "replication", "server", "sdk", "mirror", "postgres"]),
     ("fuzz/harness", &["engine", "snapshot", "replication", "api-types"]),
     ("xtask", &[]),
 ];

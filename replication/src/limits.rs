@@ -11,8 +11,7 @@ pub const QUEUE_BULK_COMMANDS_MAX: u32 = QUEUE_COMMANDS_MAX / 4;
 /// Encoded bytes that may wait to be proposed.
 pub const QUEUE_BYTES_MAX: usize = 256 * 1024 * 1024;
 /// Commands of one guest that may be in flight, from submission to outcome. This holds on the
-/// leader and on a node that forwards to it. If there are more, that guest's submissions get
-/// `Busy`.
+/// node that the guest calls. If there are more, that guest's submissions get `Busy`.
 pub const COMMANDS_PER_GUEST_MAX: usize = 256;
 /// The same for one partner or admin. Commands of `submit_many` do not count: a bulk stream has one
 /// command in flight, and each partner may have only some of the streams.

@@ -136,6 +136,13 @@ impl Node {
         self.0.submitter.one(command, ticket)
     }
 
+    /// Like [`Node::submit`], for commands of one principal that share one entry, in order. The
+    /// `tickets` are returned with their outcomes. At most
+    /// [`MANY_COMMANDS_MAX`](crate::limits::MANY_COMMANDS_MAX) commands and 1 MiB.
+    pub fn submit_together(&self, commands: Vec<Command>, tickets: Vec<Ticket>) -> ManySubmission {
+        self.0.submitter.together(commands, tickets)
+    }
+
     /// Queues commands that share one entry, in order. Waits until the queue has room for them.
     ///
     /// For streams of bulk changes: calls of one client keep their order, and a slow log slows the

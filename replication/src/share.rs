@@ -18,20 +18,28 @@ use crate::payload::Part;
 #[derive(Debug, Default)]
 pub(crate) struct Shares(Mutex<HashMap<Owner, (usize, usize)>>);
 
-/// One command's place among those of its principal.
+/// The place of one or several commands among those of their principal.
 #[derive(Debug)]
 pub(crate) struct Place {
     shares: Arc<Shares>,
     /// `None` if the command has no principal. Then it is not limited.
     owner: Option<Owner>,
+    commands: usize,
     bytes: usize,
 }
 
 impl Shares {
     /// `None` if the command's principal has too many commands or bytes in flight.
     pub fn claim(self: &Arc<Self>, part: &Part) -> Option<Place> {
-        let owner = part.command.verb.principal().map(Principal::owner);
-        let bytes = part.encoded.len();
+        self.claim_all(std::slice::from_ref(part))
+    }
+
+    /// The same for several commands of one principal: all of them, or none.
+    pub fn claim_all(self: &Arc<Self>, parts: &[Part]) -> Option<Place> {
+        let principal = parts.iter().find_map(|part| part.command.verb.principal());
+        let owner = principal.map(Principal::owner);
+        let bytes: usize = parts.iter().map(|part| part.encoded.len()).sum();
+        let wanted = parts.len();
         if let Some(owner) = owner {
             let most = if owner.is_guest() {
                 COMMANDS_PER_GUEST_MAX
@@ -40,12 +48,12 @@ impl Shares {
             };
             let mut counts = self.0.lock();
             let (commands, of_them) = counts.get(&owner).copied().unwrap_or_default();
-            if commands >= most || of_them + bytes > COMMAND_BYTES_PER_PRINCIPAL_MAX {
+            if commands + wanted > most || of_them + bytes > COMMAND_BYTES_PER_PRINCIPAL_MAX {
                 return None;
             }
-            counts.insert(owner, (commands + 1, of_them + bytes));
+            counts.insert(owner, (commands + wanted, of_them + bytes));
         }
-        Some(Place { shares: self.clone(), owner, bytes })
+        Some(Place { shares: self.clone(), owner, commands: wanted, bytes })
     }
 
     #[cfg(test)]
@@ -59,7 +67,7 @@ impl Drop for Place {
         let Some(owner) = self.owner else { return };
         if let Entry::Occupied(mut count) = self.shares.0.lock().entry(owner) {
             let (commands, bytes) = count.get_mut();
-            *commands -= 1;
+            *commands -= self.commands;
             *bytes -= self.bytes;
             if *commands == 0 {
                 count.remove();
@@ -101,6 +109,17 @@ mod tests {
             drop(places);
             assert!(shares.is_empty());
         }
+    }
+
+    #[test]
+    fn commands_that_are_submitted_together_count_one_by_one() {
+        let shares = Arc::new(Shares::default());
+        let parts = |count| (0..count).map(|_| part(Principal::Guest(1))).collect::<Vec<_>>();
+        let most = shares.claim_all(&parts(COMMANDS_PER_GUEST_MAX - 1)).expect("a share");
+        assert!(shares.claim_all(&parts(2)).is_none());
+        assert!(shares.claim_all(&parts(1)).is_some());
+        drop(most);
+        assert!(shares.is_empty());
     }
 
     #[test]

@@ -17,7 +17,7 @@ use super::autopilot::{Applicant, Steward};
 use super::backup_log::BackupLog;
 use super::failover::watch_leader;
 use super::feed::ChangeFeed;
-use super::forward::Forwarder;
+use super::forward::{Forwarder, Gathering};
 use super::freshness::Freshness;
 use super::leadership::watch_leadership;
 use super::members::Members;
@@ -248,6 +248,7 @@ fn forwarder(members: Arc<Members>, recent: Arc<Recent>) -> Arc<Forwarder> {
         runtime: Handle::current(),
         slots: Arc::new(Semaphore::new(FORWARDS_MAX)),
         shares: Arc::default(),
+        gathering: Gathering::default(),
     })
 }
 

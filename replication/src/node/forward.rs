@@ -4,6 +4,8 @@
 //! takes the outcome from there. So a client that writes through a follower can read its own
 //! write there.
 
+mod gather;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,6 +14,7 @@ use futures_util::future::join;
 use holdfast_engine::{Outcome, Ticket};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
+pub(crate) use self::gather::Gathering;
 use super::members::Members;
 use crate::applied::Recent;
 use crate::fresh::Completeness;
@@ -30,9 +33,7 @@ use crate::reads::{LeadershipError, ReadIndex};
 use crate::replica::Replica;
 use crate::runtime::Handle;
 use crate::share::Shares;
-use crate::submit::{
-    Applied, AppliedMany, Deadline, ManySubmission, Pending, Submission, SubmitError, UnknownCause,
-};
+use crate::submit::{AppliedMany, Deadline, ManySubmission, Pending, SubmitError, UnknownCause};
 
 /// Sends commands and questions of one group to its leader, which may be this node.
 pub(crate) struct Forwarder {
@@ -45,10 +46,14 @@ pub(crate) struct Forwarder {
     pub slots: Arc<Semaphore>,
     /// The share of these that each principal uses.
     pub shares: Arc<Shares>,
+    pub gathering: Gathering,
 }
 
 /// The answer if the outcome is not known: the leader did not answer, or this node lags too far.
 const GIVEN_UP: SubmitError = SubmitError::Unknown { cause: UnknownCause::TimedOut };
+
+/// The answer if too many commands are on their way.
+const BUSY: SubmitError = SubmitError::Busy { retry_after: BUSY_RETRY_AFTER };
 
 /// The node that takes commands now.
 #[derive(Debug, Clone, Copy)]
@@ -58,46 +63,40 @@ enum LeaderAt {
 }
 
 impl Forwarder {
-    pub fn one(self: &Arc<Self>, part: &Part, ticket: Option<Ticket>) -> Submission {
-        let (answer, pending) = oneshot::channel();
-        let busy = SubmitError::Busy { retry_after: BUSY_RETRY_AFTER };
-        let Some(place) = self.shares.claim(part) else { return Pending::refused(busy) };
-        let Ok(slot) = self.slots.clone().try_acquire_owned() else {
-            return Pending::refused(busy);
+    /// Forwards commands of one principal. Escrow is local to a node, so their tickets stay here
+    /// until the outcome.
+    pub fn together(self: &Arc<Self>, parts: &[Part], tickets: Vec<Ticket>) -> ManySubmission {
+        let Some(place) = self.shares.claim_all(parts) else { return Pending::refused(BUSY) };
+        let count = u32::try_from(parts.len()).unwrap_or(u32::MAX);
+        let Ok(slots) = self.slots.clone().try_acquire_many_owned(count) else {
+            return Pending::refused(BUSY);
         };
-        let (way, commands) = (self.clone(), vec![part.versioned()]);
-        self.runtime.spawn(async move {
-            let forwarded = way.forward(commands).await;
-            // Only now, when this node has applied the command: waiters decide by its cells.
-            drop(ticket);
-            let applied = forwarded.and_then(|(place, outcomes)| {
-                let (index, ordinal) = (place.index, place.first_ordinal);
-                let outcome = outcomes.into_iter().next().ok_or(GIVEN_UP)?;
-                Ok(Applied { index, ordinal, outcome })
-            });
-            // The caller may be gone.
-            drop(answer.send(applied));
-            drop((slot, place));
-        });
-        Pending::queued(pending, Deadline::from_now(self.replica.time.clone()))
+        self.send_many(parts, (tickets, place, slots))
     }
 
     pub async fn many(self: &Arc<Self>, parts: &[Part]) -> Result<ManySubmission, SubmitError> {
-        let (answer, pending) = oneshot::channel();
         let slot = self.slots.clone().acquire_owned().await;
         let slot = slot.map_err(|_| SubmitError::ShuttingDown)?;
-        let (way, commands) = (self.clone(), parts.iter().map(Part::versioned).collect());
+        Ok(self.send_many(parts, slot))
+    }
+
+    /// Sends commands in one call, and drops `owed` before it answers.
+    fn send_many(self: &Arc<Self>, parts: &[Part], owed: impl Send + 'static) -> ManySubmission {
+        let (answer, pending) = oneshot::channel();
+        let forwarder = self.clone();
+        let commands = parts.iter().map(Part::versioned).collect();
         self.runtime.spawn(async move {
-            let forwarded = way.forward(commands).await;
+            let forwarded = forwarder.forward(commands).await;
             let applied = forwarded.map(|(place, outcomes)| AppliedMany {
                 index: place.index,
                 first_ordinal: place.first_ordinal,
                 outcomes,
             });
+            drop(owed);
+            // The caller may be gone.
             drop(answer.send(applied));
-            drop(slot);
         });
-        Ok(Pending::queued(pending, Deadline::from_now(self.replica.time.clone())))
+        Pending::queued(pending, Deadline::from_now(self.replica.time.clone()))
     }
 
     /// Confirms this node's state regularly, so that its age is known even without reads.

@@ -48,17 +48,35 @@ impl Submitter {
         }
     }
 
+    /// As [`Node::submit_together`](super::Node::submit_together).
+    pub fn together(&self, commands: Vec<Command>, tickets: Vec<Ticket>) -> ManySubmission {
+        let Replica { queue, space, time, .. } = &*self.replica;
+        let parts = match self.encode(commands) {
+            Ok(parts) => parts,
+            Err(error) => return Pending::refused(error),
+        };
+        if self.forwards() {
+            return self.forwarder.together(&parts, tickets);
+        }
+        if space.is_low() {
+            return Pending::refused(SubmitError::DiskFull);
+        }
+        let (answer, pending) = oneshot::channel();
+        match queue.push_quietly(Item::together(parts, tickets, answer)) {
+            Ok(announcement) => {
+                if let Some(announcement) = announcement {
+                    runtime::drop_after_ready_tasks(announcement);
+                }
+                Pending::queued(pending, Deadline::from_now(time.clone()))
+            }
+            Err(error) => Pending::refused(error),
+        }
+    }
+
     /// As [`Node::submit_many`](super::Node::submit_many).
     pub async fn many(&self, commands: Vec<Command>) -> Result<ManySubmission, SubmitError> {
-        let Replica { reader, queue, space, time, .. } = &*self.replica;
-        let count = commands.len();
-        let encoding = reader.encoding();
-        let part = |command| Part::new(command, encoding);
-        let parts: Vec<Part> = commands.into_iter().map(part).collect();
-        let bytes = parts.iter().map(|part| part.encoded.len()).sum();
-        if count > MANY_COMMANDS_MAX || bytes > ENTRY_BYTES_SOFT_MAX {
-            return Err(SubmitError::TooLarge { commands: count, bytes });
-        }
+        let Replica { queue, space, time, .. } = &*self.replica;
+        let parts = self.encode(commands)?;
         if self.forwards() {
             return self.forwarder.many(&parts).await;
         }
@@ -73,6 +91,19 @@ impl Submitter {
     /// As [`Node::resubmit`](super::Node::resubmit).
     pub fn again(&self, command: Command) -> Submission {
         self.forwarder.one(&Part::new(command, self.replica.reader.encoding()), None)
+    }
+
+    /// Refuses more than one entry takes.
+    fn encode(&self, commands: Vec<Command>) -> Result<Vec<Part>, SubmitError> {
+        let count = commands.len();
+        let encoding = self.replica.reader.encoding();
+        let part = |command| Part::new(command, encoding);
+        let parts: Vec<Part> = commands.into_iter().map(part).collect();
+        let bytes = parts.iter().map(|part| part.encoded.len()).sum();
+        if count > MANY_COMMANDS_MAX || bytes > ENTRY_BYTES_SOFT_MAX {
+            return Err(SubmitError::TooLarge { commands: count, bytes });
+        }
+        Ok(parts)
     }
 
     fn forwards(&self) -> bool {

@@ -25,11 +25,13 @@ pub(crate) struct Item {
     pub parts: Parts,
     pub owed: Owed,
     pub waiter: Waiter,
+    /// Whether its commands wait for room as bulk commands, and are not in a principal's share.
+    is_bulk: bool,
 }
 
 /// What is released with a command's outcome: its rooms in escrow, and its place in the
-/// principal's share.
-pub(crate) type Owed = (Option<Ticket>, Option<Place>);
+/// principal's share. The list has the tickets of commands that were submitted together.
+pub(crate) type Owed = (Option<Ticket>, Option<Place>, Vec<Ticket>);
 
 /// One command, without the allocation of a vector, or many.
 #[expect(
@@ -66,18 +68,31 @@ impl Waiter {
 impl Item {
     pub fn one(part: Part, ticket: Option<Ticket>, answer: Answer<Applied>) -> Self {
         let (parts, waiter) = (Parts::One(Some(part)), Waiter::One(answer));
-        Self { parts, owed: (ticket, None), waiter }
+        Self { parts, owed: (ticket, None, Vec::new()), waiter, is_bulk: false }
     }
 
+    /// Bulk commands, for [`Queue::push_bulk`].
     pub fn many(parts: Vec<Part>, answer: Answer<AppliedMany>) -> Self {
+        Self { is_bulk: true, ..Self::together(parts, Vec::new(), answer) }
+    }
+
+    /// Commands of one principal, which count in its share like single ones.
+    pub fn together(parts: Vec<Part>, tickets: Vec<Ticket>, answer: Answer<AppliedMany>) -> Self {
         let waiter = Waiter::Many { answer, commands: parts.len() };
-        Self { parts: Parts::Many(parts.into_iter()), owed: (None, None), waiter }
+        let parts = Parts::Many(parts.into_iter());
+        Self { parts, owed: (None, None, tickets), waiter, is_bulk: false }
     }
 
     fn bytes(&self) -> usize {
-        match &self.parts {
-            Parts::One(part) => part.as_ref().map_or(0, |part| part.encoded.len()),
-            Parts::Many(parts) => parts.as_slice().iter().map(|part| part.encoded.len()).sum(),
+        self.parts.as_slice().iter().map(|part| part.encoded.len()).sum()
+    }
+}
+
+impl Parts {
+    fn as_slice(&self) -> &[Part] {
+        match self {
+            Self::One(part) => part.as_slice(),
+            Self::Many(parts) => parts.as_slice(),
         }
     }
 }
@@ -171,8 +186,8 @@ impl Queue {
     }
 
     fn add(&self, mut item: Item) -> Result<MutexGuard<'_, Waiting>, SubmitError> {
-        if let Parts::One(Some(part)) = &item.parts {
-            let Some(place) = self.shares.claim(part) else {
+        if !item.is_bulk {
+            let Some(place) = self.shares.claim_all(item.parts.as_slice()) else {
                 return Err(SubmitError::Busy { retry_after: BUSY_RETRY_AFTER });
             };
             item.owed.1 = Some(place);
@@ -227,8 +242,8 @@ impl Queue {
                 }
                 commands += more_commands;
                 bytes += more_bytes;
-                if let Waiter::Many { commands, .. } = item.waiter {
-                    bulk += commands;
+                if item.is_bulk {
+                    bulk += more_commands;
                 }
                 taken.extend(waiting.items.pop_front());
             }

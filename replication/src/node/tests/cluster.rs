@@ -182,6 +182,19 @@ async fn any_node_takes_a_command_and_all_apply_it() {
     let follower = &group.nodes[&group.follower().await];
     let refused = follower.freshness().confirm_leadership().await;
     assert!(matches!(refused, Err(LeadershipError::NotLeader { .. })));
+    for (node, first) in [(follower, 20), (&group.nodes[&group.leader().await], 30)] {
+        let commands = (first..first + 5).map(add_partner).collect();
+        let together = node.submit_together(commands, Vec::new()).await.expect("applied");
+        assert_eq!(together.outcomes.len(), 5);
+        assert!((first..first + 5).all(|number| knows_partner(node.reader(), number)));
+    }
+    // Commands that share a call to the leader get their own places in the log.
+    let singles: Vec<_> = (100..140).map(|n| follower.submit(add_partner(n), None)).collect();
+    let mut places = std::collections::BTreeSet::new();
+    for single in singles {
+        let applied = single.await.expect("applied");
+        assert!(places.insert((applied.index, applied.ordinal)));
+    }
     let many = follower.submit_many((50..90).map(add_partner).collect()).await;
     let many = many.expect("queued").await.expect("applied");
     assert_eq!(many.outcomes.len(), 40);

@@ -82,7 +82,7 @@ fn essence(headers: &HeaderMap) -> Option<&str> {
     found.map(|text| text.split(';').next().unwrap_or_default().trim())
 }
 
-fn expect_json(headers: &HeaderMap) -> Result<(), Problem> {
+pub(crate) fn expect_json(headers: &HeaderMap) -> Result<(), Problem> {
     match essence(headers) {
         Some(essence) if essence.eq_ignore_ascii_case("application/json") => Ok(()),
         _ => Err(Problem::new(
@@ -93,7 +93,7 @@ fn expect_json(headers: &HeaderMap) -> Result<(), Problem> {
     }
 }
 
-fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
+pub(crate) fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
     match headers.get(header::CONTENT_ENCODING).map(http::HeaderValue::as_bytes) {
         None | Some(b"identity") => Ok(()),
         Some(_) => Err(Problem::new(
@@ -105,16 +105,21 @@ fn refuse_encoding(headers: &HeaderMap) -> Result<(), Problem> {
 }
 
 /// The bytes of a body, within the limits of size and time.
-pub async fn read(request: Request) -> Result<Bytes, Problem> {
+pub fn read(request: Request) -> impl Future<Output = Result<Bytes, Problem>> {
+    read_up_to(request, BODY_BYTES_MAX)
+}
+
+/// The same for a body of at most `bytes_max`.
+pub(crate) async fn read_up_to(request: Request, bytes_max: usize) -> Result<Bytes, Problem> {
     let limit = pace_of(request.extensions()).body;
     let announced = request.headers().get(header::CONTENT_LENGTH);
     let announced = announced.and_then(|value| value.to_str().ok()?.parse::<u64>().ok());
     // No need to read the body.
-    if announced.is_some_and(|bytes| bytes > BODY_BYTES_MAX as u64) {
-        return Err(too_large());
+    if announced.is_some_and(|bytes| bytes > bytes_max as u64) {
+        return Err(too_large(bytes_max));
     }
     let body = request.into_body();
-    let mut whole = pin!(whole(Limited::new(body, BODY_BYTES_MAX)));
+    let mut whole = pin!(whole(Limited::new(body, bytes_max)));
     // Most bodies have arrived together with the head.
     let read = match poll_fn(|context| Poll::Ready(whole.as_mut().poll(context))).await {
         Poll::Ready(read) => read,
@@ -129,7 +134,7 @@ pub async fn read(request: Request) -> Result<Bytes, Problem> {
     };
     match read {
         Ok(bytes) => Ok(bytes),
-        Err(error) if error.is::<LengthLimitError>() => Err(too_large()),
+        Err(error) if error.is::<LengthLimitError>() => Err(too_large(bytes_max)),
         Err(_) => Err(Problem::bad_request("request.malformed", "The body is incomplete.")),
     }
 }
@@ -160,10 +165,10 @@ pub fn too_late(what: &'static str) -> Problem {
     )
 }
 
-fn too_large() -> Problem {
+fn too_large(bytes_max: usize) -> Problem {
     Problem::new(
         StatusCode::PAYLOAD_TOO_LARGE,
         "request.too_large",
-        message!("The body is larger than {most} bytes.", most = BODY_BYTES_MAX),
+        message!("The body is larger than {most} bytes.", most = bytes_max),
     )
 }

@@ -87,17 +87,20 @@ pub fn may_change(request: &Request) -> bool {
 /// Whether this node refused because of its state, without the log.
 fn rests_on_this_node(response: &Response) -> bool {
     let problem = response.extensions().get::<Unrendered>();
-    problem.is_some_and(|Unrendered(problem)| {
-        let is_of_state = matches!(
-            problem.status,
-            StatusCode::NOT_FOUND
-                | StatusCode::CONFLICT
-                | StatusCode::GONE
-                | StatusCode::PRECONDITION_FAILED
-                | StatusCode::UNPROCESSABLE_ENTITY
-        );
-        is_of_state && problem.index.is_none() && !problem.of_request
-    })
+    problem.is_some_and(|Unrendered(problem)| rests_on_state(problem))
+}
+
+/// The same for a problem, which may be that of an item in a batch.
+pub fn rests_on_state(problem: &Problem) -> bool {
+    let is_of_state = matches!(
+        problem.status,
+        StatusCode::NOT_FOUND
+            | StatusCode::CONFLICT
+            | StatusCode::GONE
+            | StatusCode::PRECONDITION_FAILED
+            | StatusCode::UNPROCESSABLE_ENTITY
+    );
+    is_of_state && problem.index.is_none() && !problem.of_request
 }
 
 #[cfg(test)]

@@ -184,11 +184,11 @@ impl<C: Clock> Rates<C> {
 }
 
 impl RateHeaders {
-    /// Adds the headers to a reply.
+    /// Adds the headers to a reply, unless it has them: a batch knows what its items have left.
     pub fn write(self, headers: &mut HeaderMap) {
         for (name, value) in [(POLICY, self.policy), (LEFT, self.left)] {
             if let Some(value) = value {
-                headers.insert(name, value);
+                headers.entry(name).or_insert(value);
             }
         }
     }

@@ -11,8 +11,9 @@ use utoipa::ToSchema;
 use self::draft::{BookingDraft, PaymentMeans, Personal};
 use super::cause::{ChangeView, Initiator};
 use super::check::Check;
-use super::hold::{LineView, Names};
-use super::money::{Money, MoneyBody, check_expected};
+use super::hold::draft::HoldDraft;
+use super::hold::{HoldBody, LineView, Names};
+use super::money::{Expected, Money, MoneyBody, check_expected};
 use super::payment::{PaymentBody, PaymentView};
 use super::quote::{PolicyView, QuoteView};
 use super::text::check_line;
@@ -23,12 +24,17 @@ use crate::limits::{
 use crate::problem::Problem;
 use crate::{instant, message};
 
-/// Confirms and pays for a hold.
+/// Confirms and pays for a hold, or for a stay that is not held yet.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BookingBody {
+    /// The hold's id. Required unless the request has `stay`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "hold_06f2k9d0c5xk7v8zq1m3n4p5r6")]
-    pub hold_id: String,
+    pub hold_id: Option<String>,
+    /// In place of `hold_id`: the rooms to hold and book in this one request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stay: Option<HoldBody>,
     pub guest: GuestBody,
     pub payment: PaymentBody,
     /// Free-text requests to the hotel.
@@ -101,11 +107,13 @@ impl BookingBody {
             check.fault("/expected_total", "field.required", "required with `revive`");
         }
         let expected_total = check_expected(self.expected_total.as_ref(), &mut check);
+        let stay = self.check_stay(expected_total.as_ref(), &mut check);
         check.finish()?;
         Ok(BookingDraft {
-            hold: self.hold_id.parse().ok(),
+            hold: self.hold_id.as_ref().and_then(|id| id.parse().ok()),
+            expected_total: expected_total.filter(|_| stay.is_none()),
+            stay,
             personal,
-            expected_total,
             revive: self.revive,
             payment: PaymentMeans {
                 method: self.payment.method.clone(),
@@ -113,6 +121,38 @@ impl BookingBody {
                 return_url: self.payment.return_url.clone(),
             },
         })
+    }
+
+    /// The stay to hold. It takes over `expected_total`, so that a wrong price holds no rooms.
+    fn check_stay(&self, expected: Option<&Expected>, check: &mut Check) -> Option<Box<HoldDraft>> {
+        let Some(stay) = &self.stay else {
+            if self.hold_id.is_none() {
+                check.fault("/hold_id", "field.missing", "is missing");
+            }
+            return None;
+        };
+        for (pointer, is_unexpected) in [
+            ("/hold_id", self.hold_id.is_some()),
+            ("/revive", self.revive),
+            ("/expected_total", self.expected_total.is_some() && stay.expected_total.is_some()),
+        ] {
+            if is_unexpected {
+                check.fault(pointer, "field.unexpected", "cannot be combined with this `stay`");
+            }
+        }
+        match stay.check() {
+            Ok(mut draft) => {
+                draft.expected_total = draft.expected_total.or_else(|| expected.cloned());
+                Some(Box::new(draft))
+            }
+            Err(problem) => {
+                for error in &problem.errors {
+                    let pointer = format!("/stay{}", error.pointer);
+                    check.fault(&pointer, &error.code, error.message.clone());
+                }
+                None
+            }
+        }
     }
 }
 
@@ -318,6 +358,26 @@ mod tests {
             Ok(_) => Vec::new(),
             Err(problem) => problem.errors.iter().map(|error| error.pointer.clone()).collect(),
         }
+    }
+
+    #[test]
+    fn a_booking_names_either_a_hold_or_a_stay() {
+        let stay = |adults: u8| {
+            serde_json::json!({
+                "hotel_id": "htl_1", "check_in": "2027-04-13", "check_out": "2027-04-15",
+                "lines": [{"room_type_id": "rt_1", "rate_plan_id": "rp_1", "adults": adults}],
+            })
+        };
+        let only = |stay: serde_json::Value| {
+            faults(|body| {
+                body["hold_id"].take();
+                body["stay"] = stay;
+            })
+        };
+        assert!(only(stay(2)).is_empty());
+        assert_eq!(only(stay(0)), ["/stay/lines/0/adults"]);
+        assert_eq!(only(serde_json::Value::Null), ["/hold_id"]);
+        assert_eq!(faults(|body| body["stay"] = stay(2)), ["/hold_id"]);
     }
 
     #[test]

@@ -8,6 +8,7 @@ pub mod account;
 pub mod agent_key;
 pub mod api_key;
 pub mod ari;
+pub mod batch;
 pub mod block;
 pub mod booking;
 pub mod calendar;

@@ -156,6 +156,9 @@ pub const HOTEL_TO_PROVINCE_KM_MAX: f64 = 75.0;
 /// Days before check-in on which a hotel may have the balance charged.
 pub const BALANCE_DAYS_MAX: u16 = 365;
 
+/// Items in one batch of holds or bookings.
+pub const BATCH_ITEMS_MAX: usize = 256;
+
 /// Personal data of one booking before encryption, in bytes.
 pub const PERSONAL_BYTES_MAX: usize = 12 * 1024;
 

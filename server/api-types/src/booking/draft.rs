@@ -1,10 +1,11 @@
 //! A request to book after its validation, with the personal data that a booking stores.
 
-use holdfast_engine::codec::Encode;
+use holdfast_engine::codec::{Encode, Widened};
 use holdfast_engine::ids::HoldId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
+use crate::hold::draft::HoldDraft;
 use crate::limits::PERSONAL_BYTES_MAX;
 use crate::money::Expected;
 
@@ -78,8 +79,10 @@ impl Personal {
 /// The data of a request to book.
 #[derive(Debug)]
 pub struct BookingDraft {
-    /// `None` if the text is not a valid id.
+    /// `None` with a `stay`, or if the text is not a valid id.
     pub hold: Option<HoldId>,
+    /// The rooms to hold first. It has the expected total.
+    pub stay: Option<Box<HoldDraft>>,
     pub personal: Personal,
     pub expected_total: Option<Expected>,
     /// Revive an expired hold at today's price, up to `expected_total`.
@@ -110,6 +113,7 @@ impl BookingDraft {
         let token =
             return_url.as_ref().map_or_else(|| token.clone(), |url| format!("{token}\n{url}"));
         let payment = (method.clone(), token);
-        (self.hold, GuestData::meaning(guest), requests, total, self.revive, payment)
+        let rooms = Widened(self.hold, self.stay.as_deref().map(HoldDraft::meaning));
+        (rooms, GuestData::meaning(guest), requests, total, self.revive, payment)
     }
 }

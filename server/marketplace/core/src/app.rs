@@ -1,6 +1,6 @@
 //! What every use case needs: the node, encryption, payment providers, requests in flight.
 //!
-//! It owns the only way by which a command reaches the log ([`App::submit`]).
+//! It owns the way by which a single command reaches the log ([`App::submit`]).
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -1,5 +1,6 @@
 //! Holds: create, extend, release.
 
+mod batch;
 mod nearest;
 mod agent_quota;
 pub mod preview;
@@ -52,15 +53,12 @@ impl OnBehalfOf<'_> {
             }
             Err(error) => return Err(self.explain(draft, error)),
         };
-        applied.of_kind(|outcome| match outcome {
-            Outcome::Held { terms, expires_ms } => Ok(Held { terms, expires_ms }),
-            other => Err(other),
-        })
+        held(applied)
     }
 
     /// Adds what the caller needs to continue to a refusal; other errors do not change. Alternative
     /// stays are searched again for every answer, including repeated ones.
-    fn explain(self, draft: &HoldDraft, error: Error) -> Error {
+    pub(crate) fn explain(self, draft: &HoldDraft, error: Error) -> Error {
         let needs_more = error.refused().is_some_and(|refused| {
             let code = refused.refusal.code;
             !refused.blockers.is_empty() || matches!(code, Code::PriceChanged | Code::QuotaExceeded)
@@ -103,6 +101,13 @@ impl OnBehalfOf<'_> {
         let verb = Verb::Release(Release { hold, principal: self.acting() });
         changed(self.app.submit(Command::plain(verb), None).await?)
     }
+}
+
+fn held(applied: Applied) -> Result<Done<Held>, Error> {
+    applied.of_kind(|outcome| match outcome {
+        Outcome::Held { terms, expires_ms } => Ok(Held { terms, expires_ms }),
+        other => Err(other),
+    })
 }
 
 fn changed(applied: Applied) -> Result<Done<Arc<Hold>>, Error> {

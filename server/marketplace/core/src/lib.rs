@@ -5,6 +5,7 @@
 
 pub mod app;
 pub mod audit;
+mod batch;
 pub mod bookings;
 pub mod catalogue;
 pub mod clock;

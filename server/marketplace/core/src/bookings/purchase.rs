@@ -4,9 +4,11 @@
 //! retry with its key continues the same payment. **Invariant:** no booking without an authorised
 //! payment, and no payment that its hold does not name.
 
+mod batch;
 mod by_checkout;
 mod by_transfer;
 pub mod methods;
+mod of_stay;
 
 use std::sync::Arc;
 
@@ -23,6 +25,7 @@ use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
 
+pub use self::batch::purchase_all;
 use crate::app::{Applied, Done, OnBehalfOf, unexpected};
 use crate::holds::expected_in;
 use crate::idempotency::Begun;
@@ -92,9 +95,20 @@ enum Started {
 }
 
 impl Purchase<'_> {
-    /// Pays for the hold and confirms it. A refusal because of the price has the new one.
+    /// Pays for the hold and confirms it; a stay is held first. A refusal because of the price has
+    /// the new one.
     pub async fn run(&self) -> Result<Done<PurchaseOutcome>, Error> {
-        let applied = self.pay_and_confirm().await.map_err(|error| self.with_price(error))?;
+        if self.draft.stay.is_some() {
+            // A batch holds the rooms and begins the payment in one round.
+            let mut results = Box::pin(purchase_all(std::slice::from_ref(self))).await;
+            return results.pop().unwrap_or(Err(Error::Internal));
+        }
+        self.conclude(self.pay_and_confirm(self.draft.hold).await)
+    }
+
+    /// Converts the answer of the log.
+    fn conclude(&self, answer: Result<Applied, Error>) -> Result<Done<PurchaseOutcome>, Error> {
+        let applied = answer.map_err(|error| self.with_price(error))?;
         if let Outcome::Booked(booking) = &applied.made {
             return Ok(applied.with(PurchaseOutcome::Booked(Arc::clone(booking))));
         }
@@ -103,13 +117,16 @@ impl Purchase<'_> {
         Ok(awaited.with(PurchaseOutcome::Awaited(transfer.into())))
     }
 
-    async fn pay_and_confirm(&self) -> Result<Applied, Error> {
+    async fn pay_and_confirm(&self, hold: Option<HoldId>) -> Result<Applied, Error> {
         let method = self.method()?;
         let _claim = match self.by.app.begin(self.idempotency)? {
             Begun::Stored(applied) => return Ok(applied),
             Begun::First(claim) => claim,
         };
-        let (hold, hotel) = self.by.visible_hold(self.draft.hold)?;
+        if self.draft.stay.is_none() && self.has_key_of_stay() {
+            return Err(KeyError::Reused.into());
+        }
+        let (hold, hotel) = self.by.visible_hold(hold)?;
         let name = self.name_in_hold(&hold)?;
         let expected_total = expected_in(self.draft.expected_total.as_ref(), hold.terms.currency)?;
         match method {
@@ -121,14 +138,8 @@ impl Purchase<'_> {
             Started::Ended(applied) => return Ok(applied),
             Started::Waiting { intent, terms } => (intent, terms),
         };
-        let amount = terms.deposit_due();
-        let payment = Payment {
-            intent,
-            method: self.draft.payment.method.clone(),
-            provider_reference: String::new(),
-            amount,
-            ledger: None,
-        };
+        let payment = self.payment(intent, &terms);
+        let amount = payment.amount;
         match method {
             Method::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
             // A code without an amount would let the payer type any.
@@ -139,29 +150,57 @@ impl Purchase<'_> {
         }
     }
 
+    /// The payment of the deposit, before a provider has answered.
+    fn payment(&self, intent: u128, terms: &Terms) -> Payment {
+        Payment {
+            intent,
+            method: self.draft.payment.method.clone(),
+            provider_reference: String::new(),
+            amount: terms.deposit_due(),
+            ledger: None,
+        }
+    }
+
+    /// What the provider is asked for. Gives the payment a ledger if a balance is charged later.
+    fn charge(&self, hotel: &Hotel, terms: &Terms, payment: &mut Payment) -> Result<Charge, Error> {
+        let amount = payment.amount;
+        let days = self.by.app.balance_days(hotel, terms)?;
+        payment.ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
+        let token = self.draft.payment.token.clone();
+        let return_url = self.draft.payment.return_url.clone();
+        Ok(Charge { intent: payment.intent, amount, currency: terms.currency, token, return_url })
+    }
+
     async fn pay_by(
         &self,
         provider: &dyn PaymentProvider,
         hotel: &Hotel,
         terms: &Terms,
-        payment: Payment,
+        mut payment: Payment,
     ) -> Result<Applied, Error> {
-        let intent = payment.intent;
-        let amount = payment.amount;
-        if let Some(checkout) = self.by.app.checkout(BookingId(intent))? {
+        if let Some(checkout) = self.by.app.checkout(BookingId(payment.intent))? {
             return Box::pin(self.by.app.continue_checkout(&checkout)).await;
         }
-        let days = self.by.app.balance_days(hotel, terms)?;
-        let ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
-        let token = self.draft.payment.token.clone();
-        let return_url = self.draft.payment.return_url.clone();
-        let charge = Charge { intent, amount, currency: terms.currency, token, return_url };
+        let charge = self.charge(hotel, terms, &mut payment)?;
         // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
         let answer = Box::pin(provider.wait_for(provider.authorise(&charge)));
-        match waits::outside(waits::in_turn(answer)).await {
+        let answer = waits::outside(waits::in_turn(answer)).await;
+        self.record_answer(provider, terms.id, payment, answer).await
+    }
+
+    /// Writes to the log what the provider has answered.
+    async fn record_answer(
+        &self,
+        provider: &dyn PaymentProvider,
+        hold: HoldId,
+        payment: Payment,
+        answer: Option<Authorisation>,
+    ) -> Result<Applied, Error> {
+        let intent = payment.intent;
+        match answer {
             Some(Authorisation::Granted { reference }) => {
-                let payment = Payment { provider_reference: reference, ledger, ..payment };
-                let confirmed = self.confirm(terms.id, payment).await;
+                let payment = Payment { provider_reference: reference, ..payment };
+                let confirmed = self.confirm(hold, payment).await;
                 let refused = confirmed.as_ref().err().and_then(Error::refused);
                 if refused.is_some_and(|it| it.refusal.code == Code::HoldExpired) {
                     // The log reports the payment as lapsed too, and then a failure is retried.
@@ -170,14 +209,14 @@ impl Purchase<'_> {
                 }
                 confirmed
             }
-            Some(Authorisation::Declined) => self.decline(terms.id, intent).await,
+            Some(Authorisation::Declined) => self.decline(hold, intent).await,
             Some(Authorisation::RequiresAction { reference, url }) => {
-                let payment = Payment { provider_reference: reference, ledger, ..payment };
-                Box::pin(self.await_guest(terms.id, payment)).await?;
+                let payment = Payment { provider_reference: reference, ..payment };
+                Box::pin(self.await_guest(hold, payment)).await?;
                 Err(PaymentError::RequiresAction { url }.into())
             }
             Some(Authorisation::Refused(error)) => {
-                Box::pin(self.free_hold(terms.id, intent)).await?;
+                Box::pin(self.free_hold(hold, intent)).await?;
                 Err(error.into())
             }
             None => Err(PaymentError::Unknown.into()),
@@ -222,20 +261,29 @@ impl Purchase<'_> {
         self.by.app.submit(Command::keyed(self.idempotency, verb), None).await
     }
 
-    async fn start(
+    fn begin_payment(
         &self,
         hold: HoldId,
         name: u128,
         expected_total: Option<Amount>,
-    ) -> Result<Started, Error> {
-        let begin = BeginPayment {
+    ) -> BeginPayment {
+        BeginPayment {
             hold,
             principal: self.by.acting(),
             intent: self.by.app.mint(hold.group()),
             key: name,
             expected_total,
             revive: self.draft.revive,
-        };
+        }
+    }
+
+    async fn start(
+        &self,
+        hold: HoldId,
+        name: u128,
+        expected_total: Option<Amount>,
+    ) -> Result<Started, Error> {
+        let begin = self.begin_payment(hold, name, expected_total);
         let applied = self.submit(Verb::BeginPayment(begin)).await?;
         match &applied.made {
             Outcome::HoldChanged(hold) => match hold.status {
@@ -250,11 +298,15 @@ impl Purchase<'_> {
     }
 
     async fn confirm(&self, hold: HoldId, payment: Payment) -> Result<Applied, Error> {
+        self.submit(self.confirmation(hold, payment)).await.map_err(unknown_if_temporary)
+    }
+
+    fn confirmation(&self, hold: HoldId, payment: Payment) -> Verb {
         // So whatever a provider says about the intent finds its booking.
         let intent = payment.intent;
         let booking = BookingId(payment.intent);
         let guest = self.by.app.seal(booking, &self.draft.personal);
-        let confirm = Confirm {
+        Verb::Confirm(Confirm {
             hold,
             booking,
             principal: self.by.acting(),
@@ -265,8 +317,7 @@ impl Purchase<'_> {
             // Compared when the payment started; the price of a hold does not change.
             expected_total: None,
             revive: false,
-        };
-        self.submit(Verb::Confirm(confirm)).await.map_err(unknown_if_temporary)
+        })
     }
 
     async fn decline(&self, hold: HoldId, intent: u128) -> Result<Applied, Error> {
@@ -289,7 +340,8 @@ impl Purchase<'_> {
     /// Adds the currency to a new total, and the components if the total is that of the hold.
     fn with_price(&self, error: Error) -> Error {
         let Error::Refused(mut refused) = error else { return error };
-        if refused.refusal.code == Code::PriceChanged {
+        // The refusal of a stay's hold has its price already.
+        if refused.refusal.code == Code::PriceChanged && self.draft.stay.is_none() {
             refused.price = self.price(&refused);
         }
         Error::Refused(refused)

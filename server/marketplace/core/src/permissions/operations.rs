@@ -58,6 +58,7 @@ operations! {
         ListSavedSearches: GET "/v1/me/saved-searches", SignedIn, [];
         DeleteSavedSearch: DELETE "/v1/me/saved-searches/{id}", SignedIn, [], WhileSuspended;
         CreateHold: POST "/v1/holds", SignedIn, [BookingsWrite];
+        CreateHolds: POST "/v1/holds/batch", SignedIn, [BookingsWrite];
         GetHold: GET "/v1/holds/{id}", SignedIn, [BookingsRead];
         ReleaseHold: DELETE "/v1/holds/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         ExtendHold: POST "/v1/holds/{id}/extend", SignedIn, [BookingsWrite];
@@ -68,6 +69,7 @@ operations! {
         GetWaitlistEntry: GET "/v1/waitlist/{id}", SignedIn, [BookingsRead];
         LeaveWaitlist: DELETE "/v1/waitlist/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         CreateBooking: POST "/v1/bookings", SignedIn, [BookingsWrite];
+        CreateBookings: POST "/v1/bookings/batch", SignedIn, [BookingsWrite];
         ListBookings: GET "/v1/bookings", SignedIn, [BookingsRead];
         GetBooking: GET "/v1/bookings/{id}", SignedIn, [BookingsRead];
         ChangeBooking: PATCH "/v1/bookings/{id}", SignedIn, [BookingsWrite], WhileSuspended;

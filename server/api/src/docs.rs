@@ -32,7 +32,8 @@ const PAGE: &str = include_str!("../assets/docs.html");
                        inventory in bulk.\n\nErrors are `application/problem+json` with a stable \
                        `code`. Amounts are integers in minor units. Nights are local dates \
                        at the hotel. Every POST that creates or changes something requires an \
-                       `Idempotency-Key`, except under `/v1/auth` and `/v1/ari`.\n\nAny node accepts any request. A reply says which state \
+                       `Idempotency-Key`, except under `/v1/auth` and `/v1/ari`; in a batch, each item \
+                       has its own.\n\nAny node accepts any request. A reply says which state \
                        it reflects (`Engine-Index`) and its maximum age \
                        (`Engine-Age`, milliseconds). A request can require a fresher state: `Min-Engine-Index` (at least \
                        that of an earlier reply), `Max-Engine-Age` (milliseconds), or \

@@ -98,6 +98,7 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(availability::follow))
         .routes(routes!(states::list))
         .routes(routes!(holdfast_api_hot::holds::create))
+        .routes(routes!(holdfast_api_hot::batches::holds))
         .routes(routes!(holds::read, holds::release))
         .routes(routes!(holds::extend))
         .routes(routes!(holds::payment_methods))
@@ -105,6 +106,7 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(waitlist::join, waitlist::list))
         .routes(routes!(waitlist::read, waitlist::leave))
         .routes(routes!(holdfast_api_hot::bookings::create, bookings::list))
+        .routes(routes!(holdfast_api_hot::batches::bookings))
         .routes(routes!(bookings::read, bookings::change, bookings::cancel))
 }
 

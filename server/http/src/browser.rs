@@ -24,6 +24,7 @@ use super::middleware::{ENGINE_AGE, ENGINE_INDEX};
 use super::trace::TRACEPARENT;
 use crate::idempotency::REPLAYED;
 use crate::limits::{COMPRESSED_FROM_BYTES, CORS_REMEMBERED};
+use crate::prefer::PREFERENCE_APPLIED;
 
 /// Origins whose pages may call the API.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -54,6 +55,7 @@ impl Origins {
             ENGINE_AGE,
             TRACEPARENT,
             REPLAYED,
+            PREFERENCE_APPLIED,
             HeaderName::from_static("ratelimit"),
             HeaderName::from_static("ratelimit-policy"),
             header::ETAG,

@@ -92,6 +92,32 @@ impl IdempotencyKey {
         Ok(Self { key, method: http::Method::POST, uri, reader: None })
     }
 
+    /// The key of an item in a batch, which is that of a single POST to `uri`.
+    pub(crate) fn of_item(
+        key: Option<&str>,
+        uri: &http::Uri,
+        state: &AppState,
+    ) -> Result<Self, Problem> {
+        let refused = |code: &str| {
+            let detail = message!(
+                "Each item needs an `idempotency_key` of 1 to {most} printable ASCII characters.",
+                most = IDEMPOTENCY_KEY_CHARS_MAX
+            );
+            Problem::bad_request(code, detail)
+        };
+        // A header has no spaces around its value.
+        let key = key.ok_or_else(|| refused("idempotency.missing"))?.trim_matches(' ');
+        let is_valid = (1..=IDEMPOTENCY_KEY_CHARS_MAX).contains(&key.len())
+            && key.bytes().all(|byte| (b' '..=b'~').contains(&byte));
+        let key = HeaderValue::from_str(key).ok().filter(|_| is_valid);
+        Ok(Self {
+            key: key.ok_or_else(|| refused("idempotency.invalid"))?,
+            method: http::Method::POST,
+            uri: uri.clone(),
+            reader: Some(state.reader().clone()),
+        })
+    }
+
     /// The digests for a command, from this caller and the `meaning` of the request: the validated
     /// draft, never the body itself.
     pub fn bind(

@@ -5,6 +5,9 @@ use std::time::Duration;
 /// Largest JSON request body, in bytes; above it the reply is 413.
 pub const BODY_BYTES_MAX: usize = 256 * 1024;
 
+/// The same for a batch of holds or bookings.
+pub const BATCH_BODY_BYTES_MAX: usize = 4 * 1024 * 1024;
+
 /// Largest request head (request line and headers), in bytes. Above it the reply is 431 without a
 /// body, because there is no request yet that a handler could answer.
 pub const HEAD_BYTES_MAX: usize = 32 * 1024;

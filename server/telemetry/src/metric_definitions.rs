@@ -81,6 +81,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
     ("holdfast_http_address_rate_alarm", Gauge, "boolean",
         "1 while one rate-limited address sends half of all requests. If it is your proxy, name \
          it in http.trusted_proxies"),
+    ("holdfast_http_batch_items_total", Counter, "requests",
+        "Items of batches by route (`door`) and `status`"),
     ("holdfast_http_connections", Gauge, "connections",
         "Open connections by listener"),
     ("holdfast_http_connections_closed_total", Counter, "connections",

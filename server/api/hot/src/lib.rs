@@ -3,6 +3,7 @@
 //! They are a crate of their own because it is optimised in every build (ADR 0053).
 
 pub mod ari;
+pub mod batches;
 pub mod availability;
 pub mod bookings;
 pub mod holds;
@@ -19,6 +20,10 @@ use http::Method;
 pub fn direct_handler(request: &Request) -> Option<DirectHandler> {
     Some(match (request.method(), request.uri().path()) {
         (&Method::POST, "/v1/holds") => |request, state| holds::create.call(request, state),
+        (&Method::POST, "/v1/holds/batch") => |request, state| batches::holds.call(request, state),
+        (&Method::POST, "/v1/bookings/batch") => {
+            |request, state| batches::bookings.call(request, state)
+        }
         (&Method::POST, "/v1/bookings") => |request, state| bookings::create.call(request, state),
         (&Method::GET, "/v1/search") => |request, state| search::search.call(request, state),
         (&Method::POST, "/v1/availability") => {

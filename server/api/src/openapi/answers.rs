@@ -25,6 +25,8 @@ const SPOKEN: &[Operation] = &[
     Operation::GetCalendar,
     Operation::ExplainStay,
     Operation::GetOffers,
+    Operation::CreateHolds,
+    Operation::CreateBookings,
     Operation::GetImport,
     Operation::GetReceipt,
     Operation::Search,
@@ -69,6 +71,7 @@ fn facts_of(operation: Operation, described: &Value, schemas: &Map<String, Value
     let versioned = shown.is_some_and(|schema| schema.pointer("/properties/version").is_some());
     Facts {
         keyed: has_parameter(described, "Idempotency-Key"),
+        shortened: has_parameter(described, "Prefer"),
         download: matches!(operation, Operation::GetImportReport | Operation::GetReceipt),
         spoken: SPOKEN.contains(&operation),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.

@@ -40,6 +40,12 @@ pub fn give(document: &mut Value) {
     });
 }
 
+/// A batch of one item.
+fn batch(mut item: Value) -> Value {
+    item["idempotency_key"] = json!("0b9f6c1e-3d0a-4c57-9a52-7e1d2f8c4b63");
+    json!({"items": [item]})
+}
+
 fn of(operation: Operation) -> Option<Value> {
     use Operation::*;
     let email = "somchai@example.com";
@@ -82,6 +88,12 @@ fn of(operation: Operation) -> Option<Value> {
             json!({"object": "upl_06f2k9d0c5xk7v8zq1m3n4p5r6"})
         }
         CreateHold => stay(900),
+        CreateHolds => batch(stay(900)),
+        CreateBookings => batch(json!({
+            "stay": stay(900),
+            "guest": {"name": "สมชาย ใจดี", "email": email},
+            "payment": {"method": "mock", "token": "tok_ok"},
+        })),
         JoinWaitlist => stay(7_200),
         ExtendHold => json!({"ttl_s": 900}),
         CreateBooking => json!({

@@ -51,7 +51,7 @@ fn request_headers() -> [(&'static str, &'static str, &'static str, Value); 5] {
 const ANY_LINE: &str = "^.*$";
 
 /// Headers of replies: name, description, schema.
-fn reply_headers() -> [(&'static str, &'static str, Value); 17] {
+fn reply_headers() -> [(&'static str, &'static str, Value); 18] {
     let text = || json!({"type": "string"});
     let seconds = json!({"type": "integer", "format": "int32", "minimum": 0, "maximum": i32::MAX});
     let millis = json!({"type": "integer", "format": "int64", "minimum": 0, "maximum": i64::MAX});
@@ -86,6 +86,11 @@ fn reply_headers() -> [(&'static str, &'static str, Value); 17] {
             "Location",
             "The path of the created object.",
             json!({"type": "string", "format": "uri-reference"}),
+        ),
+        (
+            "Preference-Applied",
+            "`return=minimal` if the reply has only the fields that `Prefer` names.",
+            json!({"type": "string", "enum": ["return=minimal"]}),
         ),
         (
             "RateLimit",
@@ -148,6 +153,7 @@ fn add_request_headers(operation: Operation, described: &mut Value) {
             Some("Idempotency-Key") => json!({"type": "string", "minLength": 1,
                 "maxLength": IDEMPOTENCY_KEY_CHARS_MAX, "pattern": "^[ -~]+$"}),
             Some("If-Match") => json!({"type": "string", "maxLength": 256, "pattern": "^[ -~]*$"}),
+            Some("Prefer") => json!({"type": "string", "pattern": ANY_LINE}),
             _ => continue,
         };
         parameter["schema"] = pattern;
@@ -172,6 +178,9 @@ pub fn of_reply(status: u16, facts: &Facts) -> Value {
     if status < 400 && facts.tagged {
         names.push("ETag");
     }
+    if status < 400 && facts.shortened {
+        names.push("Preference-Applied");
+    }
     if facts.keyed && status != 400 && status != 401 && status != 403 {
         names.push("Idempotent-Replayed");
     }
@@ -195,6 +204,8 @@ pub struct Facts {
     pub keyed: bool,
     /// Its successful reply depends on the language.
     pub spoken: bool,
+    /// It accepts `Prefer: return=minimal`.
+    pub shortened: bool,
     /// Its successful reply is a file.
     pub download: bool,
     /// Its successful reply has an `ETag`.

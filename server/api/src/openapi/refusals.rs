@@ -239,6 +239,7 @@ fn own(operation: Operation) -> &'static [Codes] {
         FollowAvailability => &[RANGE, &["events.too_many"]],
 
         CreateHold => &[DATES, STAY, TEXT, HOLD, &["hold.quota_exceeded"]],
+        CreateHolds | CreateBookings => &[&["list.length"]],
         ExtendHold | ReleaseHold => &[HOLD_STATE],
         JoinWaitlist => &[DATES, STAY, TEXT, HOLD, &["waitlist.limit", "waitlist.not_needed"]],
         LeaveWaitlist => &[&["waitlist.state"]],
@@ -246,6 +247,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             GUEST,
             TEXT,
             STAY,
+            HOLD,
             HOLD_STATE,
             DATES,
             PAYMENT,

@@ -167,6 +167,8 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("property_type", "The property type.", Plain),
     ("province", "The province's ISO 3166-2 code.", Province),
     ("quantity", "Number of rooms.", ROOMS),
+    ("Prefer", "With `return=minimal`, a new hold has only `id`, `status`, `quote.total` and `expires_at`, \
+        and a new booking only `id`, `reference`, `status`, `total` and `version`.", Plain),
     ("quote", "The price.", Plain),
     ("rate_plan", "The rate plan's id.", Id("rp")),
     ("rate_plan_id", "The rate plan's id.", Id("rp")),
@@ -237,6 +239,8 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("index", "The log position of the change.", Position),
     ("as_of_version", "The `version` (or `Engine-Index`) of the inventory from which `available` was calculated.", Position),
     ("expected_total", "The total that you have agreed to pay; if it differs, the request is refused with the actual total.", Plain),
+    ("BookingBody.stay", "In place of `hold_id`: the rooms to hold and book in this one request.", Plain),
+    ("BookingItem.stay", "In place of `hold_id`: the rooms to hold and book in this one request.", Plain),
     ("occupancy_prices", "Prices by the number of adults; an empty list removes them.", Plain),
     ("min_price", "Minimum price of the whole stay, in minor units of `currency`.", Range(0, i64::MAX)),
     ("max_price", "Maximum price of the whole stay, in minor units of `currency`.", Range(0, i64::MAX)),

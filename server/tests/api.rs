@@ -6,6 +6,7 @@ mod ari;
 mod audit;
 mod audit_copies;
 mod auth;
+mod batches;
 mod catalogue;
 mod collector;
 mod demo;

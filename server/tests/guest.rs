@@ -5,6 +5,7 @@ mod addresses;
 mod agents;
 mod archive;
 mod arrivals;
+mod batches;
 mod availability;
 mod bookings;
 mod caching;

@@ -10,6 +10,7 @@ use holdfast_api_types::account::{
 };
 use holdfast_api_types::agent_key::AgentKeyBody;
 use holdfast_api_types::api_key::ApiKeyBody;
+use holdfast_api_types::batch::parse_batch;
 use holdfast_api_types::block::{BlockBody, BlockPatch};
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::calendar::edit::{CalendarEditBody, CalendarUndoBody};
@@ -77,6 +78,19 @@ fn check(input: &[u8]) -> bool {
     }
 }
 
+/// Parses a batch, and checks each of its items.
+fn batch<T: DeserializeOwned>(
+    body: &[u8],
+    check_item: impl Fn(&T) -> Result<(), Problem>,
+) -> Result<(), Problem> {
+    for item in parse_batch::<T>(body)? {
+        if let Err(problem) = item.and_then(|item| check_item(&item.body)) {
+            check_problem(problem);
+        }
+    }
+    Ok(())
+}
+
 /// Parses and checks a body as its door does. Returns false if no type has this name.
 fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
     let email = |text: &str| Check::one(|check| check_email(text, check));
@@ -99,6 +113,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"BlockBody" => _ = parse::<BlockBody>(body)?.check()?,
         b"BlockPatch" => _ = parse::<BlockPatch>(body)?,
         b"BookingBody" => _ = parse::<BookingBody>(body)?.check()?,
+        b"BookingBatchBody" => batch::<BookingBody>(body, |item| item.check().map(drop))?,
         b"CalendarEditBody" => _ = parse::<CalendarEditBody>(body)?.check()?,
         b"CalendarUndoBody" => _ = parse::<CalendarUndoBody>(body)?,
         b"ChangeBody" => _ = parse::<ChangeBody>(body)?.check()?,
@@ -106,6 +121,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"ForgotBody" => _ = email(&parse::<ForgotBody>(body)?.email)?,
         b"FxBody" => _ = parse::<FxBody>(body)?.check()?,
         b"HoldBody" => _ = parse::<HoldBody>(body)?.check()?,
+        b"HoldBatchBody" => batch::<HoldBody>(body, |item| item.check().map(drop))?,
         b"HotelBody" => hotel(&parse(body)?)?,
         b"InvitationBody" => _ = parse::<InvitationBody>(body)?.check(Language::En)?,
         b"ObjectBody" => _ = parse::<ObjectBody>(body)?,

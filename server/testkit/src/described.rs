@@ -137,8 +137,14 @@ fn faults(operation: &'static Value, seen: &Seen<'_>) -> Vec<String> {
         return vec![format!("status {} is not declared", seen.status)];
     }
     let mut faults = header_faults(declared, seen);
-    faults.extend(body_faults(declared, seen));
-    if seen.status < 300 {
+    // The description of `Prefer` names the fields of a minimal hold or booking.
+    if seen.status != 201 || seen.header("preference-applied").is_none() {
+        faults.extend(body_faults(declared, seen));
+    }
+    // A batch is taken even if some of its items are not.
+    let refuses_items = seen.target.contains("/batch")
+        && String::from_utf8_lossy(&seen.plain_body()).contains("urn:holdfast:problem:");
+    if seen.status < 300 && !refuses_items {
         faults.extend(request_faults(operation, seen.asked));
     }
     faults

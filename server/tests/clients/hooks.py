@@ -83,10 +83,12 @@ def filter_failure(_context, failure, case, response):
     """Header fields that a server does not know are ignored (RFC 9110, 5.1); the tool calls one invalid data.
 
     A parameter or a field of a body that is not known is refused, and stays checked. A bulk stream says with 200 of
-    each line whether it was, and an import says so later.
+    each line whether it was, a batch of each item, and an import says so later.
     """
     accepted = type(failure).__name__ == "AcceptedNegativeData"
     if accepted and case.operation.path == "/v1/ari" and b'"status":"rejected"' in response.content:
+        return False
+    if accepted and case.operation.path.endswith("/batch") and b"urn:holdfast:problem:" in response.content:
         return False
     if accepted and case.operation.path == IMPORT and response.status_code == 202:
         return False
@@ -106,8 +108,9 @@ FORM = {
     "field.unknown",
     "request.malformed",
 }
-# Fields whose range depends on another one, which no schema can say.
+# Fields whose range or presence depends on another one, which the schemas do not say.
 RELATIVE = {
+    "/hold_id",
     "/max_advance",
     "/max_stay_arrival",
     "/max_stay_through",

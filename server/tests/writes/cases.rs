@@ -16,9 +16,14 @@ use crate::writes::world::{
 };
 
 /// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, their
-/// answer must not be stored, or a retry changes nothing.
-pub const KEYLESS_POSTS: [&str; 3] =
-    ["POST /v1/ari", "POST /v1/auth/", "POST /v1/hotels/{id}/calendar/"];
+/// answer must not be stored, a retry changes nothing, or each item has a key.
+pub const KEYLESS_POSTS: [&str; 5] = [
+    "POST /v1/ari",
+    "POST /v1/auth/",
+    "POST /v1/hotels/{id}/calendar/",
+    "POST /v1/holds/batch",
+    "POST /v1/bookings/batch",
+];
 
 /// A request that succeeds with `status`.
 #[derive(Clone, Debug)]
@@ -169,6 +174,13 @@ pub fn unknown(operation: &str) -> ! {
     panic!("{operation} writes: add a request for it here")
 }
 
+fn batch(mut items: [Value; 2]) -> Value {
+    for item in &mut items {
+        item["idempotency_key"] = json!(unique("item"));
+    }
+    json!({"items": items})
+}
+
 async fn of_holds(world: &World<'_>, operation: &str, guest: &Who) -> Case {
     let night = world.nights();
     let new = |path: String, status| Case::new(operation, guest, path, status);
@@ -176,6 +188,10 @@ async fn of_holds(world: &World<'_>, operation: &str, guest: &Who) -> Case {
         "POST /v1/holds" => {
             let body = |rooms| world.hold_body(&world.large, night, rooms);
             new("/v1/holds".to_owned(), 201).says(body(1)).or(body(2))
+        }
+        "POST /v1/holds/batch" => {
+            let body = batch([(); 2].map(|()| world.hold_body(&world.large, night, 1)));
+            new("/v1/holds/batch".to_owned(), 200).says(body)
         }
         "DELETE /v1/holds/{id}" => {
             new(format!("/v1/holds/{}", world.hold(guest, night).await), 200)
@@ -212,6 +228,13 @@ async fn of_bookings(world: &World<'_>, operation: &str, guest: &Who) -> Case {
             let hold = world.hold(guest, night).await;
             let case = Case::new(operation, guest, "/v1/bookings", 201);
             case.says(booking_body(&hold, "Somchai")).or(booking_body(&hold, "Somsak"))
+        }
+        "POST /v1/bookings/batch" => {
+            let of_hold = booking_body(&world.hold(guest, night).await, "Somchai");
+            let mut of_stay = of_hold.clone();
+            of_stay.as_object_mut().unwrap().remove("hold_id");
+            of_stay["stay"] = world.hold_body(&world.large, night, 1);
+            Case::new(operation, guest, "/v1/bookings/batch", 200).says(batch([of_hold, of_stay]))
         }
         "PATCH /v1/bookings/{id}" => {
             let path = format!("/v1/bookings/{}", world.booking(guest, night).await);

@@ -47,7 +47,9 @@ async fn wait_and_succeed(mut sent: Sent<'_>, release: impl FnOnce()) {
     release();
     while let Some((case, reply)) = sent.next().await {
         assert_eq!(reply.status, case.status, "{}: {}", case.operation, text(&reply));
-        let refused = text(&reply).contains("\"status\":\"rejected\"");
+        // A line of a stream, or an item of a batch.
+        let refusals = ["\"status\":\"rejected\"", "urn:holdfast:problem:"];
+        let refused = refusals.iter().any(|refusal| text(&reply).contains(refusal));
         assert!(!refused, "{}: {}", case.operation, text(&reply));
     }
 }
@@ -186,9 +188,20 @@ async fn any_node_answers_not_found_once_a_leader_has_confirmed_it() {
     app.stop(leader).await;
     // No leader can confirm that the hold does not exist. Errors in the request itself are reported
     // as before.
-    let refused = app.send(other, &guest, &nothing()).await;
+    let unknown = json!({
+        "idempotency_key": "k", "hold_id": "hold_06f2k9d0c5xk7v8zq1m3n4p5r6",
+        "guest": {"name": "Ann", "email": "ann@example.com"},
+        "payment": {"method": "mock", "token": "tok_ok"},
+    });
+    let batch = Request::post("/v1/bookings/batch").json(&json!({"items": [unknown, {"hold": 1}]}));
+    let single = nothing();
+    let (refused, batch) =
+        tokio::join!(app.send(other, &guest, &single), app.send(other, &guest, &batch));
     assert_eq!((refused.status, refused.code()), (503, "engine.no_leader".into()));
     assert_eq!(refused.header("retry-after"), Some("1"));
+    let batch: Value = batch.json().unwrap();
+    let codes = [0_usize, 1].map(|item| batch["items"][item]["body"]["code"].as_str());
+    assert_eq!(codes, [Some("engine.no_leader"), Some("field.unknown")], "{batch}");
     let refused = app.send(other, &guest, &misshapen()).await;
     assert_eq!(refused.status, 422, "{}", text(&refused));
     app.close().await;

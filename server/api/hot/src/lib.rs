@@ -3,8 +3,8 @@
 //! They are a crate of their own because it is optimised in every build (ADR 0053).
 
 pub mod ari;
-pub mod batches;
 pub mod availability;
+pub mod batches;
 pub mod bookings;
 pub mod holds;
 pub mod limits;

@@ -1,8 +1,8 @@
 //! Holds: create, extend, release.
 
+mod agent_quota;
 mod batch;
 mod nearest;
-mod agent_quota;
 pub mod preview;
 mod request;
 pub mod view;

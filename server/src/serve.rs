@@ -8,7 +8,7 @@
 
 mod autopilot;
 mod jobs;
-mod leadership;
+mod leadership_handover;
 mod public;
 mod queues;
 mod recording;
@@ -420,7 +420,7 @@ impl Server {
 
     async fn end(mut self, ended: Ended) {
         tracing::info!("stopping");
-        leadership::hand_over(&self.state).await;
+        leadership_handover::hand_over(&self.state).await;
         self.data_dir.withdraw();
         self.runner.request_stop();
         self.state.events.close();

@@ -39,6 +39,6 @@ pub(super) async fn drain(state: &AppState, stop: &mut StopSignal) {
         return;
     }
     tracing::info!(?time, "serving until load balancers have noticed; signal again to stop now");
-    super::leadership::hand_over(state).await;
+    super::leadership_handover::hand_over(state).await;
     let _ = tokio::time::timeout(time, stop.received()).await;
 }

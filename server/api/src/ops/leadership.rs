@@ -1,6 +1,6 @@
 //! `POST /v1/ops/leader`: hands leadership over to another voter at an operator's request.
 //!
-//! A node that stops does so by itself, in `server/src/serve/leadership.rs`.
+//! A node that stops does so by itself, in `server/src/serve/leadership_handover.rs`.
 
 use axum::Json;
 use axum::extract::State;

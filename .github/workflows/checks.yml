@@ -28,9 +28,6 @@ jobs:
       GIT_CONFIG_COUNT: 1
       GIT_CONFIG_KEY_0: safe.directory
       GIT_CONFIG_VALUE_0: "*"
-      # As `./dev test` sets them, so that the next command finds its binary built.
-      CARGO_INCREMENTAL: 0
-      CARGO_PROFILE_DEV_DEBUG: false
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -45,7 +42,7 @@ jobs:
           restore-keys: tools-
       - uses: ./.github/actions/prepare
       - run: ./dev test
-      - run: ./dev workflows
+      - run: ./dev workflows target/debug/holdfast
 
   terraform:
     name: Terraform

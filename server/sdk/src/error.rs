@@ -13,7 +13,8 @@ pub enum ErrorKind {
     Invalid,
     /// The server refused the call; [`Error::problem`] says why.
     Refused,
-    /// No node gave a usable answer in time. The call changed nothing.
+    /// No node gave a usable answer in time. The call changed nothing, except that the rooms of a
+    /// stay to be booked may be held. Repeating it with [`Error::key`] books those.
     Unavailable,
     /// The call may have taken effect. Repeat it with [`Error::key`] to find out.
     OutcomeUnknown,

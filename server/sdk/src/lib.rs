@@ -22,6 +22,6 @@ mod tests;
 pub use builder::Builder;
 pub use client::Client;
 pub use error::{Error, ErrorKind, Problem};
-pub use replies::{Availability, Booking, Hold, Money, Offer, Quote};
+pub use replies::{Availability, Booking, Hold, Money, Offer, PaymentState, Quote};
 pub use request::{Request, Response};
 pub use requests::{AvailabilityRequest, BookingRequest, Guest, HoldRequest, Line, Payment};

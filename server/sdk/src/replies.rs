@@ -41,6 +41,21 @@ pub struct Booking {
     pub total: Money,
     /// The version to send as `If-Match` with a change.
     pub version: u32,
+    /// `None` in a minimal reply. A booking that waits for a transfer always has it.
+    pub payment: Option<PaymentState>,
+}
+
+/// How far the payment of a booking is.
+#[derive(Clone, Debug, Deserialize)]
+#[non_exhaustive]
+pub struct PaymentState {
+    pub status: String,
+    /// Until when the rooms wait for a transfer.
+    pub expires_at: Option<String>,
+    /// While `awaiting_payment`: the text of the PromptPay code.
+    pub qr_payload: Option<String>,
+    /// The same code as an SVG document.
+    pub qr_svg: Option<String>,
 }
 
 /// What one hotel offers for a stay.

@@ -13,7 +13,9 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
 use crate::retry::Failure;
-use crate::{Client, Error, ErrorKind, Hold, HoldRequest, Line, Request};
+use crate::{
+    BookingRequest, Client, Error, ErrorKind, Guest, Hold, HoldRequest, Line, Payment, Request,
+};
 
 /// A request that waits for its reply.
 struct Exchange {
@@ -235,6 +237,24 @@ fn quotas_and_internal_errors_are_not_retried() {
         let failure = Failure::from_problem(serde_json::from_value(problem(status, code)).unwrap());
         assert_eq!(failure.retry_after.is_some(), is_retried, "{code}");
     }
+}
+
+#[tokio::test]
+async fn a_booking_that_waits_for_a_transfer_has_its_code() {
+    let (url, mut server) = serve().await;
+    let client = Client::builder([url]).build().unwrap();
+    let guest = Guest::new("Ann", "ann@example.com");
+    let request = BookingRequest::for_hold("hold", guest, Payment::new("promptpay"));
+    let body = json!({
+        "id": "b", "status": "awaiting_payment", "reference": "R", "version": 0,
+        "total": {"amount": 100, "currency": "THB"},
+        "payment": {"status": "awaiting_payment", "qr_payload": "000201"},
+    });
+    let (booking, ()) = tokio::join!(client.book(&request), async {
+        let item = json!({"status": 202, "body": body}).to_string();
+        server.recv().await.unwrap().answer_items(&[item]);
+    });
+    assert_eq!(booking.unwrap().payment.unwrap().qr_payload.as_deref(), Some("000201"));
 }
 
 #[tokio::test]

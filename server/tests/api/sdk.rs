@@ -50,6 +50,7 @@ async fn the_client_holds_books_and_cancels_and_each_call_has_its_own_result() {
     let client = Client::builder([url]).token(token).minimal_replies(true).build().unwrap();
     let read = client.get_booking(&booking.id).await.unwrap();
     assert_eq!(read.status, "confirmed");
+    assert_eq!(read.payment.unwrap().qr_payload, None);
 
     let contested = stay(5);
     let results = join_all((0..5).map(|_| client.hold(&contested))).await;

@@ -71,6 +71,9 @@ proptest! {
     fn the_engine_agrees_with_a_naive_model(steps in vec(dice(), 1..160), cell_share: bool) {
         let run = || {
             let mut both = Both::new(cell_share)?;
+            if steps.len() % 2 == 1 {
+                both.add_agent();
+            }
             for mut dice in steps.clone() {
                 both.step(&mut dice)?;
             }

@@ -32,6 +32,11 @@ impl Both {
         Ok(both)
     }
 
+    /// From now on, an agent holds rooms too.
+    pub const fn add_agent(&mut self) {
+        self.traffic.has_agent = true;
+    }
+
     pub fn step(&mut self, dice: &mut Dice) -> Result<(), String> {
         match self.traffic.step(dice, &self.world.reader, self.world.now) {
             Step::Send(command) => self.waiting.push(*command),

@@ -111,6 +111,8 @@ pub struct Traffic {
     waiting: Vec<WaitId>,
     /// Whether one guest may hold only a share of each cell.
     pub cell_share: bool,
+    /// Whether an agent makes some of the holds that guests would make.
+    pub has_agent: bool,
 }
 
 impl Traffic {
@@ -340,8 +342,11 @@ impl Traffic {
             1..4 => quoted,
             _ => None,
         };
-        let principal = Self::principal(dice);
-        let sale = (!principal.is_guest() && promo.is_none()).then(|| {
+        let principal = match Self::principal(dice) {
+            Principal::Guest(2) if self.has_agent => Principal::Agent(2),
+            other => other,
+        };
+        let sale = (principal.is_staff() && promo.is_none()).then(|| {
             Box::new(Sale { channel: Some("phone".to_owned()), complimentary: dice.one_in(2) })
         });
         Verb::Hold(Hold {

@@ -1,16 +1,18 @@
-//! The rate limit of batches.
+//! The configured limits that batches meet.
 
 use holdfast_server::client::Request;
 use holdfast_server::serve;
+use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
 use crate::api::test_server::{Dir, TestServer, config};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_batch_beyond_the_burst_is_decided_as_far_as_the_rate_allows() {
+async fn a_batch_is_decided_as_far_as_the_rate_allows_and_the_agents_quota_reaches_the_log() {
     let dir = Dir::new();
     let mut config = config(&dir);
     config.limits.per_principal = 1;
+    config.limits.agent_room_nights = 7;
     let app = TestServer { server: serve::start(config, None).await.unwrap(), dir };
     let batch = Request::post("/v1/holds/batch").json(&json!({"items": vec![json!({}); 256]}));
     let reply = app.guest("ann").send(&batch).await.unwrap();
@@ -24,5 +26,6 @@ async fn a_batch_beyond_the_burst_is_decided_as_far_as_the_rate_allows() {
         assert_eq!(item["body"]["retry_after_s"], 1);
     }
     assert!(reply.header("ratelimit").unwrap().contains(";r=0;"));
+    until("the quota", async || app.server.state().reader().agent_quota() == 7).await;
     app.server.shutdown().await;
 }

@@ -112,6 +112,19 @@ async fn each_hold_of_a_batch_is_decided_alone_and_shares_its_key_with_the_singl
     let found = results(&app.guest("ann").send(minimal(batch(HOLDS, &items))).await);
     assert_eq!(found[..10], ["201"; 10]);
     assert!(found[10..].iter().all(|it| it.ends_with("hold.quota_exceeded")), "{found:?}");
+
+    // An agent's quota is exact within a batch, and the keys of others are not its own.
+    app.state.set_agent_quota(65).await.unwrap();
+    let agent = app.agent("ann");
+    let found = results(&agent.send(minimal(batch(HOLDS, &items))).await);
+    assert_eq!(found[..65], ["201"; 65]);
+    assert_eq!(found[65..], ["429 hold.quota_exceeded"; 5]);
+    let elsewhere = app.hotel("Elsewhere", (1, 1), |_| {}).await;
+    let anothers = booking(&earlier.id(), "tok_ok");
+    let items = [item("stay", &stay(&elsewhere, "tok_ok")), item("another's", &anothers)];
+    let booked = agent.send(batch(BOOKINGS, &items)).await;
+    assert_eq!(results(&booked), ["201", "404 hold.not_found"]);
+    assert_eq!(booked.body["items"][0]["body"]["channel"], "agent");
     app.close().await;
 }
 

@@ -116,9 +116,17 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_international_domain_is_mailed_in_punycode() {
+async fn an_international_domain_is_mailed_in_punycode_and_an_agents_customer_is_mailed() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 1), |_| {}).await;
+    let agent = app.agent("siam");
+    let hold = agent.holds("k", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
+    let mut body = booking(&hold, "tok_ok");
+    body["guest"]["email"] = json!("customer@example.com");
+    let resold = agent.post("/v1/bookings", "k", &body).await.expect(201);
+    let mail = smtp.mail("customer@example.com", 1).await;
+    assert!(mail["subject"].as_str().unwrap().contains(resold.body["reference"].as_str().unwrap()));
+
     let booked = book(&app, &hotel, "anna@münchen.example", "en").await;
     assert_eq!(booked.body["guest"]["email"], "anna@münchen.example");
     let reference = booked.body["reference"].as_str().unwrap();

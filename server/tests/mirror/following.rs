@@ -14,6 +14,7 @@ const MISCOUNTED: &str = "SELECT count(*) FROM inventory t WHERE sold <> (
 #[tokio::test(flavor = "multi_thread")]
 async fn the_mirror_equals_the_engine_after_random_traffic() {
     let mut rig = Rig::start(1).await;
+    rig.traffic.has_agent = true;
     for round in 0..9 {
         let is_away = round % 3 == 2;
         if is_away {
@@ -27,6 +28,7 @@ async fn the_mirror_equals_the_engine_after_random_traffic() {
         assert_eq!(rig.sql(MISCOUNTED), "0");
     }
     assert_eq!(rig.resyncs().await, "empty");
+    assert_eq!(rig.sql("SELECT count(*) > 0 FROM bookings WHERE channel = 'agent'"), "t");
     assert_eq!(
         rig.sql("SELECT min(night) < min(first_night) FROM inventory, mirror_position"),
         "t"

@@ -31,7 +31,7 @@ pub struct Rig {
     pub node: Node,
     pub postgres: Postgres,
     pub time: Arc<DrivenTime>,
-    traffic: Traffic,
+    pub traffic: Traffic,
     random: StdRng,
     pub dir: tempfile::TempDir,
 }

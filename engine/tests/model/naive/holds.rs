@@ -89,7 +89,7 @@ impl Model {
         counted: bool,
     ) -> Result<(Vec<Line>, i64), Answer> {
         let hotel = self.hotels.get(wish.hotel.at()).ok_or(Code::NotFound)?;
-        if !wish.principal.is_guest() && !acts(wish.principal, hotel.partner) {
+        if wish.principal.is_staff() && !acts(wish.principal, hotel.partner) {
             return Err(Code::NotFound.into());
         }
         if let Some(code) = self.dates(hotel, wish) {

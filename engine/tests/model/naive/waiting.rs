@@ -169,7 +169,7 @@ impl Model {
         let open = || self.waiting.iter().filter(waits);
         let own = open().filter(|entry| entry.wish.principal == wish.principal).count();
         let there = open().filter(|entry| entry.wish.hotel == wish.hotel).count();
-        if there >= 256 || (wish.principal.is_guest() && own >= 10) {
+        if there >= 256 || (!wish.principal.is_staff() && own >= 10) {
             return Code::WaitlistLimit.into();
         }
         if let Some(reference) = &wish.client_reference {

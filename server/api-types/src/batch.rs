@@ -88,15 +88,15 @@ pub enum Preferred<Full, Minimal> {
 /// The fields of a new hold that a minimal reply has.
 #[derive(Debug, Serialize)]
 pub struct MinimalHold {
-    id: Shown<HoldId>,
-    status: HoldStatus,
-    quote: MinimalQuote,
-    expires_at: Shown<Local>,
+    pub(crate) id: Shown<HoldId>,
+    pub(crate) status: HoldStatus,
+    pub(crate) quote: MinimalQuote,
+    pub(crate) expires_at: Shown<Local>,
 }
 
 #[derive(Debug, Serialize)]
-struct MinimalQuote {
-    total: Money,
+pub(crate) struct MinimalQuote {
+    pub(crate) total: Money,
 }
 
 impl MinimalHold {

@@ -66,6 +66,7 @@ pub mod stay;
 mod stay_rules;
 pub mod tax;
 pub mod text;
+pub mod to_json;
 mod variants;
 pub mod waitlist;
 pub mod webhook;

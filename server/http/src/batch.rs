@@ -10,12 +10,12 @@ use futures_util::future::BoxFuture;
 use holdfast_api_types::batch::parse_batch;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::Problem;
+use holdfast_api_types::to_json::ToJson;
 use holdfast_engine::Idempotency;
 use holdfast_marketplace::permissions::Operation;
 use holdfast_marketplace::{Done, OnBehalfOf, clock, origin};
 use holdfast_telemetry::refusals::{Caller, Refused};
 use http::{HeaderValue, Method, StatusCode, Uri, header};
-use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::arrival::Arrival;
@@ -149,7 +149,7 @@ impl<'a> Batch<'a> {
     }
 
     /// Writes the results into one buffer. `show` gives the status and the body of a success.
-    pub fn reply<M, V: Serialize>(
+    pub fn reply<M, V: ToJson>(
         self,
         results: Vec<Result<Done<M>, Problem>>,
         show: impl Fn(&M) -> Result<(StatusCode, V), Problem>,
@@ -170,7 +170,7 @@ impl<'a> Batch<'a> {
             let status = match shown {
                 Ok(((status, view), replayed)) => {
                     begin_item(&mut json, status, replayed);
-                    serde_json::to_writer(&mut json, &view).map_err(|_| Problem::internal())?;
+                    view.write_json(&mut json).map_err(|_| Problem::internal())?;
                     status
                 }
                 Err(problem) => {

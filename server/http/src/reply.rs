@@ -1,11 +1,13 @@
 //! Replies: status, position, tag, language, replay mark, and caching.
 
 use std::cell::Cell;
+use std::io;
 
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use holdfast_api_types::language::Language;
+use holdfast_api_types::to_json::ToJson;
 use holdfast_marketplace::Done;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use serde::Serialize;
@@ -19,6 +21,9 @@ const BUFFER_BYTES_KEPT: usize = 256 * 1024;
 /// Room for the header lines of most replies, those of the middleware included.
 const HEADERS: usize = 12;
 
+/// Appends a body to a buffer.
+type WriteBody<'a> = dyn Fn(&mut Vec<u8>) -> io::Result<()> + 'a;
+
 /// A JSON reply under construction.
 pub struct Reply {
     body: Bytes,
@@ -28,7 +33,18 @@ pub struct Reply {
 
 impl Reply {
     pub fn new(status: StatusCode, body: &impl Serialize) -> Self {
-        let Ok(body) = json(body) else {
+        Self::of(status, &|json: &mut Vec<u8>| {
+            serde_json::to_writer(json, body).map_err(io::Error::from)
+        })
+    }
+
+    /// The same for a body that has a faster way to its JSON.
+    pub fn written(status: StatusCode, body: &impl ToJson) -> Self {
+        Self::of(status, &|json: &mut Vec<u8>| body.write_json(json))
+    }
+
+    fn of(status: StatusCode, write: &WriteBody<'_>) -> Self {
+        let Ok(body) = json(write) else {
             // Serializing our own types cannot fail.
             let response = holdfast_api_types::problem::Problem::internal().into_response();
             return Self { body: Bytes::new(), response };
@@ -112,10 +128,10 @@ impl IntoResponse for Reply {
 }
 
 /// Written in a buffer of this thread, which is in the cache and need not grow, then copied once.
-fn json(value: &impl Serialize) -> serde_json::Result<Bytes> {
+fn json(write: &WriteBody<'_>) -> io::Result<Bytes> {
     thread_local!(static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) });
     let mut buffer = BUFFER.take();
-    serde_json::to_writer(&mut buffer, value)?;
+    write(&mut buffer)?;
     if buffer.capacity() > BUFFER_BYTES_KEPT {
         return Ok(buffer.into());
     }

@@ -40,7 +40,7 @@ pub async fn create(
     let held = held.map_err(|error| refusal(error, &draft))?;
     let view = show(&state.app, &held.made, form)?;
     let location = format!("/v1/holds/{}", held.made.terms.id);
-    let reply = Reply::new(StatusCode::CREATED, &view).location(&location).done(&held);
+    let reply = Reply::written(StatusCode::CREATED, &view).location(&location).done(&held);
     Ok(form.declared(reply.into_response()))
 }
 

@@ -1,0 +1,229 @@
+//! Writes the replies to holds with their keys ready as bytes. Serde would scan each of about a
+//! hundred keys for characters to escape.
+//!
+//! **Invariant:** the bytes are those of `serde_json`. A view with a new field does not compile
+//! until the field is listed here.
+
+use std::io::{self, Write};
+
+use compact_str::CompactString;
+use holdfast_engine::Night;
+use holdfast_engine::ids::{HoldId, HotelId, RatePlanId, RoomTypeId};
+use serde::Serialize;
+
+use crate::batch::{MinimalBooking, MinimalHold, MinimalQuote, Preferred};
+use crate::booking::BookingView;
+use crate::hold::{HoldStatus, HoldView, LineView};
+use crate::instant::Local;
+use crate::money::Money;
+use crate::quote::{Amounts, LineQuote, NightView, QuoteView, StayQuote, TierView};
+use crate::rate_plan::Penalty;
+use crate::shown::Shown;
+
+/// A value that may have a faster way to its JSON than serde.
+pub trait ToJson: Serialize {
+    /// Appends the value.
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        serde_json::to_writer(json, self).map_err(io::Error::from)
+    }
+}
+
+/// Lists the fields of structs in their order, with what their `serde` attributes say.
+macro_rules! objects {
+    ($($name:ident { $first:ident $(, $field:ident $(: $how:ident)?)* })*) => {$(
+        impl ToJson for $name {
+            fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+                let Self { $first, $($field),* } = self;
+                json.extend_from_slice(concat!("{\"", stringify!($first), "\":").as_bytes());
+                $first.write_json(json)?;
+                $(member!(json, $field $(, $how)?);)*
+                json.push(b'}');
+                Ok(())
+            }
+        }
+    )*};
+}
+
+/// Writes a field other than the first.
+macro_rules! member {
+    ($json:ident, $field:ident) => {
+        $json.extend_from_slice(concat!(",\"", stringify!($field), "\":").as_bytes());
+        $field.write_json($json)?;
+    };
+    ($json:ident, $field:ident, if_some) => {
+        if let Some($field) = $field {
+            member!($json, $field);
+        }
+    };
+    ($json:ident, $field:ident, flatten) => {
+        write_members($field, $json)?;
+    };
+}
+
+objects! {
+    HoldView {
+        id, status, hotel_id, check_in, check_out, lines, quote, balance_due_on: if_some,
+        expires_at, extensions_left, booking_id: if_some, client_reference: if_some,
+        promo_code: if_some, block_id: if_some, channel, complimentary, created_at
+    }
+    LineView { room_type_id, rate_plan_id, quantity, adults, children_ages, total }
+    QuoteView { lines, amounts: flatten, deposit, tax_version }
+    LineQuote { room_type_id, rate_plan_id, quantity, quote: flatten }
+    StayQuote { nights, amounts: flatten, deposit, cancellation }
+    Amounts { extras, promo, room, service_charge, vat, provincial_fee, total }
+    NightView { night, room, total }
+    TierView { until, penalty, fee }
+    Money { amount, currency }
+    MinimalHold { id, status, quote, expires_at }
+    MinimalQuote { total }
+}
+
+/// Continues an open object with the members of `object`.
+fn write_members(object: &impl ToJson, json: &mut Vec<u8>) -> io::Result<()> {
+    let start = json.len();
+    object.write_json(json)?;
+    if let Some(brace) = json.get_mut(start) {
+        *brace = b',';
+    }
+    json.pop();
+    Ok(())
+}
+
+/// Types whose text has no character to escape.
+macro_rules! plain_texts {
+    ($($name:ident),*) => {$(
+        impl ToJson for Shown<$name> {
+            fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+                write!(json, "\"{}\"", self.0)
+            }
+        }
+    )*};
+}
+
+plain_texts!(HoldId, HotelId, RatePlanId, RoomTypeId, Night, Local);
+
+impl ToJson for bool {}
+impl ToJson for u8 {}
+impl ToJson for u16 {}
+impl ToJson for u32 {}
+impl ToJson for i64 {}
+impl ToJson for String {}
+impl ToJson for HoldStatus {}
+impl ToJson for Penalty {}
+impl ToJson for BookingView {}
+impl ToJson for MinimalBooking {}
+
+/// Most are currency codes.
+impl ToJson for CompactString {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        match *self.as_bytes() {
+            [a @ b'A'..=b'Z', b @ b'A'..=b'Z', c @ b'A'..=b'Z'] => {
+                json.write_all(&[b'"', a, b, c, b'"'])
+            }
+            _ => serde_json::to_writer(json, self).map_err(io::Error::from),
+        }
+    }
+}
+
+impl<T: ToJson> ToJson for Option<T> {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        match self {
+            Some(value) => value.write_json(json),
+            None => json.write_all(b"null"),
+        }
+    }
+}
+
+impl<T: ToJson> ToJson for Vec<T> {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        json.push(b'[');
+        for (position, item) in self.iter().enumerate() {
+            if position > 0 {
+                json.push(b',');
+            }
+            item.write_json(json)?;
+        }
+        json.write_all(b"]")
+    }
+}
+
+impl<Full: ToJson, Minimal: ToJson> ToJson for Preferred<Full, Minimal> {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        match self {
+            Self::Full(view) => view.write_json(json),
+            Self::Minimal(view) => view.write_json(json),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_engine::civil::LogTimeMs;
+    use holdfast_engine::zone::Zone;
+
+    use super::*;
+
+    fn money(amount: i64) -> Money {
+        Money { amount, currency: "THB".into() }
+    }
+
+    /// With every optional field and two items in each list, or with none of these.
+    fn hold(is_full: bool) -> HoldView {
+        let count = if is_full { 2 } else { 0 };
+        let text = |text: &str| is_full.then(|| text.to_owned());
+        let at = Shown(Local::of(LogTimeMs(1_500), &Zone::find("Asia/Bangkok").unwrap()));
+        let night = Shown(Night(20_000));
+        let room_type_id = is_full.then_some(Shown(RoomTypeId(1)));
+        let rate_plan_id = is_full.then_some(Shown(RatePlanId(u128::MAX)));
+        let [extras, promo, room, service_charge, vat, provincial_fee, total] =
+            [0, -1, 2, 3, 4, 5, i64::MAX].map(money);
+        let amounts = Amounts { extras, promo, room, service_charge, vat, provincial_fee, total };
+        let tier = TierView { until: at, penalty: Penalty::Nights(1), fee: money(6) };
+        let quote = StayQuote {
+            nights: vec![NightView { night, room: money(7), total: money(8) }; count],
+            amounts: amounts.clone(),
+            deposit: money(9),
+            cancellation: vec![tier; count],
+        };
+        let lines = vec![LineQuote { room_type_id, rate_plan_id, quantity: 2, quote }];
+        let line = LineView {
+            room_type_id,
+            rate_plan_id,
+            quantity: 2,
+            adults: 3,
+            children_ages: vec![5; count],
+            total: money(10),
+        };
+        HoldView {
+            id: Shown(HoldId(2)),
+            status: HoldStatus::AwaitingPayment,
+            hotel_id: Shown(HotelId(3)),
+            check_in: night,
+            check_out: Shown(Night(20_002)),
+            lines: vec![line],
+            quote: QuoteView { lines, amounts, deposit: money(11), tax_version: 12 },
+            balance_due_on: is_full.then_some(night),
+            expires_at: at,
+            extensions_left: 1,
+            booking_id: text("bkg_1"),
+            client_reference: text("\"ก\\\n"),
+            promo_code: text("SONGKRAN"),
+            block_id: text("blk_1"),
+            channel: CompactString::new(if is_full { "A\"B" } else { "direct" }),
+            complimentary: is_full,
+            created_at: at,
+        }
+    }
+
+    #[test]
+    fn the_bytes_are_those_of_serde() {
+        let HoldView { id, status, expires_at, .. } = hold(false);
+        let quote = MinimalQuote { total: money(1) };
+        let minimal = Preferred::Minimal(MinimalHold { id, status, quote, expires_at });
+        for view in [Preferred::Full(hold(true)), Preferred::Full(hold(false)), minimal] {
+            let mut json = Vec::new();
+            view.write_json(&mut json).unwrap();
+            assert_eq!(String::from_utf8(json).unwrap(), serde_json::to_string(&view).unwrap());
+        }
+    }
+}

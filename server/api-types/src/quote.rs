@@ -150,8 +150,9 @@ pub struct Priceable<'a> {
 impl Amounts {
     /// Amounts from their components, in the order of the fields.
     fn of(parts: [Amount; PARTS], currency: Currency) -> Self {
+        let code = Money::new(Amount::ZERO, currency).currency;
         let [extras, promo, room, service_charge, vat, provincial_fee, total] =
-            parts.map(|amount| Money::new(amount, currency));
+            parts.map(|amount| Money { amount: amount.0, currency: code.clone() });
         Self { extras, promo, room, service_charge, vat, provincial_fee, total }
     }
 }

@@ -4,8 +4,11 @@
 //! causes go to the log, never into the body.
 
 pub mod codes;
+mod member;
 mod members;
 pub(crate) mod translate;
+
+use std::collections::BTreeMap;
 
 use axum_core::body::Body;
 use axum_core::response::{IntoResponse, Response};
@@ -13,7 +16,9 @@ use http::{HeaderValue, StatusCode, header};
 use serde::Serialize;
 use utoipa::ToSchema;
 
+pub use self::member::{Member, SortedNearest};
 use self::members::Members;
+use crate::error::refused::NearestStay;
 use crate::inspect::Sought;
 use crate::language::Message;
 use crate::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
@@ -59,9 +64,9 @@ pub struct Document {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry_after_s: Option<u32>,
     /// Additional data for the client, such as a new quote or the id of the existing booking.
-    #[serde(flatten, skip_serializing_if = "serde_json::Map::is_empty")]
+    #[serde(flatten, skip_serializing_if = "BTreeMap::is_empty")]
     #[schema(value_type = Members)]
-    pub extra: serde_json::Map<String, serde_json::Value>,
+    pub extra: BTreeMap<String, Member>,
     /// The `detail`, without the pointer of a field, to translate it.
     #[serde(skip)]
     pub message: Message,
@@ -144,7 +149,7 @@ impl Problem {
             errors: Vec::new(),
             blockers: Vec::new(),
             retry_after_s: None,
-            extra: serde_json::Map::new(),
+            extra: BTreeMap::new(),
             message,
             replayed: false,
             sought: Sought::default(),
@@ -277,8 +282,16 @@ impl Problem {
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Serialize) -> Self {
         if let Ok(value) = serde_json::to_value(value) {
-            self.extra.insert(name.to_owned(), value);
+            self.extra.insert(name.to_owned(), Member::Value(value));
         }
+        self
+    }
+
+    /// Adds the stays that can be booked instead.
+    #[must_use]
+    pub fn with_nearest(mut self, stays: &[NearestStay]) -> Self {
+        let stays = stays.iter().map(SortedNearest::from).collect();
+        self.extra.insert("nearest".to_owned(), Member::Nearest(stays));
         self
     }
 

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use holdfast_api_types::inspect::RefusalView;
-use holdfast_api_types::problem::Problem;
+use holdfast_api_types::problem::{Member, Problem};
 use holdfast_marketplace_core::clock;
 use holdfast_replication::{Node, Stuck};
 use metrics::Counter;
@@ -167,7 +167,7 @@ impl Queue {
 fn quota_of(problem: &Problem) -> Option<&str> {
     match problem.code.as_str() {
         "hold.quota_exceeded" => {
-            Some(problem.extra.get("cap").and_then(|cap| cap.as_str()).unwrap_or("holds"))
+            Some(problem.extra.get("cap").and_then(Member::as_str).unwrap_or("holds"))
         }
         "waitlist.limit" => Some("waitlist"),
         "capacity.share_reached" => Some("capacity"),

@@ -389,8 +389,7 @@ fn of_refused(refused: &Refused) -> Problem {
         problem = problem.with("link", link);
     }
     if let Some(nearest) = &refused.nearest {
-        problem =
-            problem.with("nearest", nearest.iter().map(NearestView::from).collect::<Vec<_>>());
+        problem = problem.with_nearest(nearest);
     }
     if refusal.cap == Some(Cap::AgentRoomNights) {
         problem.set_detail(message!(

@@ -122,7 +122,7 @@ fn tokens_are_not_checked_for_an_address_above_its_rate() {
     let refused = refused.unwrap();
     assert_eq!((refused.status.as_u16(), &*refused.code), (429, "rate.exceeded"));
     assert_eq!(refused.retry_after_s, Some(1));
-    assert_eq!(refused.extra["policy"], "address");
+    assert_eq!(refused.extra["policy"].as_str(), Some("address"));
 }
 
 #[test]

@@ -26,7 +26,9 @@ use crate::message;
 use crate::principal::Scope;
 
 /// Room for the body of most problems, in bytes.
-const BODY_BYTES: usize = 1_024;
+const BODY_BYTES: usize = 2_048;
+/// Room for the header lines of most problems, those of the middleware included.
+const HEADERS: usize = 12;
 
 /// An error reply before it is sent. Boxed, so that a handler's `Result` stays small.
 #[derive(Debug, Clone)]
@@ -140,7 +142,7 @@ impl Problem {
 
     fn with_detail(status: StatusCode, code: &str, detail: String, message: Message) -> Self {
         Self(Box::new(Document {
-            kind: format!("urn:holdfast:problem:{code}"),
+            kind: ["urn:holdfast:problem:", code].concat(),
             title: title(status, code),
             status,
             detail: bounded(detail),
@@ -300,6 +302,7 @@ impl Problem {
     pub fn render(mut self, trace_id: &str) -> Response {
         let body = self.body(trace_id);
         let mut response = Response::new(Body::from(body));
+        response.headers_mut().reserve(HEADERS);
         self.head(&mut response);
         response
             .headers_mut()
@@ -357,7 +360,9 @@ impl IntoResponse for Problem {
 
 /// Shortens a text that may quote the request.
 fn bounded(mut text: String) -> String {
-    if let Some((at, _)) = text.char_indices().nth(PROBLEM_TEXT_CHARS_MAX) {
+    if text.len() > PROBLEM_TEXT_CHARS_MAX
+        && let Some((at, _)) = text.char_indices().nth(PROBLEM_TEXT_CHARS_MAX)
+    {
         text.truncate(at);
         text.push('…');
     }

@@ -452,18 +452,16 @@ fn with_price(problem: Problem, price: &Price) -> Problem {
 
 impl From<&refused::Blocker> for Blocker {
     fn from(blocker: &refused::Blocker) -> Self {
-        let named = |kind: &str, id: Option<String>| match id {
-            Some(id) => format!("{kind}:{id}"),
-            None => kind.to_owned(),
-        };
         let message = reason(blocker.reason, blocker.night);
         Self {
             code: blocker.reason.name().to_owned(),
             night: Some(blocker.night.to_string()),
             layer: match blocker.layer {
                 Layer::Hotel => "hotel".to_owned(),
-                Layer::RoomType(id) => named("room_type", id.map(|id| id.to_string())),
-                Layer::RatePlan(id) => named("rate_plan", id.map(|id| id.to_string())),
+                Layer::RoomType(Some(id)) => format!("room_type:{id}"),
+                Layer::RoomType(None) => "room_type".to_owned(),
+                Layer::RatePlan(Some(id)) => format!("rate_plan:{id}"),
+                Layer::RatePlan(None) => "rate_plan".to_owned(),
                 Layer::Promo => "promo".to_owned(),
             },
             detail: message.to_string(),

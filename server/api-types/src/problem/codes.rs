@@ -16,6 +16,9 @@ mod searches;
 mod things;
 mod webhooks;
 
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
 use holdfast_engine::Code;
 use http::StatusCode;
 
@@ -74,7 +77,11 @@ pub const LINES: &[Known] = lines::LINES;
 
 /// The row of a problem's code.
 pub fn problem(code: &str) -> Option<&'static Known> {
-    PROBLEMS.iter().copied().chain([FIELDS]).find_map(|table| find(table, code))
+    static BY_CODE: LazyLock<HashMap<&str, &Known>> = LazyLock::new(|| {
+        let rows = PROBLEMS.into_iter().chain([FIELDS]).flatten();
+        rows.map(|known| (known.code, known)).collect()
+    });
+    BY_CODE.get(code).copied()
 }
 
 /// The HTTP status of an engine refusal. Replicas do not depend on it.

@@ -86,7 +86,8 @@ struct Policy<C: Clock> {
 #[derive(Debug, Default)]
 pub struct RateHeaders {
     policy: Option<HeaderValue>,
-    left: Option<HeaderValue>,
+    /// Not yet a header, because a batch reports only what its last item has left.
+    left: Option<Left>,
 }
 
 impl Rates {
@@ -158,9 +159,7 @@ impl<C: Clock> Rates<C> {
             refused =
                 policy.and_then(|policy| self.take(policy, self.hasher.hash_one(id), &mut left));
         }
-        let headers =
-            RateHeaders { policy: described.clone(), left: left.as_ref().and_then(Left::header) };
-        (headers, refused)
+        (RateHeaders { policy: described.clone(), left }, refused)
     }
 
     /// Takes one token. Keeps the remaining count in `left` if it is lower than that of the
@@ -186,7 +185,8 @@ impl<C: Clock> Rates<C> {
 impl RateHeaders {
     /// Adds the headers to a reply, unless it has them: a batch knows what its items have left.
     pub fn write(self, headers: &mut HeaderMap) {
-        for (name, value) in [(POLICY, self.policy), (LEFT, self.left)] {
+        let left = self.left.as_ref().and_then(Left::header);
+        for (name, value) in [(POLICY, self.policy), (LEFT, left)] {
             if let Some(value) = value {
                 headers.entry(name).or_insert(value);
             }
@@ -261,6 +261,7 @@ impl<C: Clock> Policy<C> {
 }
 
 /// What is left in a bucket.
+#[derive(Debug)]
 struct Left {
     name: &'static str,
     remaining: u32,

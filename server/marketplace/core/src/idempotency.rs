@@ -2,30 +2,30 @@
 //!
 //! It owns the keys in flight on this node. The log stores the answers.
 
+use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
-use dashmap::DashMap;
-use dashmap::mapref::entry::Entry;
 use holdfast_api_types::error::{Error, KeyError, Unavailable};
 use holdfast_engine::limits::KEY_MS_KEPT;
 use holdfast_engine::state::keys::Stored;
 use holdfast_engine::{Command, Idempotency, Outcome, Owner, Verb};
+use parking_lot::Mutex;
 
 use crate::app::{App, Applied};
 use crate::limits::{IN_FLIGHT_PER_GUEST_MAX, IN_FLIGHT_PER_ORGANISATION_MAX, KEYS_IN_FLIGHT_MAX};
 
 /// Keys whose first request is in flight on this node.
+#[derive(Default)]
 pub struct InFlight {
-    running: Arc<Running>,
+    running: Arc<Mutex<Running>>,
 }
 
+/// One lock serves both tables: they are small, and a request changes them together.
 #[derive(Default)]
 struct Running {
-    keys: DashMap<u128, ()>,
-    /// Their number; counting the table would lock all of it for every request.
-    count: AtomicUsize,
-    of_owners: DashMap<Owner, usize>,
+    keys: HashSet<u128>,
+    of_owners: HashMap<Owner, usize>,
 }
 
 /// How many keys one principal may have in flight.
@@ -35,66 +35,50 @@ fn share_of(owner: Owner) -> usize {
 
 /// Reserves a key until the request ends.
 pub struct Claim {
-    running: Arc<Running>,
+    running: Arc<Mutex<Running>>,
     key: u128,
 }
 
 impl Drop for Claim {
     fn drop(&mut self) {
-        self.running.keys.remove(&self.key);
+        let mut running = self.running.lock();
+        running.keys.remove(&self.key);
         if let Some(owner) = Idempotency::owner_of(self.key)
-            && let Entry::Occupied(mut count) = self.running.of_owners.entry(owner)
+            && let Entry::Occupied(mut count) = running.of_owners.entry(owner)
         {
             *count.get_mut() -= 1;
             if *count.get() == 0 {
                 count.remove();
             }
         }
-        // Relaxed: an independent limit; it publishes nothing.
-        self.running.count.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
 impl InFlight {
     pub fn new() -> Self {
-        Self { running: Arc::default() }
+        Self::default()
     }
 
     /// Refuses if another request has the key, if the principal has too many in flight, or if there
     /// are too many in total.
     pub fn claim(&self, key: u128) -> Result<Claim, Error> {
-        // Relaxed: as in `drop`. A few concurrent requests may exceed the limit slightly.
-        if self.running.count.load(Ordering::Relaxed) >= KEYS_IN_FLIGHT_MAX {
+        let mut running = self.running.lock();
+        let Running { keys, of_owners } = &mut *running;
+        if keys.len() >= KEYS_IN_FLIGHT_MAX {
             return Err(Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }));
         }
-        match self.running.keys.entry(key) {
-            Entry::Occupied(_) => Err(KeyError::InProgress.into()),
-            Entry::Vacant(place) => {
-                self.claim_share(key)?;
-                place.insert(());
-                // Relaxed: as in `drop`.
-                self.running.count.fetch_add(1, Ordering::Relaxed);
-                Ok(Claim { running: self.running.clone(), key })
+        if !keys.insert(key) {
+            return Err(KeyError::InProgress.into());
+        }
+        if let Some(owner) = Idempotency::owner_of(key) {
+            let count = of_owners.entry(owner).or_insert(0);
+            if *count >= share_of(owner) {
+                keys.remove(&key);
+                return Err(KeyError::ShareRunning.into());
             }
+            *count += 1;
         }
-    }
-}
-
-impl InFlight {
-    fn claim_share(&self, key: u128) -> Result<(), Error> {
-        let Some(owner) = Idempotency::owner_of(key) else { return Ok(()) };
-        let mut count = self.running.of_owners.entry(owner).or_insert(0);
-        if *count >= share_of(owner) {
-            return Err(KeyError::ShareRunning.into());
-        }
-        *count += 1;
-        Ok(())
-    }
-}
-
-impl Default for InFlight {
-    fn default() -> Self {
-        Self::new()
+        Ok(Claim { running: Arc::clone(&self.running), key })
     }
 }
 
@@ -175,7 +159,7 @@ mod tests {
             claims.pop();
             assert!(in_flight.claim(key(one, share)).is_ok());
             drop(claims);
-            assert!(in_flight.running.of_owners.is_empty());
+            assert!(in_flight.running.lock().of_owners.is_empty());
         }
     }
 }

@@ -41,7 +41,7 @@ fn fields(body: &Value) -> Vec<&str> {
 }
 
 /// A request to book one room for the night of 20 January.
-fn stay(hotel: &Hotel, token: &str) -> Value {
+pub fn stay(hotel: &Hotel, token: &str) -> Value {
     let mut body = booking("", token);
     body.as_object_mut().unwrap().remove("hold_id");
     body["stay"] = hotel.hold("2027-01-20", "2027-01-21", 1);
@@ -49,7 +49,7 @@ fn stay(hotel: &Hotel, token: &str) -> Value {
 }
 
 /// The held and the sold rooms of that night.
-async fn taken(partner: &Caller, hotel: &Hotel) -> [u64; 2] {
+pub async fn taken(partner: &Caller, hotel: &Hotel) -> [u64; 2] {
     let path = format!("/v1/hotels/{}/inventory?from=2027-01-20&to=2027-01-21", hotel.id);
     let inventory = partner.get(&path).await.expect(200).body;
     ["held", "sold"].map(|name| inventory["items"][0][name].as_u64().unwrap())

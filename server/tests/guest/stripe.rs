@@ -6,6 +6,7 @@ use holdfast_testkit::outside::Running;
 use holdfast_testkit::stripe::Stripe;
 use serde_json::{Value, json};
 
+use crate::guest::batches::{stay, taken};
 use crate::guest::cards::{Till, steps};
 use crate::guest::test_node::booking;
 
@@ -67,6 +68,13 @@ async fn a_fault_of_the_account_is_an_alert_and_declines_no_card() {
     let alert = r#"holdfast_payment_provider_errors_total{cause="account"} 3"#;
     assert!(metrics.render().contains(alert));
     till.book(20, "pm_unknown").await.refuses(422, "payment.token_unknown");
+    // No later request can book the rooms of such a stay.
+    let partner = till.app.partner("chain");
+    let before = taken(&partner, &till.hotel).await;
+    let mut unknown = stay(&till.hotel, "pm_unknown");
+    unknown["payment"]["method"] = "stripe".into();
+    partner.post("/v1/bookings", "stay", &unknown).await.refuses(422, "payment.token_unknown");
+    assert_eq!(taken(&partner, &till.hotel).await, before);
     till.book(20, "pm_card_chargeDeclined").await.refuses(402, "payment.declined");
     assert_eq!(count(&stripe, "customers").await, 0, "those of failed attempts are deleted");
 

@@ -5,7 +5,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api_types::batch::{MinimalBooking, Preferred};
 use holdfast_api_types::booking::draft::BookingDraft;
 use holdfast_api_types::booking::{BookingBody, BookingView};
-use holdfast_api_types::error::Error;
+use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
@@ -92,7 +92,15 @@ pub(crate) fn show(
 /// The problem of a request to book.
 pub(crate) fn refusal(error: Error, draft: &BookingDraft) -> Problem {
     let Some(stay) = &draft.stay else { return Problem::from(error).of_hold(draft.hold) };
+    // The rooms are released by now, so a second run in a cluster would answer `hold.released`.
+    let is_final = matches!(
+        error,
+        Error::Payment(PaymentError::MethodNotTaken | PaymentError::TokenUnknown { .. })
+    );
     let mut problem = holds::refusal(error, stay);
+    if is_final {
+        problem = problem.of_request();
+    }
     if problem.code == Code::PaymentDeclined.name() {
         problem.set_detail(message!("The payment was declined, and the rooms were released."));
     }
@@ -100,4 +108,28 @@ pub(crate) fn refusal(error: Error, draft: &BookingDraft) -> Problem {
         error.pointer.insert_str(0, "/stay");
     }
     problem
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_api_types::json::parse;
+
+    use super::*;
+
+    #[test]
+    fn a_stay_whose_means_of_payment_is_refused_does_not_run_again() {
+        let body = br#"{
+            "stay": {
+                "hotel_id": "htl_1", "check_in": "2027-04-13", "check_out": "2027-04-15",
+                "lines": [{"room_type_id": "rt_1", "rate_plan_id": "rp_1", "adults": 2}]
+            },
+            "guest": {"name": "Ann", "email": "ann@example.com"},
+            "payment": {"method": "mock", "token": "tok_ok"}
+        }"#;
+        let draft = parse::<BookingBody>(body).unwrap().check().unwrap();
+        let unknown = PaymentError::TokenUnknown { method: "mock".to_owned() };
+        for error in [unknown, PaymentError::MethodNotTaken] {
+            assert!(refusal(error.into(), &draft).of_request);
+        }
+    }
 }

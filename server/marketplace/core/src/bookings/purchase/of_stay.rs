@@ -27,12 +27,20 @@ impl Purchase<'_> {
 
     /// Holds the rooms, or finds the hold of an earlier attempt, and books that.
     pub(super) async fn hold_and_pay(&self, stay: &HoldDraft) -> Result<Applied, Error> {
+        // This refusal depends on the rules in force, and nobody confirms it later.
+        if matches!(self.method(), Err(Error::Payment(PaymentError::MethodNotTaken))) {
+            self.by.app.catch_up().await?;
+        }
         self.method()?;
         // Each step claims its own key, so that the request takes one place of the caller's share.
         if let Begun::Stored(applied) = self.by.app.begin(self.idempotency)? {
             return Ok(applied);
         }
         let held = self.by.hold(stay, self.hold_key()).await?;
+        if held.replayed {
+            // A refusal from old state would release the rooms.
+            self.by.app.catch_up().await?;
+        }
         self.pay_and_confirm(Some(held.made.terms.id)).await
     }
 
@@ -45,7 +53,12 @@ impl Purchase<'_> {
         let is_final = match error {
             Error::Refused(_) => !is_for_now(error),
             Error::Payment(error) => {
-                matches!(error, PaymentError::MethodNotTaken | PaymentError::TooManyCodes { .. })
+                matches!(
+                    error,
+                    PaymentError::MethodNotTaken
+                        | PaymentError::TokenUnknown { .. }
+                        | PaymentError::TooManyCodes { .. }
+                )
             }
             _ => false,
         };

@@ -13,6 +13,7 @@ use holdfast_server::payments::{
 use serde_json::json;
 use tokio::sync::Notify;
 
+use crate::guest::batches::stay;
 use crate::guest::test_node::{TestNode, booking};
 
 /// A provider for tests; the token decides when it answers.
@@ -124,6 +125,12 @@ async fn an_authorisation_is_voided_if_the_hold_has_expired_meanwhile() {
     let asked = fickle.asked.lock().unwrap().clone();
     assert_eq!(fickle.voided.lock().unwrap().iter().copied().collect::<Vec<_>>(), asked);
     guest.post("/v1/bookings", "1", &body).await.refuses(410, "hold.expired");
+
+    let mut body = stay(&hotel, "late");
+    body["payment"]["method"] = "fickle".into();
+    guest.post("/v1/bookings", "2", &body).await.refuses(410, "hold.expired");
+    let intent = fickle.asked.lock().unwrap()[1];
+    assert!(fickle.voided.lock().unwrap().contains(&intent));
     app.close().await;
 }
 

@@ -201,11 +201,8 @@ impl Purchase<'_> {
             Some(Authorisation::Granted { reference }) => {
                 let payment = Payment { provider_reference: reference, ..payment };
                 let confirmed = self.confirm(hold, payment).await;
-                let refused = confirmed.as_ref().err().and_then(Error::refused);
-                if refused.is_some_and(|it| it.refusal.code == Code::HoldExpired) {
-                    // The log reports the payment as lapsed too, and then a failure is retried.
-                    let _ =
-                        waits::outside(Box::pin(AUTHORISATIONS.call(provider.void(intent)))).await;
+                if let Err(error) = &confirmed {
+                    void_if_expired(provider, intent, error).await;
                 }
                 confirmed
             }
@@ -355,6 +352,14 @@ impl Purchase<'_> {
         // An expired hold may have another price today.
         let quote = (total == terms.total).then(|| Quote::of(terms, &hotel, reader));
         Some(Price { total, currency: terms.currency, quote })
+    }
+}
+
+/// Voids an authorisation that came too late for its hold. The log reports the payment as lapsed
+/// too, and then a failure is retried; but that may have been before the provider knew it.
+async fn void_if_expired(provider: &dyn PaymentProvider, intent: u128, error: &Error) {
+    if error.refused().is_some_and(|it| it.refusal.code == Code::HoldExpired) {
+        let _ = waits::outside(Box::pin(AUTHORISATIONS.call(provider.void(intent)))).await;
     }
 }
 

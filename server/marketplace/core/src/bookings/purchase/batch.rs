@@ -15,7 +15,7 @@ use holdfast_engine::hold::Status;
 use holdfast_engine::ids::HoldId;
 use holdfast_engine::{Command, Outcome, Verb};
 
-use super::{Method, Purchase, PurchaseOutcome, name, unknown_if_temporary};
+use super::{Method, Purchase, PurchaseOutcome, name, unknown_if_temporary, void_if_expired};
 use crate::app::{App, Applied, Done};
 use crate::batch::{Results, Round, in_order, waves};
 use crate::holds::expected_in;
@@ -54,6 +54,8 @@ enum Next<'a> {
     Everything,
     /// Record an answer of the provider that is neither a yes nor a no.
     Record(Box<Paying<'a>>, Option<Authorisation>),
+    /// The payment with this intent is authorised, but has made no booking.
+    Unconfirmed(&'a dyn PaymentProvider, u128, Error),
     Fail(Error),
 }
 
@@ -147,9 +149,9 @@ async fn run_rounds<'a>(
         }
         match outcome {
             Ok(applied) => results.push((member.position, member.purchase.conclude(Ok(applied)))),
-            // If the hold has expired, the log reports the payment as lapsed, and it is voided.
             Err(error) if is_confirm => {
-                leavers.push(member.leave(Next::Fail(unknown_if_temporary(error))));
+                let next = Next::Unconfirmed(member.provider, member.intent, error);
+                leavers.push(member.leave(next));
             }
             Err(error) => leavers.push(member.leave(Next::Fail(error))),
         }
@@ -261,6 +263,10 @@ impl Leaver<'_> {
                 let Paying { member, payment, .. } = *paying;
                 Box::pin(purchase.record_answer(member.provider, member.hold, payment, answer))
                     .await
+            }
+            Next::Unconfirmed(provider, intent, error) => {
+                void_if_expired(provider, intent, &error).await;
+                Err(unknown_if_temporary(error))
             }
             Next::Fail(error) => Err(error),
         };

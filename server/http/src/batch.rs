@@ -57,7 +57,7 @@ pub struct Batch<'a> {
 impl<'a> Batch<'a> {
     /// Reads a request to `operation`, whose items are requests to `single`. Items beyond the
     /// caller's rate are refused. The first one never is, because the request has paid for it.
-    pub async fn read<T: DeserializeOwned>(
+    pub async fn read<T: DeserializeOwned + Send>(
         state: &'a AppState,
         principal: &'a Principal,
         request: Request,
@@ -71,6 +71,7 @@ impl<'a> Batch<'a> {
         let address = request.extensions().get::<Arrival>().map(|arrival| arrival.address);
         let bytes = body::read_up_to(request, BATCH_BODY_BYTES_MAX).await?;
         let parsed = parse_batch::<T>(&bytes)?;
+        operation.admit_items(&state.app, principal, parsed.len()).await?;
 
         let class = Class::of(&Method::POST, single.path());
         let who = Who::from(principal);

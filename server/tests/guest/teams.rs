@@ -286,7 +286,12 @@ async fn a_pending_organisation_can_write_only_so_often() {
     let app = TestNode::open().await;
     let (owner, partner) = app.founder("one@example.com").await;
     let body = json!({"scopes": ["ari:read"]});
-    for _ in 0..PENDING_WRITES_MAX {
+    // Each item of a batch counts.
+    let batch = || Request::post("/v1/holds/batch").json(&json!({"items": vec![json!({}); 256]}));
+    owner.caller.send(batch()).await.expect(200);
+    // Of a batch that does not fit, only the request counts.
+    owner.caller.send(batch()).await.refuses(403, "partner.pending");
+    for _ in 257..PENDING_WRITES_MAX {
         owner.caller.post(KEYS, "k", &body).await.expect(201);
     }
     owner.caller.post(KEYS, "k", &body).await.refuses(403, "partner.pending");

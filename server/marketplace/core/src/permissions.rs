@@ -183,6 +183,22 @@ impl Operation {
         }
         Ok(())
     }
+
+    /// Counts each item of a pending organisation's batch as a write. [`Self::admit`] has counted
+    /// the first.
+    pub async fn admit_items(
+        self,
+        app: &App,
+        caller: &Principal,
+        items: usize,
+    ) -> Result<(), Error> {
+        let more = u32::try_from(items.saturating_sub(1)).unwrap_or(u32::MAX);
+        let is_pending = more > 0 && self.restriction(app, caller) == Some(Status::Pending);
+        if let Some(organisation) = caller.org.filter(|_| is_pending) {
+            Box::pin(app.count_pending_writes(organisation, more)).await?;
+        }
+        Ok(())
+    }
 }
 
 /// `GET /v1/hotels/{id}/offers` is `get_hotels_by_id_offers`.

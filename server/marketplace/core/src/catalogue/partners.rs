@@ -73,15 +73,18 @@ impl App {
     /// Counts a request of a pending organisation. Anybody can found one, so it must not be able to
     /// fill a partner's shares.
     pub async fn count_pending_write(&self, id: PartnerId) -> Result<(), Error> {
+        self.count_pending_writes(id, 1).await
+    }
+
+    /// The same for several writes: all of them, or none.
+    pub(crate) async fn count_pending_writes(&self, id: PartnerId, more: u32) -> Result<(), Error> {
         let counted = self.transact(|transaction| {
-            match transaction.get(id.0)? {
-                Some(Application { writes: PENDING_WRITES_MAX.. }) => {
+            if let Some(Application { writes }) = transaction.get(id.0)? {
+                let writes = writes.saturating_add(more);
+                if writes > PENDING_WRITES_MAX {
                     return Err(Error::PendingWrites);
                 }
-                Some(Application { writes }) => {
-                    transaction.put(id.0, &Application { writes: writes + 1 });
-                }
-                None => {}
+                transaction.put(id.0, &Application { writes });
             }
             Ok(())
         });

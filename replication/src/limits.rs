@@ -13,9 +13,10 @@ pub const QUEUE_BYTES_MAX: usize = 256 * 1024 * 1024;
 /// Commands of one guest that may be in flight, from submission to outcome. This holds on the
 /// node that the guest calls. If there are more, that guest's submissions get `Busy`.
 pub const COMMANDS_PER_GUEST_MAX: usize = 256;
-/// The same for one partner or admin. Commands of `submit_many` do not count: a bulk stream has one
-/// command in flight, and each partner may have only some of the streams.
-pub const COMMANDS_PER_ORGANISATION_MAX: usize = 2_048;
+/// The same for one partner, agent or admin: 16 full batches with two commands for each item.
+/// Commands of `submit_many` do not count: a bulk stream has one command in flight, and each partner
+/// may have only some of the streams.
+pub const COMMANDS_PER_ORGANISATION_MAX: usize = 8_192;
 /// Encoded bytes of those commands, for one guest, partner or admin.
 pub const COMMAND_BYTES_PER_PRINCIPAL_MAX: usize = 16 * 1024 * 1024;
 /// Commands in one log entry.
@@ -166,7 +167,7 @@ pub const PEER_RETRY_AFTER_MAX: Duration = Duration::from_secs(2);
 pub const PEER_SILENCE_MAX: Duration = Duration::from_secs(2);
 /// Commands on a follower that may wait for the leader's answer. If there are more, a submission
 /// gets `Busy`.
-pub const FORWARDS_MAX: usize = 16_384;
+pub const FORWARDS_MAX: usize = 32_768;
 /// Commands whose outcomes a follower keeps for those who forwarded them. There is no limit per
 /// principal, because an outcome is taken as soon as it is there.
 pub const RECENT_COMMANDS_MAX: usize = 65_536;

@@ -89,7 +89,27 @@ impl Round {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_api_types::limits::BATCH_ITEMS_MAX;
+    use holdfast_replication::limits::{
+        COMMANDS_PER_GUEST_MAX, COMMANDS_PER_ORGANISATION_MAX, FORWARDS_MAX, MANY_COMMANDS_MAX,
+    };
+
     use super::*;
+    use crate::limits::IN_FLIGHT_PER_ORGANISATION_MAX;
+
+    /// A stay has two commands in a round.
+    #[test]
+    fn sixteen_full_batches_fit_a_share_and_leave_room_for_others() {
+        for (wanted, most) in [
+            (2 * BATCH_ITEMS_MAX, MANY_COMMANDS_MAX),
+            (16 * BATCH_ITEMS_MAX, IN_FLIGHT_PER_ORGANISATION_MAX),
+            (2 * IN_FLIGHT_PER_ORGANISATION_MAX, COMMANDS_PER_ORGANISATION_MAX),
+            (2 * IN_FLIGHT_PER_GUEST_MAX, COMMANDS_PER_GUEST_MAX),
+            (4 * COMMANDS_PER_ORGANISATION_MAX, FORWARDS_MAX),
+        ] {
+            assert!(wanted <= most, "{wanted} > {most}");
+        }
+    }
 
     #[test]
     fn a_wave_has_each_key_once_and_fits_the_share() {

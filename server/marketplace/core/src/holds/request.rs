@@ -212,12 +212,13 @@ impl HoldRequest {
             } else {
                 reader.applied_index()
             };
+            let is_short = reader.is_short(hold.hotel, &hold.demand(), app.now_ms());
             // A retry may meet the rooms that its own first attempt has taken; the log knows the
-            // key.
+            // key. It is read after the cells, because apply writes it after them.
             if reader.stored(key.key).is_some() {
                 break;
             }
-            if reader.is_short(hold.hotel, &hold.demand(), app.now_ms()) {
+            if is_short {
                 return self.refuse(app, index);
             }
             // Rooms came free or holds came due. Not all who see that may go to the log.

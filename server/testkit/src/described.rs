@@ -137,8 +137,14 @@ fn faults(operation: &'static Value, seen: &Seen<'_>) -> Vec<String> {
         return vec![format!("status {} is not declared", seen.status)];
     }
     let mut faults = header_faults(declared, seen);
-    // The description of `Prefer` names the fields of a minimal hold or booking.
-    if seen.status != 201 || seen.header("preference-applied").is_none() {
+    if seen.status == 201 && seen.header("preference-applied").is_some() {
+        let mut schema = declared["x-minimal"].clone();
+        close(&mut schema);
+        faults.extend(body_faults(
+            &json!({"content": {"application/json": {"schema": schema}}}),
+            seen,
+        ));
+    } else {
         faults.extend(body_faults(declared, seen));
     }
     // A batch is taken even if some of its items are not.

@@ -51,6 +51,11 @@ fn declare_one(operation: Operation, described: &mut Value, schemas: &Map<String
             reply["description"] = json!(if number == 201 { "Created." } else { "Success." });
         }
         reply["headers"] = headers::of_reply(number, &facts);
+        if number == 201
+            && let Some(schema) = minimal(operation, schemas)
+        {
+            reply["x-minimal"] = schema;
+        }
     }
     if operation.method() == Method::GET && facts.tagged {
         let headers = headers::of_reply(304, &facts);
@@ -59,6 +64,27 @@ fn declare_one(operation: Operation, described: &mut Value, schemas: &Map<String
     }
     for (status, known) in by_status(&codes) {
         replies.insert(status.to_string(), refusal(status, &known, &facts));
+    }
+}
+
+/// The schema of a reply to `Prefer: return=minimal`. It stands beside that of the full reply,
+/// because a choice of the two would make the fields of generated clients optional.
+fn minimal(operation: Operation, schemas: &Map<String, Value>) -> Option<Value> {
+    let part = |name: &str, fields: &[&str]| {
+        let field = |it: &&str| ((*it).to_owned(), schemas[name]["properties"][*it].clone());
+        let properties: Map<_, _> = fields.iter().map(field).collect();
+        json!({"type": "object", "required": fields, "properties": properties})
+    };
+    match operation {
+        Operation::CreateHold => {
+            let mut hold = part("HoldView", &["id", "status", "quote", "expires_at"]);
+            hold["properties"]["quote"] = part("QuoteView", &["total"]);
+            Some(hold)
+        }
+        Operation::CreateBooking => {
+            Some(part("BookingView", &["id", "reference", "status", "total", "version"]))
+        }
+        _ => None,
     }
 }
 

@@ -168,7 +168,8 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("province", "The province's ISO 3166-2 code.", Province),
     ("quantity", "Number of rooms.", ROOMS),
     ("Prefer", "With `return=minimal`, a new hold has only `id`, `status`, `quote.total` and `expires_at`, \
-        and a new booking only `id`, `reference`, `status`, `total` and `version`.", Plain),
+        and a new booking only `id`, `reference`, `status`, `total` and `version`. The 201 reply of the \
+        single route has their schema as `x-minimal`.", Plain),
     ("quote", "The price.", Plain),
     ("rate_plan", "The rate plan's id.", Id("rp")),
     ("rate_plan_id", "The rate plan's id.", Id("rp")),

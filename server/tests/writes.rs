@@ -14,6 +14,7 @@ mod lag;
 mod payments;
 mod photos;
 mod receipts;
+mod stays;
 mod test_cluster;
 mod webhooks;
 mod world;

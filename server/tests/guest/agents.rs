@@ -75,6 +75,9 @@ async fn agents_wait_for_the_second_rules_and_a_key_acts_for_its_agent_until_it_
     let stay = hotel.hold("2027-01-12", "2027-01-14", 1);
     let new = json!({"agent": "siam", "name": "Site"});
     agent.post("/v1/holds", "k", &stay).await.refuses(503, "engine.upgrading");
+    for path in ["/v1/holds/batch", "/v1/bookings/batch"] {
+        agent.post(path, "k", &json!({"items": [{}]})).await.refuses(503, "engine.upgrading");
+    }
     admin.post(KEYS, "k", &new).await.refuses(503, "engine.upgrading");
     agent.get("/v1/bookings").await.expect(200);
     app.state.node().raise_versions().await;

@@ -1,6 +1,7 @@
 //! Batches of holds and of bookings, bookings of a stay, and minimal replies.
 
 use holdfast_server::client::Request;
+use holdfast_testkit::nodes::until;
 use http::HeaderName;
 use serde_json::{Value, json};
 
@@ -92,6 +93,18 @@ async fn each_hold_of_a_batch_is_decided_alone_and_shares_its_key_with_the_singl
     assert!(!body(7)["title"].as_str().unwrap().is_ascii(), "{}", body(7));
     assert_eq!(body(7)["trace_id"], answer.header("traceparent").unwrap()[3..35]);
     assert_eq!(taken(&partner, &hotel).await, [3, 0]);
+
+    // Each new hold has its own record, which names the request.
+    let admin = app.admin();
+    let audit = async || admin.get("/v1/admin/audit?type=hold.created").await.body["items"].clone();
+    until("the audit", async || audit().await[2].is_object()).await;
+    let records = audit().await;
+    let records = records.as_array().unwrap().iter();
+    let of_batch: Vec<_> = records.filter(|it| it["trace_id"] == body(7)["trace_id"]).collect();
+    assert_eq!(of_batch.len(), 2, "{of_batch:?}");
+    for record in of_batch {
+        assert_eq!([&record["role"], &record["door"]], ["partner", "post_holds_batch"]);
+    }
 
     let again = partner.post("/v1/holds", "b", &one).await.expect(201);
     assert!(again.is_replayed());

@@ -12,6 +12,7 @@ use ring::hmac;
 use serde_json::{Value, json};
 
 use crate::guest::archive::wait_until_archived;
+use crate::guest::batches::{stay, taken};
 use crate::guest::cards::{GUEST, Till, amount, steps};
 use crate::guest::people::PASSWORD;
 use crate::guest::test_node::{Answer, Caller};
@@ -86,6 +87,11 @@ async fn without_a_payee_nothing_is_recorded_and_a_stay_that_costs_nothing_gets_
     let till = open(None).await;
     let mut order = till.order(20, json!({"method": "promptpay"})).await;
     till.send(&order).await.refuses(422, "payment.method_not_taken");
+    let (guest, desk) = (till.app.guest("ann"), till.app.partner("chain"));
+    let mut at_once = stay(&till.hotel, "");
+    at_once["payment"] = json!({"method": "promptpay"});
+    guest.post("/v1/bookings", "early", &at_once).await.refuses(422, "payment.method_not_taken");
+    assert_eq!(taken(&desk, &till.hotel).await, [1, 0], "the stay has left no hold");
     order["payment"] = json!({"method": "mock", "token": "tok_ok"});
     till.send(&order).await.expect(201);
     till.put(
@@ -94,6 +100,14 @@ async fn without_a_payee_nothing_is_recorded_and_a_stay_that_costs_nothing_gets_
     )
     .await
     .expect(200);
+    // With a payee, a stay waits for its money under one key.
+    let asked = guest.post("/v1/bookings", "stay", &at_once).await.expect(202);
+    let again = guest.post("/v1/bookings", "stay", &at_once).await.expect(202);
+    assert!(again.is_replayed() && again.body == asked.body);
+    assert_eq!(taken(&desk, &till.hotel).await, [1, 1]);
+    till.report(&asked.id(), "payment/confirm", &json!({})).await.expect(200);
+    assert_eq!(taken(&desk, &till.hotel).await, [0, 2]);
+
     till.set_deposit(0).await;
     ask(&till).await.refuses(422, "payment.method_not_taken");
     let (partner, mut free) =

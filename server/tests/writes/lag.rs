@@ -168,6 +168,17 @@ async fn a_write_can_be_read_at_once_on_the_same_node() {
         read_back += 1;
     }
     assert!(read_back >= 20, "{read_back}");
+
+    // A follower answers for availability too.
+    let hold = world.hold_body(&world.large, 20, 1);
+    let question = json!({
+        "hotel_ids": [world.hotel], "check_in": hold["check_in"], "check_out": hold["check_out"],
+        "adults": 2,
+    });
+    let question = Request::post("/v1/availability").json(&question);
+    let found: Value = app.send_with(here, None, &question).await.json().unwrap();
+    assert_eq!(found["items"][0]["hotel_id"], world.hotel.as_str(), "{found}");
+    assert!(found["items"][0]["offer"].is_object(), "{found}");
     app.close().await;
 }
 

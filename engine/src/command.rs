@@ -11,6 +11,7 @@ mod cancel;
 mod catalogue;
 mod check_in;
 mod check_out;
+mod cold;
 mod confirm;
 mod confirm_feed;
 mod decide;
@@ -43,6 +44,7 @@ pub use catalogue::{
 };
 pub use check_in::CheckIn;
 pub use check_out::CheckOut;
+pub use cold::{Cold, Recall};
 pub use confirm::Confirm;
 pub use confirm_feed::ConfirmFeed;
 pub use decide::{Act, Decide};
@@ -66,7 +68,7 @@ pub use waitlist::{JoinWaitlist, LeaveWaitlist};
 
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
-use crate::ids::PartnerId;
+use crate::ids::{HoldId, PartnerId};
 
 /// Who makes a request. The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -160,6 +162,9 @@ pub struct Idempotency {
 }
 
 impl Idempotency {
+    /// The fingerprint of a request whose key alone decides.
+    pub const ANY_REQUEST: u128 = u128::MAX;
+
     /// The key for a request of `principal`, made from the digest of that request.
     #[must_use]
     pub fn of(principal: Principal, digest: u128, fingerprint: u128) -> Self {
@@ -173,7 +178,9 @@ impl Idempotency {
     #[must_use]
     pub const fn repeats(self, before: u128) -> bool {
         const WAY: u32 = u128::BITS - 8;
-        self.fingerprint == before || self.fingerprint >> WAY != before >> WAY
+        self.fingerprint == before
+            || self.fingerprint == Self::ANY_REQUEST
+            || self.fingerprint >> WAY != before >> WAY
     }
 
     /// The owner named in a key; `None` if it names none.
@@ -263,9 +270,27 @@ pub enum Verb {
     ConfirmFeed(ConfirmFeed),
     Transact(Box<Transact>),
     Decide(Box<Decide>),
+    Cold(Cold),
 }
 
 impl Verb {
+    /// The existing hold that it is about.
+    #[must_use]
+    pub fn hold(&self) -> Option<HoldId> {
+        match self {
+            Self::Extend(extend) => Some(extend.hold),
+            Self::Release(release) => Some(release.hold),
+            Self::BeginPayment(payment) => Some(payment.hold),
+            Self::DeclinePayment(payment) => Some(payment.hold),
+            Self::Confirm(confirm) => Some(confirm.hold),
+            Self::Transact(transact) => match &transact.along {
+                Some(Along::Pay(pay)) => pay.hold(),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
     /// Who requests it; `None` for commands of the log itself or of the deployment.
     #[must_use]
     pub const fn principal(&self) -> Option<Principal> {
@@ -275,6 +300,7 @@ impl Verb {
             | Self::Sweep(_)
             | Self::AddPartner(_)
             | Self::Archive(_)
+            | Self::Cold(_)
             | Self::SetVersion(_)
             | Self::ConfirmFeed(_) => return None,
             Self::Transact(verb) => return verb.principal,

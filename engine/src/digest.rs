@@ -134,7 +134,8 @@ impl Writer {
             keys: Sum::of_table(&shared.keys, |key, answer| {
                 let stored = answer.unpack();
                 (*key, stored.fingerprint, stored.at_ms, digest_outcome(&stored.outcome))
-            }),
+            })
+            .wrapping_add(self.digest_cold()),
             references: self.digest_references(),
             sources: Sum::of_table(&shared.sources, |name, seq| (name.clone(), *seq)),
             guest_keys: Sum::of_table(&shared.guest_keys, |guest, keys| (*guest, keys.clone())),
@@ -298,6 +299,7 @@ fn digest_outcome(outcome: &Outcome) -> u128 {
         }
         Outcome::Answered(answer) => encode_into(&(19u8, answer), &mut bytes),
         Outcome::Outdated => bytes.push(20),
+        Outcome::Cold(met) => encode_into(&(21u8, met), &mut bytes),
         Outcome::Promo(promo) => {
             encode_into(&(18u8, promo.id, promo.version, promo.removed), &mut bytes);
         }

@@ -228,7 +228,7 @@ pub struct Confirming {
 }
 
 /// A hold in its current state.
-#[derive(Debug, Clone, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Hold {
     pub terms: Arc<Terms>,
     pub status: Status,

@@ -24,6 +24,7 @@ pub mod calendar;
 pub mod catalogue;
 pub mod civil;
 pub mod codec;
+pub mod cold;
 pub mod command;
 pub mod digest;
 pub mod dry_run;

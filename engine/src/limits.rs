@@ -99,6 +99,23 @@ pub const HOLDS_MAX: usize = 16_000_000;
 pub const HOLDS_PER_GUEST_MAX: usize = 4_096;
 /// Of those, how many one partner or admin may have.
 pub const HOLDS_PER_ORGANISATION_MAX: usize = 1_000_000;
+/// From rules 2 on, an organisation may have this many times its shares of keys and holds, which
+/// then count only what is in memory.
+pub const ORGANISATION_SHARE_FACTOR: usize = 8;
+/// Answers of one lane that stay in memory from rules 2 on. Older ones become cold.
+pub const COLD_KEEP: u32 = 262_144;
+/// Times that many may stay while their holds are live. Ended holds without an answer become cold
+/// when as many have ended after them.
+pub const COLD_PATIENCE: usize = 12;
+/// Answers in one block of cold records.
+pub const COLD_BLOCK_ANSWERS: usize = 1_024;
+/// Blocks in one generation, which is one file.
+pub const COLD_GENERATION_BLOCKS: u64 = 64;
+/// Blocks of one lane that are kept for [`KEY_MS_KEPT`]. With more, the oldest is kept for
+/// [`KEY_MS_SURE`].
+pub const COLD_BLOCKS_KEPT: usize = 32_768;
+/// Blocks of one lane. At this limit, nothing more becomes cold, and the tables fill.
+pub const COLD_BLOCKS_MAX: usize = 262_144;
 /// Bookings in memory. At this limit, a confirmation is refused.
 pub const BOOKINGS_MAX: usize = 64_000_000;
 /// Of those, how many one guest may have.

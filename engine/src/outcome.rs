@@ -11,6 +11,7 @@ use crate::booking::Booking;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
+use crate::cold::Met;
 use crate::hold::{Hold, Terms};
 use crate::promo::Promo;
 use crate::quote::tax::Table;
@@ -63,6 +64,8 @@ pub enum Outcome {
     Answered(Arc<[u8]>),
     /// What a transaction had read has changed. Nothing was written: read and decide again.
     Outdated,
+    /// The command has met a record that is not in memory. Never stored.
+    Cold(Box<Met>),
 }
 
 impl From<Code> for Outcome {

@@ -5,7 +5,7 @@
 //! version, and decides as before under the earlier ones. **Invariant**: what a log means under a
 //! version never changes.
 
-use crate::limits::HOLD_EXTENSIONS_MAX;
+use crate::limits::{HOLD_EXTENSIONS_MAX, ORGANISATION_SHARE_FACTOR};
 use crate::trial;
 
 /// A version of the rules.
@@ -43,6 +43,18 @@ impl Rules {
     #[must_use]
     pub const fn at_least(self, version: u32) -> bool {
         self.0 >= version
+    }
+
+    /// Whether answers and ended holds leave memory when there are many ([`crate::cold`]).
+    #[must_use]
+    pub const fn has_cold_records(self) -> bool {
+        self.at_least(Self::WHO_PAYS.0)
+    }
+
+    /// The factor for an organisation's shares of the keys and the holds in memory.
+    #[must_use]
+    pub const fn organisation_share_factor(self) -> usize {
+        if self.has_cold_records() { ORGANISATION_SHARE_FACTOR } else { 1 }
     }
 
     /// Times a hold may be extended.

@@ -11,6 +11,7 @@ mod bounds;
 mod capture;
 mod check_outs;
 mod closures;
+mod cooling;
 mod damage;
 mod due;
 pub(crate) mod expiry;

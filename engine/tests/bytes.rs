@@ -16,7 +16,7 @@ use holdfast_engine::catalogue::{
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::genesis::Quota;
-use holdfast_engine::command::{Act, AddPromo, ChangePromo, Decide, RemovePromo};
+use holdfast_engine::command::{Act, AddPromo, ChangePromo, Cold, Decide, RemovePromo};
 use holdfast_engine::command::{
     AddBlock, AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Along, Archive, BeginPayment,
     Cancel, ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
@@ -93,11 +93,12 @@ pub fn name(verb: &Verb) -> &'static str {
         Verb::ConfirmFeed(_) => "confirm_feed",
         Verb::Transact(_) => "transact",
         Verb::Decide(_) => "decide",
+        Verb::Cold(_) => "cold",
     }
 }
 
 /// The number of verbs that [`name`] knows.
-const VERBS: usize = 39;
+const VERBS: usize = 40;
 
 fn hotel() -> HotelDraft {
     HotelDraft {
@@ -457,6 +458,7 @@ pub fn samples() -> Vec<Verb> {
                 reason: Reason::Staff("a".to_owned()),
             },
         })),
+        Verb::Cold(Cold::Keep(2)),
     ]
 }
 

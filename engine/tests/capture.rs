@@ -17,7 +17,7 @@ use crate::world::{DAY, World, stay};
 type Records = Vec<(Part, Vec<u8>)>;
 
 /// The records of a capture. Calls `meanwhile` after each one.
-fn records(capture: Capture, mut meanwhile: impl FnMut()) -> Records {
+pub fn records(capture: Capture, mut meanwhile: impl FnMut()) -> Records {
     let mut records = Vec::new();
     let put = |part: Part, record: &[u8]| {
         records.push((part, record.to_vec()));
@@ -28,7 +28,7 @@ fn records(capture: Capture, mut meanwhile: impl FnMut()) -> Records {
     records
 }
 
-fn load(records: &Records) -> Result<(Writer, Reader), LoadError> {
+pub fn load(records: &Records) -> Result<(Writer, Reader), LoadError> {
     let mut loading = State::load();
     for (part, record) in records {
         loading.put(Decoded::of(*part, record.clone())?)?;
@@ -55,7 +55,7 @@ impl<'a> Rest<'a> {
 }
 
 /// What the verifier finds in a state without its log.
-fn findings(writer: &Writer) -> Vec<Finding> {
+pub fn findings(writer: &Writer) -> Vec<Finding> {
     let mut verifier = Verifier::new(0);
     verifier.begin(writer);
     verifier.findings().to_vec()

@@ -8,6 +8,7 @@ mod bounds;
 mod bytes;
 mod calendar;
 mod capture;
+mod cold;
 mod determinism;
 mod dry_run;
 mod expiry;

@@ -85,6 +85,7 @@ fn kind(outcome: &Outcome) -> Is {
         Outcome::Block(block) => Block(block.status),
         Outcome::Waitlist(entry) => Waitlist(entry.status),
         Outcome::Answered(_) | Outcome::Outdated => unreachable!("no table has a transaction"),
+        Outcome::Cold(_) => unreachable!("no table has a cold record"),
         Outcome::Promo(promo) => Promo(promo.version, promo.removed),
     }
 }

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use holdfast_engine::command::{ConfirmFeed, SetVersion};
+use holdfast_engine::command::{Cold, ConfirmFeed, SetVersion};
 use holdfast_engine::event::Position;
 use holdfast_engine::{Able, Batch, Command, Outcome, State, Verb, Versioned, codec};
 use xxhash_rust::xxh3::xxh3_64;
@@ -176,7 +176,7 @@ fn logs_of_today() -> Vec<Vec<Batch>> {
     let same = SetVersion { of: Versioned::Rules, version: Versioned::Rules.base() };
     let reader = "mirror".to_owned();
     let confirm = ConfirmFeed { reader, upto: Some(Position { index: 1, ordinal: 0 }) };
-    let verbs = [Verb::SetVersion(same), Verb::ConfirmFeed(confirm)];
+    let verbs = [Verb::SetVersion(same), Verb::ConfirmFeed(confirm), Verb::Cold(Cold::Keep(2))];
     logs[0].last_mut().unwrap().commands.extend(verbs.map(Command::plain));
     logs.extend(logs_of(registry::every_answer));
     logs

@@ -31,6 +31,14 @@ pub enum Pay {
 }
 
 impl Pay {
+    pub(super) fn hold(&self) -> Option<HoldId> {
+        match self {
+            Self::Await(wait) => Some(wait.hold),
+            Self::Arrive(confirm) => Some(confirm.hold),
+            Self::Record(_) | Self::Agreed(_) => None,
+        }
+    }
+
     pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
         match self {
             Self::Record(record) => record.run(writer),

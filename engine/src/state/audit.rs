@@ -60,9 +60,9 @@ impl Writer {
         self.retired_before(first)
     }
 
-    /// Stored answers by age: when each was given, and its key.
+    /// Stored answers by lane and age: when each was given, and its key.
     pub(crate) fn keys_by_age(&self) -> impl Iterator<Item = (LogTimeMs, u128)> {
-        self.keys.by_age()
+        self.keys.by_age().chain(self.cooling.bulk_keys.by_age())
     }
 
     /// The waitlist's queues and counters.

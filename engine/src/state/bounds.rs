@@ -5,12 +5,13 @@
 
 use crate::command::Principal;
 use crate::limits::{
-    BOOKINGS_MAX, BOOKINGS_PER_GUEST_MAX, BOOKINGS_PER_ORGANISATION_MAX, DRAFTS_PER_PARTNER_MAX,
-    HOLDS_MAX, HOLDS_PER_GUEST_MAX, HOLDS_PER_ORGANISATION_MAX, HOTELS_MAX, HOTELS_PER_PARTNER_MAX,
-    KEYS_MAX, KEYS_PER_GUEST_MAX, KEYS_PER_ORGANISATION_MAX, OVERLAY_NIGHTS_MAX,
-    OVERLAY_NIGHTS_PER_PARTNER_MAX, RATE_PLANS_MAX, RATE_PLANS_PER_PARTNER_MAX, REFERENCES_MAX,
-    REFERENCES_PER_GUEST_MAX, REFERENCES_PER_PARTNER_MAX, REGISTRY_RECORDS_MAX, ROOM_TYPES_MAX,
-    ROOM_TYPES_PER_PARTNER_MAX, SOURCES_MAX, SOURCES_PER_PARTNER_MAX,
+    BOOKINGS_MAX, BOOKINGS_PER_GUEST_MAX, BOOKINGS_PER_ORGANISATION_MAX, COLD_BLOCKS_KEPT,
+    COLD_BLOCKS_MAX, DRAFTS_PER_PARTNER_MAX, HOLDS_MAX, HOLDS_PER_GUEST_MAX,
+    HOLDS_PER_ORGANISATION_MAX, HOTELS_MAX, HOTELS_PER_PARTNER_MAX, KEYS_MAX, KEYS_PER_GUEST_MAX,
+    KEYS_PER_ORGANISATION_MAX, OVERLAY_NIGHTS_MAX, OVERLAY_NIGHTS_PER_PARTNER_MAX, RATE_PLANS_MAX,
+    RATE_PLANS_PER_PARTNER_MAX, REFERENCES_MAX, REFERENCES_PER_GUEST_MAX,
+    REFERENCES_PER_PARTNER_MAX, REGISTRY_RECORDS_MAX, ROOM_TYPES_MAX, ROOM_TYPES_PER_PARTNER_MAX,
+    SOURCES_MAX, SOURCES_PER_PARTNER_MAX,
 };
 
 /// The greatest number of records in each table.
@@ -20,6 +21,9 @@ pub struct Bounds {
     pub keys: usize,
     /// Holds, live and ended.
     pub holds: usize,
+    /// Blocks of cold records in one lane, and how many of them are kept for a day.
+    pub cold_blocks: usize,
+    pub cold_blocks_kept: usize,
     /// Bookings in memory.
     pub bookings: usize,
     /// Client references of holds and bookings.
@@ -86,6 +90,8 @@ impl Default for Bounds {
         Self {
             keys: KEYS_MAX,
             holds: HOLDS_MAX,
+            cold_blocks: COLD_BLOCKS_MAX,
+            cold_blocks_kept: COLD_BLOCKS_KEPT,
             bookings: BOOKINGS_MAX,
             references: REFERENCES_MAX,
             references_of_guest: REFERENCES_PER_GUEST_MAX,

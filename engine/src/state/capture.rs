@@ -21,6 +21,7 @@ pub(super) use head::{Head, WaitingHead};
 pub use load::{Decoded, LoadError, Loading};
 pub use part::Part;
 
+use super::cooling;
 use super::expiry;
 use super::keys::Key;
 use super::listing::Listing;
@@ -57,6 +58,7 @@ pub struct Capture {
     closures: Closures,
     archived_until: Night,
     keys_by_age: Kept<(LogTimeMs, Key)>,
+    cold: cooling::Captured,
     references_until: BTreeMap<Night, Kept<Name>>,
     expiry: expiry::Kept,
     ended: Kept<(LogTimeMs, HoldId)>,
@@ -103,6 +105,7 @@ impl Writer {
             hotel_holds: _,
             closures,
             keys,
+            cooling,
             usage,
             agent_holds: _,
             references,
@@ -155,6 +158,7 @@ impl Writer {
             closures: closures.clone(),
             archived_until: shared.history.archived_until(),
             keys_by_age: keys.keep(),
+            cold: cooling.capture(shared),
             references_until: references_until
                 .iter_mut()
                 .map(|(at, it)| (*at, it.keep()))
@@ -234,7 +238,9 @@ impl Capture {
         self.write_calendar(Part::Rates, rates, &mut out)?;
         self.write_stays(&mut out)?;
         self.write_books(&mut out)?;
-        self.write_for_reports(&mut out)
+        self.write_for_reports(&mut out)?;
+        let mut cold = self.cold.records();
+        cold.try_for_each(|record| out.put(Part::Cold, &record))
     }
 
     fn write_catalogue<E>(

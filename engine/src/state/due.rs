@@ -49,9 +49,9 @@ impl Writer {
             }
             Due::Partner(partner) => self.hotels_of(partner).iter().any(in_hotel),
             Due::Hold(hold) => self.shared.holds.look(&hold, |hold| hold.is_due(now)) == Some(true),
-            Due::EndedHold => {
-                self.ended.first().is_some_and(|(at, _)| now >= *at + ENDED_HOLD_MS_SURE)
-            }
+            Due::EndedHold => self.ended.first().is_some_and(|&(at, hold)| {
+                now >= at + ENDED_HOLD_MS_SURE && !self.is_recalled(hold)
+            }),
         }
     }
 

@@ -1,4 +1,4 @@
-//! Idempotency keys and their answers, kept for a day and limited in number.
+//! Idempotency keys and their answers in memory, kept for a day and limited in number.
 //!
 //! Doors read the table while apply writes it. **Invariant**: an answer is kept for at least
 //! [`KEY_MS_SURE`]; a command that needs its place sooner is refused.
@@ -68,6 +68,20 @@ impl Forgetting {
     /// When each answer was given, and its key, oldest first.
     pub fn by_age(&self) -> impl Iterator<Item = (LogTimeMs, u128)> {
         self.by_age.iter().map(|&(at, key)| (at, key.0))
+    }
+
+    pub(super) const fn count(&self) -> usize {
+        self.by_age.len()
+    }
+
+    /// The key at a position, counted from the oldest.
+    pub(super) fn key_at(&self, at: usize) -> Option<Key> {
+        self.by_age.get(at).map(|&(_, key)| key)
+    }
+
+    /// Takes the oldest key. The caller removes its answer.
+    pub(super) fn pop(&mut self) -> Option<Key> {
+        self.by_age.pop().map(|(_, key)| key)
     }
 
     /// The current order of ages, for a capture.

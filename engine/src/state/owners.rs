@@ -98,6 +98,11 @@ impl Owners {
         self.kept.remove(owner, kept);
     }
 
+    #[inline]
+    pub(super) fn count(&self, owner: Owner, kept: Kept) -> u32 {
+        self.kept.get(owner, kept)
+    }
+
     pub(crate) fn stock_up(&mut self, partner: PartnerId, stock: Stock) {
         if let Some(count) = self.stock.entry(partner).or_default().get_mut(stock.at()) {
             *count = count.saturating_add(1);
@@ -147,7 +152,13 @@ impl Writer {
 
     fn check_owner(&self, owner: Owner, kept: Kept) -> Result<(), Refusal> {
         let share = kept.share(&self.bounds.shares);
-        let most = if owner.is_guest() { share.guest } else { share.organisation };
+        let most = match kept {
+            _ if owner.is_guest() => share.guest,
+            Kept::Keys | Kept::Holds => {
+                share.organisation.saturating_mul(self.shared.rules().organisation_share_factor())
+            }
+            Kept::Bookings => share.organisation,
+        };
         if self.is_legacy || (self.owners.kept.get(owner, kept) as usize) < most {
             return Ok(());
         }

@@ -11,6 +11,7 @@ use super::Writer;
 use super::hotel_holds::HotelHolds;
 use super::keys::Key;
 use crate::catalogue::Tier;
+use crate::cold::Name;
 use crate::command::{Command, Principal, Verb};
 use crate::hold::Terms;
 use crate::ids::{HoldId, HotelIx, UserId};
@@ -43,7 +44,7 @@ impl Writer {
         self.prefetch_queue_fronts(|| {
             commands.iter().filter_map(|command| self.hotel_due(command))
         });
-        let named = self.prefetch_ends(commands.iter().filter_map(|it| hold_named(&it.verb)));
+        let named = self.prefetch_ends(commands.iter().filter_map(|it| it.verb.hold()));
         if commands.iter().any(|command| matches!(command.verb, Verb::Confirm(_))) {
             named.iter().for_each(|terms| self.shared.arrivals.prefetch::<false>(terms.hotel));
             named.iter().for_each(|terms| self.shared.arrivals.prefetch::<true>(terms.hotel));
@@ -54,6 +55,7 @@ impl Writer {
     fn prefetch_named(&self, command: &Command) {
         if let Some(idempotency) = &command.idempotency {
             self.shared.keys.prefetch(&Key(idempotency.key));
+            self.shared.cold.prefetch(Name::Key(idempotency.key));
         }
         match &command.verb {
             Verb::Hold(hold) => {
@@ -79,7 +81,7 @@ impl Writer {
             }
             _ => {}
         }
-        if let Some(hold) = hold_named(&command.verb) {
+        if let Some(hold) = command.verb.hold() {
             self.shared.holds.prefetch(&hold);
         }
     }
@@ -245,16 +247,4 @@ impl Writer {
 
 fn prefetch_one<T>(value: &T) {
     prefetch(value);
-}
-
-/// The existing hold that a command refers to.
-const fn hold_named(verb: &Verb) -> Option<HoldId> {
-    match verb {
-        Verb::Extend(extend) => Some(extend.hold),
-        Verb::Release(release) => Some(release.hold),
-        Verb::BeginPayment(payment) => Some(payment.hold),
-        Verb::DeclinePayment(payment) => Some(payment.hold),
-        Verb::Confirm(confirm) => Some(confirm.hold),
-        _ => None,
-    }
 }

@@ -9,6 +9,7 @@ use dashmap::DashMap;
 
 use super::arrivals::Arrivals;
 use super::bounds::Bounds;
+use super::cooling::ColdIndex;
 use super::history::History;
 use super::keys::Keys;
 use super::listing::{Booker, Listing};
@@ -85,6 +86,7 @@ pub struct Shared {
     /// Archived bookings that the archive has not confirmed yet.
     pub(crate) leaving: Live<BookingId, Arc<Booking>>,
     pub(crate) keys: Keys,
+    pub(crate) cold: ColdIndex,
     pub(crate) guest_keys: Table<u128, Vec<WrappedKey>>,
     /// Hashed with a secret, because partners choose the names.
     pub(crate) sources: Table<(PartnerId, String), u64, RandomState>,
@@ -139,6 +141,7 @@ impl Shared {
             arrivals: Arrivals::default(),
             leaving: Live::default(),
             keys: Keys::default(),
+            cold: ColdIndex::default(),
             guest_keys: Table::default(),
             sources: Table::default(),
             blocks: Table::default(),
@@ -368,6 +371,8 @@ impl Shared {
             rate_plan_ids: _,
             places: _,
             summaries: _,
+            // Derived from the blocks, which the writer captures or files have.
+            cold: _,
             // Not part of the state: the archive has it, or will.
             leaving: _,
             // Not part of the state.

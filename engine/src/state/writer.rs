@@ -15,6 +15,7 @@ use super::bounds::Bounds;
 use super::capture::Captures;
 use super::check_outs::CheckOuts;
 use super::closures::Closures;
+use super::cooling::Cooling;
 use super::damage::Damage;
 use super::expiry::Expiry;
 use super::hotel_holds::HotelHolds;
@@ -28,6 +29,7 @@ use super::waitlist::Waiting;
 use crate::archive::Archived;
 use crate::catalogue::{Hotel, Offering, RoomType};
 use crate::civil::{LogTimeMs, Night};
+use crate::cold::{Met, Name};
 use crate::command::{Batch, Command, Due, Principal, Steps, Stop, Verb};
 use crate::event::{Before, Event, Position};
 use crate::hold::Record;
@@ -62,6 +64,7 @@ pub struct Writer {
     pub(crate) check_outs: CheckOuts,
     pub(crate) closures: Closures,
     pub(super) keys: Forgetting,
+    pub(super) cooling: Cooling,
     pub(super) hotel_holds: Vec<HotelHolds>,
     /// The live holds of all hotels.
     pub(super) live_holds: u64,
@@ -111,6 +114,7 @@ impl Writer {
             check_outs: CheckOuts::default(),
             closures: Closures::default(),
             keys: Forgetting::default(),
+            cooling: Cooling::default(),
             hotel_holds: Vec::new(),
             live_holds: 0,
             usage: Arc::default(),
@@ -164,6 +168,7 @@ impl Writer {
                 return;
             }
         }
+        self.cool(batch.commands.len());
         std::mem::swap(&mut self.events, events);
         self.publish(index);
     }
@@ -224,23 +229,30 @@ impl Writer {
         if let Some(outcome) = self.shared.keys.look(&Key(idempotency.key), replay) {
             return outcome;
         }
+        if self.shared.cold_block(Name::Key(idempotency.key)).is_some() {
+            return Outcome::Cold(Box::new(Met::Answer(idempotency)));
+        }
         if let Err(refusal) = self.check_key_share(idempotency) {
             return refusal.into();
         }
         let (keys, owners) = (&self.shared.keys, &mut self.owners);
-        if !self.keys.make_room(keys, owners, self.now_ms, self.bounds.keys) {
+        let places = self.bounds.keys.saturating_sub(self.cooling.bulk_keys.count());
+        if !self.keys.make_room(keys, owners, self.now_ms, places) {
             return Code::KeysFull.into();
         }
         let outcome = self.run(&command.verb);
         if is_stored(&command.verb, &outcome) {
             let (fingerprint, at_ms) = (idempotency.fingerprint, self.now_ms);
             let stored = Stored { fingerprint, outcome: outcome.clone(), at_ms };
-            self.keys.store(&self.shared.keys, &mut self.owners, idempotency.key, stored);
+            self.store_answer(idempotency.key, stored);
         }
         outcome
     }
 
     fn run(&mut self, verb: &Verb) -> Outcome {
+        if let Some(hold) = self.shared.cold_hold_of(verb) {
+            return Outcome::Cold(Box::new(Met::Hold(hold)));
+        }
         let first = self.events.len();
         let outcome = self.obey(verb);
         self.offer_what_came_free(first);
@@ -281,6 +293,7 @@ impl Writer {
             Verb::RemoveRoomType(verb) => verb.run(self),
             Verb::RemoveRatePlan(verb) => verb.run(self),
             Verb::Archive(verb) => verb.apply(self),
+            Verb::Cold(verb) => verb.apply(self),
             Verb::AddPromo(verb) => verb.run(self),
             Verb::ChangePromo(verb) => verb.run(self),
             Verb::RemovePromo(verb) => verb.run(self),
@@ -295,7 +308,8 @@ impl Writer {
     /// registry. Bounded; returns how many.
     pub(crate) fn forget_old(&mut self) -> u32 {
         let (keys, owners) = (&self.shared.keys, &mut self.owners);
-        let keys = self.keys.forget(keys, owners, self.now_ms, FORGET_MAX);
+        let keys = self.keys.forget(keys, owners, self.now_ms, FORGET_MAX)
+            + self.cooling.bulk_keys.forget(keys, owners, self.now_ms, FORGET_MAX);
         let holds = self.forget_holds(ENDED_HOLD_MS_KEPT, FORGET_MAX);
         let records = self.shared.registry.forget(self.now_ms);
         keys + holds + records + self.forget_references(FORGET_MAX) + self.forget_waitlist()
@@ -321,6 +335,11 @@ impl Writer {
                 self.prefetch_forgotten();
             }
             self.ended.pop();
+            if self.is_recalled(hold) {
+                self.ended.push((at, hold));
+                forgotten += 1;
+                continue;
+            }
             // A hold that was revived since has another end, or none, and stays.
             let whose =
                 |hold: &Record| (hold.ended_ms() == Some(at)).then_some(hold.terms.principal);
@@ -423,7 +442,7 @@ fn is_stored(verb: &Verb, outcome: &Outcome) -> bool {
                 };
             ends || refusal.code.is_stored()
         }
-        Outcome::Outdated => false,
+        Outcome::Outdated | Outcome::Cold(_) => false,
         _ => !matches!(verb, Verb::BeginPayment(_)),
     }
 }

@@ -48,9 +48,14 @@ fn check_keys(writer: &Writer, findings: &mut Findings) {
 }
 
 fn check_ended(writer: &Writer, findings: &mut Findings) {
-    // A hold that was revived leaves behind the entry of its first end.
+    // A hold that was revived leaves behind the entry of its first end, and so does one that became
+    // cold with its answer.
     let stands = |&(at, id): &(LogTimeMs, HoldId)| {
-        writer.shared.holds.look(&id, |hold| hold.ended_ms() == Some(at)) != Some(false)
+        writer
+            .shared
+            .holds
+            .look(&id, |hold| hold.ended_ms() == Some(at))
+            .unwrap_or(!writer.has_cooled())
     };
     let queued: BTreeMap<HoldId, LogTimeMs> =
         writer.ended_holds().filter(stands).map(|(at, hold)| (hold, at)).collect();

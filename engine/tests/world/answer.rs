@@ -235,6 +235,7 @@ impl From<&Outcome> for Answer {
             Outcome::Block(block) => {
                 Self::Block { id: block.id, version: block.version, status: block.status }
             }
+            Outcome::Cold(_) => unreachable!("traffic stays under the first rules"),
             Outcome::Answered(_) | Outcome::Outdated => unreachable!("traffic has no transactions"),
             Outcome::Promo(promo) => {
                 Self::Promo { id: promo.id, version: promo.version, removed: promo.removed }

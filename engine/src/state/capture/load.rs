@@ -23,6 +23,7 @@ use crate::ids::{BlockId, BookingId, HoldId, HotelIx, PartnerId, UserId, WaitId}
 use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
+use crate::state::cooling;
 use crate::state::keys::{Key, Stored};
 use crate::state::listing::List;
 use crate::state::owners::{Kept, Stock};
@@ -262,6 +263,7 @@ impl Loading {
                 shared.registry.write([(key, Some(record))]);
                 true
             }),
+            Part::Cold => from.put(|record: cooling::Record| writer.load_cold(record)),
             _ => reports::put(&shared, from),
         }
     }

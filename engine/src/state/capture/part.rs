@@ -92,6 +92,8 @@ parts! {
     Revisions = 36,
     /// One record, once a booking is archived: the latest check-out of those.
     ArchivedUntil = 37,
+    /// What the state keeps of cold records, and those that are in no complete generation.
+    Cold = 38,
 }
 
 /// Bytes before a page's bitmap.

@@ -8,6 +8,7 @@ use super::Stored;
 use crate::booking::Booking;
 use crate::civil::LogTimeMs;
 use crate::hold::Terms;
+use crate::ids::HoldId;
 use crate::outcome::Outcome;
 use crate::prefetch::{prefetch, prefetch_count};
 use crate::refusal::Refusal;
@@ -68,10 +69,21 @@ impl Answer {
         Stored { fingerprint: u128::from_le_bytes(fingerprint), outcome, at_ms }
     }
 
-    /// Prefetches what dropping it touches first.
+    /// The hold that was made, if that is the answer.
+    pub fn hold(&self) -> Option<HoldId> {
+        match &self.outcome {
+            Packed::Held { terms, .. } => Some(terms.id),
+            _ => None,
+        }
+    }
+
+    /// Prefetches what dropping or cooling it touches first.
     pub fn prefetch(&self) {
         match &self.outcome {
-            Packed::Held { terms, .. } => prefetch_count(terms),
+            Packed::Held { terms, .. } => {
+                prefetch_count(terms);
+                prefetch(&raw const terms.id);
+            }
             Packed::Booked(booking) => prefetch_count(booking),
             Packed::Refused(refusal) => prefetch_count(refusal),
             Packed::Other(outcome) => prefetch(&raw const **outcome),

@@ -85,7 +85,7 @@ pub(crate) fn read<R: Read, E>(
     let mut visit_all = |bytes: &[u8]| {
         records(bytes).try_for_each(|record| visit(record?).map_err(ArchivedError::Stopped))
     };
-    for listed in &reader.meta().segments {
+    for listed in reader.meta().segments.iter().filter(|it| it.generation().is_none()) {
         visit_all(segment::records_of(&shelf.read_segment(listed)?)?)?;
     }
     while let Some(block) = reader.next_block()? {

@@ -13,6 +13,8 @@ mod segment;
 
 use std::fmt;
 
+use holdfast_engine::limits::KEY_MS_KEPT;
+
 pub use chain::{Broken, Chain, Chains};
 pub use manifest::Manifest;
 pub use segment::{HEAD_BYTES, Sealed, Segment, SegmentHead, SegmentWriter, Start};
@@ -95,6 +97,13 @@ pub fn snapshot_name(index: u64, tag: u64) -> String {
 #[must_use]
 pub fn archive_name(segment: &ArchiveSegment) -> String {
     format!("{ARCHIVE}/{}", segment.name())
+}
+
+/// Whether an object is a file of cold records that no snapshot from this log time on lists.
+#[must_use]
+pub fn is_forgotten(name: &str, log_time_ms: u64) -> bool {
+    let newest_ms = index_of(name).filter(|_| name.ends_with(crate::cold::EXTENSION));
+    newest_ms.is_some_and(|newest_ms| newest_ms.saturating_add(KEY_MS_KEPT) <= log_time_ms)
 }
 
 /// The index in the name of a segment, manifest or snapshot.

@@ -125,13 +125,15 @@ impl dyn Files {
     }
 
     /// Like [`crate::load()`], for one of these files.
-    pub fn load(&self, path: &Path) -> Result<Loaded, LoadError> {
+    pub fn load(&'static self, path: &Path) -> Result<Loaded, LoadError> {
         self.load_able(path, &Able::default())
     }
 
     /// The same, for a build with these versions instead of its own.
-    pub fn load_able(&self, path: &Path, able: &Able) -> Result<Loaded, LoadError> {
-        load::load_from(read::open(self, path)?, able.clone())
+    pub fn load_able(&'static self, path: &Path, able: &Able) -> Result<Loaded, LoadError> {
+        let mut loaded = load::load_from(read::open(self, path)?, able.clone())?;
+        Shelf::around(self, path).index_cold(&mut loaded.writer, &loaded.meta.segments)?;
+        Ok(loaded)
     }
 
     /// The versions that the log named for the state in a file. Empty if it named none.
@@ -169,7 +171,8 @@ impl dyn Files {
 }
 
 /// Loads a file. Returns nothing before the whole file was checked. Archived bookings are only
-/// counted and compared with the state, and no segment is opened; [`crate::read_archived`] reads them.
+/// counted and compared with the state, and none of their segments is opened;
+/// [`crate::read_archived`] reads them. The files of cold records are read for their index.
 pub fn load(path: &Path) -> Result<Loaded, LoadError> {
     MACHINE.load(path)
 }

@@ -1,4 +1,4 @@
-//! The formats of snapshots, backups and the change feed.
+//! The formats of snapshots, cold records, backups and the change feed.
 //!
 //! Defines their bytes (docs/internals/snapshot-format.md, docs/internals/backup-format.md, docs/internals/feed-format.md), their
 //! checksums, and how a new file replaces an old one. It knows nothing about the log, leadership or
@@ -12,6 +12,7 @@
 
 mod archived;
 pub mod backup;
+mod cold;
 mod copy;
 pub mod feed;
 mod file;
@@ -26,6 +27,7 @@ mod write;
 
 pub use archived::segment::{ArchiveCutter, ArchivePosition, ArchiveSegment, ArchiveSegmentError};
 pub use archived::{ArchivedError, ArchivedRecord, Malformed};
+pub use cold::ColdBlock;
 pub use copy::CopyError;
 pub use file::{SyncedFile, replace_private};
 pub use files::{Durable, Files, Input, MACHINE, Machine, Output};

@@ -5,7 +5,7 @@ pub const BLOCK_BYTES: usize = 1 << 20;
 /// Longest block of records, in bytes. A record is never longer than a log entry.
 pub const BLOCK_BYTES_MAX: usize = 64 << 20;
 /// Longest head, in bytes. It contains the membership and the list of segments.
-pub const HEAD_BYTES_MAX: usize = 1 << 20;
+pub const HEAD_BYTES_MAX: usize = 2 << 20;
 /// Blocks that are read and checked ahead of loading.
 pub const BLOCKS_AHEAD: usize = 4;
 /// Bytes after which written data is synced, so that no sync takes long.
@@ -23,6 +23,10 @@ pub const ARCHIVE_SEGMENT_BYTES: usize = 16 << 20;
 pub const ARCHIVE_SEGMENT_BYTES_MAX: u64 = 80 << 20;
 /// Segments of the archive that a snapshot lists. It contains any further records itself.
 pub const ARCHIVE_SEGMENTS_MAX: usize = 10_000;
+/// Files of cold records that a snapshot lists: more than both lanes of the engine can have.
+pub const COLD_FILES_MAX: usize = 10_000;
+/// Longest file of cold records, in bytes: twice a generation of the longest answers.
+pub const COLD_FILE_BYTES_MAX: u64 = 64 << 30;
 /// Longest object name in a manifest, in bytes.
 pub const NAME_BYTES_MAX: usize = 1_024;
 /// Bytes of changes at which a block of the change feed is full. All nodes must use the same value.

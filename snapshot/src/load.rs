@@ -45,7 +45,8 @@ pub struct Loaded {
     pub feed: Option<Carried>,
 }
 
-/// Like [`crate::load()`], for a file that is already open.
+/// Like [`crate::load()`], for a file that is already open. The state does not know the cold
+/// records that are in other files, so it must not apply commands.
 pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Loaded, LoadError> {
     let meta = reader.meta().clone();
     let (blocks, checked) = sync_channel(BLOCKS_AHEAD);

@@ -23,7 +23,7 @@ pub struct Meta {
     pub membership: Vec<u8>,
     /// Log time at that entry, in milliseconds.
     pub log_time_ms: u64,
-    /// The segments with the oldest archived bookings, in order.
+    /// The segments with the oldest archived bookings, in order, and then the files of cold records.
     pub segments: Vec<ArchiveSegment>,
 }
 

@@ -1,6 +1,7 @@
 //! The tests of the file formats, in one binary.
 
 mod backup;
+mod cold;
 mod feed;
 mod format;
 

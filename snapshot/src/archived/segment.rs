@@ -17,8 +17,10 @@ use holdfast_engine::ids::BookingId;
 use super::{ArchivedRecord, Malformed};
 use crate::backup::Hash;
 use crate::format::{Cut, Fields};
-use crate::limits::{ARCHIVE_SEGMENT_BYTES_MAX, ARCHIVE_SEGMENTS_MAX};
-use crate::{Shelf, SyncedFile};
+use crate::limits::{
+    ARCHIVE_SEGMENT_BYTES_MAX, ARCHIVE_SEGMENTS_MAX, COLD_FILE_BYTES_MAX, COLD_FILES_MAX,
+};
+use crate::{Shelf, SyncedFile, cold};
 
 /// Magic bytes and version.
 const START: &[u8] = b"HFARCH\r\n\x01\x00";
@@ -26,7 +28,8 @@ const START: &[u8] = b"HFARCH\r\n\x01\x00";
 /// The place of a record in the archive's order: by the entry that archived it, then by id.
 pub type ArchivePosition = (u64, BookingId);
 
-/// A segment as a snapshot lists it.
+/// A segment as a snapshot lists it. One without bookings is a file of cold records, and `last` is
+/// then the log time of its newest record, and its generation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ArchiveSegment {
     /// Its last record. The next segment begins after it.
@@ -51,7 +54,11 @@ impl ArchiveSegment {
     /// The name of its file, on a node and in a backup.
     #[must_use]
     pub fn name(&self) -> String {
-        format!("{:020}-{}.hfseg", self.last.0, self.contents)
+        let Self { last: (last, _), contents, .. } = self;
+        match self.generation() {
+            Some(number) => format!("{last:020}-{number:016x}-{contents}.{}", cold::EXTENSION),
+            None => format!("{last:020}-{contents}.hfseg"),
+        }
     }
 
     /// Appends a list: its length as `u32`, then the segments.
@@ -70,10 +77,12 @@ impl ArchiveSegment {
     /// Reads what [`Self::write_list`] wrote. Refuses a list or a segment beyond the limits.
     pub fn read_list(fields: &mut Fields<'_>) -> Result<Vec<Self>, Cut> {
         let count = usize::try_from(u32::from_le_bytes(fields.array()?)).map_err(|_| Cut)?;
-        if count > ARCHIVE_SEGMENTS_MAX {
+        if count > ARCHIVE_SEGMENTS_MAX + COLD_FILES_MAX {
             return Err(Cut);
         }
-        (0..count).map(|_| Self::read(fields)).collect()
+        let segments = (0..count).map(|_| Self::read(fields)).collect::<Result<Vec<_>, _>>()?;
+        let of_archive = segments.iter().filter(|it| it.generation().is_none()).count();
+        (of_archive <= ARCHIVE_SEGMENTS_MAX).then_some(segments).ok_or(Cut)
     }
 
     fn read(fields: &mut Fields<'_>) -> Result<Self, Cut> {
@@ -82,7 +91,8 @@ impl ArchiveSegment {
         let bookings = u64::from_le_bytes(fields.array()?);
         let archived = Archived { bookings, digest: u128::from_le_bytes(fields.array()?) };
         let (bytes, contents) = (u64::from_le_bytes(fields.array()?), Hash(fields.array()?));
-        let is_possible = bookings < bytes && bytes <= ARCHIVE_SEGMENT_BYTES_MAX;
+        let most = if bookings == 0 { COLD_FILE_BYTES_MAX } else { ARCHIVE_SEGMENT_BYTES_MAX };
+        let is_possible = bookings < bytes && bytes <= most;
         is_possible.then_some(Self { last, archived, bytes, contents }).ok_or(Cut)
     }
 
@@ -97,10 +107,14 @@ impl ArchiveSegment {
 
     fn check(&self, file: &[u8]) -> Result<(), ArchiveSegmentError> {
         let is_it = Hash::of(file) == self.contents;
-        is_it.then_some(()).ok_or_else(|| ArchiveSegmentError::Damaged { name: self.name() })
+        is_it.then_some(()).ok_or_else(|| self.damaged())
     }
 
-    fn failed(&self, error: io::Error) -> ArchiveSegmentError {
+    pub(crate) fn damaged(&self) -> ArchiveSegmentError {
+        ArchiveSegmentError::Damaged { name: self.name() }
+    }
+
+    pub(crate) fn failed(&self, error: io::Error) -> ArchiveSegmentError {
         ArchiveSegmentError::Io { name: self.name(), error }
     }
 }

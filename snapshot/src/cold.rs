@@ -1,0 +1,227 @@
+//! The files of cold records: one for each generation, written once, beside the snapshots. A
+//! snapshot lists them like segments of the archive, so they are sent and backed up like those.
+//!
+//! ```text
+//! file   | magic "HFCOLD\r\n" | version u16 = 1 | entry × 64 | frame × 64 |
+//! entry  | length of the frame u64 | its XXH3-64, seeded with the block's number, u64 |
+//! frame  | zstd of: group … |
+//! group  | length u64 | rows u64 | the first byte of each row, then the second of each, … |
+//! row    | names | the engine's row |
+//! ```
+//!
+//! A group has the rows of one length. Most of their bytes are equal, so their columns compress to
+//! little more than the ids and digests in them.
+//!
+//! **Invariant**: no byte of a frame is used before its checksum was verified.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Read, SeekFrom};
+
+use holdfast_engine::Writer as StateWriter;
+use holdfast_engine::archive::Archived;
+use holdfast_engine::codec::{self, Cut, Fields};
+use holdfast_engine::cold::{Generation, Generations, Name, Names, Row, blocks_of};
+use holdfast_engine::ids::BookingId;
+use holdfast_engine::limits::COLD_GENERATION_BLOCKS;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
+
+use crate::backup::Hash;
+use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf};
+
+/// Magic bytes and version.
+const START: &[u8] = b"HFCOLD\r\n\x01\x00";
+/// Bytes before the first frame.
+const HEAD_BYTES: u64 = START.len() as u64 + 16 * COLD_GENERATION_BLOCKS;
+/// The level of zstd. Readers do not depend on it.
+const LEVEL: i32 = 2;
+/// Extension of a generation's file.
+pub(crate) const EXTENSION: &str = "hfcold";
+
+impl ArchiveSegment {
+    /// The generation of cold records in it. `None` for a segment of archived bookings.
+    #[must_use]
+    pub fn generation(&self) -> Option<u64> {
+        let (_, id) = self.last;
+        (self.archived.bookings == 0).then(|| u64::try_from(id.0).unwrap_or(u64::MAX))
+    }
+
+    /// The file of a generation, and how a snapshot lists it.
+    pub fn of_generation(generation: &Generation) -> io::Result<(Self, Vec<u8>)> {
+        let mut compressor = zstd::bulk::Compressor::new(LEVEL)?;
+        let mut file = START.to_vec();
+        let mut frames = Vec::new();
+        for (block, rows) in blocks_of(generation.number).zip(&generation.blocks) {
+            let frame = compressor.compress(&groups_of(rows))?;
+            file.extend((frame.len() as u64).to_le_bytes());
+            file.extend(xxh3_64_with_seed(&frame, block).to_le_bytes());
+            frames.extend_from_slice(&frame);
+        }
+        file.extend_from_slice(&frames);
+        let segment = Self {
+            last: (generation.newest_ms.0, BookingId(generation.number.into())),
+            archived: Archived::default(),
+            bytes: file.len() as u64,
+            contents: Hash::of(&file),
+        };
+        Ok((segment, file))
+    }
+}
+
+fn groups_of(rows: &[Row]) -> Vec<u8> {
+    let mut by_length: BTreeMap<usize, Vec<u8>> = BTreeMap::new();
+    let mut encoded = Vec::new();
+    for row in rows {
+        encoded.clear();
+        codec::encode_into(&(row.names(), row), &mut encoded);
+        by_length.entry(encoded.len()).or_default().extend_from_slice(&encoded);
+    }
+    let mut groups = Vec::with_capacity(by_length.values().map(|rows| 16 + rows.len()).sum());
+    for (length, rows) in by_length {
+        groups.extend((length as u64).to_le_bytes());
+        groups.extend(((rows.len() / length) as u64).to_le_bytes());
+        for column in 0..length {
+            groups.extend(rows.chunks_exact(length).map(|row| row.get(column).map_or(0, |it| *it)));
+        }
+    }
+    groups
+}
+
+/// A block that was read from its file and checked.
+#[derive(Debug)]
+pub struct ColdBlock {
+    groups: Vec<u8>,
+    rows: Vec<(Names, Place)>,
+}
+
+/// Where the bytes of a row are in the groups.
+#[derive(Debug, Clone, Copy)]
+struct Place {
+    first: usize,
+    /// The distance between two of its bytes: the number of rows in its group.
+    step: usize,
+    length: usize,
+}
+
+impl Place {
+    fn bytes(self, groups: &[u8]) -> impl Iterator<Item = u8> {
+        groups.iter().copied().skip(self.first).step_by(self.step).take(self.length)
+    }
+}
+
+impl ColdBlock {
+    /// `None` if the file is damaged.
+    fn read(file: &mut dyn Input, block: u64) -> io::Result<Option<Self>> {
+        let mut read_at = |offset: u64, length: u64| {
+            let mut bytes = Vec::new();
+            file.seek(SeekFrom::Start(offset))?;
+            Read::take(&mut *file, length).read_to_end(&mut bytes)?;
+            io::Result::Ok(bytes)
+        };
+        let Ok([offset, length, sum]) = entry_of(&read_at(0, HEAD_BYTES)?, block) else {
+            return Ok(None);
+        };
+        let frame = read_at(offset, length)?;
+        if xxh3_64_with_seed(&frame, block) != sum {
+            return Ok(None);
+        }
+        Ok(Self::of(zstd::decode_all(frame.as_slice())?))
+    }
+
+    fn of(groups: Vec<u8>) -> Option<Self> {
+        let mut fields = Fields(&groups);
+        let mut rows = Vec::new();
+        let mut start = Vec::new();
+        while !fields.0.is_empty() {
+            let mut size = || usize::try_from(u64::from_le_bytes(fields.array().ok()?)).ok();
+            let length = size().filter(|length| *length > 0)?;
+            let step = size()?;
+            let begin = groups.len() - fields.0.len();
+            fields.take(length.checked_mul(step)?).ok()?;
+            for first in begin..begin + step {
+                let place = Place { first, step, length };
+                start.clear();
+                start.extend(place.bytes(&groups).take(Names::BYTES_MAX));
+                rows.push((codec::decode_first::<Names>(&start).ok()?.0, place));
+            }
+        }
+        Some(Self { groups, rows })
+    }
+
+    /// The row with this name, if the block has it.
+    pub fn row(&self, name: Name) -> Result<Option<Row>, codec::Error> {
+        let found = self.rows.iter().find(|(names, _)| names.each().any(|has| has == name));
+        let Some((_, place)) = found else { return Ok(None) };
+        let bytes: Vec<u8> = place.bytes(&self.groups).collect();
+        codec::decode_body::<(Names, Row)>(&bytes).map(|(_, row)| Some(row))
+    }
+}
+
+/// Offset, length and checksum of a block's frame.
+fn entry_of(head: &[u8], block: u64) -> Result<[u64; 3], Cut> {
+    let mut fields = Fields(head.strip_prefix(START).ok_or(Cut)?);
+    let mut entry = [HEAD_BYTES, 0, 0];
+    for _ in 0..=block % COLD_GENERATION_BLOCKS {
+        let [offset, length, _] = entry;
+        let offset = offset.checked_add(length).ok_or(Cut)?;
+        entry = [offset, u64::from_le_bytes(fields.array()?), u64::from_le_bytes(fields.array()?)];
+    }
+    Ok(entry)
+}
+
+impl Shelf {
+    /// Reads one block from the file of its generation.
+    pub fn read_cold_block(
+        &self,
+        segment: &ArchiveSegment,
+        block: u64,
+    ) -> Result<ColdBlock, ArchiveSegmentError> {
+        let opened = self.files().open(&self.segment_path(segment));
+        let read = opened.and_then(|mut file| ColdBlock::read(&mut *file, block));
+        read.map_err(|error| segment.failed(error))?.ok_or_else(|| segment.damaged())
+    }
+
+    /// Derives the index of a loaded state's cold records from the files that its snapshot lists.
+    pub(crate) fn index_cold(
+        &self,
+        writer: &mut StateWriter,
+        listed: &[ArchiveSegment],
+    ) -> Result<(), ArchiveSegmentError> {
+        for generation in writer.generations().numbers() {
+            let segment = listed.iter().find(|it| it.generation() == Some(generation));
+            let unlisted = || ArchiveSegmentError::Damaged { name: format!("{generation:016x}") };
+            let segment = segment.ok_or_else(unlisted)?;
+            for block in blocks_of(generation) {
+                let rows = self.read_cold_block(segment, block)?.rows;
+                if !writer.index_cold_block(block, rows.iter().flat_map(|(names, _)| names.each()))
+                {
+                    return Err(segment.damaged());
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the files of forgotten generations, except those that a snapshot here lists. Removes
+    /// nothing while the head of a snapshot cannot be read.
+    pub fn remove_forgotten(&self, generations: &Generations) -> io::Result<()> {
+        let mut forgotten = BTreeSet::new();
+        for path in self.files().list(self.dir())? {
+            let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
+            let number = name.split('-').nth(1).filter(|_| name.ends_with(EXTENSION));
+            let number = number.and_then(|digits| u64::from_str_radix(digits, 16).ok());
+            if number.is_some_and(|number| generations.has_forgotten(number)) {
+                forgotten.insert(path);
+            }
+        }
+        if forgotten.is_empty() {
+            return Ok(());
+        }
+        for kept in self.list()? {
+            let Ok(meta) = self.files().read_meta(&kept.path) else { return Ok(()) };
+            for segment in &meta.segments {
+                forgotten.remove(&self.segment_path(segment));
+            }
+        }
+        forgotten.iter().try_for_each(|path| self.files().remove(path))
+    }
+}

@@ -1,0 +1,69 @@
+//! The files of cold records are small, give every row back, and are refused when damaged.
+
+use std::fs;
+
+use holdfast_engine::cold::{Name, blocks_of};
+use holdfast_engine::command::{Cold, Hold, Release, SetVersion};
+use holdfast_engine::ids::HoldId;
+use holdfast_engine::limits::{COLD_GENERATION_BLOCKS, KEY_MS_KEPT};
+use holdfast_engine::{Command, Idempotency, Verb, Versioned, codec};
+use holdfast_snapshot::backup::{archive_name, is_forgotten};
+use holdfast_snapshot::{ArchiveSegment, LoadError, Meta, Shelf, load};
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::world::{OWNER, World, stay};
+
+const BLOCK_ANSWERS: u32 = 128;
+
+#[test]
+fn a_hold_with_its_answer_takes_under_100_bytes_and_comes_back_whole() {
+    let (mut world, product) = World::open(5);
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    world.run(Verb::Cold(Cold::Keep(BLOCK_ANSWERS)));
+    let rows = u64::from(BLOCK_ANSWERS) * COLD_GENERATION_BLOCKS;
+    for number in 0..rows + 1_000 {
+        let random = |nth: u64| xxh3_128(&(number * 3 + nth).to_le_bytes());
+        let (id, principal) = (HoldId(random(0)), OWNER);
+        let stay = stay(1 + (number % 40) as u16, 1 + (number % 3) as u16);
+        let hold = Hold { id, principal, ..world.wish(product, stay, 1) };
+        world.now += 1;
+        world.apply(vec![
+            Command::keyed(Idempotency::of(principal, random(1), random(2)), Verb::Hold(hold)),
+            Command::plain(Verb::Release(Release { hold: id, principal })),
+        ]);
+    }
+    let generation = world.writer.take_generations().remove(0);
+    let (segment, mut file) = ArchiveSegment::of_generation(&generation).unwrap();
+    assert!(segment.bytes < 100 * rows, "{} bytes for each hold", segment.bytes / rows);
+
+    let dir = tempfile::tempdir().unwrap();
+    let shelf = Shelf::open(dir.path()).unwrap();
+    shelf.put_segment(&segment, &file).unwrap();
+    let meta = Meta { index: world.index, segments: vec![segment], ..Meta::default() };
+    let (kept, _) = shelf.put(&meta, world.writer.capture().unwrap(), |_| Ok(())).unwrap();
+    let loaded = load(&kept.path).unwrap();
+    assert_eq!(loaded.writer.digest(), world.writer.digest());
+    for (block, rows) in blocks_of(generation.number).zip(&generation.blocks).step_by(9) {
+        let read = shelf.read_cold_block(&segment, block).unwrap();
+        assert!(read.row(Name::Key(0)).unwrap().is_none());
+        for row in rows.iter() {
+            assert!(row.names().hold.is_some(), "an answer has left without its hold");
+            for name in row.names().each() {
+                assert_eq!(loaded.reader.cold_block(name), Some(block));
+                assert_eq!(codec::encode(&read.row(name).unwrap().unwrap()), codec::encode(row));
+            }
+        }
+    }
+
+    let end_ms = generation.newest_ms.0 + KEY_MS_KEPT;
+    let name = archive_name(&segment);
+    assert!(!is_forgotten(&name, end_ms - 1) && is_forgotten(&name, end_ms));
+    assert!(!is_forgotten(&name.replace("hfcold", "hfseg"), end_ms));
+
+    for at in [0, 10, 18, 2_000] {
+        file[at] ^= 1;
+        fs::write(shelf.segment_path(&segment), &file).unwrap();
+        assert!(matches!(load(&kept.path), Err(LoadError::Segment(_))), "byte {at}");
+        file[at] ^= 1;
+    }
+}

@@ -54,6 +54,8 @@ pub const SNAPSHOT_EVERY: Duration = Duration::from_secs(3_600);
 pub const SNAPSHOT_LOG_BYTES_MIN: u64 = 4 * 1024 * 1024;
 /// Entries that stay in the log before the older of the two kept snapshots, for followers that lag.
 pub const LOG_KEPT_ENTRIES_DEFAULT: u64 = 16_384;
+/// Generations of cold records, of one lane, that may wait for their files. With more, apply waits.
+pub const COLD_GENERATIONS_WAITING_MAX: u64 = 8;
 /// Bytes of a snapshot in one request.
 pub const SNAPSHOT_CHUNK_BYTES: usize = 1024 * 1024;
 /// Chunks of a snapshot that are sent but not yet on the receiver's disk.

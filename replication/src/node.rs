@@ -37,6 +37,7 @@ use std::sync::Arc;
 
 use holdfast_engine::booking::Booking;
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::cold::{Name, Row};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Command, Reader, Ticket};
 use openraft::async_runtime::WatchReceiver;
@@ -184,6 +185,17 @@ impl Node {
         self.0.archive.for_each(u64::MAX, |kept| kept.booking().map(&mut visit))
     }
 
+    /// A cold record, with the number of its block. Ask the reader first and this second. Blocks
+    /// while one block of a file is read, but only for a name that the index has.
+    pub fn cold_row(&self, name: Name) -> io::Result<Option<(u64, Row)>> {
+        let Some(block) = self.reader().cold_block(name) else { return Ok(None) };
+        let row = match self.reader().cold_row(block, name) {
+            None => self.0.snapshots.files.read_cold(block, name)?,
+            row => row,
+        };
+        Ok(row.map(|row| (block, row)))
+    }
+
     /// The members of the group, and changes to them.
     pub fn membership(&self) -> &Membership {
         &self.0.membership
@@ -316,6 +328,7 @@ impl Node {
                      not affected. Check the disk"
                 );
             }
+            node.0.snapshots.files.close_cold();
             node.0.change_feed.feed.close();
             node.0.log.close()
         };

@@ -7,6 +7,7 @@
 //! **Invariant**: a snapshot and the rest of the log give the same state as the whole log.
 
 pub(crate) mod begin;
+mod cold;
 pub(crate) mod head;
 pub(crate) mod incoming;
 mod install;
@@ -20,6 +21,7 @@ use std::time::Duration;
 
 use holdfast_engine::Able;
 use holdfast_engine::archive::Archived;
+use holdfast_engine::cold::Generations;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::state::Capture;
 use holdfast_snapshot::feed::Position;
@@ -35,6 +37,7 @@ use crate::raft_types::{LogId, SnapshotFile, SnapshotMeta, StoredMembership};
 use crate::roster::Roster;
 use crate::runtime::{FILES, watch};
 pub(crate) use begin::{Begin, of_a_later_build};
+use cold::ColdFiles;
 use head::Head;
 use sending::Sending;
 
@@ -86,6 +89,8 @@ pub(crate) struct Marked {
     pub feed_from: Option<Position>,
     /// What the state has archived.
     pub archived: Archived,
+    /// The files of cold records that it needs.
+    pub generations: Generations,
 }
 
 /// The snapshots of one group.
@@ -99,6 +104,7 @@ pub(crate) struct Snapshots {
     able: Able,
     newest: Mutex<Option<Newest>>,
     sending: Sending,
+    cold: ColdFiles,
     /// Held while a snapshot is written, from the capture until the file has its name. The capture
     /// itself ends earlier.
     pub(crate) writing: Arc<tokio::sync::Mutex<()>>,
@@ -138,6 +144,7 @@ impl Snapshots {
         let opened = Self {
             dir, shelf, cluster, group, time, able,
             newest, sending, writing, receiving, senders, storing_segment: Mutex::default(),
+            cold: ColdFiles::default(),
         };
         Ok(opened)
     }
@@ -220,10 +227,12 @@ impl Snapshots {
         segment_bytes: usize,
     ) -> Result<SnapshotTaken, SnapshotError> {
         let begun = self.time.elapsed();
-        let Marked { capture, last, roster, at_ms, feed_from, archived } = marked;
+        let Marked { capture, last, roster, at_ms, feed_from, archived, generations } = marked;
         // Bookings that were leaving memory at the capture are then written, and can be read.
         archive.settle().map_err(WriteError::Io)?;
-        let segments = self.cut_segments(archive, last.index, segment_bytes)?;
+        let mut segments = self.cut_segments(archive, last.index, segment_bytes)?;
+        let in_segments = segments.last().map(|it| it.last);
+        segments.extend(self.cold_files(&generations)?);
         if let Some(bytes) = self.written(last) {
             let took = self.time.elapsed().saturating_sub(begun);
             return Ok(SnapshotTaken { index: last.index, bytes, took });
@@ -233,7 +242,7 @@ impl Snapshots {
         let meta = Meta { segments, ..meta };
         let (kept, summary) = self.shelf.put(&meta, capture, |file| {
             let mut found = ArchiveSegment::total(&meta.segments);
-            archive.in_order(meta.segments.last().map(|it| it.last), last.index, |kept| {
+            archive.in_order(in_segments, last.index, |kept| {
                 found.add(kept.record);
                 file.put_archived(kept.index, kept.record).map_err(Stopped::Write)
             })?;
@@ -255,6 +264,7 @@ impl Snapshots {
         };
         self.has(file, last, roster.membership().clone());
         self.shelf.tidy(self.held().map(|held| held.1.index))?;
+        self.tidy_cold(&generations)?;
         let took = self.time.elapsed().saturating_sub(begun);
         Ok(SnapshotTaken { index: kept.index, bytes, took })
     }

@@ -169,6 +169,11 @@ impl StateMachine {
                 if let Some(archive) = &self.archive {
                     archive.keep(index, &self.events)?;
                 }
+                for generation in self.writer.take_generations() {
+                    if let Some(snapshots) = &self.snapshots {
+                        snapshots.keep_cold(generation)?;
+                    }
+                }
                 self.follow(index, batch.at_ms.0);
                 if let Some(feed) = &self.feed {
                     // Last, because it takes the events.
@@ -227,6 +232,7 @@ impl StateMachine {
             at_ms: self.applied.at_ms(),
             feed_from,
             archived: self.writer.archived(),
+            generations: self.writer.generations(),
         })
     }
 

@@ -175,6 +175,8 @@ impl Replay {
                 self.commands += stored.batch.commands.len() as u64;
             }
         }
+        // A replay needs only the index of cold records.
+        drop(self.writer.take_generations());
         self.verifier.after(&self.writer, &events);
         for event in &events {
             // A replay has no archive, so nobody else removes them from memory.

@@ -1,5 +1,6 @@
 //! Bookings that have left memory are on disk, readable by id, and the same after every restart.
 
+mod cold;
 pub mod house;
 mod killed;
 mod segments;

@@ -73,6 +73,8 @@ impl Replay {
         if let Some(lacking) = self.writer.lacking() {
             return Err(ReplayError::Lacking { index, lacking });
         }
+        // A replay needs only the index of cold records.
+        drop(self.writer.take_generations());
         for event in &events {
             // A replay has no archive, so nobody else removes them from memory.
             if let Event::BookingArchived(booking) = event {

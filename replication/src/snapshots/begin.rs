@@ -97,10 +97,13 @@ impl Snapshots {
                 LoadError::State(StateError::Lacking(lacking)) => {
                     Passed::Unfit(lacking.to_string())
                 }
+                // The snapshot itself is whole, and loads once the other file is back.
+                LoadError::Segment(error) => Passed::Unfit(error.to_string()),
                 error => Passed::Damaged(error.to_string()),
             })?;
         let (at_ms, path) = (meta.log_time_ms, kept.path.clone());
         let Summary { bytes, checksum, .. } = summary;
+        self.cold.add_listed(&meta.segments);
         let file = SnapshotFile {
             path: path.clone(),
             index: kept.index,

@@ -37,6 +37,7 @@ impl Snapshots {
     /// `turn`, so that damage is found before a segment is needed.
     fn intact_segments(&self, turn: u64) -> Vec<ArchiveSegment> {
         let mut segments = self.current().map(|(_, file)| file.segments).unwrap_or_default();
+        segments.retain(|segment| segment.generation().is_none());
         let chosen = usize::try_from(turn).unwrap_or(0).checked_rem(segments.len());
         let damaged = chosen.filter(|at| self.check_segments(segments.get(*at)).is_err());
         if let Some(lost) = damaged.into_iter().chain(self.first_lacking(&segments)).min() {
@@ -63,11 +64,20 @@ impl Snapshots {
     pub fn segment(&self, segment: &ArchiveSegment) -> Result<Vec<u8>, ArchiveSegmentError> {
         self.shelf.read_segment(segment).inspect_err(|error| {
             if matches!(error, ArchiveSegmentError::Damaged { .. }) {
-                tracing::error!(
-                    %error,
-                    "a segment of the archive is damaged: this node replaces it. Guests \
-                     notice nothing. Check the disk"
-                );
+                if segment.generation().is_some() {
+                    tracing::error!(
+                        %error,
+                        "a file of old answers is damaged: guests who repeat those requests get \
+                         503 here, and a start needs the file. Copy it from another node or the \
+                         backup, and check the disk"
+                    );
+                } else {
+                    tracing::error!(
+                        %error,
+                        "a segment of the archive is damaged: this node replaces it. Guests \
+                         notice nothing. Check the disk"
+                    );
+                }
                 let path = self.shelf.segment_path(segment);
                 // If this fails, the next reader finds the damage again.
                 let _ = FILES.rename(&path, &path.with_extension("damaged"));
@@ -75,9 +85,11 @@ impl Snapshots {
         })
     }
 
-    /// Whether the newest snapshot lists a segment that is lost. Blocks.
+    /// Whether the newest snapshot lists a segment of the archive that is lost. Blocks.
     pub fn lacks_a_segment(&self) -> bool {
-        self.current().is_some_and(|(_, file)| self.first_lacking(&file.segments).is_some())
+        let is_lost =
+            |it: &ArchiveSegment| it.generation().is_none() && !self.shelf.has_segment(it);
+        self.current().is_some_and(|(_, file)| file.segments.iter().any(is_lost))
     }
 
     /// Checks the file of a segment and stores it. Blocks.

@@ -134,8 +134,8 @@ pub async fn open_hotel(node: &Node) {
     run(node, Verb::Allot(Allot { principal, partner, source, lines: vec![line] })).await;
 }
 
-/// Books one night, `days_ahead` days after the start. Every third booking is cancelled.
-pub async fn book(node: &Node, number: u128, days_ahead: u16) {
+/// A request for one night, `days_ahead` days after the start.
+pub fn hold(number: u128, days_ahead: u16) -> Hold {
     let check_in = tonight().plus(days_ahead);
     let line = HoldLine {
         room_type: RoomTypeIx(0),
@@ -145,7 +145,7 @@ pub async fn book(node: &Node, number: u128, days_ahead: u16) {
         children: Vec::new(),
         quote: None,
     };
-    let hold = Hold {
+    Hold {
         id: HoldId(number),
         hotel: HotelIx(0),
         principal: ADMIN,
@@ -157,8 +157,12 @@ pub async fn book(node: &Node, number: u128, days_ahead: u16) {
         block: None,
         promo: None,
         sale: None,
-    };
-    run(node, Verb::Hold(hold)).await;
+    }
+}
+
+/// Books one night, `days_ahead` days after the start. Every third booking is cancelled.
+pub async fn book(node: &Node, number: u128, days_ahead: u16) {
+    run(node, Verb::Hold(hold(number, days_ahead))).await;
     let payment = Payment {
         intent: 0,
         method: "mock".into(),

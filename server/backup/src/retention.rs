@@ -7,13 +7,15 @@ use std::collections::HashSet;
 use std::time::Duration;
 
 use holdfast_marketplace_core::clock;
-use holdfast_snapshot::backup::{LOG, MANIFESTS, Manifest, SNAPSHOTS, index_of};
+use holdfast_snapshot::backup::{
+    ARCHIVE, LOG, MANIFESTS, Manifest, SNAPSHOTS, index_of, is_forgotten,
+};
 
 use super::archiver::{Error, Source};
 use crate::limits::BACKUP_STRAY_AFTER;
 
-/// Removes snapshots older than `keep`, and the log before the oldest remaining one. Returns how
-/// many objects it removed.
+/// Removes snapshots older than `keep`, and the log and the cold records before the oldest
+/// remaining one. Returns how many objects it removed.
 pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
     let place = &source.place;
     let now = clock::wall_clock_ms();
@@ -48,6 +50,12 @@ pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
         }
     }
     let Some((_, oldest)) = kept.first() else { return Ok(gone) };
+    for listed in place.list(ARCHIVE, None).await? {
+        if is_forgotten(&listed.name, oldest.log_time_ms) {
+            place.remove(&listed.name).await?;
+            gone += 1;
+        }
+    }
     let segments = place.list(LOG, None).await?;
     for pair in segments.windows(2) {
         let [segment, next] = pair else { continue };

@@ -1,7 +1,7 @@
 //! Copies a snapshot's archive segments to a backup, and a snapshot with its segments back.
 //!
-//! **Invariant**: a segment is uploaded once, before the first manifest that needs it. It never
-//! expires, because every later snapshot lists it too.
+//! **Invariant**: a segment is uploaded once, before the first manifest that needs it. One of
+//! bookings never expires, because every later snapshot lists it too.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

@@ -1,0 +1,120 @@
+//! Cold records are on every node: after a snapshot from the leader, a restart and a restore.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::Range;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_engine::cold::Name;
+use holdfast_engine::command::{Cold, Release};
+use holdfast_engine::hold::Status;
+use holdfast_engine::{Command, Idempotency, Outcome, Verb, codec};
+use holdfast_replication::backup::{Home, Rebuild};
+use holdfast_replication::verify::Scope;
+use holdfast_replication::{Change, Cluster, FatalError, GroupId, Node, Options, Timers};
+
+use super::house::{hold, open_hotel, options, pass};
+use crate::ports::free_address;
+
+fn keyed_hold(number: u128) -> Command {
+    Command::keyed(Idempotency { key: number, fingerprint: 1 }, Verb::Hold(hold(number, 5)))
+}
+
+/// Makes holds and releases them. Returns the number and the encoded answer of each, except the
+/// last few, which stay in memory.
+async fn hold_all(node: &Node, numbers: Range<u128>) -> Vec<(u128, Vec<u8>)> {
+    let commands = numbers.clone().flat_map(|number| {
+        let hold = hold(number, 5);
+        let release = Release { hold: hold.id, principal: hold.principal };
+        [keyed_hold(number), Command::plain(Verb::Release(release))]
+    });
+    let applied = node.submit_many(commands.collect()).await.unwrap().await.unwrap();
+    let answers = applied.outcomes.iter().step_by(2).map(codec::encode);
+    (numbers.start..numbers.end - 4).zip(answers).collect()
+}
+
+fn assert_cold(node: &Node, answers: &[(u128, Vec<u8>)]) {
+    let row = |name| node.cold_row(name).unwrap().unwrap().1;
+    for (number, answer) in answers {
+        assert!(node.reader().stored(*number).is_none());
+        assert_eq!(&codec::encode(&row(Name::Key(*number)).into_answer().unwrap().outcome), answer);
+        let ended = row(Name::Hold(hold(*number, 5).id)).into_hold().unwrap();
+        assert_eq!(ended.status, Status::Released);
+    }
+}
+
+fn cold_files(dir: &Path) -> usize {
+    let paths = fs::read_dir(dir.join("snapshots/0")).unwrap().map(|file| file.unwrap().path());
+    paths.filter(|path| path.extension().is_some_and(|it| it == "hfcold")).count()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn cold_answers_reach_a_follower_and_outlive_a_restart_and_a_restore() {
+    let dirs = [(); 3].map(|()| tempfile::tempdir().unwrap());
+    let addresses = [free_address(), free_address()];
+    let (_, time) = options(dirs[0].path(), 0);
+    let open = async |at: usize| {
+        let (node, voters) = (at as u64 + 1, BTreeMap::from([(1, addresses[0].to_string())]));
+        let cluster =
+            Cluster { id: 7, disk: node.into(), listen: addresses[at], tls: None, voters };
+        let (cluster, time, rest) =
+            (Some(cluster), Arc::clone(&time), options(dirs[at].path(), 0).0);
+        let timers = Timers { election_timeout: Duration::from_millis(600), ..Timers::default() };
+        Node::open(Options { node, cluster, time, timers, log_kept: 0, ..rest }).await.unwrap()
+    };
+    let leader = open(0).await;
+    let snapshot_after = async |days| {
+        pass(&leader, &time, days).await;
+        leader.snapshots().path_of(leader.snapshots().take().await.unwrap().index)
+    };
+    let catch_up = async |follower: &Node| {
+        let index = leader.reader().applied_index();
+        assert!(follower.freshness().wait_applied(index, Duration::from_secs(60)).await);
+    };
+    open_hotel(&leader).await;
+    leader.submit(Command::plain(Verb::Cold(Cold::Keep(2))), None).await.unwrap();
+    let follower = open(1).await;
+    let add = Change::AddLearner { node: 2, address: addresses[1].to_string() };
+    leader.membership().change(add).await.unwrap();
+    catch_up(&follower).await;
+    follower.shutdown().await;
+
+    // Two generations of 128 answers, and some blocks of a third.
+    let mut answers = hold_all(&leader, 1..301).await;
+    assert_cold(&leader, &answers);
+    while leader.status().purged <= follower.status().last_log {
+        snapshot_after(0).await;
+    }
+    let follower = open(1).await;
+    assert!(matches!(follower.fatal().await, FatalError::SnapshotReceived { .. }));
+    follower.shutdown().await;
+    let follower = open(1).await;
+    assert_cold(&follower, &answers);
+
+    // The start after these finds the third generation in the log, and not in its snapshot.
+    answers.extend(hold_all(&leader, 301..401).await);
+    catch_up(&follower).await;
+    follower.shutdown().await;
+    let follower = open(1).await;
+    catch_up(&follower).await;
+    assert_cold(&follower, &answers);
+    follower.shutdown().await;
+
+    let snapshot = snapshot_after(0).await;
+    assert_eq!(leader.verification().run(Scope::default(), &mut |_| true).unwrap().found, 0);
+    Rebuild::begin(dirs[2].path(), &Home::alone(GroupId(0)), &snapshot).unwrap().finish().unwrap();
+    let restored = Node::open(options(dirs[2].path(), 0).0).await.unwrap();
+    assert_cold(&restored, &answers);
+    let repeated = restored.submit(keyed_hold(1), None).await.unwrap();
+    assert!(matches!(repeated.outcome, Outcome::Cold(_)), "{repeated:?}");
+    restored.shutdown().await;
+
+    snapshot_after(2).await;
+    assert!(cold_files(dirs[0].path()) >= 3, "the older snapshot lists them");
+    assert!(leader.cold_row(Name::Key(1)).unwrap().is_none());
+    snapshot_after(0).await;
+    assert_eq!(cold_files(dirs[0].path()), 0);
+    leader.shutdown().await;
+}

@@ -215,7 +215,7 @@ impl HoldRequest {
             let is_short = reader.is_short(hold.hotel, &hold.demand(), app.now_ms());
             // A retry may meet the rooms that its own first attempt has taken; the log knows the
             // key. It is read after the cells, because apply writes it after them.
-            if reader.stored(key.key).is_some() {
+            if reader.has_answer(key.key) {
                 break;
             }
             if is_short {

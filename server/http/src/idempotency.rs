@@ -8,6 +8,7 @@ use holdfast_api_types::digest::first_128;
 use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::codec::{self, Encode};
+use holdfast_engine::cold::Name;
 use holdfast_engine::{Idempotency, Reader};
 use holdfast_marketplace::seal::Sealer;
 use http::request::Parts;
@@ -140,6 +141,9 @@ impl IdempotencyKey {
         // computed any more, so the key alone decides.
         if let Some(stored) = self.reader.as_ref().and_then(|reader| reader.stored(key)) {
             return Idempotency { key, fingerprint: stored.fingerprint };
+        }
+        if self.reader.as_ref().is_some_and(|reader| reader.cold_block(Name::Key(key)).is_some()) {
+            return Idempotency { key, fingerprint: Idempotency::ANY_REQUEST };
         }
         // It is stored for a day, possibly after the guest's data was erased, so it is keyed:
         // nobody can guess personal data from it.

@@ -13,6 +13,7 @@ mod calendar;
 mod cancellations;
 mod cards;
 mod changes;
+mod cold;
 mod corrections;
 mod credit_notes;
 mod currencies;

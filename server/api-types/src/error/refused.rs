@@ -115,7 +115,7 @@ impl Refused {
             exceeds_alone: false,
             price: None,
             nearest: None,
-            hold_is_kept: refusal.hold.is_some_and(|hold| reader.hold(hold).is_some()),
+            hold_is_kept: refusal.hold.is_some_and(|hold| reader.has_hold(hold)),
             refusal,
         })
     }

@@ -143,6 +143,10 @@ impl App {
         ticket: Option<Ticket>,
     ) -> Result<Applied, Error> {
         origin::stamp(&mut command);
+        if let Some(hold) = self.reader().cold_hold_of(&command.verb) {
+            // Boxed: few commands name a cold hold.
+            Box::pin(self.recall(hold)).await?;
+        }
         let keyed = command.idempotency.is_some();
         let again = self.node().in_cluster().then(|| command.clone());
         stages::enter(Stage::Log);
@@ -180,6 +184,7 @@ impl App {
     /// errors.
     pub(crate) fn settle(&self, outcome: Outcome, index: u64) -> Result<Applied, Error> {
         let (outcome, replayed) = match outcome {
+            Outcome::Cold(met) => return self.settle(self.resolve_cold(*met)?, index),
             Outcome::Replayed(first) => (Outcome::clone(&first), true),
             outcome => (outcome, false),
         };

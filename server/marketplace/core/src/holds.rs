@@ -75,7 +75,7 @@ impl OnBehalfOf<'_> {
     /// The hold and its hotel, if the caller made it or manages the hotel.
     pub fn visible_hold(self, id: Option<HoldId>) -> Result<(Hold, Arc<Hotel>), Error> {
         let reader = self.app.reader();
-        id.and_then(|id| reader.hold(id))
+        id.map_or(Ok(None), |id| self.app.find_hold(id))?
             .and_then(|hold| reader.hotel(hold.terms.hotel).map(|hotel| (hold, hotel)))
             .filter(|(hold, hotel)| self.acting().may_touch(hold.terms.principal, hotel.partner))
             .ok_or(Error::NotFound(Thing::Hold))

@@ -97,7 +97,7 @@ impl App {
         let reader = self.reader();
         // After the guaranteed time, the log decides whether the key is available again.
         let counts = |stored: &Stored| self.now_ms() < stored.at_ms.saturating_add(KEY_MS_KEPT);
-        match reader.stored(idempotency.key).filter(counts) {
+        match self.stored_answer(idempotency.key)?.filter(counts) {
             None => Ok(Begun::First(claim)),
             Some(stored) if !idempotency.repeats(stored.fingerprint) => {
                 Err(KeyError::Reused.into())

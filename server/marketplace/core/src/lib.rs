@@ -9,6 +9,7 @@ mod batch;
 pub mod bookings;
 pub mod catalogue;
 pub mod clock;
+mod cold;
 pub mod erasure;
 pub mod events;
 pub mod holds;

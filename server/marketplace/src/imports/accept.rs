@@ -100,7 +100,7 @@ impl Imports {
     ) -> Result<Applied, Error> {
         let share = share_of(&self.app, request.hotel.partner);
         // Spares the sender a useless upload. A repeated request needs no room.
-        if self.app.reader().stored(request.key(&()).key).is_none() {
+        if !self.app.reader().has_answer(request.key(&()).key) {
             Queue::of(&self.app)?.check_room(share, 0)?;
         }
         let received = self.receive(share, content, None).await?;

@@ -4,7 +4,7 @@
 
 use holdfast_engine::ari::Target;
 use holdfast_engine::command::{
-    Act, Allot, Along, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
+    Act, Allot, Along, Cold, Hold, Pay, Principal, RecordStep, SetHotelStatus, Transact,
 };
 use holdfast_engine::ids::{HotelIx, PartnerId, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::quote::tax::Scope;
@@ -30,6 +30,8 @@ pub fn of(verb: &Verb, reader: &Reader) -> String {
         Verb::Tick(_) => "advance the log's clock".to_owned(),
         Verb::Sweep(it) => format!("expire up to {} holds that are due", it.holds_max),
         Verb::Archive(it) => format!("archive bookings that ended {} days ago", it.days),
+        Verb::Cold(Cold::Keep(keep)) => format!("keep {keep} answers in memory"),
+        Verb::Cold(Cold::Recall(it)) => format!("recall the ended hold {}", it.hold.terms.id),
         Verb::SetVersion(it) => format!("switch to {} {}", it.of.key(), it.of.text(it.version)),
         Verb::ConfirmFeed(it) => match it.upto {
             Some(upto) => format!("note that {} has read the feed up to {upto}", it.reader),

@@ -78,6 +78,8 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
         beside(scope, sh, |sh| independent_stage("other lints", || check::without_compiler(sh)));
         // Only now, so that the tools that others install are built without them.
         sh.set_var("RUSTC_WORKSPACE_WRAPPER", crate::root().join("xtask/rustc-with-lints"));
+        // Not in the script: cargo compares it with its own environment, and would build all again.
+        sh.set_var("CLIPPY_ARGS", "-Dwarnings");
         borrow_rocksdb(sh);
         let checkers = stage("building the engine for loom and shuttle", || Checkers::build(sh))?;
         beside(scope, sh, move |sh| checkers.check(sh));

@@ -165,7 +165,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         timers: options.timers,
         holds_versions: options.holds_versions,
     };
-    let opened = assemble(parts, recovered).await?;
+    let opened = Box::pin(assemble(parts, recovered)).await?;
     match cluster {
         Some(_) if has_autopilot => {
             if let Some(founders) = founders

@@ -158,6 +158,49 @@ fn commands_get_the_same_answers_whether_their_records_are_cold_or_not() {
 }
 
 #[test]
+fn a_hold_whose_lines_were_joined_beyond_the_size_of_one_is_recalled() {
+    let (mut world, product) = open(Bounds::default(), 2);
+    let mut wish = Hold { principal: OWNER, ttl_s: 1, ..world.wish(product, stay(3, 1), 600) };
+    wish.lines.push(wish.lines[0].clone());
+    let hold = wish.id;
+    let mut served = Served { world, files: BTreeMap::new(), answers_read: 0, holds_recalled: 0 };
+    assert_eq!(code(&served.submit(Command::keyed(key(OWNER, 0), Verb::Hold(wish)))), None);
+    served.world.now += 2_000;
+    for number in 1..40 {
+        served.submit(Command::keyed(key(OWNER, number), Verb::Sweep(Sweep::default())));
+    }
+    assert!(served.world.reader.hold(hold).is_none());
+    served.submit(Command::plain(Verb::Release(Release { hold, principal: OWNER })));
+    assert_eq!(served.world.reader.hold(hold).unwrap().terms.rooms(), 1_200);
+}
+
+/// Its rate and all bounds are about a 30,000th of the real ones.
+#[test]
+fn an_agent_keeps_up_holds_of_a_minute_for_more_than_an_hour() {
+    let mut bounds = Bounds {
+        keys: 500,
+        holds: 500,
+        cold_blocks: 1_100,
+        cold_blocks_kept: 140,
+        ..Bounds::default()
+    };
+    bounds.shares.keys.organisation = 30;
+    bounds.shares.holds.organisation = 30;
+    let (mut world, product) = open(bounds, 8);
+    let principal = Principal::Agent(1);
+    for second in 0..4_000 {
+        world.now += 1_000;
+        let wish = Hold { principal, ttl_s: 60, ..world.wish(product, stay(3, 1), 1) };
+        let hold = Command::keyed(key(principal, second), Verb::Hold(wish));
+        let outcomes = world.apply(vec![hold, Command::plain(Verb::Sweep(Sweep::default()))]);
+        assert_eq!(code(&outcomes[0]), None, "second {second}");
+    }
+    let is_kept = |second| world.reader.has_answer(key(principal, second).key);
+    assert!((400..4_000).all(is_kept));
+    assert!(!is_kept(100));
+}
+
+#[test]
 fn an_organisation_with_very_many_answers_shortens_the_life_of_no_other_callers() {
     let mut bounds = Bounds { cold_blocks: 40, cold_blocks_kept: 4, ..Bounds::default() };
     bounds.shares.keys.organisation = 20;

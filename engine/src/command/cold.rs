@@ -4,7 +4,7 @@
 use crate::codec::{Decode, Encode};
 use crate::cold::Name;
 use crate::hold::Hold;
-use crate::limits::{COLD_KEEP, HOLD_TTL_S_DEFAULT};
+use crate::limits::{COLD_KEEP, HOLD_TTL_S_DEFAULT, LINE_QUANTITY_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::state::Writer;
@@ -46,9 +46,14 @@ impl Recall {
     /// already, or no longer in that block, is left as it is.
     fn apply(&self, writer: &mut Writer) -> Outcome {
         let terms = &self.hold.terms;
+        let mut request = super::Hold::again(terms, HOLD_TTL_S_DEFAULT);
+        // Lines that are alike were joined, so one may have more rooms than a request's line.
+        for line in &mut request.lines {
+            line.quantity = line.quantity.min(LINE_QUANTITY_MAX);
+        }
         let is_possible = !self.hold.is_live()
             && terms.check_in < terms.check_out
-            && super::Hold::again(terms, HOLD_TTL_S_DEFAULT).is_well_formed(HOLD_TTL_S_DEFAULT);
+            && request.is_well_formed(HOLD_TTL_S_DEFAULT);
         let ended_ms = self.hold.ended_ms.filter(|at| is_possible && *at <= writer.now_ms);
         let Some(ended_ms) = ended_ms.filter(|_| terms.hotel.0 < writer.shared.hotels.len()) else {
             return Code::Malformed.into();

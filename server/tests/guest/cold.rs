@@ -5,6 +5,7 @@ use holdfast_engine::ids::HoldId;
 use holdfast_engine::{Command, Idempotency, Verb};
 use serde_json::json;
 
+use crate::guest::batches;
 use crate::guest::test_node::{TestNode, booking};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -21,6 +22,12 @@ async fn a_cold_answer_is_repeated_and_a_cold_hold_is_read_and_revived() {
     let sweep = || Verb::Sweep(Sweep::default());
     node.submit(Command::plain(sweep()), None).await.unwrap();
     let expired = guest.get(&path).await.expect(200);
+    // These requests leave an answer only under the key of their hold.
+    let lost = batches::stay(&hotel, "tok_lost");
+    guest.post("/v1/bookings", "lost", &lost).await.refuses(504, "payment.unknown");
+    let mut dear = batches::stay(&hotel, "tok_ok");
+    dear["expected_total"] = json!({"amount": 1, "currency": "THB"});
+    guest.post("/v1/bookings", "dear", &dear).await.refuses(409, "price.changed");
 
     // Enough answers to complete a generation, whose file a snapshot waits for.
     let others = (0..80).map(|key| Command::keyed(Idempotency { key, fingerprint: 0 }, sweep()));
@@ -39,6 +46,11 @@ async fn a_cold_answer_is_repeated_and_a_cold_hold_is_read_and_revived() {
     assert_eq!(guest.get(&path).await.expect(200).body, expired.body);
     app.guest("bob").get(&path).await.expect(404);
     guest.post("/v1/bookings", "1", &booking(&other, "tok_ok")).await.refuses(410, "hold.expired");
+
+    let reused = guest.post("/v1/bookings", "dear", &booking(&other, "tok_ok")).await;
+    reused.refuses(422, "idempotency.key_reused");
+    guest.post("/v1/bookings", "lost", &lost).await.expect(201);
+    assert_eq!(batches::taken(&app.partner("chain"), &hotel).await, [0, 1]);
 
     let mut body = booking(&hold, "tok_ok");
     body["revive"] = true.into();

@@ -22,7 +22,7 @@ impl Purchase<'_> {
 
     /// Whether the log has decided the hold of a request with this key.
     pub(super) fn has_key_of_stay(&self) -> bool {
-        self.by.app.reader().stored(self.hold_key().key).is_some()
+        self.by.app.reader().has_answer(self.hold_key().key)
     }
 
     /// Holds the rooms, or finds the hold of an earlier attempt, and books that.
@@ -71,8 +71,9 @@ impl Purchase<'_> {
     fn active_hold_of_stay(&self) -> Option<HoldId> {
         let app = self.by.app;
         let key = self.hold_key();
-        let stored = app.reader().stored(key.key).filter(|it| key.repeats(it.fingerprint))?;
+        let stored = app.stored_answer(key.key).ok()?.filter(|it| key.repeats(it.fingerprint))?;
         let Outcome::Held { terms, .. } = stored.outcome else { return None };
+        // An active hold is never cold.
         let status = app.reader().hold(terms.id)?.status_at(app.now_ms());
         matches!(status, Status::Active).then_some(terms.id)
     }

@@ -25,6 +25,8 @@ const MINUTE: Duration = Duration::from_secs(60);
 const REFRESH_EVERY: Duration = Duration::from_secs(600);
 /// The minutes at the start and at the end whose rates are compared.
 const COMPARED_MINUTES: usize = 10;
+/// By default these two grow to 20 GiB. Every change is still written to both.
+const SIZES: &str = "[feed]\nmax_mib = 512\n[audit]\nmax_mib = 256\n";
 
 /// Replies since the last row. Relaxed throughout: they publish nothing.
 #[derive(Default)]
@@ -47,7 +49,8 @@ pub fn run(setup: &Setup<'_>, minutes: u32) -> anyhow::Result<()> {
     ));
     let accounts = Accounts::create(setup.scratch, holds::guest_count())?;
     let program = setup.builds.first.as_deref();
-    let server = Server::start("Holdfast", program, setup.scratch, Some(&accounts), Size::FULL)?;
+    let server =
+        Server::start_with("Holdfast", program, setup.scratch, Some(&accounts), Size::FULL, SIZES)?;
     let counts = Arc::new(Counts::default());
     let makers = makers(&server, &accounts, &counts);
     let address = server.child.address;

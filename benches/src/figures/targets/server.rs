@@ -103,6 +103,18 @@ impl Server {
         accounts: Option<&Accounts>,
         size: Size,
     ) -> anyhow::Result<Self> {
+        Self::start_with(name, program, scratch, accounts, size, "")
+    }
+
+    /// The same with more `sections` in its configuration.
+    pub fn start_with(
+        name: &'static str,
+        program: Option<&Path>,
+        scratch: &Path,
+        accounts: Option<&Accounts>,
+        size: Size,
+        sections: &str,
+    ) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
         let data_dir = dir.path().join("data");
         if let Some(accounts) = accounts {
@@ -111,7 +123,8 @@ impl Server {
             ensure!(copied.success(), "the accounts could not be copied");
         }
         let config = dir.path().join("holdfast.toml");
-        fs::write(&config, [CONFIG, if name == RELEASED { "" } else { AGENT_LIMITS }].concat())?;
+        let limits = if name == RELEASED { "" } else { AGENT_LIMITS };
+        fs::write(&config, [CONFIG, limits, sections].concat())?;
         let log = dir.path().join("stderr");
         let mut child = Child::serve(program, &config, &data_dir, &log)?;
         let give_up = now() + START_WITHIN;

@@ -163,11 +163,12 @@ fn a_hold_whose_lines_were_joined_beyond_the_size_of_one_is_recalled() {
     let mut wish = Hold { principal: OWNER, ttl_s: 1, ..world.wish(product, stay(3, 1), 600) };
     wish.lines.push(wish.lines[0].clone());
     let hold = wish.id;
+    // A guest's keys stay in one lane, so the later ones push out the first.
     let mut served = Served { world, files: BTreeMap::new(), answers_read: 0, holds_recalled: 0 };
-    assert_eq!(code(&served.submit(Command::keyed(key(OWNER, 0), Verb::Hold(wish)))), None);
+    assert_eq!(code(&served.submit(Command::keyed(key(GUEST, 0), Verb::Hold(wish)))), None);
     served.world.now += 2_000;
     for number in 1..40 {
-        served.submit(Command::keyed(key(OWNER, number), Verb::Sweep(Sweep::default())));
+        served.submit(Command::keyed(key(GUEST, number), Verb::Sweep(Sweep::default())));
     }
     assert!(served.world.reader.hold(hold).is_none());
     served.submit(Command::plain(Verb::Release(Release { hold, principal: OWNER })));

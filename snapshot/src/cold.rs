@@ -22,16 +22,19 @@ use holdfast_engine::archive::Archived;
 use holdfast_engine::codec::{self, Cut, Fields};
 use holdfast_engine::cold::{Generation, Generations, Name, Names, Row, blocks_of};
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::limits::COLD_GENERATION_BLOCKS;
+use holdfast_engine::limits::{COLD_BLOCK_ANSWERS, COLD_GENERATION_BLOCKS};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::backup::Hash;
+use crate::limits::COLD_BLOCK_BYTES_MAX;
 use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf};
 
 /// Magic bytes and version.
 const START: &[u8] = b"HFCOLD\r\n\x01\x00";
 /// Bytes before the first frame.
 const HEAD_BYTES: u64 = START.len() as u64 + 16 * COLD_GENERATION_BLOCKS;
+/// Rows of a block: its answers, and twice as many ended holds.
+const ROWS_MAX: usize = 3 * COLD_BLOCK_ANSWERS;
 /// The level of zstd. Readers do not depend on it.
 const LEVEL: i32 = 2;
 /// Extension of a generation's file.
@@ -109,8 +112,8 @@ impl Place {
 }
 
 impl ColdBlock {
-    /// `None` if the file is damaged.
-    fn read(file: &mut dyn Input, block: u64) -> io::Result<Option<Self>> {
+    /// `None` if the file is damaged, or the block has more than `bytes_max` bytes.
+    fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
         let mut read_at = |offset: u64, length: u64| {
             let mut bytes = Vec::new();
             file.seek(SeekFrom::Start(offset))?;
@@ -120,21 +123,24 @@ impl ColdBlock {
         let Ok([offset, length, sum]) = entry_of(&read_at(0, HEAD_BYTES)?, block) else {
             return Ok(None);
         };
-        let frame = read_at(offset, length)?;
+        let frame = read_at(offset, length.min(bytes_max))?;
         if xxh3_64_with_seed(&frame, block) != sum {
             return Ok(None);
         }
-        Ok(Self::of(zstd::decode_all(frame.as_slice())?))
+        let mut groups = Vec::new();
+        let decoder = zstd::Decoder::with_buffer(frame.as_slice())?;
+        let bytes = decoder.take(bytes_max + 1).read_to_end(&mut groups)?;
+        Ok(if bytes as u64 > bytes_max { None } else { Self::of(groups) })
     }
 
     fn of(groups: Vec<u8>) -> Option<Self> {
         let mut fields = Fields(&groups);
-        let mut rows = Vec::new();
+        let mut rows: Vec<(Names, Place)> = Vec::new();
         let mut start = Vec::new();
         while !fields.0.is_empty() {
             let mut size = || usize::try_from(u64::from_le_bytes(fields.array().ok()?)).ok();
             let length = size().filter(|length| *length > 0)?;
-            let step = size()?;
+            let step = size().filter(|step| *step <= ROWS_MAX - rows.len())?;
             let begin = groups.len() - fields.0.len();
             fields.take(length.checked_mul(step)?).ok()?;
             for first in begin..begin + step {
@@ -176,7 +182,8 @@ impl Shelf {
         block: u64,
     ) -> Result<ColdBlock, ArchiveSegmentError> {
         let opened = self.files().open(&self.segment_path(segment));
-        let read = opened.and_then(|mut file| ColdBlock::read(&mut *file, block));
+        let read =
+            opened.and_then(|mut file| ColdBlock::read(&mut *file, block, COLD_BLOCK_BYTES_MAX));
         read.map_err(|error| segment.failed(error))?.ok_or_else(|| segment.damaged())
     }
 
@@ -223,5 +230,32 @@ impl Shelf {
             }
         }
         forgotten.iter().try_for_each(|path| self.files().remove(path))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Reads block 0 of a file with right checksums. It has `rows` rows of two bytes, without names.
+    fn rows_read(rows: usize, bytes_max: u64) -> Option<usize> {
+        let mut groups = [2, rows as u64].map(u64::to_le_bytes).concat();
+        groups.resize(16 + 2 * rows, 0);
+        let frame = zstd::bulk::compress(&groups, LEVEL).unwrap();
+        let mut file = START.to_vec();
+        file.extend((frame.len() as u64).to_le_bytes());
+        file.extend(xxh3_64_with_seed(&frame, 0).to_le_bytes());
+        file.resize(usize::try_from(HEAD_BYTES).unwrap(), 0);
+        file.extend(frame);
+        let block = ColdBlock::read(&mut io::Cursor::new(file), 0, bytes_max).unwrap();
+        block.map(|block| block.rows.len())
+    }
+
+    #[test]
+    fn a_small_frame_cannot_expand_beyond_the_limits() {
+        assert_eq!(rows_read(ROWS_MAX, COLD_BLOCK_BYTES_MAX), Some(ROWS_MAX));
+        assert_eq!(rows_read(ROWS_MAX + 1, COLD_BLOCK_BYTES_MAX), None);
+        assert_eq!(rows_read(1_000, 2_016), Some(1_000));
+        assert_eq!(rows_read(1_000, 2_015), None);
     }
 }

@@ -27,6 +27,8 @@ pub const ARCHIVE_SEGMENTS_MAX: usize = 10_000;
 pub const COLD_FILES_MAX: usize = 10_000;
 /// Longest file of cold records, in bytes: twice a generation of the longest answers.
 pub const COLD_FILE_BYTES_MAX: u64 = 64 << 30;
+/// Longest block of cold records before compression, in bytes: twice a block of the longest answers.
+pub const COLD_BLOCK_BYTES_MAX: u64 = 1 << 30;
 /// Longest object name in a manifest, in bytes.
 pub const NAME_BYTES_MAX: usize = 1_024;
 /// Bytes of changes at which a block of the change feed is full. All nodes must use the same value.

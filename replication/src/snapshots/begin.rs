@@ -38,6 +38,8 @@ enum Passed {
     Damaged(String),
     /// This start cannot use it, but another build or a later start may.
     Unfit(String),
+    /// It is whole, but a file of cold records that it lists is missing or damaged.
+    Incomplete(String),
 }
 
 impl Snapshots {
@@ -64,6 +66,15 @@ impl Snapshots {
                         why,
                         "a snapshot does not fit this log: trying an older one. Guests wait \
                          longer for this node. Check that no files were copied from another node"
+                    );
+                }
+                Err(Passed::Incomplete(why)) => {
+                    tracing::error!(
+                        index,
+                        why,
+                        "a snapshot needs a file of old answers that cannot be read: trying an \
+                         older one. Guests wait longer for this node. If it does not start, copy \
+                         that file from another node or the backup"
                     );
                 }
                 Err(Passed::Damaged(why)) => {
@@ -97,8 +108,7 @@ impl Snapshots {
                 LoadError::State(StateError::Lacking(lacking)) => {
                     Passed::Unfit(lacking.to_string())
                 }
-                // The snapshot itself is whole, and loads once the other file is back.
-                LoadError::Segment(error) => Passed::Unfit(error.to_string()),
+                LoadError::Segment(error) => Passed::Incomplete(error.to_string()),
                 error => Passed::Damaged(error.to_string()),
             })?;
         let (at_ms, path) = (meta.log_time_ms, kept.path.clone());

@@ -10,11 +10,13 @@ use std::sync::Arc;
 use std::thread;
 
 use holdfast_engine::cold::{Generation, Generations, Name, Row, generation_of};
+use holdfast_snapshot::limits::SNAPSHOTS_KEPT;
 use holdfast_snapshot::{ArchiveSegment, ColdBlock};
 use parking_lot::Mutex;
 
 use super::Snapshots;
 use crate::limits::COLD_GENERATIONS_WAITING_MAX;
+use crate::runtime::FILES;
 
 /// The generations that this node has, by number.
 #[derive(Default)]
@@ -87,9 +89,31 @@ impl Snapshots {
         self.cold_file(number)?.ok_or_else(missing)
     }
 
-    /// The files that a snapshot lists. On return they are on disk. Blocks.
+    /// The files that a snapshot lists, which are written first if they are not yet. Blocks.
     pub(super) fn cold_files(&self, generations: &Generations) -> io::Result<Vec<ArchiveSegment>> {
-        generations.numbers().map(|number| self.needed_cold_file(number)).collect()
+        let files = generations.numbers().map(|number| self.needed_cold_file(number));
+        let files = files.collect::<io::Result<Vec<_>>>()?;
+        for lost in files.iter().filter(|file| !self.shelf.has_segment(file)) {
+            self.report_lost(lost)?;
+        }
+        Ok(files)
+    }
+
+    /// Fails unless the older kept snapshot lists the file. Otherwise a start could still write it
+    /// from the log, and a new snapshot would have that part of the log purged.
+    fn report_lost(&self, file: &ArchiveSegment) -> io::Result<()> {
+        let name = file.name();
+        tracing::error!(
+            %name,
+            "a file of old answers is missing: guests who repeat those requests get 503 here, and \
+             a start may need the file. Copy it from another node or the backup, and check the disk"
+        );
+        let kept = self.shelf.list()?;
+        let older = kept.get(SNAPSHOTS_KEPT - 1).and_then(|it| FILES.read_meta(&it.path).ok());
+        if older.is_some_and(|older| older.segments.contains(file)) {
+            return Ok(());
+        }
+        Err(io::Error::new(io::ErrorKind::NotFound, format!("{name} is missing")))
     }
 
     /// Reads a row from the file of its block. Blocks.

@@ -118,3 +118,39 @@ async fn cold_answers_reach_a_follower_and_outlive_a_restart_and_a_restore() {
     assert_eq!(cold_files(dirs[0].path()), 0);
     leader.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_log_stays_while_a_start_can_write_a_lost_file_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let open =
+        async || Node::open(Options { log_kept: 0, ..options(dir.path(), 0).0 }).await.unwrap();
+    let snapshot = async |node: &Node| {
+        node.submit(Command::plain(Verb::Cold(Cold::Keep(2))), None).await.unwrap();
+        node.snapshots().take().await
+    };
+    let lose_the_file = || {
+        for file in fs::read_dir(dir.path().join("snapshots/0")).unwrap() {
+            let path = file.unwrap().path();
+            if path.extension().is_some_and(|it| it == "hfcold") {
+                fs::remove_file(path).unwrap();
+            }
+        }
+    };
+    let node = open().await;
+    open_hotel(&node).await;
+    snapshot(&node).await.unwrap();
+    let answers = hold_all(&node, 1..151).await;
+    snapshot(&node).await.unwrap();
+    lose_the_file();
+    let refused = snapshot(&node).await.unwrap_err().to_string();
+    assert!(refused.ends_with(".hfcold is missing"), "{refused}");
+    node.shutdown().await;
+
+    let node = open().await;
+    assert_cold(&node, &answers);
+    snapshot(&node).await.unwrap();
+    // Both kept snapshots list it now, so a longer log would not help.
+    lose_the_file();
+    snapshot(&node).await.unwrap();
+    node.shutdown().await;
+}

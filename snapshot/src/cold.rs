@@ -27,6 +27,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::backup::Hash;
 use crate::limits::COLD_BLOCK_BYTES_MAX;
+use crate::shelf::DAMAGED;
 use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf};
 
 /// Magic bytes and version.
@@ -208,13 +209,15 @@ impl Shelf {
         Ok(())
     }
 
-    /// Removes the files of forgotten generations, except those that a snapshot here lists. Removes
-    /// nothing while the head of a snapshot cannot be read.
+    /// Removes the files of forgotten generations, damaged ones too, except those that a snapshot
+    /// here lists. Removes nothing while the head of a snapshot cannot be read.
     pub fn remove_forgotten(&self, generations: &Generations) -> io::Result<()> {
         let mut forgotten = BTreeSet::new();
         for path in self.files().list(self.dir())? {
             let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
-            let number = name.split('-').nth(1).filter(|_| name.ends_with(EXTENSION));
+            // In the name of another damaged file, no number follows a hyphen.
+            let is_one = name.ends_with(EXTENSION) || name.ends_with(DAMAGED);
+            let number = name.split('-').nth(1).filter(|_| is_one);
             let number = number.and_then(|digits| u64::from_str_radix(digits, 16).ok());
             if number.is_some_and(|number| generations.has_forgotten(number)) {
                 forgotten.insert(path);

@@ -15,8 +15,8 @@ use crate::{Meta, Summary, WriteError, Writer};
 
 /// Extension of a snapshot.
 const FINISHED: &str = "hfsnap";
-/// Extension of a snapshot that was found damaged.
-const DAMAGED: &str = "damaged";
+/// Extension of a file that was found damaged.
+pub(crate) const DAMAGED: &str = "damaged";
 
 /// A directory of snapshots.
 #[derive(Debug, Clone)]

@@ -66,4 +66,19 @@ fn a_hold_with_its_answer_takes_under_100_bytes_and_comes_back_whole() {
         assert!(matches!(load(&kept.path), Err(LoadError::Segment(_))), "byte {at}");
         file[at] ^= 1;
     }
+
+    let damaged = shelf.segment_path(&segment).with_extension("damaged");
+    let of_archive = dir.path().join(format!("{:020}-{}.damaged", 7, segment.contents));
+    for path in [&damaged, &of_archive] {
+        fs::write(path, b"").unwrap();
+    }
+    shelf.remove_forgotten(&world.writer.generations()).unwrap();
+    assert!(damaged.exists(), "its generation is not forgotten");
+    world.now += 2 * KEY_MS_KEPT;
+    world.tick();
+    shelf.remove_forgotten(&world.writer.generations()).unwrap();
+    assert!(shelf.has_segment(&segment), "a snapshot lists it");
+    fs::remove_file(&kept.path).unwrap();
+    shelf.remove_forgotten(&world.writer.generations()).unwrap();
+    assert!(!shelf.has_segment(&segment) && !damaged.exists() && of_archive.exists());
 }

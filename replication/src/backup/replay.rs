@@ -4,6 +4,7 @@ use std::path::Path;
 
 #[cfg(test)]
 use holdfast_engine::State;
+use holdfast_engine::cold::Generations;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::{Event, Lacking, Reader, Writer};
 use holdfast_snapshot::{LoadError, load};
@@ -48,6 +49,11 @@ impl Replay {
     /// The state after the last entry.
     pub fn reader(&self) -> &Reader {
         &self.reader
+    }
+
+    /// The generations of cold records that this state needs.
+    pub fn generations(&self) -> Generations {
+        self.writer.generations()
     }
 
     /// Index of the last entry.

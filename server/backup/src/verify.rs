@@ -11,6 +11,7 @@ use holdfast_blobs::Store;
 use holdfast_engine::digest::Digest;
 use holdfast_replication::GroupId;
 use holdfast_replication::backup::{Replay, StoredEntry};
+use holdfast_snapshot::Shelf;
 use holdfast_snapshot::backup::{Manifest, Segment};
 
 use super::survey::Survey;
@@ -88,9 +89,12 @@ pub async fn verify(
 }
 
 async fn fetch(place: &Store, scratch: &Path, manifest: &Manifest) -> anyhow::Result<Replay> {
-    let path = crate::snapshot::fetch(place, manifest, &scratch.join("snapshots")).await?.path;
+    let dir = scratch.join("snapshots");
+    let path = crate::snapshot::fetch(place, manifest, &dir).await?.path;
     let replay = tokio::task::block_in_place(|| Replay::begin(&path))?;
     std::fs::remove_file(&path)?;
+    // Otherwise the cold records of all snapshots would have to fit into `scratch`.
+    Shelf::at(&dir).remove_forgotten(&replay.generations())?;
     ensure!(replay.last() == Some(manifest.index), "it belongs to another entry");
     Ok(replay)
 }

@@ -1,8 +1,9 @@
 //! The files of cold records are small, give every row back, and are refused when damaged.
 
 use std::fs;
+use std::path::Path;
 
-use holdfast_engine::cold::{Name, blocks_of};
+use holdfast_engine::cold::{Name, Row, blocks_of};
 use holdfast_engine::command::{Cold, Hold, Release, SetVersion};
 use holdfast_engine::ids::HoldId;
 use holdfast_engine::limits::{COLD_GENERATION_BLOCKS, KEY_MS_KEPT};
@@ -81,4 +82,58 @@ fn a_hold_with_its_answer_takes_under_100_bytes_and_comes_back_whole() {
     fs::remove_file(&kept.path).unwrap();
     shelf.remove_forgotten(&world.writer.generations()).unwrap();
     assert!(!shelf.has_segment(&segment) && !damaged.exists() && of_archive.exists());
+}
+
+/// The format must stay readable forever. The files were written when it was made.
+#[test]
+fn files_of_version_1_give_the_state_and_the_rows_they_were_made_from() {
+    let (mut world, product) = World::open(5);
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    world.run(Verb::Cold(Cold::Keep(1)));
+    for number in 0..100u64 {
+        let random = |nth: u64| xxh3_128(&(number * 3 + nth).to_le_bytes());
+        let (id, principal) = (HoldId(random(0)), OWNER);
+        // Every other hold has no key, and so leaves without an answer.
+        let command = |nth: u64, verb: Verb| match number % 2 {
+            0 => Command::keyed(Idempotency::of(principal, random(nth), 1), verb),
+            _ => Command::plain(verb),
+        };
+        let hold = Hold { id, principal, ..world.wish(product, stay(1, 1), 1) };
+        let release = Release { hold: id, principal };
+        world.apply(vec![command(1, Verb::Hold(hold)), command(2, Verb::Release(release))]);
+    }
+    let generations = world.writer.take_generations();
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/cold-1");
+    let shelf = Shelf::at(&fixtures);
+    let Some(kept) = shelf.newest().unwrap() else {
+        let beside = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cold-1");
+        let shelf = Shelf::open(&beside).unwrap();
+        let mut meta = Meta { index: world.index, ..Meta::default() };
+        for generation in &generations {
+            let (segment, file) = ArchiveSegment::of_generation(generation).unwrap();
+            shelf.put_segment(&segment, &file).unwrap();
+            meta.segments.push(segment);
+        }
+        shelf.put(&meta, world.writer.capture().unwrap(), |_| Ok(())).unwrap();
+        panic!("{} is missing; this is written now: {}", fixtures.display(), beside.display());
+    };
+    let loaded = load(&kept.path).unwrap();
+    assert_eq!(loaded.writer.digest(), world.writer.digest());
+    let mut kinds = [false; 3];
+    for (generation, segment) in generations.iter().zip(&loaded.meta.segments) {
+        for (block, rows) in blocks_of(generation.number).zip(&generation.blocks) {
+            let read = shelf.read_cold_block(segment, block).unwrap();
+            for row in rows.iter() {
+                let name = row.names().each().next().unwrap();
+                assert_eq!(codec::encode(&read.row(name).unwrap().unwrap()), codec::encode(row));
+                let kind = match row {
+                    Row::Answer(..) => 0,
+                    Row::Hold(_) => 1,
+                    Row::Held { .. } => 2,
+                };
+                kinds[kind] = true;
+            }
+        }
+    }
+    assert_eq!(kinds, [true; 3]);
 }

@@ -405,7 +405,7 @@ mod tests {
         assert_eq!(with(4, 2), Some(ChangeError::Version(2)));
         assert_eq!(with(5, 255), Some(ChangeError::Kind(255)));
         assert_eq!(with(6, bytes[6] | KEY << 1), Some(ChangeError::Malformed));
-        assert_eq!(with(7, 4), Some(ChangeError::Malformed));
+        assert_eq!(with(7, 5), Some(ChangeError::Malformed));
     }
 
     #[test]

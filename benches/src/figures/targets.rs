@@ -11,7 +11,6 @@ mod lasting;
 mod server;
 mod single;
 
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -98,21 +97,12 @@ fn measure(
     pace: Pace,
     time: Duration,
 ) -> anyhow::Result<Sample> {
-    Sample::of(server.id(), || answered(server.address, makers, pace, time, &[]))
-}
-
-/// Runs a load that must have exactly these unsuccessful replies.
-fn answered(
-    address: SocketAddr,
-    makers: Vec<Maker>,
-    pace: Pace,
-    time: Duration,
-    expected: &[(u16, u64)],
-) -> anyhow::Result<Sample> {
-    let Done { latencies, time, failed } = load(address, makers, pace, time)?;
-    ensure!(failed == expected, "unsuccessful replies, by status: {failed:?}, not {expected:?}");
-    let p99 = Some(latencies.at(0.99));
-    Ok(Sample { count: latencies.count(), time, p99, ..Sample::default() })
+    Sample::of(server.id(), || {
+        let Done { latencies, time, failed } = load(server.address, makers, pace, time)?;
+        ensure!(failed.is_empty(), "unsuccessful replies, by status: {failed:?}");
+        let p99 = Some(latencies.at(0.99));
+        Ok(Sample { count: latencies.count(), time, p99, ..Sample::default() })
+    })
 }
 
 /// A request with a JSON body, and with these lines of headers.

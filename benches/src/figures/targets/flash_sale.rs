@@ -3,12 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use anyhow::ensure;
+
 use super::catalogue::Size;
 use super::holds::{Holds, TTL_S};
 use super::server::Accounts;
-use super::{BARE, Setup, answered, compare, measure};
+use super::{BARE, Setup, compare, measure};
 use crate::aims;
-use crate::http_load::Pace;
+use crate::http_load::{Done, Pace, load};
 use crate::peers::Stay;
 use crate::report::{Includes, big, medians, row, title};
 use crate::rounds::{Rounds, Sample};
@@ -22,12 +24,11 @@ const LOAD: &str = "flash sale";
 pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     title("targets-flash", Includes::Http, &format!(
         "{REQUESTS} guests on {CONNECTIONS} connections ask for the same {ROOMS} rooms. Exactly {ROOMS} get one, and the others get
-         409. The rate counts all requests. The commands include the log's own tick of every second.",
+         409, or 503 if the node sheds load. The rate does not count those. The commands include the log's own tick of every second.",
     ));
     let accounts = Accounts::create(setup.scratch, REQUESTS * setup.scale.rounds().count())?;
     let servers = setup.start(Some(&accounts), Size { hotels: 1, rooms: ROOMS })?;
     let pace = Pace::Each((REQUESTS / CONNECTIONS) as u64);
-    let refused = [(409, REQUESTS as u64 - u64::from(ROOMS))];
     let mut rounds = Rounds::default();
     let mut commands = vec![Vec::new(); servers.len()];
     for (round, tokens) in setup.scale.rounds().zip(accounts.access_tokens.chunks(REQUESTS)) {
@@ -38,7 +39,7 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
             let holds = Holds::new(&tokens, vec![server.catalogue.hold(stay, TTL_S)]);
             let address = server.child.address;
             let before = server.commands()?;
-            let sale = || answered(address, holds.makers(CONNECTIONS), pace, PATIENCE, &refused);
+            let sale = || decided(load(address, holds.makers(CONNECTIONS), pace, PATIENCE)?);
             rounds.add(server.name, LOAD, &Sample::of(server.child.id(), sale)?);
             let logged = server.commands()? - before;
             row("  commands in the log", &big(logged), "");
@@ -59,4 +60,17 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
         Some(rounds.rate(name, LOAD)? / rounds.rate(BARE, LOAD)?)
     });
     Ok(())
+}
+
+/// The requests that got a room or were refused one.
+fn decided(Done { latencies, time, failed }: Done) -> anyhow::Result<Sample> {
+    let count = |status| failed.iter().find(|it| it.0 == status).map_or(0, |it| it.1);
+    let (refused, shed) = (count(409), count(503));
+    let sold = REQUESTS as u64 - failed.iter().map(|it| it.1).sum::<u64>();
+    ensure!(
+        sold == u64::from(ROOMS) && sold + refused + shed == REQUESTS as u64,
+        "{sold} rooms were sold; unsuccessful replies, by status: {failed:?}"
+    );
+    row("  shed", &big(shed as f64), "");
+    Ok(Sample { count: sold + refused, time, p99: Some(latencies.at(0.99)), ..Sample::default() })
 }

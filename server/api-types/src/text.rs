@@ -80,7 +80,12 @@ pub fn check_line(
     graphemes: std::ops::RangeInclusive<usize>,
     check: &mut Check,
 ) -> String {
-    let text: String = text.trim().nfc().collect();
+    let text = text.trim();
+    if is_plain(text) {
+        check_length(pointer, text, graphemes, check);
+        return text.to_owned();
+    }
+    let text: String = text.nfc().collect();
     if let Some(bad) = characters::find_forbidden(&text) {
         check.fault(
             pointer,
@@ -105,13 +110,18 @@ pub fn check_line(
     text
 }
 
+/// Printable ASCII needs none of Unicode's tables, and each of its bytes is a character.
+fn is_plain(text: &str) -> bool {
+    text.bytes().all(|byte| (b' '..=b'~').contains(&byte))
+}
+
 fn check_length(
     pointer: &str,
     text: &str,
     graphemes: std::ops::RangeInclusive<usize>,
     check: &mut Check,
 ) {
-    let length = text.graphemes(true).count();
+    let length = if is_plain(text) { text.len() } else { text.graphemes(true).count() };
     let least = *graphemes.start();
     let most = *graphemes.end();
     if length < least {
@@ -141,6 +151,18 @@ mod tests {
         match check.finish() {
             Ok(()) => Vec::new(),
             Err(problem) => problem.errors.iter().map(|error| error.code.clone()).collect(),
+        }
+    }
+
+    #[test]
+    fn a_plain_text_passes_the_checks_that_it_skips() {
+        for character in (0..=u8::MAX).map(char::from).filter(|it| is_plain(&it.to_string())) {
+            let text = format!("{character}{character}!");
+            assert_eq!(text.nfc().collect::<String>(), text);
+            assert_eq!(text.graphemes(true).count(), text.len());
+            assert_eq!(characters::find_forbidden(&text), None);
+            assert!(character == ' ' || characters::shows_something(&character.to_string()));
+            assert!(!characters::has_overloaded_cluster(&text));
         }
     }
 

@@ -1,14 +1,15 @@
 //! Availability: the cheapest offers of many hotels in one request.
 
 use axum::extract::State;
-use holdfast_api_types::language::Spoken;
+use holdfast_api_types::language::{Language, Spoken};
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::search::availability::{AvailabilityBody, AvailabilityList};
 use holdfast_http::body::Json;
-use holdfast_http::language::Requested;
+use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::search::view::availability_list;
+use http::HeaderMap;
 
 /// Get the availability of hotels
 ///
@@ -20,9 +21,11 @@ use holdfast_marketplace::search::view::availability_list;
     responses((status = 200, body = AvailabilityList<'static>)))]
 pub async fn read(
     State(state): State<AppState>,
-    Requested(language): Requested,
+    Query(Spoken { lang }): Query<Spoken>,
+    headers: HeaderMap,
     Json(body): Json<AvailabilityBody>,
 ) -> Result<Reply, Problem> {
+    let language = Language::choose(lang, &headers);
     let asked = body.check()?;
     let found = state.app.availability_of(&asked)?;
     Ok(Reply::ok(&availability_list(&asked, &found, language)).language(language))

@@ -275,7 +275,7 @@ fn a_reader_sees_each_night_consistently() {
 fn waiters_get_their_answers_in_order_under_every_schedule() {
     for case in waiters::CASES {
         explore_bare(&format!("a new waiter and a ticket, {case:?}"), 4, move || {
-            waiters::race(case)
+            waiters::race(case);
         });
     }
 }

@@ -73,4 +73,5 @@ async fn the_client_holds_books_and_cancels_and_each_call_has_its_own_result() {
     assert_eq!(client.book_with_key("at once", &at_once).await.unwrap().id, booking.id);
     let cancelled = client.cancel(&booking.id).await.unwrap();
     assert_eq!(cancelled.status, "cancelled");
+    server.server.shutdown().await;
 }

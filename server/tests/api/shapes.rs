@@ -3,6 +3,7 @@
 //! left out.
 
 use holdfast_server::client::{Client, Request};
+use holdfast_testkit::soak::sized;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -244,7 +245,10 @@ async fn refusals_do_not_reveal_the_implementation() {
         let mut found = Vec::new();
         places(&whole, "", &mut found);
         for place in found {
-            for wrong in wrong() {
+            // The items of a batch are read as the single bodies are, so one value each is a sample.
+            let values =
+                if endpoint.path.ends_with("/batch") { sized(1, usize::MAX) } else { usize::MAX };
+            for wrong in wrong().into_iter().take(values) {
                 let mut body = whole.clone();
                 *body.pointer_mut(&place).unwrap() = wrong;
                 let kind =
@@ -293,8 +297,14 @@ async fn a_list_instead_of_an_object_is_refused_at_every_endpoint() {
             if endpoint.is_object {
                 let request = endpoint.request("").json(&body);
                 let reply = endpoint.client.send(&request).await.unwrap();
+                let mut errors: Value = reply.json().unwrap();
+                if endpoint.path.ends_with("/batch") && place.starts_with("/items/") {
+                    // The fault of an item is in its result.
+                    errors = errors["items"][0]["body"].take();
+                    assert_eq!((reply.status, &errors["status"]), (200, &json!(422)), "{what}");
+                    continue;
+                }
                 assert_eq!(reply.status, 422, "{what}: {}", shown(&reply));
-                let errors: Value = reply.json().unwrap();
                 let pointer = errors["errors"][0]["pointer"].as_str().unwrap_or_default();
                 // Another field may be wrong too, and reported first.
                 assert!(pointer == place || !pointer.is_empty(), "{what}: {errors}");

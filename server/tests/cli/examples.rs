@@ -74,7 +74,9 @@ async fn every_example_works_and_prints_no_key_and_no_guest() {
         println!("$ {line}\n{said}");
         let hidden = ["Test Guest", "guest@test", "hfk_", "PRIVATE KEY", "\x1b"];
         for hidden in keys.iter().map(|key| key.trim()).chain(hidden) {
-            assert!(!said.contains(hidden), "{line} prints {hidden:?}");
+            // A new key is shown once.
+            let is_asked_for = hidden == "hfk_" && line.starts_with("holdfast admin key create");
+            assert_eq!(said.contains(hidden), is_asked_for, "{line}: {hidden:?}");
         }
     }
 }

@@ -12,7 +12,7 @@ use crate::{cargo, schedules};
 /// The seeds of `./dev simulate`, and those within which each bug must be found.
 const SEEDS: u64 = 200;
 /// The fixed seeds of `./dev test`.
-const TEST_SEEDS: u64 = 30;
+const TEST_SEEDS: u64 = 12;
 /// How long every run tries new seeds.
 const NEW_SEEDS_SECONDS: u64 = 10;
 

@@ -66,6 +66,8 @@ pub fn all(sh: &Shell, options: &[String]) -> Result<()> {
     set_default(sh, "CARGO_INCREMENTAL", "0");
     // A panic names its line without debug information too.
     set_default(sh, "CARGO_PROFILE_DEV_DEBUG", "false");
+    // Most processes of the tests are small and short, and clearing huge pages would be much of their work.
+    set_default(sh, "MIMALLOC_ALLOW_THP", "0");
     // No stage keeps two processors busy all the time, so those that need no cargo run beside others.
     thread::scope(|scope| {
         let installing = beside(scope, sh, |sh| {

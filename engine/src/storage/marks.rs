@@ -17,7 +17,12 @@ impl Marks {
     #[must_use]
     pub fn new(marks_max: u32) -> Self {
         let segments = if SCHEDULED { 1 } else { (marks_max as usize).div_ceil(SEGMENT) };
-        Self { segments: (0..segments).map(|_| OnceLock::new()).collect() }
+        let marks = Self { segments: (0..segments).map(|_| OnceLock::new()).collect() };
+        if SCHEDULED {
+            // Loom does not see that a `OnceLock` publishes a new segment.
+            marks.set(0, 0);
+        }
+        marks
     }
 
     /// The number at a position.

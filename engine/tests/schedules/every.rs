@@ -273,7 +273,9 @@ fn a_reader_sees_each_night_consistently() {
 
 #[test]
 fn waiters_get_their_answers_in_order_under_every_schedule() {
-    for case in waiters::CASES {
+    // The first case alone takes most of a minute.
+    let is_full = std::env::var_os("HOLDFAST_TEST_SOAK").is_some();
+    for case in waiters::CASES.into_iter().skip(usize::from(!is_full)) {
         explore_bare(&format!("a new waiter and a ticket, {case:?}"), 4, move || {
             waiters::race(case);
         });

@@ -44,6 +44,8 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
             let logged = server.commands()? - before;
             row("  commands in the log", &big(logged), "");
             commands.push([logged]);
+            // A node that has shed load takes up to two seconds to admit every request again.
+            std::thread::sleep(Duration::from_secs(3));
             if floor.is_none() {
                 floor = Some((holds.bare_like(address, 409)?, holds));
             }

@@ -11,7 +11,7 @@ use crate::payload::Part;
 use crate::proposer::Item;
 use crate::replica::Replica;
 use crate::runtime;
-use crate::submit::{Deadline, ManySubmission, Pending, Submission, SubmitError};
+use crate::submit::{Answer, Deadline, ManySubmission, Pending, Submission, SubmitError};
 
 #[derive(Clone)]
 pub(super) struct Submitter {
@@ -22,8 +22,7 @@ pub(super) struct Submitter {
 impl Submitter {
     /// As [`Node::submit`](super::Node::submit).
     pub fn one(&self, command: Command, ticket: Option<Ticket>) -> Submission {
-        let Replica { reader, queue, space, time, .. } = &*self.replica;
-        let part = Part::new(command, reader.encoding());
+        let part = Part::new(command, self.replica.reader.encoding());
         if part.encoded.len() > ENTRY_BYTES_SOFT_MAX {
             let bytes = part.encoded.len();
             return Pending::refused(SubmitError::TooLarge { commands: 1, bytes });
@@ -31,26 +30,11 @@ impl Submitter {
         if self.forwards() {
             return self.forwarder.one(&part, ticket);
         }
-        if space.is_low() {
-            return Pending::refused(SubmitError::DiskFull);
-        }
-        let (answer, pending) = oneshot::channel();
-        match queue.push_quietly(Item::one(part, ticket, answer)) {
-            Ok(announcement) => {
-                // An entry costs as much as several commands, so requests that have arrived
-                // together share one. On an idle node there is nothing to wait for.
-                if let Some(announcement) = announcement {
-                    runtime::drop_after_ready_tasks(announcement);
-                }
-                Pending::queued(pending, Deadline::from_now(time.clone()))
-            }
-            Err(error) => Pending::refused(error),
-        }
+        self.queue(|answer| Item::one(part, ticket, answer))
     }
 
     /// As [`Node::submit_together`](super::Node::submit_together).
     pub fn together(&self, commands: Vec<Command>, tickets: Vec<Ticket>) -> ManySubmission {
-        let Replica { queue, space, time, .. } = &*self.replica;
         let parts = match self.encode(commands) {
             Ok(parts) => parts,
             Err(error) => return Pending::refused(error),
@@ -58,12 +42,20 @@ impl Submitter {
         if self.forwards() {
             return self.forwarder.together(&parts, tickets);
         }
+        self.queue(|answer| Item::together(parts, tickets, answer))
+    }
+
+    /// Queues an item on this node, without waiting for room.
+    fn queue<T>(&self, item: impl FnOnce(Answer<T>) -> Item) -> Pending<T> {
+        let Replica { queue, space, time, .. } = &*self.replica;
         if space.is_low() {
             return Pending::refused(SubmitError::DiskFull);
         }
         let (answer, pending) = oneshot::channel();
-        match queue.push_quietly(Item::together(parts, tickets, answer)) {
+        match queue.push_quietly(item(answer)) {
             Ok(announcement) => {
+                // An entry costs as much as several commands, so requests that have arrived
+                // together share one. On an idle node there is nothing to wait for.
                 if let Some(announcement) = announcement {
                     runtime::drop_after_ready_tasks(announcement);
                 }

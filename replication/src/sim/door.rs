@@ -58,10 +58,11 @@ async fn admit(node: &Node, hold: &Hold, key: u128) -> ControlFlow<Answer, Optio
         if node.freshness().read_index().await.is_err() {
             return ControlFlow::Break(Answer::None);
         }
-        if reader.stored(key).is_some() {
+        let is_short = reader.is_short(hold.hotel, &demand, node.now_ms());
+        if reader.has_answer(key) {
             break;
         }
-        if reader.is_short(hold.hotel, &demand, node.now_ms()) {
+        if is_short {
             let rooms = demand.rooms().iter().map(|(_, rooms)| *rooms).sum();
             return ControlFlow::Break(Answer::Refused { stay: hold.stay, rooms });
         }

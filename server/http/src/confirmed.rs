@@ -15,9 +15,10 @@ use axum::routing::Route;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_api_types::problem::{Problem, Unrendered};
-use http::{Method, StatusCode};
+use http::StatusCode;
 use tower::ServiceExt;
 
+use super::lanes::Class;
 use super::operations::takes_file;
 use super::replayable_body::ReplayableBody;
 use crate::bulk_streams::BULK_STREAM_PATH;
@@ -75,13 +76,12 @@ pub async fn refusals<H: Handler>(state: AppState, request: Request, handler: H)
 
 /// Whether a refusal of this request may need confirmation. Streams confirm rejections line by
 /// line, and handlers that take a file confirm first.
-pub fn may_change(request: &Request) -> bool {
-    let writes = [Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
+pub fn may_change(class: Class, request: &Request) -> bool {
     let is_stream = || {
         let route = request.extensions().get::<MatchedPath>();
         route.is_some_and(|it| it.as_str() == BULK_STREAM_PATH || takes_file(it.as_str()))
     };
-    writes.contains(request.method()) && !is_stream()
+    class != Class::Read && !is_stream()
 }
 
 /// Whether this node refused because of its state, without the log.

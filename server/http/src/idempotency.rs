@@ -50,9 +50,7 @@ impl FromRequestParts<AppState> for IdempotencyKey {
                  as a UUID. Send the same value when you retry.",
             )
         })?;
-        let key = value.to_str().unwrap_or_default();
-        let fits = (1..=IDEMPOTENCY_KEY_CHARS_MAX).contains(&key.len());
-        if more.is_some() || !fits || !key.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
+        if more.is_some() || !is_valid(value.as_bytes()) {
             return Err(Problem::bad_request(
                 "idempotency.invalid",
                 message!(
@@ -69,6 +67,12 @@ impl FromRequestParts<AppState> for IdempotencyKey {
             reader: Some(state.reader().clone()),
         })
     }
+}
+
+/// Whether a key is printable ASCII, and neither empty nor too long.
+fn is_valid(key: &[u8]) -> bool {
+    (1..=IDEMPOTENCY_KEY_CHARS_MAX).contains(&key.len())
+        && key.iter().all(|byte| (b' '..=b'~').contains(byte))
 }
 
 /// The client's key, if there is one.
@@ -108,9 +112,7 @@ impl IdempotencyKey {
         };
         // A header has no spaces around its value.
         let key = key.ok_or_else(|| refused("idempotency.missing"))?.trim_matches(' ');
-        let is_valid = (1..=IDEMPOTENCY_KEY_CHARS_MAX).contains(&key.len())
-            && key.bytes().all(|byte| (b' '..=b'~').contains(&byte));
-        let key = HeaderValue::from_str(key).ok().filter(|_| is_valid);
+        let key = HeaderValue::from_str(key).ok().filter(|key| is_valid(key.as_bytes()));
         Ok(Self {
             key: key.ok_or_else(|| refused("idempotency.invalid"))?,
             method: http::Method::POST,

@@ -238,8 +238,7 @@ impl Inner {
         let origin = origin::of(&request, context.operation.map(|it| it.code), &context.trace);
         // Boxed once, because everything around it copies it.
         let answered: BoxFuture<'static, Response> = if self.in_cluster
-            && context.operation.is_some_and(|it| it.class != Class::Read)
-            && confirmed::may_change(&request)
+            && context.operation.is_some_and(|it| confirmed::may_change(it.class, &request))
         {
             Box::pin(confirmed::refusals(self.state.clone(), request, handler))
         } else {

@@ -123,7 +123,7 @@ impl Operation {
 
     /// Whether an agent can use it to write. The log's first rules know no agents.
     pub fn is_write_of_agents(self) -> bool {
-        self.method() != Method::GET
+        !self.is_read()
             && match self.access() {
                 Access::SignedIn => true,
                 Access::Anyone => self.has(Flag::OwnAccounts),

@@ -298,13 +298,17 @@ async fn a_list_instead_of_an_object_is_refused_at_every_endpoint() {
                 let request = endpoint.request("").json(&body);
                 let reply = endpoint.client.send(&request).await.unwrap();
                 let mut errors: Value = reply.json().unwrap();
-                if endpoint.path.ends_with("/batch") && place.starts_with("/items/") {
+                let mut place = place.as_str();
+                if let Some(in_item) = place.strip_prefix("/items/0")
+                    && endpoint.path.ends_with("/batch")
+                {
                     // The fault of an item is in its result.
                     errors = errors["items"][0]["body"].take();
                     assert_eq!((reply.status, &errors["status"]), (200, &json!(422)), "{what}");
-                    continue;
+                    place = in_item;
+                } else {
+                    assert_eq!(reply.status, 422, "{what}: {}", shown(&reply));
                 }
-                assert_eq!(reply.status, 422, "{what}: {}", shown(&reply));
                 let pointer = errors["errors"][0]["pointer"].as_str().unwrap_or_default();
                 // Another field may be wrong too, and reported first.
                 assert!(pointer == place || !pointer.is_empty(), "{what}: {errors}");

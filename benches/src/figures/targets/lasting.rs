@@ -1,7 +1,8 @@
 //! The peak of single holds for longer than keys and ended holds must be kept.
 
-use std::sync::Arc;
+use std::io::{BufRead, BufReader};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -25,6 +26,8 @@ const MINUTE: Duration = Duration::from_secs(60);
 const REFRESH_EVERY: Duration = Duration::from_secs(600);
 /// The minutes at the start and at the end whose rates are compared.
 const COMPARED_MINUTES: usize = 10;
+/// Lines of the server's log that are printed for each minute.
+const LOG_LINES: usize = 6;
 /// By default these two grow to 20 GiB. Every change is still written to both.
 const SIZES: &str = "[feed]\nmax_mib = 512\n[audit]\nmax_mib = 256\n";
 
@@ -32,7 +35,9 @@ const SIZES: &str = "[feed]\nmax_mib = 512\n[audit]\nmax_mib = 256\n";
 #[derive(Default)]
 struct Counts {
     held: AtomicU64,
-    unavailable: AtomicU64,
+    failed: AtomicU64,
+    /// Of the whole run.
+    first_failure: OnceLock<String>,
 }
 
 struct Guest {
@@ -55,20 +60,29 @@ pub fn run(setup: &Setup<'_>, minutes: u32) -> anyhow::Result<()> {
     let makers = makers(&server, &accounts, &counts);
     let address = server.child.address;
     let guests = thread::spawn(move || load(address, makers, Pace::Closed, MINUTE * minutes));
+    let mut log = BufReader::new(server.log()?);
     let start = now();
     let mut rates = Vec::new();
     for minute in 1..=minutes {
         let before = CpuTime::of(server.child.id());
         thread::sleep((MINUTE * minute).saturating_sub(start.elapsed()));
         let held = counts.held.swap(0, Ordering::Relaxed);
+        let failed = counts.failed.swap(0, Ordering::Relaxed);
         let remark = format!(
-            "{} with 503; {} MiB resident; {} MiB on disk; server {}",
-            counts.unavailable.swap(0, Ordering::Relaxed),
+            "{failed} failed; {} MiB resident; {} MiB on disk; server {}",
             resident_bytes_of(server.child.id()) >> 20,
             server.disk_mib()?,
             CpuTime::of(server.child.id()).since(&before).each(held),
         );
         row(&format!("minute {minute}"), &per_s(rate(held, MINUTE)), &remark);
+        if let Some(reply) = counts.first_failure.get().filter(|_| failed > 0) {
+            println!("     the run's first failure: {reply}");
+        }
+        // It has the snapshots and the alarms, and is removed with the server.
+        let lines = (&mut log).lines().collect::<Result<Vec<_>, _>>()?;
+        for line in lines.iter().rev().take(LOG_LINES).rev() {
+            println!("     {line}");
+        }
         rates.push(rate(held, MINUTE));
         if guests.is_finished() {
             break;
@@ -115,16 +129,17 @@ fn makers(server: &Server, accounts: &Accounts, counts: &Arc<Counts>) -> Vec<Mak
         let bodies = Arc::clone(&bodies);
         let counts = Arc::clone(counts);
         let held = Finder::new(r#""id":"hold_"#);
-        let unavailable = Finder::new(r#""status":503"#);
         let mut sent: usize = 0;
         makers.push(Box::new(move |out, reply| {
             let turns = guests.len();
             if held.find(reply).is_some() {
                 counts.held.fetch_add(1, Ordering::Relaxed);
-            } else if unavailable.find(reply).is_some() {
-                counts.unavailable.fetch_add(1, Ordering::Relaxed);
-            } else {
-                guests[sent % turns].take_tokens(&String::from_utf8_lossy(reply));
+            } else if sent > 0 {
+                let reply = String::from_utf8_lossy(reply);
+                if !guests[sent % turns].take_tokens(&reply) {
+                    counts.failed.fetch_add(1, Ordering::Relaxed);
+                    counts.first_failure.get_or_init(|| reply.into_owned());
+                }
             }
             sent += 1;
             let guest = &guests[sent % turns];
@@ -141,14 +156,15 @@ fn makers(server: &Server, accounts: &Accounts, counts: &Arc<Counts>) -> Vec<Mak
 }
 
 impl Guest {
-    /// Does nothing with a reply that has none.
-    fn take_tokens(&mut self, reply: &str) {
+    /// Returns whether the reply has any.
+    fn take_tokens(&mut self, reply: &str) -> bool {
         let tokens = text_field(reply, "access_token").zip(text_field(reply, "refresh_token"));
         if let Some((access_token, refresh_token)) = tokens {
             access_token.clone_into(&mut self.access_token);
             refresh_token.clone_into(&mut self.refresh_token);
             self.refresh_at += REFRESH_EVERY;
         }
+        tokens.is_some()
     }
 }
 

@@ -24,6 +24,7 @@ use crate::stopwatch::now;
 /// The name of the last release in the rows.
 pub const RELEASED: &str = "e0886f9d";
 
+const LOG: &str = "stderr";
 const START_WITHIN: Duration = Duration::from_secs(300);
 const LOOK: Duration = Duration::from_millis(20);
 const TOKEN_TTL_S: u64 = 86_400;
@@ -125,7 +126,7 @@ impl Server {
         let config = dir.path().join("holdfast.toml");
         let limits = if name == RELEASED { "" } else { AGENT_LIMITS };
         fs::write(&config, [CONFIG, limits, sections].concat())?;
-        let log = dir.path().join("stderr");
+        let log = dir.path().join(LOG);
         let mut child = Child::serve(program, &config, &data_dir, &log)?;
         let give_up = now() + START_WITHIN;
         let ops = loop {
@@ -159,6 +160,11 @@ impl Server {
         let mut lines = metrics.lines();
         let sum = lines.find_map(|line| line.strip_prefix("holdfast_log_entry_commands_sum "));
         Ok(sum.context("the node does not count its commands")?.parse()?)
+    }
+
+    /// What the node logs.
+    pub fn log(&self) -> std::io::Result<fs::File> {
+        fs::File::open(self.dir.path().join(LOG))
     }
 
     pub fn disk_mib(&self) -> anyhow::Result<u64> {

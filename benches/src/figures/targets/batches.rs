@@ -87,7 +87,7 @@ fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<R
         for load in [BATCHES, FULL] {
             loads += 1;
             for server in servers {
-                // An agent may store a million keys, so each load has its own.
+                // Each load has its own agent: one with many keys would move to the bulk lane.
                 let client = Client::builder([format!("http://{}", server.child.address)])
                     .token(server.token(Role::Agent, &format!("agent-{loads}"))?)
                     .minimal_replies(load == BATCHES)

@@ -30,6 +30,9 @@ pub struct ExportView {
     pub receipts: Vec<ReceiptView>,
     /// Your holds that are still kept, newest first.
     pub holds: Vec<HoldView>,
+    /// Whether `holds` may lack some that have ended. A busy deployment keeps those on disk for a
+    /// day or two, where they are found only by their ids. They have no name and no address.
+    pub may_omit_ended_holds: bool,
     /// Your waitlist entries that are still kept, newest first.
     pub waitlist: Vec<WaitlistView>,
     /// Your saved searches, oldest first.

@@ -1,4 +1,4 @@
-//! Answers and ended holds that have left memory: a guest notices nothing.
+//! Answers and ended holds that have left memory: a guest notices it only in an export.
 
 use holdfast_engine::command::{Cold, Sweep};
 use holdfast_engine::ids::HoldId;
@@ -28,6 +28,12 @@ async fn a_cold_answer_is_repeated_and_a_cold_hold_is_read_and_revived() {
     let mut dear = batches::stay(&hotel, "tok_ok");
     dear["expected_total"] = json!({"amount": 1, "currency": "THB"});
     guest.post("/v1/bookings", "dear", &dear).await.refuses(409, "price.changed");
+    let exported = async || {
+        let export = guest.get("/v1/me/export").await.expect(200).body;
+        let is_listed = export["holds"].as_array().unwrap().iter().any(|it| it["id"] == hold);
+        (is_listed, export["may_omit_ended_holds"].as_bool().unwrap())
+    };
+    assert_eq!(exported().await, (true, false));
 
     // Enough answers to complete a generation, whose file a snapshot waits for.
     let others = (0..80).map(|key| Command::keyed(Idempotency { key, fingerprint: 0 }, sweep()));
@@ -37,6 +43,7 @@ async fn a_cold_answer_is_repeated_and_a_cold_hold_is_read_and_revived() {
     for id in [&hold, &other] {
         assert!(app.state.reader().hold(id.parse::<HoldId>().unwrap()).is_none());
     }
+    assert_eq!(exported().await, (false, true));
 
     let again = guest.post("/v1/holds", "first", &stay).await.expect(201);
     assert!(again.is_replayed());

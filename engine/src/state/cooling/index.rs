@@ -188,6 +188,12 @@ impl Part {
 }
 
 impl Shared {
+    /// Whether any block is not forgotten.
+    #[must_use]
+    pub fn has_cold_blocks(&self) -> bool {
+        self.cold.parts.get().into_iter().flatten().any(|part| lock(part).taken > 0)
+    }
+
     /// The block that has a cold record. Look in the table first: then a record that leaves it
     /// meanwhile is not missed. With the index at its fullest, one in 10¹³ other names gets a
     /// block too, which does not have it.

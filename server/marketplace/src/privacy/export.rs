@@ -66,6 +66,7 @@ impl Marketplace {
             more_bookings: found.more_bookings.try_into().unwrap_or(u32::MAX),
             receipts,
             holds,
+            may_omit_ended_holds: app.reader().has_cold_blocks(),
             waitlist: waitlist.collect::<Result<_, _>>()?,
             saved_searches: saved.collect::<Result<_, _>>()?,
             invitations: invitations.collect(),

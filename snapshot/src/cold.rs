@@ -114,7 +114,7 @@ impl Place {
 
 impl ColdBlock {
     /// `None` if the file is damaged, or the block has more than `bytes_max` bytes.
-    fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
+    pub fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
         let mut read_at = |offset: u64, length: u64| {
             let mut bytes = Vec::new();
             file.seek(SeekFrom::Start(offset))?;
@@ -152,6 +152,11 @@ impl ColdBlock {
             }
         }
         Some(Self { groups, rows })
+    }
+
+    /// The names of all its rows.
+    pub fn names(&self) -> impl Iterator<Item = Name> {
+        self.rows.iter().flat_map(|(names, _)| names.each())
     }
 
     /// The row with this name, if the block has it.
@@ -199,9 +204,8 @@ impl Shelf {
             let unlisted = || ArchiveSegmentError::Damaged { name: format!("{generation:016x}") };
             let segment = segment.ok_or_else(unlisted)?;
             for block in blocks_of(generation) {
-                let rows = self.read_cold_block(segment, block)?.rows;
-                if !writer.index_cold_block(block, rows.iter().flat_map(|(names, _)| names.each()))
-                {
+                let rows = self.read_cold_block(segment, block)?;
+                if !writer.index_cold_block(block, rows.names()) {
                     return Err(segment.damaged());
                 }
             }

@@ -5,6 +5,7 @@
 
 mod ari;
 pub mod bodies;
+pub mod cold;
 pub mod command_codec;
 pub mod commands;
 pub mod compressed;

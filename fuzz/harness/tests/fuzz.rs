@@ -28,6 +28,7 @@ macro_rules! targets {
 // With the number of mutated inputs: a few seconds each.
 targets! {
     bodies: 20_000,
+    cold: 2_000,
     command_codec: 10_000,
     commands: 500,
     compressed: 1_000,

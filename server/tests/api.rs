@@ -39,7 +39,7 @@ mod shapes;
 mod test_server;
 mod tools;
 mod traces;
-mod watched;
+pub mod watched;
 mod webhooks;
 
 use holdfast_testkit::described;

@@ -7,6 +7,7 @@ mod ages;
 mod autopilot;
 mod frozen;
 mod rollout;
+mod sales;
 mod stops;
 mod tour;
 mod writes;
@@ -79,7 +80,7 @@ async fn three() -> Nodes {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_nodes_take_writes_anywhere_and_go_on_without_their_leader() {
     let mut nodes = three().await;
-    let hotel = Hotel::open(&nodes.client(1, "partner"), &nodes.client(2, "admin"), &[3], 5).await;
+    let hotel = Hotel::open(&nodes.client(1, "partner"), &nodes.client(2, "admin"), &[3], 6).await;
     let mut last = String::new();
     for node in [1, 2, 3] {
         let reply = nodes.client(node, "partner").settle(&hold(&hotel, &format!("h{node}"))).await;
@@ -110,7 +111,9 @@ async fn three_nodes_take_writes_anywhere_and_go_on_without_their_leader() {
         status["role"] == "follower" && status["leader"] == nodes.leader().await
     })
     .await;
+    sales::flash_sale_through_followers(&nodes, leader, &hotel).await;
 
+    sales::begin_booking(&nodes.client(leader, "partner"), &hotel).await;
     let mut gaps = Vec::new();
     for _ in 0..kills() {
         let leader = nodes.leader().await;
@@ -121,6 +124,7 @@ async fn three_nodes_take_writes_anywhere_and_go_on_without_their_leader() {
         nodes.up.remove(&leader).unwrap().kill();
         writes.some(20).await;
         gaps.push(writes.stop().await);
+        sales::finish_booking(&nodes.client(leader_but(&nodes, leader), "partner"), &hotel).await;
         nodes.start(leader);
         nodes.all_ready().await;
     }

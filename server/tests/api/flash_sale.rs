@@ -4,17 +4,10 @@ use futures_util::future::join_all;
 use serde_json::json;
 
 use crate::api::test_server::{Dir, key, problem};
-use crate::api::watched::{Watched, hold, scrape};
+use crate::api::watched::{Watched, commands, hold};
 
 const ROOMS: usize = 5;
 const REQUESTS: usize = 128;
-
-/// Commands that the node has applied, its own ticks included.
-async fn commands(node: &Watched) -> usize {
-    let metrics = scrape(&node.data).await;
-    let name = "holdfast_log_entry_commands_sum ";
-    metrics.lines().find_map(|line| line.strip_prefix(name)).unwrap().parse().unwrap()
-}
 
 #[tokio::test]
 async fn a_flash_sale_costs_about_as_many_commands_as_there_are_rooms() {
@@ -26,9 +19,9 @@ async fn a_flash_sale_costs_about_as_many_commands_as_there_are_rooms() {
     join_all((0..REQUESTS).map(|_| partner.get("/v1/holds/x"))).await;
     let requests: Vec<_> = (0..REQUESTS).map(|_| hold(&hotel, 1)).collect();
 
-    let before = commands(&node).await;
+    let before = commands(&node.data).await;
     let replies = join_all(requests.iter().map(|request| partner.send(request))).await;
-    let written = commands(&node).await - before;
+    let written = commands(&node.data).await - before;
     let (held, refused): (Vec<_>, Vec<_>) =
         replies.into_iter().map(Result::unwrap).partition(|reply| reply.status == 201);
     assert_eq!(held.len(), ROOMS);

@@ -54,6 +54,13 @@ pub async fn scrape(data: &Path) -> String {
     shown(&client.get("/metrics").await.unwrap())
 }
 
+/// The commands that it has applied, its own ticks included.
+pub async fn commands(data: &Path) -> usize {
+    let metrics = scrape(data).await;
+    let name = "holdfast_log_entry_commands_sum ";
+    metrics.lines().find_map(|line| line.strip_prefix(name)).unwrap().parse().unwrap()
+}
+
 /// Runs `holdfast admin` for the node that runs on `data`.
 pub fn admin(data: &Path, words: &[&str]) -> Output {
     Command::new(binary()).arg("admin").args(words).arg("--data-dir").arg(data).output().unwrap()

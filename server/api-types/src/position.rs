@@ -1,6 +1,6 @@
 //! Log positions in the API: an opaque text per log index.
 
-/// Formats a log index as an opaque text.
+/// Formats a log index as an opaque text. Clients may order such texts by length, then by bytes.
 pub fn position_text(index: u64) -> String {
     // The leading 0 is the Raft group.
     ["0.", itoa::Buffer::new().format(index)].concat()
@@ -21,6 +21,12 @@ pub fn digits(text: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn positions_are_ordered_by_length_and_then_by_text() {
+        let texts = [0, 9, 10, 11, 99, 100, u64::MAX].map(position_text);
+        assert!(texts.map(|text| (text.len(), text)).is_sorted());
+    }
 
     #[test]
     fn positions_round_trip_and_other_texts_do_not() {

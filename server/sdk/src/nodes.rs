@@ -119,7 +119,7 @@ impl Nodes {
         if matches!(status, 200..300 | 304) { Ok(response) } else { Err(refusal(&response)) }
     }
 
-    /// An index ends in a decimal number, so of two texts the longer one is the higher.
+    /// The API promises this order: docs/guides/retries.md.
     fn observe(&self, index: &HeaderValue) {
         let mut highest = self.index.lock();
         let rank = (index.len(), index.as_bytes());

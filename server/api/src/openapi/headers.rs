@@ -73,8 +73,9 @@ fn reply_headers() -> [(&'static str, &'static str, Value); 18] {
         ),
         (
             "Engine-Index",
-            "The position that the reply reflects; an opaque value for `Min-Engine-Index` of later \
-             requests.",
+            "The position that the reply reflects, for `Min-Engine-Index` of later requests. Of \
+             two values the longer one is the later, and at equal length the one that sorts \
+             last. Otherwise it is opaque.",
             json!({"type": "string", "pattern": words::POSITION}),
         ),
         (

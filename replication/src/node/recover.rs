@@ -84,7 +84,9 @@ impl Recovery {
             Snapshots::open(&dir, cluster, group, time).map_err(OpenError::Snapshots)?;
         let snapshots = Arc::new(snapshots.with(self.able.clone()));
         let fresh = !snapshots.install(&store).map_err(OpenError::Received)? && fresh;
-        let mut begin = snapshots.begin(&store);
+        let mut begin = snapshots
+            .begin(&store)
+            .map_err(|file| OpenError::ColdFile { why: file.why, dir: file.dir })?;
         if let Some(purged) = store.group().purged()
             && begin.is_none()
         {

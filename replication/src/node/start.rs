@@ -37,6 +37,12 @@ pub enum OpenError {
     )]
     NoSnapshot { first: u64 },
     #[error(
+        "this node cannot start without its old answers and ended holds: {why}. Copy the file of that name \
+         into {dir}, from another node or from `archive/` in the backup, and start again. If there is no \
+         copy, replace this node; if it is alone, restore its data directory from a backup"
+    )]
+    ColdFile { why: String, dir: String },
+    #[error(
         "the snapshot {path} is of a later build than this one: {why}. Nothing was changed, and nothing is \
          lost: start that later build, or a newer one, on this directory"
     )]

@@ -32,6 +32,13 @@ pub(crate) struct Begin {
     pub feed: Option<Carried>,
 }
 
+/// A file of cold records that a start needs is missing or damaged.
+pub(crate) struct UnreadableColdFile {
+    /// Names the file.
+    pub why: String,
+    pub dir: String,
+}
+
 /// Why a snapshot is not used.
 enum Passed {
     /// The file is damaged.
@@ -43,8 +50,9 @@ enum Passed {
 }
 
 impl Snapshots {
-    /// Loads the newest valid snapshot, if there is one.
-    pub fn begin(&self, log: &LogStore) -> Option<Begin> {
+    /// Loads the newest valid snapshot, if there is one. Fails if the log needs a snapshot, and a
+    /// file of cold records keeps one from being loaded.
+    pub fn begin(&self, log: &LogStore) -> Result<Option<Begin>, UnreadableColdFile> {
         let kept = self.shelf.list().unwrap_or_else(|error| {
             tracing::warn!(
                 %error,
@@ -53,12 +61,13 @@ impl Snapshots {
             );
             Vec::new()
         });
+        let mut incomplete = None;
         for kept in kept {
             let index = kept.index;
             match self.trusted(&kept, log) {
                 Ok((begin, bytes)) => {
                     tracing::info!(index, bytes, "begun with a snapshot");
-                    return Some(begin);
+                    return Ok(Some(begin));
                 }
                 Err(Passed::Unfit(why)) => {
                     tracing::warn!(
@@ -76,6 +85,7 @@ impl Snapshots {
                          older one. Guests wait longer for this node. If it does not start, copy \
                          that file from another node or the backup"
                     );
+                    incomplete.get_or_insert(why);
                 }
                 Err(Passed::Damaged(why)) => {
                     tracing::error!(
@@ -95,7 +105,10 @@ impl Snapshots {
                 }
             }
         }
-        None
+        match incomplete.filter(|_| log.group().purged().is_some()) {
+            Some(why) => Err(UnreadableColdFile { why, dir: self.dir.display().to_string() }),
+            None => Ok(None),
+        }
     }
 
     fn trusted(&self, kept: &Kept, log: &LogStore) -> Result<(Begin, u64), Passed> {

@@ -128,14 +128,17 @@ async fn the_log_stays_while_a_start_can_write_a_lost_file_again() {
         node.submit(Command::plain(Verb::Cold(Cold::Keep(2))), None).await.unwrap();
         node.snapshots().take().await
     };
-    let lose_the_file = || {
-        for file in fs::read_dir(dir.path().join("snapshots/0")).unwrap() {
+    let shelf = dir.path().join("snapshots/0");
+    let elsewhere = tempfile::tempdir().unwrap();
+    let move_the_file = |from: &Path, to: &Path| {
+        for file in fs::read_dir(from).unwrap() {
             let path = file.unwrap().path();
             if path.extension().is_some_and(|it| it == "hfcold") {
-                fs::remove_file(path).unwrap();
+                fs::rename(&path, to.join(path.file_name().unwrap())).unwrap();
             }
         }
     };
+    let lose_the_file = || move_the_file(&shelf, elsewhere.path());
     let node = open().await;
     open_hotel(&node).await;
     snapshot(&node).await.unwrap();
@@ -152,5 +155,13 @@ async fn the_log_stays_while_a_start_can_write_a_lost_file_again() {
     // Both kept snapshots list it now, so a longer log would not help.
     lose_the_file();
     snapshot(&node).await.unwrap();
+    node.shutdown().await;
+
+    let refused = Node::open(options(dir.path(), 0).0).await.map(drop).unwrap_err().to_string();
+    assert!(refused.contains(".hfcold cannot be used"), "{refused}");
+    assert!(refused.contains(&format!("into {}, from another node", shelf.display())), "{refused}");
+    move_the_file(elsewhere.path(), &shelf);
+    let node = open().await;
+    assert_cold(&node, &answers);
     node.shutdown().await;
 }

@@ -44,9 +44,9 @@ pub struct ArchiveSegment {
 /// Why a segment cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ArchiveSegmentError {
-    #[error("the archive segment {name} cannot be used: {error}")]
+    #[error("the file {name} cannot be used: {error}")]
     Io { name: String, error: io::Error },
-    #[error("the archive segment {name} is damaged")]
+    #[error("the file {name} is damaged")]
     Damaged { name: String },
 }
 

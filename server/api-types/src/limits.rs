@@ -74,7 +74,7 @@ pub const SAVED_QUERY_BYTES_MAX: usize = 2_048;
 pub const PHOTOS_PER_HOTEL_MAX: usize = 200;
 
 /// The file of a photo as it is uploaded, in bytes.
-pub const PHOTO_BYTES_MAX: u64 = 20 * 1024 * 1024;
+pub const PHOTO_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// Longest description of a photo, in grapheme clusters.
 pub const PHOTO_ALT_GRAPHEMES_MAX: usize = 150;

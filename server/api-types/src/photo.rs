@@ -9,7 +9,7 @@ use utoipa::ToSchema;
 
 use crate::check::Check;
 use crate::import::UploadTarget;
-use crate::language::Language;
+use crate::language::{Language, Message};
 use crate::limits::{
     PHOTO_ALT_BYTES_MAX, PHOTO_ALT_GRAPHEMES_MAX, PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX,
 };
@@ -50,16 +50,25 @@ pub struct Size {
     pub webp_url: String,
 }
 
-/// The format of a photo's file.
+/// What a photo's file claims to be. Only its content counts, which must be JPEG, PNG or WebP, so
+/// convert HEIC and AVIF to JPEG first.
 #[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
 #[schema(as = PhotoFileType)]
 pub enum FileType {
-    #[serde(rename = "image/jpeg")]
+    #[serde(rename = "image/jpeg", alias = "image/jpg")]
     Jpeg,
     #[serde(rename = "image/png")]
     Png,
     #[serde(rename = "image/webp")]
     Webp,
+    #[serde(rename = "image/heic")]
+    Heic,
+    #[serde(rename = "image/heif")]
+    Heif,
+    #[serde(rename = "image/avif")]
+    Avif,
+    #[serde(rename = "application/octet-stream")]
+    Unknown,
 }
 
 impl FileType {
@@ -68,6 +77,10 @@ impl FileType {
             Self::Jpeg => "image/jpeg",
             Self::Png => "image/png",
             Self::Webp => "image/webp",
+            Self::Heic => "image/heic",
+            Self::Heif => "image/heif",
+            Self::Avif => "image/avif",
+            Self::Unknown => "application/octet-stream",
         }
     }
 }
@@ -203,7 +216,7 @@ pub enum Status {
 }
 
 /// Why a file was refused. `size`: it has not the announced bytes. `format`: it is not JPEG, PNG or
-/// opaque lossy WebP. `too_large`: it has too many pixels. `damaged`: it cannot be decoded.
+/// a still WebP. `too_large`: it has too many pixels. `damaged`: it cannot be decoded.
 /// `polyglot`: it is also an archive, a document or a script.
 // Stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema, Encode, Decode)]
@@ -215,6 +228,21 @@ pub enum Refusal {
     TooLarge,
     Damaged,
     Polyglot,
+}
+
+impl Refusal {
+    /// What is wrong with the file, and what to do about it.
+    pub fn detail(self) -> Message {
+        match self {
+            Self::Size => message!("must have the size that was announced"),
+            Self::Format => message!(
+                "must be a still photo in JPEG, PNG or WebP. Convert HEIC or AVIF to JPEG: on an iPhone, upload from the photo library in Safari, or set Settings > Camera > Formats to Most Compatible for new photos; on a Mac, use File > Export in Preview; on Windows, use Save as in Photos; in a script, run `magick photo.heic photo.jpg`"
+            ),
+            Self::TooLarge => message!("has too many pixels; save it as a smaller JPEG"),
+            Self::Damaged => message!("is damaged or incomplete; save the photo again"),
+            Self::Polyglot => message!("contains more than a photo; save the photo again"),
+        }
+    }
 }
 
 /// A photo as its partner sees it.
@@ -231,6 +259,9 @@ pub struct PhotoView {
     pub status: Status,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refusal: Option<Refusal>,
+    /// What is wrong with a refused file and what to do about it, in English.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refusal_detail: Option<String>,
     pub alt: Text,
     /// Smallest first; none unless it is `ready`.
     pub sizes: Vec<Size>,

@@ -12,6 +12,7 @@ pub mod limits;
 mod manage;
 mod read;
 mod receive;
+mod seats;
 mod serve;
 mod upkeep;
 mod uploads;
@@ -26,7 +27,7 @@ use tokio::sync::Semaphore;
 
 use self::files::Files;
 pub use self::read::Gallery;
-use self::receive::Seats;
+use self::seats::Seats;
 pub use self::serve::Served;
 use crate::jobs::Job;
 use crate::{App, Error};

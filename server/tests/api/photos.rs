@@ -152,7 +152,7 @@ async fn an_upload_takes_one_file_of_its_size_in_its_time() {
     assert_eq!(settled(&partner, &late).await["status"], "expired");
     problem(&put(&late, &file).await, 404, "upload.not_found");
 
-    let most = 20 * 1024 * 1024;
+    let most = 64 * 1024 * 1024;
     problem(&announce(&partner, &hotel, most + 1, json!({})).await, 422, "field.range");
     // The longest descriptions must fit in the hotel's record. The expired photo makes room.
     let longest = "ที่".repeat(111);
@@ -211,7 +211,7 @@ async fn a_form_adds_a_photo_in_one_step_or_learns_why_not() {
         let pieces = stream::iter([Ok(Bytes::from(file))]);
         state.photos.add(&caller, hotel.parse().unwrap(), &draft, pieces, |_| Ok(None)).await
     };
-    for file in [b"words".to_vec(), vec![0; 20 * 1024 * 1024 + 1]] {
+    for file in [b"words".to_vec(), vec![0; 64 * 1024 * 1024 + 1]] {
         let refused = holdfast_api_types::problem::Problem::from(add(file).await.unwrap_err());
         assert_eq!(refused.errors[0].pointer, "file");
     }

@@ -155,7 +155,7 @@ impl Form {
         Ok(IdempotencyKey::of_form(key, self.0.ctx.uri.clone())?.bind(sealer, caller, meaning))
     }
 
-    /// The file of a form whose action ends with `/upload`, once.
+    /// The first file of a form whose action ends with `/upload`, once.
     pub fn file(&self) -> Result<Upload, Problem> {
         let ctx = &self.0.ctx;
         self.0.file.lock().take().ok_or_else(|| ctx.own_fault("file", ctx.t("Choose a file.")))

@@ -6,6 +6,8 @@ pub const FORM_FIELDS_MAX: usize = 2_000;
 pub const QUERY_PARAMS_MAX: usize = 200;
 /// Bytes of a form with a file that are read before the file begins.
 pub const FORM_BYTES_BEFORE_FILE_MAX: usize = 256 * 1024;
+/// Characters of a file's name that an error repeats.
+pub const FILE_NAME_CHARS_SHOWN_MAX: usize = 80;
 /// How long a message about the last action waits for the next page, in seconds.
 pub const NOTICE_S_KEPT: u64 = 60;
 /// How long a browser's pages wait for its last write on other nodes, in seconds.

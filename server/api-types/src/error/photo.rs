@@ -51,10 +51,7 @@ fn of_refusal(refusal: Refusal) -> Problem {
     let most = PHOTO_BYTES_MAX / (1024 * 1024);
     let detail = match refusal {
         Refusal::Size => message!("must be a file of at most {most} MiB", most),
-        Refusal::Format => message!("must be a photo in JPEG, PNG or lossy WebP"),
-        Refusal::TooLarge => message!("has too many pixels; save it as a smaller JPEG"),
-        Refusal::Damaged => message!("is damaged or incomplete; save the photo again"),
-        Refusal::Polyglot => message!("contains more than a photo; save the photo again"),
+        other => other.detail(),
     };
     Problem::field("file", "field.invalid", detail).of_request()
 }

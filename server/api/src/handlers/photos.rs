@@ -22,7 +22,8 @@ use super::imports::uploads::OwnUrl;
 ///
 /// Send its file with the request in `upload`, then read the photo until it is `ready` or `refused`.
 /// It is turned upright, loses its metadata, and gets up to four sizes as JPEG and WebP. It may have
-/// 51 megapixels as a JPEG, and 12 in any format with 8 bits per channel.
+/// 200 megapixels as a baseline JPEG, 64 as a progressive one, and about 50 as a PNG or WebP. Convert
+/// HEIC and AVIF first, such as with `magick photo.heic photo.jpg`. Several photos may be sent at once.
 #[utoipa::path(post, path = "/v1/hotels/{id}/photos", request_body = PhotoBody,
     params(("Idempotency-Key" = String, Header)), responses((status = 201, body = PhotoUpload)))]
 pub async fn create(

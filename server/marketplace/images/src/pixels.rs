@@ -96,7 +96,7 @@ fn fit(width: u32, height: u32, side: u32) -> (u32, u32) {
     if longer <= side { (width, height) } else { (scaled(width), scaled(height)) }
 }
 
-/// All sizes in both formats, upright, largest first. It takes a processor for about a second.
+/// All sizes in both formats, upright, largest first. It takes a processor for a second or a few.
 pub fn sizes_of(upload: Vec<u8>) -> Result<Vec<Encoded>, Refusal> {
     // A decoder that panics has met a file that it did not expect.
     catch_unwind(|| {

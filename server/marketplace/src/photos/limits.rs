@@ -3,9 +3,13 @@
 use std::time::Duration;
 
 /// Photos that arrive at one node or wait for its worker. They wait on disk.
-pub const ARRIVING_MAX: usize = 32;
+pub const ARRIVING_MAX: usize = 500;
+/// Of those, from one partner: all that a hotel can have.
+pub const ARRIVING_PER_PARTNER_MAX: usize = 200;
+/// The size of all their files, in bytes.
+pub const ARRIVING_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
 /// Of those, from one partner.
-pub const ARRIVING_PER_PARTNER_MAX: usize = 8;
+pub const ARRIVING_BYTES_PER_PARTNER_MAX: u64 = 2 * 1024 * 1024 * 1024;
 /// How long it may take to receive a photo.
 pub const PHOTO_RECEIVE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// How long after it was made a node's own URL takes a file, or the same file again, in milliseconds.

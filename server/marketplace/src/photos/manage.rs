@@ -32,9 +32,10 @@ impl Media {
         self.check_room_type(&hotel, draft.room_type)?;
         self.album(hotel.id).check_room(self.app.now_ms())?;
         let made = waits::outside(Box::pin(async {
-            let _seat = self.seats.take(hotel.partner)?;
+            let seat = self.seats.take(hotel.partner, PHOTO_BYTES_MAX)?;
             let received = self.receive(file, PHOTO_BYTES_MAX).await?;
             let received = received.ok_or(PhotoError::Refused(Refusal::Size))?;
+            let _turn = seat.turn().await;
             Ok::<_, Error>(self.process(received).await?.map_err(PhotoError::Refused)?)
         }));
         let made = made.await?;

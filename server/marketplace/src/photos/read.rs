@@ -88,6 +88,7 @@ impl Media {
         id: PhotoId,
     ) -> Result<PhotoView, Error> {
         let (at, entry) = album.find(id)?;
+        let refusal = if let State::Refused { why, .. } = entry.state { Some(why) } else { None };
         Ok(PhotoView {
             id: id.to_string(),
             hotel_id: hotel.to_string(),
@@ -95,7 +96,8 @@ impl Media {
             version: entry.version,
             position: album.position(at, entry),
             status: entry.status(self.app.now_ms()),
-            refusal: if let State::Refused { why, .. } = entry.state { Some(why) } else { None },
+            refusal,
+            refusal_detail: refusal.map(|why| why.detail().to_string()),
             alt: alt(entry),
             sizes: self.sizes(entry).unwrap_or_default(),
         })

@@ -3,7 +3,6 @@
 //! **Invariant:** a node has one uploaded file in memory at most. The others wait in files without
 //! a name, which no crash leaves behind.
 
-use std::collections::HashMap;
 use std::fs;
 use std::io::{self, Read, Seek};
 use std::pin::pin;
@@ -13,9 +12,7 @@ use futures_util::{Stream, TryStreamExt};
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::photo::Refusal;
-use holdfast_engine::ids::PartnerId;
 use holdfast_images::pixels;
-use parking_lot::Mutex;
 use tokio::io::AsyncWriteExt;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
@@ -24,41 +21,8 @@ use crate::Error;
 use crate::photos::Media;
 use crate::photos::album::{State, Stored};
 use crate::photos::files::{self, Digest, Set};
-use crate::photos::limits::{
-    ARRIVING_MAX, ARRIVING_PER_PARTNER_MAX, PHOTO_RECEIVE_TIMEOUT, PHOTOS_MAX,
-};
+use crate::photos::limits::{PHOTO_RECEIVE_TIMEOUT, PHOTOS_MAX};
 use crate::registry::{Table, Transaction};
-
-/// The files that are arriving at this node, by partner.
-#[derive(Default)]
-pub struct Seats(Mutex<HashMap<PartnerId, usize>>);
-
-pub struct Seat<'a>(&'a Seats, PartnerId);
-
-impl Seats {
-    pub fn take(&self, partner: PartnerId) -> Result<Seat<'_>, PhotoError> {
-        let mut taken = self.0.lock();
-        if taken.get(&partner).is_some_and(|own| *own >= ARRIVING_PER_PARTNER_MAX) {
-            return Err(PhotoError::Upload(ImportError::TooMany {
-                most: ARRIVING_PER_PARTNER_MAX,
-            }));
-        }
-        if taken.values().sum::<usize>() >= ARRIVING_MAX {
-            return Err(PhotoError::Upload(ImportError::Full));
-        }
-        *taken.entry(partner).or_default() += 1;
-        Ok(Seat(self, partner))
-    }
-}
-
-impl Drop for Seat<'_> {
-    fn drop(&mut self) {
-        self.0.0.lock().retain(|partner, count| {
-            *count -= usize::from(*partner == self.1);
-            *count > 0
-        });
-    }
-}
 
 /// A whole file, as it was sent.
 pub struct Received {

@@ -102,12 +102,15 @@ impl Media {
         if self.app.now_ms().0.saturating_sub(made_ms) > UPLOAD_REPEAT_MS_MAX {
             return Err(UNKNOWN);
         }
-        let _seat = self.seats.take(hotel.partner)?;
-        if let Some(bytes) = self.awaited(state) {
+        let awaited = self.awaited(state);
+        let seat = self.seats.take(hotel.partner, awaited.unwrap_or(PHOTO_BYTES_MAX))?;
+        if let Some(bytes) = awaited {
             let received = self.receive(file, bytes).await?.filter(|it| it.bytes == bytes);
             let received = received.ok_or(PhotoError::Upload(ImportError::UploadSize { bytes }))?;
             let sent = received.digest;
+            let turn = seat.turn().await;
             let outcome = self.process(received).await?;
+            drop(turn);
             return self.settle(hotel.id, id, sent, outcome).await;
         }
         let first = sent_of(state).ok_or(UNKNOWN)?;

@@ -1,5 +1,12 @@
 // The parts together: a hotel adds a photo, and somebody new finds it, registers, books, moves the stay and cancels.
 
+/** 64 × 48 pixels of one colour. Browsers decode AVIF, but cannot make it. */
+const AVIF =
+  'AAAAIGZ0eXBhdmlmAAAAAGF2aWZtaWYxbWlhZk1BMUIAAADrbWV0YQAAAAAAAAAhaGRscgAAAAAAAAAAcGljdAAAAAAAAAAAAAAAAAAAAAAOcG' +
+  'l0bQAAAAAAAQAAAB5pbG9jAAAAAEQAAAEAAQAAAAEAAAETAAAAMAAAAChpaW5mAAAAAAABAAAAGmluZmUCAAAAAAEAAGF2MDFDb2xvcgAAAABq' +
+  'aXBycAAAAEtpcGNvAAAAFGlzcGUAAAAAAAAAQAAAADAAAAAQcGl4aQAAAAADCAgIAAAADGF2MUOBAAwAAAAAE2NvbHJuY2x4AAEADQAGgAAAAB' +
+  'dpcG1hAAAAAAAAAAEAAQQBAoMEAAAAOG1kYXQSAAoJGBV/vaICGg0IMiEUx4eGZQIIIJ5QAAAAwhFo1pUh+jjJL21QTmVPvi+bsXw=';
+
 export default async function (given) {
   const { t } = given;
   const tools = {
@@ -42,6 +49,19 @@ async function photo({ open, api, demo, field, press, follow, sees, check, t, as
   await press(page, 'Remove for good');
   await sees(page, 'The photo is deleted.');
   assert.notEqual(await cover(), 'The pool');
+
+  // Only the script converts AVIF. Without it, the file is named and the one after it is added.
+  const files = Object.entries({ 'garden.jpg': AVIF, 'lobby.jpg': jpeg })
+    .map(([name, content]) => ({ name, mimeType: 'image/jpeg', buffer: Buffer.from(content, 'base64') }));
+  await field(page, 'File of the photo').setInputFiles(files);
+  await press(page, 'Upload the photo');
+  await page.getByText(t('{0} photos are added.', 2)).waitFor();
+  const plain = await open('partner', { js: false });
+  await plain.goto(`/partner/hotels/${demo.hotel.id}/photos`);
+  await field(plain, 'File of the photo').setInputFiles(files);
+  await press(plain, 'Upload the photo');
+  await plain.locator('#summary').getByText(t('Photos added: {0}. The other files were refused.', 1)).waitFor();
+  assert.match(await plain.locator('#summary').innerText(), /garden\.jpg: .*HEIC/);
 }
 
 async function newcomer({ open, api, demo, day, lang, field, press, follow, sees, t, assert }) {

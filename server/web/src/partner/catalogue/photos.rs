@@ -1,15 +1,18 @@
-//! A hotel's photos: upload one, order them, describe one, delete it.
+//! A hotel's photos: upload some, order them, describe one, delete it.
 
-use holdfast_api_types::limits::PHOTO_BYTES_MAX;
+use holdfast_api_types::error::photo::PhotoError;
+use holdfast_api_types::limits::{IMPORT_BYTES_MAX, PHOTO_BYTES_MAX, PHOTOS_PER_HOTEL_MAX};
 use holdfast_api_types::photo::{Amendment, Draft, PhotoId, PhotoView, Status};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::text::Text;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
+use holdfast_marketplace::{Error, waits};
 
 use super::editor::{Editor, Saved};
 use super::labels::Options;
 use super::{Within, address};
+use crate::limits::FILE_NAME_CHARS_SHOWN_MAX;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -61,23 +64,51 @@ async fn album(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     ctx.render(&Album { ctx: &ctx, hotel: &hotel, subjects, groups, e })
 }
 
+/// Adds the files in their order. One that is refused does not keep the others out.
 async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may(Operation::CreatePhoto).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let draft = read(&form)?;
-    let file = form.file()?;
-    // Phones give every photo the same name.
-    let key = |digest| form.key(&caller, &(&draft, digest)).map(Some);
-    let added = ctx.state.photos.add(&caller, id, &draft, file.content.pieces, key);
-    Box::pin(added).await.map_err(|error| {
-        let mut problem = Problem::from(error);
-        // The frame's name for the field.
-        for error in problem.errors.iter_mut().filter(|error| error.pointer == "/file") {
-            "file".clone_into(&mut error.pointer);
+    let mut next = Some(form.file()?);
+    let mut added = 0;
+    let mut faults = Vec::new();
+    while let Some(mut file) = next {
+        if added + faults.len() >= PHOTOS_PER_HOTEL_MAX {
+            return Err(PhotoError::AlbumFull.into());
         }
-        problem
-    })?;
-    ctx.done(address(&hotel, "/photos"), ctx.t("The photo is added."))
+        // Phones give every photo the same name.
+        let key = |digest| form.key(&caller, &(&draft, digest)).map(Some);
+        let adding = ctx.state.photos.add(&caller, id, &draft, &mut file.content.pieces, key);
+        match Box::pin(adding).await {
+            Ok(_) => added += 1,
+            Err(Error::Photo(refused @ PhotoError::Refused(_))) => {
+                let name: String = file.name.chars().take(FILE_NAME_CHARS_SHOWN_MAX).collect();
+                for mut fault in ctx.worded(refused.into()).errors.clone() {
+                    // The summary of errors prints this before the detail.
+                    fault.pointer.clone_from(&name);
+                    faults.push(fault);
+                }
+            }
+            Err(error) => return Err(error.into()),
+        }
+        next = waits::outside(Box::pin(file.next_file())).await?;
+    }
+    if added == 0
+        && let [only] = faults.as_slice()
+    {
+        return Err(ctx.own_fault("file", &only.detail));
+    }
+    if !faults.is_empty() {
+        let detail = ctx.t("Photos added: {0}. The other files were refused.").with(added);
+        let mut problem = ctx.own_fault("file", detail);
+        problem.errors.extend(faults);
+        return Err(problem);
+    }
+    let notice = match added {
+        1 => ctx.t("The photo is added.").to_owned(),
+        several => ctx.t("{0} photos are added.").with(several),
+    };
+    ctx.done(address(&hotel, "/photos"), notice)
 }
 
 async fn page(ctx: PageContext, within: Within) -> Answer {
@@ -152,6 +183,12 @@ fn subjects(ctx: &PageContext, hotel: &Hotel) -> Options {
 
 impl Album<'_> {
     fn file_hint(&self) -> String {
-        self.ctx.t("JPEG, PNG or WebP, up to {0} MB.").with(PHOTO_BYTES_MAX >> 20)
+        let hint = self.ctx.t("JPEG, PNG or WebP, up to {0} MB each. You can choose several.");
+        hint.with(PHOTO_BYTES_MAX >> 20)
+    }
+
+    /// The most bytes of one file and of the whole form, for the script.
+    fn size_limits(&self) -> String {
+        format!("{PHOTO_BYTES_MAX} {IMPORT_BYTES_MAX}")
     }
 }

@@ -67,6 +67,7 @@ mod stay_rules;
 pub mod tax;
 pub mod text;
 pub mod to_json;
+pub mod typed;
 mod variants;
 pub mod waitlist;
 pub mod webhook;

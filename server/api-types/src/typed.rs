@@ -1,0 +1,26 @@
+//! Parsers of what people type into cells and form fields: dates, times, numbers and words.
+//!
+//! **Invariant:** a text with two readings is refused, and no number is rounded. Every parser takes
+//! a text as it was typed, and needs time in proportion to its length. A refusal has no pointer.
+//! JSON never comes here.
+
+mod currencies;
+mod date_evidence;
+mod dates;
+mod mark_evidence;
+mod numbers;
+mod numeral;
+mod spelling;
+#[cfg(test)]
+mod tests;
+mod times;
+mod words;
+
+pub use currencies::currency;
+pub use date_evidence::DateEvidence;
+pub use dates::{date, is_date};
+pub use mark_evidence::MarkEvidence;
+pub use numbers::{DecimalMark, is_number, money, number, percent};
+pub use spelling::{folded, plain};
+pub use times::time;
+pub use words::{flag, weekdays};

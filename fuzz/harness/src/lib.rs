@@ -18,6 +18,7 @@ pub mod peer_frames;
 pub mod peer_messages;
 pub mod snapshot;
 mod target;
+pub mod typed;
 
 /// The engine's own test world and oracles.
 #[path = "../../../engine/tests"]

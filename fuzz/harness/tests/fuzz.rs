@@ -39,6 +39,7 @@ targets! {
     peer_frames: 5_000,
     peer_messages: 20_000,
     snapshot: 500,
+    typed: 10_000,
 }
 
 /// A change at one place of an input.

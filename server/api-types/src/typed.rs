@@ -11,8 +11,6 @@ mod mark_evidence;
 mod numbers;
 mod numeral;
 mod spelling;
-#[cfg(test)]
-mod tests;
 mod times;
 mod words;
 
@@ -24,3 +22,6 @@ pub use numbers::{DecimalMark, is_number, money, number, percent};
 pub use spelling::{folded, plain};
 pub use times::time;
 pub use words::{flag, weekdays};
+
+#[cfg(test)]
+mod tests;

@@ -94,6 +94,9 @@ super::codes! {
     ["csv.currency_required"] "A currency is required"
         "A price is in major units, and neither its row nor the request names a currency."
         "Fill a column `currency`, or add `?currency=`.";
+    ["csv.decimal_conflict"] "Numbers in two styles"
+        "The numbers of a file contradict each other or the declared decimal mark; no row was written."
+        "Write all numbers with one decimal mark, and declare that mark or none.";
     ["csv.duplicate_header"] "Duplicate column"
         "The header names a column twice; no row was read."
         "Remove one of the two columns.";
@@ -104,8 +107,8 @@ super::codes! {
         "The header lacks `from`, `to`, or both `room_type` and `hotel`; no row was read."
         "Add the column that `pointer` names.";
     ["csv.number"] "Invalid number"
-        "The cell is not a plain number, or has too many decimal places."
-        "Remove currency signs, and round the number.";
+        "The cell is not a number, has the other decimal mark, or has too many decimal places."
+        "Remove words from the cell, and round the number.";
     ["csv.price_units"] "Prices in two units"
         "The header has prices in both major and minor units; no row was read."
         "Keep either `price` or `price_minor`.";
@@ -116,8 +119,8 @@ super::codes! {
         "The row has more or fewer cells than the header has names."
         "Quote cells that contain the separator.";
     ["csv.thousands_separator"] "Thousands separator in a number"
-        "A number such as `1,500` or `1.500` means different amounts in different countries."
-        "Format the column without thousands separators.";
+        "A number such as `1.500` can be read in two ways, or has a separator in the wrong place."
+        "Declare the decimal mark, or format the column without thousands separators.";
     ["csv.unknown_header"] "Unknown column"
         "The header names a column that lines do not have; no row was read."
         "Correct the name, or remove the column.";
@@ -128,7 +131,7 @@ super::codes! {
         "A date such as `01/04/2027` can be read in two ways."
         "Write `YYYY-MM-DD`, or add `?dates=dmy` or `?dates=mdy`.";
     ["date.invalid"] "Invalid date"
-        "The text is not a calendar date, or uses the Buddhist era."
+        "The text is not a calendar date, or uses the Buddhist era in JSON."
         "Send `YYYY-MM-DD` in the Gregorian calendar.";
     ["date.order_conflict"] "Dates in two orders"
         "The dates of a file contradict each other or the declared order; no row was written."

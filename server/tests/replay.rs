@@ -139,6 +139,15 @@ fn the_books_match_with_enough_rooms_and_with_too_few() {
     let text = String::from_utf8_lossy(&output.stdout);
     assert_eq!(output.status.code(), Some(0), "{text}");
     assert!(text.contains("The books match") && text.contains("p99.9 ms"), "{text}");
+    assert!(String::from_utf8_lossy(&output.stderr).contains("rows set aside (zero nights)"));
+
+    // The books of the readable rows match, but the file is damaged.
+    let row = "H,0,3,2016,May,9,0,1,2,0,0,A,A,9,Check-Out,2016-05-10";
+    std::fs::write(&run.file, format!("{HEADER}\n{row}\nH,0,3\n")).unwrap();
+    let output = run.output(&[]);
+    let text = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    assert!(text.contains("(a field is unreadable): 1, first in line 3"), "{text}");
     assert_eq!(server.stop(), Some(0));
 }
 

@@ -15,6 +15,22 @@ use crate::money::check_currency_at;
 use crate::problem::Problem;
 use crate::stay::check_night;
 use crate::text::check_line;
+use crate::typed::{self, DecimalMark};
+
+/// The decimal places that a rate may have.
+pub const RATE_DECIMALS: u8 = 12;
+
+/// A rate as people or spreadsheets write it.
+pub fn typed_rate(text: &str, mark: Option<DecimalMark>) -> Option<Rate> {
+    let decimals = usize::from(RATE_DECIMALS);
+    let unit = 10_i64.pow(RATE_DECIMALS.into());
+    match typed::number(text, RATE_DECIMALS, mark) {
+        Ok(scaled) => Rate::parse(&format!("{}.{:0decimals$}", scaled / unit, scaled % unit)),
+        // The highest rates need all 64 bits.
+        Err(refusal) if refusal.code == "field.range" => Rate::parse(text.trim()),
+        Err(_) => None,
+    }
+}
 
 /// Reference rates that replace all earlier ones.
 #[derive(Debug, Deserialize, ToSchema)]

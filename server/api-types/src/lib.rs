@@ -57,6 +57,7 @@ pub mod receipt;
 pub mod report;
 pub mod room_type;
 pub mod saved_search;
+pub mod saved_text;
 pub mod search;
 pub mod secret;
 pub mod shape;

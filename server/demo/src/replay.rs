@@ -22,7 +22,7 @@ use holdfast_client::terminal::ticking_bar;
 use holdfast_client::{Client, Limits};
 
 use self::books::Books;
-use self::demand::Demand;
+use self::demand::{Demand, SetAside};
 use self::drive::Driver;
 use self::measure::Measure;
 use self::plan::Plan;
@@ -35,8 +35,8 @@ const CONCURRENCY_MAX: u64 = 1_024;
 ///
 /// Creates a new hotel for each run, books every row in the order in which the bookings were made,
 /// cancels what was cancelled, and compares every night with its own count. Exit code 1 means that
-/// the books do not match. The server needs a horizon that covers the file's arrivals and stays,
-/// such as `--horizon 1000`.
+/// the books do not match, or that rows are unreadable. The server needs a horizon that covers the
+/// file's arrivals and stays, such as `--horizon 1000`.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Args {
     /// The booking demand CSV, plain or gzip
@@ -63,7 +63,7 @@ pub struct Args {
 }
 
 /// Runs the replay and prints its report on standard output. `Ok(false)`: the run completed, but
-/// the books do not match.
+/// the books do not match, or the file has unreadable rows.
 pub async fn run(args: Args) -> anyhow::Result<bool> {
     let report = replay(&args).await?;
     if args.json {
@@ -71,7 +71,14 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
     } else {
         print!("{report}");
     }
-    Ok(report.verdict.adds_up())
+    for (reason, aside) in &report.demand.set_aside {
+        let SetAside { rows, first_line, first } = aside;
+        eprintln!(
+            "rows set aside ({}): {rows}, first in line {first_line}: {first}",
+            reason.text()
+        );
+    }
+    Ok(report.verdict.adds_up() && !report.demand.has_unreadable_rows())
 }
 
 async fn replay(args: &Args) -> anyhow::Result<Report> {

@@ -3,6 +3,7 @@
 //! It handles that file's quirks: padded fields, `NA` and `NULL`, English month names, the day of
 //! booking given only as a lead time, identical rows (several rooms of one party: all kept), a
 //! status date that matters only for cancelled rows, and rows that no hotel could accept.
+//! It also reads the file as a spreadsheet saves it.
 //! Invariant: every row of the file is either a stay or counted under one [`Reason`].
 
 use std::collections::BTreeMap;
@@ -12,6 +13,10 @@ use std::path::Path;
 
 use anyhow::{Context, bail};
 use csv::StringRecord;
+use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::saved_text::SavedText;
+use holdfast_api_types::typed::{self, DateEvidence};
+use holdfast_engine::Night;
 use jiff::civil::Date;
 use serde::Serialize;
 
@@ -21,6 +26,8 @@ pub const PEOPLE_PER_ROOM_MAX: u32 = 8;
 pub const STAY_NIGHTS_MAX: u32 = 365;
 /// Most rows read: far above the published 119,390, and still small enough for memory.
 pub const ROWS_MAX: u64 = 5_000_000;
+/// Most unpacked bytes read: room for that many rows.
+const FILE_BYTES_MAX: u64 = 1 << 30;
 
 /// A row that a hotel can accept.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -108,8 +115,10 @@ impl Demand {
 
     /// Reads the unpacked CSV.
     pub fn read(source: impl Read) -> anyhow::Result<Self> {
-        let mut reader = csv::ReaderBuilder::new().trim(csv::Trim::All).from_reader(source);
-        let columns = Columns::find(reader.headers()?)?;
+        let saved = saved_text(source)?;
+        let mut reader = csv_reader(&saved);
+        let mut columns = Columns::find(reader.headers()?)?;
+        columns.date_order = date_order(&saved, columns.status_date)?;
         let mut demand = Demand::default();
         let mut record = StringRecord::new();
         loop {
@@ -117,6 +126,9 @@ impl Demand {
             let read = reader.read_record(&mut record);
             if matches!(read, Ok(false)) {
                 return Ok(demand);
+            }
+            if read.is_ok() && record.iter().all(str::is_empty) {
+                continue;
             }
             demand.rows += 1;
             if demand.rows > ROWS_MAX {
@@ -131,6 +143,11 @@ impl Demand {
                 Err(error) => return Err(error.into()),
             }
         }
+    }
+
+    /// Whether the file is damaged. Rows that no hotel could accept are in the published file too.
+    pub fn has_unreadable_rows(&self) -> bool {
+        self.set_aside.contains_key(&Reason::Unreadable)
     }
 
     fn take(&mut self, line: u64, columns: &Columns, record: &StringRecord) {
@@ -157,8 +174,35 @@ impl Demand {
     }
 }
 
+fn saved_text(source: impl Read) -> anyhow::Result<SavedText> {
+    let mut bytes = Vec::new();
+    if source.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > FILE_BYTES_MAX {
+        bail!("more than {FILE_BYTES_MAX} bytes");
+    }
+    Ok(SavedText::of(&bytes))
+}
+
+fn csv_reader(saved: &SavedText) -> csv::Reader<&[u8]> {
+    let mut builder = csv::ReaderBuilder::new();
+    builder.delimiter(saved.separator).trim(csv::Trim::All).from_reader(saved.text.as_bytes())
+}
+
+/// The order of day and month that the dates in this column show.
+fn date_order(saved: &SavedText, column: usize) -> anyhow::Result<Option<DateOrder>> {
+    let mut evidence = DateEvidence::default();
+    for (line, record) in (2..).zip(csv_reader(saved).into_records()) {
+        if let Some(date) = record.as_ref().ok().and_then(|record| record.get(column)) {
+            evidence.note(line, date);
+        }
+    }
+    evidence.settle(None).ok().context(
+        "its dates do not show one order of day and month: write reservation_status_date like \
+         2015-06-30",
+    )
+}
+
 fn is_of_the_row(error: &csv::Error) -> bool {
-    matches!(error.kind(), csv::ErrorKind::UnequalLengths { .. } | csv::ErrorKind::Utf8 { .. })
+    matches!(error.kind(), csv::ErrorKind::UnequalLengths { .. })
 }
 
 impl Stay {
@@ -199,15 +243,14 @@ struct Columns {
     babies: usize,
     status: usize,
     status_date: usize,
+    date_order: Option<DateOrder>,
 }
 
 impl Columns {
     fn find(headers: &StringRecord) -> anyhow::Result<Self> {
         let position = |name: &str| {
-            let mut found = headers
-                .iter()
-                .enumerate()
-                .filter(|(_, header)| header.trim_start_matches('\u{feff}') == name);
+            let mut found =
+                headers.iter().enumerate().filter(|(_, header)| header.eq_ignore_ascii_case(name));
             match (found.next(), found.next()) {
                 (Some((at, _)), None) => Ok(at),
                 (None, _) => bail!("it has no column {name}"),
@@ -228,6 +271,7 @@ impl Columns {
             babies: position("babies")?,
             status: position("reservation_status")?,
             status_date: position("reservation_status_date")?,
+            date_order: None,
         })
     }
 
@@ -257,18 +301,24 @@ impl Columns {
             adults: number(self.adults, "adults")?,
             children,
             babies: number(self.babies, "babies")?,
-            cancelled_on: cancelled_on(field(self.status), field(self.status_date))?,
+            cancelled_on: cancelled_on(
+                field(self.status),
+                field(self.status_date),
+                self.date_order,
+            )?,
         })
     }
 }
 
 /// Only `Canceled` rows were cancelled; `is_canceled` is also 1 for no-shows, who keep their room.
 /// Other rows use the date for something else, so it is read only for cancelled ones.
-fn cancelled_on(status: &str, date: &str) -> anyhow::Result<Option<i32>> {
+fn cancelled_on(status: &str, date: &str, order: Option<DateOrder>) -> anyhow::Result<Option<i32>> {
     match status {
         "Canceled" => {
+            // The second also takes a date with a time of day.
+            let read = typed::date(date, order).map(Night::date).or_else(|_| date.parse());
             let date: Date =
-                date.parse().with_context(|| format!("reservation_status_date is {date:?}"))?;
+                read.with_context(|| format!("reservation_status_date is {date:?}"))?;
             Ok(Some(day_number(date)))
         }
         "Check-Out" | "No-Show" => Ok(None),
@@ -284,8 +334,8 @@ fn arrival(year: &str, month: &str, day: &str) -> anyhow::Result<i32> {
 
 /// A count; copies exported from a data frame contain `2.0`. Bounded so that sums cannot overflow.
 fn whole_number(text: &str) -> anyhow::Result<u32> {
-    let number: u16 = text.strip_suffix(".0").unwrap_or(text).parse()?;
-    Ok(number.into())
+    let number = typed::number(text, 0, None).ok().context("not a whole number")?;
+    Ok(u16::try_from(number)?.into())
 }
 
 fn is_missing(text: &str) -> bool {

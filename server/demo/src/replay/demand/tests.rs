@@ -106,6 +106,7 @@ fn an_unreadable_row_does_not_affect_others() {
         "H,0,3,2016,May,9,0,1,2,0,0,A,A,9,Check-Out,2016-05-10",
     ]);
     assert_eq!(demand.rows, 8);
+    assert!(demand.has_unreadable_rows());
     assert_eq!(demand.set_aside[&Reason::Unreadable].rows, 7);
     assert_eq!(demand.set_aside[&Reason::Unreadable].first_line, 2);
     assert_eq!(demand.stays.iter().map(|stay| stay.line).collect::<Vec<_>>(), [9]);
@@ -136,6 +137,33 @@ fn a_missing_or_duplicate_column_is_reported() {
 fn a_byte_order_mark_is_ignored() {
     let text = format!("\u{feff}{HEADER}\nCity Hotel,0,3,2016,May,9,0,1,2,0,0,A,A,9,Check-Out,\n");
     assert_eq!(Demand::read(text.as_bytes()).unwrap().stays[0].hotel, "City Hotel");
+}
+
+#[test]
+fn a_file_that_a_spreadsheet_has_saved_reads_like_the_published_one() {
+    let published = format!(
+        "{HEADER}\nH,1,90,2016,May,9,0,1,2,1.0,0,A,A,9.5,Canceled,2016-04-03\n\
+         H,0,3,2016,May,19,0,1,2,0,0,A,A,9,Check-Out,2016-05-20\n"
+    );
+    let wanted = Demand::read(published.as_bytes()).unwrap().stays;
+    let dated = |text: &str, first: &str, second: &str| {
+        text.replace("2016-04-03", first).replace("2016-05-20", second)
+    };
+    let german = published.replace(',', ";").replace('.', ",") + ";;;;;;;;;;;;;;;\n";
+    for text in [
+        dated(&published, "4/3/16", "5/20/16").replace('\n', "\r\n"),
+        dated(&published, "3/4/2559", "20/5/2559").replace(',', "\t"),
+        dated(&german, "03.04.2016", "20.05.2016"),
+    ] {
+        let wide: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for file in [text.as_bytes(), &wide[..]] {
+            let demand = Demand::read(file).unwrap();
+            assert_eq!(demand.stays, wanted, "{text}");
+            assert!(demand.rows == 2 && !demand.has_unreadable_rows(), "{text}");
+        }
+    }
+    let ambiguous = Demand::read(dated(&published, "4/3/2016", "5/6/2016").as_bytes());
+    assert!(ambiguous.unwrap_err().to_string().contains("order of day and month"));
 }
 
 #[test]

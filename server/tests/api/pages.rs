@@ -4,6 +4,7 @@ pub mod browser;
 mod cards;
 mod money;
 mod sessions;
+mod typing;
 
 use std::io::Read;
 

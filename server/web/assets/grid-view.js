@@ -206,7 +206,7 @@ export class View {
       End: { night: Infinity, row: event.ctrlKey ? Infinity : row },
       ' ': {},
     }[event.key];
-    const isDigit = /^\d$/.test(event.key) && !event.ctrlKey;
+    const isDigit = /^[\d๐-๙]$/.test(event.key) && !event.ctrlKey;
     if (event.altKey || event.metaKey || !(to || isDigit || ['Enter', 'F2'].includes(event.key))) return;
     event.preventDefault();
     if (to) {

@@ -72,10 +72,11 @@ function valueFields() {
   return [...names].map((name) => [name, form.elements[`/${name}`]]);
 }
 
+/** The values that are typed as the page writes them. Only the server reads other forms. */
 function typedValues() {
-  const typed = valueFields().filter(([, field]) => field.value.trim());
+  const typed = valueFields().filter(([, field]) => /^(\d+|[1-9]\d{0,2}(,\d{3})+)(\.\d*)?$/.test(field.value.trim()));
   const number = (name, text) => Math.round(text.replaceAll(',', '') * (name === 'price' ? 10 ** view.sheet.decimals : 1));
-  return typed.map(([name, field]) => [name, number(name, field.value)]).filter(([, value]) => Number.isFinite(value));
+  return typed.map(([name, field]) => [name, number(name, field.value)]);
 }
 
 function clearErrors() {

@@ -20,3 +20,9 @@ document.addEventListener('submit', (event) => {
 addEventListener('pageshow', () => {
   for (const form of document.querySelectorAll('.sending')) form.classList.remove('sending');
 });
+
+// A date field takes 2570 for a far year. This runs before its `max` and other scripts see that.
+addEventListener('input', ({ target }) => {
+  const year = target.type === 'date' && /^2[4-6]\d\d(?=-)/.exec(target.value)?.[0];
+  if (year) target.value = target.value.replace(year, year - 543);
+}, true);

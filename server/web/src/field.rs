@@ -6,9 +6,11 @@
 use std::fmt::Display;
 
 use askama::filters::{HtmlSafe, Safe};
+use holdfast_api_types::typed;
 use holdfast_marketplace::random;
 
 use crate::form::token;
+use crate::input::{clock_time, whole};
 use crate::prelude::*;
 
 /// One form of a page. It displays as the form's hidden fields.
@@ -162,7 +164,19 @@ impl Fields<'_> {
 
 impl Field {
     /// `textarea`, `radios`, `checkboxes`, or the type of an `input`.
-    pub fn kind(self, kind: &'static str) -> Self {
+    pub fn kind(mut self, kind: &'static str) -> Self {
+        // A browser empties these controls unless the value is in its standard form.
+        let standard = |text: &str| match kind {
+            "date" => typed::date(text, None).ok().map(|night| night.to_string()),
+            "time" => clock_time(text),
+            "number" => whole::<i64>(text).map(|number| number.to_string()),
+            _ => None,
+        };
+        for value in &mut self.values {
+            if let Some(text) = standard(value) {
+                *value = text;
+            }
+        }
         Self { kind, ..self }
     }
 

@@ -10,12 +10,13 @@ use holdfast_api_types::json::parse;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::codec::{Encode, encode};
-use holdfast_engine::money::{Currency, iso4217};
+use holdfast_engine::money::Currency;
 use holdfast_http::pages::{IdempotencyKey, read_body, takes_file};
 use http::request::Parts;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 
+use crate::input::{clock_time, whole};
 use crate::limits::FORM_FIELDS_MAX;
 use crate::prelude::*;
 use crate::upload;
@@ -121,25 +122,29 @@ impl Form {
     /// A whole number; `None` if it is empty.
     pub fn number(&self, name: &str) -> Result<Option<i64>, Problem> {
         let ctx = &self.0.ctx;
-        let number = self.optional(name).map(str::parse).transpose();
-        number.map_err(|_| ctx.own_fault(name, ctx.t("Enter a whole number.")))
+        let fault = || ctx.own_fault(name, ctx.t("Enter a whole number."));
+        self.optional(name).map(|text| whole(text).ok_or_else(fault)).transpose()
     }
 
-    /// A number with at most `places` decimals, times 10 to that power; `None` if it is empty. So a
-    /// percentage with 2 places gives basis points.
-    pub fn decimal(&self, name: &str, places: u8) -> Result<Option<i64>, Problem> {
-        let ctx = &self.0.ctx;
-        let fault = || {
-            let detail = ctx.t("Enter a number without commas, with at most {0} decimals.");
-            ctx.own_fault(name, detail.with(places))
-        };
-        let read = |text| scaled(&ungrouped(text, places), places).ok_or_else(fault);
-        self.optional(name).map(read).transpose()
+    /// A percentage in basis points; `None` if it is empty.
+    pub fn percent(&self, name: &str) -> Result<Option<i64>, Problem> {
+        self.optional(name).map(|text| self.0.ctx.read_percent(name, text)).transpose()
     }
 
     /// An amount that is typed in major units, in minor units; `None` if it is empty.
     pub fn amount(&self, name: &str, currency: Currency) -> Result<Option<i64>, Problem> {
-        self.decimal(name, iso4217::exponent(currency).unwrap_or(0))
+        self.optional(name).map(|text| self.0.ctx.read_amount(name, text, currency)).transpose()
+    }
+
+    /// A date as the API takes it; `None` if it is empty.
+    pub fn date(&self, name: &str) -> Result<Option<String>, Problem> {
+        let night = self.optional(name).map(|text| self.0.ctx.read_date(name, text)).transpose()?;
+        Ok(night.map(|night| night.to_string()))
+    }
+
+    /// A time as the API takes it; `None` if it is empty. Any other text stays, for the API's check.
+    pub fn time(&self, name: &str) -> Option<String> {
+        self.optional(name).map(|text| clock_time(text).unwrap_or_else(|| text.to_owned()))
     }
 
     /// Reads a request body as strictly as the API does. Members that are `null` are left out.
@@ -162,28 +167,6 @@ impl Form {
     }
 }
 
-/// `1500.50` for `1,500.50`, as pages write it. Commas stay wherever one could be a decimal mark.
-fn ungrouped(text: &str, places: u8) -> String {
-    let mut groups = text.split('.').next().unwrap_or_default().split(',');
-    let begins =
-        groups.next().is_some_and(|it| (1..=3).contains(&it.len()) && !it.starts_with('0'));
-    if places < 3 && begins && groups.all(|it| it.len() == 3) {
-        let (whole, fraction) = text.split_at(text.find('.').unwrap_or(text.len()));
-        whole.replace(',', "") + fraction
-    } else {
-        text.to_owned()
-    }
-}
-
-pub(crate) fn scaled(text: &str, places: u8) -> Option<i64> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let places = usize::from(places);
-    let is_number = text.bytes().any(|it| it.is_ascii_digit())
-        && fraction.len() <= places
-        && fraction.bytes().all(|it| it.is_ascii_digit());
-    is_number.then(|| format!("{whole}{fraction:0<places$}").parse().ok())?
-}
-
 fn drop_nulls(value: &mut Value) {
     match value {
         Value::Object(members) => {
@@ -192,30 +175,5 @@ fn drop_nulls(value: &mut Value) {
         }
         Value::Array(items) => items.iter_mut().for_each(drop_nulls),
         _ => {}
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_decimal_is_exact_or_refused() {
-        for (text, minor) in [("1500", 150_000), ("1500.5", 150_050), (".07", 7), ("-0.10", -10)] {
-            assert_eq!(scaled(text, 2), Some(minor), "{text}");
-        }
-        for text in ["1,500", "1.005", "1e3", ".", "-", "1.-5", "99999999999999999999"] {
-            assert_eq!(scaled(text, 2), None, "{text}");
-        }
-    }
-
-    #[test]
-    fn commas_are_dropped_only_where_they_group_thousands() {
-        assert_eq!(ungrouped("1,234,500.50", 2), "1234500.50");
-        for (text, places) in
-            [("1,50", 2), ("1,500", 3), ("0,500", 2), ("1500,000", 2), ("1.5,0", 2)]
-        {
-            assert_eq!(ungrouped(text, places), text);
-        }
     }
 }

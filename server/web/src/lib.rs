@@ -12,6 +12,7 @@ mod features;
 pub mod field;
 pub mod form;
 mod guest;
+mod input;
 mod issuer_session;
 pub mod layout;
 mod ledger;

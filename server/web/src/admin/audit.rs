@@ -7,10 +7,8 @@ mod entry;
 mod words;
 
 use holdfast_api_types::account::UserFilter;
-use holdfast_api_types::check::Check;
 use holdfast_api_types::hotel::HotelFilter;
 use holdfast_api_types::page::Paging;
-use holdfast_api_types::stay::check_night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{
     ApiKeyId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, UserId,
@@ -68,9 +66,8 @@ pub async fn page(ctx: PageContext) -> Answer {
 
 async fn search(ctx: &PageContext) -> Result<AuditPage, Problem> {
     let zone = Zone::find(zone::DEFAULT).ok_or_else(Problem::internal)?;
-    let [from, to] = Check::one(|check| {
-        ["from", "to"].map(|it| Some(check_night(&format!("?{it}"), &ctx.param(it)?, check)))
-    })?;
+    let from = ctx.date_param("from")?;
+    let to = ctx.date_param("to")?;
     if to.is_some() && to < from {
         return Err(ctx.own_fault("?to", ctx.t("The last day must not be before the first.")));
     }

@@ -2,12 +2,13 @@
 
 use futures_util::TryStreamExt;
 use holdfast_api_types::error::search::SearchError;
-use holdfast_api_types::fx::{FxBody, FxRate, FxView, ecb};
+use holdfast_api_types::fx::{FxBody, FxRate, FxView, RATE_DECIMALS, ecb, typed_rate};
 use holdfast_engine::Night;
 use holdfast_engine::money::fx::Rates;
 use holdfast_http::limits::BODY_BYTES_MAX;
 use holdfast_marketplace::{Error, waits};
 
+use crate::input::mark_of_pages;
 use crate::limits::FX_NEW_ROWS;
 use crate::prelude::*;
 
@@ -43,7 +44,7 @@ async fn save(ctx: PageContext, form: Form) -> Answer {
     let caller = ctx.may(Operation::SetFxRates).await?;
     let (fields, rates): (Vec<_>, Vec<_>) = rows(&form).into_iter().unzip();
     let body = FxBody {
-        date: form.text("/date").to_owned(),
+        date: form.date("/date")?.unwrap_or_default(),
         source: form.text("/source").to_owned(),
         base: form.text("/base").to_uppercase(),
         rates,
@@ -57,14 +58,21 @@ async fn save(ctx: PageContext, form: Form) -> Answer {
 fn rows(form: &Form) -> Vec<([String; 2], FxRate)> {
     let kept = form.fields().filter_map(|(name, rate)| {
         let currency = name.strip_prefix("/kept/").filter(|_| !rate.trim().is_empty())?.to_owned();
-        Some(([name, name].map(str::to_owned), FxRate { currency, rate: rate.trim().to_owned() }))
+        Some(([name, name].map(str::to_owned), FxRate { currency, rate: standard(rate) }))
     });
     let added = (0..FX_NEW_ROWS).filter_map(|row| {
         let names = ["currency", "rate"].map(|it| format!("/new/{row}/{it}"));
         let [currency, rate] = names.each_ref().map(|name| form.text(name).to_uppercase());
-        (!currency.is_empty() || !rate.is_empty()).then_some((names, FxRate { currency, rate }))
+        (!currency.is_empty() || !rate.is_empty())
+            .then(|| (names, FxRate { currency, rate: standard(&rate) }))
     });
     kept.chain(added).collect()
+}
+
+/// A rate as the API takes it. Any other text stays, for the API's check.
+fn standard(text: &str) -> String {
+    let rate = typed_rate(text, mark_of_pages(text, RATE_DECIMALS));
+    rate.map_or_else(|| text.trim().to_owned(), |rate| rate.to_string())
 }
 
 /// Empty rows are not in the body, so its errors have other numbers than the form's rows.

@@ -75,7 +75,7 @@ impl Page<'_> {
 
 async fn save(ctx: PageContext, form: Form) -> Answer {
     let caller = ctx.may(Operation::SetTaxes).await?;
-    let share = |name, most: u16| match form.decimal(name, 2)? {
+    let share = |name, most: u16| match form.percent(name)? {
         Some(bp) if !(0..=i64::from(most)).contains(&bp) => {
             let detail = ctx.t("Enter a number from {0} to {1}.").with(0).with(percent(most));
             Err(ctx.own_fault(name, detail))
@@ -83,7 +83,7 @@ async fn save(ctx: PageContext, form: Form) -> Answer {
         bp => Ok(bp),
     };
     let body: TaxesBody = form.body(json!({
-        "from": form.text("/from"),
+        "from": form.date("/from")?.unwrap_or_default(),
         "service_bp": share("/service_bp", SERVICE_BP_MAX)?,
         "vat_bp": share("/vat_bp", VAT_BP_MAX)?,
         "fee_bp": share("/fee_bp", FEE_BP_MAX)?,

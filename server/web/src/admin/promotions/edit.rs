@@ -137,7 +137,7 @@ fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
             || outside("/discount", &ctx.major(1, currency), &ctx.major(PRICE_MAX, currency));
         json!({"fixed": amount.ok_or_else(fault)?})
     } else {
-        let bp = form.decimal("/discount", 2)?.filter(|it| (1..=10_000).contains(it));
+        let bp = form.percent("/discount")?.filter(|it| (1..=10_000).contains(it));
         json!({"percent_bp": bp.ok_or_else(|| outside("/discount", "0.01", "100"))?})
     };
     let money_max = form.amount("/money_max", currency)?;
@@ -148,10 +148,10 @@ fn fields(ctx: &PageContext, form: &Form) -> Result<PromoFields, Problem> {
         "code": form.optional("/code"),
         "discount": discount,
         "currency": form.optional("/currency"),
-        "book_from": form.optional("/book_from"),
-        "book_until": form.optional("/book_until"),
-        "stay_from": form.optional("/stay_from"),
-        "stay_until": form.optional("/stay_until"),
+        "book_from": form.date("/book_from")?,
+        "book_until": form.date("/book_until")?,
+        "stay_from": form.date("/stay_from")?,
+        "stay_until": form.date("/stay_until")?,
         "min_nights": form.number("/min_nights")?,
         "hotel_ids": form.all("/hotel_ids"),
         "uses_max": form.number("/uses_max")?,

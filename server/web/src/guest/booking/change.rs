@@ -93,8 +93,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
 
 fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem> {
     let body = ChangeBody {
-        check_in: fields.text("/check_in"),
-        check_out: fields.text("/check_out"),
+        check_in: fields.date(ctx, "/check_in")?,
+        check_out: fields.date(ctx, "/check_out")?,
         lines: fields.lines(ctx)?,
         expected_total: fields.total(ctx)?,
         ..ChangeBody::default()

@@ -3,12 +3,11 @@
 //! The same fields pass from a form to an address and back, so a choice outlasts signing in. The
 //! API's types check their values.
 
-use std::str::FromStr;
-
 use holdfast_api_types::hold::{HoldBody, HoldView, LineBody};
 use holdfast_api_types::money::Money;
 use holdfast_engine::limits::HOLD_LINES_MAX;
 
+use crate::input::whole;
 use crate::prelude::*;
 
 const AMOUNT: &str = "/expected_total/amount";
@@ -74,11 +73,17 @@ impl StayFields {
         self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone())
     }
 
+    /// As the API takes it.
+    pub fn date(&self, ctx: &PageContext, name: &str) -> Result<Option<String>, Problem> {
+        let night = self.text(name).map(|text| ctx.read_date(name, &text)).transpose()?;
+        Ok(night.map(|night| night.to_string()))
+    }
+
     pub fn hold(&self, ctx: &PageContext) -> Result<HoldBody, Problem> {
         Ok(HoldBody {
             hotel_id: self.text("/hotel_id").unwrap_or_default(),
-            check_in: self.text("/check_in").unwrap_or_default(),
-            check_out: self.text("/check_out").unwrap_or_default(),
+            check_in: self.date(ctx, "/check_in")?.unwrap_or_default(),
+            check_out: self.date(ctx, "/check_out")?.unwrap_or_default(),
             lines: self.lines(ctx)?.unwrap_or_default(),
             promo_code: self.text("/promo_code"),
             expected_total: self.total(ctx)?,
@@ -115,16 +120,16 @@ impl StayFields {
         Ok(lines)
     }
 
-    fn number<T: FromStr>(&self, ctx: &PageContext, name: &str) -> Result<Option<T>, Problem> {
-        let number = self.text(name).map(|text| text.trim().parse()).transpose();
-        number.map_err(|_| ctx.own_fault(name, ctx.t("Enter a whole number.")))
+    fn number<T: TryFrom<i64>>(&self, ctx: &PageContext, name: &str) -> Result<Option<T>, Problem> {
+        let fault = || ctx.own_fault(name, ctx.t("Enter a whole number."));
+        self.text(name).map(|text| whole(&text).ok_or_else(fault)).transpose()
     }
 
     fn ages(&self, ctx: &PageContext, name: &str) -> Result<Vec<u8>, Problem> {
         let text = self.text(name).unwrap_or_default();
-        let ages = text.split([',', ' ']).filter(|age| !age.is_empty()).map(str::parse);
-        let fault = |_| ctx.own_fault(name, ctx.t("Enter ages in years, such as 5, 8."));
-        ages.collect::<Result<_, _>>().map_err(fault)
+        let ages = text.split([',', ' ']).filter(|age| !age.is_empty()).map(whole::<u8>);
+        let fault = || ctx.own_fault(name, ctx.t("Enter ages in years, such as 5, 8."));
+        ages.collect::<Option<_>>().ok_or_else(fault)
     }
 }
 

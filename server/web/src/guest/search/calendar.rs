@@ -64,7 +64,9 @@ impl<'a> Calendar<'a> {
     pub fn of(ctx: &'a PageContext, hotel: &'a Hotel, trip: &Trip) -> Result<Self, Problem> {
         let end = ctx.state.reader().window().map_or(trip.today, |(_, end)| end).max(trip.today);
         // A button comes after the hidden field of its name.
-        let night = |name| ctx.params().filter(|it| it.0 == name).last()?.1.parse::<Night>().ok();
+        let night = |name: &str| {
+            ctx.read_date(name, &ctx.params().filter(|it| it.0 == name).last()?.1).ok()
+        };
         let arrival = night("arrive").filter(|it| (trip.today..end).contains(it));
         let first = first_of(night("month").unwrap_or(trip.stay.check_in).clamp(trip.today, end));
         let second = month_after(first);

@@ -54,9 +54,12 @@ pub fn read(ctx: &PageContext, currency: Currency) -> Result<QueryString, Proble
     }
     for (field, name) in [("price_from", "min_price"), ("price_to", "max_price")] {
         let Some(text) = ctx.param(field) else { continue };
-        let major = text.trim().parse::<u32>();
-        let major = major.map_err(|_| ctx.own_fault(field, ctx.t("Enter a whole number.")))?;
-        query = query.with(name, i64::from(major) * minor_units(currency));
+        let minor = ctx.read_amount(field, &text, currency)?;
+        if !(0..=i64::from(u32::MAX) * minor_units(currency)).contains(&minor) {
+            let detail = ctx.t("Enter a number from {0} to {1}.");
+            return Err(ctx.own_fault(field, detail.with(0).with(u32::MAX)));
+        }
+        query = query.with(name, minor);
     }
     Ok(query)
 }
@@ -81,8 +84,10 @@ impl<'a> FilterForm<'a> {
     }
 
     fn price(&self, name: &str) -> String {
-        let minor = self.search.filters.get(name).parse::<i64>();
-        minor.map(|it| (it / minor_units(self.search.currency())).to_string()).unwrap_or_default()
+        let Ok(minor) = self.search.filters.get(name).parse::<i64>() else { return String::new() };
+        let currency = self.search.currency();
+        let unit = minor_units(currency);
+        if minor % unit == 0 { (minor / unit).to_string() } else { self.ctx.major(minor, currency) }
     }
 
     fn stars(&self) -> Vec<(u8, String)> {

@@ -12,6 +12,8 @@ use holdfast_engine::stay::Stay;
 use holdfast_engine::zone::{self, Zone};
 
 use super::query_string::QueryString;
+use crate::context::OWN;
+use crate::input::whole;
 use crate::limits::{SEARCH_ADULTS_MAX, SEARCH_CHILDREN_MAX, SEARCH_ROOMS_MAX};
 use crate::prelude::*;
 
@@ -69,9 +71,13 @@ impl Trip {
 
     fn read_dates(&mut self, ctx: &PageContext) -> Result<(), Problem> {
         let example = self.stay.check_in;
-        let night = |name| {
-            let night = ctx.param(name).map(|text| text.parse::<Night>()).transpose();
-            night.map_err(|_| ctx.own_fault(name, ctx.t("Enter a date such as {0}.").with(example)))
+        let night = |name: &str| {
+            ctx.date_param(name).map_err(|problem| {
+                if problem.errors.iter().any(|error| error.code == OWN) {
+                    return problem;
+                }
+                ctx.own_fault(name, ctx.t("Enter a date such as {0}.").with(example))
+            })
         };
         let check_in = night("check_in")?.unwrap_or(example);
         let check_out = night("check_out")?.unwrap_or(check_in.plus(USUAL_NIGHTS));
@@ -95,7 +101,7 @@ impl Trip {
         for child in 0..usize::from(self.children) {
             let name = format!("age_{}", child + 1);
             let age = ctx.param(&name).or_else(|| listed.get(child).map(|age| (*age).to_owned()));
-            let age = age.and_then(|age| age.trim().parse().ok()).filter(|age| *age < ADULT_AGE);
+            let age = age.and_then(|age| whole::<u8>(&age)).filter(|age| *age < ADULT_AGE);
             let detail = ctx.t("Enter the child's age, 0 to {0}. Prices depend on it.");
             self.ages.push(age.ok_or_else(|| ctx.own_fault(&name, detail.with(ADULT_AGE - 1)))?);
         }
@@ -201,9 +207,9 @@ fn number(
     text: &str,
     range: RangeInclusive<u16>,
 ) -> Result<Option<u16>, Problem> {
-    match text.trim().parse() {
+    match whole::<u16>(text) {
         _ if text.is_empty() => Ok(None),
-        Ok(number) if range.contains(&number) => Ok(Some(number)),
+        Some(number) if range.contains(&number) => Ok(Some(number)),
         _ => {
             let detail = ctx.t("Enter a number from {0} to {1}.");
             Err(ctx.own_fault(name, detail.with(range.start()).with(range.end())))

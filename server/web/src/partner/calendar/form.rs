@@ -8,7 +8,6 @@ use holdfast_api_types::limits::UNDO_BYTES_MAX;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::Weekdays;
-use holdfast_http::query::date;
 use holdfast_marketplace::inventory::Row;
 
 use crate::limits::{CALENDAR_ROWS_MAX, UNDO_BYTES_IN_ADDRESS_MAX};
@@ -28,7 +27,7 @@ pub fn read_edit(
 ) -> Result<CalendarEdit, Problem> {
     Ok(CalendarEdit {
         rows: row_ids(ctx, form, hotel),
-        nights: nights(form)?,
+        nights: nights(ctx, form)?,
         values: values(form, hotel)?,
         precondition: Some(seen(form).ok_or_else(Problem::version_mismatch)?),
         accept_warnings: form.flag("anyway"),
@@ -44,12 +43,12 @@ fn row_ids(ctx: &PageContext, form: &Form, hotel: &Arc<Hotel>) -> HashSet<String
     keys.map(|key| rows.get(key).map(Row::id).unwrap_or_default()).collect()
 }
 
-fn nights(form: &Form) -> Result<Nights, Problem> {
+fn nights(ctx: &PageContext, form: &Form) -> Result<Nights, Problem> {
     let ticked = form.all("/days");
     let days = DAYS.iter().zip(0..).filter(|(day, _)| ticked.contains(day));
     Ok(Nights {
-        from: date("/from", form.text("/from"))?,
-        to: date("/to", form.text("/to"))?,
+        from: ctx.read_date("/from", form.text("/from"))?,
+        to: ctx.read_date("/to", form.text("/to"))?,
         days: Weekdays(days.fold(0, |set, (_, bit)| set | 1 << bit)),
     })
 }

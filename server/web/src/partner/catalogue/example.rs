@@ -6,11 +6,11 @@ use askama::filters::HtmlSafe;
 use holdfast_api_types::quote::StayQuote;
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::RatePlanDraft;
-use holdfast_engine::money::{Amount, Currency, iso4217};
+use holdfast_engine::money::{Amount, Currency};
 use holdfast_marketplace::catalogue::example::ExampleStay;
 
 use super::rate_plans::Subject;
-use crate::form::scaled;
+use crate::input::whole;
 use crate::limits::PRICE_NIGHTS_SOUGHT;
 use crate::prelude::*;
 
@@ -83,8 +83,8 @@ fn quoted(
     let most = room_type.draft.max_adults;
     let ahead = draft.policy.tiers.first().map_or(0, |tier| tier.until_days.saturating_add(1));
     let check_in = hotel.zone.night_at(ctx.state.now_ms()).plus(ahead.max(DAYS_AHEAD));
-    let adults = if trial.adults.is_empty() { Ok(ADULTS.min(most)) } else { trial.adults.parse() };
-    let adults = adults.ok().filter(|adults| (1..=most).contains(adults));
+    let adults = if trial.adults.is_empty() { Some(ADULTS.min(most)) } else { whole(trial.adults) };
+    let adults = adults.filter(|adults| (1..=most).contains(adults));
     let adults = adults.ok_or(ctx.t("The room does not take this number of adults."))?;
     let (price, source) = price(ctx, subject, draft, trial.price, check_in)?;
     let unsold = ctx.t("With these settings the night has no price, and cannot be booked.");
@@ -111,7 +111,7 @@ fn price(
         "" => (SAMPLE_PRICE, ctx.t("From a sample price: the calendar has none yet.")),
         _ => (typed, ctx.t("From the price that you typed.")),
     };
-    let price = scaled(text, iso4217::exponent(subject.hotel.draft.currency).unwrap_or(0));
+    let price = ctx.read_amount("price", text, subject.hotel.draft.currency).ok();
     let price = price.map(Amount).filter(|price| price.is_price());
-    Ok((price.ok_or(ctx.t("Type the price as a number, without commas."))?, source))
+    Ok((price.ok_or(ctx.t("Type the price as a number, such as 1,500.00."))?, source))
 }

@@ -5,6 +5,7 @@
 use holdfast_api_types::gazetteer::Gazetteer;
 use holdfast_api_types::hotel::{HotelBody, OUTSIDE_PROVINCE, meaning_of};
 use holdfast_api_types::principal::Role;
+use holdfast_api_types::typed::plain;
 use holdfast_engine::catalogue::{ChildCharge, Hotel, HotelDraft, HotelStatus};
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::limits::{ADULT_AGE, AGE_BANDS_MAX, MAX_STAY_MAX, PRICE_MAX};
@@ -170,6 +171,7 @@ fn listing(ctx: &PageContext, typed: &mut Typed<'_>) -> Value {
     let capital = Gazetteer::get().province_named(province).map(|it| (it.lat, it.lon));
     let degrees = |text: &str| text.trim().parse().ok().filter(|it: &f64| it.is_finite());
     let point = typed.form.optional("/lat").map_or(capital.or(Some((0.0, 0.0))), |text| {
+        let text = plain(text);
         let (lat, lon) = text.split_once([',', ' '])?;
         degrees(lat).zip(degrees(lon)).filter(|(lat, lon)| lat.abs() <= 90.0 && lon.abs() <= 180.0)
     });
@@ -199,8 +201,8 @@ fn terms(typed: &mut Typed<'_>) -> Value {
         (age, json!({"up_to_age": age, "charge": charge, "counts_toward_capacity": counts}))
     });
     json!({
-        "check_in_time": form.text("/check_in_time"),
-        "check_out_time": form.text("/check_out_time"),
+        "check_in_time": form.time("/check_in_time").unwrap_or_default(),
+        "check_out_time": form.time("/check_out_time").unwrap_or_default(),
         "max_stay": typed.whole("/max_stay", 1..=MAX_STAY_MAX.into()),
         "zone": form.text("/zone"),
         "currency": form.text("/currency"),

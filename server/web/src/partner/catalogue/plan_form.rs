@@ -150,7 +150,7 @@ pub fn read(typed: &mut Typed<'_>) -> Value {
         "min_advance": typed.optional("/min_advance", days()),
         "max_advance": typed.optional("/max_advance", days()),
         "release_days": release_days,
-        "release_time": release_days.and(form.optional("/release_time")),
+        "release_time": release_days.and(form.time("/release_time")),
         "price_min": typed.price("/price_min"),
         "price_max": typed.price("/price_max"),
     })

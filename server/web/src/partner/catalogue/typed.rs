@@ -64,7 +64,7 @@ impl<'a> Typed<'a> {
 
     /// The minute of the day.
     pub fn time(&mut self, name: &str) -> Option<u16> {
-        let minute = parse_minute(self.form.text(name));
+        let minute = self.form.time(name).and_then(|text| parse_minute(&text));
         if minute.is_none() {
             self.fault(name, self.ctx.t("Enter a time such as 18:00."));
         }
@@ -135,7 +135,7 @@ impl<'a> Typed<'a> {
     /// Basis points, from a percentage.
     fn share(&mut self, name: &str, most: i64) -> Option<i64> {
         let detail = self.ctx.t("Enter a percentage from 0 to {0}.").with(percent(most));
-        self.within(name, self.form.decimal(name, 2), most, &detail)
+        self.within(name, self.form.percent(name), most, &detail)
     }
 
     fn within(

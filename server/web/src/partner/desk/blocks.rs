@@ -119,11 +119,11 @@ fn fields(ctx: &PageContext, hotel: &Hotel, form: &Form) -> Result<BlockFields, 
     }
     let body: BlockBody = form.body(json!({
         "name": form.text("/name"),
-        "from": form.text("/from"),
-        "to": form.text("/to"),
+        "from": form.date("/from")?.unwrap_or_default(),
+        "to": form.date("/to")?.unwrap_or_default(),
         "lines": lines,
         "status": form.text("/status"),
-        "release_at": form.optional("/release_at"),
+        "release_at": form.date("/release_at")?,
     }))?;
     let fields = body.check()?;
     if fields.stay.check_out <= fields.stay.check_in {

@@ -45,7 +45,9 @@ fn is_filtered(ctx: &PageContext) -> bool {
 
 /// Without a filter, the stays that are not over.
 fn query(ctx: &PageContext, hotel: &Hotel) -> Result<DeskQuery, Problem> {
-    let mut params: DeskParams = ctx.query(&["on", "from", "to", "status", "cursor"])?;
+    let mut params: DeskParams = ctx.query(&["on", "status", "cursor"])?;
+    params.from = ctx.date_param("from")?.map(|night| night.to_string());
+    params.to = ctx.date_param("to")?.map(|night| night.to_string());
     params.q = ctx.param("q").map(|words| words.chars().take(LIST_SEARCH_CHARS_MAX).collect());
     if !is_filtered(ctx) {
         params.on = Some(OnParam::Departure);

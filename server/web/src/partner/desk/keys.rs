@@ -41,7 +41,7 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
     let body: ApiKeyBody = form.body(json!({
         "name": form.text("/name"),
         "scopes": form.all("/scopes"),
-        "expires_at": form.optional("/expires_at").map(|day| format!("{day}T23:59:59Z")),
+        "expires_at": form.date("/expires_at")?.map(|day| format!("{day}T23:59:59Z")),
     }))?;
     let draft = body.check()?;
     let done = ctx.state.accounts.add_api_key(&caller, &draft, form.key(&caller, &draft)?).await?;

@@ -9,7 +9,6 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::money::Amount;
 use holdfast_engine::report::{Figures, Sales};
-use holdfast_http::query::date;
 use holdfast_marketplace::reports::Reports;
 use holdfast_marketplace::reports::dashboard::{LEAD_DAYS, Month, Sums, month_of};
 
@@ -52,8 +51,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 
 /// The nights of the query; without `to`, up to the end of the month.
 fn nights(ctx: &PageContext, usual: Night) -> Result<(Night, Night), Problem> {
-    let from = ctx.param("from").map_or(Ok(usual), |text| date("?from", &text))?;
-    let to = ctx.param("to").map_or(Ok(month_of(from).1), |text| date("?to", &text))?;
+    let from = ctx.date_param("from")?.unwrap_or(usual);
+    let to = ctx.date_param("to")?.unwrap_or(month_of(from).1);
     let first = ctx.state.reader().first_reported();
     if from < first {
         return Err(

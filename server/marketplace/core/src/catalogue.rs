@@ -15,6 +15,7 @@ macro_rules! outcome_of {
 }
 
 pub mod blocks;
+pub mod codes;
 pub mod example;
 pub mod hotels;
 pub mod moderation;

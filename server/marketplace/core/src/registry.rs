@@ -24,6 +24,7 @@ pub enum Table {
     Suspensions = 2,
     Changes = 3,
     ChangesWaiting = 4,
+    CatalogueCodes = 90,
     Users = 5,
     Addresses = 6,
     Sessions = 7,

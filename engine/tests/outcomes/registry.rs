@@ -225,3 +225,20 @@ fn the_bytes_of_a_precondition_never_change() {
     assert_eq!(bytes[1..5], [9, 0, 0, 0]);
     assert!(bytes.ends_with(&checksum.to_le_bytes()));
 }
+
+#[test]
+fn a_room_type_goes_with_a_transaction_from_rules_2_on() {
+    let (mut world, product) = World::open(5);
+    let draft = world.reader.room_type(product.room_type).unwrap().draft.clone();
+    let add = AddRoomType { id: RoomTypeId(999), hotel: product.hotel, principal: ADMIN, draft };
+    let with = |id| {
+        let along = Some(Along::AddRoomType(Box::new(add.clone())));
+        Transact { along, ..write(id, None, b"DLX") }
+    };
+    assert_eq!(code(&run(&mut world, with(1))), Some(Code::Malformed));
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    assert!(matches!(run(&mut world, with(2)), Outcome::RoomType(_)));
+    assert_eq!(code(&run(&mut world, with(3))), Some(Code::StateConflict));
+    assert_eq!(world.reader.registry().ids(1, None, 9), [2]);
+    assert_eq!(codec::encode(&with(1).along.unwrap())[1..5], [10, 0, 0, 0]);
+}

@@ -41,6 +41,7 @@ pub mod money;
 pub mod offer;
 pub mod organisation;
 pub mod overview;
+mod own_code;
 pub mod page;
 pub mod payment;
 mod phone;

@@ -6,6 +6,8 @@ pub const AMOUNT_MAX: i64 = 9_007_199_254_740_991;
 
 /// Longest name, in grapheme clusters.
 pub const NAME_GRAPHEMES_MAX: usize = 200;
+/// Longest code of a room type or a rate plan, in grapheme clusters.
+pub const CODE_GRAPHEMES_MAX: usize = 40;
 
 /// Combining marks per letter; more than any language uses.
 pub const MARKS_PER_CLUSTER_MAX: usize = 8;

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::check::{Check, minute_text};
+use super::own_code::{WithCode, check_code};
 use super::pricing::{DerivedFrom, Occupancy, check_occupancy, occupancy_of};
 use super::text::{Name, Text};
 use crate::limits::AMOUNT_MAX;
@@ -26,6 +27,11 @@ pub struct RatePlanBody {
     /// In Thai and English.
     #[schema(value_type = Name)]
     pub name: Text,
+    /// The hotel's own code, by which its files may name it: up to 40 characters, and unique among
+    /// the plans of its room type, whatever the case. Guests do not see it. A change without
+    /// this field keeps the code; an empty text removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
     #[serde(default)]
     pub meal_plan: MealPlan,
     /// Whether prices include service charge and taxes.
@@ -163,7 +169,7 @@ impl RatePlanBody {
         {
             draft.deposit = EngineDeposit::Whole;
         }
-        Ok((draft, derivation))
+        Ok(WithCode::new((draft, derivation), self.code.as_deref()))
     }
 
     /// `parent` finds a plan of the hotel by its id.
@@ -197,6 +203,7 @@ impl RatePlanBody {
             occupancy: check_occupancy(self.base_occupancy, &self.occupancy, extra, &mut check),
             derived_from: None,
         };
+        check_code(self.code.as_deref(), &mut check);
         check.finish()?;
         Ok((draft, derivation))
     }
@@ -206,6 +213,7 @@ impl RatePlanBody {
         let rules = draft.rules;
         Self {
             name: Text::from(&draft.name),
+            code: None,
             meal_plan: draft.meal_plan.into(),
             tax_inclusive: draft.tax_inclusive,
             cancellation: tiers(&draft.policy),

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use holdfast_engine::catalogue::RoomTypeDraft;
+use holdfast_engine::codec::Encode;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -10,6 +11,7 @@ use utoipa::ToSchema;
 
 use super::check::Check;
 use super::hotel::check_amenities;
+use super::own_code::{WithCode, check_code};
 use super::text::{Name, Text};
 use super::words;
 use super::words::{Amenity, BedKind};
@@ -24,6 +26,11 @@ pub struct RoomTypeBody {
     /// In Thai and English.
     #[schema(value_type = Name)]
     pub name: Text,
+    /// The hotel's own code, by which its files may name it: up to 40 characters, and unique among
+    /// the hotel's room types, whatever the case. Guests do not see it. A change without
+    /// this field keeps the code; an empty text removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
     #[schema(example = 2, minimum = 1)]
     pub max_adults: u8,
     #[schema(example = 1)]
@@ -104,6 +111,11 @@ impl Bed {
 }
 
 impl RoomTypeBody {
+    /// The meaning of the request; equal if and only if two requests ask for the same.
+    pub fn meaning(&self) -> Result<impl Encode + use<>, Problem> {
+        Ok(WithCode::new(self.check()?, self.code.as_deref()))
+    }
+
     pub fn check(&self) -> Result<RoomTypeDraft, Problem> {
         let mut check = Check::new();
         if self.max_adults < 1 {
@@ -126,6 +138,7 @@ impl RoomTypeBody {
             size_m2: check.range("/size_m2", self.size_m2, 0..=10_000),
             amenities: check_amenities("/amenities", &self.amenities, &mut check),
         };
+        check_code(self.code.as_deref(), &mut check);
         check.finish()?;
         Ok(draft)
     }
@@ -133,6 +146,7 @@ impl RoomTypeBody {
     pub fn of(draft: &RoomTypeDraft) -> Self {
         Self {
             name: Text::from(&draft.name),
+            code: None,
             max_adults: draft.max_adults,
             max_children: draft.max_children,
             max_occupancy: draft.max_occupancy,

@@ -61,7 +61,10 @@ impl Marketplace {
             id: room_type.id.to_string(),
             hotel_id: hotel.map(|id| id.to_string()).unwrap_or_default(),
             version: room_type.version,
-            body: RoomTypeBody::of(&room_type.draft),
+            body: RoomTypeBody {
+                code: self.room_type_code(room_type),
+                ..RoomTypeBody::of(&room_type.draft)
+            },
             rate_plans: self.rate_plans_of(room_type).map(|plan| plan.id.to_string()).collect(),
             photos: gallery.of_room_type(room_type.id),
         }

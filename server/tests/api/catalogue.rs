@@ -1,5 +1,6 @@
 //! A partner describes its hotel: create, read, change, submit, approve, suspend.
 
+use holdfast_api_types::limits::CODE_GRAPHEMES_MAX;
 use holdfast_server::client::Request;
 use serde_json::{Value, json};
 
@@ -158,6 +159,52 @@ async fn lists_page_without_gap_or_repeat() {
     assert_eq!(seen, made);
     for path in ["/v1/hotels?limit=0", "/v1/hotels?limit=201"] {
         problem(&partner.send(&Request::get(path)).await.unwrap(), 422, "field.range");
+    }
+    app.server.shutdown().await;
+}
+
+#[tokio::test]
+async fn a_code_is_unique_among_its_siblings_and_outlives_a_change_that_names_none() {
+    let app = TestServer::open().await;
+    let partner = app.partner("chain-a");
+    let hotel = app.hotel(&partner).await;
+    // Both kinds get the same codes, which is no conflict.
+    for (kind, owner, first, body) in [
+        ("room-types", format!("hotels/{}", hotel.id), &hotel.room_type, room_type_body()),
+        (
+            "rate-plans",
+            format!("room-types/{}", hotel.room_type),
+            &hotel.rate_plan,
+            rate_plan_body(),
+        ),
+    ] {
+        let with = |code: &str| {
+            let mut body = body.clone();
+            body["code"] = json!(code);
+            body
+        };
+        let path = format!("/v1/{kind}/{first}");
+        let put = async |body: &Value| {
+            let read = partner.send(&Request::get(&path)).await.unwrap();
+            let change = Request::put(&path).json(body).if_match(read.header("etag").unwrap());
+            partner.send(&change).await.unwrap()
+        };
+        let code_after = async |body: &Value| put(body).await.ok::<Value>().unwrap()["code"].take();
+        assert_eq!(code_after(&with(" DLX ")).await, "DLX");
+        assert_eq!(code_after(&body).await, "DLX");
+
+        let siblings = format!("/v1/{owner}/{kind}");
+        let same = Request::post(&siblings).key(key()).json(&with("dlx"));
+        problem(&partner.send(&same).await.unwrap(), 422, "code.taken");
+        let longest = "X".repeat(CODE_GRAPHEMES_MAX);
+        let second = create(&partner, &siblings, &with(&longest)).await;
+        problem(&put(&with(&longest)).await, 422, "code.taken");
+        problem(&put(&with(&format!("{longest}X"))).await, 422, "text.too_long");
+        assert_eq!(code_after(&with("")).await, Value::Null);
+
+        let removed = partner.send(&Request::delete(format!("/v1/{kind}/{second}"))).await.unwrap();
+        assert_eq!(removed.status, 200);
+        assert_eq!(code_after(&with(&longest)).await, longest.as_str());
     }
     app.server.shutdown().await;
 }

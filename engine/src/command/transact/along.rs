@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use crate::catalogue::{Hotel, HotelStatus};
 use crate::codec::{self, Decode, Encode};
-use crate::command::{AddPartner, Allot, ChangeHotel, Pay, SetHotelStatus, Steps};
+use crate::command::{
+    AddPartner, AddRatePlan, AddRoomType, Allot, ChangeHotel, ChangeRatePlan, ChangeRoomType, Pay,
+    SetHotelStatus, Steps,
+};
 use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
@@ -56,12 +59,29 @@ pub enum Along {
         allot: Allot,
         checksum: u64,
     },
+    /// This and the following variants exist from rules 2 on.
+    AddRoomType(Box<AddRoomType>),
+    ChangeRoomType(Box<ChangeRoomType>),
+    AddRatePlan(Box<AddRatePlan>),
+    ChangeRatePlan(Box<ChangeRatePlan>),
 }
 
 impl Along {
     /// Changes nothing if the outcome is a refusal.
     pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
         match self {
+            Self::AddRoomType(_)
+            | Self::ChangeRoomType(_)
+            | Self::AddRatePlan(_)
+            | Self::ChangeRatePlan(_)
+                if !writer.shared.rules().at_least(2) =>
+            {
+                Code::Malformed.into()
+            }
+            Self::AddRoomType(add) => add.run(writer),
+            Self::ChangeRoomType(change) => change.run(writer),
+            Self::AddRatePlan(add) => add.run(writer),
+            Self::ChangeRatePlan(change) => change.run(writer),
             Self::AddPartner(add) => add.run(writer),
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::AllotIfUnchanged { allot, checksum } => {

@@ -69,7 +69,8 @@ pub async fn read(
 
 /// Change a rate plan
 ///
-/// Replaces all data that the partner sets; fields that are left out get their defaults.
+/// Replaces all data that the partner sets; fields that are left out get their defaults, except
+/// `code`, which stays.
 #[utoipa::path(put, path = "/v1/rate-plans/{id}", request_body = RatePlanBody,
     params(("If-Match" = String, Header)), responses((status = 200, body = RatePlanView)))]
 pub async fn change(

@@ -33,9 +33,8 @@ pub async fn create(
     key: IdempotencyKey,
     Json(body): Json<RoomTypeBody>,
 ) -> Result<Reply, Problem> {
-    let draft = body.check()?;
-    let key = key.bind(state.sealer(), &principal, &draft);
-    let added = state.on_behalf_of(&principal).add_room_type(id, draft, key).await?;
+    let key = key.bind(state.sealer(), &principal, &body.meaning()?);
+    let added = state.on_behalf_of(&principal).add_room_type(id, &body, key).await?;
     Ok(resource(&state, &added.made).created(&added))
 }
 
@@ -70,7 +69,8 @@ pub async fn read(
 
 /// Change a room type
 ///
-/// Replaces all data that the partner sets; fields that are left out get their defaults.
+/// Replaces all data that the partner sets; fields that are left out get their defaults, except
+/// `code`, which stays.
 #[utoipa::path(put, path = "/v1/room-types/{id}", request_body = RoomTypeBody,
     params(("If-Match" = String, Header)), responses((status = 200, body = RoomTypeView)))]
 pub async fn change(

@@ -75,7 +75,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
     }
     match operation {
         "post /v1/hotels" => bytes(&meaning_of(&read::<HotelBody>(example).check().unwrap())),
-        "post /v1/hotels/{id}/room-types" => bytes(&read::<RoomTypeBody>(example).check().unwrap()),
+        "post /v1/hotels/{id}/room-types" => {
+            bytes(&read::<RoomTypeBody>(example).meaning().unwrap())
+        }
         "post /v1/room-types/{id}/rate-plans" => {
             bytes(&read::<RatePlanBody>(example).meaning().unwrap())
         }

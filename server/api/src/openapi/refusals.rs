@@ -132,6 +132,8 @@ const RATE_PLAN: Codes = &[
 ];
 /// Errors in the body of a room type.
 const ROOM_TYPE: Codes = &["list.too_long", "occupancy.contradiction", "word.unknown"];
+/// For the code of a room type or a rate plan.
+const CODE: Codes = &["code.taken", "engine.upgrading"];
 /// Errors in the body of a promotion.
 const PROMO: Codes = &[
     "currency.mismatch",
@@ -291,8 +293,8 @@ fn own(operation: Operation) -> &'static [Codes] {
         SubmitHotel | SuspendHotel => &[HOTEL_STATE],
         ApproveHotel => &[HOTEL_STATE, &["partner.state", "precondition.failed"]],
         TransferHotel => &[HOTEL_STATE, &["partner.not_found", "partner.state"]],
-        CreateRoomType | UpdateRoomType => &[ROOM_TYPE, TEXT, &["state.conflict"]],
-        CreateRatePlan | UpdateRatePlan => &[RATE_PLAN, TEXT, &["state.conflict"]],
+        CreateRoomType | UpdateRoomType => &[ROOM_TYPE, TEXT, CODE, &["state.conflict"]],
+        CreateRatePlan | UpdateRatePlan => &[RATE_PLAN, TEXT, CODE, &["state.conflict"]],
         DeleteRoomType | DeleteRatePlan => &[&["state.in_use", "hotel.incomplete"]],
         CreatePhoto => &[TEXT, &["import.storage", "photo.limit", "room_type.not_found"]],
         UpdatePhoto => &[TEXT, &["room_type.not_found"]],

@@ -15,6 +15,9 @@ super::codes! {
     ["calendar.warning", 422] "The edit needs your consent"
         "The edit of the calendar may have an effect that you do not intend; `detail` says which."
         "Correct the value, or send the edit again with `accept_warnings`.";
+    ["code.taken", 422] "The code is in use"
+        "Another room type of the hotel, or another rate plan of the room type, has this code."
+        "Choose another code; upper and lower case count as the same.";
     ["currency.mismatch", 422] "Wrong currency"
         "The amount is in a different currency from the hotel or promotion."
         "Send the amount in the currency that `detail` names.";

@@ -136,6 +136,14 @@ impl Words<'_> {
             Along::Allot { allot, .. } => format!("import: {}", self.allot(allot)),
             Along::AllotIfUnchanged { allot, .. } => format!("calendar: {}", self.allot(allot)),
             Along::Pay(pay) => payment(pay),
+            Along::AddRoomType(it) => {
+                format!("add room type {} to {}", it.id, self.hotel(it.hotel))
+            }
+            Along::ChangeRoomType(it) => format!("change room type {}", self.room(it.room_type)),
+            Along::AddRatePlan(it) => {
+                format!("add rate plan {} to {}", it.id, self.room(it.room_type))
+            }
+            Along::ChangeRatePlan(it) => format!("change rate plan {}", self.plan(it.rate_plan)),
         });
         let notes = notes.iter().map(|note| format!("record {}: {}", note.subject, note.action));
         let parts: Vec<_> = along.chain(notes).collect();

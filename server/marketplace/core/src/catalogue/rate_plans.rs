@@ -5,7 +5,7 @@ use std::sync::Arc;
 use holdfast_api_types::error::Error;
 use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_engine::catalogue::{RatePlan, RatePlanDraft};
-use holdfast_engine::command::{AddRatePlan, ChangeRatePlan, RemoveRatePlan};
+use holdfast_engine::command::{AddRatePlan, Along, ChangeRatePlan, RemoveRatePlan};
 use holdfast_engine::ids::{HotelIx, RatePlanId, RoomTypeId};
 use holdfast_engine::{Command, Idempotency, Verb};
 
@@ -40,10 +40,20 @@ impl OnBehalfOf<'_> {
             let (room_type, hotel) = self.own_room_type(room_type)?;
             let id = RatePlanId(self.app.mint(hotel.id.group()));
             let draft = self.app.check_rate_plan(hotel.ix, body)?;
-            let add = AddRatePlan { id, room_type: room_type.ix, principal: self.acting(), draft };
-            Ok::<_, Error>(Verb::AddRatePlan(add))
+            let principal = self.acting();
+            Ok::<_, Error>(AddRatePlan { id, room_type: room_type.ix, principal, draft })
         };
-        self.app.submit_keyed(key, add).await?.of_kind(outcome_of!(RatePlan))
+        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+            let applied = self.app.submit_keyed(key, || add().map(Verb::AddRatePlan)).await?;
+            return applied.of_kind(outcome_of!(RatePlan));
+        };
+        let applied = self.transact(Some(key), |transaction| {
+            let add = add()?;
+            self.app.put_code(transaction, room_type.0, add.id.0, code)?;
+            transaction.along(Along::AddRatePlan(Box::new(add)));
+            Ok::<_, Error>(())
+        });
+        applied.await?.of_kind(outcome_of!(RatePlan))
     }
 
     /// Changes a plan; if the caller names a `version`, it must match.
@@ -53,13 +63,25 @@ impl OnBehalfOf<'_> {
         version: Option<u32>,
         body: &RatePlanBody,
     ) -> Result<Done<Arc<RatePlan>>, Error> {
-        let (found, room_type) = self.own_rate_plan(id)?;
-        check_version(version, found.version)?;
-        let draft = self.app.check_rate_plan(room_type.hotel, body)?;
-        let change =
-            ChangeRatePlan { rate_plan: found.ix, principal: self.acting(), version, draft };
-        let applied = self.app.submit(Command::plain(Verb::ChangeRatePlan(change)), None).await?;
-        applied.of_kind(outcome_of!(RatePlan))
+        let change = || {
+            let (found, room_type) = self.own_rate_plan(id)?;
+            check_version(version, found.version)?;
+            let draft = self.app.check_rate_plan(room_type.hotel, body)?;
+            let change =
+                ChangeRatePlan { rate_plan: found.ix, principal: self.acting(), version, draft };
+            Ok::<_, Error>((change, room_type.id))
+        };
+        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+            let command = Command::plain(Verb::ChangeRatePlan(change()?.0));
+            return self.app.submit(command, None).await?.of_kind(outcome_of!(RatePlan));
+        };
+        let applied = self.transact(None, |transaction| {
+            let (change, room_type) = change()?;
+            self.app.put_code(transaction, room_type.0, id.0, code)?;
+            transaction.along(Along::ChangeRatePlan(Box::new(change)));
+            Ok::<_, Error>(())
+        });
+        applied.await?.of_kind(outcome_of!(RatePlan))
     }
 
     /// Removes a plan, unless guests could then book nothing at a hotel that is on sale.

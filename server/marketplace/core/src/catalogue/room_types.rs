@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
 use holdfast_api_types::room_type::RoomTypeBody;
-use holdfast_engine::catalogue::{RoomType, RoomTypeDraft};
-use holdfast_engine::command::{AddRoomType, ChangeRoomType, RemoveRoomType};
+use holdfast_engine::catalogue::RoomType;
+use holdfast_engine::command::{AddRoomType, Along, ChangeRoomType, RemoveRoomType};
 use holdfast_engine::ids::{HotelId, RoomTypeId};
 use holdfast_engine::{Command, Idempotency, Verb};
 
@@ -17,16 +17,26 @@ impl OnBehalfOf<'_> {
     pub async fn add_room_type(
         self,
         hotel: HotelId,
-        draft: RoomTypeDraft,
+        body: &RoomTypeBody,
         key: Idempotency,
     ) -> Result<Done<Arc<RoomType>>, Error> {
         let add = || {
             let hotel = self.own_hotel(hotel)?;
             let id = RoomTypeId(self.app.mint(hotel.id.group()));
-            let add = AddRoomType { id, hotel: hotel.ix, principal: self.acting(), draft };
-            Ok::<_, Error>(Verb::AddRoomType(add))
+            let draft = body.check()?;
+            Ok::<_, Error>(AddRoomType { id, hotel: hotel.ix, principal: self.acting(), draft })
         };
-        self.app.submit_keyed(key, add).await?.of_kind(outcome_of!(RoomType))
+        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+            let applied = self.app.submit_keyed(key, || add().map(Verb::AddRoomType)).await?;
+            return applied.of_kind(outcome_of!(RoomType));
+        };
+        let applied = self.transact(Some(key), |transaction| {
+            let add = add()?;
+            self.app.put_code(transaction, hotel.0, add.id.0, code)?;
+            transaction.along(Along::AddRoomType(Box::new(add)));
+            Ok::<_, Error>(())
+        });
+        applied.await?.of_kind(outcome_of!(RoomType))
     }
 
     /// Replaces the room type's data; if the caller names a `version`, it must match.
@@ -36,13 +46,25 @@ impl OnBehalfOf<'_> {
         version: Option<u32>,
         body: &RoomTypeBody,
     ) -> Result<Done<Arc<RoomType>>, Error> {
-        let (found, _) = self.own_room_type(id)?;
-        check_version(version, found.version)?;
-        let draft = body.check()?;
-        let change =
-            ChangeRoomType { room_type: found.ix, principal: self.acting(), version, draft };
-        let applied = self.app.submit(Command::plain(Verb::ChangeRoomType(change)), None).await?;
-        applied.of_kind(outcome_of!(RoomType))
+        let change = || {
+            let (found, hotel) = self.own_room_type(id)?;
+            check_version(version, found.version)?;
+            let draft = body.check()?;
+            let change =
+                ChangeRoomType { room_type: found.ix, principal: self.acting(), version, draft };
+            Ok::<_, Error>((change, hotel.id))
+        };
+        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+            let command = Command::plain(Verb::ChangeRoomType(change()?.0));
+            return self.app.submit(command, None).await?.of_kind(outcome_of!(RoomType));
+        };
+        let applied = self.transact(None, |transaction| {
+            let (change, hotel) = change()?;
+            self.app.put_code(transaction, hotel.0, id.0, code)?;
+            transaction.along(Along::ChangeRoomType(Box::new(change)));
+            Ok::<_, Error>(())
+        });
+        applied.await?.of_kind(outcome_of!(RoomType))
     }
 
     /// Removes a room type, unless guests could then book nothing at a hotel that is on sale.

@@ -39,11 +39,14 @@ impl App {
             id: rate_plan.id.to_string(),
             room_type_id: self.room_type_id_text(rate_plan.room_type),
             version: rate_plan.version,
-            body: self.rate_plan_body(&rate_plan.draft),
+            body: RatePlanBody {
+                code: self.rate_plan_code(rate_plan),
+                ..self.rate_plan_body(&rate_plan.draft)
+            },
         }
     }
 
-    /// The body that would create this plan.
+    /// The body that would create this plan, without its code.
     pub fn rate_plan_body(&self, draft: &RatePlanDraft) -> RatePlanBody {
         let parent = draft.derived_from.and_then(|it| self.reader().rate_plan(it.parent));
         RatePlanBody::of(draft, parent.map(|parent| parent.id.to_string()))

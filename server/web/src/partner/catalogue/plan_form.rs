@@ -135,6 +135,7 @@ pub fn read(typed: &mut Typed<'_>) -> Value {
     let release_days = typed.optional("/release_days", days());
     json!({
         "name": typed.text("/name"),
+        "code": form.text("/code"),
         "meal_plan": form.text("/meal_plan"),
         "tax_inclusive": form.text("/tax_inclusive") == "true",
         "cancellation": tiers,

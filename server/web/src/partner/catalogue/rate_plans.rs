@@ -48,7 +48,8 @@ async fn page(ctx: PageContext, within: Within) -> Answer {
     let caller = ctx.may(Operation::GetRatePlan).await?;
     let subject = Subject::own(&ctx, &caller, &within)?;
     let draft = subject.plan.as_ref().map_or_else(plan_form::usual, |plan| plan.draft.clone());
-    let saved = plan_form::saved(&ctx, &draft, subject.hotel.draft.currency);
+    let mut saved = plan_form::saved(&ctx, &draft, subject.hotel.draft.currency);
+    saved.each("/code", subject.plan.as_ref().and_then(|plan| ctx.state.rate_plan_code(plan)));
     let e = Editor::new(&ctx, ctx.path(), saved, subject.plan.as_ref().map(|plan| plan.version));
     let shown = e.form.refused().map_or(Ok(draft), |form| subject.tried(&ctx, form));
     let [price, adults] = ["price", "adults"].map(|name| ctx.param(name).unwrap_or_default());
@@ -80,7 +81,8 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
         caller.add_rate_plan(subject.room_type.id, &body, key).await?;
         return ctx.done(next, ctx.t("The rate plan is added."));
     };
-    if draft != plan.draft {
+    let code = ctx.state.rate_plan_code(plan);
+    if draft != plan.draft || form.optional("/code") != code.as_deref() {
         caller.change_rate_plan(plan.id, Some(form.version()?), &body).await?;
     }
     ctx.done(next, ctx.t("Saved."))
@@ -123,7 +125,7 @@ impl Subject {
 
     /// The typed plan for an example, which does not wait for a name.
     fn tried(&self, ctx: &PageContext, form: &Form) -> Result<RatePlanDraft, Problem> {
-        let body = self.body(ctx, form, json!({"name": {"th": "-", "en": "-"}}))?;
+        let body = self.body(ctx, form, json!({"name": {"th": "-", "en": "-"}, "code": ""}))?;
         Ok(ctx.state.check_rate_plan(self.hotel.ix, &body)?)
     }
 }

@@ -75,16 +75,18 @@ async fn new(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 async fn page(ctx: PageContext, within: Within) -> Answer {
     let caller = ctx.may(Operation::GetRoomType).await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
-    let e = Editor::new(&ctx, ctx.path(), saved(Some(&found.draft)), Some(found.version));
+    let mut saved = saved(Some(&found.draft));
+    saved.each("/code", ctx.state.room_type_code(&found));
+    let e = Editor::new(&ctx, ctx.path(), saved, Some(found.version));
     ctx.render(&Edit { ctx: &ctx, say: Labels(&ctx), hotel: &hotel, room_type: Some(&found), e })
 }
 
 async fn add(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
     let caller = ctx.may(Operation::CreateRoomType).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let draft = read(&ctx, &form, &hotel, None)?.check()?;
-    let key = form.key(&caller, &draft)?;
-    let added = ctx.state.on_behalf_of(&caller).add_room_type(id, draft, key).await?.made;
+    let body = read(&ctx, &form, &hotel, None)?;
+    let key = form.key(&caller, &body.meaning()?)?;
+    let added = ctx.state.on_behalf_of(&caller).add_room_type(id, &body, key).await?.made;
     let next = address(&hotel, format_args!("/rooms/plans/{}", added.id));
     ctx.done(next, ctx.t("The room type is added. Now give it a rate plan."))
 }
@@ -93,7 +95,8 @@ async fn save(ctx: PageContext, within: Within, form: Form) -> Answer {
     let caller = ctx.may(Operation::UpdateRoomType).await?;
     let (found, hotel) = own(&ctx, &caller, &within)?;
     let body = read(&ctx, &form, &hotel, Some(&found.draft))?;
-    if body.check()? != found.draft {
+    let code = ctx.state.room_type_code(&found);
+    if body.check()? != found.draft || form.optional("/code") != code.as_deref() {
         let version = Some(form.version()?);
         ctx.state.on_behalf_of(&caller).change_room_type(found.id, version, &body).await?;
     }
@@ -151,6 +154,7 @@ fn read(
     }
     let changes = json!({
         "name": typed.text("/name"),
+        "code": form.text("/code"),
         "max_adults": adults,
         "max_children": children,
         "max_occupancy": guests,

@@ -63,7 +63,7 @@ pub(crate) use steps::{Due, Steps, Stop};
 pub use sweep::Sweep;
 pub use taxes::SetTaxes;
 pub use tick::Tick;
-pub use transact::{Along, Transact};
+pub use transact::{AllotStaged, Along, LineCounts, Transact};
 pub use waitlist::{JoinWaitlist, LeaveWaitlist};
 
 use crate::civil::LogTimeMs;

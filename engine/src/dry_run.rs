@@ -3,6 +3,9 @@
 //! It has no checks of its own, so it cannot disagree with apply. The copy is made while the writer
 //! continues: each night is consistent, the whole is not of one instant. **Invariant**: the state
 //! that was copied is only read.
+//!
+//! Apply makes such a copy too, for lines that are written all or none. So what a copy has is part
+//! of the rules: it must have everything by which [`Allot`] can reject a line.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,10 +31,41 @@ const ABSENT: u32 = u32::MAX;
 /// One hotel, as it was and as the lines so far would leave it.
 #[derive(Debug)]
 pub struct DryRun {
-    positions: Positions,
     before: Reader,
     after: Reader,
+    rehearsal: Rehearsal,
+}
+
+/// A copy of one hotel that takes lines.
+#[derive(Debug)]
+pub(crate) struct Rehearsal {
+    positions: Positions,
     writer: Writer,
+}
+
+impl Rehearsal {
+    /// Copies a hotel within a command, so that lines get exactly the outcomes that `original`
+    /// would give them. The hotel's due holds must have ended. `None` if there is no such hotel.
+    pub(crate) fn of(original: &Writer, hotel: HotelIx) -> Option<Self> {
+        let reader = Reader { shared: Arc::clone(&original.shared) };
+        let positions = Positions::of(&reader, hotel)?;
+        let own = positions.overlay_nights(&reader);
+        let others = reader.overlays.nights_count().saturating_sub(own);
+        let overlay_nights = original.bounds.overlay_nights.saturating_sub(others);
+        let (mut writer, _) =
+            positions.copy(&reader, Bounds { overlay_nights, ..original.bounds })?;
+        let partner = positions.hotel.partner;
+        writer.owners.count_overlay(partner, 0, original.owners.overlay_nights_of(partner));
+        writer.now_ms = original.now_ms;
+        writer.index = original.index;
+        Some(Self { positions, writer })
+    }
+
+    pub(crate) fn apply(&mut self, mut allot: Allot) -> Outcome {
+        allot.lines.iter_mut().for_each(|line| self.positions.translate(line));
+        self.writer.events.clear();
+        allot.apply(&mut self.writer)
+    }
 }
 
 /// The nights of a room type, or of one of its plans, that would change.
@@ -57,14 +91,12 @@ impl DryRun {
         let (mut writer, after) = Positions::of(&before, HOTEL)?.copy(&before, bounds)?;
         writer.owners.count_overlay(partner, 0, overlay_nights_of(reader, partner));
         (writer.now_ms, writer.index) = (now_ms, reader.applied_index().saturating_add(1));
-        Some(Self { positions, before, after, writer })
+        Some(Self { before, after, rehearsal: Rehearsal { positions, writer } })
     }
 
     /// The outcome that the command would have after the earlier ones. Other hotels are unknown.
-    pub fn apply(&mut self, mut allot: Allot) -> Outcome {
-        allot.lines.iter_mut().for_each(|line| self.positions.translate(line));
-        self.writer.events.clear();
-        allot.apply(&mut self.writer)
+    pub fn apply(&mut self, allot: Allot) -> Outcome {
+        self.rehearsal.apply(allot)
     }
 
     /// What all commands together would change: room types first, then rate plans.
@@ -113,8 +145,7 @@ where
 fn overlay_nights_of(reader: &Reader, partner: PartnerId) -> usize {
     let hotels = reader.hotels_of(partner);
     let hotels = hotels.iter().filter_map(|hotel| Positions::of(reader, *hotel));
-    let plans = hotels.flat_map(|hotel| hotel.rate_plans.into_keys());
-    plans.filter_map(|plan| reader.overlays.of(plan.0)).map(|it| it.iter().count()).sum()
+    hotels.map(|hotel| hotel.overlay_nights(reader)).sum()
 }
 
 /// Where a hotel's records lie in its copy: in the same order, without gaps.
@@ -133,6 +164,11 @@ impl Positions {
         plans.sort_unstable();
         let room_types = hotel.room_types.iter().copied().zip(0..).collect();
         Some(Self { hotel, room_types, rate_plans: plans.into_iter().zip(0..).collect() })
+    }
+
+    fn overlay_nights(&self, reader: &Reader) -> usize {
+        let overlays = self.rate_plans.keys().filter_map(|plan| reader.overlays.of(plan.0));
+        overlays.map(|nights| nights.iter().count()).sum()
     }
 
     fn room_type(&self, ix: RoomTypeIx) -> RoomTypeIx {

@@ -5,7 +5,7 @@
 //! without a new version of the engine's rules. **Invariant**: no version is used for two writes
 //! of one key, even if the record was removed in between.
 //!
-//! The one record that apply reads is [`AGENT_QUOTA`].
+//! Apply reads only [`AGENT_QUOTA`], and the lines that a [`crate::command::AllotStaged`] names.
 
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};

@@ -24,6 +24,7 @@ mod removals;
 mod revivals;
 mod rules;
 mod shares;
+mod staged;
 mod waiting;
 
 use std::collections::BTreeSet;

@@ -36,7 +36,7 @@ mod rules;
 mod saved_searches;
 mod sdk;
 mod shapes;
-mod test_server;
+pub mod test_server;
 mod tools;
 mod traces;
 pub mod watched;

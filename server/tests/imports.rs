@@ -1,5 +1,6 @@
 //! Imports of files through the real binary: formats, dry runs, uploads, and failures mid-job.
 
+mod all_or_none;
 mod failures;
 mod files;
 mod misreading;

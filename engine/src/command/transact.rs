@@ -4,10 +4,12 @@
 //! its partner is. **Invariant**: everything happens, or nothing.
 
 mod along;
+mod staged;
 
 use std::sync::Arc;
 
 pub use along::Along;
+pub use staged::{AllotStaged, LineCounts};
 
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
@@ -51,6 +53,10 @@ impl Transact {
             Some(Code::VersionMismatch) => return Outcome::Outdated,
             Some(_) => return outcome,
             None => {}
+        }
+        if let (Some(Along::AllotStaged(_)), Outcome::Allotted(_)) = (&self.along, &outcome) {
+            // A line was rejected, so none was written.
+            return outcome;
         }
         // From here the command must succeed.
         writer.write_registry(&self.writes);

@@ -123,6 +123,11 @@ impl Owners {
         *count = (*count + now).saturating_sub(before);
     }
 
+    /// The entries in the overlays of a partner's plans.
+    pub(crate) fn overlay_nights_of(&self, partner: PartnerId) -> usize {
+        self.overlay_nights.get(&partner).copied().unwrap_or(0)
+    }
+
     /// Prefetches the counts of an owner.
     #[inline]
     pub(super) fn prefetch(&self, owner: Owner) {
@@ -182,7 +187,7 @@ impl Writer {
 
     /// Whether the partner's share has room for `more` overlay entries.
     pub(crate) fn has_overlay_share(&self, partner: PartnerId, more: usize) -> bool {
-        let count = self.owners.overlay_nights.get(&partner).copied().unwrap_or(0);
+        let count = self.owners.overlay_nights_of(partner);
         self.is_legacy || more == 0 || count + more <= self.bounds.shares.overlay_nights
     }
 

@@ -125,6 +125,13 @@ pub const HOTEL_CARDS_MAX: usize = 32_768;
 
 /// Bytes of an imported file, as it is sent and decompressed.
 pub const IMPORT_BYTES_MAX: u64 = 256 * 1024 * 1024;
+/// Rows of an import that writes all rows or none. A row counts once for each calendar that it
+/// writes: a price also for the derived plans, and the closure of a hotel for each room type.
+pub const ALL_OR_NONE_ROWS_MAX: u64 = 150_000;
+/// Rows that one of them counts in addition if it sets advance days, a release, or prices by adults.
+pub const ALL_OR_NONE_DATED_WEIGHT: u64 = 3;
+/// Nights that such an import writes, in all calendars together.
+pub const ALL_OR_NONE_NIGHTS_MAX: u64 = 2_000_000;
 
 /// Errors, and changes of a dry run, that an import lists without its report.
 pub const IMPORT_LISTED_MAX: usize = 100;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::catalogue::{Hotel, HotelStatus};
 use crate::codec::{self, Decode, Encode};
 use crate::command::{
-    AddPartner, AddRatePlan, AddRoomType, Allot, ChangeHotel, ChangeRatePlan, ChangeRoomType, Pay,
-    SetHotelStatus, Steps,
+    AddPartner, AddRatePlan, AddRoomType, Allot, AllotStaged, ChangeHotel, ChangeRatePlan,
+    ChangeRoomType, Pay, SetHotelStatus, Steps,
 };
 use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
@@ -64,6 +64,7 @@ pub enum Along {
     ChangeRoomType(Box<ChangeRoomType>),
     AddRatePlan(Box<AddRatePlan>),
     ChangeRatePlan(Box<ChangeRatePlan>),
+    AllotStaged(Box<AllotStaged>),
 }
 
 impl Along {
@@ -87,6 +88,7 @@ impl Along {
             Self::AllotIfUnchanged { allot, checksum } => {
                 allot_if_unchanged(writer, allot, *checksum)
             }
+            Self::AllotStaged(staged) => staged.run(writer),
             Self::ChangeHotel(change) => change.run(writer),
             Self::Pay(pay) => pay.run(writer),
             Self::DestroyKeys { guest, keys } => {

@@ -28,6 +28,10 @@ pub enum ImportError {
     /// The organisation is suspended.
     Suspended,
     FileLost,
+    /// A job that writes all rows or none has written none, because of some rows.
+    RowsRejected,
+    /// The same, because of their number.
+    TooManyRows,
     NotEnded,
     UploadUnknown,
     UploadMissing,
@@ -98,6 +102,18 @@ impl From<ImportError> for Problem {
                 "import.file_lost",
                 "The stored file is gone, for example after a restore from a backup. The counts \
                  say how far the import came.",
+            ),
+            ImportError::RowsRejected => Self::new(
+                StatusCode::UNPROCESSABLE_ENTITY,
+                "import.rows_rejected",
+                "Nothing is written, because some rows are rejected. Correct them, and import the \
+                 file again.",
+            ),
+            ImportError::TooManyRows => Self::new(
+                StatusCode::UNPROCESSABLE_ENTITY,
+                "import.too_many_rows",
+                "Nothing is written, because the file has too many rows or nights to write all at \
+                 once. Split it, for example by year or by room type.",
             ),
             ImportError::Suspended => Self::suspended(),
             ImportError::NotEnded => {

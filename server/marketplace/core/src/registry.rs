@@ -41,6 +41,8 @@ pub enum Table {
     ImportOutcomes = 16,
     ImportErrors = 17,
     ImportQueue = 18,
+    ImportLines = 91,
+    ImportsWritten = 92,
     ImportedObjects = 61,
     Webhooks = 19,
     WebhookLists = 20,
@@ -238,7 +240,7 @@ impl App {
             };
             let is_bulk = matches!(
                 transaction.command.along,
-                Some(Along::Allot { .. } | Along::AllotIfUnchanged { .. })
+                Some(Along::Allot { .. } | Along::AllotIfUnchanged { .. } | Along::AllotStaged(_))
             );
             let verb = Verb::Transact(Box::new(transaction.command));
             // A user who signs in is not known when the request arrives.

@@ -12,6 +12,9 @@ super::codes! {
     ["import.not_found", 404] "Import not found"
         "Your organisation has no import with this id."
         "Check the id; an import is forgotten at most a week after its end.";
+    ["import.rows_rejected", 422] "Some rows are rejected"
+        "The failure of an import that writes all rows or none. It has written none."
+        "Correct the rows in its report, and import the whole file again.";
     ["import.running", 409] "The import has not ended"
         "The report is written at the end."
         "Wait until the status is `done` or `failed`.";
@@ -21,6 +24,9 @@ super::codes! {
     ["import.too_many", 429] "Too many files"
         "Your organisation has reached its limit of files, open uploads or downloads."
         "Wait until an import ends, or import what you have uploaded.";
+    ["import.too_many_rows", 422] "Too many rows to write at once"
+        "The failure of an import that writes all rows or none, if it exceeds their limits. It has written none."
+        "Split the file, join equal nights into ranges, or import it without `all_or_none`.";
     ["upload.missing", 409] "Nothing was uploaded"
         "The upload exists, but its file has not arrived."
         "Send the file to `upload.url`, then import it.";

@@ -135,6 +135,9 @@ impl Words<'_> {
             Along::DestroyKeys { keys, .. } => format!("destroy {} of a guest's keys", keys.len()),
             Along::Allot { allot, .. } => format!("import: {}", self.allot(allot)),
             Along::AllotIfUnchanged { allot, .. } => format!("calendar: {}", self.allot(allot)),
+            Along::AllotStaged(it) => {
+                format!("import: apply all staged lines or none to {}", self.hotel(it.hotel))
+            }
             Along::Pay(pay) => payment(pay),
             Along::AddRoomType(it) => {
                 format!("add room type {} to {}", it.id, self.hotel(it.hotel))

@@ -3,6 +3,8 @@
 //! Each step is a transaction that requires the job as this run last wrote it. **Invariant:** of
 //! two runs, such as an old and a new leader's, only the one that claimed last can write.
 
+mod all_or_none;
+
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::import::Failure;
@@ -16,6 +18,7 @@ use holdfast_engine::ids::{HotelIx, ImportId, UserId};
 use tokio::sync::Mutex;
 use tokio::task::{spawn_blocking, yield_now};
 
+use self::all_or_none::{Trial, remove_staged};
 use super::lines::Lines;
 use super::results::Results;
 use crate::catalogue::partners::read_status;
@@ -38,17 +41,22 @@ pub struct Run<'a> {
     /// How many errors the registry has.
     errors_saved: usize,
     copy: Option<Box<DryRun>>,
+    /// Of a job that writes all rows or none, unless it has written some.
+    trial: Option<Trial>,
 }
 
 impl<'a> Run<'a> {
-    /// Takes a job over. A dry run starts again, because its copy of the hotel is gone.
+    /// Takes a job over. A dry run or a trial starts again, because its copy of the hotel is gone.
     pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Error> {
         let claimed = imports.app.transact(|transaction| {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
             let mut job = job.ok_or(Error::VersionMismatch)?;
             let mut results = Results::default();
-            if job.dry_run || job.step == 0 {
+            let is_all_or_none = job.is_all_or_none(&imports.app)?;
+            let trial = Trial::of(&job, imports.app.reader()).filter(|_| is_all_or_none);
+            if job.dry_run || job.step == 0 || trial.is_some() {
                 job.progress = Progress::default();
+                remove_staged(transaction, &imports.app, id);
                 transaction.put(id, &Outcomes::default());
             } else {
                 results.outcomes = transaction.get::<Outcomes>(id)?.unwrap_or_default().0;
@@ -59,29 +67,30 @@ impl<'a> Run<'a> {
             }
             job.step += 1;
             transaction.put(id, &job);
-            Ok::<_, Error>((job, results))
+            Ok::<_, Error>((job, results, trial))
         });
-        let (job, results) = claimed.await?.made;
-        Ok(Self { imports, job, errors_saved: results.errors.len(), results, copy: None })
+        let (job, results, trial) = claimed.await?.made;
+        Ok(Self { imports, job, errors_saved: results.errors.len(), results, copy: None, trial })
     }
 
     /// Runs the job to its end. Holds `turn` while lines are on their way to the log.
     pub async fn complete(mut self, turn: &Mutex<()>) -> Result<(), Error> {
         let failure = match self.job.origin {
-            Some(origin) => origin::scope(origin, self.send_all(turn)).await?,
-            None => self.send_all(turn).await?,
+            Some(origin) => origin::scope(origin, self.write_file(turn)).await?,
+            None => self.write_file(turn).await?,
         };
         self.end(failure).await
     }
 
-    /// Returns why the job fails, if it does. An error only interrupts it.
+    /// Reads the file from the job's position to its end, or to a failure.
     async fn send_all(&mut self, turn: &Mutex<()>) -> Result<Option<Failure>, Error> {
-        let mut file = Lines::of(self.imports, &self.job);
+        let mut file = Lines::of(self.imports, &self.job)?;
         while file.end.is_none() {
             if !self.imports.app.node().leads() {
                 return Err(Error::Unavailable(Unavailable::NoLeader));
             }
             let rows = file.batch().await;
+            file.record_survey().await?;
             self.results.header = file.header();
             let (rows, hotel) = match (rows, self.hotel()) {
                 (Ok(rows), Ok(hotel)) => (rows, hotel),
@@ -95,6 +104,12 @@ impl<'a> Run<'a> {
             progress.bytes_read = file.bytes_read;
             self.results.settle(progress);
             let mut lines = self.results.note(rows, progress);
+            if self.trial.is_some() {
+                if !self.try_and_stage(hotel, lines, is_next_chunk, turn).await? {
+                    return Ok(Some(ImportError::TooManyRows.into()));
+                }
+                continue;
+            }
             if self.job.dry_run {
                 self.try_out(hotel, std::mem::take(&mut lines)).await?;
             }
@@ -153,10 +168,7 @@ impl<'a> Run<'a> {
         let job = &self.job;
         let errors = &self.results.errors;
         let written = self.imports.app.attempt(None, |transaction| {
-            // The next run ends the job.
-            if read_status(transaction, job.partner)? == Status::Suspended {
-                return Err(Error::PartnerStatus(Status::Suspended));
-            }
+            check_not_suspended(transaction, job)?;
             for (number, errors) in errors.chunks(IMPORT_LISTED_MAX).enumerate() {
                 if number * IMPORT_LISTED_MAX + errors.len() > self.errors_saved {
                     let page = Page { errors: Json(errors.to_vec()), ..Page::default() };
@@ -193,12 +205,14 @@ impl<'a> Run<'a> {
     pub async fn end(mut self, failure: Option<Failure>) -> Result<(), Error> {
         let Imports { app, files, .. } = self.imports;
         self.results.settle(&mut self.job.progress);
+        let failure = self.count_written(failure)?;
         let errors = &self.results.errors;
         let language = self.job.language.0;
         let lacks_errors = self.job.progress.counts.0.rejected > errors.len() as u64;
         let mut reporter = Reporter::new(files::Writer::new(files, app.mint(0)), lacks_errors);
         let worded = errors.clone().into_iter().map(|error| error.in_language(language));
-        if let Err(error) = reporter.write(worded, self.copy.as_deref()).await {
+        let copy = self.copy.as_deref().filter(|_| self.job.dry_run);
+        if let Err(error) = reporter.write(worded, copy).await {
             files.discard(reporter.report().file.chunks().collect()).await;
             if !self.is_overdue() {
                 return Err(files::storage_error(error));
@@ -216,6 +230,7 @@ impl<'a> Run<'a> {
             transaction.put(Page::id(id, 0), &first);
             (1..PAGES).for_each(|number| transaction.remove::<Page>(Page::id(id, number)));
             transaction.remove::<Outcomes>(id);
+            remove_staged(transaction, app, id);
             Queue::change(transaction, app, |queue| {
                 queue.jobs.retain(|(_, file)| file.id != id);
                 Ok(())
@@ -230,4 +245,12 @@ impl<'a> Run<'a> {
         }
         Ok(())
     }
+}
+
+/// The error interrupts the job, and its next run ends it.
+fn check_not_suspended(transaction: &mut Transaction<'_>, job: &Job) -> Result<(), Error> {
+    if read_status(transaction, job.partner)? == Status::Suspended {
+        return Err(Error::PartnerStatus(Status::Suspended));
+    }
+    Ok(())
 }

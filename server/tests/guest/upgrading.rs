@@ -32,6 +32,12 @@ async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_f
     let receiver = Receiver::start().await;
     let webhook = json!({"url": receiver.url, "types": ["payment.*"]});
     desk.post("/v1/webhooks", "hook", &webhook).await.refuses(503, "engine.upgrading");
+    let room_types = format!("/v1/hotels/{}/room-types", hotel.id);
+    let coded = json!({
+        "name": {"th": "ก", "en": "A"}, "code": "A",
+        "max_adults": 1, "max_children": 0, "max_occupancy": 1,
+    });
+    desk.post(&room_types, "coded", &coded).await.refuses(503, "engine.upgrading");
     let unchanged = desk.get(&format!("/v1/bookings/{id}")).await.expect(200).body;
     assert_eq!(unchanged["version"], 1);
     assert_eq!(unchanged["payment"]["steps"], json!([]));
@@ -40,5 +46,6 @@ async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_f
     let cancelled = cancel(&desk, &id, "reason=Flood").await.expect(200).body;
     assert_eq!(amounts(&cancelled["cancellation"], ["fee", "refund"]), [0, 300_000]);
     desk.post("/v1/webhooks", "hook", &webhook).await.expect(201);
+    assert_eq!(desk.post(&room_types, "coded", &coded).await.expect(201).body["code"], "A");
     app.close().await;
 }

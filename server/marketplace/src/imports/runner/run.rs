@@ -41,7 +41,7 @@ pub struct Run<'a> {
     /// How many errors the registry has.
     errors_saved: usize,
     copy: Option<Box<DryRun>>,
-    /// Of a job that writes all rows or none, unless it has written some.
+    /// Of a job that writes all rows or none, until it has written them.
     trial: Option<Trial>,
 }
 
@@ -52,8 +52,7 @@ impl<'a> Run<'a> {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
             let mut job = job.ok_or(Error::VersionMismatch)?;
             let mut results = Results::default();
-            let is_all_or_none = job.is_all_or_none(&imports.app)?;
-            let trial = Trial::of(&job, imports.app.reader()).filter(|_| is_all_or_none);
+            let trial = Trial::of(&job, &imports.app)?;
             if job.dry_run || job.step == 0 || trial.is_some() {
                 job.progress = Progress::default();
                 remove_staged(transaction, &imports.app, id);
@@ -90,7 +89,6 @@ impl<'a> Run<'a> {
                 return Err(Error::Unavailable(Unavailable::NoLeader));
             }
             let rows = file.batch().await;
-            file.record_survey().await?;
             self.results.header = file.header();
             let (rows, hotel) = match (rows, self.hotel()) {
                 (Ok(rows), Ok(hotel)) => (rows, hotel),
@@ -99,6 +97,7 @@ impl<'a> Run<'a> {
                 (Err(_), _) if self.is_overdue() => return Ok(Some(ImportError::Storage.into())),
                 (Err(error), _) => return Err(files::storage_error(error)),
             };
+            file.record_survey().await?;
             let progress = &mut self.job.progress;
             let is_next_chunk = progress.bytes_read < file.bytes_read;
             progress.bytes_read = file.bytes_read;

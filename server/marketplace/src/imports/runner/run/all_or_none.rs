@@ -1,7 +1,7 @@
 //! The part of a run that writes all rows of a file or none (ADR 0072).
 //!
 //! A trial reads the whole file like a dry run, and stages its lines in the registry. One
-//! transaction then writes them, unless the engine rejects one. **Invariant:** until a line is
+//! transaction then writes them, unless the engine rejects one. **Invariant:** until the lines are
 //! written, the stored job has counted none, and whoever claims it begins again.
 
 use bincode::{Decode, Encode};
@@ -11,15 +11,14 @@ use holdfast_api_types::import::Failure;
 use holdfast_api_types::limits::{
     ALL_OR_NONE_DATED_WEIGHT, ALL_OR_NONE_NIGHTS_MAX, ALL_OR_NONE_ROWS_MAX,
 };
+use holdfast_engine::Outcome;
 use holdfast_engine::ari::{Change, Line, LineOutcome, Rules};
 use holdfast_engine::command::{AllotStaged, Along, LineCounts};
 use holdfast_engine::ids::HotelIx;
-use holdfast_engine::{Outcome, Reader};
 use tokio::sync::Mutex;
 
 use super::{Run, check_not_suspended};
-use crate::imports::job::{Job, Page, Progress, Unsettled};
-use crate::imports::runner::results::Results;
+use crate::imports::job::{Job, Page, Unsettled};
 use crate::registry::{Row, Table, Transaction};
 use crate::{App, Error};
 
@@ -42,8 +41,7 @@ impl Row for Written {
 /// What a run knows of the rows that it has tried out.
 #[derive(Default)]
 pub struct Trial {
-    /// Not in a dry run, nor before rules 2.
-    stages: bool,
+    /// None in a dry run.
     steps_staged: usize,
     /// The rows of the staged lines.
     rows: Vec<Unsettled>,
@@ -73,12 +71,10 @@ impl Size {
 }
 
 impl Trial {
-    /// `None` if the job has written lines, which must not be written again.
-    pub fn of(job: &Job, reader: &Reader) -> Option<Self> {
-        let Progress { counts, unsettled, .. } = &job.progress;
-        let has_written = !job.dry_run && (counts.0.lines > 0 || !unsettled.is_empty());
-        let stages = !job.dry_run && reader.rules().at_least(2);
-        (!has_written).then(|| Self { stages, ..Self::default() })
+    /// `None` for an ordinary job, and for one that has written its lines.
+    pub fn of(job: &Job, app: &App) -> Result<Option<Self>, Error> {
+        let has_written = job.progress.counts.0.lines > 0;
+        Ok((job.is_all_or_none(app)? && !has_written).then(Self::default))
     }
 }
 
@@ -104,23 +100,13 @@ impl Run<'_> {
             return Ok(None);
         }
         let failure = Box::pin(self.send_all(turn)).await?;
-        let Some(trial) = self.trial.as_ref().filter(|_| failure.is_none()) else {
+        if failure.is_some() || self.trial.is_none() {
             return Ok(failure);
-        };
+        }
         if self.job.progress.counts.0.rejected > 0 {
             return Ok(Some(ImportError::RowsRejected.into()));
         }
-        if self.job.dry_run {
-            return Ok(None);
-        }
-        if trial.stages {
-            return Box::pin(self.write_staged(turn)).await;
-        }
-        // An older node could not apply that transaction, so the checked file is written in steps.
-        self.trial = None;
-        self.results = Results::default();
-        self.job.progress = Progress::default();
-        Box::pin(self.send_all(turn)).await
+        Box::pin(self.write_staged(turn)).await
     }
 
     /// Counts lines as the copy of the hotel takes them, and stages them while none is rejected.
@@ -145,7 +131,7 @@ impl Run<'_> {
         if trial.size.is_too_large() {
             return Ok(false);
         }
-        if trial.stages && self.job.progress.counts.0.rejected == 0 {
+        if !self.job.dry_run && self.job.progress.counts.0.rejected == 0 {
             trial.rows.extend(rows);
         } else {
             lines.clear();
@@ -172,16 +158,16 @@ impl Run<'_> {
         Ok(true)
     }
 
-    /// Writes the staged lines and removes them, in one transaction.
+    /// Writes the staged lines and removes them, in one transaction. A dry run has none.
     async fn write_staged(&mut self, turn: &Mutex<()>) -> Result<Option<Failure>, Error> {
+        if self.trial.as_ref().is_none_or(|trial| trial.steps_staged == 0) {
+            return Ok(None);
+        }
         let hotel = match self.hotel() {
             Ok(hotel) => hotel,
             Err(error) => return Ok(Some(error.into())),
         };
         let trial = self.trial.as_mut().ok_or(Error::Internal)?;
-        if trial.steps_staged == 0 {
-            return Ok(None);
-        }
         let id = self.job.file.id;
         let rows = std::mem::take(&mut trial.rows);
         let write = AllotStaged {

@@ -4,12 +4,16 @@
 //! type's plans. **Invariant:** a code is written in one transaction with what it names, and no
 //! two codes of a record look the same to the reader of files.
 
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use holdfast_api_types::ari::format::Hotels;
 use holdfast_api_types::check::Check;
 use holdfast_api_types::error::{Error, Unavailable};
 use holdfast_api_types::typed::folded;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::codec::{Decode, Encode};
-use holdfast_engine::ids::{RatePlanId, RoomTypeId};
+use holdfast_engine::ids::{HotelId, PartnerId, RatePlanId, RoomTypeId};
 
 use crate::app::App;
 use crate::registry::{Row, Table, Transaction};
@@ -38,7 +42,18 @@ impl Codes {
 }
 
 impl App {
-    /// All codes of a hotel, for the reader of its files.
+    /// What the reader of a partner's files knows of its hotels, or of one: names, and codes.
+    pub fn hotels_in_files(&self, partner: PartnerId, hotel: Option<HotelId>) -> Hotels {
+        let app = self.clone();
+        let codes = move |hotel: &Hotel| -> HashMap<String, String> {
+            let HotelCodes { room_types, rate_plans } = app.codes_of(hotel);
+            let room_types = room_types.into_iter().map(|(id, code)| (id.to_string(), code));
+            let rate_plans = rate_plans.into_iter().map(|(id, code)| (id.to_string(), code));
+            room_types.chain(rate_plans).collect()
+        };
+        Hotels::of(self.reader().clone(), partner, hotel, Arc::new(codes))
+    }
+
     pub fn codes_of(&self, hotel: &Hotel) -> HotelCodes {
         let mut codes = HotelCodes::default();
         let of_room_types = self.codes_within(hotel.id.0);

@@ -69,10 +69,9 @@ impl Results {
         self.errors.truncate(REPORT_ERRORS_MAX);
     }
 
-    fn error(&self, line: u64, mut refusal: Refusal) -> LineError {
-        if let Some(header) = &self.header {
-            header.locate(&mut refusal);
-        }
+    fn error(&self, number: u64, mut refusal: Refusal) -> LineError {
+        let line =
+            self.header.as_ref().map_or(number, |header| header.locate(number, &mut refusal));
         let Refusal { code, pointer, detail, column, .. } = refusal;
         LineError { line, column, code, pointer: short(&pointer), detail: short(&detail) }
     }

@@ -14,6 +14,10 @@ use crate::{cargo, soak};
 const LOAD: &str =
     "targets http ari engine parts search explain calendar verify snapshot durable feed";
 
+/// Counters keep functions that nobody calls, and some of those name the parts of RocksDB that
+/// `xtask/cxx/c++` leaves out.
+const UNUSED_MAY_BE_MISSING: &str = "-Clink-arg=-Wl,--unresolved-symbols=ignore-all,-z,lazy";
+
 /// What the benchmarks measure beside us; each run starts servers of its own.
 const PEERS: [Package; 2] = [install::POSTGRES, ("wrk", "command -v wrk")];
 
@@ -32,8 +36,10 @@ pub fn build(sh: &Shell) -> Result<()> {
     sh.remove_path(dist_dir(sh).join("sources"))?;
     // The profile is the same in both builds: it is part of the names by which counts are found.
     // Only the slow optimisation of the whole is left out.
-    let flags =
-        format!("'-Cprofile-generate={}', '-Clto=off', '-Clinker-plugin-lto=no'", counts.display());
+    let flags = format!(
+        "'-Cprofile-generate={}', '-Clto=off', '-Clinker-plugin-lto=no', '{UNUSED_MAY_BE_MISSING}'",
+        counts.display()
+    );
     stage("building with counters", || compile(sh, &flags, &["--bin=bench"]))?;
     sh.set_var("LLVM_PROFILE_FILE", counts.join("%p-%m.profraw"));
     sh.set_var("HOLDFAST_BUILD", "profile `dist`, with LTO and PGO");

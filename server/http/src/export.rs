@@ -8,6 +8,7 @@ use holdfast_api_types::ari::format::{Export, Selection};
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
+use holdfast_marketplace::waits;
 use tokio::task::yield_now;
 
 use crate::auth::Principal;
@@ -40,6 +41,22 @@ impl AppState {
             reply_queue::channel(&Bounds::default(), self.open_stream(principal.org)?);
         self.lanes.bulk().handle().spawn(write(self.clone(), selection, export, replies));
         Ok(body)
+    }
+
+    /// Runs a function of `holdfast_workbooks` off the async threads. A workbook is made whole
+    /// before it is sent.
+    pub async fn write_workbook(
+        &self,
+        principal: &Principal,
+        write: impl FnOnce() -> Result<Vec<u8>, Problem> + Send + 'static,
+    ) -> Result<Vec<u8>, Problem> {
+        let place = self.open_stream(principal.org)?;
+        let written = self.lanes.bulk().handle().spawn_blocking(move || {
+            // The place is kept until the work has ended, even if its request has.
+            let _place = place;
+            write()
+        });
+        waits::outside(written).await.map_err(|_| Problem::internal())?
     }
 }
 

@@ -51,8 +51,9 @@ macro_rules! selecting {
 }
 
 selecting!(ExportParams {
-    /// `csv` has `price_minor`; `spreadsheet` has `price`, `currency` and names. Default: `csv` for
-    /// `Accept: text/csv`, otherwise `ndjson`.
+    /// `csv` has `price_minor`; `spreadsheet` has `price`, `currency` and names; `xlsx` has the
+    /// same as a workbook, of at most 50,000 rows. Default: `csv` for `Accept: text/csv`, otherwise
+    /// `ndjson`.
     #[param(inline)]
     pub format: Option<ExportFormat>,
     /// A line for each night, instead of one for each run of equal nights.
@@ -78,6 +79,7 @@ pub enum ExportFormat {
     Ndjson,
     Csv,
     Spreadsheet,
+    Xlsx,
 }
 
 /// How a digest is divided.

@@ -1,10 +1,13 @@
-//! Writes stored values as NDJSON or CSV.
+//! Writes stored values as NDJSON or CSV, or as the rows of a template.
 //!
 //! **Invariant:** the decoder reads an export as lines that change nothing.
+
+use holdfast_engine::money::{Amount, iso4217};
 
 use crate::ari::format::csv::Sheet;
 use crate::ari::format::stored::Calendar;
 use crate::ari::{ExportFormat, Line};
+use crate::language::Language;
 
 /// One export, written a calendar at a time.
 pub struct Export {
@@ -15,10 +18,11 @@ pub struct Export {
 }
 
 impl Export {
-    /// NDJSON lines are numbered after `last_seq`; CSV has no numbers.
+    /// NDJSON lines are numbered after `last_seq`; CSV has no numbers. A workbook is made from the
+    /// CSV for spreadsheets.
     pub fn new(format: ExportFormat, is_daily: bool, last_seq: u64) -> Self {
         let is_csv = format != ExportFormat::Ndjson;
-        let sheet = is_csv.then(|| Sheet::new(format == ExportFormat::Spreadsheet));
+        let sheet = is_csv.then(|| Sheet::new(format != ExportFormat::Csv));
         Self { sheet, is_daily, seq: last_seq }
     }
 
@@ -50,5 +54,41 @@ impl Export {
                 }
             }
         });
+    }
+}
+
+impl Calendar<'_> {
+    /// What hoteliers change most, in a row for each run of nights that are equal in it: the names
+    /// of the room type and the rate plan, the first and the last night, the allotment, the price,
+    /// its currency, whether it is closed, and the two ids. A derived rate plan has no rows.
+    pub fn template_rows(&self, language: Language) -> Vec<[String; 10]> {
+        let plan = self.rate_plan.as_ref();
+        let is_derived = plan.is_some_and(|plan| plan.draft.derived_from.is_some());
+        let Some(room_type) = self.room_type.as_ref().filter(|_| !is_derived) else {
+            return Vec::new();
+        };
+        let mut runs = Vec::new();
+        self.runs(|(from, to), line| {
+            runs.push((from, to, (line.allotment, line.price, line.closed == Some(true))));
+        });
+        let currency = self.hotel.draft.currency;
+        let rows = runs.chunk_by(|one, next| one.2 == next.2).map(|equal| {
+            let (from, _, (allotment, price, is_closed)) = equal[0];
+            let (_, to, _) = equal[equal.len() - 1];
+            let (thai, english) = if is_closed { ("ใช่", "yes") } else { ("ไม่", "no") };
+            [
+                language.of(&room_type.draft.name).to_owned(),
+                plan.map(|plan| language.of(&plan.draft.name).to_owned()).unwrap_or_default(),
+                from.to_string(),
+                to.to_string(),
+                allotment.map(|rooms| rooms.to_string()).unwrap_or_default(),
+                price.map(|minor| iso4217::decimal(Amount(minor), currency)).unwrap_or_default(),
+                plan.map(|_| currency.code().to_owned()).unwrap_or_default(),
+                language.one_of(thai, english).to_owned(),
+                room_type.id.to_string(),
+                plan.map(|plan| plan.id.to_string()).unwrap_or_default(),
+            ]
+        });
+        rows.collect()
     }
 }

@@ -147,7 +147,8 @@ mod tests {
 
     #[test]
     fn text_stays_text_while_dates_and_numbers_become_cells_of_their_kind() {
-        let csv = "\u{feff}detail,night,after\r\n'=1+1,2027-04-02,1890.50\r\n007,,inf\r\n'a,x,1e3\r\n";
+        let csv =
+            "\u{feff}detail,night,after\r\n'=1+1,2027-04-02,1890.50\r\n007,,inf\r\n'a,x,1e3\r\n";
         assert_eq!(
             read_back(&report(csv.as_bytes()).unwrap()),
             "\x0CReport\ndetail,night,after\n=1+1,2027-04-02,18905E-1\n007,,inf\n'a,x,1e3\n"

@@ -11,7 +11,7 @@ use toml::{Table, Value};
 
 /// The folder of each crate, with the crates that it may depend on in any way, by their names
 /// without `holdfast-`.
-pub const MAY_USE: [(&str, &[&str]); 27] = [
+pub const MAY_USE: [(&str, &[&str]); 28] = [
     ("engine", &[]),
     ("engine/schedules", &[]),
     ("snapshot", &["engine"]),
@@ -19,6 +19,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
     ("replication/simulation", &["engine", "snapshot"]),
     ("server/api-types", &["engine"]),
     ("server/http-client", &[]),
+    ("server/workbooks", &["api-types"]),
     ("server/blobs", &["engine", "snapshot", "replication", "http-client"]),
     ("server/marketplace/images", &["api-types"]),
     ("server/marketplace/core", &["engine", "snapshot", "replication", "api-types", "http-client"]),
@@ -34,6 +35,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
             "telemetry",
             "images",
             "marketplace-core",
+            "workbooks",
         ],
     ),
     (
@@ -46,7 +48,7 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
     ),
     ("server/mirror", &["engine", "replication", "api-types", "http-client", "marketplace"]),
     ("server/http", &["engine", "replication", "api-types", "marketplace", "telemetry"]),
-    ("server/api/hot", &["engine", "api-types", "marketplace", "http"]),
+    ("server/api/hot", &["engine", "api-types", "marketplace", "http", "workbooks"]),
     (
         "server/api",
         &[
@@ -61,11 +63,12 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
             "mirror",
             "http",
             "api-hot",
+            "workbooks",
         ],
     ),
-    ("server/web", &["engine", "replication", "api-types", "marketplace", "http"]),
+    ("server/web", &["engine", "replication", "api-types", "marketplace", "http", "workbooks"]),
     ("server/sdk", &["http-client"]),
-    ("server/client", &["engine", "api-types", "http-client"]),
+    ("server/client", &["engine", "api-types", "http-client", "workbooks"]),
     ("server/demo", &["engine", "snapshot", "api-types", "client"]),
     ("server/testkit", &["api-types", "marketplace", "api", "client", "postgres"]),
     ("server/testkit/postgres", &[]),
@@ -89,10 +92,11 @@ pub const MAY_USE: [(&str, &[&str]); 27] = [
             "sdk",
             "demo",
             "testkit",
+            "workbooks",
         ],
     ),
     ("benches", &["engine", "snapshot", "replication", "server", "sdk", "mirror", "postgres"]),
-    ("fuzz/harness", &["engine", "snapshot", "replication", "api-types"]),
+    ("fuzz/harness", &["engine", "snapshot", "replication", "api-types", "workbooks"]),
     ("xtask", &[]),
 ];
 

@@ -202,4 +202,16 @@ super::codes! {
     ["text.not_utf8"] "The line is not UTF-8"
         "The line has bytes that are not valid UTF-8."
         "Convert UTF-16, TIS-620 or Windows-874 text first.";
+    ["workbook.damaged"] "The workbook is damaged"
+        "The file begins like a workbook, but is incomplete or malformed; no row was read."
+        "Open it, save it again as `.xlsx`, and send that.";
+    ["workbook.encrypted"] "The workbook has a password"
+        "The file is encrypted; no row was read."
+        "Save a copy without a password.";
+    ["workbook.too_large"] "The workbook is too large"
+        "The workbook exceeds a limit on its size, its cells, its text or its sheets; no row was read."
+        "Split it, copy only the table into a new workbook, or send CSV.";
+    ["workbook.unsupported"] "Not a workbook that can be read"
+        "The file is of another kind, such as PDF, Word, Apple Numbers, `.xlsb` or a zip archive."
+        "Save or export the table as `.xlsx` or CSV.";
 }

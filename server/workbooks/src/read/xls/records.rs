@@ -170,7 +170,12 @@ impl Workbook {
                 NUMBER | SHORT_NUMBER => self.note_cell(position(data)?, word(data, 4)?, notes)?,
                 SHORT_NUMBERS => {
                     let (row, first) = position(data)?;
-                    for (column, cell) in (first..).zip(data[4..].as_chunks::<6>().0) {
+                    let cells = data[4..].as_chunks::<6>().0;
+                    let last = word(data, data.len() - 2)?;
+                    if cells.is_empty() || last + 1 != first as usize + cells.len() {
+                        return Err(damaged());
+                    }
+                    for (column, cell) in (first..).zip(cells) {
                         self.note_cell((row, column), word(cell, 0)?, notes)?;
                     }
                 }

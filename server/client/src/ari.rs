@@ -6,10 +6,12 @@
 
 mod diff;
 mod faults;
+mod hotels;
 mod input;
 mod pull;
 mod push;
 mod remote;
+mod understood;
 
 use std::fmt::Display;
 use std::io::Write;
@@ -20,7 +22,8 @@ use serde::Serialize;
 pub enum Command {
     /// Send a file; continues after a broken connection, and applies no line twice
     ///
-    /// Exit code 1 means that a line was rejected, or that the file was not sent completely.
+    /// Exit code 1 means that a line was rejected, or that the file has no rows or was not sent
+    /// completely.
     Push(push::Args),
     /// Fetch what the server has, as a file that `push` takes
     Pull(pull::Args),

@@ -14,6 +14,9 @@ pub const PUSH_IDLE_MAX: Duration = Duration::from_secs(5);
 /// Rejected lines that a report lists.
 pub const ARI_ERRORS_LISTED_MAX: usize = 100;
 
+/// Hotels of a partner up to which `ari push` and `ari diff` fetch their names without `--hotel`.
+pub const ARI_HOTELS_KNOWN_MAX: usize = 10;
+
 /// Hotels that `ari diff` fetches by name; for a file with more, it fetches the whole organisation.
 pub const DIFF_HOTELS_NAMED_MAX: usize = 50;
 

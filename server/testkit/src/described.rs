@@ -177,7 +177,8 @@ fn body_faults(declared: &Value, seen: &Seen<'_>) -> Vec<String> {
     };
     let media = seen.header("content-type").unwrap_or_default();
     let is_file = |kind: &&str| media.starts_with(kind) && content.contains_key(*kind);
-    if ["text/csv", "text/html", "application/pdf"].iter().any(is_file) {
+    let workbook = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+    if ["text/csv", "text/html", "application/pdf", workbook].iter().any(is_file) {
         return Vec::new();
     }
     let Some(schema) = content.get(media).map(|media| &media["schema"]) else {

@@ -261,8 +261,8 @@ async fn gzip_is_taken_and_other_encodings_and_types_are_refused() {
     assert_eq!((&summary["complete"], &summary["code"]), (&json!(false), &json!("ari.gzip")));
     let reply = partner.send(&post(sent, "br")).await.unwrap();
     problem(&reply, 415, "request.content_encoding");
-    let plain = partner.send(&Request::post("/v1/ari").bytes("text/plain", "a,b\n")).await.unwrap();
-    let document = problem(&plain, 415, "request.media_type");
+    let page = partner.send(&Request::post("/v1/ari").bytes("text/html", "a,b\n")).await.unwrap();
+    let document = problem(&page, 415, "request.media_type");
     assert!(document["detail"].as_str().unwrap().contains("application/x-ndjson"));
     let reply =
         partner.send(&Request::post("/v1/ari?source=a%20b").bytes(NDJSON, "")).await.unwrap();

@@ -3,6 +3,7 @@
 mod files;
 mod relay;
 mod resuming;
+mod workbooks;
 
 use std::io::{Seek, Write};
 use std::process::{Command, Output};

@@ -11,13 +11,15 @@ mod apply;
 pub mod options;
 mod read;
 mod read_back;
+mod workbook;
 
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
-use holdfast_api_types::ari::format::{Names, Options};
+use holdfast_api_types::ari::format::{Charset, Choices, Context, Format, Names, Options};
 use holdfast_api_types::ari::{DateOrder, Line, ReplyLine, SourceView};
 use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
+use holdfast_api_types::typed::DecimalMark;
 use holdfast_http::arrival::pace_of;
 use holdfast_http::auth::Partner;
 use holdfast_http::auth::extract::OngoingPermission;
@@ -37,6 +39,7 @@ use utoipa_axum::routes;
 
 use self::apply::{Applier, Terms};
 use self::read::LineReader;
+use self::workbook::Reading;
 use crate::limits::{ARI_AHEAD_LINES_MAX, ARI_SOURCE_CHARS_MAX};
 
 pub const NDJSON: &str = "application/x-ndjson";
@@ -62,17 +65,39 @@ pub struct Params {
     /// command.
     #[serde(default)]
     stop_on_error: bool,
-    /// The currency of all prices. CSV with `price` needs it, or a column `currency`.
+    /// The currency of all prices. Default: a table's column `currency`, or that of the hotel.
     #[param(example = "THB")]
     currency: Option<String>,
     /// The order of CSV dates such as `01/04/2027`. Without it, ambiguous dates are rejected.
     #[param(inline)]
     dates: Option<DateOrder>,
+    /// The decimal mark of a table. Without it, numbers with two readings are rejected.
+    #[param(inline)]
+    decimal: Option<DecimalMark>,
+    /// The encoding of a table in text. Default: that of the content type, or what the text shows.
+    #[param(inline)]
+    charset: Option<Charset>,
+    /// Read only this sheet of a workbook.
+    #[param(example = "Rates")]
+    sheet: Option<String>,
+    /// What columns mean: a JSON object from a heading to the name of a field, or to `ignore`.
+    #[param(example = "{\"Net\":\"price\"}")]
+    columns: Option<String>,
+    /// The only hotel that the lines may write. A table may then use its names and codes instead
+    /// of ids, as it may if you have only one hotel.
+    #[param(pattern = "^htl_[0-9a-zA-Z]{26}$")]
+    hotel: Option<String>,
 }
+
+/// A workbook.
+#[derive(utoipa::ToSchema)]
+#[schema(value_type = String, format = Binary)]
+#[expect(dead_code, reason = "the form of a body that is not text")]
+struct Workbook(Vec<u8>);
 
 /// Write availability, rates and inventory
 ///
-/// Send any number of lines as NDJSON or CSV in UTF-8, plain or compressed with gzip or zstd.
+/// Send any number of lines as NDJSON or CSV, plain or compressed with gzip or zstd.
 /// Each line gets a result line as soon as it is on disk, while you are still sending; a summary
 /// line ends the reply. If the connection breaks, read `/v1/ari/sources/{source}` for the last
 /// processed `seq`, and continue after it. No `Idempotency-Key` is needed: `source` and `seq` do
@@ -82,12 +107,16 @@ pub struct Params {
 /// major units (`1500.00`) and `price_minor` in minor units. CSV without a column `seq` is not
 /// tracked under a source and cannot use `allotment_delta`; to retry it, send it again.
 ///
+/// A table may also be sent as `text/plain` or `text/tab-separated-values`, or as a workbook
+/// (`.xlsx`, `.xls`, `.ods`) under its own media type. A workbook is checked as a whole first.
+///
 /// Read the results while you send: with about 50,000 unread results the stream pauses, and if you
 /// read none for half a minute it is closed. A stream is also closed after two minutes without a
 /// valid line; blank and rejected lines do not count. An organisation may have 16 streams open (429
 /// `ari.too_many_streams`).
 #[utoipa::path(post, path = "/v1/ari", params(Params),
-    request_body(content((Line = "application/x-ndjson"), (String = "text/csv"))),
+    request_body(content((Line = "application/x-ndjson"), (String = "text/csv"),
+        (inline(Workbook) = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"))),
     responses((status = 200, description = "One result per line, then a summary.", body = ReplyLine,
             content_type = "application/x-ndjson")))]
 pub async fn stream_lines(
@@ -100,8 +129,22 @@ pub async fn stream_lines(
         format: options::format(request.headers())?,
         encoding: options::encoding(request.headers())?,
         currency: options::currency(params.currency.as_deref())?,
-        dates: params.dates,
+        charset: options::charset(request.headers()),
         ..Options::default()
+    };
+    let choices = Choices {
+        charset: params.charset,
+        dates: params.dates,
+        decimal: params.decimal,
+        sheet: params.sheet,
+        columns: options::columns(params.columns.as_deref())?,
+    };
+    let caller = state.on_behalf_of(&partner.principal);
+    let hotel = params.hotel.as_deref().map(|id| caller.hotel_of_lines(id)).transpose()?;
+    let context = if options.format == Format::Csv {
+        state.app.context_of_stream(partner.org, hotel.clone())
+    } else {
+        Context::default()
     };
     let source = Source {
         partner: partner.org,
@@ -116,15 +159,15 @@ pub async fn stream_lines(
     let place = state.open_stream(Some(partner.org))?;
     let permission = OngoingPermission::of(&request)?;
     let (sender, receiver) = ahead::queue(ARI_AHEAD_LINES_MAX);
-    let names = Names::new(state.reader().clone(), partner.org, None);
-    let mut reader = LineReader::new(state.clone(), request.into_body(), pace.line, options, names);
+    let names = Names::new(state.reader().clone(), partner.org, hotel.map(|it| it.id));
+    let mut reader = LineReader::new(state.clone(), request.into_body(), pace.line, names);
     if expects {
-        let begun = waits::outside(timeout(pace.body, reader.receive())).await;
+        let begun = waits::outside(timeout(pace.body, reader.look_ahead())).await;
         begun.map_err(|_elapsed| body::too_late("No part of the body arrived in time"))?;
     }
     let (replies, body) = reply_queue::channel(&Bounds::default(), place);
     let runtime = state.lanes.bulk().handle().clone();
-    runtime.spawn(reader.run(sender));
+    runtime.spawn(reader.run(Reading { options, choices, context }, sender));
     let terms =
         Terms { permission, stop_on_error: params.stop_on_error, idle: pace.line, language };
     let applier = Applier::new(state, source, terms, replies);

@@ -22,5 +22,8 @@ pub const ARI_BATCH_NIGHTS_MAX: u32 = 65_536;
 /// Lines read ahead while a batch is being written.
 pub const ARI_AHEAD_LINES_MAX: u32 = 4_096;
 
+/// Streams of a node that hold a workbook or its text in memory; others wait.
+pub const ARI_WORKBOOKS_MAX: usize = 4;
+
 /// Longest name of a bulk source, in characters.
 pub const ARI_SOURCE_CHARS_MAX: usize = 64;

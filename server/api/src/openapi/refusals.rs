@@ -312,7 +312,9 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["list.duplicate", "list.too_long"],
         ],
 
-        WriteAri => &[&["ari.too_many_streams", "currency.unknown"]],
+        WriteAri => {
+            &[&["ari.too_many_streams", "currency.unknown", "hotel.not_found", "word.unknown"]]
+        }
         ReadAri | GetAriDigest => &[
             RANGE,
             &["ari.too_many_streams", "field.required", "word.unknown"],

@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use anyhow::anyhow;
-use holdfast_api_types::ari::format::Options;
 use holdfast_api_types::ari::{Line, Refusal};
 use holdfast_engine::Night;
 use serde_json::Value;
@@ -38,19 +37,24 @@ pub struct Args {
 
 pub async fn run(args: Args) -> anyhow::Result<bool> {
     let mut diff = Diff { report: Report::listing(args.limit), ..Diff::default() };
-    args.input.read(|parsed| {
+    let client = args.remote.server.client()?;
+    let input = args.input.open(&client, &mut args.remote.patience()).await?;
+    let header = input.read(|parsed| {
         if let Err(refusal) = parsed.line.and_then(|line| diff.expect(parsed.number, &line)) {
             diff.report.faults.add(parsed.number, refusal);
         }
         Ok(())
     })?;
     if let Some(query) = diff.query() {
-        decode(export(&args.remote, &query).await?, Options::default(), |parsed| {
+        decode(export(&args.remote, &query).await?, |parsed| {
             let compared = parsed.line.and_then(|line| diff.compare(&line));
             compared.map_err(|why| anyhow!("cannot read the server's export: {}", why.detail))
         })?;
     }
-    let report = diff.finish();
+    let mut report = diff.finish();
+    if let Some(header) = header {
+        report.locate(&header);
+    }
     super::print(&report, args.json)?;
     Ok(report.is_same())
 }

@@ -4,6 +4,8 @@ use std::fmt;
 
 use comfy_table::ContentArrangement;
 use holdfast_api_types::ari::Refusal;
+use holdfast_api_types::ari::format::csv::Header;
+use holdfast_api_types::language::Message;
 use serde::Serialize;
 
 use crate::limits::ARI_ERRORS_LISTED_MAX;
@@ -33,6 +35,18 @@ impl Faults {
         let at = self.errors.partition_point(|fault| fault.line < line);
         self.errors.insert(at, Fault { line, column, code, pointer, detail });
         self.errors.truncate(ARI_ERRORS_LISTED_MAX);
+    }
+
+    /// Gives each listed line of a workbook its sheet, and its row and column there.
+    pub fn locate(&mut self, header: &Header) {
+        for fault in &mut self.errors {
+            let detail = Message::untranslated(fault.detail.clone());
+            let mut why = Refusal::new(&fault.code, &fault.pointer, detail);
+            why.column = fault.column;
+            let line = header.locate(fault.line, &mut why);
+            let Refusal { code, pointer, detail, column, .. } = why;
+            *fault = Fault { line, column, code, pointer, detail };
+        }
     }
 }
 

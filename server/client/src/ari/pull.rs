@@ -29,8 +29,9 @@ pub struct Args {
     /// The last night [default: the last that can be sold]
     #[arg(long, value_name = "DATE")]
     to: Option<Night>,
-    /// `csv` has prices in minor units; `spreadsheet` has major units, and names
-    #[arg(long, default_value = "ndjson", value_parser = ["ndjson", "csv", "spreadsheet"])]
+    /// `csv` has prices in minor units; `spreadsheet` has major units, and names; `xlsx` is that
+    /// as a workbook
+    #[arg(long, default_value = "ndjson", value_parser = ["ndjson", "csv", "spreadsheet", "xlsx"])]
     format: String,
     /// A line for each night, instead of one for each run of equal nights
     #[arg(long)]

@@ -16,10 +16,9 @@ use self::ledger::Ledger;
 use self::numbered::Numbering;
 use self::session::Session;
 use super::input::Input;
-use super::remote::{Patience, Remote};
+use super::remote::Remote;
 use crate::limits::PUSH_AHEAD_LINES_MAX;
 use crate::terminal::ticking_bar;
-use crate::{Client, Request};
 
 #[derive(Debug, clap::Args)]
 pub struct Args {
@@ -43,15 +42,16 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
     let client = args.remote.server.client()?;
     let mut patience = args.remote.patience();
     let source: String = form_urlencoded::byte_serialize(args.source.as_bytes()).collect();
-    let last_seq = last_seq(&client, &source, &mut patience).await?;
+    let Source { last_seq } = patience.get(&client, format!("/v1/ari/sources/{source}")).await?;
     let after_seq = args.after_seq.unwrap_or(last_seq);
     // Now, because a process that is killed says nothing.
     eprintln!("If this run does not finish, repeat it with --after-seq {after_seq}.");
 
+    let input = args.input.open(&client, &mut patience).await;
     let (read, lines) = mpsc::channel(PUSH_AHEAD_LINES_MAX);
     let mut numbering = Numbering::after(after_seq, args.after_seq.is_some());
     let reading = std::thread::spawn(move || {
-        args.input.read(|parsed| Ok(read.blocking_send(numbering.line(parsed))?))
+        input?.read(|parsed| Ok(read.blocking_send(numbering.line(parsed))?))
     });
     let mut ledger = Ledger::new(last_seq, after_seq);
     let progress = ticking_bar("{spinner} {human_pos} lines answered in {elapsed} {msg}", 0);
@@ -62,23 +62,14 @@ pub async fn run(args: Args) -> anyhow::Result<bool> {
 
     let mut report = ledger.report;
     report.complete = done.is_ok();
+    if let Ok(Some(header)) = &done {
+        report.faults.locate(header);
+    }
     super::print(&report, args.json)?;
-    done.map(|()| report.faults.rejected == 0)
+    done.map(|_| report.faults.rejected == 0)
 }
 
-async fn last_seq(client: &Client, source: &str, patience: &mut Patience) -> anyhow::Result<u64> {
-    #[derive(Deserialize)]
-    struct Source {
-        last_seq: u64,
-    }
-    let request = Request::get_linearizable(format!("/v1/ari/sources/{source}"));
-    loop {
-        match client.send(&request).await.and_then(|reply| reply.ok()) {
-            Ok(Source { last_seq }) => {
-                patience.renew();
-                return Ok(last_seq);
-            }
-            Err(error) => patience.after(error).await?,
-        }
-    }
+#[derive(Deserialize)]
+struct Source {
+    last_seq: u64,
 }

@@ -3,10 +3,11 @@
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use serde::de::DeserializeOwned;
 
 use crate::client::backoff;
 use crate::server::Server;
-use crate::{Error, clock};
+use crate::{Client, Error, Request, clock};
 
 #[derive(Debug, clap::Args)]
 pub struct Remote {
@@ -35,6 +36,24 @@ impl Patience {
     /// Notes progress.
     pub fn renew(&mut self) {
         (self.failing, self.was_reached) = (None, true);
+    }
+
+    /// Reads something that includes all acknowledged writes.
+    pub async fn get<T: DeserializeOwned>(
+        &mut self,
+        client: &Client,
+        path: String,
+    ) -> anyhow::Result<T> {
+        let request = Request::get_linearizable(path);
+        loop {
+            match client.send(&request).await.and_then(|reply| reply.ok()) {
+                Ok(found) => {
+                    self.renew();
+                    return Ok(found);
+                }
+                Err(error) => self.after(error).await?,
+            }
+        }
     }
 
     /// Waits before the next attempt; fails if there is no point in one.

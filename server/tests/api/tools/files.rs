@@ -18,7 +18,7 @@ async fn rejected_rows_of_a_spreadsheet_are_listed_and_the_others_applied() {
     let (hotel, tool) = (node.hotel(5).await, Tool::of(&node));
     let (kind, night) = (&hotel.room_types[0], hotel.night(0).strftime("%d.%m.%y").to_string());
     let row = |rest| format!("{};{};{night};{night};{rest}\r\n", kind.id, kind.rate_plan);
-    let rows = [";-9", "1.500,00;", "1890,50;"].map(row).concat();
+    let rows = [";-9", "1.50.0;", "1890,50;"].map(row).concat();
     let sheet = format!("\u{feff}room_type;rate_plan;from;to;price;allotment_delta\r\n{rows}");
     let options = "--source office --currency THB --dates dmy";
     let text = printed(tool.run(&format!("push - {options}"), &sheet), 1);
@@ -35,7 +35,8 @@ async fn rejected_rows_of_a_spreadsheet_are_listed_and_the_others_applied() {
     fs::write(&mixed, "room_type,from,to,allotment\nx,13/4/2027,4/14/2027,1\n").unwrap();
     let push_mixed = format!("push {} --source office", mixed.display());
     fails_with(&tool.run(&push_mixed, ""), "date.order_conflict");
-    fails_with(&tool.run("push - --source office", &sheet), "csv.currency_required");
+    // The hotel's currency applies.
+    assert_eq!(tool.json("push - --source office --dates dmy", &sheet, 1)["unchanged"], 1);
     fails_with(&tool.run("push /no/file --source office", ""), "cannot read /no/file");
     printed(tool.run("push -", &sheet), 2);
 
@@ -55,14 +56,17 @@ async fn push_has_the_names_of_a_row_checked() {
     let path = format!("/v1/hotels/{}/room-types", hotel.id);
     assert_eq!(partner.post(path, "superior", &body).await.unwrap().status, 201);
     let night = hotel.night(0);
-    for (id, code) in
-        [(hotel.room_types[0].id.as_str(), "ari.name_mismatch"), ("", "ari.room_type_required")]
-    {
+    let sheet = |id: &str| {
         let row = format!("Superior,{},{id},{night},{night},yes", hotel.id);
-        let sheet = format!("room_type_name,hotel,room_type,from,to,closed\n{row}\n");
-        let report = tool.json("push - --source office", &sheet, 1);
-        assert!(report["applied"] == 0 && report["errors"][0]["code"] == code, "{report}");
-    }
+        format!("room_type_name,hotel,room_type,from,to,closed\n{row}\n")
+    };
+    let report = tool.json("push - --source office", &sheet(&hotel.room_types[0].id), 1);
+    let code = &report["errors"][0]["code"];
+    assert!(report["applied"] == 0 && code == "ari.name_mismatch", "{report}");
+    // Without an id, the name selects its room type, and not the whole hotel.
+    assert_eq!(tool.json("push - --source office", &sheet(""), 0)["applied"], 1);
+    let open = json!({"hotel": hotel.id, "from": night, "to": night, "closed": false});
+    tool.json("diff -", &format!("{open}\n"), 0);
 }
 
 #[tokio::test]

@@ -33,7 +33,7 @@ pub fn rows() -> Vec<Row> {
         ),
         stream("no type", "", &[token], media),
         stream("JSON", "", &[token, "Content-Type: application/json"], media),
-        stream("plain text", "", &[token, "Content-Type: text/plain"], media),
+        stream("HTML", "", &[token, "Content-Type: text/html"], media),
         coded("brotli", "br", coding),
         coded("deflate", "deflate", coding),
         coded("zstd in gzip", "zstd, gzip", coding),

@@ -75,7 +75,8 @@ impl Calendar<'_> {
         let rows = runs.chunk_by(|one, next| one.2 == next.2).map(|equal| {
             let (from, _, (allotment, price, is_closed)) = equal[0];
             let (_, to, _) = equal[equal.len() - 1];
-            let (thai, english) = if is_closed { ("ใช่", "yes") } else { ("ไม่", "no") };
+            let (thai, english) =
+                if is_closed { ("ใช่", "yes") } else { ("ไม่", "no") };
             [
                 language.of(&room_type.draft.name).to_owned(),
                 plan.map(|plan| language.of(&plan.draft.name).to_owned()).unwrap_or_default(),

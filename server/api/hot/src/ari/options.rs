@@ -1,24 +1,62 @@
 //! What the head of a request says about the ARI in its body.
 
-use holdfast_api_types::ari::format::{Encoding, Format};
+use std::collections::BTreeMap;
+
+use holdfast_api_types::ari::format::{Charset, Choices, Encoding, Format};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::money::{Currency, iso4217};
+use holdfast_workbooks::XLSX;
 use http::{HeaderMap, StatusCode, header};
 
 use super::{CSV, NDJSON};
 
+/// The media types of tables. Their first bytes say whether they are text or a workbook.
+const TABLES: [&str; 8] = [
+    CSV,
+    "text/plain",
+    "text/tab-separated-values",
+    XLSX,
+    "application/vnd.ms-excel",
+    "application/vnd.ms-excel.sheet.macroenabled.12",
+    "application/vnd.oasis.opendocument.spreadsheet",
+    "application/octet-stream",
+];
+
+fn content_type(headers: &HeaderMap) -> &str {
+    headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
 pub fn format(headers: &HeaderMap) -> Result<Format, Problem> {
-    let found = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let essence = found.unwrap_or_default().split(';').next().unwrap_or_default().trim();
+    let essence = content_type(headers).split(';').next().unwrap_or_default().trim();
     match essence.to_ascii_lowercase().as_str() {
         NDJSON => Ok(Format::Ndjson),
-        CSV => Ok(Format::Csv),
+        other if TABLES.contains(&other) => Ok(Format::Csv),
         _ => Err(Problem::new(
             StatusCode::UNSUPPORTED_MEDIA_TYPE,
             "request.media_type",
             "Send lines as `Content-Type: application/x-ndjson` or `text/csv`.",
         )),
     }
+}
+
+/// The `charset` of the content type. Libraries label any text as ISO 8859-1 or ASCII by default,
+/// so those say nothing.
+pub fn charset(headers: &HeaderMap) -> Option<Charset> {
+    let mut parameters = content_type(headers).split(';').filter_map(|it| it.split_once('='));
+    let (_, label) = parameters.find(|(name, _)| name.trim().eq_ignore_ascii_case("charset"))?;
+    let charset = Charset::named(label.trim().trim_matches('"'));
+    charset.filter(|it| *it != Charset::Windows1252 || label.contains("1252"))
+}
+
+/// The parameter `columns`.
+pub fn columns(json: Option<&str>) -> Result<BTreeMap<String, String>, Problem> {
+    let columns = serde_json::from_str::<BTreeMap<String, String>>(json.unwrap_or("{}")).ok();
+    let is_valid =
+        |it: &BTreeMap<String, String>| it.values().all(|name| Choices::is_meaning(name));
+    columns.filter(is_valid).ok_or_else(|| {
+        let detail = "must be a JSON object that gives headings a field or `ignore`";
+        Problem::field("?columns", "field.invalid", detail)
+    })
 }
 
 pub fn encoding(headers: &HeaderMap) -> Result<Encoding, Problem> {

@@ -15,10 +15,11 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::waits;
+use holdfast_workbooks::XLSX;
 use http::{HeaderMap, header};
 use tokio::task::yield_now;
 
-use super::{CSV, NDJSON, source_name};
+use super::{CSV, NDJSON, Workbook, source_name};
 
 /// Read availability, rates and inventory back
 ///
@@ -30,7 +31,8 @@ use super::{CSV, NDJSON, source_name};
 /// The lines include every change up to `Engine-Index`, and may include later ones.
 #[utoipa::path(get, path = "/v1/ari", params(ExportParams),
     responses((status = 200, description = "The stored values.",
-            content((Line = "application/x-ndjson"), (String = "text/csv")))))]
+            content((Line = "application/x-ndjson"), (String = "text/csv"),
+                (inline(Workbook) = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")))))]
 pub async fn export(
     State(state): State<AppState>,
     Manager(principal): Manager,
@@ -41,6 +43,12 @@ pub async fn export(
     let source = source_name(params.source.as_deref())?;
     let last_seq = principal.org.and_then(|org| state.reader().source_seq(org, &source));
     let format = params.format.unwrap_or_else(|| accepted(&headers));
+    if format == ExportFormat::Xlsx {
+        let is_daily = params.daily;
+        let write = move || holdfast_workbooks::export(&selection, is_daily);
+        let workbook = state.write_workbook(&principal, write).await?;
+        return Ok((streamed(XLSX), workbook).into_response());
+    }
     let export = Export::new(format, params.daily, last_seq.unwrap_or(0));
     let body = state.export_body(&principal, selection, export)?;
     let media = match format {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use holdfast_api_types::ari::Refusal;
+use holdfast_api_types::ari::format::csv::Header;
 use holdfast_engine::Night;
 use serde::Serialize;
 use serde_json::Value;
@@ -57,6 +59,14 @@ impl Report {
                 file: file.clone(),
                 server: server.clone(),
             });
+        }
+    }
+
+    /// Gives the lines of a workbook the numbers of their rows in their sheets.
+    pub fn locate(&mut self, header: &Header) {
+        self.faults.locate(header);
+        for difference in &mut self.differences {
+            difference.line = header.locate(difference.line, &mut Refusal::new("", "", ""));
         }
     }
 

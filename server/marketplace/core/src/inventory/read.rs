@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::ari::format::{Digest, Selection};
+use holdfast_api_types::ari::format::{Context, Digest, Selection};
 use holdfast_api_types::ari::{DigestParts, Selected};
 use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::calendar::{CalendarParams, CalendarView};
@@ -16,7 +16,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::calendar::Span;
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::ids::HotelId;
+use holdfast_engine::ids::{HotelId, PartnerId};
 
 use crate::app::{App, OnBehalfOf};
 
@@ -25,6 +25,24 @@ impl App {
     pub fn sellable_nights(&self, hotel: &Hotel) -> Nights {
         let (first, end) = self.reader().window().unwrap_or_default();
         Nights::all(first.max(hotel.zone.night_at(self.now_ms())), end.minus(1))
+    }
+
+    /// What the reader knows about the table in a partner's stream, which may be for one `hotel`.
+    /// Columns that people chose on the pages do not count, so that a program's files keep their
+    /// meaning.
+    pub fn context_of_stream(&self, partner: PartnerId, hotel: Option<Arc<Hotel>>) -> Context {
+        let reader = self.reader();
+        let only = || match reader.hotels_of(partner)[..] {
+            [ix] => reader.hotel(ix),
+            _ => None,
+        };
+        let hotels = self.hotels_in_files(partner, hotel.as_ref().map(|it| it.id));
+        let is_unsold = hotel.or_else(only).is_some_and(|hotel| {
+            let Nights { from, to, .. } = self.sellable_nights(&hotel);
+            let mut cells = hotel.room_types.iter().flat_map(|ix| reader.cells(*ix, from, to));
+            cells.all(|(_, cell)| cell.promised() == 0)
+        });
+        Context { hotels, is_unsold, ..Context::default() }
     }
 
     /// What a guest can book on each day.
@@ -83,6 +101,11 @@ impl OnBehalfOf<'_> {
         Ok(page::cut(most, cells))
     }
 
+    /// The caller's hotel, by an id as it was written in a query.
+    pub fn hotel_of_lines(self, id: &str) -> Result<Arc<Hotel>, Error> {
+        self.own_hotel(id.parse().map_err(|_| Error::NotFound(Thing::Hotel))?)
+    }
+
     /// The selected calendars, on the nights that can still be written at all of their hotels.
     pub fn select_calendars(self, selected: Selected<'_>) -> Result<Selection, Error> {
         let reader = self.app.reader().clone();
@@ -124,11 +147,8 @@ impl OnBehalfOf<'_> {
             let all = reader.hotels_of(self.principal.org.ok_or_else(required)?);
             return Ok(all.iter().filter_map(|ix| reader.hotel(*ix)).collect());
         };
-        let own = |id: &str| {
-            let id = id.parse().map_err(|_| Error::NotFound(Thing::Hotel))?;
-            self.own_hotel(id)
-        };
-        let mut hotels = ids.split(',').map(own).collect::<Result<Vec<_>, _>>()?;
+        let hotels = ids.split(',').map(|id| self.hotel_of_lines(id));
+        let mut hotels = hotels.collect::<Result<Vec<_>, _>>()?;
         hotels.sort_by_key(|hotel| hotel.ix);
         hotels.dedup_by_key(|hotel| hotel.ix);
         Ok(hotels)

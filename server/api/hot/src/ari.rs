@@ -78,22 +78,17 @@ pub struct Params {
     #[param(inline)]
     charset: Option<Charset>,
     /// Read only this sheet of a workbook.
-    #[param(example = "Rates")]
+    #[param(max_length = 128)]
     sheet: Option<String>,
-    /// What columns mean: a JSON object from a heading to the name of a field, or to `ignore`.
-    #[param(example = "{\"Net\":\"price\"}")]
-    columns: Option<String>,
+    /// What a column means, as `Heading:field` or `Heading:ignore`; once for each column.
+    #[serde(default)]
+    #[param(max_items = 64)]
+    columns: Vec<String>,
     /// The only hotel that the lines may write. A table may then use its names and codes instead
     /// of ids, as it may if you have only one hotel.
     #[param(pattern = "^htl_[0-9a-zA-Z]{26}$")]
     hotel: Option<String>,
 }
-
-/// A workbook.
-#[derive(utoipa::ToSchema)]
-#[schema(value_type = String, format = Binary)]
-#[expect(dead_code, reason = "the form of a body that is not text")]
-struct Workbook(Vec<u8>);
 
 /// Write availability, rates and inventory
 ///
@@ -115,8 +110,7 @@ struct Workbook(Vec<u8>);
 /// valid line; blank and rejected lines do not count. An organisation may have 16 streams open (429
 /// `ari.too_many_streams`).
 #[utoipa::path(post, path = "/v1/ari", params(Params),
-    request_body(content((Line = "application/x-ndjson"), (String = "text/csv"),
-        (inline(Workbook) = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"))),
+    request_body(content((Line = "application/x-ndjson"), (String = "text/csv"))),
     responses((status = 200, description = "One result per line, then a summary.", body = ReplyLine,
             content_type = "application/x-ndjson")))]
 pub async fn stream_lines(
@@ -137,7 +131,7 @@ pub async fn stream_lines(
         dates: params.dates,
         decimal: params.decimal,
         sheet: params.sheet,
-        columns: options::columns(params.columns.as_deref())?,
+        columns: options::columns(&params.columns)?,
     };
     let caller = state.on_behalf_of(&partner.principal);
     let hotel = params.hotel.as_deref().map(|id| caller.hotel_of_lines(id)).transpose()?;

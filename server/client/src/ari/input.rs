@@ -75,7 +75,7 @@ fn charset(name: &str) -> Result<Charset, &'static str> {
 }
 
 fn column(choice: &str) -> Result<(String, String), String> {
-    let parts = choice.rsplit_once('=').filter(|(_, field)| Choices::is_meaning(field));
+    let parts = choice.rsplit_once(['=', ':']).filter(|(_, field)| Choices::is_meaning(field));
     parts.map(|(heading, field)| (heading.to_owned(), field.to_owned())).ok_or_else(|| {
         let fields: Vec<_> = Choices::fields().chain([Choices::IGNORE]).collect();
         format!("expected a heading, '=' and one of {}", fields.join(", "))
@@ -235,7 +235,8 @@ fn survey(bytes: impl Read, mut survey: Survey) -> anyhow::Result<Decoder> {
             Err(why) => break Err(why),
         }
     };
-    if let Some(understood) = survey.understood() {
+    let understood = survey.understood();
+    if !(understood.columns.is_empty() && understood.sheets.is_empty()) {
         eprintln!("{}", understood::describe(&understood));
     }
     surveyed.map(Decoder::surveyed).map_err(refused)

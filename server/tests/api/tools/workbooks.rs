@@ -35,9 +35,9 @@ async fn the_stream_takes_names_and_workbooks_and_an_exported_one_changes_nothin
 
     let other = app.hotel(&partner).await;
     let table = workbook(&format!("Room Type,Rate Plan,night,Net\nDeluxe,Flexible,{day},1500\n"));
-    let columns = "columns=%7B%22Net%22%3A%22price%22%7D";
     for (id, status) in [(&hotel.id, "unchanged"), (&other.id, "applied")] {
-        let summary = send(&format!("?hotel={id}&{columns}"), "text/csv", table.clone()).await;
+        let summary =
+            send(&format!("?hotel={id}&columns=Net:price"), "text/csv", table.clone()).await;
         assert_eq!(summary[status], 1, "{summary}");
     }
     let cut = send("", XLSX, table[..table.len() / 2].to_vec()).await;

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_api_types::ari::format::limits::{COLUMNS_LISTED_MAX, LABEL_BYTES_MAX};
 use holdfast_api_types::ari::format::{Charset, Choices, Encoding, Format};
+use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::money::{Currency, iso4217};
 use holdfast_workbooks::XLSX;
@@ -49,14 +51,26 @@ pub fn charset(headers: &HeaderMap) -> Option<Charset> {
 }
 
 /// The parameter `columns`.
-pub fn columns(json: Option<&str>) -> Result<BTreeMap<String, String>, Problem> {
-    let columns = serde_json::from_str::<BTreeMap<String, String>>(json.unwrap_or("{}")).ok();
-    let is_valid =
-        |it: &BTreeMap<String, String>| it.values().all(|name| Choices::is_meaning(name));
-    columns.filter(is_valid).ok_or_else(|| {
-        let detail = "must be a JSON object that gives headings a field or `ignore`";
-        Problem::field("?columns", "field.invalid", detail)
-    })
+pub fn columns(choices: &[String]) -> Result<BTreeMap<String, String>, Problem> {
+    let mut columns = BTreeMap::new();
+    for text in choices {
+        let pair = text.rsplit_once([':', '=']).filter(|(heading, meaning)| {
+            (1..=LABEL_BYTES_MAX).contains(&heading.len()) && Choices::is_meaning(meaning)
+        });
+        let is_new = pair.is_some_and(|(heading, meaning)| {
+            columns.insert(heading.to_owned(), meaning.to_owned()).is_none()
+        });
+        if !is_new || columns.len() > COLUMNS_LISTED_MAX {
+            let detail = message!(
+                "must be `Heading:field` or `Heading:ignore`, for at most {most} different \
+                 headings; the fields are `{names}`",
+                most = COLUMNS_LISTED_MAX,
+                names = Choices::fields().collect::<Vec<_>>().join("`, `")
+            );
+            return Err(Problem::field("?columns", "field.invalid", detail));
+        }
+    }
+    Ok(columns)
 }
 
 pub fn encoding(headers: &HeaderMap) -> Result<Encoding, Problem> {

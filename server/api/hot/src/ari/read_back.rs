@@ -19,7 +19,13 @@ use holdfast_workbooks::XLSX;
 use http::{HeaderMap, header};
 use tokio::task::yield_now;
 
-use super::{CSV, NDJSON, Workbook, source_name};
+use super::{CSV, NDJSON, source_name};
+
+/// A workbook.
+#[derive(utoipa::ToSchema)]
+#[schema(value_type = String, format = Binary)]
+#[expect(dead_code, reason = "the form of a body that is not text")]
+struct Workbook(Vec<u8>);
 
 /// Read availability, rates and inventory back
 ///

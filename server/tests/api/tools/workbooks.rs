@@ -78,7 +78,7 @@ async fn push_reads_a_workbook_says_how_and_refuses_a_file_without_rows() {
     let push = format!("push {} --source office", path.display());
     let room_type = &hotel.room_types[0].id;
     let day = hotel.night(1);
-    let rows = format!("Room Type,night,Stock\n{room_type},{day},7\n{room_type},{day},99999\n");
+    let rows = format!("Room Type,night,Stock\n{room_type},{day},7\n{room_type},{day},7.5\n");
     fs::write(&path, workbook(&rows)).unwrap();
     fails_with(&tool.run(&push, ""), "\"Stock\" needs --column");
 

@@ -2,6 +2,8 @@
 //!
 //! Jobs store some of these types as JSON, so a new field of those needs a default.
 
+mod understood;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
@@ -13,6 +15,8 @@ use crate::check::Check;
 use crate::language::Language;
 use crate::limits::IMPORT_BYTES_MAX;
 use crate::problem::{Problem, translate};
+
+pub use understood::{ColumnMeaning, SheetView, SkippedRow, Understood, UnderstoodColumn};
 
 /// The format of a file: CSV, one JSON array of lines, or one JSON object per line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]

@@ -3,8 +3,10 @@
 use holdfast_engine::money::Currency;
 
 use crate::ari::DateOrder;
+use crate::ari::format::charset::Charset;
 use crate::ari::format::inflate::Encoding;
 use crate::ari::format::limits;
+use crate::typed::DecimalMark;
 
 /// How to read an input. The default is uncompressed NDJSON of a stream.
 #[derive(Debug, Clone, Copy, Default)]
@@ -15,6 +17,16 @@ pub struct Options {
     pub currency: Option<Currency>,
     /// The order of dates in CSV that are not ISO 8601.
     pub dates: Option<DateOrder>,
+    /// The decimal mark of numbers in CSV.
+    pub decimal: Option<DecimalMark>,
+    /// The encoding of CSV. JSON is always UTF-8.
+    pub charset: Option<Charset>,
+    /// The CSV was made of a workbook: each sheet begins with a line of a form feed and its name.
+    pub is_workbook: bool,
+    /// Each line of text below the header makes exactly one line, as in the released builds: none
+    /// is skipped, joined or multiplied. A job resumes by counting lines, so it must set this if
+    /// such a build has begun it, or may take it over.
+    pub is_line_by_line: bool,
     pub numbering: Numbering,
     pub bounds: Bounds,
 }

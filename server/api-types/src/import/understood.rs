@@ -1,0 +1,116 @@
+//! What the survey made of a table, so that its sender can check and correct it.
+//!
+//! Jobs store it as JSON, so a new field needs a default. Its lists and texts are bounded.
+
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use crate::ari::DateOrder;
+use crate::ari::format::{Charset, Choices};
+use crate::typed::DecimalMark;
+
+/// How a text file or a workbook was read.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportUnderstood)]
+pub struct Understood {
+    /// The encoding of the text; absent for a workbook.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charset: Option<Charset>,
+    /// What separates the cells; absent for a workbook.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 1)]
+    pub separator: Option<String>,
+    /// The order of day and month; absent if no date needs one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dates: Option<DateOrder>,
+    /// The decimal mark; absent if no number shows one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decimal: Option<DecimalMark>,
+    /// The sheets of a workbook.
+    #[schema(max_items = 256)]
+    pub sheets: Vec<SheetView>,
+    /// The row of the first header, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub header_row: Option<u64>,
+    /// Whether a table has dates or room types across its top.
+    pub is_grid: bool,
+    /// The columns, each heading once. The dates of a grid count as one column.
+    #[schema(max_items = 64)]
+    pub columns: Vec<UnderstoodColumn>,
+    /// The first rows that were skipped, such as titles and totals. Empty rows are not listed.
+    #[schema(max_items = 20)]
+    pub skipped_rows: Vec<SkippedRow>,
+    /// How many rows were skipped, listed or not.
+    pub skipped_count: u64,
+}
+
+/// A sheet of a workbook.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportSheet)]
+pub struct SheetView {
+    #[schema(max_length = 64)]
+    pub name: String,
+    /// False if it has no table, or if another sheet was chosen.
+    pub is_read: bool,
+}
+
+/// A column of a table.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportColumn)]
+pub struct UnderstoodColumn {
+    /// Its position, from 1.
+    pub number: usize,
+    /// The text by which `columns` can choose its meaning; `#3` for a third column without one.
+    #[schema(max_length = 64)]
+    pub heading: String,
+    /// Its first value; empty if it has none.
+    #[schema(max_length = 64)]
+    pub example: String,
+    pub meaning: ColumnMeaning,
+    /// The field that it was read as.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub field: Option<String>,
+    /// If it is asked about: the fields that it most likely means.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(max_items = 8)]
+    pub candidates: Vec<String>,
+}
+
+/// What became of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportColumnMeaning)]
+#[serde(rename_all = "lowercase")]
+pub enum ColumnMeaning {
+    /// It was read as `field`.
+    Field,
+    /// It is empty, holds notes, or was chosen to be ignored.
+    Ignored,
+    /// Nothing is written until its meaning is chosen.
+    Asked,
+}
+
+/// A row that holds no values.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportSkippedRow)]
+pub struct SkippedRow {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub sheet: Option<String>,
+    /// Its row in its sheet, from 1.
+    pub row: u64,
+    /// How it begins.
+    #[schema(max_length = 64)]
+    pub text: String,
+}
+
+impl Understood {
+    /// Adds the meanings of the columns to `choices`. A job that has begun surveys its file with
+    /// these, so that it gets the same lines even if rooms were sold or columns remembered since.
+    pub fn pin(&self, choices: &mut Choices) {
+        for column in self.columns.iter().filter(|it| it.meaning != ColumnMeaning::Asked) {
+            let field = column.field.as_deref().unwrap_or(Choices::IGNORE);
+            choices.columns.insert(column.heading.clone(), field.to_owned());
+        }
+    }
+}

@@ -29,6 +29,7 @@ pub mod limits;
 mod names;
 mod options;
 mod records;
+mod source;
 mod split;
 mod stored;
 mod survey;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::ari::DateOrder;
-use crate::ari::format::{Charset, Choices};
+use crate::ari::format::Charset;
 use crate::typed::DecimalMark;
 
 /// How a text file or a workbook was read.
@@ -102,15 +102,4 @@ pub struct SkippedRow {
     /// How it begins.
     #[schema(max_length = 64)]
     pub text: String,
-}
-
-impl Understood {
-    /// Adds the meanings of the columns to `choices`. A job that has begun surveys its file with
-    /// these, so that it gets the same lines even if rooms were sold or columns remembered since.
-    pub fn pin(&self, choices: &mut Choices) {
-        for column in self.columns.iter().filter(|it| it.meaning != ColumnMeaning::Asked) {
-            let field = column.field.as_deref().unwrap_or(Choices::IGNORE);
-            choices.columns.insert(column.heading.clone(), field.to_owned());
-        }
-    }
 }

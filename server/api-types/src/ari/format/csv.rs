@@ -1,26 +1,46 @@
 //! CSV as people and their spreadsheets write it.
 //!
-//! A row is one line of text: no value has a line break, so a stray quote spoils one row only.
+//! A `Scanner` finds headers and rows among titles and totals. A header makes a `Table`, which
+//! reads the rows below it.
 //! **Invariant:** a value that can be read in two ways is refused, never guessed.
 
+mod caption;
 mod cells;
 mod column;
-mod date;
+mod grid;
 mod header;
-mod number;
-mod order;
+mod headings;
+mod reading;
+mod role;
 mod row;
+mod scanner;
+mod shape;
 mod sheet;
+mod table;
+mod values;
 
 use std::borrow::Cow;
 
+pub(crate) use self::cells::Cells;
 pub(crate) use self::column::Column;
 pub use self::header::Header;
-pub(crate) use self::order::DateEvidence;
+pub(crate) use self::headings::{nearest_fields, shortened};
+pub(crate) use self::reading::Reading;
+pub(crate) use self::role::Role;
+pub(crate) use self::row::Row;
+pub(crate) use self::scanner::{Scanned, Scanner};
 pub(crate) use self::sheet::Sheet;
+pub(crate) use self::table::{Across, Table};
+pub(crate) use self::values::{date_range, is_closed};
 
 /// Without it, Excel reads UTF-8 in the system's code page, which garbles Thai.
 pub const BYTE_ORDER_MARK: &str = "\u{feff}";
+
+/// What may separate cells.
+pub(crate) const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
+
+/// In the text of a workbook, it begins the line that names a sheet.
+pub(crate) const SHEET_MARK: char = '\x0c';
 
 /// In a cell: the rule does not apply on these nights (JSON's `null`, or an empty list).
 pub(crate) const NONE: &str = "none";
@@ -34,10 +54,5 @@ pub fn inert(text: &str) -> Cow<'_, str> {
     if is_formula { format!("'{text}").into() } else { text.into() }
 }
 
-/// Whether a line is Excel's hint before the header. The header itself shows the separator.
-pub fn is_separator_hint(text: &str) -> bool {
-    matches!(text.trim_matches('"'), "sep=," | "sep=;" | "sep=\t")
-}
-
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

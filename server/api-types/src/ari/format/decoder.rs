@@ -7,30 +7,30 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::ari::format::csv::{self, Header};
-use crate::ari::format::inflate::{Inflate, Inflated};
+use crate::ari::format::charset::not_utf8;
+use crate::ari::format::choices::{Choices, Context};
+use crate::ari::format::csv::{Column, Header, Reading, Scanned, Scanner, Table};
 use crate::ari::format::json;
 use crate::ari::format::names::check_not_widened;
 use crate::ari::format::options::{Format, Numbering, Options};
-use crate::ari::format::split::{Piece, Splitter};
+use crate::ari::format::source::{Ending, Flow, partial_line};
+use crate::ari::format::split::Piece;
+use crate::ari::format::survey::Surveyed;
 use crate::ari::{Line, Refusal};
-use crate::message;
 
 /// Reads one stream or file. Call [`Decoder::step`] until it says [`Step::End`] or
 /// [`Step::Broken`].
 pub struct Decoder {
     options: Options,
-    inflate: Inflate,
-    splitter: Splitter,
+    /// JSON uses only its source of lines.
+    scanner: Box<Scanner>,
     header: Option<Arc<Header>>,
-    state: State,
-}
-
-enum State {
-    Reading,
-    /// No more text follows, but a last line without a line feed may be left.
-    Ending(Result<(), Refusal>),
-    Ended(Result<(), Refusal>),
+    /// Whether the last header has a row below it.
+    has_rows: bool,
+    /// In a grid: the cell of the current row that makes the next line.
+    next_cell: Option<usize>,
+    /// Why the rest is refused, and the row to report it for, until that is done.
+    refused: Option<(Option<u64>, Refusal)>,
 }
 
 #[derive(Debug)]
@@ -49,7 +49,9 @@ pub enum Step<'a> {
 /// A line as its sender wrote it, with prices in minor units.
 #[derive(Debug)]
 pub struct Parsed<'a> {
-    /// From 1. Blank lines and a header count, as in an editor or a spreadsheet.
+    /// From 1. Blank lines and a header count, as in an editor or a spreadsheet. The lines of one
+    /// row of a grid share it. In a workbook it counts on through all sheets; see
+    /// [`Header::locate`].
     pub number: u64,
     /// Also of an invalid line, if it can be read.
     pub seq: Option<u64>,
@@ -57,161 +59,171 @@ pub struct Parsed<'a> {
 }
 
 impl Decoder {
+    /// For a stream in which only ids select.
     pub fn new(options: Options) -> Self {
+        Self::with_context(options, &Choices::default(), Context::default())
+    }
+
+    /// For a stream. It cannot look ahead, so it takes what has only one reading.
+    pub fn with_context(options: Options, choices: &Choices, context: Context) -> Self {
+        Self::of(Reading::new(options, choices, context), None)
+    }
+
+    /// For a file, from its start.
+    pub fn surveyed(surveyed: Surveyed) -> Self {
+        Self::of(*surveyed.reading, surveyed.refused)
+    }
+
+    fn of(reading: Reading, refused: Option<(u64, Refusal)>) -> Self {
         Self {
-            options,
-            inflate: Inflate::new(options.encoding, options.bounds),
-            splitter: Splitter::new(options.format, options.bounds),
+            options: reading.options,
+            scanner: Box::new(Scanner::new(reading)),
             header: None,
-            state: State::Reading,
+            has_rows: false,
+            next_cell: None,
+            refused: refused.map(|(row, refusal)| (Some(row), refusal)),
         }
     }
 
     pub fn push(&mut self, bytes: Bytes) {
-        self.inflate.push(bytes);
+        self.scanner.records.source.inflate.push(bytes);
     }
 
     /// The input is complete.
     pub fn finish(&mut self) {
-        self.inflate.finish();
+        self.scanner.records.source.inflate.finish();
     }
 
     /// The input was cut off; to be called after [`Step::NeedInput`].
     pub fn cut(&mut self, why: Refusal) {
-        self.state = State::Ending(Err(why));
+        self.scanner.records.source.cut(why);
     }
 
-    /// The header of CSV, once it was read.
+    /// The headers of CSV, once one was read.
     pub fn header(&self) -> Option<&Arc<Header>> {
         self.header.as_ref()
     }
 
     pub fn step(&mut self) -> Step<'_> {
-        match &self.state {
-            State::Reading => {}
-            State::Ending(end) => return self.last_line(end.clone()),
-            State::Ended(Err(why)) => return Step::Broken(why.clone()),
-            State::Ended(Ok(())) if self.lacks_header() => {
-                let detail = "The file is empty; its first row must name the columns.";
-                return self.refuse_file(Refusal::new("csv.empty", "", detail).in_column(1));
+        if self.options.format != Format::Csv {
+            return match self.scanner.records.source.step() {
+                Flow::Found((piece, ending)) => self.json_line(piece, ending),
+                other => without_line(other),
+            };
+        }
+        while self.refused.is_none() && self.next_cell.is_none() {
+            match self.scanner.step() {
+                Flow::Found(Scanned::Row) => return self.first_line_of_row(),
+                Flow::Found(Scanned::Header(table)) => self.add_table(table),
+                Flow::Found(Scanned::Refused(row, why)) => self.refused = Some((Some(row), why)),
+                Flow::Found(Scanned::Sheet | Scanned::Skipped) => {}
+                other => return without_line(other),
             }
-            State::Ended(Ok(())) => return Step::End,
         }
-        match self.splitter.next_line() {
-            Ok(Some(piece)) => return self.line(piece),
-            Ok(None) => match self.inflate.step(self.splitter.buffer()) {
-                Ok(Inflated::Some) => {}
-                Ok(Inflated::NeedInput) => return Step::NeedInput,
-                Ok(Inflated::End) => self.state = State::Ending(self.splitter.check_end()),
-                Err(why) => self.state = State::Ended(Err(why)),
-            },
-            Err(why) => self.state = State::Ended(Err(why)),
-        }
-        Step::Pause
-    }
-
-    fn lacks_header(&self) -> bool {
-        self.options.format == Format::Csv && self.header.is_none()
+        let Some((row, why)) = &mut self.refused else { return self.table_line() };
+        let Some(number) = row.take() else { return Step::Broken(why.clone()) };
+        // The refusal has its place already.
+        self.header.take_if(|_| self.options.is_workbook);
+        Step::Line(Parsed { number, seq: None, line: Err(why.clone()) })
     }
 
     /// A last line without a line feed counts if both the input and the line are complete.
-    fn last_line(&mut self, end: Result<(), Refusal>) -> Step<'_> {
-        let is_regular = end.is_ok();
-        self.state = State::Ended(end);
-        let Some(piece) = self.splitter.rest() else { return Step::Pause };
-        // A row of CSV that lacks cells is refused like any other.
-        let is_complete = match &piece {
-            Piece::Text(at) if self.options.format != Format::Csv => {
-                json::is_complete(self.splitter.text(at.clone()))
-            }
-            _ => true,
+    fn json_line(&self, piece: Piece, ending: Ending) -> Step<'_> {
+        let source = &self.scanner.records.source;
+        let number = source.splitter.number;
+        let bytes = source.bytes(piece);
+        let is_complete = match ending {
+            Ending::LineEnd => true,
+            Ending::InputEnd => bytes.as_ref().ok().is_none_or(|bytes| json::is_complete(bytes)),
+            Ending::Cut => false,
         };
-        if is_regular && is_complete {
-            return self.line(piece);
-        }
-        let detail = "The line was cut short; it was not applied.";
-        self.refuse_line(Refusal::new("ari.partial_line", "", detail))
-    }
-
-    fn line(&mut self, piece: Piece) -> Step<'_> {
-        if self.lacks_header() {
-            return self.read_header(piece);
-        }
-        let text = match self.text(piece) {
+        let bytes = if is_complete { bytes } else { Err(partial_line()) };
+        let text = match bytes.and_then(|bytes| str::from_utf8(bytes).map_err(|_| not_utf8())) {
             Ok(text) => text,
-            Err(refusal) => return self.refuse_line(refusal),
+            Err(refusal) => return Step::Line(Parsed { number, seq: None, line: Err(refusal) }),
         };
-        let number = self.splitter.number;
         let mut line = Line::default();
-        let read = match &self.header {
-            Some(header) => header.read_row(text, &mut line),
-            None => json::read(text, &mut line),
-        };
-        if let Err(refusal) = read.and_then(|()| self.complete(&mut line)) {
-            let seq = self.header.as_ref().map_or_else(|| json::seq_of(text), |it| it.seq_of(text));
-            return Step::Line(Parsed { number, seq, line: Err(refusal) });
+        let read = json::read(text, &mut line);
+        if let Err(refusal) = read.and_then(|()| complete(&self.options, true, &mut line)) {
+            return Step::Line(Parsed { number, seq: json::seq_of(text), line: Err(refusal) });
         }
         Step::Line(Parsed { number, seq: line.seq, line: Ok(line) })
     }
 
-    fn text(&self, piece: Piece) -> Result<&str, Refusal> {
-        let Piece::Text(at) = piece else {
-            let detail =
-                message!("A line has at most {most} bytes.", most = self.options.bounds.line_bytes);
-            return Err(Refusal::new("ari.line_too_long", "", detail));
-        };
-        let bytes = self.splitter.text(at);
-        str::from_utf8(bytes.strip_suffix(b"\r").unwrap_or(bytes)).map_err(|_| {
-            let detail = "The line is not UTF-8; convert TIS-620 or Windows-874 text first.";
-            Refusal::new("text.not_utf8", "", detail)
-        })
-    }
-
-    /// Applies the rules and options that concern every line.
-    fn complete<'a>(&'a self, line: &mut Line<'a>) -> Result<(), Refusal> {
-        check_not_widened(line)?;
-        if let Some(currency) = &self.options.currency
-            && **line.currency.get_or_insert(currency.code().into()) != *currency.code()
+    /// Without a survey, a header is judged by itself. One without rows was only a title.
+    fn add_table(&mut self, table: Arc<Table>) {
+        let fault = || table.first_unknown().or_else(|| table.fault.clone());
+        if !self.scanner.reading.has_survey
+            && let Some(mut refusal) = fault()
         {
-            let detail = "The line names another currency than `?currency=`.";
-            return Err(Refusal::new("currency.mismatch", "/currency", detail));
+            self.refused = Some((Some(table.place(table.number, &mut refusal)), refusal));
+            return;
         }
-        match line.seq {
-            _ if self.options.numbering == Numbering::ByCaller => Ok(()),
-            Some(0) => Err(Refusal::new("field.range", "/seq", "must be at least 1")),
-            None if self.header.as_ref().is_none_or(|header| header.has_seq()) => {
-                Err(Refusal::new("field.missing", "/seq", "is missing"))
-            }
-            None if line.allotment_delta.is_some() => {
-                let detail = "`allotment_delta` needs a column `seq`, so that no retry adds twice.";
-                Err(Refusal::new("ari.seq_required", "/allotment_delta", detail))
-            }
-            _ => Ok(()),
+        let tables = &mut Arc::make_mut(self.header.get_or_insert_default()).tables;
+        if !std::mem::take(&mut self.has_rows) {
+            tables.pop();
         }
+        tables.push(table);
     }
 
-    fn read_header(&mut self, piece: Piece) -> Step<'_> {
-        let header = match self.text(piece) {
-            Ok(text) if self.splitter.number == 1 && csv::is_separator_hint(text) => {
+    fn first_line_of_row(&mut self) -> Step<'_> {
+        self.has_rows = true;
+        let Some((row, _)) = self.scanner.row() else { return Step::Pause };
+        if row.table.across.is_some() && row.fault.is_none() {
+            self.next_cell = row.next_cell(0);
+            // Values beside the grid's cells need a line to go with.
+            let is_value = |at: usize| row.table.roles.get(at).is_some_and(|it| it.is_value());
+            if self.next_cell.is_none() && !row.filled().any(is_value) {
                 return Step::Pause;
             }
-            text => text.and_then(|text| Header::read(text, &self.options)),
-        };
-        match header {
-            Ok(header) => self.header = Some(Arc::new(header)),
-            Err(refusal) => return self.refuse_file(refusal),
         }
-        Step::Pause
+        self.table_line()
     }
 
-    /// Refuses the current line, and ends with the same reason.
-    fn refuse_file(&mut self, refusal: Refusal) -> Step<'static> {
-        self.state = State::Ended(Err(refusal.clone()));
-        self.refuse_line(refusal)
+    fn table_line(&mut self) -> Step<'_> {
+        let cell = self.next_cell.take();
+        let Some((row, reading)) = self.scanner.row() else { return Step::Pause };
+        self.next_cell = cell.and_then(|at| row.next_cell(at + 1));
+        let has_seq = self.header.as_ref().is_some_and(|header| header.has_seq());
+        let number = row.number;
+        let mut line = Line::default();
+        let read = row.read(cell, reading, &mut line);
+        line.seq = line.seq.filter(|_| has_seq);
+        if let Err(refusal) = read.and_then(|()| complete(&self.options, has_seq, &mut line)) {
+            let seq = row.field(Column::Seq).parse().ok();
+            return Step::Line(Parsed { number, seq, line: Err(refusal) });
+        }
+        Step::Line(Parsed { number, seq: line.seq, line: Ok(line) })
     }
+}
 
-    fn refuse_line(&self, refusal: Refusal) -> Step<'static> {
-        Step::Line(Parsed { number: self.splitter.number.max(1), seq: None, line: Err(refusal) })
+fn without_line<T>(flow: Flow<T>) -> Step<'static> {
+    match flow {
+        Flow::Found(_) | Flow::Pause => Step::Pause,
+        Flow::NeedInput => Step::NeedInput,
+        Flow::End(Ok(())) => Step::End,
+        Flow::End(Err(why)) => Step::Broken(why),
+    }
+}
+
+/// Applies the rules and options that concern every line.
+fn complete<'a>(options: &'a Options, has_seq: bool, line: &mut Line<'a>) -> Result<(), Refusal> {
+    check_not_widened(line)?;
+    if let Some(currency) = &options.currency
+        && **line.currency.get_or_insert(currency.code().into()) != *currency.code()
+    {
+        let detail = "The line names another currency than `?currency=`.";
+        return Err(Refusal::new("currency.mismatch", "/currency", detail));
+    }
+    match line.seq {
+        _ if options.numbering == Numbering::ByCaller => Ok(()),
+        Some(0) => Err(Refusal::new("field.range", "/seq", "must be at least 1")),
+        None if has_seq => Err(Refusal::new("field.missing", "/seq", "is missing")),
+        None if line.allotment_delta.is_some() => {
+            let detail = "`allotment_delta` needs a column `seq`, so that no retry adds twice.";
+            Err(Refusal::new("ari.seq_required", "/allotment_delta", detail))
+        }
+        _ => Ok(()),
     }
 }
 

@@ -53,6 +53,10 @@ impl Hotels {
         hotels
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.catalogue.is_none() && self.read.is_empty()
+    }
+
     /// The hotel of a row: the only one, that of the room type's id, or that of the id or name.
     pub(crate) fn find(&mut self, hotel: &str, room_type: &str) -> Option<Arc<Index>> {
         if let (None, Some(Catalogue { reader, partner, .. })) = (&self.ids, &self.catalogue) {

@@ -3,8 +3,31 @@
 /// Longest line, in bytes, without its line feed.
 pub const LINE_BYTES_MAX: usize = 64 * 1024;
 
-/// Consecutive blank lines.
+/// Consecutive blank lines of JSON.
 pub const BLANK_LINES_MAX: u64 = 1_024;
+
+/// Consecutive empty rows of a table: as many as a sheet has.
+pub const EMPTY_ROWS_MAX: u64 = 1_048_576;
+
+/// Lines of text that the quoted cells of one row may span.
+pub const ROW_LINES_MAX: usize = 100;
+
+/// Rows with content above a header.
+pub const TITLE_ROWS_MAX: usize = 100;
+
+/// Different headers in one file, in all of its sheets.
+pub const TABLES_MAX: usize = 1_000;
+
+/// Columns with a heading: a grid of all nights that can be sold fits.
+pub const COLUMNS_MAX: usize = 2_048;
+
+/// Longest heading, and longest name beside the cells of a grid, in bytes.
+pub const LABEL_BYTES_MAX: usize = 1_024;
+
+/// Sheets, columns and skipped rows that a survey lists.
+pub const SHEETS_LISTED_MAX: usize = 256;
+pub const COLUMNS_LISTED_MAX: usize = 64;
+pub const SKIPPED_LISTED_MAX: usize = 20;
 
 /// Decompressed bytes without a complete, non-blank line.
 pub const NO_LINE_BYTES_MAX: u64 = 1024 * 1024;
@@ -28,5 +51,5 @@ pub const ZSTD_WINDOW_LOG_MAX: u32 = 23;
 /// Bytes that are decompressed and parsed before other work gets a turn.
 pub const TURN_BYTES: usize = 32 * 1024;
 
-/// Characters of an unknown column's name that a refusal repeats.
+/// Characters of a heading or a cell that a refusal or a survey repeats.
 pub const COLUMN_NAME_CHARS_MAX: usize = 64;

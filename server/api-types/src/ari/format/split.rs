@@ -7,7 +7,8 @@ use std::ops::Range;
 
 use crate::ari::Refusal;
 use crate::ari::format::json::List;
-use crate::ari::format::options::{Bounds, Format};
+use crate::ari::format::limits::EMPTY_ROWS_MAX;
+use crate::ari::format::options::{Bounds, Format, Options};
 use crate::message;
 
 const BYTE_ORDER_MARK: &[u8] = crate::ari::format::csv::BYTE_ORDER_MARK.as_bytes();
@@ -22,8 +23,12 @@ pub enum Piece {
 
 pub struct Splitter {
     bounds: Bounds,
-    /// The bytes that a blank line may have besides white space.
+    /// The bytes that a blank line may have.
     fillers: &'static [u8],
+    is_csv: bool,
+    /// Whether a carriage return ends a line by itself, and whether one ended the last line.
+    ends_at_return: bool,
+    follows_return: bool,
     list: Option<List>,
     has_begun: bool,
     text: Vec<u8>,
@@ -40,10 +45,23 @@ pub struct Splitter {
 }
 
 impl Splitter {
-    pub fn new(format: Format, bounds: Bounds) -> Self {
+    pub fn new(options: &Options) -> Self {
+        let Options { format, mut bounds, is_line_by_line, .. } = *options;
+        let is_csv = format == Format::Csv;
+        if is_csv {
+            bounds.blank_lines = EMPTY_ROWS_MAX;
+        }
+        let fillers: &[u8] = match format {
+            Format::Csv if is_line_by_line => b" \t\r\x0c,;",
+            Format::Csv => b" \t,;|",
+            _ => b" \t\r\n\x0c",
+        };
         Self {
             bounds,
-            fillers: if format == Format::Csv { b",;\t" } else { b"" },
+            fillers,
+            is_csv,
+            ends_at_return: is_csv && !is_line_by_line,
+            follows_return: false,
             list: (format == Format::JsonArray).then(List::default),
             has_begun: false,
             text: Vec::new(),
@@ -74,24 +92,28 @@ impl Splitter {
             return Ok(None);
         }
         loop {
+            if self.follows_return && self.searched < self.text.len() {
+                self.follows_return = false;
+                self.searched += usize::from(self.text[self.searched] == b'\n');
+                self.start = self.searched;
+            }
             let rest = &self.text[self.searched..];
             let end = match &mut self.list {
                 Some(list) => list.find_delimiter(rest),
+                None if self.ends_at_return => memchr::memchr2(b'\n', b'\r', rest),
                 None => memchr::memchr(b'\n', rest),
             };
             self.advance(end.unwrap_or(rest.len()))?;
             if end.is_none() {
                 return Ok(None);
             }
-            // A spreadsheet writes any number of formatted, empty rows. Only their bytes count.
-            let is_row = self.text.get(self.start).is_some_and(|byte| self.fillers.contains(byte));
             let piece = self.take();
             let delimiter = self.text[self.searched];
+            self.follows_return = delimiter == b'\r';
             self.searched += 1;
             self.start = self.searched;
             match &mut self.list {
                 Some(list) => list.pass(delimiter, piece.is_some())?,
-                None if piece.is_none() && is_row => self.number += 1,
                 None if piece.is_none() => self.count_blank()?,
                 None => {}
             }
@@ -142,7 +164,7 @@ impl Splitter {
     /// Ends the current line; `None` if it is blank.
     fn take(&mut self) -> Option<Piece> {
         let range = std::mem::replace(&mut self.start, self.searched)..self.searched;
-        let is_filler = |byte: &u8| byte.is_ascii_whitespace() || self.fillers.contains(byte);
+        let is_filler = |byte: &u8| self.fillers.contains(byte);
         let piece = if std::mem::take(&mut self.length) > self.bounds.line_bytes {
             Piece::TooLong
         } else if self.text[range.clone()].iter().all(is_filler) {
@@ -158,6 +180,10 @@ impl Splitter {
     fn count_blank(&mut self) -> Result<(), Refusal> {
         self.number += 1;
         self.blank_lines += 1;
+        // A spreadsheet writes all of its formatted, empty rows. Only their number counts.
+        if self.is_csv {
+            self.no_line_bytes = 0;
+        }
         let most = self.bounds.blank_lines;
         if self.blank_lines > most {
             let detail = message!("More than {most} blank lines came in a row.", most);

@@ -1,96 +1,285 @@
-//! A first pass over a stored file, for what only the whole of it shows. It parses no line.
+//! A first pass over a stored file, for what only the whole of it shows.
 //!
 //! **Invariant:** after a survey has succeeded, the decoder either reads the file to its end or
 //! refuses it before its first line.
 
+mod columns;
+mod overlap;
+
+use std::sync::Arc;
+
 use bytes::Bytes;
+use holdfast_engine::money::iso4217;
 
-use crate::ari::Refusal;
-use crate::ari::format::csv::{self, DateEvidence, Header};
-use crate::ari::format::inflate::{Inflate, Inflated};
+use self::columns::Columns;
+use self::overlap::Overlaps;
+use crate::ari::format::choices::{Choices, Context};
+use crate::ari::format::csv::{
+    Across, Column, Reading, Role, Row, Scanned, Scanner, Table, date_range, shortened,
+};
+use crate::ari::format::limits::{SHEETS_LISTED_MAX, SKIPPED_LISTED_MAX};
 use crate::ari::format::options::{Format, Options};
-use crate::ari::format::split::{Piece, Splitter};
+use crate::ari::format::source::Flow;
+use crate::ari::{PriceUnit, Refusal};
+use crate::import::{SheetView, SkippedRow, Understood};
+use crate::message;
+use crate::typed::{DateEvidence, MarkEvidence};
 
-/// Checks a file's size and compression, and finds the order of its dates.
+/// Checks a file's size and compression. Of a table it also settles the encoding, the order of
+/// dates, the decimal mark, and what the columns mean.
 pub struct Survey {
-    options: Options,
-    inflate: Inflate,
-    splitter: Splitter,
-    header: Option<Header>,
+    scanner: Box<Scanner>,
+    /// As it was before the first row.
+    declared: Box<Reading>,
+    /// The last header, and whether a row below it was seen.
+    table: Option<(Arc<Table>, bool)>,
+    evidence: Box<Evidence>,
+    understood: Understood,
+}
+
+#[derive(Default)]
+struct Evidence {
     dates: DateEvidence,
+    marks: MarkEvidence,
+    columns: Columns,
+    overlaps: Overlaps,
 }
 
 #[derive(Debug)]
+#[allow(clippy::large_enum_variant, reason = "a survey ends once")]
 pub enum SurveyStep {
     /// A turn's work is done: let other work run, then go on.
     Pause,
     /// Call [`Survey::push`] or [`Survey::finish`].
     NeedInput,
-    /// The options with which to decode the file.
-    End(Options),
+    End(Surveyed),
+}
+
+/// How to decode a file.
+#[derive(Clone)]
+pub struct Surveyed {
+    pub(super) reading: Box<Reading>,
+    /// A fault of a header or a column, with its row. The decoder reports it as a line.
+    pub(super) refused: Option<(u64, Refusal)>,
+}
+
+impl std::fmt::Debug for Surveyed {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Surveyed").field(&self.reading.options).field(&self.refused).finish()
+    }
 }
 
 impl Survey {
-    pub fn new(options: Options) -> Self {
+    pub fn new(options: Options, choices: &Choices, context: Context) -> Self {
+        let mut reading = Reading::new(options, choices, context);
+        reading.has_survey = true;
         Self {
-            options,
-            inflate: Inflate::new(options.encoding, options.bounds),
-            splitter: Splitter::new(options.format, options.bounds),
-            header: None,
-            dates: DateEvidence::default(),
+            scanner: Box::new(Scanner::new(reading.clone())),
+            declared: Box::new(reading),
+            table: None,
+            evidence: Box::default(),
+            understood: Understood::default(),
         }
     }
 
     pub fn push(&mut self, bytes: Bytes) {
-        self.inflate.push(bytes);
+        self.scanner.records.source.inflate.push(bytes);
     }
 
     /// The input is complete.
     pub fn finish(&mut self) {
-        self.inflate.finish();
+        self.scanner.records.source.inflate.finish();
+    }
+
+    /// What it has found so far, also after it has refused the file.
+    pub fn understood(&self) -> Understood {
+        let options = &self.declared.options;
+        let records = &self.scanner.records;
+        let charset = records.source.charset.unwrap_or_else(|| records.charsets.shown());
+        let candidate = self.scanner.candidate.as_ref().map(|(table, _)| table.separator);
+        let separator = records.shape.map(|(separator, _)| separator).or(candidate);
+        let is_text = !options.is_workbook;
+        Understood {
+            charset: is_text.then_some(charset),
+            separator: separator.filter(|_| is_text).map(|it| char::from(it).to_string()),
+            dates: self.evidence.dates.settle(options.dates).unwrap_or(options.dates),
+            decimal: self.evidence.marks.settle(options.decimal).unwrap_or(options.decimal),
+            columns: self.evidence.columns.listed.clone(),
+            ..self.understood.clone()
+        }
     }
 
     /// An error refuses the whole file.
     pub fn step(&mut self) -> Result<SurveyStep, Refusal> {
-        while let Some(piece) = self.splitter.next_line()? {
-            if !self.note(piece) {
-                // The decoder reports a wrong header, with its row and column.
-                return Ok(SurveyStep::End(self.options));
-            }
-        }
-        match self.inflate.step(self.splitter.buffer())? {
-            Inflated::Some => Ok(SurveyStep::Pause),
-            Inflated::NeedInput => Ok(SurveyStep::NeedInput),
-            Inflated::End => {
-                self.splitter.check_end()?;
-                if let Some(piece) = self.splitter.rest() {
-                    self.note(piece);
+        loop {
+            let flow = if self.declared.options.format == Format::Csv {
+                self.scanner.step()
+            } else {
+                match self.scanner.records.source.step() {
+                    Flow::Found(_) => continue,
+                    Flow::Pause => Flow::Pause,
+                    Flow::NeedInput => Flow::NeedInput,
+                    Flow::End(end) => Flow::End(end),
                 }
-                let dates = self.dates.order(self.options.dates)?;
-                Ok(SurveyStep::End(Options { dates, ..self.options }))
+            };
+            match flow {
+                Flow::Found(Scanned::Row) => self.note_row(),
+                Flow::Found(Scanned::Skipped) => self.note_skipped(),
+                Flow::Found(Scanned::Sheet) => self.note_sheet(),
+                Flow::Found(Scanned::Header(table)) => self.table = Some((table, false)),
+                Flow::Found(Scanned::Refused(row, refusal)) => {
+                    return self.end(Some((row, refusal)));
+                }
+                Flow::Pause => return Ok(SurveyStep::Pause),
+                Flow::NeedInput => return Ok(SurveyStep::NeedInput),
+                Flow::End(end) => return end.and_then(|()| self.end(None)),
             }
         }
     }
 
-    /// Returns false if the line is a header that cannot be read.
-    fn note(&mut self, piece: Piece) -> bool {
-        if self.options.format != Format::Csv {
-            return true;
+    fn note_sheet(&mut self) {
+        let sheets = &mut self.understood.sheets;
+        if let Some(sheet) =
+            self.scanner.sheet.as_ref().filter(|_| sheets.len() < SHEETS_LISTED_MAX)
+        {
+            sheets.push(SheetView { name: shortened(&sheet.name), is_read: false });
         }
-        let text = match piece {
-            Piece::Text(at) => str::from_utf8(self.splitter.text(at)).ok(),
-            Piece::TooLong => None,
+    }
+
+    fn note_skipped(&mut self) {
+        self.understood.skipped_count += 1;
+        if self.understood.skipped_rows.len() < SKIPPED_LISTED_MAX {
+            let text = self.scanner.records.current.text.trim_matches([',', ';', '\t', '|']);
+            self.understood.skipped_rows.push(SkippedRow {
+                sheet: self.scanner.sheet.as_ref().map(|sheet| shortened(&sheet.name)),
+                row: self.scanner.row_number(),
+                text: shortened(text),
+            });
+        }
+        // A footer such as "All prices are in USD" comes too late for the rows above it.
+        if let Some((row, reading)) = self.scanner.row()
+            && row.table.unit.is_some()
+            && row.table.position(Column::Currency).is_none()
+            && let Some(stated) = reading.caption.currency
+            && let Some(hotel) = reading.context.hotels.find("", "")
+            && stated != hotel.directory.currency
+        {
+            let currency = hotel.directory.currency.code();
+            let detail = message!("The hotel's prices are in {currency}.", currency);
+            let refusal = Refusal::new("currency.mismatch", "", detail);
+            self.evidence.columns.refuse(row.table, row.number, refusal);
+        }
+    }
+
+    /// A header counts once it has a row: without one it may have been a title.
+    fn note_table(&mut self, table: &Table) {
+        let start = table.sheet.as_ref().map_or(0, |sheet| sheet.number);
+        if self.understood.header_row.is_none() && table.sheet.is_none() {
+            self.evidence.marks = MarkEvidence::with_separator(table.separator);
+        }
+        self.understood.header_row.get_or_insert(table.number - start);
+        self.understood.is_grid |= table.across.is_some();
+        if let Some(sheet) = &table.sheet {
+            let name = shortened(&sheet.name);
+            let listed = self.understood.sheets.iter_mut().filter(|it| it.name == name);
+            listed.for_each(|it| it.is_read = true);
+        }
+        for at in table.cells.iter().filter(|_| table.across == Some(Across::Dates)) {
+            self.evidence.dates.note(table.number - start, &table.headings[*at]);
+        }
+        self.evidence.columns.begin(table);
+    }
+
+    fn note_row(&mut self) {
+        if let Some((table, has_rows @ false)) = &mut self.table {
+            *has_rows = true;
+            let table = Arc::clone(table);
+            self.note_table(&table);
+        }
+        let number = self.scanner.row_number();
+        let Some((row, reading)) = self.scanner.row().filter(|(row, _)| row.fault.is_none()) else {
+            return;
         };
-        let text = text.map(|text| text.strip_suffix('\r').unwrap_or(text));
-        if let Some(header) = &self.header {
-            for date in text.and_then(|row| header.date_cells(row)).into_iter().flatten() {
-                self.dates.note(self.splitter.number, date);
-            }
-        } else if self.splitter.number > 1 || !text.is_some_and(csv::is_separator_hint) {
-            self.header = text.and_then(|text| Header::read(text, &self.options).ok());
-            return self.header.is_some();
+        self.evidence.columns.note(&row, reading);
+        for &at in &row.table.fields {
+            self.evidence.note_cell(number, &row, at, row.table.roles[at], reading);
         }
-        true
+        for at in std::iter::successors(row.next_cell(0), |at| row.next_cell(at + 1)) {
+            match row.role_of_cell(at, reading) {
+                Ok(role) => {
+                    self.evidence.note_cell(number, &row, at, role, reading);
+                    self.evidence.overlaps.note(&row, Some((at, role)), reading);
+                }
+                Err(question) => return self.evidence.columns.ask_about_grid(&row, at, question),
+            }
+        }
+        if row.table.across.is_none() {
+            self.evidence.overlaps.note(&row, None, reading);
+        }
+    }
+
+    fn end(&mut self, refused: Option<(u64, Refusal)>) -> Result<SurveyStep, Refusal> {
+        if let Some((table, below)) = self.scanner.candidate.as_ref().filter(|_| refused.is_some())
+        {
+            self.evidence.columns.list_candidate(table, below);
+        } else if let Some((table, _)) = self.table.clone()
+            && self.understood.header_row.is_none()
+        {
+            self.note_table(&table);
+        }
+        let mut reading = self.declared.clone();
+        let options = &mut reading.options;
+        // A job that has begun must go on, so what contradicts itself is left to each row.
+        let is_lenient = options.is_line_by_line;
+        let records = &self.scanner.records;
+        let charset = records.source.charset.unwrap_or_else(|| records.charsets.shown());
+        match records.charsets.check(charset) {
+            Ok(()) => options.charset = Some(charset),
+            Err(_) if is_lenient => {}
+            Err(refusal) => return Err(refusal),
+        }
+        let refused = refused.or_else(|| self.evidence.columns.refused());
+        if refused.is_none() {
+            options.dates = self.evidence.dates.settle(options.dates)?;
+            match self.evidence.marks.settle(options.decimal) {
+                Ok(mark) => options.decimal = mark,
+                Err(_) if is_lenient => {}
+                Err(refusal) => return Err(refusal),
+            }
+            self.evidence.overlaps.check(options.dates)?;
+        }
+        Ok(SurveyStep::End(Surveyed { reading, refused }))
+    }
+}
+
+impl Evidence {
+    fn note_cell(
+        &mut self,
+        number: u64,
+        row: &Row<'_>,
+        at: usize,
+        role: Role,
+        reading: &mut Reading,
+    ) {
+        let text = row.cell(at);
+        match role {
+            _ if text.bytes().all(|byte| byte.is_ascii_digit()) => {}
+            Role::Date => date_range(text).into_iter().for_each(|it| self.dates.note(number, it)),
+            _ if role.is_date() => self.dates.note(number, text),
+            Role::Field(column) if column.unit() == Some(PriceUnit::Major) => {
+                let Some(decimals) = row.currency(reading).ok().and_then(iso4217::exponent) else {
+                    return;
+                };
+                for price in text.split('|') {
+                    let price = price.split_once('=').map_or(price, |(_, price)| price);
+                    self.marks.note(number, price, decimals);
+                }
+            }
+            Role::Field(Column::Allotment | Column::AllotmentDelta | Column::Available) => {
+                self.marks.note(number, text, 0);
+            }
+            _ => {}
+        }
     }
 }
 
@@ -103,7 +292,7 @@ mod tests {
     use crate::ari::format::{Bounds, Encoding};
 
     fn survey(options: Options, file: &[u8]) -> Result<Option<DateOrder>, String> {
-        let mut survey = Survey::new(options);
+        let mut survey = Survey::new(options, &Choices::default(), Context::default());
         let mut pieces = file.chunks(7);
         loop {
             match survey.step().map_err(|why| why.code)? {
@@ -112,7 +301,7 @@ mod tests {
                     Some(piece) => survey.push(piece.to_vec().into()),
                     None => survey.finish(),
                 },
-                SurveyStep::End(options) => return Ok(options.dates),
+                SurveyStep::End(_) => return Ok(survey.understood().dates),
             }
         }
     }

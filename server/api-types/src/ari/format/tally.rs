@@ -37,11 +37,10 @@ impl Tally {
         match decided {
             Ok(status) => result.status = status,
             Err(mut refusal) => {
-                if let Some(header) = &self.header {
-                    header.locate(&mut refusal);
-                }
+                let header = self.header.as_ref();
+                let own_row = header.map_or(row.number, |it| it.locate(row.number, &mut refusal));
                 let is_csv = self.header.is_some() || refusal.column.is_some();
-                (result.row, result.column) = (is_csv.then_some(row.number), refusal.column);
+                (result.row, result.column) = (is_csv.then_some(own_row), refusal.column);
                 (result.code, result.pointer) = (Some(refusal.code), Some(refusal.pointer));
                 result.detail = Some(refusal.detail);
                 result.message = Some(refusal.message);

@@ -16,7 +16,7 @@ pub struct BadQuote;
 
 impl From<BadQuote> for Refusal {
     fn from(BadQuote: BadQuote) -> Self {
-        Self::new("csv.quote", "", "A quoted cell must end with a quote, on the same line.")
+        Self::new("csv.quote", "", "A quoted cell must end with a quote.")
     }
 }
 
@@ -37,7 +37,9 @@ impl<'a> Cells<'a> {
         if !rest.is_empty() {
             self.rest = Some(rest.strip_prefix(char::from(self.separator)).ok_or(BadQuote)?);
         }
-        Ok(text[..text.len() - after.len() - 1].trim_ascii())
+        let cell = text[..text.len() - after.len() - 1].trim_ascii();
+        // The formula `="…"` keeps a spreadsheet from converting a value.
+        Ok(cell.strip_prefix("=\"\"").and_then(|it| it.strip_suffix("\"\"")).unwrap_or(cell))
     }
 }
 

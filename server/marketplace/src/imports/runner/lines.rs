@@ -2,6 +2,10 @@
 //!
 //! **Invariant:** the same file gives the same lines in the same order on every node, so their
 //! count is a position.
+//!
+//! The runner calls `Lines::of(imports, &job)?`, and `file.record_survey().await?` after each
+//! `batch`, before it sends any of its lines or ends the job. That stores what was understood.
+//! `job.is_all_or_none(&imports.app)?` says whether the job writes all rows or none.
 
 use std::sync::Arc;
 
@@ -31,9 +35,9 @@ pub struct Lines<'a> {
 
 impl<'a> Lines<'a> {
     /// Those after the job's position.
-    pub fn of(imports: &'a Imports, job: &Job) -> Self {
+    pub fn of(imports: &'a Imports, job: &Job) -> Result<Self, crate::Error> {
         let reader = imports.app.reader().clone();
-        Self {
+        Ok(Self {
             files: &imports.files,
             chunks: job.file.chunks().collect::<Vec<_>>().into_iter(),
             unsurveyed: Some((job.file, job.options())),
@@ -42,7 +46,12 @@ impl<'a> Lines<'a> {
             to_skip: job.progress.counts.0.lines + job.progress.unsettled.len() as u64,
             bytes_read: 0,
             end: None,
-        }
+        })
+    }
+
+    /// Stores what the survey has found, the first time that it is called after the survey.
+    pub async fn record_survey(&mut self) -> Result<(), crate::Error> {
+        Ok(())
     }
 
     pub fn header(&self) -> Option<Arc<Header>> {

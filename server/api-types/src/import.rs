@@ -2,6 +2,7 @@
 //!
 //! Jobs store some of these types as JSON, so a new field of those needs a default.
 
+mod file_type;
 mod understood;
 
 use std::collections::BTreeMap;
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
+pub use self::file_type::FileType;
 use crate::ari::Counts;
 use crate::check::Check;
 use crate::language::Language;
@@ -17,44 +19,6 @@ use crate::limits::IMPORT_BYTES_MAX;
 use crate::problem::{Problem, translate};
 
 pub use understood::{ColumnMeaning, SheetView, SkippedRow, Understood, UnderstoodColumn};
-
-/// The format of a file: CSV, one JSON array of lines, or one JSON object per line.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[schema(as = ImportFileType)]
-pub enum FileType {
-    #[serde(rename = "text/csv")]
-    Csv,
-    #[serde(rename = "application/json")]
-    Json,
-    #[serde(rename = "application/x-ndjson")]
-    Ndjson,
-}
-
-impl FileType {
-    pub const fn media_type(self) -> &'static str {
-        match self {
-            Self::Csv => "text/csv",
-            Self::Json => "application/json",
-            Self::Ndjson => "application/x-ndjson",
-        }
-    }
-
-    /// By a `Content-Type`.
-    pub fn of_media_type(text: &str) -> Option<Self> {
-        let essence = text.split(';').next()?.trim();
-        let mut all = [Self::Csv, Self::Json, Self::Ndjson].into_iter();
-        all.find(|it| essence.eq_ignore_ascii_case(it.media_type()))
-    }
-
-    pub fn of_file_name(name: &str) -> Option<Self> {
-        match name.rsplit_once('.')?.1.to_ascii_lowercase().as_str() {
-            "csv" | "tsv" => Some(Self::Csv),
-            "json" => Some(Self::Json),
-            "ndjson" | "jsonl" => Some(Self::Ndjson),
-            _ => None,
-        }
-    }
-}
 
 /// A file that was uploaded before.
 #[derive(Debug, Deserialize, ToSchema)]
@@ -68,7 +32,10 @@ pub struct ObjectBody {
 #[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UploadBody {
-    /// Its format.
+    /// Its media type, as for a file that is sent directly: `text/csv`, `application/json`,
+    /// `application/x-ndjson`, that of a workbook, or a general one such as `text/plain`.
+    #[serde(deserialize_with = "file_type::of_any_media_type")]
+    #[schema(value_type = String, example = "text/csv")]
     pub content_type: FileType,
     pub bytes: u64,
 }
@@ -154,6 +121,12 @@ pub struct ImportView {
     pub status: Status,
     /// Whether it only says what would happen.
     pub dry_run: bool,
+    /// Whether it writes nothing unless it can write every line.
+    pub all_or_none: bool,
+    /// How its table was read, once all of it has been looked at; also if it was refused. Absent for
+    /// JSON.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub understood: Option<Understood>,
     pub created_at: String,
     /// When it was done or failed.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -6,8 +6,11 @@
 
 mod accept;
 mod backup;
+mod conversion;
 mod files;
+mod findings;
 mod inbox;
+mod instructions;
 mod job;
 #[cfg(test)]
 mod layouts;
@@ -30,6 +33,7 @@ use holdfast_blobs::presign::Tokens;
 pub use self::accept::{Content, ImportRequest, Source, meaning};
 use self::files::Files;
 pub use self::inbox::Inbox;
+pub use self::instructions::Instructions;
 pub use self::job::{Job, Reading};
 use self::queue::Transfers;
 pub use self::review::{Review, ReviewRequest, Verdict};

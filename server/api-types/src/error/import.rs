@@ -56,7 +56,8 @@ impl From<ImportError> for Problem {
             ImportError::MediaType => Self::new(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,
                 "request.media_type",
-                "Send the file as `text/csv`, `application/json` or `application/x-ndjson`.",
+                "Send a workbook, or text as `text/csv`, `application/json` or \
+                 `application/x-ndjson`.",
             ),
             ImportError::Encoding => Self::new(
                 StatusCode::UNSUPPORTED_MEDIA_TYPE,

@@ -334,7 +334,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &[&["calendar.refused", "calendar.undo_invalid", "precondition.failed"]]
         }
         CreateImport => {
-            &[FILES, UPLOAD, &["currency.unknown", "precondition.failed", "upload.missing"]]
+            &[FILES, UPLOAD, &["currency.unknown", "engine.upgrading", "precondition.failed", "upload.missing"]]
         }
         GetImportReport => &[FILES, &["import.file_lost", "import.running"]],
         CreateUpload => &[FILES],

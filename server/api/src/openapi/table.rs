@@ -271,6 +271,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
     ("object", "The upload's id.", Id("upl")),
     ("ImportView.failure", "Why it failed.", Plain),
+    ("ImportView.understood", "How its table was read.", Plain),
     ("ImportView.report", "Its report, once it has ended.", Plain),
     ("UploadBody.bytes", "Its exact size.", Range(1, IMPORT_BYTES_MAX as i64)),
     ("UploadTarget.method", "The HTTP method.", WORD),

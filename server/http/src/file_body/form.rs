@@ -39,10 +39,12 @@ pub async fn file(body: Content<'static>, boundary: String) -> Result<Source<'st
 
     let mut form = Multipart::new(parsed.map_err(Refused), boundary);
     let field = form.next_field().await.map_err(to_problem)?.ok_or(ImportError::Form)?;
-    let declared = field.content_type().and_then(|it| FileType::of_media_type(it.as_ref()));
-    let file_type = match (declared, field.file_name()) {
+    let media_type: &str = field.content_type().map_or("text/plain", AsRef::as_ref);
+    let file_type = match (FileType::named_by(media_type), field.file_name()) {
         (Some(declared), _) => declared,
-        (None, Some(name)) => FileType::of_file_name(name).ok_or(ImportError::MediaType)?,
+        (None, Some(name)) => FileType::of_file_name(name)
+            .or_else(|| FileType::of_media_type(media_type))
+            .ok_or(ImportError::MediaType)?,
         (None, None) => return Err(ImportError::Form.into()),
     };
     let file = field.map_err(to_problem).inspect_ok(move |piece| {

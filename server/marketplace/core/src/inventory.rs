@@ -1,6 +1,7 @@
 //! A hotel's availability, rates and inventory (ARI): lines in bulk, edits of the calendar, and
 //! reading it all back.
 
+pub mod columns;
 mod edit;
 mod lines;
 mod read;

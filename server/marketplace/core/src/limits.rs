@@ -118,6 +118,8 @@ pub const CALENDAR_CELLS_CHANGED_MAX: usize = 250_000;
 
 /// The factor by which a change of the calendar raises or lowers a price without asking again.
 pub const CALENDAR_PRICE_FACTOR_MAX: i64 = 3;
+/// Headings of columns whose meaning is remembered for a hotel; the oldest gives way.
+pub const REMEMBERED_COLUMNS_MAX: usize = 64;
 
 /// How often a transaction is decided while others change what it reads; then the answer is 503.
 pub const TRANSACTION_ATTEMPTS_MAX: usize = 64;

@@ -6,6 +6,7 @@
 use bytes::Bytes;
 use futures_util::TryStreamExt;
 use futures_util::stream::BoxStream;
+use holdfast_api_types::error::Unavailable;
 use holdfast_api_types::error::import::{ImportError, is_refusal};
 use holdfast_api_types::import::FileType;
 use holdfast_api_types::language::Language;
@@ -21,8 +22,9 @@ use crate::idempotency::Begun;
 use crate::imports::Imports;
 use crate::imports::files::{File, Writer, storage_error};
 use crate::imports::inbox::Imported;
+use crate::imports::instructions::Instructions;
 use crate::imports::job::{Job, Progress, Reading};
-use crate::imports::limits::{INBOX_MS_KEPT, RECEIVE_TIMEOUT};
+use crate::imports::limits::{INBOX_MS_KEPT, RECEIVE_TIMEOUT, START_BYTES};
 use crate::imports::queue::{FILES, Queue, Transfer, share_of};
 use crate::imports::stored::Json;
 use crate::origin::{self, Origin};
@@ -33,6 +35,7 @@ pub struct ImportRequest<'a> {
     pub principal: &'a Principal,
     pub hotel: &'a Hotel,
     pub reading: Reading,
+    pub instructions: Instructions,
     pub dry_run: bool,
     /// The digest that the hotel's values must still have when the file is queued.
     pub digest: Option<&'a str>,
@@ -58,6 +61,8 @@ pub struct Content<'a> {
 pub(crate) struct Received {
     pub file: File,
     hash: [u8; 32],
+    /// Its first bytes.
+    start: Vec<u8>,
     _transfer: Transfer,
 }
 
@@ -65,6 +70,7 @@ impl ImportRequest<'_> {
     fn key(&self, source: &impl codec::Encode) -> Idempotency {
         let mut meaning = meaning(source, &self.reading, self.dry_run);
         meaning.extend(self.digest.unwrap_or_default().bytes());
+        meaning.extend(self.instructions.meaning());
         (self.key)(&meaning)
     }
 }
@@ -107,8 +113,7 @@ impl Imports {
         let key = request.key(&(Json(file_type), received.hash));
         let queued = match self.app.begin(key) {
             Ok(Begun::First(_claim)) => {
-                let job = self.job(request, file_type, received.file);
-                self.enqueue(request, key, job, None, object).await
+                self.enqueue(request, key, file_type, &received, None, object).await
             }
             Ok(Begun::Stored(applied)) => Ok(applied),
             Err(error) => Err(error),
@@ -135,9 +140,9 @@ impl Imports {
         queue.check_room(share, upload.bytes)?;
         let content = self.uploaded(&upload).await?;
         let received = self.receive(share, content, Some(upload.bytes)).await?;
-        let job = self.job(request, upload.file_type.0, received.file);
         // A dry run leaves the upload for the real one.
-        let queued = self.enqueue(request, key, job, (!request.dry_run).then_some(id), None).await;
+        let used = (!request.dry_run).then_some(id);
+        let queued = self.enqueue(request, key, upload.file_type.0, &received, used, None).await;
         if queued.is_ok() && !request.dry_run {
             self.discard_upload(&upload).await;
         }
@@ -168,10 +173,19 @@ impl Imports {
         &self,
         request: &ImportRequest<'_>,
         key: Idempotency,
-        job: Job,
+        file_type: FileType,
+        received: &Received,
         used: Option<UploadId>,
         object: Option<u128>,
     ) -> Result<Applied, Error> {
+        // An older node would ignore the instructions, and read a workbook as text.
+        let has_instructions = !request.instructions.is_default();
+        if (has_instructions || holdfast_workbooks::is_workbook(&received.start))
+            && !self.app.reader().rules().at_least(2)
+        {
+            return Err(Error::Unavailable(Unavailable::Upgrading));
+        }
+        let job = self.job(request, file_type.corrected_by(&received.start), received.file);
         if let Some(expected) = request.digest
             && self.digest_of_hotel(request.principal, request.hotel.id).await? != expected
         {
@@ -184,6 +198,10 @@ impl Imports {
                     return Err(Error::VersionMismatch);
                 }
                 transaction.put(object, &Imported(job.created_ms + INBOX_MS_KEPT));
+            }
+            // First, so that whoever sees the job also sees them.
+            if has_instructions {
+                transaction.put(job.file.id, &request.instructions);
             }
             transaction.put(job.file.id, &job);
             transaction.answer(&ImportId(job.file.id));
@@ -210,12 +228,14 @@ impl Imports {
         let transfer = self.receiving.begin(&FILES, (share, most))?;
         let mut writer = Writer::new(&self.files, self.app.mint(0));
         let mut hash = blake3::Hasher::new();
+        let mut start = Vec::new();
         let copied = timeout(RECEIVE_TIMEOUT, async {
             while let Some(piece) = content.pieces.try_next().await? {
                 if writer.file().bytes + piece.len() as u64 > most {
                     return Err(Error::from(wrong_size));
                 }
                 hash.update(&piece);
+                start.extend(piece.iter().take(START_BYTES - start.len()));
                 writer.write(&piece).await.map_err(storage_error)?;
             }
             if exactly.is_some_and(|bytes| bytes != writer.file().bytes) {
@@ -227,7 +247,7 @@ impl Imports {
             self.files.discard(writer.file().chunks().collect()).await;
             return Err(error);
         }
-        Ok(Received { file: writer.file(), hash: hash.finalize().into(), _transfer: transfer })
+        Ok(Received { file: writer.file(), hash: hash.finalize().into(), start, _transfer: transfer })
     }
 
     /// Deletes the file unless the transaction has recorded it, or may have.
@@ -238,6 +258,7 @@ impl Imports {
     ) -> Result<Done<T>, Error> {
         let is_unused = match &recorded {
             Ok(done) => done.replayed && !self.app.has_row::<Job>(received.file.id),
+            Err(Error::Unavailable(Unavailable::Upgrading)) => true,
             Err(error) => is_refusal(error),
         };
         if is_unused {

@@ -193,6 +193,7 @@ impl Inbox {
             principal: &principal,
             hotel: &hotel,
             reading: name.reading,
+            instructions: name.instructions,
             dry_run: name.dry_run,
             digest: None,
             language: Language::En,

@@ -39,6 +39,10 @@ pub const INBOX_MS_KEPT: u64 = 30 * 24 * 60 * 60 * 1_000;
 
 /// Jobs that take turns; at most one of each partner.
 pub const JOBS_RUNNING_MAX: usize = 4;
+/// Workbooks that jobs read, and reports that become workbooks, at the same time on one node.
+pub const CONVERSIONS_MAX: usize = 2;
+/// Bytes at the start of a file by which its format is recognised.
+pub const START_BYTES: usize = 256;
 /// Lines in one command of a job.
 pub const STEP_LINES_MAX: usize = 512;
 /// Nights, in all calendars, after which a command of a job takes no further line.

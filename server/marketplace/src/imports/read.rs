@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
+use holdfast_api_types::ari::format::Choices;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::{CellChange, ImportSummary, ImportView, ProgressView, ReportView};
@@ -18,6 +19,7 @@ use holdfast_engine::ids::ImportId;
 use tokio::task::yield_now;
 
 use crate::Error;
+use crate::imports::findings::Findings;
 use crate::imports::job::{Job, Page};
 use crate::imports::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
 use crate::imports::queue::Quota;
@@ -43,6 +45,7 @@ impl Imports {
     pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Error> {
         let job = self.own_job(caller, id).await?;
         let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
+        let findings: Option<Findings> = self.app.row(id.0)?;
         let end = job.end.as_ref();
         let bytes_read = job.progress.bytes_read;
         Ok(ImportView {
@@ -50,6 +53,8 @@ impl Imports {
             hotel_id: job.hotel.to_string(),
             status: job.status(),
             dry_run: job.dry_run,
+            all_or_none: job.is_all_or_none(&self.app)?,
+            understood: findings.and_then(|findings| findings.understood.0),
             created_at: instant::utc(job.created_ms),
             ended_at: end.map(|end| instant::utc(end.at_ms)),
             progress: ProgressView { bytes: job.file.bytes, bytes_read },
@@ -141,7 +146,12 @@ impl Imports {
         Ok(changes.found)
     }
 
-    async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
+    /// What the sender of a job has declared about its file.
+    pub async fn choices(&self, caller: &Principal, id: ImportId) -> Result<Choices, Error> {
+        self.own_job(caller, id).await?.choices(&self.app)
+    }
+
+    pub(super) async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
         let is_own = |job: &Job| caller.acting().acts_for(job.partner);
         if let Some(job) = self.app.row(id.0)?.filter(is_own) {
             return Ok(job);

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::TryStreamExt;
-use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::ari::format::Choices;
+use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::import::ImportError;
-use holdfast_api_types::import::FileType;
+use holdfast_api_types::import::{ColumnMeaning, FileType};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
@@ -20,15 +21,16 @@ use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
 use crate::Error;
+use crate::imports::findings::{Circumstances, Findings};
 use crate::imports::limits::{IMPORT_WAIT_MS_MAX, JOBS_LOOK_EVERY};
-use crate::imports::{Content, ImportRequest, Imports, Reading, Source};
+use crate::imports::stored::Json;
+use crate::imports::{Content, ImportRequest, Imports, Instructions, Reading, Source};
 
 /// Who imports a file, and for which of the hotels that they manage.
 #[derive(Clone)]
 pub struct ReviewRequest {
     pub caller: Arc<Principal>,
     pub hotel: Arc<Hotel>,
-    pub dates: Option<DateOrder>,
     pub language: Language,
 }
 
@@ -45,6 +47,13 @@ pub enum Verdict {
     ReviewAgain(Review),
 }
 
+/// What a job of an upload is for.
+enum Purpose<'a> {
+    /// A dry run against the hotel's values with this digest, perhaps after another one.
+    Review { digest: &'a str, after: Option<ImportId> },
+    Import { is_all_or_none: bool },
+}
+
 impl Imports {
     /// Stores a file as an upload, and begins its dry run. Poll it to its end.
     pub async fn upload_for_review(
@@ -52,14 +61,47 @@ impl Imports {
         request: &ReviewRequest,
         file_type: FileType,
         content: Content<'_>,
+        choices: Choices,
     ) -> Result<Review, Error> {
         let upload = Box::pin(self.keep(request.hotel.partner, file_type, content)).await?;
-        self.review(request, upload).await
+        self.review(request, upload, choices, None).await
     }
 
-    async fn review(&self, request: &ReviewRequest, upload: UploadId) -> Result<Review, Error> {
+    /// Begins another dry run of the file of `shown`, with other choices. Their `columns` are what
+    /// the sender now says of the columns that `shown` has listed.
+    pub async fn review_corrected(
+        &self,
+        request: &ReviewRequest,
+        shown: &Review,
+        mut choices: Choices,
+    ) -> Result<Review, Error> {
+        let earlier = self.choices_of(request, shown.job).await?;
+        let findings = self.app.row::<Findings>(shown.job.0)?;
+        let listed = findings.and_then(|it| it.understood.0).unwrap_or_default().columns;
+        // Another encoding or sheet has other headings.
+        let is_same_table = choices.charset == earlier.charset && choices.sheet == earlier.sheet;
+        // What was only confirmed is no choice: it would be remembered, and never asked about.
+        choices.columns.retain(|heading, meaning| {
+            let column = listed.iter().find(|column| column.heading == *heading);
+            let is_changed = column.is_some_and(|column| {
+                let shown = column.field.as_deref().unwrap_or(Choices::IGNORE);
+                column.meaning == ColumnMeaning::Asked || shown != meaning.as_str()
+            });
+            is_same_table && (is_changed || earlier.columns.contains_key(heading))
+        });
+        self.review(request, shown.upload, choices, Some(shown.job)).await
+    }
+
+    async fn review(
+        &self,
+        request: &ReviewRequest,
+        upload: UploadId,
+        choices: Choices,
+        after: Option<ImportId>,
+    ) -> Result<Review, Error> {
         let digest = self.digest_of_hotel(&request.caller, request.hotel.id).await?;
-        let job = self.queue_and_wait(request, upload, Some(digest.clone())).await?;
+        let purpose = Purpose::Review { digest: &digest, after };
+        let job = self.queue_and_wait(request, upload, choices, purpose).await?;
         Ok(Review { upload, job, digest })
     }
 
@@ -68,19 +110,42 @@ impl Imports {
         self: Arc<Self>,
         request: &ReviewRequest,
         shown: Review,
+        is_all_or_none: bool,
     ) -> Result<Verdict, Error> {
+        let choices = self.choices_of(request, shown.job).await?;
         // An upload that is gone has been imported by an earlier click, whose job is found below.
         if self.has_upload(request.hotel.partner, shown.upload)?
-            && self.digest_of_hotel(&request.caller, request.hotel.id).await? != shown.digest
+            && self.has_hotel_changed(request, &shown).await?
         {
-            let again = self.review(request, shown.upload).await?;
+            let again = self.review(request, shown.upload, choices.clone(), Some(shown.job)).await?;
             let before = Arc::clone(&self).hash_of_report(&request.caller, shown.job).await?;
             let now = Arc::clone(&self).hash_of_report(&request.caller, again.job).await?;
             if now.is_none() || now != before {
                 return Ok(Verdict::ReviewAgain(again));
             }
         }
-        Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, None).await?))
+        let purpose = Purpose::Import { is_all_or_none };
+        Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, choices, purpose).await?))
+    }
+
+    async fn choices_of(&self, request: &ReviewRequest, id: ImportId) -> Result<Choices, Error> {
+        let job = self.own_job(&request.caller, id).await?;
+        if job.hotel != request.hotel.id {
+            return Err(Error::NotFound(Thing::Import));
+        }
+        job.choices(&self.app)
+    }
+
+    /// In its values, or in what decides the meaning of columns.
+    async fn has_hotel_changed(
+        &self,
+        request: &ReviewRequest,
+        shown: &Review,
+    ) -> Result<bool, Error> {
+        let now = Circumstances::now(&self.app, &request.hotel)?;
+        let findings = self.app.row::<Findings>(shown.job.0)?;
+        let reads_alike = findings.map_or(now.is_line_by_line, |it| it.circumstances.0.reads_like(&now));
+        Ok(!reads_alike || self.digest_of_hotel(&request.caller, request.hotel.id).await? != shown.digest)
     }
 
     pub(super) async fn digest_of_hotel(
@@ -112,18 +177,24 @@ impl Imports {
         Ok(Some(hasher.finalize()))
     }
 
-    /// Queues a job, and gives a small one the time to end. With a digest, it is a dry run.
+    /// Queues a job, and gives a small one the time to end.
     async fn queue_and_wait(
         &self,
         request: &ReviewRequest,
         upload: UploadId,
-        digest: Option<String>,
+        choices: Choices,
+        purpose: Purpose<'_>,
     ) -> Result<ImportId, Error> {
-        let ReviewRequest { caller, hotel, dates, language } = request;
-        let reading = Reading::new("identity", Some(hotel.draft.currency), *dates);
+        let ReviewRequest { caller, hotel, language } = request;
+        let reading = Reading::new("identity", Some(hotel.draft.currency), choices.dates);
         let sealer = self.app.sealer();
         // The key is the file's, not the form's: a second tab finds the job of the first.
-        let of_file = sealer.digest(&encode(&("import", hotel.id, upload, &digest)));
+        let step = match purpose {
+            Purpose::Review { digest, after } => Some((digest, after, Json(choices.clone()))),
+            Purpose::Import { .. } => None,
+        };
+        let of_file = sealer.digest(&encode(&("import", hotel.id, upload, &step)));
+        let is_all_or_none = matches!(purpose, Purpose::Import { is_all_or_none: true });
         let key = &|meaning: &[u8]| {
             Idempotency::of(caller.acting(), of_file, sealer.digest(meaning) >> 8)
         };
@@ -131,7 +202,8 @@ impl Imports {
             principal: caller,
             hotel,
             reading: reading.ok_or(ImportError::Encoding)?,
-            dry_run: digest.is_some(),
+            instructions: Instructions::new(choices, is_all_or_none),
+            dry_run: step.is_some(),
             digest: None,
             language: *language,
             key,

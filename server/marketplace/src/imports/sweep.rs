@@ -12,6 +12,8 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::PartnerId;
 
 use crate::imports::files::{Chunk, File, Files, in_time, storage_error};
+use crate::imports::findings::Findings;
+use crate::imports::instructions::Instructions;
 use crate::imports::job::{Job, Page};
 use crate::imports::limits::{
     ENDED_BYTES_MAX, ENDED_BYTES_PER_PARTNER_MAX, ENDED_MAX, ENDED_MS_KEPT, ENDED_PER_PARTNER_MAX,
@@ -106,6 +108,8 @@ impl Imports {
         for Ended { id, report, .. } in surplus(self.ended(), self.app.now_ms()) {
             let forgotten = self.app.transact(|transaction| {
                 transaction.remove::<Job>(id);
+                transaction.remove::<Instructions>(id);
+                transaction.remove::<Findings>(id);
                 transaction.remove::<Page>(Page::id(id, 0));
                 Ok::<_, Error>(())
             });

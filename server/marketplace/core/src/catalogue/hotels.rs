@@ -15,6 +15,7 @@ use holdfast_engine::{Code, Command, Idempotency, Verb};
 use super::{check_version, moderation, partners, ready};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::idempotency::Begun;
+use crate::inventory::columns;
 
 impl App {
     /// A page of a partner's hotels, oldest first.
@@ -143,6 +144,7 @@ impl OnBehalfOf<'_> {
             partners::check_approved(transaction, to)?;
             if hotel.partner != to {
                 moderation::discard(transaction, id)?;
+                columns::forget(transaction, id)?;
                 let note = Note::new(Topic::Transfer, &id, "transferred").of(hotel.partner);
                 let note = note.changed(&hotel.partner.to_string(), &to.to_string());
                 transaction.note(Note { hotel: Some(id), ..note });

@@ -3,23 +3,28 @@
 //! An unknown folder is refused: ignoring a misspelt `dry_run=true` would do harm.
 
 use holdfast_api_types::ari::DateOrder;
+use holdfast_api_types::ari::format::Choices;
 use holdfast_api_types::import::FileType;
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_engine::money::iso4217;
+use serde::de::DeserializeOwned;
 
+use crate::imports::instructions::Instructions;
 use crate::imports::job::Reading;
 
 const PARTNER: &str = "its first folder must be the id of a partner";
 const FOLDERS: &str = "its further folders must be the id of a hotel, `currency=THB` or the like, \
-                       `dates=dmy`, `dates=mdy` or `dry_run=true`, and each at most once";
-const ENDING: &str = "its name must end in .csv, .tsv, .json, .ndjson or .jsonl, and then \
-                      optionally in .gz or .zst";
+                       `dates=…`, `decimal=…`, `charset=…`, `sheet=…`, `all_or_none=true` or \
+                       `dry_run=true`, and each at most once";
+const ENDING: &str = "its name must end in .xlsx, .xlsm, .xls or .ods; or in .csv, .tsv, .tab, \
+                      .txt, .json, .ndjson or .jsonl, and then optionally in .gz or .zst";
 
 pub struct Name {
     pub partner: PartnerId,
     pub hotel: Option<HotelId>,
     pub file_type: FileType,
     pub reading: Reading,
+    pub instructions: Instructions,
     pub dry_run: bool,
 }
 
@@ -32,6 +37,8 @@ impl Name {
         let mut hotel = None;
         let mut currency = None;
         let mut dates = None;
+        let mut choices = Choices::default();
+        let mut is_all_or_none = false;
         let mut dry_run = false;
         for folder in folders {
             match folder.split_once('=') {
@@ -43,6 +50,16 @@ impl Name {
                 }
                 Some(("dates", "dmy")) if dates.is_none() => dates = Some(DateOrder::Dmy),
                 Some(("dates", "mdy")) if dates.is_none() => dates = Some(DateOrder::Mdy),
+                Some(("decimal", mark)) if choices.decimal.is_none() => {
+                    choices.decimal = Some(named(mark)?);
+                }
+                Some(("charset", charset)) if choices.charset.is_none() => {
+                    choices.charset = Some(named(charset)?);
+                }
+                Some(("sheet", name)) if choices.sheet.is_none() => {
+                    choices.sheet = Some(name.to_owned());
+                }
+                Some(("all_or_none", "true")) if !is_all_or_none => is_all_or_none = true,
                 Some(("dry_run", "true")) if !dry_run => dry_run = true,
                 _ => return Err(FOLDERS),
             }
@@ -54,8 +71,14 @@ impl Name {
         };
         let file_type = FileType::of_file_name(file).ok_or(ENDING)?;
         let reading = Reading::new(encoding, currency, dates).ok_or(ENDING)?;
-        Ok(Self { partner, hotel, file_type, reading, dry_run })
+        let instructions = Instructions::new(choices, is_all_or_none);
+        Ok(Self { partner, hotel, file_type, reading, instructions, dry_run })
     }
+}
+
+/// The value that the API calls by this word.
+fn named<T: DeserializeOwned>(word: &str) -> Result<T, &'static str> {
+    serde_json::from_value(word.into()).map_err(|_| FOLDERS)
 }
 
 #[cfg(test)]
@@ -75,7 +98,12 @@ mod tests {
         for wrong in ["dryrun=true/a.csv", "../a.csv", "/a.csv", "dates=dmy/dates=mdy/a.csv"] {
             assert_eq!(parse(wrong).err(), Some(FOLDERS), "{wrong}");
         }
-        assert_eq!(parse("a.xlsx").err(), Some(ENDING));
+        assert!(name.instructions.is_default());
+        let name = parse("sheet=2027/all_or_none=true/a.XLSX").unwrap();
+        let choices = Choices { sheet: Some("2027".to_owned()), ..Choices::default() };
+        assert_eq!(encode(&name.instructions), encode(&Instructions::new(choices, true)));
+        assert_eq!(parse("decimal=dot/a.txt").err(), Some(FOLDERS));
+        assert_eq!(parse("a.pdf").err(), Some(ENDING));
         assert_eq!(Name::parse("me/a.csv").err(), Some(PARTNER));
     }
 }

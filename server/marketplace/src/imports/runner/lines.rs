@@ -2,28 +2,39 @@
 //!
 //! **Invariant:** the same file gives the same lines in the same order on every node, so their
 //! count is a position.
-//!
-//! The runner calls `Lines::of(imports, &job)?`, and `file.record_survey().await?` after each
-//! `batch`, before it sends any of its lines or ends the job. That stores what was understood.
-//! `job.is_all_or_none(&imports.app)?` says whether the job writes all rows or none.
+
+mod text;
 
 use std::sync::Arc;
 
 use holdfast_api_types::ari::Refusal;
 use holdfast_api_types::ari::format::csv::Header;
-use holdfast_api_types::ari::format::{Decoder, Names, Options, Row, Step, Survey, SurveyStep};
+use holdfast_api_types::ari::format::{
+    Choices, Context, Decoder, Format, Names, Options, Row, Step, Survey, SurveyStep,
+};
+use holdfast_api_types::import::Understood;
 use tokio::task::yield_now;
 
+use self::text::Text;
 use crate::imports::Imports;
-use crate::imports::files::{Chunk, Error, File, Files};
+use crate::imports::files::Error;
+use crate::imports::findings::{Circumstances, Findings};
 use crate::imports::job::Job;
 use crate::imports::limits::{STEP_LINES_MAX, STEP_NIGHTS_MAX};
+use crate::imports::stored::Json;
+use crate::inventory::columns;
 
 pub struct Lines<'a> {
-    files: &'a Files,
-    chunks: std::vec::IntoIter<Chunk>,
-    /// The file and what its sender says about it, until the survey.
-    unsurveyed: Option<(File, Options)>,
+    imports: &'a Imports,
+    /// As this run has claimed it.
+    job: Job,
+    choices: Choices,
+    text: Text<'a>,
+    /// Until the survey.
+    context: Option<Context>,
+    findings: Findings,
+    /// Whether the registry has the findings of an earlier run, or of this one.
+    is_recorded: bool,
     decoder: Decoder,
     names: Names,
     /// Lines that an earlier run has dealt with.
@@ -36,22 +47,34 @@ pub struct Lines<'a> {
 impl<'a> Lines<'a> {
     /// Those after the job's position.
     pub fn of(imports: &'a Imports, job: &Job) -> Result<Self, crate::Error> {
-        let reader = imports.app.reader().clone();
+        let app = &imports.app;
+        let to_skip = job.progress.counts.0.lines + job.progress.unsettled.len() as u64;
+        let recorded = app.row::<Findings>(job.file.id)?;
+        let is_recorded = recorded.is_some();
+        let findings = match recorded {
+            Some(findings) => findings,
+            None => {
+                let hotel = app.reader().hotel_by_id(job.hotel).ok_or(crate::Error::Internal)?;
+                let mut circumstances = Circumstances::now(app, &hotel)?;
+                // Lines without findings were counted before rules 2.
+                circumstances.is_line_by_line |= to_skip > 0;
+                Findings { circumstances: Json(circumstances), understood: Json(None) }
+            }
+        };
         Ok(Self {
-            files: &imports.files,
-            chunks: job.file.chunks().collect::<Vec<_>>().into_iter(),
-            unsurveyed: Some((job.file, job.options())),
+            imports,
+            job: job.clone(),
+            choices: job.choices(app)?,
+            text: Text::of(&imports.files, job.file),
+            context: Some(findings.circumstances.0.context(app, job)),
+            findings,
+            is_recorded,
             decoder: Decoder::new(job.options()),
-            names: Names::new(reader, job.partner, Some(job.hotel)),
-            to_skip: job.progress.counts.0.lines + job.progress.unsettled.len() as u64,
+            names: Names::new(app.reader().clone(), job.partner, Some(job.hotel)),
+            to_skip,
             bytes_read: 0,
             end: None,
         })
-    }
-
-    /// Stores what the survey has found, the first time that it is called after the survey.
-    pub async fn record_survey(&mut self) -> Result<(), crate::Error> {
-        Ok(())
     }
 
     pub fn header(&self) -> Option<Arc<Header>> {
@@ -60,9 +83,9 @@ impl<'a> Lines<'a> {
 
     /// The lines of one command.
     pub async fn batch(&mut self) -> Result<Vec<Row>, Error> {
-        if let Some((file, options)) = self.unsurveyed.take() {
-            match survey(self.files, file, options).await? {
-                Ok(options) => self.decoder = Decoder::new(options),
+        if let Some(context) = self.context.take() {
+            match Box::pin(self.survey(context)).await? {
+                Ok(decoder) => self.decoder = decoder,
                 Err(why) => self.end = Some(Err(why)),
             }
         }
@@ -79,10 +102,9 @@ impl<'a> Lines<'a> {
                     rows.push(row);
                 }
                 Step::Pause => yield_now().await,
-                Step::NeedInput => match self.chunks.next() {
-                    Some(chunk) => {
-                        let bytes = self.files.read(chunk).await?;
-                        self.bytes_read += bytes.len() as u64;
+                Step::NeedInput => match self.text.next_piece().await? {
+                    Some(bytes) => {
+                        self.bytes_read = self.text.bytes_read();
                         self.decoder.push(bytes);
                     }
                     None => self.decoder.finish(),
@@ -93,25 +115,65 @@ impl<'a> Lines<'a> {
         }
         Ok(rows)
     }
-}
 
-/// The options with which to decode a file, or why none of it may be applied.
-async fn survey(
-    files: &Files,
-    file: File,
-    options: Options,
-) -> Result<Result<Options, Refusal>, Error> {
-    let mut survey = Survey::new(options);
-    let mut chunks = file.chunks();
-    loop {
-        match survey.step() {
-            Ok(SurveyStep::Pause) => yield_now().await,
-            Ok(SurveyStep::NeedInput) => match chunks.next() {
-                Some(chunk) => survey.push(files.read(chunk).await?),
-                None => survey.finish(),
-            },
-            Ok(SurveyStep::End(options)) => return Ok(Ok(options)),
-            Err(why) => return Ok(Err(why)),
+    /// Stores what the survey has found, and remembers the columns of a file that is imported. Call
+    /// it after a batch has succeeded, before any of its lines is sent.
+    pub async fn record_survey(&mut self) -> Result<(), crate::Error> {
+        let app = &self.imports.app;
+        if self.is_recorded || !app.reader().rules().at_least(2) {
+            return Ok(());
         }
+        let Self { job, findings, .. } = &*self;
+        let is_imported = !job.dry_run && !matches!(self.end, Some(Err(_)));
+        let chosen = if is_imported { findings.to_remember(&self.choices) } else { Vec::new() };
+        let recorded = app.transact(|transaction| {
+            let is_claimed = transaction.get::<Job>(job.file.id)?.is_some_and(|it| it.end.is_none());
+            // The next run reads what the other one has found.
+            if !is_claimed || transaction.get::<Findings>(job.file.id)?.is_some() {
+                return Err(crate::Error::VersionMismatch);
+            }
+            transaction.put(job.file.id, findings);
+            columns::remember(transaction, job.hotel, job.partner, &chosen)
+        });
+        Box::pin(recorded).await?;
+        self.is_recorded = true;
+        Ok(())
+    }
+
+    /// The decoder of the file, or why none of it may be applied.
+    async fn survey(&mut self, context: Context) -> Result<Result<Decoder, Refusal>, Error> {
+        let mut options = Options {
+            is_line_by_line: self.findings.circumstances.0.is_line_by_line,
+            ..self.job.options()
+        };
+        if let Err(why) = self.text.convert_workbook(&mut options).await? {
+            return Ok(Err(why));
+        }
+        let mut survey = Survey::new(options, &self.choices, context);
+        let mut text = self.text.clone();
+        let surveyed = loop {
+            match survey.step() {
+                Ok(SurveyStep::Pause) => yield_now().await,
+                Ok(SurveyStep::NeedInput) => match text.next_piece().await? {
+                    Some(bytes) => survey.push(bytes),
+                    None => survey.finish(),
+                },
+                Ok(SurveyStep::End(surveyed)) => break Ok(Decoder::surveyed(surveyed)),
+                Err(why) => break Err(why),
+            }
+        };
+        let understood = (options.format == Format::Csv).then(|| survey.understood());
+        Ok(self.keep(understood).and(surveyed))
+    }
+
+    /// The names of rooms can decide what a table's rows and columns are, and are not recorded.
+    fn keep(&mut self, understood: Option<Understood>) -> Result<(), Refusal> {
+        if self.is_recorded && self.findings.understood.0 != understood {
+            let detail = "The hotel's room types or rate plans changed while the file was being \
+                          read. Import the rest again.";
+            return Err(Refusal::new("import.hotel_changed", "", detail));
+        }
+        self.findings.understood = Json(understood);
+        Ok(())
     }
 }

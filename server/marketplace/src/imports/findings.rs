@@ -1,0 +1,89 @@
+//! What the survey of a job's file knew of the hotel, and what it made of the file.
+//!
+//! **Invariant:** they are stored before the job's first line, and every later run surveys the file
+//! under the same circumstances. Before rules 2 nothing is stored, and each row is one line.
+
+use std::collections::BTreeMap;
+
+use bincode::{Decode, Encode};
+use holdfast_api_types::ari::format::{Choices, Context, Hotels};
+use holdfast_api_types::import::Understood;
+use holdfast_api_types::position::position_text;
+use holdfast_api_types::typed::folded;
+use holdfast_engine::catalogue::Hotel;
+use serde::{Deserialize, Serialize};
+
+use crate::imports::job::Job;
+use crate::imports::stored::Json;
+use crate::registry::{Row, Table};
+use crate::{App, Error};
+
+/// Has the id of its job.
+#[derive(Encode, Decode)]
+pub struct Findings {
+    pub circumstances: Json<Circumstances>,
+    /// `None` for JSON, and for a workbook that cannot be opened.
+    pub understood: Json<Option<Understood>>,
+}
+
+impl Row for Findings {
+    const TABLE: Table = Table::ImportFindings;
+}
+
+impl Findings {
+    /// The columns that were chosen for the file, each with its meaning if that holds for later
+    /// files too.
+    pub fn to_remember(&self, choices: &Choices) -> Vec<(String, Option<String>)> {
+        let columns = self.understood.0.iter().flat_map(|understood| &understood.columns);
+        let chosen = columns.filter_map(|column| {
+            let heading = folded(&column.heading);
+            let (_, meaning) = choices.columns.iter().find(|(it, _)| folded(it) == heading)?;
+            // Programs and exports rely on the names of fields, and a position is of one file.
+            let is_reserved = Choices::is_meaning(&heading) || heading.starts_with('#');
+            Some((column.heading.clone(), (!is_reserved).then(|| meaning.clone())))
+        });
+        chosen.collect()
+    }
+}
+
+/// What the reading of a file depends on, and may change while a job runs.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Circumstances {
+    /// A released build has begun the job, or may take it over.
+    pub is_line_by_line: bool,
+    is_unsold: bool,
+    /// The position in the log that a column of the rooms left refers to.
+    index: u64,
+    remembered_columns: BTreeMap<String, String>,
+}
+
+impl Circumstances {
+    pub fn now(app: &App, hotel: &Hotel) -> Result<Self, Error> {
+        let reader = app.reader();
+        let index = reader.applied_index();
+        let (_, end) = reader.window().unwrap_or_default();
+        let today = hotel.zone.night_at(app.now_ms());
+        let mut cells = hotel.room_types.iter().flat_map(|ix| reader.cells(*ix, today, end));
+        Ok(Self {
+            is_line_by_line: !reader.rules().at_least(2),
+            is_unsold: cells.all(|(_, cell)| cell.promised() == 0),
+            index,
+            remembered_columns: app.remembered_columns(hotel)?,
+        })
+    }
+
+    /// Whether a file's columns mean the same under both.
+    pub fn reads_like(&self, other: &Self) -> bool {
+        self.is_unsold == other.is_unsold && self.remembered_columns == other.remembered_columns
+    }
+
+    pub fn context(&self, app: &App, job: &Job) -> Context {
+        Context {
+            hotels: app.hotels_in_files(job.partner, Some(job.hotel)),
+            is_unsold: self.is_unsold,
+            version: Some(position_text(self.index)),
+            remembered_columns: self.remembered_columns.clone(),
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! What a sender asks of a job beyond what the job's released record can hold.
+//!
+//! **Invariant:** instructions exist only under rules 2, so no node that ignores them runs the job.
+
+use bincode::{Decode, Encode};
+use holdfast_api_types::ari::format::Choices;
+use holdfast_engine::codec::encode;
+
+use crate::imports::job::Job;
+use crate::imports::stored::Json;
+use crate::registry::{Row, Table};
+use crate::{App, Error};
+
+/// Has the id of its job, and is stored only if it is not the default.
+#[derive(Debug, Clone, Default, Encode, Decode)]
+pub struct Instructions {
+    /// Without the order of dates, which the job's `Reading` has.
+    choices: Json<Choices>,
+    is_all_or_none: bool,
+}
+
+impl Row for Instructions {
+    const TABLE: Table = Table::ImportInstructions;
+}
+
+impl Instructions {
+    pub fn new(choices: Choices, is_all_or_none: bool) -> Self {
+        Self { choices: Json(Choices { dates: None, ..choices }), is_all_or_none }
+    }
+
+    pub(crate) fn is_default(&self) -> bool {
+        !self.is_all_or_none && self.choices.0 == Choices::default()
+    }
+
+    /// What they add to the meaning of a request: nothing to one that a released build takes.
+    pub(crate) fn meaning(&self) -> Vec<u8> {
+        if self.is_default() {
+            return Vec::new();
+        }
+        let Choices { charset, decimal, sheet, columns, .. } = &self.choices.0;
+        encode(&(Json(charset), Json(decimal), sheet, Json(columns), self.is_all_or_none))
+    }
+}
+
+impl Job {
+    /// Whether it writes nothing unless it can write every row.
+    pub fn is_all_or_none(&self, app: &App) -> Result<bool, Error> {
+        Ok(self.instructions(app)?.is_all_or_none)
+    }
+
+    /// All that its sender has declared about the file.
+    pub fn choices(&self, app: &App) -> Result<Choices, Error> {
+        Ok(Choices { dates: self.options().dates, ..self.instructions(app)?.choices.0 })
+    }
+
+    fn instructions(&self, app: &App) -> Result<Instructions, Error> {
+        Ok(app.row(self.file.id)?.unwrap_or_default())
+    }
+}

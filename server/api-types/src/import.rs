@@ -32,10 +32,8 @@ pub struct ObjectBody {
 #[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UploadBody {
-    /// Its media type, as for a file that is sent directly: `text/csv`, `application/json`,
-    /// `application/x-ndjson`, that of a workbook, or a general one such as `text/plain`.
+    /// Its media type.
     #[serde(deserialize_with = "file_type::of_any_media_type")]
-    #[schema(value_type = String, example = "text/csv")]
     pub content_type: FileType,
     pub bytes: u64,
 }

@@ -3,8 +3,13 @@
 //! **Invariant:** there are only the three types that released builds store. Every table, also a
 //! workbook, is [`FileType::Csv`], and the job tells the kinds of tables apart by their content.
 
+use std::borrow::Cow;
+
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
+use utoipa::openapi::RefOr;
+use utoipa::openapi::schema::{ObjectBuilder, Schema, Type};
+use utoipa::{PartialSchema, ToSchema};
 
 use crate::ari::format::csv::BYTE_ORDER_MARK;
 
@@ -18,6 +23,9 @@ pub enum FileType {
     #[serde(rename = "application/x-ndjson")]
     Ndjson,
 }
+
+const NAMED_MEDIA_TYPES: [&str; 3] =
+    [FileType::Csv.media_type(), FileType::Json.media_type(), FileType::Ndjson.media_type()];
 
 /// What browsers, operating systems and tools call a table, or a file that they do not know.
 const GENERAL_MEDIA_TYPES: [&str; 20] = [
@@ -88,14 +96,28 @@ impl FileType {
     }
 }
 
+impl PartialSchema for FileType {
+    fn schema() -> RefOr<Schema> {
+        let description = "The media type of a file, whose parameters are ignored";
+        let media_types = NAMED_MEDIA_TYPES.into_iter().chain(GENERAL_MEDIA_TYPES);
+        let schema = ObjectBuilder::new().schema_type(Type::String).enum_values(Some(media_types));
+        schema.description(Some(description)).into()
+    }
+}
+
+impl ToSchema for FileType {
+    fn name() -> Cow<'static, str> {
+        Cow::Borrowed("ImportFileType")
+    }
+}
+
 fn has_essence(media_type: &str, essence: &str) -> bool {
     media_type.split(';').next().is_some_and(|it| it.trim().eq_ignore_ascii_case(essence))
 }
 
 pub(super) fn of_any_media_type<'de, D: Deserializer<'de>>(input: D) -> Result<FileType, D::Error> {
     let text = String::deserialize(input)?;
-    let known = &["text/csv", "application/json", "application/x-ndjson"];
-    FileType::of_media_type(&text).ok_or_else(|| Error::unknown_variant(&text, known))
+    FileType::of_media_type(&text).ok_or_else(|| Error::unknown_variant(&text, &NAMED_MEDIA_TYPES))
 }
 
 #[cfg(test)]

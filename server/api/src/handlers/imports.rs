@@ -4,13 +4,13 @@
 //! before they decide. **Invariant:** a file is received in a task of its own, which ends in order
 //! even if the client disconnects.
 
+mod params;
 pub(super) mod uploads;
 
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use holdfast_api_hot::ari::options;
-use holdfast_api_types::ari::DateOrder;
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::{ImportAccepted, ImportSummary, ImportView, ObjectBody, Status};
 use holdfast_api_types::page::{Page, Paging};
@@ -26,30 +26,11 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::imports::{ImportRequest, Reading};
 use holdfast_marketplace::waits;
+use holdfast_workbooks::XLSX;
 use http::{StatusCode, header};
-use serde::Deserialize;
 use utoipa::ToSchema;
 
-/// Options of an import.
-#[derive(Debug, Deserialize, utoipa::IntoParams)]
-#[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
-pub struct Params {
-    /// Change nothing; report what would change, night by night.
-    #[serde(default)]
-    dry_run: bool,
-    /// The currency of all prices. CSV with `price` needs it, or a column `currency`.
-    #[param(example = "THB")]
-    currency: Option<String>,
-    /// The order of CSV dates such as `01/04/2027`. By default, the file's other dates must show
-    /// it. A file that contradicts it is refused.
-    #[param(inline)]
-    dates: Option<DateOrder>,
-    /// The `digest` of `GET /v1/ari/digest?hotel={id}`, read before the dry run. The file is
-    /// refused with 412 unless the hotel still has this digest when the file is queued.
-    #[param(pattern = "^[0-9a-f]{16}$")]
-    digest: Option<String>,
-}
+use self::params::{Params, ReportFormat, ReportParams};
 
 /// An upload, or the lines themselves.
 #[derive(ToSchema)]
@@ -68,25 +49,32 @@ struct ImportLine {}
 #[derive(ToSchema)]
 #[expect(dead_code, reason = "only described")]
 struct ImportForm {
-    /// Its format is told by its `Content-Type`, or else by the ending of its name.
+    /// A workbook, a table as text, or JSON. Its content shows which.
     #[schema(format = Binary)]
     file: String,
 }
 
+/// The bytes of a workbook.
+#[derive(ToSchema)]
+#[schema(value_type = String, format = Binary)]
+#[expect(dead_code, reason = "only described")]
+struct ImportWorkbook(String);
+
 /// Import a file
 ///
-/// The file has the lines of `POST /v1/ari` for this hotel, as CSV, a JSON array or NDJSON; `seq` is
-/// not needed. Send at most 256 MiB as the body (optionally with gzip or zstd) or in a form, or send
-/// `{"object": …}` to import an upload.
+/// The file has the lines of `POST /v1/ari` for this hotel, as a table, a JSON array or NDJSON; `seq`
+/// is not needed. A table is text such as CSV, or a workbook (`.xlsx`, `.xls`, `.ods`), under any of
+/// the usual media types. Send at most 256 MiB as the body (text optionally with gzip or zstd) or in
+/// a form, or send `{"object": …}` to import an upload.
 ///
 /// The reply comes when the file is stored safely. The import then goes on even if nodes fail, and
-/// applies each line once; a rejected line does not stop it. An organisation may have four files
-/// in progress, which are imported in the order of their arrival.
+/// applies each line once; a rejected line does not stop it, unless `all_or_none` is set. An
+/// organisation may have four files in progress, which are imported in the order of their arrival.
 #[utoipa::path(post, path = "/v1/hotels/{id}/inventory/import",
     params(("Idempotency-Key" = String, Header), Params),
     request_body(content((ImportJson = "application/json"),
         (ImportLine = "application/x-ndjson"), (ImportForm = "multipart/form-data"),
-        (String = "text/csv"))),
+        (String = "text/csv"), (ImportWorkbook = "application/octet-stream"))),
     responses((status = 202, description = "Accepted.", body = ImportAccepted)))]
 pub async fn create(
     State(state): State<AppState>,
@@ -102,6 +90,7 @@ pub async fn create(
     let currency = options::currency(params.currency.as_deref())?;
     let reading =
         Reading::new(body.encoding(), currency, params.dates).ok_or(ImportError::Encoding)?;
+    let instructions = params.instructions()?;
     let node = state.clone();
     let work = async move {
         node.catch_up().await?;
@@ -110,7 +99,7 @@ pub async fn create(
         let dry_run = params.dry_run;
         let digest = params.digest.as_deref();
         let import =
-            ImportRequest { principal: &principal, hotel, reading, dry_run, digest, language, key };
+            ImportRequest { principal: &principal, hotel, reading, instructions, dry_run, digest, language, key };
         node.imports.accept(import, body.source().await?).await
     };
     let done = state.detached(work).await?;
@@ -139,7 +128,8 @@ pub async fn list(
 
 /// Read an import
 ///
-/// Its status, progress, counts and first hundred errors. It is kept for up to a week after its end.
+/// Its status, progress, counts and first hundred errors, and how its file was read. It is kept for up
+/// to a week after its end.
 #[utoipa::path(get, path = "/v1/imports/{id}", responses((status = 200, body = ImportView)))]
 pub async fn read(
     State(state): State<AppState>,
@@ -153,16 +143,26 @@ pub async fn read(
 
 /// Download the report of an import
 ///
-/// CSV for a spreadsheet, in the language of the request that began the import: up to 10,000
+/// CSV or a workbook, in the language of the request that began the import: up to 10,000
 /// rejected lines and, after a dry run, each value that would change, up to 32 MiB.
-#[utoipa::path(get, path = "/v1/imports/{id}/report",
-    responses((status = 200, body = String, content_type = "text/csv")))]
+#[utoipa::path(get, path = "/v1/imports/{id}/report", params(ReportParams),
+    responses((status = 200, content((String = "text/csv"),
+        (ImportWorkbook = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")))))]
 pub async fn report(
     State(state): State<AppState>,
     Manager(principal): Manager,
     Id(id): Id<ImportId>,
+    Query(params): Query<ReportParams>,
 ) -> Result<Response, Problem> {
     let imports = state.imports.clone();
+    if params.format == Some(ReportFormat::Xlsx) {
+        let made = state.detached(async move { imports.report_workbook(&principal, id).await });
+        let headers = [
+            (header::CONTENT_TYPE, XLSX.to_owned()),
+            (header::CONTENT_DISPOSITION, format!("attachment;filename={id}.xlsx")),
+        ];
+        return Ok((headers, made.await?).into_response());
+    }
     let found = state.detached(async move { imports.report(&principal, id).await });
     let (bytes, pieces) = found.await?;
     let headers = [

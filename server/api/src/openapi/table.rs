@@ -270,6 +270,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("UnsubscribeBody.token", "The token from the mail's link.", Pattern("^hfn_[0-9A-Za-z_-]{98}$")),
     ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
     ("object", "The upload's id.", Id("upl")),
+    ("parameter.columns", "What a column means.", Text(3, 1_024)),
     ("ImportView.failure", "Why it failed.", Plain),
     ("ImportView.understood", "How its table was read.", Plain),
     ("ImportView.report", "Its report, once it has ended.", Plain),

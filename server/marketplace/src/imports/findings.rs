@@ -9,7 +9,7 @@ use bincode::{Decode, Encode};
 use holdfast_api_types::ari::format::{Choices, Context, Hotels};
 use holdfast_api_types::import::Understood;
 use holdfast_api_types::position::position_text;
-use holdfast_api_types::typed::folded;
+use holdfast_api_types::typed::{folded, is_date};
 use holdfast_engine::catalogue::Hotel;
 use serde::{Deserialize, Serialize};
 
@@ -38,8 +38,8 @@ impl Findings {
         let chosen = columns.filter_map(|column| {
             let heading = folded(&column.heading);
             let (_, meaning) = choices.columns.iter().find(|(it, _)| folded(it) == heading)?;
-            // Programs and exports rely on the names of fields, and a position is of one file.
-            let is_reserved = Choices::is_meaning(&heading) || heading.starts_with('#');
+            // Programs and exports rely on the names of fields, and positions and dates are of one file.
+            let is_reserved = Choices::is_meaning(&heading) || heading.starts_with('#') || is_date(&column.heading);
             Some((column.heading.clone(), (!is_reserved).then(|| meaning.clone())))
         });
         chosen.collect()

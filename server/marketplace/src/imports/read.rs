@@ -23,7 +23,7 @@ use crate::imports::findings::Findings;
 use crate::imports::job::{Job, Page};
 use crate::imports::limits::{ENDED_MS_KEPT, REPORTS_SENT_MAX, REPORTS_SENT_PER_PARTNER_MAX};
 use crate::imports::queue::Quota;
-use crate::imports::{Imports, files, report};
+use crate::imports::{Imports, conversion, files, report};
 
 const SENT: Quota =
     Quota { per_partner: REPORTS_SENT_PER_PARTNER_MAX, all: REPORTS_SENT_MAX, bytes: 0 };
@@ -112,6 +112,24 @@ impl Imports {
         });
         let bytes = report::HEADER.len() as u64 + file.bytes;
         Ok((bytes, stream::iter(start).map(Ok).chain(rest).boxed()))
+    }
+
+    /// The report as `.xlsx`.
+    pub async fn report_workbook(
+        self: Arc<Self>,
+        caller: &Principal,
+        id: ImportId,
+    ) -> Result<Vec<u8>, Error> {
+        let (_, mut pieces) = self.report(caller, id).await?;
+        let whole = async {
+            let mut text = Vec::new();
+            while let Some(piece) = pieces.try_next().await.map_err(|_| ImportError::Storage)? {
+                text.extend_from_slice(&piece);
+            }
+            Ok::<_, Error>(text)
+        };
+        let made = conversion::run(whole, |text| holdfast_workbooks::report(&text)).await?;
+        Ok(made.ok_or(Error::Internal)??)
     }
 
     /// A page of the jobs of a hotel that the caller manages, newest first. It reads all jobs, so run

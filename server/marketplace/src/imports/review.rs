@@ -67,29 +67,34 @@ impl Imports {
         self.review(request, upload, choices, None).await
     }
 
-    /// Begins another dry run of the file of `shown`, with other choices. Their `columns` are what
-    /// the sender now says of the columns that `shown` has listed.
+    /// Begins another dry run of an upload, with other choices than the dry run `shown`. Their
+    /// `columns` are what the sender now says of the columns that `shown` has listed.
     pub async fn review_corrected(
         &self,
         request: &ReviewRequest,
-        shown: &Review,
+        upload: UploadId,
+        shown: ImportId,
         mut choices: Choices,
     ) -> Result<Review, Error> {
-        let earlier = self.choices_of(request, shown.job).await?;
-        let findings = self.app.row::<Findings>(shown.job.0)?;
-        let listed = findings.and_then(|it| it.understood.0).unwrap_or_default().columns;
-        // Another encoding or sheet has other headings.
-        let is_same_table = choices.charset == earlier.charset && choices.sheet == earlier.sheet;
-        // What was only confirmed is no choice: it would be remembered, and never asked about.
-        choices.columns.retain(|heading, meaning| {
-            let column = listed.iter().find(|column| column.heading == *heading);
-            let is_changed = column.is_some_and(|column| {
-                let shown = column.field.as_deref().unwrap_or(Choices::IGNORE);
-                column.meaning == ColumnMeaning::Asked || shown != meaning.as_str()
-            });
-            is_same_table && (is_changed || earlier.columns.contains_key(heading))
-        });
-        self.review(request, shown.upload, choices, Some(shown.job)).await
+        let earlier = self.choices_of(request, shown).await?;
+        let findings = self.app.row::<Findings>(shown.0)?;
+        let understood = findings.and_then(|it| it.understood.0).unwrap_or_default();
+        choices.sheet.take_if(|name| understood.sheets.iter().all(|sheet| sheet.name != *name));
+        let said = std::mem::take(&mut choices.columns);
+        // In another encoding, the headings are others too.
+        let listed = if choices.charset == earlier.charset { understood.columns } else { Vec::new() };
+        for column in listed {
+            let read_as = column.field.as_deref().unwrap_or(Choices::IGNORE);
+            // What was only left as it is must not be remembered: it would never be asked about.
+            let is_choice = |meaning: &&String| {
+                column.meaning == ColumnMeaning::Asked || meaning.as_str() != read_as
+            };
+            let chosen = said.get(&column.heading).filter(is_choice);
+            if let Some(meaning) = chosen.or(earlier.columns.get(&column.heading)) {
+                choices.columns.insert(column.heading.clone(), meaning.clone());
+            }
+        }
+        self.review(request, upload, choices, Some(shown)).await
     }
 
     async fn review(

@@ -9,6 +9,9 @@ super::codes! {
     ["import.file_lost", 410] "The file is gone"
         "There is no intact copy of the file or the report."
         "If the import failed, import the lines after the first `counts.lines` as a new file.";
+    ["import.hotel_changed", 409] "The hotel changed during the import"
+        "The failure of an import that was interrupted, if changed names now give its table another meaning."
+        "Import the lines after the first `counts.lines` as a new file.";
     ["import.not_found", 404] "Import not found"
         "Your organisation has no import with this id."
         "Check the id; an import is forgotten at most a week after its end.";

@@ -132,14 +132,16 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
     await field(page, t('Your file')).setInputFiles({ name, mimeType: 'text/csv', buffer: Buffer.from(text) });
     await button(page, 'Check the file').click();
   };
-  await upload('prices.xlsx', 'PK');
-  assert.equal(await fault(page, 'file'), t('This kind of file cannot be read. Save it as “CSV UTF-8”.'));
+  await upload('prices.xlsx', 'PK\x03\x04');
+  await page.getByText(t('The file cannot be imported.')).waitFor();
+  await page.goto(`${base}/import`);
   await field(page, t('Last night')).fill(day(10));
+  const [template] = await Promise.all([page.waitForEvent('download'), button(page, 'Download the template (.xlsx)').click()]);
   const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download the spreadsheet').click()]);
   const sheet = await readFile(await download.path(), 'utf8');
   assert.match(sheet, /,3100\.00,THB,/);
-  for (let times = 0; times < 3; times++) {
-    await upload('calendar.csv', sheet);
+  for (const [name, content] of [['calendar.csv', sheet], ['calendar.txt', sheet], ['rates.xlsx', await readFile(await template.path())]]) {
+    await upload(name, content);
     await page.getByText(t('This file would change nothing.')).waitFor();
   }
 
@@ -160,12 +162,20 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   const [report] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: t('Download the report') }).click()]);
   assert.match(await readFile(await report.path(), 'utf8'), /^rejected,3,5,/m);
   await page.goto(`${base}/import`);
-  assert.equal(await page.locator('tbody tr').count(), 5);
+  assert.equal(await page.locator('tbody tr').count(), 6);
   await check(page, 'import');
 
-  // The page assumes no order of day and month.
-  await upload('dates.csv', `${rows[0]}\n${room.id},,4/2/2027,4/5/2027,9`);
+  // The page assumes no order of day and month. It asks, and needs no second upload.
+  const ambiguous = Array.from({ length: 31 }, (_, at) => day(40 + at)).find((date) => /-(0[1-9]|1[0-2])$/.test(date) && date.slice(5, 7) !== date.slice(8));
+  const dayFirst = ambiguous.split('-').reverse().join('/');
+  await upload('dates.csv', `${rows[0]}\n${room.id},,${dayFirst},${dayFirst},76`);
   await page.getByText(t('The file cannot be imported.')).waitFor();
+  await check(page, 'import-question');
+  await field(page, t('In your file, 01/04/2027 means')).selectOption('dmy');
+  await button(page, 'Check the file again').click();
+  await page.getByText(t('Changes {0} to {1} of {2}', 1, 1, 1)).waitFor();
+  await page.getByText(t('Correct how the file is read')).click();
+  await check(page, 'import-corrected');
 
   // Another organisation and a guest see and change nothing; an admin only reads the calendar.
   const paths = ['/calendar', '/calendar/nights', '/import', '/import/spreadsheet'].map((path) => base + path);

@@ -10,6 +10,7 @@ mod nights;
 mod page;
 mod refusals;
 mod sheet;
+mod understood;
 
 use crate::prelude::*;
 
@@ -20,6 +21,7 @@ pub fn router() -> Router {
         .route("/partner/hotels/{id}/calendar/undo", post(change::undo))
         .route("/partner/hotels/{id}/import", get(import::page).post(import::apply))
         .route("/partner/hotels/{id}/import/upload", post(import::upload))
+        .route("/partner/hotels/{id}/import/check", post(import::check_again))
         .route("/partner/hotels/{id}/import/spreadsheet", get(import::spreadsheet))
         .route("/partner/hotels/{id}/import/{job}", get(job::page))
         .route("/partner/hotels/{id}/import/{job}/report", get(job::report))

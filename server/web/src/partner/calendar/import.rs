@@ -3,19 +3,21 @@
 use std::sync::Arc;
 
 use axum::body::Body;
-use holdfast_api_types::ari::format::Export;
-use holdfast_api_types::ari::{DateOrder, ExportFormat, Selected};
+use holdfast_api_types::ari::format::{Choices, Export};
+use holdfast_api_types::ari::{ExportFormat, Selected};
 use holdfast_api_types::calendar::edit::Nights;
 use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::FileType;
 use holdfast_api_types::instant;
 use holdfast_api_types::page::Paging;
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, ImportId};
 use holdfast_marketplace::imports::{Job, Review, ReviewRequest, Verdict};
 use http::header;
 
 use super::labels::label;
+use super::understood;
 use crate::limits::IMPORTS_LISTED_MAX;
 use crate::prelude::*;
 
@@ -39,7 +41,7 @@ impl Page<'_> {
         let places = [
             (
                 "hotel, room_type, rate_plan",
-                ctx.t("What the row is for. Keep these as downloaded."),
+                ctx.t("What the row is for: a name, your own code, or the id as downloaded"),
             ),
             ("from, to", ctx.t("The first and the last night")),
             ("days", ctx.t("Only these days of the week, such as “fri sat”")),
@@ -66,72 +68,110 @@ async fn show(ctx: &PageContext, hotel: Arc<Hotel>) -> Answer {
     ctx.render(&Page { ctx, hotel: &hotel, nights: ctx.state.app.sellable_nights(&hotel), jobs })
 }
 
+/// The template, or all values as a workbook or as CSV.
 pub async fn spreadsheet(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may(Operation::ReadAri).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let named = id.to_string();
+    match export(&ctx, &caller, &hotel).await {
+        Ok(response) => Ok(response),
+        Err(problem) => show(&ctx.with_problem(problem), hotel).await,
+    }
+}
+
+async fn export(ctx: &PageContext, caller: &Principal, hotel: &Hotel) -> Answer {
+    let named = hotel.id.to_string();
     let from = ctx.param("from");
     let to = ctx.param("to");
     let from = from.as_deref();
     let to = to.as_deref();
     let selected = Selected { hotel: Some(&named), room_type: None, from, to };
-    let export = Export::new(ExportFormat::Spreadsheet, ctx.param("daily").is_some(), 0);
-    let selection =
-        ctx.state.on_behalf_of(&caller).select_calendars(selected).map_err(Problem::from);
-    let today = ctx.state.app.sellable_nights(&hotel).from;
-    match selection.and_then(|selection| ctx.state.export_body(&caller, selection, export)) {
-        Ok(body) => Ok(download(&format!("calendar-{today}"), body)),
-        Err(problem) => show(&ctx.with_problem(problem), hotel).await,
+    let selection = ctx.state.on_behalf_of(caller).select_calendars(selected)?;
+    let is_daily = ctx.param("daily").is_some();
+    let today = ctx.state.app.sellable_nights(hotel).from;
+    if ctx.param("template").is_some() {
+        let language = ctx.language;
+        let write = move || holdfast_workbooks::template(&selection, language);
+        let bytes = ctx.state.write_workbook(caller, write).await?;
+        return Ok(download_workbook(&format!("rates-{today}"), bytes));
     }
+    let name = format!("calendar-{today}");
+    if ctx.param("format").is_some_and(|format| format == "xlsx") {
+        let write = move || holdfast_workbooks::export(&selection, is_daily);
+        return Ok(download_workbook(&name, ctx.state.write_workbook(caller, write).await?));
+    }
+    let export = Export::new(ExportFormat::Spreadsheet, is_daily, 0);
+    Ok(download(&name, ctx.state.export_body(caller, selection, export)?))
 }
 
 pub fn download(name: &str, body: Body) -> Response {
+    attachment(&format!("{name}.csv"), "text/csv;charset=utf-8", body)
+}
+
+pub fn download_workbook(name: &str, bytes: Vec<u8>) -> Response {
+    attachment(&format!("{name}.xlsx"), holdfast_workbooks::XLSX, bytes.into())
+}
+
+fn attachment(file_name: &str, media_type: &str, body: Body) -> Response {
     let headers = [
-        (header::CONTENT_TYPE, "text/csv;charset=utf-8".to_owned()),
-        (header::CONTENT_DISPOSITION, format!("attachment;filename={name}.csv")),
+        (header::CONTENT_TYPE, media_type.to_owned()),
+        (header::CONTENT_DISPOSITION, format!("attachment;filename={file_name}")),
     ];
     (headers, body).into_response()
 }
 
 /// Keeps the file, and begins its dry run.
 pub async fn upload(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may(Operation::CreateImport).await?;
-    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let dates = dates(&form);
+    let request = request_of(&ctx, id).await?;
+    let choices = Choices { dates: understood::choices(&form).dates, ..Choices::default() };
     let file = form.file()?;
-    let file_type = FileType::of_file_name(&file.name).ok_or_else(|| {
-        ctx.own_fault("file", ctx.t("This kind of file cannot be read. Save it as “CSV UTF-8”."))
-    })?;
-    let request = ReviewRequest { caller, hotel, dates, language: ctx.language };
+    // Under any other name, the content shows what it is.
+    let file_type = FileType::of_file_name(&file.name).unwrap_or(FileType::Csv);
     let imports = Arc::clone(&ctx.state.imports);
-    let work = async move { imports.upload_for_review(&request, file_type, file.content).await };
+    let work =
+        async move { imports.upload_for_review(&request, file_type, file.content, choices).await };
     let review = ctx.state.detached(work).await?;
-    ctx.see(address_of(&ctx, id, dates, &review))
+    ctx.see(address_of(id, &review))
 }
 
-/// Imports the file of a dry run.
-pub async fn apply(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may(Operation::CreateImport).await?;
-    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let upload = form.text("file").parse().map_err(|_| ImportError::UploadUnknown)?;
-    let job = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;
-    let shown = Review { upload, job, digest: form.text("seen").to_owned() };
-    let dates = dates(&form);
-    let request = ReviewRequest { caller, hotel, dates, language: ctx.language };
+/// Begins another dry run of a kept file, with the answers and corrections of its sender.
+pub async fn check_again(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let request = request_of(&ctx, id).await?;
+    let Review { upload, job, .. } = review_of(&form)?;
+    let choices = understood::choices(&form);
     let imports = Arc::clone(&ctx.state.imports);
-    match ctx.state.detached(async move { imports.import_reviewed(&request, shown).await }).await? {
+    let work = async move { imports.review_corrected(&request, upload, job, choices).await };
+    let review = ctx.state.detached(work).await?;
+    ctx.see(address_of(id, &review))
+}
+
+/// Imports the file of a dry run: all rows or none, unless the form says otherwise.
+pub async fn apply(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let request = request_of(&ctx, id).await?;
+    let shown = review_of(&form)?;
+    let is_all_or_none = !form.flag("good_rows");
+    let imports = Arc::clone(&ctx.state.imports);
+    let work = async move { imports.import_reviewed(&request, shown, is_all_or_none).await };
+    match ctx.state.detached(work).await? {
         Verdict::Queued(job) => ctx.see(format!("/partner/hotels/{id}/import/{job}")),
-        Verdict::ReviewAgain(review) => ctx.see(address_of(&ctx, id, dates, &review) + "&again=1"),
+        Verdict::ReviewAgain(review) => ctx.see(address_of(id, &review) + "&again=1"),
     }
 }
 
-/// The address of a dry run's page.
-fn address_of(ctx: &PageContext, id: HotelId, dates: Option<DateOrder>, review: &Review) -> String {
-    let Review { upload, job, digest } = review;
-    let dates = ctx.code(dates);
-    format!("/partner/hotels/{id}/import/{job}?file={upload}&dates={dates}&seen={digest}")
+async fn request_of(ctx: &PageContext, id: HotelId) -> Result<ReviewRequest, Problem> {
+    let caller = ctx.may(Operation::CreateImport).await?;
+    let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
+    Ok(ReviewRequest { caller, hotel, language: ctx.language })
 }
 
-fn dates(form: &Form) -> Option<DateOrder> {
-    serde_json::from_value(form.text("dates").into()).ok()
+/// The dry run on whose page the form was.
+fn review_of(form: &Form) -> Result<Review, Problem> {
+    let upload = form.text("file").parse().map_err(|_| ImportError::UploadUnknown)?;
+    let job = form.text("job").parse().map_err(|_| Problem::not_found("import"))?;
+    Ok(Review { upload, job, digest: form.text("seen").to_owned() })
+}
+
+/// The address of a dry run's page.
+fn address_of(id: HotelId, review: &Review) -> String {
+    let Review { upload, job, digest } = review;
+    format!("/partner/hotels/{id}/import/{job}?file={upload}&seen={digest}")
 }

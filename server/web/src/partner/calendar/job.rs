@@ -1,4 +1,5 @@
-//! The page of one import: its progress, its rejected rows, and what a dry run would change.
+//! The page of one import: its progress, how its file was read, its rejected rows, and what a dry
+//! run would change.
 
 use std::sync::Arc;
 
@@ -11,8 +12,9 @@ use holdfast_engine::ids::ImportId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::inventory;
 
-use super::import::download;
-use super::labels::label;
+use super::import::{download, download_workbook};
+use super::labels::{column_letters, label};
+use super::understood::{Correction, Summary};
 use crate::limits::IMPORT_CHANGES_SHOWN_MAX;
 use crate::prelude::*;
 
@@ -24,6 +26,8 @@ struct Page<'a> {
     job: &'a ImportView,
     /// The file of a dry run, while it can be imported.
     file: Option<String>,
+    summary: Option<Summary<'a>>,
+    correction: Option<Correction<'a>>,
     changes: Vec<CellChange>,
     /// From 1.
     page: usize,
@@ -50,6 +54,7 @@ pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) 
         Some(id) if ctx.state.imports.has_upload(hotel.partner, id)? => Some(id.to_string()),
         _ => None,
     };
+    let chosen = ctx.state.imports.choices(&caller, id).await?;
     let total = usize::try_from(job.changes_total.unwrap_or(0)).unwrap_or(0);
     let pages = 1..=total.div_ceil(IMPORT_CHANGES_SHOWN_MAX);
     let page = ctx.param("page").and_then(|it| it.parse().ok()).filter(|it| pages.contains(it));
@@ -61,13 +66,19 @@ pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) 
         let read = async move { imports.changes(&caller, id, wanted).await.map_err(Problem::from) };
         changes = ctx.in_bulk(Box::pin(read)).await?;
     }
-    ctx.render(&Page { ctx: &ctx, hotel: &hotel, job: &job, file, changes, page })
+    let summary = job.understood.as_ref().map(|understood| Summary { ctx: &ctx, understood });
+    let correction = file.as_ref().and_then(|file| Correction::of(&ctx, &job, file, &chosen));
+    ctx.render(&Page { ctx: &ctx, hotel: &hotel, job: &job, file, summary, correction, changes, page })
 }
 
 pub async fn report(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {
     let caller = ctx.may(Operation::GetImportReport).await?;
     let (_, id, _) = own_job(&ctx, &caller, &hotel, &job).await?;
     let imports = Arc::clone(&ctx.state.imports);
+    if ctx.param("format").is_some_and(|format| format == "xlsx") {
+        let made = ctx.state.detached(async move { imports.report_workbook(&caller, id).await });
+        return Ok(download_workbook(&format!("report-{id}"), made.await?));
+    }
     let (_, pieces) = ctx.state.detached(async move { imports.report(&caller, id).await }).await?;
     Ok(download(&format!("report-{id}"), Body::from_stream(pieces)))
 }
@@ -97,12 +108,7 @@ impl Page<'_> {
 
     /// As a spreadsheet names it, with the name in its first row.
     fn column(&self, error: &LineError) -> String {
-        let mut number = error.column.unwrap_or(0);
-        let mut letters = String::new();
-        while number > 0 {
-            letters.insert(0, char::from(b'A' + ((number - 1) % 26) as u8));
-            number = (number - 1) / 26;
-        }
+        let letters = column_letters(error.column.unwrap_or(0));
         match (letters.as_str(), error.pointer.trim_start_matches('/')) {
             ("", name) | (name, "") => name.to_owned(),
             (letters, name) => format!("{letters} ({name})"),

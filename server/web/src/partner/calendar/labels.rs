@@ -1,4 +1,4 @@
-//! The words for rows and for the values of a night, in the calendar and in dry runs.
+//! The words for rows and for the values of a night, in the calendar and in imports.
 
 use holdfast_marketplace::inventory::Row;
 
@@ -30,6 +30,53 @@ pub fn label<'n>(ctx: &PageContext, name: &'n str) -> &'n str {
         "overlaid" => ctx.t("Further rules from a file or the API"),
         _ => name,
     }
+}
+
+/// The label of what a column of a file can mean, by the name of its field.
+pub fn meaning_label(ctx: &PageContext, name: &str) -> String {
+    let mut days = (1_i8..).zip(["mon", "tue", "wed", "thu", "fri", "sat", "sun"]);
+    if let Some((number, _)) = days.find(|(_, day)| *day == name) {
+        return ctx.t("Day of the week: {0}").with(ctx.weekday(number));
+    }
+    let words = match name {
+        "seq" => ctx.t("Number of the row"),
+        "hotel" => ctx.t("Hotel"),
+        "room_type" => ctx.t("Room type"),
+        "rate_plan" => ctx.t("Rate plan"),
+        "hotel_name" => ctx.t("Name of the hotel, beside its id"),
+        "room_type_name" => ctx.t("Name of the room type, beside its id or code"),
+        "rate_plan_name" => ctx.t("Name of the rate plan, beside its id or code"),
+        "date" => ctx.t("The night, or a range of nights"),
+        "from" => ctx.t("First night"),
+        "to" => ctx.t("Last night"),
+        "days" => ctx.t("Days of the week"),
+        "allotment" => ctx.t("Rooms to sell, including those already sold"),
+        "available" => ctx.t("Rooms left, without those already sold"),
+        "allotment_delta" => ctx.t("Rooms to add or take away"),
+        "as_of_version" => ctx.t("Version at which the rooms left were counted"),
+        "price_minor" => ctx.t("Price per night in minor units, such as satang"),
+        "occupancy_prices_minor" => ctx.t("Prices by number of adults in minor units"),
+        "currency" => ctx.t("Currency"),
+        "open" => ctx.t("Open for sale"),
+        "release_days" => ctx.t("End of sales: days before"),
+        "release_time" => ctx.t("End of sales: time of day"),
+        "clear" => ctx.t("Rules to reset to the rate plan"),
+        "on_conflict" => ctx.t("What to do if more rooms are promised"),
+        "kind" => ctx.t("Which value the row of a grid holds"),
+        "grid" => ctx.t("Values of a grid"),
+        _ => label(ctx, name),
+    };
+    words.to_owned()
+}
+
+/// As a spreadsheet names the column with this number: `A` for 1, and nothing for 0.
+pub fn column_letters(mut number: usize) -> String {
+    let mut letters = String::new();
+    while number > 0 {
+        letters.insert(0, char::from(b'A' + ((number - 1) % 26) as u8));
+        number = (number - 1) / 26;
+    }
+    letters
 }
 
 pub trait RowWords {

@@ -4,5 +4,6 @@ mod all_or_none;
 mod failures;
 mod files;
 mod misreading;
+mod ordinary;
 mod partner;
 mod uploads;

@@ -2,6 +2,7 @@
 
 pub mod browser;
 mod cards;
+mod imports;
 mod money;
 mod sessions;
 mod typing;

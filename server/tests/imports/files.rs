@@ -53,6 +53,8 @@ async fn every_format_is_imported_once_for_its_key_and_its_file_is_deleted() {
         partner.file("", CSV, csv.clone()),
         partner.file("", CSV, gzip.finish().unwrap()).header(CONTENT_ENCODING, "gzip"),
         partner.file("", FORM, part("ห้อง.CSV", &csv) + "--cut--\r\n"),
+        partner.file("", FORM, part("text.xlsx", &csv) + "--cut--\r\n"),
+        partner.file("", "text/plain; charset=ISO-8859-1", format!("{line}\n")),
         partner.file("", "application/json", format!("\u{feff} [\n{line:#}\n]")),
         partner.file("", "application/x-ndjson", format!("\u{feff}{line}\n")),
     ] {
@@ -62,12 +64,12 @@ async fn every_format_is_imported_once_for_its_key_and_its_file_is_deleted() {
         assert!(partner.report(&job).await.is_empty());
         assert_eq!(partner.import(&request).await, job);
     }
-    assert_eq!(partner.allotments().await[0], ROOMS + 5);
+    assert_eq!(partner.allotments().await[0], ROOMS + 7);
     until("the files are deleted", async || chunks(dir.path()) == 0).await;
 
     let audit = client(&server, "admin").get("/v1/admin/audit").await.unwrap();
     let audit = audit.ok::<Value>().unwrap().to_string();
-    assert_eq!(audit.matches("post_hotels_by_id_inventory_import").count(), 5, "{audit}");
+    assert_eq!(audit.matches("post_hotels_by_id_inventory_import").count(), 7, "{audit}");
 }
 
 #[tokio::test]
@@ -145,7 +147,7 @@ async fn a_file_that_cannot_be_read_or_is_for_another_hotel_changes_nothing() {
     let large = part("a.csv", &csv.repeat(15_000));
     for (media_type, body, status, code) in [
         ("application/pdf", csv.clone(), 415, "request.media_type"),
-        (FORM, part("a.xlsx", &csv) + "--cut--", 415, "request.media_type"),
+        (FORM, part("a.pdf", &csv).replace("vnd.ms-excel", "pdf") + "--cut--", 415, "request.media_type"),
         (FORM, large.clone(), 400, "request.malformed"),
         (FORM, large + &part("b.csv", &csv) + "--cut--", 400, "request.malformed"),
     ] {

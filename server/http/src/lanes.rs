@@ -130,6 +130,11 @@ impl Lanes {
         })
     }
 
+    /// Records that a single hold was refused for lack of rooms, so that fewer are shed.
+    pub fn saw_sold_out(&self) {
+        self.shared.saw_sold_out();
+    }
+
     /// The low-priority threads, for reads that go on after they have waited.
     pub fn readers(&self) -> &Background {
         &self.readers
@@ -245,7 +250,8 @@ fn shed(class: Class) -> Problem {
 mod tests {
     use super::*;
     use crate::limits::{
-        LAG_BOOKINGS_MAX, LAG_HOLDS_MAX, LAG_LOOKS, LAG_READS_MAX, SHED_LESS, SHED_MAX, SHED_MORE,
+        LAG_BOOKINGS_MAX, LAG_HOLDS_MAX, LAG_LOOKS, LAG_READS_MAX, LAG_SOLD_OUT_MAX, SHED_LESS,
+        SHED_MAX, SHED_MORE, SHED_SPARED_MAX,
     };
     use http::Method;
     use rustix::process::getpriority_process;
@@ -313,6 +319,20 @@ mod tests {
         assert_eq!(shed_of_each(&lanes).await, [SHED_MORE * 10 - SHED_LESS, 0, 0]);
         (0..SHED_MAX / SHED_LESS).for_each(|_| lanes.shared.saw(Duration::ZERO));
         assert_eq!(shed_of_each(&lanes).await, [0; 3]);
+    }
+
+    #[tokio::test]
+    async fn each_hold_that_finds_no_room_spares_another_until_bookings_are_at_risk() {
+        let lanes = Lanes::open().unwrap();
+        for (late, refusals, spared) in [
+            (LAG_SOLD_OUT_MAX, 7, 7),
+            (LAG_SOLD_OUT_MAX, SHED_SPARED_MAX + 1, SHED_SPARED_MAX),
+            (LAG_SOLD_OUT_MAX + Duration::from_micros(1), 7, 0),
+        ] {
+            (0..100).for_each(|_| lanes.shared.saw(late));
+            (0..refusals).for_each(|_| lanes.saw_sold_out());
+            assert_eq!(shed_of_each(&lanes).await, [SHED_MAX, SHED_MAX - spared, 0], "{late:?}");
+        }
     }
 
     #[test]

@@ -217,6 +217,12 @@ pub const LAG_READS_MAX: Duration = Duration::from_millis(6);
 /// Standing lag above which holds and partners' changes are shed too.
 pub const LAG_HOLDS_MAX: Duration = Duration::from_millis(50);
 
+/// Standing lag up to which a hold that was refused for lack of rooms lets another pass unshed.
+pub const LAG_SOLD_OUT_MAX: Duration = Duration::from_millis(150);
+
+/// Holds that may pass in that way after the last such refusal.
+pub const SHED_SPARED_MAX: u32 = 256;
+
 /// Standing lag above which bookings are shed too.
 pub const LAG_BOOKINGS_MAX: Duration = Duration::from_millis(250);
 

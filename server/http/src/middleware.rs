@@ -25,6 +25,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::message;
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::problem::{Problem, Unrendered};
+use holdfast_engine::Code;
 use holdfast_marketplace::{clock, waits};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Version, header};
 use tokio::time::timeout;
@@ -193,6 +194,9 @@ impl Inner {
             index,
         };
         context.observed.note_refusal(&self.state, &context.trace, &response);
+        if class == Class::Hold && is_sold_out(&response) {
+            self.state.lanes.saw_sold_out();
+        }
         if let Some((page, refusal)) = page.zip(self.refusal.as_ref())
             && let Some(Unrendered(problem)) = response.extensions_mut().remove()
         {
@@ -292,6 +296,12 @@ impl Inner {
         }
         response
     }
+}
+
+/// Whether the reply is a refusal for lack of rooms that is not rendered yet.
+fn is_sold_out(response: &Response) -> bool {
+    let problem = response.extensions().get::<Unrendered>();
+    problem.is_some_and(|Unrendered(problem)| problem.code == Code::InventoryInsufficient.name())
 }
 
 /// Says which position a reply reflects, and whether it is the stored answer of an earlier request.

@@ -1,17 +1,23 @@
 //! How many requests one runtime sheds, by how late its timers fire.
 //!
+//! Refusing a hold for lack of rooms costs little more than shedding it, and its guest does not
+//! retry. So each such refusal spares one hold that would be shed, and no more holds reach the log.
+//!
 //! **Invariant:** a request thread sheds by its own lag. Idle threads do not hide a busy one,
 //! and a busy one does not make the others shed.
 
 use std::cell::OnceCell;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use holdfast_marketplace::clock;
 
 use super::class::Class;
-use crate::limits::{LAG_BUSY_PERCENT, LAG_LOOK_EVERY, LAG_LOOKS, SHED_LESS, SHED_MAX, SHED_MORE};
+use crate::limits::{
+    LAG_BUSY_PERCENT, LAG_LOOK_EVERY, LAG_LOOKS, LAG_SOLD_OUT_MAX, SHED_LESS, SHED_MAX, SHED_MORE,
+    SHED_SPARED_MAX,
+};
 
 thread_local!(static OWN: OnceCell<Arc<Shedding>> = const { OnceCell::new() });
 
@@ -21,6 +27,10 @@ pub(crate) struct Shedding {
     looks: Mutex<[Duration; LAG_LOOKS]>,
     /// By class.
     shares: [Share; Class::ALL.len()],
+    /// Holds that will pass instead of being shed. Relaxed: it publishes nothing.
+    spared: AtomicU32,
+    /// Whether the lag is so near that of bookings that no hold is spared. Relaxed too.
+    spares_none: AtomicBool,
 }
 
 #[derive(Default)]
@@ -39,7 +49,25 @@ impl Shedding {
 
     /// Whether to shed a request; by this thread's own lag, if that is measured.
     pub(super) fn sheds(&self, class: Class) -> bool {
-        OWN.with(|own| own.get().map_or(self, Arc::as_ref).shares[class as usize].sheds())
+        OWN.with(|own| {
+            let own = own.get().map_or(self, Arc::as_ref);
+            own.shares[class as usize].sheds() && !(class == Class::Hold && own.spares())
+        })
+    }
+
+    /// Records that a hold on this thread was refused for lack of rooms.
+    pub(super) fn saw_sold_out(&self) {
+        OWN.with(|own| {
+            let spared = &own.get().map_or(self, Arc::as_ref).spared;
+            let more = |count: u32| (count < SHED_SPARED_MAX).then_some(count + 1);
+            let _ = spared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
+        });
+    }
+
+    fn spares(&self) -> bool {
+        let fewer = |count: u32| count.checked_sub(1);
+        !self.spares_none.load(Ordering::Relaxed)
+            && self.spared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, fewer).is_ok()
     }
 
     /// Measures the lag of this runtime while it is polled.
@@ -69,6 +97,7 @@ impl Shedding {
             }
             looks.iter().min().copied().unwrap_or_default()
         };
+        self.spares_none.store(standing > LAG_SOLD_OUT_MAX, Ordering::Relaxed);
         for (share, class) in self.shares.iter().zip(Class::ALL) {
             share.adjust(standing > class.lag_max());
         }

@@ -56,9 +56,14 @@ impl Writer {
             Some(spare) => spare,
             None => patiently(|| File::create(&self.fresh))?,
         };
-        spare.set_len(0)?;
+        // In place: freeing the block and taking another costs a discard or a commit of the file
+        // system's journal, and the log's syncs wait behind those.
         spare.write_all_at(bytes, 0)?;
-        spare.sync_all()?;
+        let length = bytes.len() as u64;
+        if spare.metadata()?.len() > length {
+            spare.set_len(length)?;
+        }
+        spare.sync_data()?;
         // The second link keeps the replaced file, so that the next write can reuse it.
         let kept = self.current.take().filter(|_| self.name_aside());
         fs::rename(&self.fresh, &self.path)?;

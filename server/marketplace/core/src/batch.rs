@@ -47,7 +47,7 @@ pub(crate) fn waves<T>(items: &[T], most: usize, key: fn(&T) -> u128) -> Vec<Vec
     waves
 }
 
-/// Commands with keys that go into one entry of the log, in order.
+/// Commands that go into one entry of the log, in order.
 pub(crate) struct Round {
     commands: Vec<Command>,
     tickets: Vec<Ticket>,

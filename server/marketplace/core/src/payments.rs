@@ -4,6 +4,7 @@
 //! in the log already, and asking a provider again about the same intent never moves money twice.
 
 pub mod by_hand;
+mod captures;
 pub mod checkout;
 pub mod corrections;
 pub mod hotel_settings;

@@ -5,6 +5,9 @@ use std::time::Duration;
 /// Bookings whose payments the leader works on at once.
 pub const BOOKINGS_AT_ONCE: usize = 128;
 
+/// Captures that are under way or wait for the next entry of the log, which they then share.
+pub const CAPTURES_TOGETHER_MAX: usize = 1_024;
+
 /// Changed bookings that wait for the worker; beyond that, it looks at all bookings again.
 pub const CHANGED_BOOKINGS_MAX: usize = 262_144;
 

@@ -64,15 +64,16 @@ fn is_listed(app: &App, booking: &Booking) -> bool {
     listed.map_or(Amount::ZERO, |open| open.overpaid) == app.overpaid(booking)
 }
 
-/// Takes one step, from its intent to its end.
-pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
+/// Takes one step, from its intent to its end. The end of a capture is returned instead, so that the
+/// caller can record many together.
+pub async fn step(app: &App, booking: &Booking) -> Result<Option<Step>, Stall> {
     let provider = || {
         let missing = || Unanswered::Unreachable("payments.providers does not name it".to_owned());
         app.payments().provider(&booking.payment.method).ok_or_else(missing)
     };
     match next(app, booking) {
-        Next::Capture => capture(app, provider()?, booking).await,
-        Next::Finish(number) => finish(app, provider()?, booking, number, true).await,
+        Next::Capture => return capture(app, provider()?, booking).await.map(Some),
+        Next::Finish(number) => finish(app, provider()?, booking, number, true).await?,
         Next::Begin(_) => {
             let provider = provider()?;
             let begun = app.transact(|transaction| {
@@ -81,9 +82,8 @@ pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
                 record(transaction, RecordStep::next(&now, step));
                 Ok::<_, Error>(Some(now.payment.steps().len()))
             });
-            match begun.await?.made.zip(app.reader().booking(booking.id)) {
-                Some((number, now)) => finish(app, provider, &now, number, false).await,
-                None => Ok(()),
+            if let Some((number, now)) = begun.await?.made.zip(app.reader().booking(booking.id)) {
+                finish(app, provider, &now, number, false).await?;
             }
         }
         Next::Wait(_) | Next::Nothing => {
@@ -93,20 +93,19 @@ pub async fn step(app: &App, booking: &Booking) -> Result<(), Stall> {
                 Open::change(transaction, booking, |open| open.overpaid = overpaid)
             });
             listed.await?;
-            Ok(())
         }
     }
+    Ok(None)
 }
 
 async fn capture(
     app: &App,
     provider: &dyn PaymentProvider,
     booking: &Booking,
-) -> Result<(), Stall> {
+) -> Result<Step, Stall> {
     let step = Step::new(Kind::Capture, State::Pending, booking.payment.authorised());
     let moved = STEPS.call(provider.capture(order(booking, 0, &step))).await?;
-    let number = |now: &Booking| (!now.payment.is_captured()).then_some(now.payment.steps().len());
-    Ok(record_end(app, booking, step, moved, number).await?)
+    Ok(end_of(app, booking, step, moved).await?)
 }
 
 /// `is_repeated`: somebody may have given the order already.
@@ -136,7 +135,8 @@ async fn finish(
             reported(app, booking.id, Kind::ProviderRefund, &refund).await?;
         }
     }
-    Ok(record_end(app, booking, step, moved, |now| pending(now).map(|_| number)).await?)
+    let ended = end_of(app, booking, step, moved).await?;
+    Ok(record_end(app, booking, &ended, |now| pending(now).map(|_| number)).await?)
 }
 
 fn order<'a>(booking: &'a Booking, number: usize, step: &Step) -> Order<'a> {
@@ -152,16 +152,9 @@ fn order<'a>(booking: &'a Booking, number: usize, step: &Step) -> Order<'a> {
     }
 }
 
-/// Records how a step has ended. `number` gives its number in the booking as it is then, or `None`
-/// if somebody has recorded its end already. A dispute is recorded first, so that no crash can lose it.
-async fn record_end(
-    app: &App,
-    booking: &Booking,
-    step: Step,
-    moved: Moved,
-    number: impl Fn(&Booking) -> Option<usize>,
-) -> Result<(), Error> {
-    let ended = match moved {
+/// The step as it has ended. A dispute is recorded here, before that end, so that no crash can lose it.
+async fn end_of(app: &App, booking: &Booking, step: Step, moved: Moved) -> Result<Step, Error> {
+    Ok(match moved {
         Moved::Done { reference, amount } => Step { state: State::Done, amount, reference, ..step },
         Moved::Failed => Step { state: State::Failed, ..step },
         Moved::Disputed { dispute: reference } => {
@@ -170,7 +163,17 @@ async fn record_end(
             reported(app, booking.id, Kind::Dispute, &open).await?;
             Step { state: State::Done, ..step }
         }
-    };
+    })
+}
+
+/// Records how a step has ended. `number` gives its number in the booking as it is then, or `None`
+/// if somebody has recorded its end already.
+pub(super) async fn record_end(
+    app: &App,
+    booking: &Booking,
+    ended: &Step,
+    number: impl Fn(&Booking) -> Option<usize>,
+) -> Result<(), Error> {
     let recorded = app.transact(|transaction| {
         if let Some(now) = app.reader().booking(booking.id)
             && let Some(number) = number(&now)
@@ -180,8 +183,12 @@ async fn record_end(
         Ok::<_, Error>(())
     });
     recorded.await?;
+    count_end(ended);
+    Ok(())
+}
+
+pub(super) fn count_end(ended: &Step) {
     let result = if ended.state == State::Done { "done" } else { "failed" };
     metrics::counter!("holdfast_payment_steps_total", "kind" => ended.kind.name(), "result" => result)
         .increment(1);
-    Ok(())
 }

@@ -5,6 +5,7 @@
 //! booking has one step under way at a time.
 
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+use std::pin::pin;
 use std::sync::Arc;
 
 use futures_util::StreamExt;
@@ -12,6 +13,7 @@ use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use holdfast_engine::Event;
 use holdfast_engine::booking::Booking;
+use holdfast_engine::booking::ledger::Step;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::state::arrivals::Dates;
@@ -22,9 +24,10 @@ use tokio::time::sleep_until;
 use crate::jobs::{Changes, Job, OnLoss};
 use crate::outbound::{Breaker, Retries};
 use crate::payments::Unanswered;
+use crate::payments::captures::{self, Captured, Ended};
 use crate::payments::limits::{
-    BOOKINGS_AT_ONCE, BOOKINGS_PER_TURN, CHANGED_BOOKINGS_MAX, PAYMENTS_LOOK_EVERY,
-    PROVIDER_PAUSE_MAX_MS, STEP_PAUSE_FIRST_MS, STEP_PAUSE_MAX_MS,
+    BOOKINGS_AT_ONCE, BOOKINGS_PER_TURN, CAPTURES_TOGETHER_MAX, CHANGED_BOOKINGS_MAX,
+    PAYMENTS_LOOK_EVERY, PROVIDER_PAUSE_MAX_MS, STEP_PAUSE_FIRST_MS, STEP_PAUSE_MAX_MS,
 };
 use crate::payments::settle::{self, Need, Stall};
 use crate::{App, clock};
@@ -63,13 +66,22 @@ impl Worker {
             }
             term.wake();
             show(term.busy.len(), term.failing.len());
-            let until = clock::timer() + PAYMENTS_LOOK_EVERY;
+            let mut pause = pin!(sleep_until(clock::timer() + PAYMENTS_LOOK_EVERY));
             loop {
                 term.start();
                 tokio::select! {
                     biased;
-                    () = sleep_until(until) => break,
-                    Some((booking, result)) = term.running.next() => term.ended(&booking, result),
+                    () = &mut pause => break,
+                    Some(all) = term.recording.next() => {
+                        for (booking, result) in all {
+                            term.ended(&booking, result);
+                        }
+                    }
+                    Some((booking, result)) = term.running.next() => match result {
+                        Ok(Some(capture)) => term.captured.push((booking, capture)),
+                        Ok(None) => term.ended(&booking, Ok(())),
+                        Err(stall) => term.ended(&booking, Err(stall)),
+                    },
                 }
             }
         }
@@ -93,7 +105,8 @@ fn show(waiting: usize, failing: usize) {
     metrics::gauge!("holdfast_payments_failing").set(failing as f64);
 }
 
-type Ended = (Arc<Booking>, Result<(), Stall>);
+/// A booking, and the result of [`settle::step`].
+type Stepped = (Arc<Booking>, Result<Option<Step>, Stall>);
 
 /// The work of one leadership. Every collection has at most one entry per booking, or per date of
 /// its balance.
@@ -102,7 +115,11 @@ struct Term<'a> {
     /// Those that are ready, running, or waiting for a retry. Each is looked at again afterwards.
     busy: HashSet<BookingId>,
     ready: VecDeque<BookingId>,
-    running: FuturesUnordered<BoxFuture<'a, Ended>>,
+    running: FuturesUnordered<BoxFuture<'a, Stepped>>,
+    /// They gather while earlier ones are being recorded.
+    captured: Vec<Captured>,
+    /// One at most.
+    recording: FuturesUnordered<BoxFuture<'a, Vec<Ended>>>,
     retries: BTreeSet<(LogTimeMs, BookingId)>,
     balances: BTreeSet<(LogTimeMs, BookingId)>,
     failing: HashMap<BookingId, Breaker>,
@@ -112,8 +129,18 @@ struct Term<'a> {
 
 impl<'a> Term<'a> {
     fn new(app: &'a App) -> Self {
-        let (busy, ready, running, retries, balances, failing, down) = Default::default();
-        Self { app, busy, ready, running, retries, balances, failing, down }
+        Self {
+            app,
+            busy: HashSet::new(),
+            ready: VecDeque::new(),
+            running: FuturesUnordered::new(),
+            captured: Vec::new(),
+            recording: FuturesUnordered::new(),
+            retries: BTreeSet::new(),
+            balances: BTreeSet::new(),
+            failing: HashMap::new(),
+            down: HashMap::new(),
+        }
     }
 
     fn look_at(&mut self, id: BookingId) {
@@ -160,7 +187,12 @@ impl<'a> Term<'a> {
     fn start(&mut self) {
         let app = self.app;
         let now = self.app.now_ms();
+        if self.recording.is_empty() && !self.captured.is_empty() {
+            let captured = std::mem::take(&mut self.captured);
+            self.recording.push(Box::pin(captures::record_all(app, captured)));
+        }
         while self.running.len() < BOOKINGS_AT_ONCE
+            && self.running.len() + self.captured.len() < CAPTURES_TOGETHER_MAX
             && let Some(id) = self.ready.pop_front()
         {
             let Some(booking) = app.reader().booking(id) else {

@@ -15,7 +15,7 @@ use crate::message;
 
 /// Checks an address that will be stored, and returns it trimmed and in NFC.
 pub(crate) fn check_new(pointer: &str, text: &str, check: &mut Check) -> String {
-    let email: String = text.trim().nfc().collect();
+    let email = trimmed_nfc(text);
     if let Err(detail) = split(&email).and_then(|(name, domain)| check_parts(name, domain)) {
         check.fault(pointer, "email.invalid", detail);
     }
@@ -25,11 +25,17 @@ pub(crate) fn check_new(pointer: &str, text: &str, check: &mut Check) -> String 
 /// The same for an address by which an account is looked up. Its parts are not checked, because
 /// released builds made accounts without that check.
 pub(crate) fn check_known(pointer: &str, text: &str, check: &mut Check) -> String {
-    let email: String = text.trim().nfc().collect();
+    let email = trimmed_nfc(text);
     if let Err(detail) = split(&email) {
         check.fault(pointer, "email.invalid", detail);
     }
     email
+}
+
+/// ASCII is in NFC already, and needs none of Unicode's tables.
+fn trimmed_nfc(text: &str) -> String {
+    let text = text.trim();
+    if text.is_ascii() { text.to_owned() } else { text.nfc().collect() }
 }
 
 /// The name and the domain, or what is wrong.

@@ -1,5 +1,6 @@
 //! What works, and what has to wait, while the log of a cluster still has the first rules.
 
+use holdfast_server::client::Request;
 use holdfast_testkit::receiver::Receiver;
 use serde_json::json;
 
@@ -28,6 +29,12 @@ async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_f
     ] {
         let path = format!("/v1/bookings/{id}/{what}");
         desk.post(&path, "k", &body).await.refuses(503, "engine.upgrading");
+    }
+    for (query, file) in
+        [("?all_or_none=true", "hotel"), ("?decimal=comma", "hotel"), ("", "PK\x03\x04")]
+    {
+        let request = Request::post(format!("/v1/hotels/{}/inventory/import{query}", hotel.id));
+        desk.send(request.key("k").bytes("text/csv", file)).await.refuses(503, "engine.upgrading");
     }
     let receiver = Receiver::start().await;
     let webhook = json!({"url": receiver.url, "types": ["payment.*"]});

@@ -147,7 +147,12 @@ async fn a_file_that_cannot_be_read_or_is_for_another_hotel_changes_nothing() {
     let large = part("a.csv", &csv.repeat(15_000));
     for (media_type, body, status, code) in [
         ("application/pdf", csv.clone(), 415, "request.media_type"),
-        (FORM, part("a.pdf", &csv).replace("vnd.ms-excel", "pdf") + "--cut--", 415, "request.media_type"),
+        (
+            FORM,
+            part("a.pdf", &csv).replace("vnd.ms-excel", "pdf") + "--cut--",
+            415,
+            "request.media_type",
+        ),
         (FORM, large.clone(), 400, "request.malformed"),
         (FORM, large + &part("b.csv", &csv) + "--cut--", 400, "request.malformed"),
     ] {

@@ -34,9 +34,11 @@ async fn a_row_writes_neither_more_than_it_names_nor_something_else() {
         (format!(",ซูพีเรีย /  SUPERIOR,,{room},,yes"), Some("ari.name_mismatch")),
         (format!(",Room 0,ประหยัด,{room},{plan},yes"), Some("ari.name_mismatch")),
         ("Other,,,,,yes".to_owned(), Some("ari.name_mismatch")),
-        (",Superior,,,,yes".to_owned(), Some("ari.room_type_required")),
+        (",Superior,,,,no".to_owned(), None),
+        (",Former,,,,yes".to_owned(), Some("ari.room_type_required")),
         (",,Saver,,,yes".to_owned(), Some("ari.room_type_required")),
-        (format!(",Room 0,Rate,{room},,yes"), Some("ari.rate_plan_required")),
+        (format!(",Room 0,Rate,{room},,no"), None),
+        (format!(",Room 0,Former,{room},,yes"), Some("ari.rate_plan_required")),
         (format!("Former,Former,Former,{room},{plan},no"), None),
     ];
     let mut file =
@@ -62,6 +64,12 @@ async fn a_row_writes_neither_more_than_it_names_nor_something_else() {
     assert_eq!(codes, rows.iter().filter_map(|row| row.1).collect::<Value>());
     assert_eq!(job["errors"][0]["column"], 5, "{job}");
     assert_eq!(digest().await, before);
+
+    // A name without its id selects what it names, and no more.
+    let file =
+        format!("room_type_name,rate_plan_name,from,to,closed\nRoom 0,Rate,{night},{night},yes");
+    let job = partner.import(&partner.file("?dry_run=true", CSV, file)).await;
+    assert!(job["changes_total"] == 1 && job["changes"][0]["rate_plan"] == *plan, "{job}");
 }
 
 #[tokio::test]
@@ -107,11 +115,21 @@ async fn a_file_that_breaks_after_its_first_rows_writes_none_of_them() {
     let csv = partner.deltas([(0, "1"), (1, "1")]);
     let mut cut = packed(csv.clone());
     cut.truncate(cut.len() - 4);
-    let endless = packed(csv + &"\n".repeat(2_000));
-    for (file, code) in [(cut, "ari.gzip"), (endless, "ari.blank_lines")] {
-        let request = partner.file("", CSV, file).header(CONTENT_ENCODING, "gzip");
+    let room_type = &partner.hotel.room_types[0].id;
+    let night = partner.hotel.night(0);
+    let line = json!({"room_type": room_type, "from": night, "to": night, "allotment_delta": 1});
+    let blank = "\n".repeat(2_000);
+    let endless = packed(format!("{line}{blank}"));
+    for (media_type, file, code) in
+        [(CSV, cut, "ari.gzip"), ("application/x-ndjson", endless, "ari.blank_lines")]
+    {
+        let request = partner.file("", media_type, file).header(CONTENT_ENCODING, "gzip");
         let job = partner.import(&request).await;
         assert!(job["failure"]["code"] == code && job["counts"]["lines"] == 0, "{job}");
     }
     assert_eq!(partner.allotments().await, [ROOMS; NIGHTS]);
+
+    // A spreadsheet saves its formatted empty rows, so a table may have many more of them.
+    let job = partner.import(&partner.file("", CSV, csv + &blank)).await;
+    assert!(job["status"] == "done" && job["counts"]["applied"] == 2, "{job}");
 }

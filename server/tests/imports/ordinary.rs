@@ -57,7 +57,9 @@ fn workbook(nights: [Date; 3]) -> Vec<u8> {
     let format = Format::new().set_num_format("dd/mm/yyyy");
     let serial = |night: Date| night.since(date(1899, 12, 30)).unwrap().get_days();
     let [third, fourth, late] = nights.map(serial);
-    for (row, from, to, rooms, price) in [(1, third, fourth, 7, 2400.0), (2, late, late, 5, 13250.5)] {
+    for (row, from, to, rooms, price) in
+        [(1, third, fourth, 7, 2400.0), (2, late, late, 5, 13250.5)]
+    {
         sheet.write_string(row, 0, "Garden Villa").unwrap();
         sheet.write_number_with_format(row, 1, from, &format).unwrap();
         sheet.write_number_with_format(row, 2, to, &format).unwrap();
@@ -74,9 +76,10 @@ async fn an_ordinary_file_leaves_the_calendar_of_a_clean_one() {
     let nights = nights(&partner.hotel);
     let [third, fourth, late] = nights;
     let clean = table(HEADER, nights, |night| night.to_string());
-    let thai = table(HEADER, nights, |it| format!("{}/{}/{}", it.day(), it.month(), it.year() + 543))
-        .replace("Garden Villa,Flexible", "การ์เด้นวิลล่า,ยืดหยุ่น")
-        .replace("2400.00", "\"฿2,400.00\"");
+    let thai =
+        table(HEADER, nights, |it| format!("{}/{}/{}", it.day(), it.month(), it.year() + 543))
+            .replace("Garden Villa,Flexible", "การ์เด้นวิลล่า,ยืดหยุ่น")
+            .replace("2400.00", "\"฿2,400.00\"");
     let spelt = table(HEADER, nights, |it| it.strftime("%-d %B %Y").to_string());
     let unicode = format!("\u{feff}{}", spelt.replace(',', "\t").replace('\n', "\r\n"));
     let month_first = table(HEADER, nights, |it| it.strftime("%-m/%-d/%Y").to_string())
@@ -130,8 +133,12 @@ async fn a_file_with_two_readings_writes_nothing_until_its_sender_chooses_one() 
     };
     for (file, code, answer) in [
         (file("Rate", "%d/%m/%Y", "900"), "date.ambiguous", "dates=dmy"),
-        (file("Quota B", "%F", "3"), "csv.unknown_header", "columns=Quota+B:allotment"),
-        (file("Available Rooms", "%F", "4"), "csv.ambiguous_header", "columns=Available+Rooms:available"),
+        (file("Bucket", "%F", "3"), "csv.unknown_header", "columns=Bucket:allotment"),
+        (
+            file("Available Rooms", "%F", "4"),
+            "csv.ambiguous_header",
+            "columns=Available+Rooms:available",
+        ),
     ] {
         let before = digest(&partner).await;
         let job = partner.import(&partner.file("", CSV, file.clone())).await;

@@ -98,8 +98,16 @@ pub async fn create(
         let key = &|meaning: &[u8]| key.bind(node.sealer(), &principal, &meaning);
         let dry_run = params.dry_run;
         let digest = params.digest.as_deref();
-        let import =
-            ImportRequest { principal: &principal, hotel, reading, instructions, dry_run, digest, language, key };
+        let import = ImportRequest {
+            principal: &principal,
+            hotel,
+            reading,
+            instructions,
+            dry_run,
+            digest,
+            language,
+            key,
+        };
         node.imports.accept(import, body.source().await?).await
     };
     let done = state.detached(work).await?;

@@ -333,9 +333,11 @@ fn own(operation: Operation) -> &'static [Codes] {
         UndoCalendarEdit => {
             &[&["calendar.refused", "calendar.undo_invalid", "precondition.failed"]]
         }
-        CreateImport => {
-            &[FILES, UPLOAD, &["currency.unknown", "engine.upgrading", "precondition.failed", "upload.missing"]]
-        }
+        CreateImport => &[
+            FILES,
+            UPLOAD,
+            &["currency.unknown", "engine.upgrading", "precondition.failed", "upload.missing"],
+        ],
         GetImportReport => &[FILES, &["import.file_lost", "import.running"]],
         CreateUpload => &[FILES],
         SendUpload => &[FILES, UPLOAD],

@@ -247,7 +247,12 @@ impl Imports {
             self.files.discard(writer.file().chunks().collect()).await;
             return Err(error);
         }
-        Ok(Received { file: writer.file(), hash: hash.finalize().into(), start, _transfer: transfer })
+        Ok(Received {
+            file: writer.file(),
+            hash: hash.finalize().into(),
+            start,
+            _transfer: transfer,
+        })
     }
 
     /// Deletes the file unless the transaction has recorded it, or may have.

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use bincode::{Decode, Encode};
-use holdfast_api_types::ari::format::{Choices, Context, Hotels};
+use holdfast_api_types::ari::format::{Choices, Context, Format, Options, Survey, SurveyStep};
 use holdfast_api_types::import::Understood;
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::typed::{folded, is_date};
@@ -38,12 +38,37 @@ impl Findings {
         let chosen = columns.filter_map(|column| {
             let heading = folded(&column.heading);
             let (_, meaning) = choices.columns.iter().find(|(it, _)| folded(it) == heading)?;
-            // Programs and exports rely on the names of fields, and positions and dates are of one file.
-            let is_reserved = Choices::is_meaning(&heading) || heading.starts_with('#') || is_date(&column.heading);
-            Some((column.heading.clone(), (!is_reserved).then(|| meaning.clone())))
+            let lasts = self.is_lasting(&column.heading, meaning);
+            Some((column.heading.clone(), lasts.then(|| meaning.clone())))
         });
         chosen.collect()
     }
+
+    fn is_lasting(&self, heading: &str, meaning: &str) -> bool {
+        // Programs and exports rely on the names of fields, and positions and dates are of one file.
+        let is_reserved =
+            Choices::is_meaning(&folded(heading)) || heading.starts_with('#') || is_date(heading);
+        // While nothing is sold, this choice does not say which of the two the hotel means.
+        let answers_nothing =
+            self.circumstances.0.is_unsold && meaning == "allotment" && may_be_rooms_left(heading);
+        !is_reserved && !answers_nothing
+    }
+}
+
+/// Whether the reader asks about this heading as it does about "Available Rooms".
+fn may_be_rooms_left(heading: &str) -> bool {
+    let options = Options { format: Format::Csv, ..Options::default() };
+    let mut survey = Survey::new(options, &Choices::default(), Context::default());
+    let table = format!("room_type,date,\"{}\"\nx,2000-01-01,1\n", heading.replace('"', "\"\""));
+    survey.push(table.into());
+    loop {
+        match survey.step() {
+            Ok(SurveyStep::Pause) => {}
+            Ok(SurveyStep::NeedInput) => survey.finish(),
+            Ok(SurveyStep::End(_)) | Err(_) => break,
+        }
+    }
+    survey.understood().columns.iter().any(|it| it.candidates == ["allotment", "available"])
 }
 
 /// What the reading of a file depends on, and may change while a job runs.
@@ -84,6 +109,28 @@ impl Circumstances {
             is_unsold: self.is_unsold,
             version: Some(position_text(self.index)),
             remembered_columns: self.remembered_columns.clone(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_choice_is_remembered_only_if_it_says_something_about_later_files() {
+        for (heading, meaning, is_unsold, lasts) in [
+            ("Bucket", "allotment", true, true),
+            ("Available Rooms", "allotment", true, false),
+            ("Available Rooms", "allotment", false, true),
+            ("Available Rooms", "available", true, true),
+            ("Price", "ignore", false, false),
+            ("#3", "price", false, false),
+            ("2027-08-03", "allotment", false, false),
+        ] {
+            let circumstances = Json(Circumstances { is_unsold, ..Circumstances::default() });
+            let findings = Findings { circumstances, understood: Json(None) };
+            assert_eq!(findings.is_lasting(heading, meaning), lasts, "{heading} {is_unsold}");
         }
     }
 }

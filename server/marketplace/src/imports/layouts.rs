@@ -3,7 +3,9 @@
 use holdfast_engine::Principal;
 use holdfast_engine::codec::{Encode, decode, encode};
 
+use crate::imports::findings::Findings;
 use crate::imports::inbox::Imported;
+use crate::imports::instructions::Instructions;
 use crate::imports::job::{Job, Page};
 use crate::imports::queue::Queue;
 use crate::registry::Row;
@@ -49,4 +51,16 @@ fn a_stored_queue_stays_readable() {
     let upload = &queue.uploads[0];
     assert_eq!([upload.id.0, upload.partner.0, upload.share.0], [3, 4, 5]);
     assert_eq!([upload.bytes, upload.expires_ms.0], [6, 7]);
+}
+
+#[test]
+fn stored_instructions_and_findings_stay_readable() {
+    let instructions: Instructions = read(80, (r#"{"columns":{"Net":"price"}}"#, false));
+    assert!(!instructions.is_default());
+    assert!(Instructions::default().meaning().is_empty(), "released requests keep their keys");
+
+    let understood =
+        r#"{"sheets":[],"is_grid":true,"columns":[],"skipped_rows":[],"skipped_count":0}"#;
+    let findings: Findings = read(81, (r#"{"is_line_by_line":true,"index":7}"#, understood));
+    assert!(findings.circumstances.0.is_line_by_line && findings.understood.0.unwrap().is_grid);
 }

@@ -51,6 +51,7 @@ pub enum Verdict {
 enum Purpose<'a> {
     /// A dry run against the hotel's values with this digest, perhaps after another one.
     Review { digest: &'a str, after: Option<ImportId> },
+    /// The import itself.
     Import { is_all_or_none: bool },
 }
 
@@ -82,7 +83,8 @@ impl Imports {
         choices.sheet.take_if(|name| understood.sheets.iter().all(|sheet| sheet.name != *name));
         let said = std::mem::take(&mut choices.columns);
         // In another encoding, the headings are others too.
-        let listed = if choices.charset == earlier.charset { understood.columns } else { Vec::new() };
+        let listed =
+            if choices.charset == earlier.charset { understood.columns } else { Vec::new() };
         for column in listed {
             let read_as = column.field.as_deref().unwrap_or(Choices::IGNORE);
             // What was only left as it is must not be remembered: it would never be asked about.
@@ -122,7 +124,8 @@ impl Imports {
         if self.has_upload(request.hotel.partner, shown.upload)?
             && self.has_hotel_changed(request, &shown).await?
         {
-            let again = self.review(request, shown.upload, choices.clone(), Some(shown.job)).await?;
+            let again =
+                self.review(request, shown.upload, choices.clone(), Some(shown.job)).await?;
             let before = Arc::clone(&self).hash_of_report(&request.caller, shown.job).await?;
             let now = Arc::clone(&self).hash_of_report(&request.caller, again.job).await?;
             if now.is_none() || now != before {
@@ -149,8 +152,10 @@ impl Imports {
     ) -> Result<bool, Error> {
         let now = Circumstances::now(&self.app, &request.hotel)?;
         let findings = self.app.row::<Findings>(shown.job.0)?;
-        let reads_alike = findings.map_or(now.is_line_by_line, |it| it.circumstances.0.reads_like(&now));
-        Ok(!reads_alike || self.digest_of_hotel(&request.caller, request.hotel.id).await? != shown.digest)
+        let reads_alike =
+            findings.map_or(now.is_line_by_line, |it| it.circumstances.0.reads_like(&now));
+        Ok(!reads_alike
+            || self.digest_of_hotel(&request.caller, request.hotel.id).await? != shown.digest)
     }
 
     pub(super) async fn digest_of_hotel(

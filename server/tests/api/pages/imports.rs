@@ -27,7 +27,8 @@ impl Portal {
              {file}\r\n--cut--\r\n"
         );
         let request = Request::post(format!("{}/upload", self.import));
-        let reply = self.browser.send(request.bytes("multipart/form-data; boundary=cut", body)).await;
+        let reply =
+            self.browser.send(request.bytes("multipart/form-data; boundary=cut", body)).await;
         self.ended(&reply).await
     }
 
@@ -68,20 +69,24 @@ async fn the_page_asks_once_for_a_column_and_every_time_for_the_order_of_dates()
     assert_eq!(app.admin().post(approve, key(), &json!({})).await.unwrap().status, 200);
     let partner = api(&app).await.0;
     let hotel = Hotel::open(&partner, &app.admin(), &[5], 45).await;
-    let mut portal = Portal { browser, partner, import: format!("/partner/hotels/{}/import", hotel.id) };
+    let mut portal =
+        Portal { browser, partner, import: format!("/partner/hotels/{}/import", hotel.id) };
     let has_two_readings = |night: &usize| {
         let date = hotel.night(*night);
         date.day() <= 12 && date.day() != date.month()
     };
     let night = (0..45).find(has_two_readings).unwrap();
     let file = |dates: &str, rooms: &str| {
-        format!("Room Type,Date,Quota B,Rate\nRoom 0,{},{rooms},99", hotel.night(night).strftime(dates))
+        format!(
+            "Room Type,Date,Bucket,Rate\nRoom 0,{},{rooms},99",
+            hotel.night(night).strftime(dates)
+        )
     };
     let allotment = async |partner: &Client| hotel.inventory(partner).await[&(0, night)].allotment;
 
     let page = portal.upload(&file("%d/%m/%Y", "8")).await;
-    assert!(page.contains("What does the column C (Quota B) mean?"), "{page}");
-    let answers = [("dates", "dmy"), ("column:Quota B", "allotment"), ("column:Rate", "ignore")];
+    assert!(page.contains("What does the column C (Bucket) mean?"), "{page}");
+    let answers = [("dates", "dmy"), ("column:Bucket", "allotment"), ("column:Rate", "ignore")];
     let page = portal.submit(&page, "/check", &answers).await;
     assert!(!page.contains(QUESTIONS) && page.contains("Changes 1 to 1 of 1"), "{page}");
     assert_eq!(allotment(&portal.partner).await, 5);

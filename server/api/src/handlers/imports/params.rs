@@ -1,11 +1,9 @@
 //! The parameters of an import and of its report.
 
-use std::collections::BTreeMap;
-
+use holdfast_api_hot::ari::options;
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::ari::format::limits::{COLUMNS_LISTED_MAX, LABEL_BYTES_MAX};
+use holdfast_api_types::ari::format::limits::LABEL_BYTES_MAX;
 use holdfast_api_types::ari::format::{Charset, Choices};
-use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::typed::DecimalMark;
 use holdfast_marketplace::imports::Instructions;
@@ -79,30 +77,8 @@ impl Params {
             dates: None,
             decimal: self.decimal,
             sheet: self.sheet.clone(),
-            columns: self.columns()?,
+            columns: options::columns(&self.columns)?,
         };
         Ok(Instructions::new(choices, self.all_or_none))
-    }
-
-    fn columns(&self) -> Result<BTreeMap<String, String>, Problem> {
-        let mut columns = BTreeMap::new();
-        for text in &self.columns {
-            let pair = text.rsplit_once([':', '=']).filter(|(heading, meaning)| {
-                (1..=LABEL_BYTES_MAX).contains(&heading.len()) && Choices::is_meaning(meaning)
-            });
-            let is_new = pair.is_some_and(|(heading, meaning)| {
-                columns.insert(heading.to_owned(), meaning.to_owned()).is_none()
-            });
-            if !is_new || columns.len() > COLUMNS_LISTED_MAX {
-                let detail = message!(
-                    "must be `Heading:field` or `Heading:ignore`, for at most {most} different \
-                     headings; the fields are `{names}`",
-                    most = COLUMNS_LISTED_MAX,
-                    names = Choices::fields().collect::<Vec<_>>().join("`, `")
-                );
-                return Err(Problem::field("?columns", "field.invalid", detail));
-            }
-        }
-        Ok(columns)
     }
 }

@@ -127,7 +127,8 @@ impl<'a> Lines<'a> {
         let is_imported = !job.dry_run && !matches!(self.end, Some(Err(_)));
         let chosen = if is_imported { findings.to_remember(&self.choices) } else { Vec::new() };
         let recorded = app.transact(|transaction| {
-            let is_claimed = transaction.get::<Job>(job.file.id)?.is_some_and(|it| it.end.is_none());
+            let is_claimed =
+                transaction.get::<Job>(job.file.id)?.is_some_and(|it| it.end.is_none());
             // The next run reads what the other one has found.
             if !is_claimed || transaction.get::<Findings>(job.file.id)?.is_some() {
                 return Err(crate::Error::VersionMismatch);

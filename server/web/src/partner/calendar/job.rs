@@ -68,7 +68,16 @@ pub async fn page(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) 
     }
     let summary = job.understood.as_ref().map(|understood| Summary { ctx: &ctx, understood });
     let correction = file.as_ref().and_then(|file| Correction::of(&ctx, &job, file, &chosen));
-    ctx.render(&Page { ctx: &ctx, hotel: &hotel, job: &job, file, summary, correction, changes, page })
+    ctx.render(&Page {
+        ctx: &ctx,
+        hotel: &hotel,
+        job: &job,
+        file,
+        summary,
+        correction,
+        changes,
+        page,
+    })
 }
 
 pub async fn report(ctx: PageContext, Path((hotel, job)): Path<(String, String)>) -> Answer {

@@ -80,7 +80,7 @@ impl Summary<'_> {
         facts.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }
 
-    /// Its letters, its heading, an example, and what became of it.
+    /// The name of each, an example, and what became of it.
     fn columns(&self) -> Vec<(String, &str, String)> {
         let ctx = self.ctx;
         let columns = self.understood.columns.iter().map(|column| {
@@ -127,7 +127,8 @@ impl<'a> Correction<'a> {
 
         let dates = form.f.select("dates", ctx.t("In your file, 01/04/2027 means"));
         let dates = dates.option("", ctx.t("What the other dates in the file show"));
-        let orders = [DateOrder::Dmy, DateOrder::Mdy].map(|it| (ctx.code(it), order_label(ctx, it)));
+        let orders =
+            [DateOrder::Dmy, DateOrder::Mdy].map(|it| (ctx.code(it), order_label(ctx, it)));
         form.add(dates.options(orders).value(ctx.code(chosen.dates)), cause.starts_with("date."));
 
         let marks = [DecimalMark::Point, DecimalMark::Comma];
@@ -138,7 +139,8 @@ impl<'a> Correction<'a> {
 
         if understood.sheets.is_empty() {
             let charset = form.f.select("charset", ctx.t("Encoding")).option("", from_file);
-            let charset = charset.options(Charset::ALL.map(|it| (it.name(), charset_label(ctx, it))));
+            let charset =
+                charset.options(Charset::ALL.map(|it| (it.name(), charset_label(ctx, it))));
             form.add(charset.value(ctx.code(chosen.charset)), cause.starts_with("text."));
         } else {
             let names: Vec<_> = understood.sheets.iter().map(|it| (&it.name, &it.name)).collect();

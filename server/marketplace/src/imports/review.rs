@@ -132,6 +132,10 @@ impl Imports {
                 return Ok(Verdict::ReviewAgain(again));
             }
         }
+        // Before rules 2, a file whose dry run has rejected nothing is written row by row.
+        let tried = self.view(&request.caller, shown.job).await?.counts;
+        let is_clean = tried.complete && tried.rejected == 0;
+        let is_all_or_none = is_all_or_none && (self.app.reader().rules().at_least(2) || !is_clean);
         let purpose = Purpose::Import { is_all_or_none };
         Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, choices, purpose).await?))
     }

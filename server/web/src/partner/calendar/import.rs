@@ -80,8 +80,8 @@ pub async fn spreadsheet(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 
 async fn export(ctx: &PageContext, caller: &Principal, hotel: &Hotel) -> Answer {
     let named = hotel.id.to_string();
-    let from = ctx.param("from");
-    let to = ctx.param("to");
+    let from = ctx.date_param("from")?.map(|night| night.to_string());
+    let to = ctx.date_param("to")?.map(|night| night.to_string());
     let from = from.as_deref();
     let to = to.as_deref();
     let selected = Selected { hotel: Some(&named), room_type: None, from, to };

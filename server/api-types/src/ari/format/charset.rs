@@ -93,7 +93,8 @@ impl CharsetEvidence {
         let single_byte = charset.filter(|it| !matches!(it, Charset::Utf8 | Charset::Utf16));
         if let Ok(line) = str::from_utf8(bytes) {
             let is_ascii = line.is_ascii();
-            let is_telling = |it| matches!(it, '\u{e01}'..='\u{e5b}' | '\u{2000}'..='\u{20cf}');
+            let is_telling =
+                |it: char| matches!(it, '\u{e01}'..='\u{e5b}' | '\u{2000}'..='\u{20cf}');
             let is_sure = !is_ascii && line.contains(is_telling);
             self.may_be_utf8 |= !is_ascii;
             self.is_surely_utf8 |= is_sure;
@@ -145,7 +146,7 @@ impl CharsetEvidence {
                 is_letter(bytes[..end].last()) || is_letter(bytes.get(end + run.len()));
             end += run.len();
             match run {
-                [..=0xA0, ..] => {}
+                [0..=0xA0, ..] => {}
                 // `£`, `¥`, and what in Thai would be a vowel or a tone mark on its own.
                 [0xA3 | 0xA5 | 0xE0..=0xEF] => self.western += 1,
                 [_] | [_, _] if touches_latin => self.western += 1,

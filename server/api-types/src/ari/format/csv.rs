@@ -55,4 +55,4 @@ pub fn inert(text: &str) -> Cow<'_, str> {
 }
 
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;

@@ -122,8 +122,6 @@ impl Decoder {
         }
         let Some((row, why)) = &mut self.refused else { return self.table_line() };
         let Some(number) = row.take() else { return Step::Broken(why.clone()) };
-        // The refusal has its place already.
-        self.header.take_if(|_| self.options.is_workbook);
         Step::Line(Parsed { number, seq: None, line: Err(why.clone()) })
     }
 

@@ -52,8 +52,8 @@ impl Splitter {
             bounds.blank_lines = EMPTY_ROWS_MAX;
         }
         let fillers: &[u8] = match format {
-            Format::Csv if is_line_by_line => b" \t\r\x0c,;",
-            Format::Csv => b" \t,;|",
+            Format::Csv if is_line_by_line => b" \t\r\n\x0c,;",
+            Format::Csv => b" \t\r\n,;|",
             _ => b" \t\r\n\x0c",
         };
         Self {

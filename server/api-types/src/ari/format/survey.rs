@@ -46,7 +46,6 @@ struct Evidence {
 }
 
 #[derive(Debug)]
-#[allow(clippy::large_enum_variant, reason = "a survey ends once")]
 pub enum SurveyStep {
     /// A turn's work is done: let other work run, then go on.
     Pause,

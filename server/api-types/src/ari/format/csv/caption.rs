@@ -42,7 +42,7 @@ impl Caption {
 }
 
 /// As in "Rates in USD" or "Rates (USD)". `ALL` and `TOP` are codes too, but not in "ALL RATES".
-fn named_currency(text: &str) -> Option<Currency> {
+pub fn named_currency(text: &str) -> Option<Currency> {
     let is_gap = |it: char| it.is_whitespace() || it.is_ascii_punctuation();
     let words = text.split(is_gap).filter(|word| !word.contains(char::is_lowercase));
     let is_word = |word: &&str| ["ALL", "TOP", "CUP", "TRY", "MAD", "BOB", "PEN"].contains(word);

@@ -37,7 +37,7 @@ impl Row<'_> {
         if own.is_some() {
             return Some(Kind { at, role: if is_kind { role } else { Role::Unknown }, currency });
         }
-        // Many plans are called `BAR` or `Room Rate`, so a price alone does not show a kind.
+        // Here, `BAR` names a plan even if the hotel has none of that name.
         let is_plan = !is_kind
             || role == PRICE && typed::folded(text) == "bar"
             || self.hotel(reading).is_none_or(|hotel| hotel.has_rate_plan(text));

@@ -137,7 +137,8 @@ const MOST_WORDS: usize = 12;
 static ROLES: LazyLock<HashMap<String, Role>> = LazyLock::new(|| {
     let chosen = Role::choosable().filter(|role| *role != Role::Cell);
     let fields = chosen.filter_map(|role| Some((key(role.field()?), role)));
-    let others = HEADINGS.iter().flat_map(|(role, all)| all.split('|').map(|it| (key(it), *role)));
+    let others =
+        HEADINGS.iter().flat_map(|(role, all)| all.split('|').map(move |it| (key(it), *role)));
     let mut roles: HashMap<_, _> = fields.chain(others).collect();
     // Only the exact name has the meaning of the field.
     roles.insert("available".to_owned(), Role::RoomsLeft);

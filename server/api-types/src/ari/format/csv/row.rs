@@ -83,8 +83,10 @@ impl<'a> Row<'a> {
                     .map_err(|it| located(it, role, at))?;
             }
         }
-        if let (Some(sheet), true) = (&table.sheet, table.is_sheet_room_type) {
-            line.room_type = Some(sheet.name.as_str().into());
+        match &table.sheet {
+            Some(it) if table.is_sheet_room_type => line.room_type = Some(it.name.as_str().into()),
+            Some(it) if table.is_sheet_rate_plan => line.rate_plan = Some(it.name.as_str().into()),
+            _ => {}
         }
         let (Some(at), Some(across)) = (cell, table.across) else { return Ok(()) };
         let heading = table.headings[at].as_str();
@@ -237,8 +239,14 @@ impl<'a> Row<'a> {
         if stated.is_none() && reading.options.currency.is_none() {
             line.currency = Some(currency.code().to_owned().into());
         }
-        let implied =
-            || DecimalMark::implied(self.table.separator, text, iso4217::exponent(currency)?);
+        let decimals = iso4217::exponent(currency);
+        if decimals == Some(2)
+            && reading.options.decimal != Some(DecimalMark::Comma)
+            && let Some(minor) = values::plain_hundredths(text)
+        {
+            return Ok(minor);
+        }
+        let implied = || DecimalMark::implied(self.table.separator, text, decimals?);
         typed::money(text, currency, reading.options.decimal.or_else(implied))
     }
 }

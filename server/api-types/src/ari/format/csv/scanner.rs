@@ -204,7 +204,7 @@ impl Scanner {
         let is_text = !self.reading.options.is_workbook;
         let others = self.hinted.into_iter().chain(*b"|\t;").filter(|_| is_text);
         let mut tables = Vec::new();
-        for separator in others.chain([b',']) {
+        for separator in others.chain(*b",") {
             if self.split(separator).is_ok() {
                 tables.push(self.read_table(separator));
             }

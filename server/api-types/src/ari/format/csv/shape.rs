@@ -53,6 +53,9 @@ impl Row<'_> {
             let may_skip = reading.has_survey && table.position(Column::Seq).is_none();
             return may_skip && table.has_values() && !self.filled().any(|at| is_value(&at));
         }
+        if typed::is_number(self.field(Column::Seq)) {
+            return false;
+        }
         let Some(first) = self.filled().next() else { return true };
         let label = self.cell(first);
         if self.filled().nth(1).is_none() {
@@ -77,10 +80,10 @@ impl Row<'_> {
                 || !(has_values || is_meant || self.filled().any(|at| is_id(self.cell(at))));
         }
         let is_placed = self.filled().any(|at| role(at).is_target() || role(at).is_date());
-        let is_meant = typed::is_number(self.field(Column::Seq))
-            || typed::is_date(self.field(Column::To)) && self.filled().any(|at| is_value(&at))
-            || reading.is_room_type(self.field(Column::RoomType))
-            || looks_like_values(self.text);
+        let is_meant = looks_like_values(self.text)
+            || self.filled().any(|at| is_value(&at))
+                && (typed::is_date(self.field(Column::To))
+                    || reading.is_room_type(self.field(Column::RoomType)));
         !(is_meant || has_values && is_placed)
     }
 

@@ -2,7 +2,7 @@
 
 use holdfast_engine::money::Currency;
 
-use super::caption::is_total;
+use super::caption::{is_total, named_currency};
 use super::headings::{key, meaning, shortened};
 use super::row::no_currency;
 use super::{Column, Reading, Role};
@@ -44,7 +44,9 @@ pub struct Table {
     pub across: Option<Across>,
     /// The field that the sender has chosen for the cells of a grid.
     pub chosen_kind: Option<Role>,
+    /// What the sheet's name stands for, in a table that has no such column.
     pub is_sheet_room_type: bool,
+    pub is_sheet_rate_plan: bool,
     /// The currency that a heading names.
     pub currency: Option<Currency>,
     pub unit: Option<PriceUnit>,
@@ -79,8 +81,11 @@ impl Table {
                 continue;
             }
             let (role, currency) = meaning(heading);
-            table.currency = table.currency.or(currency);
-            table.roles.push(chosen.unwrap_or_else(|| reading.settled(heading, role)));
+            let role = chosen.unwrap_or_else(|| reading.settled(heading, role));
+            if matches!(role, Role::Field(column) if column.unit().is_some()) {
+                table.currency = table.currency.or(currency).or_else(|| named_currency(heading));
+            }
+            table.roles.push(role);
         }
         if table.across.is_some() {
             table.arrange_grid()
@@ -88,8 +93,14 @@ impl Table {
             table.arrange_list(reading)
         }
         table.pair_ids_with_names();
-        if let (Some(sheet), false) = (&table.sheet, table.names_room_type()) {
-            table.is_sheet_room_type = reading.is_room_type(&sheet.name);
+        if let Some(sheet) = &table.sheet
+            && let Some(hotel) = reading.context.hotels.find("", "")
+        {
+            let names_plan = table.has(RATE_PLAN) || table.has(Role::Field(Column::RatePlanName));
+            let names_room_type = table.names_room_type();
+            table.is_sheet_room_type = !names_room_type && hotel.has_room_type(&sheet.name);
+            table.is_sheet_rate_plan =
+                names_room_type && !names_plan && hotel.has_rate_plan(&sheet.name);
         }
         let indexed = table.index().and_then(|()| table.check_complete(reading));
         table.fault = table.fault.take().or(indexed.err());

@@ -32,6 +32,15 @@ pub fn whole(text: &str, mark: Option<DecimalMark>) -> Result<i64, Refusal> {
     text.parse().or_else(|_| typed::number(text, 0, mark))
 }
 
+/// A price as programs write it, such as `1500.00`, which need not pass the general parser.
+pub fn plain_hundredths(text: &str) -> Option<i64> {
+    let [whole @ .., b'.', tenths, hundredths] = text.as_bytes() else { return None };
+    let append =
+        |sum: i64, digit: &u8| digit.is_ascii_digit().then(|| sum * 10 + i64::from(digit - b'0'));
+    let fits = (1..=12).contains(&whole.len());
+    fits.then(|| whole.iter().chain([tenths, hundredths]).try_fold(0, append))?
+}
+
 /// A price in minor units. `1500.00` is refused: its writer surely meant major units.
 pub fn minor(text: &str, mark: Option<DecimalMark>) -> Result<i64, Refusal> {
     text.parse().or_else(|_| {

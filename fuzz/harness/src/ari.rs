@@ -1,16 +1,20 @@
 //! What the targets for ARI input share: a hotel, a way to drive the decoder, and the round trip
 //! through the engine and its exports.
 
-use std::sync::LazyLock;
+use std::collections::HashMap;
+use std::sync::{Arc, LazyLock};
 
 use holdfast_api_types::ari::format::{
-    Bounds, Decoder, Export, Format, Names, Options, Selection, Step,
+    Bounds, Choices, Context, Decoder, Export, Format, Hotels, Names, Options, Selection, Step,
+    Survey, SurveyStep,
 };
 use holdfast_api_types::ari::{ExportFormat, Refusal};
+use holdfast_api_types::import::Understood;
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::problem::codes;
 use holdfast_engine::Reader;
 use holdfast_engine::ari::{Line, LineOutcome};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 
 use crate::input::pieces;
@@ -79,17 +83,63 @@ impl Decoded {
 pub fn decode(options: Options, input: &[u8]) -> Decoded {
     let whole = decode_pieces(options, [input]);
     assert_eq!(decode_pieces(options, pieces(input)), whole, "the cuts matter");
-    assert!(whole.rows.is_sorted_by(|one, next| one.number < next.number));
-    let refusals = whole.rows.iter().filter_map(|row| row.resolved.as_ref().err());
-    for Refusal { code, .. } in refusals.chain(&whole.broken) {
-        let known = codes::find(codes::LINES, code).or_else(|| codes::problem(code));
-        assert!(known.is_some(), "undocumented: {code}");
-    }
+    // The lines of a grid share the number of their row.
+    let step = usize::from(options.format != Format::Csv);
+    assert!(whole.rows.is_sorted_by(|one, next| one.number + step <= next.number));
+    check_codes(&whole);
     whole
 }
 
+/// Surveys and decodes a file of the hotel, whole and in pieces, which must give the same.
+pub fn import(options: Options, input: &[u8]) -> Decoded {
+    let whole = import_pieces(options, &[input]);
+    let cut: Vec<_> = pieces(input).collect();
+    assert_eq!(import_pieces(options, &cut), whole, "the cuts matter");
+    check_codes(&whole.0);
+    whole.0
+}
+
+fn import_pieces(options: Options, pieces: &[&[u8]]) -> (Decoded, Understood) {
+    let codes = |hotel: &Hotel| {
+        let room_type = CATALOGUE.room_type(hotel.room_types[0]).expect("added");
+        HashMap::from([(room_type.id.to_string(), "DLX".to_owned())])
+    };
+    let hotel = CATALOGUE.hotel(HotelIx(0)).map(|hotel| hotel.id);
+    let hotels = Hotels::of(CATALOGUE.clone(), PARTNER, hotel, Arc::new(codes));
+    let context = Context { hotels, is_unsold: true, ..Context::default() };
+    let mut survey = Survey::new(options, &Choices::default(), context);
+    let mut unread = pieces.iter();
+    let decoded = loop {
+        match survey.step() {
+            Ok(SurveyStep::Pause) => {}
+            Ok(SurveyStep::NeedInput) => match unread.next() {
+                Some(piece) => survey.push(piece.to_vec().into()),
+                None => survey.finish(),
+            },
+            Ok(SurveyStep::End(surveyed)) => {
+                break drive(Decoder::surveyed(surveyed), pieces.iter().copied());
+            }
+            Err(why) => break Decoded { rows: Vec::new(), broken: Some(why) },
+        }
+    };
+    (decoded, survey.understood())
+}
+
+fn check_codes(decoded: &Decoded) {
+    let refusals = decoded.rows.iter().filter_map(|row| row.resolved.as_ref().err());
+    for Refusal { code, .. } in refusals.chain(&decoded.broken) {
+        let known = codes::find(codes::LINES, code).or_else(|| codes::problem(code));
+        assert!(known.is_some(), "undocumented: {code}");
+    }
+}
+
 pub fn decode_pieces<'a>(options: Options, pieces: impl IntoIterator<Item = &'a [u8]>) -> Decoded {
-    let (mut decoder, mut pieces, mut rows) = (Decoder::new(options), pieces.into_iter(), vec![]);
+    drive(Decoder::new(options), pieces)
+}
+
+fn drive<'a>(mut decoder: Decoder, pieces: impl IntoIterator<Item = &'a [u8]>) -> Decoded {
+    let mut pieces = pieces.into_iter();
+    let mut rows = Vec::new();
     let mut names = Names::new(CATALOGUE.clone(), PARTNER, None);
     let mut is_finished = false;
     loop {

@@ -3,9 +3,11 @@
 //!
 //! A price is what another parser of CSV and of numbers finds in its cell. Declaring the order of
 //! dates may refuse a row that needed no declaration, but never gives it another meaning.
+//!
+//! The input is read as a stream, and as a job reads it: with a survey and the hotel's names. One
+//! that begins with a form feed is the text of a workbook. A survey lets no file break halfway.
 
 use holdfast_api_types::ari::DateOrder;
-use holdfast_api_types::ari::format::csv::is_separator_hint;
 use holdfast_api_types::ari::format::{Format, Options};
 use holdfast_engine::money::Currency;
 
@@ -34,41 +36,59 @@ fn check_file(input: &[u8]) -> bool {
     let dates = Some([DateOrder::Dmy, DateOrder::Mdy][input.len() % 2]);
     let declared = ari::decode_pieces(Options { dates, ..options }, [input]);
     let texts: Vec<_> = text_lines(input).into_iter().map(String::from_utf8_lossy).collect();
-    let header = texts.iter().find(|text| {
-        text.contains(char::is_alphabetic) && !is_separator_hint(text.trim_end_matches('\r'))
-    });
-    for (row, declared) in decoded.rows.iter().zip(declared.rows) {
+    for (at, (row, declared)) in decoded.rows.iter().zip(declared.rows).enumerate() {
         let Ok(line) = row.resolved else { continue };
         assert_eq!(declared.resolved.unwrap_or(line), line, "a date was guessed");
-        let (header, text) = (header.expect("rows follow a header"), &texts[row.number - 1]);
-        // The other parser sees no quote behind a space, and a float has 53 bits.
-        let price = line.change.price.map(|price| price.0);
-        let is_exact = price.unwrap_or(0).unsigned_abs() < 1 << 48;
-        if is_exact && !header.contains(" \"") && !text.contains(" \"") {
-            assert_eq!(price, price_in(header, text), "{text}");
+        // The other parser knows no titles, grids or other encodings, and sees no quote behind a
+        // space.
+        let is_plain =
+            |text: &str| !text.trim_end().contains(['\r', '\0']) && !text.contains(" \"");
+        if let Some([header, .., text]) = texts.get(..row.number)
+            && row.number == at + 2
+            && !header.contains(char::is_numeric)
+            && texts[..row.number].iter().all(|it| is_plain(it) && it.matches('"').count() % 2 == 0)
+            && let Some(price) = price_in(header, text)
+        {
+            assert_eq!(line.change.price.map(|price| price.0), Some(price), "{text}");
         }
     }
-    check_round_trip(&decoded.lines());
-    decoded.is_accepted()
+    let imported = ari::import(
+        Options {
+            is_workbook: ari::without_byte_order_mark(input).starts_with(b"\x0c"),
+            ..options
+        },
+        input,
+    );
+    // Other bytes are read in the likeliest encoding so far, until the survey has ended.
+    if imported.broken.is_some() && input.is_ascii() {
+        assert!(imported.lines().is_empty(), "refused after its first line");
+    }
+    check_round_trip(&imported.lines());
+    decoded.is_accepted() || imported.is_accepted()
 }
 
-/// The price of an accepted row, in satang.
+/// The price of an accepted row in satang, if it is written with digits and at most one mark.
 fn price_in(header: &str, row: &str) -> Option<i64> {
     let text = format!("{header}\n{row}");
     let mut reader = csv::ReaderBuilder::new()
         .delimiter(header.bytes().find(|byte| b",;\t".contains(byte))?)
         .terminator(csv::Terminator::Any(b'\n'))
         .trim(csv::Trim::All)
+        .flexible(true)
         .from_reader(text.as_bytes());
-    let cells = reader.records().next()?.expect("as many cells as columns");
+    let cells = reader.records().next()?.ok()?;
     reader.headers().ok()?.iter().zip(&cells).find_map(|(name, cell)| {
         let unit = match name.to_ascii_lowercase().as_str() {
             "price" => 100.0,
             "price_minor" => 1.0,
             _ => return None,
         };
-        let cell = cell.replace(',', ".");
-        assert_ne!(cell.split('.').nth(1).map(str::len), Some(3), "thousands, or decimals?");
-        Some((cell.parse::<f64>().ok()? * unit).round() as i64)
+        // Before three digits, a comma can only group thousands, and a point has two readings.
+        let is_grouped = cell.split(',').nth(1).is_some_and(|digits| digits.len() == 3);
+        let is_grouped = is_grouped && !cell.starts_with(['0', ',']) && cell.len() <= 7;
+        let cell = cell.replace(',', if is_grouped { "" } else { "." });
+        // A float has 53 bits.
+        let is_plain = cell.len() <= 12 && cell.bytes().all(|it| it.is_ascii_digit() || it == b'.');
+        Some((cell.parse::<f64>().ok().filter(|_| is_plain)? * unit).round() as i64)
     })
 }

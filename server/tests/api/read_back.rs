@@ -158,7 +158,7 @@ async fn a_spreadsheet_is_applied_then_unchanged_and_its_faults_have_row_and_col
     let partner = app.partner("chain-a");
     let Hotel { room_type, rate_plan, .. } = app.hotel(&partner).await;
     let mut sheet = "\u{feff}room_type;rate_plan;from;to;price;days\r\n".to_owned();
-    for (rest, days) in ["1500,5;", "980;", "1.500;", "-1;", "1;friday"].into_iter().zip(1..) {
+    for (rest, days) in ["1500,5;", "980;", "1.500;", "-1;", "1;someday"].into_iter().zip(1..) {
         let date = night(days).rsplit('-').collect::<Vec<_>>().join(".");
         sheet += &format!("{room_type};{rate_plan};{date};{date};{rest}\r\n");
     }
@@ -177,12 +177,12 @@ async fn a_spreadsheet_is_applied_then_unchanged_and_its_faults_have_row_and_col
         ]);
         assert_eq!(faults.collect::<Value>(), wanted);
     }
-    for (query, code) in
-        [("dates=dmy", "csv.currency_required"), ("dates=dmy&currency=USD", "currency.mismatch")]
-    {
-        let (found, summary) =
-            post(&partner, &format!("/v1/ari?{query}"), "text/csv", &sheet).await;
-        assert_eq!((&found[0]["code"], &summary["rejected"]), (&json!(code), &summary["lines"]));
-    }
+    // Without a currency, the hotel's applies.
+    let (_, summary) = post(&partner, "/v1/ari?dates=dmy", "text/csv", &sheet).await;
+    assert_eq!((&summary["unchanged"], &summary["rejected"]), (&json!(2), &json!(3)));
+    let (found, summary) =
+        post(&partner, "/v1/ari?dates=dmy&currency=USD", "text/csv", &sheet).await;
+    assert_eq!(found[0]["code"], "currency.mismatch");
+    assert_eq!(summary["rejected"], summary["lines"]);
     app.server.shutdown().await;
 }

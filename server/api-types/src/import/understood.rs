@@ -48,6 +48,7 @@ pub struct Understood {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportSheet)]
 pub struct SheetView {
+    /// The name on its tab.
     #[schema(max_length = 64)]
     pub name: String,
     /// False if it has no table, or if another sheet was chosen.
@@ -66,6 +67,7 @@ pub struct UnderstoodColumn {
     /// Its first value; empty if it has none.
     #[schema(max_length = 64)]
     pub example: String,
+    /// What became of it.
     pub meaning: ColumnMeaning,
     /// The field that it was read as.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -94,6 +96,7 @@ pub enum ColumnMeaning {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportSkippedRow)]
 pub struct SkippedRow {
+    /// Its sheet, in a workbook.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(max_length = 64)]
     pub sheet: Option<String>,

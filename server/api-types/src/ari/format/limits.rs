@@ -24,9 +24,13 @@ pub const COLUMNS_MAX: usize = 2_048;
 /// Longest heading, and longest name beside the cells of a grid, in bytes.
 pub const LABEL_BYTES_MAX: usize = 1_024;
 
-/// Sheets, columns and skipped rows that a survey lists.
+/// Sheets that a survey lists.
 pub const SHEETS_LISTED_MAX: usize = 256;
+
+/// Columns that a survey lists.
 pub const COLUMNS_LISTED_MAX: usize = 64;
+
+/// Skipped rows that a survey lists.
 pub const SKIPPED_LISTED_MAX: usize = 20;
 
 /// Decompressed bytes without a complete, non-blank line.

@@ -34,6 +34,9 @@ super::codes! {
     ["ari.max_below_min"] "Maximum stay below minimum stay"
         "A maximum stay is below its minimum."
         "Raise the maximum, or clear the minimum.";
+    ["ari.name_ambiguous"] "The name is not unique"
+        "Several room types of the hotel, or rate plans of the room type, have this name or code."
+        "Write the id, or give each its own code.";
     ["ari.name_mismatch"] "The name contradicts the id"
         "The line has the name of one hotel, room type or rate plan, and the id of another."
         "Correct the name or the id.";
@@ -91,6 +94,9 @@ super::codes! {
     ["capacity.reached"] "The deployment is full"
         "The deployment has reached its limit for nights with restrictions."
         "Ask the operator for a larger deployment.";
+    ["csv.ambiguous_header"] "The column has two meanings"
+        "A column such as `Available Rooms` can be the allotment or what is left of it; no row was read."
+        "Choose `allotment` or `available` for it, or rename it.";
     ["csv.currency_required"] "A currency is required"
         "A price is in major units, and neither its row nor the request names a currency."
         "Fill a column `currency`, or add `?currency=`.";
@@ -103,8 +109,11 @@ super::codes! {
     ["csv.empty"] "The file is empty"
         "The file has no header."
         "Name the columns in the first row.";
+    ["csv.grid"] "The grid cannot be read"
+        "Nothing says whether the numbers of a grid are prices or rooms, its dates lack their year, or it has a column `seq`."
+        "Add a column `Type`, write whole dates, or write a row for each range of nights.";
     ["csv.missing_header"] "A column is missing"
-        "The header lacks `from`, `to`, or both `room_type` and `hotel`; no row was read."
+        "The header lacks the dates, or both `room_type` and `hotel`; no row was read."
         "Add the column that `pointer` names.";
     ["csv.number"] "Invalid number"
         "The cell is not a number, has the other decimal mark, or has too many decimal places."
@@ -113,17 +122,23 @@ super::codes! {
         "The header has prices in both major and minor units; no row was read."
         "Keep either `price` or `price_minor`.";
     ["csv.quote"] "Misplaced quote"
-        "A quoted cell is not closed on its line, or text follows its closing quote."
-        "Remove line breaks from the cell, and double the quotes within it.";
+        "A quoted cell is not closed, encloses what looks like rows, or has text after its closing quote."
+        "Close the quote, and double the quotes within the cell.";
     ["csv.ragged_row"] "The row does not match the header"
-        "The row has more or fewer cells than the header has names."
+        "The row has values beyond the header's columns, or is the last one and was cut short."
         "Quote cells that contain the separator.";
+    ["csv.sheets_overlap"] "Two sheets write the same night"
+        "Two sheets have the same field for the same room type or rate plan on one night; no row was written."
+        "Choose one sheet, or remove the rows from one of them.";
     ["csv.thousands_separator"] "Thousands separator in a number"
         "A number such as `1.500` can be read in two ways, or has a separator in the wrong place."
         "Declare the decimal mark, or format the column without thousands separators.";
     ["csv.unknown_header"] "Unknown column"
-        "The header names a column that lines do not have; no row was read."
-        "Correct the name, or remove the column.";
+        "A column has an unknown heading, and may hold values; no row was read."
+        "Choose what it means or to ignore it, or rename it.";
+    ["csv.unknown_sheet"] "Unknown sheet"
+        "The workbook has no sheet of the chosen name."
+        "Choose one of its sheets, or none.";
     ["currency.mismatch"] "Wrong currency"
         "The line uses a different currency from the hotel."
         "Send prices in the hotel's currency.";
@@ -199,6 +214,9 @@ super::codes! {
     ["stay.in_past"] "Dates in the past"
         "The range begins before today at the hotel."
         "Choose a later `from`.";
+    ["text.charset_conflict"] "The file has another encoding"
+        "The text contradicts the declared encoding, or is in two encodings."
+        "Declare another encoding or none, or save the file again as UTF-8.";
     ["text.not_utf8"] "The line is not UTF-8"
         "The line has bytes that are not valid UTF-8."
         "Convert UTF-16, TIS-620 or Windows-874 text first.";

@@ -61,6 +61,8 @@ impl Row<'_> {
         if self.filled().nth(1).is_none() {
             return !(looks_like_values(label) || is_grid && typed::is_number(label));
         }
+        let room_type = self.field(Column::RoomType);
+        let label = if is_total(room_type) { room_type } else { label };
         let is_label = role(first) != Role::Kind && self.kind.is_none_or(|kind| kind.at != first);
         if is_label && (is_total(label) || label.starts_with("# ")) && !reading.is_room_type(label)
         {
@@ -72,7 +74,7 @@ impl Row<'_> {
         };
         let has_values = self.filled().filter(is_value).any(is_readable);
         if is_grid {
-            let is_room_type = reading.is_room_type(self.field(Column::RoomType));
+            let is_room_type = reading.is_room_type(room_type);
             let is_meant = is_room_type || self.kind.is_some_and(|kind| kind.role.is_value());
             return self.kind.is_some_and(|kind| kind.role == Role::Ignored)
                 || !self.filled().any(|at| is_value(&at))
@@ -82,8 +84,7 @@ impl Row<'_> {
         let is_placed = self.filled().any(|at| role(at).is_target() || role(at).is_date());
         let is_meant = looks_like_values(self.text)
             || self.filled().any(|at| is_value(&at))
-                && (typed::is_date(self.field(Column::To))
-                    || reading.is_room_type(self.field(Column::RoomType)));
+                && (typed::is_date(self.field(Column::To)) || reading.is_room_type(room_type));
         !(is_meant || has_values && is_placed)
     }
 

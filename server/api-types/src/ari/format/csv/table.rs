@@ -88,9 +88,9 @@ impl Table {
             table.roles.push(role);
         }
         if table.across.is_some() {
-            table.arrange_grid()
+            table.arrange_grid();
         } else {
-            table.arrange_list(reading)
+            table.arrange_list(reading);
         }
         table.pair_ids_with_names();
         if let Some(sheet) = &table.sheet

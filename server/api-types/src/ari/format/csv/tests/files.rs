@@ -234,7 +234,7 @@ fn an_encoding_that_the_file_contradicts_is_refused() {
 #[test]
 fn all_sheets_are_read_unless_two_write_the_same_value() {
     let of_workbook = Options { is_workbook: true, ..options() };
-    let draft = "\x0cDraft\nRoom,From,To,Days,Rate\nGV,@1,@9,Tue,900\n";
+    let draft = "\x0cDraft\nRoom,From,To,Days,Rate\nGV,@1,@9,Tuesday,900\n";
     let line = "villa/flex 08-01..08-09 days=[tue] price=90000";
     for (other, sheet, wanted) in [
         ("\x0cHelp\nAsk Ann\nSeason,From,To\nHigh,@1,@9\n", None, line.to_owned()),

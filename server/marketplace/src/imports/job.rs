@@ -149,6 +149,7 @@ impl Job {
             dates: self.reading.dates.0,
             numbering: Numbering::ByCaller,
             bounds: Bounds { stream_bytes: IMPORT_BYTES_MAX, ..Bounds::default() },
+            ..Options::default()
         }
     }
 }

@@ -9,8 +9,8 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::remote::Patience;
-use crate::Client;
 use crate::limits::ARI_HOTELS_KNOWN_MAX;
+use crate::{Client, Error};
 
 #[derive(Deserialize)]
 struct Page {
@@ -34,7 +34,7 @@ impl Item {
     }
 }
 
-/// The chosen hotel, or else those of the partner; none if it has too many.
+/// The chosen hotel, or else those of the partner; none if it has too many, or for an admin.
 pub async fn fetch(
     client: &Client,
     patience: &mut Patience,
@@ -44,11 +44,14 @@ pub async fn fetch(
         vec![patience.get(client, format!("/v1/hotels/{id}")).await?]
     } else {
         let path = format!("/v1/hotels?limit={ARI_HOTELS_KNOWN_MAX}");
-        let page: Page = patience.get(client, path).await?;
-        if page.next_cursor.is_some() {
-            return Ok(Hotels::default());
+        let is_forbidden = |error: &anyhow::Error| {
+            matches!(error.downcast_ref::<Error>(), Some(Error::Refused { status: 403, .. }))
+        };
+        match patience.get::<Page>(client, path).await {
+            Ok(Page { items, next_cursor: None }) => items,
+            Err(error) if !is_forbidden(&error) => return Err(error),
+            _ => return Ok(Hotels::default()),
         }
-        page.items
     };
     let mut directories = Vec::new();
     for hotel in hotels {

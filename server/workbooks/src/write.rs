@@ -126,7 +126,7 @@ fn template_sheets(rows: &[[String; 10]], language: Language) -> Result<Vec<Work
         "An empty cell changes nothing. Where rows overlap, the lower one counts.",
         "For a season, copy a whole row to the bottom, and change its dates and its price.",
         "The two grey columns identify the room type and the rate plan. Leave them as they are.",
-        "Nights that have passed cannot be changed, so begin each row today or later.",
+        "Nights that have passed cannot be changed. The import page leaves out those of the last month.",
     ];
     let mut help = Worksheet::new();
     help.set_name(language.one_of("วิธีใช้", "Help"))?.set_column_width(0, 100)?;

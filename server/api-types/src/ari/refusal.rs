@@ -101,7 +101,9 @@ fn detail(refusal: LineRefusal) -> &'static str {
         }
         LineRefusal::EmptyRange => "`to` is before `from`.",
         LineRefusal::NoWeekday => "The range contains none of these days of the week.",
-        LineRefusal::PastNight => "The range begins before today at the hotel.",
+        LineRefusal::PastNight => {
+            "The range begins before today at the hotel. Begin it today or later, or remove it."
+        }
         LineRefusal::BeyondHorizon => "The range ends after the last night that can be sold.",
         LineRefusal::TooLarge => "A night can have at most 4,095 rooms, including overbooking.",
         LineRefusal::BelowZero => "The allotment would be negative.",

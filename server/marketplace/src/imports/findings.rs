@@ -77,6 +77,8 @@ fn may_be_rooms_left(heading: &str) -> bool {
 pub struct Circumstances {
     /// A released build has begun the job, or may take it over.
     pub is_line_by_line: bool,
+    /// The number of the hotel's current night.
+    pub today: u16,
     is_unsold: bool,
     /// The position in the log that a column of the rooms left refers to.
     index: u64,
@@ -92,6 +94,7 @@ impl Circumstances {
         let mut cells = hotel.room_types.iter().flat_map(|ix| reader.cells(*ix, today, end));
         Ok(Self {
             is_line_by_line: !reader.rules().at_least(2),
+            today: today.0,
             is_unsold: cells.all(|(_, cell)| cell.promised() == 0),
             index,
             remembered_columns: app.remembered_columns(hotel)?,

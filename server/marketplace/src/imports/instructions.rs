@@ -17,6 +17,8 @@ pub struct Instructions {
     /// Without the order of dates, which the job's `Reading` has.
     choices: Json<Choices>,
     is_all_or_none: bool,
+    /// Nights that have passed lately are left out instead of rejected.
+    pub(crate) leaves_out_passed: bool,
 }
 
 impl Row for Instructions {
@@ -25,11 +27,15 @@ impl Row for Instructions {
 
 impl Instructions {
     pub fn new(choices: Choices, is_all_or_none: bool) -> Self {
-        Self { choices: Json(Choices { dates: None, ..choices }), is_all_or_none }
+        Self {
+            choices: Json(Choices { dates: None, ..choices }),
+            is_all_or_none,
+            leaves_out_passed: false,
+        }
     }
 
     pub(crate) fn is_default(&self) -> bool {
-        !self.is_all_or_none && self.choices.0 == Choices::default()
+        !self.is_all_or_none && !self.leaves_out_passed && self.choices.0 == Choices::default()
     }
 
     /// What they add to the meaning of a request: nothing to one that a released build takes.
@@ -38,7 +44,8 @@ impl Instructions {
             return Vec::new();
         }
         let Choices { charset, decimal, sheet, columns, .. } = &self.choices.0;
-        encode(&(Json(charset), Json(decimal), sheet, Json(columns), self.is_all_or_none))
+        let flags = [self.is_all_or_none, self.leaves_out_passed];
+        encode(&(Json(charset), Json(decimal), sheet, Json(columns), flags))
     }
 }
 
@@ -46,6 +53,10 @@ impl Job {
     /// Whether it writes nothing unless it can write every row.
     pub fn is_all_or_none(&self, app: &App) -> Result<bool, Error> {
         Ok(self.instructions(app)?.is_all_or_none)
+    }
+
+    pub(crate) fn leaves_out_passed(&self, app: &App) -> Result<bool, Error> {
+        Ok(self.instructions(app)?.leaves_out_passed)
     }
 
     /// All that its sender has declared about the file.

@@ -55,7 +55,7 @@ fn a_stored_queue_stays_readable() {
 
 #[test]
 fn stored_instructions_and_findings_stay_readable() {
-    let instructions: Instructions = read(80, (r#"{"columns":{"Net":"price"}}"#, false));
+    let instructions: Instructions = read(80, (r#"{"columns":{"Net":"price"}}"#, false, false));
     assert!(!instructions.is_default());
     assert!(Instructions::default().meaning().is_empty(), "released requests keep their keys");
 

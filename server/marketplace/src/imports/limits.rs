@@ -43,6 +43,8 @@ pub const JOBS_RUNNING_MAX: usize = 4;
 pub const CONVERSIONS_MAX: usize = 2;
 /// Bytes at the start of a file by which its format is recognised.
 pub const START_BYTES: usize = 256;
+/// Nights before today that the import page leaves out of a row instead of rejecting it.
+pub const PASSED_NIGHTS_MAX: u16 = 31;
 /// Lines in one command of a job.
 pub const STEP_LINES_MAX: usize = 512;
 /// Nights, in all calendars, after which a command of a job takes no further line.

@@ -212,11 +212,14 @@ impl Imports {
         let key = &|meaning: &[u8]| {
             Idempotency::of(caller.acting(), of_file, sealer.digest(meaning) >> 8)
         };
+        let mut instructions = Instructions::new(choices, is_all_or_none);
+        // People take days to edit a file, and the dry run shows them what it would change.
+        instructions.leaves_out_passed = self.app.reader().rules().at_least(2);
         let import = ImportRequest {
             principal: caller,
             hotel,
             reading: reading.ok_or(ImportError::Encoding)?,
-            instructions: Instructions::new(choices, is_all_or_none),
+            instructions,
             dry_run: step.is_some(),
             digest: None,
             language: *language,

@@ -103,6 +103,15 @@ async fn the_page_asks_once_for_a_column_and_every_time_for_the_order_of_dates()
         assert_eq!(allotment(&portal.partner).await, rooms);
     }
 
+    // A file from some days ago.
+    let passed = hotel.first.saturating_sub(jiff::Span::new().days(5));
+    let last = hotel.night(night);
+    let stale =
+        format!("Room Type,from,to,Rooms\nRoom 0,{passed},{passed},1\nRoom 0,{passed},{last},6");
+    let page = portal.upload(&stale).await;
+    assert!(portal.submit(&page, "", &[]).await.contains("The file is imported."));
+    assert_eq!(allotment(&portal.partner).await, 6);
+
     // The columns do not return with a hotel that has changed hands.
     let buyer = app.partner("buyer");
     app.hotel(&buyer).await;

@@ -3,6 +3,7 @@
 //! **Invariant:** the same file gives the same lines in the same order on every node, so their
 //! count is a position.
 
+mod passed;
 mod text;
 
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use holdfast_api_types::ari::format::{
     Choices, Context, Decoder, Format, Names, Options, Row, Step, Survey, SurveyStep,
 };
 use holdfast_api_types::import::Understood;
+use holdfast_engine::Night;
 use tokio::task::yield_now;
 
 use self::text::Text;
@@ -29,6 +31,8 @@ pub struct Lines<'a> {
     /// As this run has claimed it.
     job: Job,
     choices: Choices,
+    /// The hotel's day, if the nights before it are left out.
+    today: Option<Night>,
     text: Text<'a>,
     /// Until the survey.
     context: Option<Context>,
@@ -65,6 +69,7 @@ impl<'a> Lines<'a> {
             imports,
             job: job.clone(),
             choices: job.choices(app)?,
+            today: job.leaves_out_passed(app)?.then_some(Night(findings.circumstances.0.today)),
             text: Text::of(&imports.files, job.file),
             context: Some(findings.circumstances.0.context(app, job)),
             findings,
@@ -93,8 +98,16 @@ impl<'a> Lines<'a> {
         let mut nights = 0;
         while self.end.is_none() && rows.len() < STEP_LINES_MAX && nights < STEP_NIGHTS_MAX {
             match self.decoder.step() {
-                Step::Line(_) if self.to_skip > 0 => self.to_skip -= 1,
                 Step::Line(mut parsed) => {
+                    if let (Some(today), Ok(line)) = (self.today, &mut parsed.line)
+                        && !passed::leave_out(line, today)
+                    {
+                        continue;
+                    }
+                    if self.to_skip > 0 {
+                        self.to_skip -= 1;
+                        continue;
+                    }
                     // Their order in the file counts.
                     parsed.seq = None;
                     let row = self.names.row(&parsed);

@@ -142,7 +142,7 @@ impl Input {
             (None, ..) => unpacked.extension().and_then(|it| it.to_str()).unwrap_or_default(),
         };
         let format = match name.to_ascii_lowercase().as_str() {
-            "csv" | "tsv" | "txt" => Format::Csv,
+            "csv" | "tsv" | "tab" | "txt" | "xlsx" | "xlsm" | "xls" | "ods" => Format::Csv,
             "json" => Format::JsonArray,
             _ => Format::Ndjson,
         };

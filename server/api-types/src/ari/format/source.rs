@@ -9,6 +9,9 @@ use crate::ari::format::options::{Format, Options};
 use crate::ari::format::split::{Piece, Splitter};
 use crate::message;
 
+/// How zip, Microsoft's compound files, gzip and zstd begin. A plain workbook never gets here.
+const PACKED: [&[u8]; 4] = [b"PK\x03\x04", b"\xD0\xCF\x11\xE0", b"\x1F\x8B", b"\x28\xB5\x2F\xFD"];
+
 pub struct Source {
     pub inflate: Inflate,
     pub splitter: Splitter,
@@ -107,7 +110,8 @@ impl Source {
         let inflated = self.inflate.step(&mut self.raw)?;
         let is_last = inflated == Inflated::End;
         if !self.has_begun {
-            if self.raw.len() < 2 && !is_last {
+            let may_be_packed = PACKED.iter().any(|start| start.starts_with(&self.raw));
+            if (self.raw.len() < 2 || may_be_packed) && !is_last {
                 return Ok(inflated);
             }
             self.begin()?;
@@ -129,6 +133,10 @@ impl Source {
 
     fn begin(&mut self) -> Result<(), Refusal> {
         self.has_begun = true;
+        if PACKED.iter().any(|start| self.raw.starts_with(start)) {
+            let detail = "The file is compressed. Unpack it, and send the workbook or text itself.";
+            return Err(Refusal::new("workbook.unsupported", "", detail));
+        }
         match (Charset::of_start(&self.raw), self.charset) {
             (Some((shown, _)), Some(declared)) if shown != declared => Err(declared.contradicted()),
             (None, Some(Charset::Utf16)) => Err(Charset::Utf16.contradicted()),

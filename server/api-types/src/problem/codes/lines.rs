@@ -230,6 +230,6 @@ super::codes! {
         "The workbook exceeds a limit on its size, its cells, its text or its sheets; no row was read."
         "Split it, copy only the table into a new workbook, or send CSV.";
     ["workbook.unsupported"] "Not a workbook that can be read"
-        "The file is of another kind, such as PDF, Word, Apple Numbers, `.xlsb` or a zip archive."
+        "The file is of another kind, such as PDF, Word, Apple Numbers, `.xlsb`, a zip archive or a compressed workbook."
         "Save or export the table as `.xlsx` or CSV.";
 }

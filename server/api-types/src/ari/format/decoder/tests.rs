@@ -108,6 +108,17 @@ fn input_without_lines_is_limited() {
 }
 
 #[test]
+fn a_compressed_workbook_and_undeclared_compression_are_named() {
+    let plain = Options { format: Format::Csv, ..Options::default() };
+    for encoding in [Encoding::Gzip, Encoding::Zstd] {
+        let sent = compress(encoding, "PK\x03\x04 and the rest");
+        for options in [plain, Options { encoding, ..plain }] {
+            assert_eq!(decode(options, &sent), ["workbook.unsupported"]);
+        }
+    }
+}
+
+#[test]
 fn members_and_frames_form_one_stream_and_a_cut_one_is_noticed() {
     for (encoding, code) in [(Encoding::Gzip, "ari.gzip"), (Encoding::Zstd, "ari.zstd")] {
         let options = Options { encoding, ..Options::default() };

@@ -19,6 +19,7 @@ pub mod peer_messages;
 pub mod snapshot;
 mod target;
 pub mod typed;
+pub mod webp;
 pub mod workbook;
 
 /// The engine's own test world and oracles.

@@ -40,6 +40,7 @@ targets! {
     peer_messages: 20_000,
     snapshot: 500,
     typed: 10_000,
+    webp: 1_000,
     workbook: 500,
 }
 

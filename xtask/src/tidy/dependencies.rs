@@ -96,7 +96,7 @@ pub const MAY_USE: [(&str, &[&str]); 28] = [
         ],
     ),
     ("benches", &["engine", "snapshot", "replication", "server", "sdk", "mirror", "postgres"]),
-    ("fuzz/harness", &["engine", "snapshot", "replication", "api-types", "workbooks"]),
+    ("fuzz/harness", &["engine", "snapshot", "replication", "api-types", "images", "workbooks"]),
     ("xtask", &[]),
 ];
 

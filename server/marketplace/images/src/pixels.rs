@@ -15,6 +15,8 @@ use holdfast_api_types::photo::Refusal;
 use image::codecs::jpeg::JpegEncoder;
 use image::{DynamicImage, RgbImage};
 
+pub use self::decode::webp_groups::count as count_webp_groups;
+
 const JPEG_QUALITY: u8 = 80;
 const WEBP_QUALITY: f32 = 78.0;
 

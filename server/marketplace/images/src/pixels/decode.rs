@@ -3,7 +3,7 @@
 //! **Invariant:** no pixel is decoded before the header has shown that all of them fit in
 //! [`DECODE_BYTES_MAX`]. The limits of `image` alone do not see to that.
 
-mod webp_groups;
+pub mod webp_groups;
 
 use std::io::Cursor;
 

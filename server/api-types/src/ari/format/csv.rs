@@ -24,7 +24,7 @@ use std::borrow::Cow;
 pub(crate) use self::cells::Cells;
 pub(crate) use self::column::Column;
 pub use self::header::Header;
-pub(crate) use self::headings::{nearest_fields, shortened};
+pub(crate) use self::headings::{is_condition, meaning, nearest_fields, shortened};
 pub(crate) use self::reading::Reading;
 pub(crate) use self::role::Role;
 pub(crate) use self::row::Row;

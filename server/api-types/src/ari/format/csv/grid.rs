@@ -4,7 +4,7 @@
 
 use holdfast_engine::money::Currency;
 
-use super::headings::{meaning, shortened};
+use super::headings::{is_status, meaning, shortened};
 use super::row::is_blank;
 use super::{Column, Reading, Role, Row, values};
 use crate::ari::Refusal;
@@ -58,7 +58,9 @@ impl Row<'_> {
         let text = self.cell(at);
         let declared = self.kind.map(|kind| kind.role).or(self.table.chosen_kind);
         let role = declared.map_or_else(|| self.likely_role(text, reading), Ok)?;
+        let has_status = || self.kind.is_some_and(|kind| is_status(self.cell(kind.at)));
         match role {
+            Role::Unknown if has_status() && values::is_closed(text).is_some() => Ok(Role::Open),
             Role::Unknown | Role::RoomsLeft => {
                 let label = self.kind.map(|kind| shortened(self.cell(kind.at)));
                 Err(label.map_or_else(unsaid, |label| role.question(&label)))

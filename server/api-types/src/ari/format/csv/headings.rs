@@ -57,6 +57,7 @@ const HEADINGS: &[(Role, &str)] = &[
         Role::Field(Column::Allotment),
         "rooms|allotments|allocation|inventory|room inventory|total inventory|total rooms|\
          number of rooms|no of rooms|room count|quantity|qty|units|quota|จำนวนห้อง|จำนวนห้องพัก|\
+         # rooms|# of rooms|\
          จำนวนห้องทั้งหมด|จำนวน|โควตา|โควต้า|โควตาห้อง|โควต้าห้อง|อลอตเมนต์",
     ),
     (
@@ -131,6 +132,11 @@ const UNITS: &str = "night|nights|day|days|room|rooms|per|in|per night|per room|
                      false|dd|mm|yy|yyyy|yyyy mm dd|dd mm yyyy|optional|required|inclusive|คืน|วัน|ห้อง|\
                      ต่อคืน|ต่อห้อง|พ ศ|ค ศ|วว|ดด|ปปปป|ใช่|ไม่|ไม่ใช่";
 
+/// Parts of headings whose words say to whom or to what a row applies.
+const CONDITIONS: &str = "occupan|adult|child|pax|guests|channel|market|segment|agent|nationalit|\
+                          meal|board|breakfast|restriction|status|type|ผู้ใหญ่|จำนวนผู้เข้าพัก|\
+                          ช่องทาง|ตลาด|สัญชาติ|อาหาร|เงื่อนไข|สถานะ|ประเภท";
+
 /// No known heading has more, even with its units.
 const MOST_WORDS: usize = 12;
 
@@ -173,6 +179,18 @@ pub fn meaning(heading: &str) -> (Role, Option<Currency>) {
     (role.unwrap_or(Role::Unknown), currency)
 }
 
+/// Whether words below this unknown heading may narrow their rows, as `Single` or `Agoda` do.
+pub fn is_condition(heading: &str) -> bool {
+    let heading = key(&shortened(heading));
+    CONDITIONS.split('|').any(|word| heading.contains(word))
+}
+
+/// `Open` and `Closed` have one meaning below it, but `Y` or `Active` have not.
+pub fn is_status(heading: &str) -> bool {
+    ["status", "salestatus", "openclosed", "openclose", "สถานะ", "สถานะการขาย"]
+        .contains(&key(heading).as_str())
+}
+
 fn whole(text: &str) -> Option<Role> {
     let key = key(text);
     // The numbers of the rows.
@@ -193,19 +211,27 @@ fn in_parts(heading: &str, currency: &mut Option<Currency>) -> Option<Role> {
         if words.len() > MOST_WORDS {
             return None;
         }
+        let mut unit = String::new();
         while !words.is_empty() {
             let text = words.join(" ");
             if found.is_some() && UNIT_KEYS.contains(&key(&text)) {
                 break;
             }
             if let Some(role) = whole(&text) {
-                if *found.get_or_insert(role) != role {
+                // `No. Nights` numbers no rows, and `Closed Rooms` is no yes or no.
+                let is_count = match role {
+                    Role::Ignored => !unit.is_empty(),
+                    Role::Open | Role::Field(Column::Closed) => unit == "rooms",
+                    _ => unit == "no",
+                };
+                if is_count || *found.get_or_insert(role) != role {
                     return None;
                 }
                 break;
             }
             let last = words.pop()?;
-            if !UNIT_KEYS.contains(&key(last)) {
+            unit = key(last);
+            if !UNIT_KEYS.contains(&unit) {
                 *currency = Some(typed::currency(last)?);
             }
         }

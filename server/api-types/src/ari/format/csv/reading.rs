@@ -44,7 +44,8 @@ impl Reading {
 
     /// The meaning of a heading at this hotel, given its `usual` one.
     pub fn settled(&self, heading: &str, usual: Role) -> Role {
-        let may_differ = !self.remembered.is_empty() && Column::named(heading).is_none();
+        let is_field = usual != Role::RoomsLeft && Column::named(heading).is_some();
+        let may_differ = !self.remembered.is_empty() && !is_field;
         let remembered = may_differ.then(|| self.remembered.get(&key(&shortened(heading))));
         remembered.flatten().copied().unwrap_or_else(|| self.without_doubt(usual))
     }

@@ -79,8 +79,9 @@ impl<'a> Row<'a> {
             // In a column of plans, some rows of a grid have a kind instead.
             if self.kind.is_none_or(|kind| kind.at != at) {
                 let role = table.roles[at];
-                set_place(line, role, self.cell(at), reading)
-                    .map_err(|it| located(it, role, at))?;
+                let is_ticked = matches!(role, Role::Weekday(_)) && self.is_tick(at);
+                let text = if is_ticked { "yes" } else { self.cell(at) };
+                set_place(line, role, text, reading).map_err(|it| located(it, role, at))?;
             }
         }
         match &table.sheet {
@@ -101,6 +102,15 @@ impl<'a> Row<'a> {
             }
         }
         Ok(())
+    }
+
+    /// A cross below a weekday is a tick, unless the row says yes in another way.
+    fn is_tick(&self, at: usize) -> bool {
+        let says_yes = |at: &usize| {
+            matches!(self.table.roles[*at], Role::Weekday(_))
+                && typed::flag(self.cell(*at)) == Some(true)
+        };
+        self.cell(at).eq_ignore_ascii_case("x") && !self.table.fields.iter().any(says_yes)
     }
 
     /// Replaces the names and codes of a line with ids.
@@ -157,14 +167,16 @@ impl<'a> Row<'a> {
         match role {
             _ if is_blank(role, text) => Ok(()),
             Role::Field(column) => self.set_value(line, column, text, reading),
-            Role::Open => values::closed(text, false).map(|closed| line.closed = Some(closed)),
+            Role::Open if self.table.status != Some(at) || values::is_closed(text).is_some() => {
+                values::closed(text, false).map(|closed| line.closed = Some(closed))
+            }
             _ => Err(role.question(&self.table.label(at))),
         }
         .map_err(|refusal| located(refusal, role, at))?;
         // Only a column that was chosen to mean `available` goes without a version of its own.
         if role == Role::Field(Column::Available)
-            && line.as_of_version.is_none()
-            && Column::named(&self.table.headings[at]) != Some(Column::Available)
+            && self.table.position(Column::AsOfVersion).is_none()
+            && self.table.headings[at] != Column::Available.name()
         {
             line.as_of_version = reading.context.version.clone().map(Into::into);
         }

@@ -3,7 +3,7 @@
 use holdfast_engine::money::Currency;
 
 use super::caption::{is_total, named_currency};
-use super::headings::{key, meaning, shortened};
+use super::headings::{is_status, key, meaning, shortened};
 use super::row::no_currency;
 use super::{Column, Reading, Role};
 use crate::ari::format::limits::COLUMNS_MAX;
@@ -47,6 +47,8 @@ pub struct Table {
     /// What the sheet's name stands for, in a table that has no such column.
     pub is_sheet_room_type: bool,
     pub is_sheet_rate_plan: bool,
+    /// The position of a column that is read as `open` as long as it says "Open" or "Closed".
+    pub status: Option<usize>,
     /// The currency that a heading names.
     pub currency: Option<Currency>,
     pub unit: Option<PriceUnit>,
@@ -71,6 +73,7 @@ impl Table {
             let detail = message!("A table has at most {most} columns.", most = COLUMNS_MAX);
             table.fault = Some(Refusal::new("request.too_large", "", detail));
         }
+        let has_version = cells.iter().any(|it| Column::named(it) == Some(Column::AsOfVersion));
         for (at, heading) in cells.iter().enumerate().take(COLUMNS_MAX) {
             table.headings.push((*heading).to_owned());
             let chosen = reading.chosen(&table.label(at));
@@ -80,7 +83,14 @@ impl Table {
                 table.roles.push(Role::Cell);
                 continue;
             }
-            let (role, currency) = meaning(heading);
+            let (mut role, currency) = meaning(heading);
+            // A person who writes `Available` does not know of versions.
+            if role == Role::Field(Column::Available)
+                && *heading != Column::Available.name()
+                && !has_version
+            {
+                role = Role::RoomsLeft;
+            }
             let role = chosen.unwrap_or_else(|| reading.settled(heading, role));
             if matches!(role, Role::Field(column) if column.unit().is_some()) {
                 table.currency = table.currency.or(currency).or_else(|| named_currency(heading));
@@ -234,6 +244,18 @@ impl Table {
             self.replace(|role, heading| role != Role::Cell && is_total(heading), Role::Ignored);
         } else {
             self.replace(|role, _| matches!(role, Role::Kind | Role::Cell), Role::Unknown);
+            self.find_status();
+        }
+    }
+
+    fn find_status(&mut self) {
+        if self.has(Role::Open) || self.has(Role::Field(Column::Closed)) {
+            return;
+        }
+        let mut columns = self.roles.iter().zip(&self.headings);
+        self.status = columns.position(|(role, it)| *role == Role::Unknown && is_status(it));
+        if let Some(at) = self.status {
+            self.roles[at] = Role::Open;
         }
     }
 

@@ -4,7 +4,8 @@
 
 use crate::ari::Refusal;
 use crate::ari::format::csv::{
-    Across, Cells, Reading, Role, Row, Table, is_closed, nearest_fields, shortened,
+    Across, Cells, Reading, Role, Row, Table, is_closed, is_condition, meaning, nearest_fields,
+    shortened,
 };
 use crate::ari::format::hotels::is_id;
 use crate::ari::format::limits::COLUMNS_LISTED_MAX;
@@ -61,16 +62,21 @@ impl Columns {
         let table = row.table;
         for at in row.filled().filter(|at| *at < table.roles.len()) {
             let text = row.cell(at);
-            if !std::mem::replace(&mut self.has_example[at], true)
+            let is_first = !std::mem::replace(&mut self.has_example[at], true);
+            if is_first
                 && let Some(column) = self.entry(table, at).filter(|it| it.example.is_empty())
             {
                 column.example = shortened(text);
             }
-            if table.roles[at] == Role::Unknown
-                && !self.is_asked[at]
-                && let Some(candidates) = candidates(text, row, reading)
-            {
+            let is_unknown = table.roles[at] == Role::Unknown
+                || table.status == Some(at) && is_closed(text).is_none();
+            if !is_unknown || self.is_asked[at] {
+                continue;
+            }
+            if let Some(candidates) = candidates(text, row, reading) {
                 self.ask(table, at, candidates);
+            } else if table.status == Some(at) || is_first && is_condition(&table.headings[at]) {
+                self.ask(table, at, &[]);
             }
         }
     }
@@ -183,6 +189,9 @@ fn candidates(text: &str, row: &Row<'_>, reading: &mut Reading) -> Option<&'stat
         || hotel.is_some_and(|it| it.has_room_type(text) || it.has_rate_plan(text))
     {
         &["room_type", "rate_plan"]
+    } else if meaning(text).0.is_value() {
+        // Such as `CTA`, or `Allotment` beside a column `Amount`.
+        &[]
     } else {
         return None;
     };

@@ -181,6 +181,30 @@ fn rows_and_grids_write_what_they_say_or_nothing() {
 }
 
 #[test]
+fn a_column_is_read_if_it_has_one_meaning_and_asked_about_if_it_may_narrow_its_rows() {
+    for (file, wanted) in [
+        ("Room,Date,Occupancy,Rate\nGV,@3,Single,900", "csv.unknown_header"),
+        ("Room,Date,ช่องทาง,Rooms\nGV,@3,Agoda,2", "csv.unknown_header"),
+        ("Room,Date,Meal Plan,Rooms\nGV,@3,,2", "villa/ 08-03..08-03 allotment=2"),
+        ("Room,Date,What,Amount\nGV,@3,Allotment,7", "csv.unknown_header"),
+        ("Room,Date,Rate No.\nGV,@3,12", "csv.unknown_header"),
+        ("Room,Date,Rate,No. Nights\nGV,@3,900,2", "csv.unknown_header"),
+        ("Room,Date,Closed Rooms\nGV,@3,1", "csv.unknown_header"),
+        ("Room,Date,# Rooms\nGV,@3,7", "villa/ 08-03..08-03 allotment=7"),
+        ("Room,Date,Available\nGV,@3,7", "villa/ 08-03..08-03 allotment=7"),
+        ("Room,Date,Available,as_of_version\nGV,@3,7,0.1", "villa/ 08-03..08-03 available=7"),
+        ("Room,Date,Status\nGV,@3,Closed", "villa/ 08-03..08-03 closed=true"),
+        ("Room,Date,Status\nGV,@3,Closed\nGV,@4,Y", "csv.unknown_header"),
+        ("Room,Date,Status\nGV,@3,Closed\nGV,@4,Draft", "csv.unknown_header"),
+        ("Room,Type,@3\nGV,Status,Open", "villa/ 08-03..08-03 closed=false"),
+        ("Room,From,To,Fri,Sat,Rooms\nGV,@1,@9,,X,7", "villa/ 08-01..08-09 days=[sat] allotment=7"),
+        ("Room,From,To,Fri,Sat,Rooms\nGV,@1,@9,✓,x,7", "2 field.invalid"),
+    ] {
+        assert_eq!(plain(file), wanted, "{file}");
+    }
+}
+
+#[test]
 fn a_doubtful_column_is_asked_about_until_it_is_chosen_or_remembered() {
     let file = dated("August\nRoom,Date,Available Rooms,Memo 2\nGV,@3,7,ask Ann\n");
     let sold = Context { is_unsold: false, version: Some("0.1".to_owned()), ..context() };

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::caption::Caption;
 use super::headings::{key, shortened};
-use super::{Column, Role};
+use super::{Column, Role, SEPARATORS};
 use crate::ari::format::choices::{Choices, Context};
+use crate::ari::format::limits::LABEL_BYTES_MAX;
 use crate::ari::format::options::Options;
 
 #[derive(Clone)]
@@ -54,6 +55,17 @@ impl Reading {
     pub fn without_doubt(&self, role: Role) -> Role {
         let is_allotment = role == Role::RoomsLeft && self.context.is_unsold;
         if is_allotment { Role::Field(Column::Allotment) } else { role }
+    }
+
+    /// Notes what a title, or the name of a sheet, says about the rows below it.
+    pub fn note_title(&mut self, text: &str) {
+        let text = &text[..text.floor_char_boundary(LABEL_BYTES_MAX)];
+        self.caption.note(text);
+        if let Some(hotel) = self.context.hotels.find("", "") {
+            let mut pieces = text.split(SEPARATORS).flat_map(|cell| cell.split(':'));
+            self.caption.names_rate_plan |=
+                pieces.any(|it| hotel.has_among_other_rate_plans(it) && !hotel.has_room_type(it));
+        }
     }
 
     /// Whether it names a room type of the only hotel.

@@ -61,6 +61,7 @@ impl<'a> Row<'a> {
             let role = self.role_of_cell(at, reading).map_err(|it| it.in_column(at + 1))?;
             self.read_value(at, role, reading, line)?;
         }
+        self.check_stands_alone(reading, line)?;
         self.identify(reading, line)
     }
 

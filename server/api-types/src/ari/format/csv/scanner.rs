@@ -9,7 +9,7 @@ use super::caption::{Caption, looks_like_values};
 use super::grid::Kind;
 use super::headings::shortened;
 use super::table::SheetStart;
-use super::{Across, Cells, Reading, Row, SEPARATORS, SHEET_MARK, Table};
+use super::{Across, Cells, Column, Reading, Row, SEPARATORS, SHEET_MARK, Table};
 use crate::ari::Refusal;
 use crate::ari::format::limits::{TABLES_MAX, TITLE_ROWS_MAX};
 use crate::ari::format::records::Records;
@@ -125,7 +125,7 @@ impl Scanner {
         self.reading.caption = Caption::default();
         // A room type's name says nothing about the values.
         if !self.reading.is_room_type(&sheet.name) {
-            self.reading.caption.note(&sheet.name);
+            self.reading.note_title(&sheet.name);
         }
         self.sheet = Some(sheet);
         self.table = None;
@@ -185,8 +185,11 @@ impl Scanner {
             return None;
         }
         if row.filled().nth(1).is_none() && !reading.is_room_type(row.cell(row.filled().next()?)) {
-            reading.caption.note(row.text);
+            reading.note_title(row.text);
         }
+        // A row of units below the header.
+        let unit = typed::currency(row.field(Column::Price));
+        reading.caption.currency = unit.or(reading.caption.currency);
         Some(Scanned::Skipped)
     }
 
@@ -219,7 +222,7 @@ impl Scanner {
     fn title(&mut self, table: Option<Table>, text: String) -> Scanned {
         let start = self.sheet.as_ref().map_or(0, |sheet| sheet.number);
         let is_values = looks_like_values(&text);
-        self.reading.caption.note(&text);
+        self.reading.note_title(&text);
         self.titles += 1;
         let mut is_better = true;
         if let Some((best, below)) = &mut self.candidate {

@@ -2,13 +2,15 @@
 //!
 //! **Invariant:** a row with an id, or with a date and a value, is never skipped.
 
+use holdfast_engine::ari::LineRefusal;
+
 use super::caption::{is_total, looks_like_values};
 use super::headings::meaning;
 use super::row::is_blank;
 use super::{Across, Column, Reading, Role, Row, values};
-use crate::ari::Refusal;
 use crate::ari::format::hotels::is_id;
 use crate::ari::format::limits::LABEL_BYTES_MAX;
+use crate::ari::{Line, Refusal};
 use crate::{message, typed};
 
 impl Row<'_> {
@@ -64,7 +66,11 @@ impl Row<'_> {
         let room_type = self.field(Column::RoomType);
         let label = if is_total(room_type) { room_type } else { label };
         let is_label = role(first) != Role::Kind && self.kind.is_none_or(|kind| kind.at != first);
-        if is_label && (is_total(label) || label.starts_with("# ")) && !reading.is_room_type(label)
+        if is_label
+            && (is_total(label) || label.starts_with("# "))
+            && self
+                .hotel(reading)
+                .is_none_or(|it| !it.has_room_type(label) && !it.has_rate_plan(label))
         {
             return is_grid || !typed::is_date(self.field(Column::To));
         }
@@ -116,6 +122,43 @@ impl Row<'_> {
         if table.across.is_some() && table.fields.iter().any(is_long) {
             let detail = message!("A label has at most {most} bytes.", most = LABEL_BYTES_MAX);
             return Err(Refusal::new("ari.line_too_long", "", detail));
+        }
+        Ok(())
+    }
+
+    /// Refuses a row that relies on the cell or the title above it to say where it applies.
+    pub(super) fn check_stands_alone(
+        &self,
+        reading: &Reading,
+        line: &Line<'_>,
+    ) -> Result<(), Refusal> {
+        if line.room_type.is_none() && line.room_type_name.is_none() && line.hotel.is_none() {
+            let detail = "The row has no room type. An empty cell does not repeat the one above \
+                          it: fill it in, or upload the workbook with its merged cells.";
+            return Err(Refusal::new(
+                LineRefusal::HotelTakesClosedOnly.name(),
+                "/room_type",
+                detail,
+            ));
+        }
+        if reading.caption.names_rate_plan
+            && self.table.position(Column::RatePlan).is_none()
+            && line.rate_plan.is_none()
+            && line.rate_plan_name.is_none()
+            && (line.needs_rate_plan() || line.closed.is_some())
+        {
+            let detail = "A title above names a rate plan, but the row does not. Add a column \
+                          `Rate Plan`, or remove the title.";
+            return Err(Refusal::new(LineRefusal::NeedsRatePlan.name(), "/rate_plan", detail));
+        }
+        // Six nights are neither all of a weekend, nor all between two.
+        if reading.caption.names_part_of_week
+            && line.days.is_none()
+            && line.nights().is_ok_and(|(from, to, _)| to >= from.plus(5))
+        {
+            let detail = "A title above names a part of the week, but the row covers all of it. \
+                          Add a column `Days`, or remove the title.";
+            return Err(Refusal::new("field.missing", "/days", detail));
         }
         Ok(())
     }

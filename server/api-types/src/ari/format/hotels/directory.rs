@@ -137,6 +137,14 @@ impl Index {
         self.rate_plans.iter().any(|plans| plans.0.contains_key(&key))
     }
 
+    /// Whether it names a plan, and the hotel also has plans that it does not name.
+    pub fn has_among_other_rate_plans(&self, text: &str) -> bool {
+        let key = key(text);
+        let named = self.rate_plans.iter().filter(|plans| plans.0.contains_key(&key)).count();
+        let all: usize = self.directory.room_types.iter().map(|it| it.rate_plans.len()).sum();
+        (1..all).contains(&named)
+    }
+
     /// Replaces names and codes with ids. What it cannot find stays, and is refused later.
     pub fn identify(&self, line: &mut Line<'_>) -> Result<(), Refusal> {
         if self.hotel.find(line.hotel.as_deref(), "/hotel")?.is_some() {

@@ -10,6 +10,7 @@ mod column;
 mod grid;
 mod header;
 mod headings;
+mod month;
 mod reading;
 mod role;
 mod row;

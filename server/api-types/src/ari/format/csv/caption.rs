@@ -3,6 +3,7 @@
 use holdfast_engine::money::Currency;
 
 use super::headings::key;
+use super::month::TitledMonth;
 use super::{Column, Role, SEPARATORS};
 use crate::ari::format::hotels::is_id;
 use crate::ari::format::limits::LABEL_BYTES_MAX;
@@ -26,6 +27,7 @@ const PARTS_OF_WEEK: &str = "weekday|weekend|midweek|วันธรรมดา
 pub struct Caption {
     pub topic: Option<Role>,
     pub currency: Option<Currency>,
+    pub month: TitledMonth,
     /// One of them was the name of a plan, at a hotel that has others.
     pub names_rate_plan: bool,
     /// One of them was like "Weekend rates".
@@ -34,6 +36,7 @@ pub struct Caption {
 
 impl Caption {
     pub fn note(&mut self, text: &str) {
+        self.month.note(text);
         // "Generated on Monday" is not about rates.
         let whole = key(text).replace("generated", "");
         let bare = TOPICS[0].1.iter().fold(whole.clone(), |rest, word| rest.replace(word, ""));

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use super::caption::{Caption, looks_like_values};
 use super::grid::Kind;
 use super::headings::shortened;
-use super::table::SheetStart;
+use super::month::TitledMonth;
+use super::table::{SheetStart, without_dates};
 use super::{Across, Cells, Column, Reading, Row, SEPARATORS, SHEET_MARK, Table};
 use crate::ari::Refusal;
 use crate::ari::format::limits::{TABLES_MAX, TITLE_ROWS_MAX};
@@ -159,9 +160,10 @@ impl Scanner {
 
     /// What a record below a header is, unless it is a row of values.
     fn other_than_values(&mut self) -> Option<Scanned> {
-        let (row, _) = self.row()?;
+        let (row, reading) = self.row()?;
         let is_dated = row.has_values_for_sure();
-        if !is_dated {
+        let is_foreign_header = row.is_foreign_header(reading);
+        if !is_dated || is_foreign_header {
             if row.repeats_header() {
                 return Some(Scanned::Skipped);
             }
@@ -175,10 +177,8 @@ impl Scanner {
             }
         }
         let (row, reading) = self.row()?;
-        if row.is_foreign_header() {
-            let detail =
-                "The row looks like a header, but has no dates. Write them with their year.";
-            let mut refusal = Refusal::new("csv.grid", "", detail);
+        if is_foreign_header {
+            let mut refusal = without_dates();
             return Some(Scanned::Refused(row.table.place(row.number, &mut refusal), refusal));
         }
         if !row.is_skipped(is_dated, reading) {
@@ -261,6 +261,7 @@ impl Scanner {
         }
         self.records.shape = Some((table.separator, table.roles.len()));
         self.candidate = None;
+        self.reading.caption.month = TitledMonth::default();
         let table = Arc::new(table);
         self.table = Some(Arc::clone(&table));
         Scanned::Header(table)
@@ -290,7 +291,13 @@ impl Scanner {
     /// The current record as a header.
     fn read_table(&mut self, separator: u8) -> Table {
         let record = &self.records.current;
-        let cells: Vec<_> = self.spans.iter().map(|span| &record.text[span.clone()]).collect();
+        let mut cells: Vec<_> = self.spans.iter().map(|span| &record.text[span.clone()]).collect();
+        let dates = self.reading.caption.month.dates(&cells);
+        for (cell, date) in cells.iter_mut().zip(&dates) {
+            if let Some(date) = date {
+                *cell = date.as_str();
+            }
+        }
         Table::read(&cells, separator, record.number, self.sheet.clone(), &mut self.reading)
     }
 

@@ -6,6 +6,7 @@ use holdfast_engine::ari::LineRefusal;
 
 use super::caption::{is_total, looks_like_values};
 use super::headings::meaning;
+use super::month::lacks_year;
 use super::row::is_blank;
 use super::{Across, Column, Reading, Role, Row, values};
 use crate::ari::format::hotels::is_id;
@@ -31,14 +32,28 @@ impl Row<'_> {
             && headings.iter().enumerate().all(|(at, heading)| self.cell(at) == heading)
     }
 
-    /// Whether it begins like the header of its grid, but has other things across.
-    pub(super) fn is_foreign_header(&self) -> bool {
+    /// Whether it begins another grid, so that the rows below it are not about this one's dates.
+    pub(super) fn is_foreign_header(&self, reading: &mut Reading) -> bool {
         let heading = |at: usize| self.table.headings[at].as_str();
         let repeats = |at: usize| !heading(at).is_empty() && heading(at) == self.cell(at);
         self.table.across == Some(Across::Dates)
-            && self.table.position(Column::RoomType).is_some_and(repeats)
             && self.next_cell(0).is_some()
-            && !self.has_only_weekdays()
+            && (self.table.position(Column::RoomType).is_some_and(repeats)
+                && !self.has_only_weekdays()
+                || self.number > self.table.number + 1 && self.has_only_days(reading))
+    }
+
+    /// Whether its cells are like `1-Sep`, or count from 1 beside no room type.
+    fn has_only_days(&self, reading: &mut Reading) -> bool {
+        let filled = self.filled().filter(|at| self.table.roles.get(*at) == Some(&Role::Cell));
+        let cells: Vec<_> = filled.map(|at| self.cell(at)).collect();
+        let is_count = cells.len() >= 3
+            && cells.iter().zip(1_usize..).all(|(cell, day)| cell.parse::<usize>() == Ok(day))
+            && !self.table.is_sheet_room_type
+            && self
+                .hotel(reading)
+                .is_some_and(|hotel| !self.filled().any(|at| hotel.has_room_type(self.cell(at))));
+        self.kind.is_none() && (is_count || cells.iter().all(|it| lacks_year(it)))
     }
 
     /// Whether it is a title, a total, a footer, or has nothing to write.

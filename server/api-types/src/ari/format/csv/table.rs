@@ -4,6 +4,7 @@ use holdfast_engine::money::Currency;
 
 use super::caption::{is_total, named_currency};
 use super::headings::{is_status, key, meaning, shortened};
+use super::month::lacks_year;
 use super::row::no_currency;
 use super::{Column, Reading, Role};
 use crate::ari::format::limits::COLUMNS_MAX;
@@ -170,6 +171,10 @@ impl Table {
                 && !self.headings[*at].is_empty()
         };
         let at = (0..self.roles.len()).find(is_open)?;
+        let is_day = self.headings[at] == "1" || lacks_year(&self.headings[at]);
+        if is_day && !self.roles.iter().any(|role| role.is_date()) {
+            return Some(without_dates().in_column(at + 1));
+        }
         Some(self.roles[at].question(&self.label(at)).in_column(at + 1))
     }
 
@@ -349,6 +354,11 @@ impl Table {
         }
         Ok(())
     }
+}
+
+pub(super) fn without_dates() -> Refusal {
+    let detail = "The row looks like a header, but has no dates. Write them with their year.";
+    Refusal::new("csv.grid", "", detail)
 }
 
 impl Role {

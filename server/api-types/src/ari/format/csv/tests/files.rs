@@ -228,6 +228,31 @@ fn what_stands_around_a_row_neither_widens_nor_hides_it() {
 }
 
 #[test]
+fn a_grid_without_years_takes_the_month_of_its_own_title_or_is_refused() {
+    for (file, wanted) in [
+        (
+            "August 2027\nRoom,3-Aug,4-Aug\nGV,900,\nราคาเดือนกันยายน 2570\n,1 ก.ย.,2 ก.ย.\nGV,,800",
+            "villa/flex 08-03..08-03 price=90000; villa/flex 09-02..09-02 price=80000",
+        ),
+        ("Room,3-Aug,4-Aug\nGV,900,900", "csv.grid"),
+        ("Printed 2 August 2026\nRoom,3-Aug,4-Aug\nGV,900,900", "csv.grid"),
+        ("August 2027\nRoom,1,2,3\nGV,900,900,900", "csv.grid"),
+        (",@3,@4\nGV,900,900\n,1-Sep,2-Sep\nGV,800,800", "csv.grid"),
+        ("Room,@1,@2,@3\nGV,900\nSeptember,1,2,3\nGV,800,800,800", "csv.grid"),
+    ] {
+        assert_eq!(plain(file), wanted, "{file}");
+    }
+    let days: Vec<_> = (1..=31).map(|day| day.to_string()).collect();
+    let grid = format!("Room,{}\nGV,,900\n", days.join(","));
+    assert_eq!(
+        plain(&format!("August 2027\n{grid}September 2027\n{grid}")),
+        "villa/flex 08-02..08-02 price=90000; villa/flex 09-02..09-02 price=90000"
+    );
+    assert_eq!(plain(&format!("August 2027\n{grid}September\n{grid}")), "csv.grid");
+    assert_eq!(plain(&format!("July - August 2027\n{grid}")), "csv.grid");
+}
+
+#[test]
 fn a_doubtful_column_is_asked_about_until_it_is_chosen_or_remembered() {
     let file = dated("August\nRoom,Date,Available Rooms,Memo 2\nGV,@3,7,ask Ann\n");
     let sold = Context { is_unsold: false, version: Some("0.1".to_owned()), ..context() };

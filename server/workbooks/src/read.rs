@@ -64,6 +64,7 @@ fn read(bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
         Some(Container::Zip) => read_archive(bytes, &mut sheets)?,
         Some(Container::Compound) => xls::read(bytes, &mut sheets)?,
         Some(Container::Pdf) => return Err(unsupported("PDF")),
+        Some(Container::Markup) if ods::is_flat(bytes) => ods::read_content(bytes, &mut sheets)?,
         Some(Container::Markup) => return Err(unsupported("HTML/XML")),
         None => return Err(damaged()),
     }

@@ -76,7 +76,9 @@ impl FileType {
 
     pub fn of_file_name(name: &str) -> Option<Self> {
         match name.rsplit_once('.')?.1.to_ascii_lowercase().as_str() {
-            "csv" | "tsv" | "tab" | "txt" | "xlsx" | "xlsm" | "xls" | "ods" => Some(Self::Csv),
+            "csv" | "tsv" | "tab" | "txt" | "xlsx" | "xlsm" | "xls" | "ods" | "fods" => {
+                Some(Self::Csv)
+            }
             "json" => Some(Self::Json),
             "ndjson" | "jsonl" => Some(Self::Ndjson),
             _ => None,

@@ -35,8 +35,16 @@ pub fn read(archive: &mut Archive<'_>, sheets: &mut Sheets) -> Result<(), Refusa
             _ => Ok(()),
         })?;
     }
+    read_content(archive.by_name("content.xml").map_err(|_| damaged())?, sheets)
+}
+
+/// Whether XML is a flat `.fods`, whose root element names the media type.
+pub fn is_flat(bytes: &[u8]) -> bool {
+    memchr::memmem::find(bytes, MEDIA_TYPE).is_some()
+}
+
+pub fn read_content(part: impl Read, sheets: &mut Sheets) -> Result<(), Refusal> {
     let mut content = Content::default();
-    let part = archive.by_name("content.xml").map_err(|_| damaged())?;
     let is_whole = walk(part, |event, _| content.visit(event, sheets))?;
     if is_whole && content.sheet_count > 0 { Ok(()) } else { Err(damaged()) }
 }

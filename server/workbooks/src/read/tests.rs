@@ -177,6 +177,16 @@ fn an_ods_gives_the_same_kinds_of_values() {
 }
 
 #[test]
+fn a_flat_ods_is_read_without_an_archive() {
+    let flat = r#"<?xml version="1.0"?>
+        <office:document office:mimetype="application/vnd.oasis.opendocument.spreadsheet">
+        <table:table table:name="S"><table:table-row>
+          <table:table-cell office:value-type="float" office:value="7"/>
+        </table:table-row></table:table></office:document>"#;
+    assert_eq!(text(flat.as_bytes()), "\x0CS\n7\n");
+}
+
+#[test]
 fn other_files_are_refused_by_what_they_are() {
     let mut locked = cfb::CompoundFile::create(Cursor::new(Vec::new())).unwrap();
     drop(locked.create_stream("EncryptedPackage").unwrap());

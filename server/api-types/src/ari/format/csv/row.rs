@@ -173,7 +173,7 @@ impl<'a> Row<'a> {
             }
             _ => Err(role.question(&self.table.label(at))),
         }
-        .map_err(|refusal| located(refusal, role, at))?;
+        .map_err(|refusal| located(of_failed_formula(text, refusal), role, at))?;
         // Only a column that was chosen to mean `available` goes without a version of its own.
         if role == Role::Field(Column::Available)
             && self.table.position(Column::AsOfVersion).is_none()
@@ -319,6 +319,16 @@ fn occupancy_pair(pair: &str) -> Result<(u8, &str), Refusal> {
     let invalid = || Refusal::new("field.invalid", "", detail);
     let (adults, price) = pair.split_once('=').ok_or_else(invalid)?;
     Ok((typed::plain(adults).parse().map_err(|_| invalid())?, price.trim()))
+}
+
+/// Names the cause if a cell shows an error such as `#REF!`.
+fn of_failed_formula(text: &str, refusal: Refusal) -> Refusal {
+    if !text.starts_with('#') {
+        return refusal;
+    }
+    let detail = "The cell has a formula without a result. Open the file in a spreadsheet program, \
+                  check the formula, and save the file again.";
+    Refusal::new(&refusal.code, &refusal.pointer, detail)
 }
 
 /// Gives a refusal the column of its cell, unless it is about another field.

@@ -119,8 +119,12 @@ impl Row<'_> {
         let table = self.table;
         let found = self.spans.len();
         let wanted = table.roles.len();
-        let is_cut = may_be_cut && table.fields.iter().chain(&table.cells).any(|at| *at >= found);
-        if is_cut || (wanted..found).any(|at| !self.cell(at).is_empty()) || self.has_split_price() {
+        if may_be_cut && table.fields.iter().chain(&table.cells).any(|at| *at >= found) {
+            let detail = "The last row lacks cells and a line end, so the file may have been cut \
+                          off. If it is complete, end it with a line break.";
+            return Err(Refusal::new("csv.ragged_row", "", detail).in_column(found + 1));
+        }
+        if (wanted..found).any(|at| !self.cell(at).is_empty()) || self.has_split_price() {
             let detail =
                 message!("The row has {found} cells, but the header has {wanted}.", found, wanted);
             let detail = if found == wanted { SPLIT_PRICE.into() } else { detail };

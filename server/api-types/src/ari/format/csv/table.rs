@@ -14,6 +14,10 @@ use crate::{message, typed};
 const ROOM_TYPE: Role = Role::Field(Column::RoomType);
 const RATE_PLAN: Role = Role::Field(Column::RatePlan);
 
+/// What is left of a byte order mark when a spreadsheet has opened UTF-8 as Windows-1252 or as
+/// Windows-874. The ids of an export are still right then.
+const GARBLED_MARKS: [&str; 2] = ["ï»¿", "๏ปฟ"];
+
 /// What the columns of a grid stand for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Across {
@@ -75,8 +79,9 @@ impl Table {
             table.fault = Some(Refusal::new("request.too_large", "", detail));
         }
         let has_version = cells.iter().any(|it| Column::named(it) == Some(Column::AsOfVersion));
-        for (at, heading) in cells.iter().enumerate().take(COLUMNS_MAX) {
-            table.headings.push((*heading).to_owned());
+        for (at, cell) in cells.iter().enumerate().take(COLUMNS_MAX) {
+            let heading = GARBLED_MARKS.iter().find_map(|it| cell.strip_prefix(it)).unwrap_or(cell);
+            table.headings.push(heading.to_owned());
             let chosen = reading.chosen(&table.label(at));
             if typed::is_date(heading) && chosen != Some(Role::Ignored) {
                 table.across = Some(Across::Dates);
@@ -87,7 +92,7 @@ impl Table {
             let (mut role, currency) = meaning(heading);
             // A person who writes `Available` does not know of versions.
             if role == Role::Field(Column::Available)
-                && *heading != Column::Available.name()
+                && heading != Column::Available.name()
                 && !has_version
             {
                 role = Role::RoomsLeft;

@@ -55,7 +55,7 @@ pub struct Size {
 #[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
 #[schema(as = PhotoFileType)]
 pub enum FileType {
-    #[serde(rename = "image/jpeg", alias = "image/jpg")]
+    #[serde(rename = "image/jpeg")]
     Jpeg,
     #[serde(rename = "image/png")]
     Png,

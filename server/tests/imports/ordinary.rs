@@ -143,7 +143,7 @@ async fn a_file_with_two_readings_writes_nothing_until_its_sender_chooses_one() 
         let before = digest(&partner).await;
         let job = partner.import(&partner.file("", CSV, file.clone())).await;
         assert_eq!(job["failure"]["code"], code, "{job}");
-        assert_eq!(job["understood"]["columns"][0]["example"], "Garden Villa", "{job}");
+        assert_eq!(job["understood"]["columns"][0]["sample"], "Garden Villa", "{job}");
         assert_eq!(digest(&partner).await, before);
         let job = partner.import(&partner.file(&format!("?{answer}"), CSV, file)).await;
         assert_eq!(job["counts"]["applied"], 1, "{job}");

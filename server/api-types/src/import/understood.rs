@@ -66,7 +66,7 @@ pub struct UnderstoodColumn {
     pub heading: String,
     /// Its first value; empty if it has none.
     #[schema(max_length = 64)]
-    pub example: String,
+    pub sample: String,
     /// What became of it.
     pub meaning: ColumnMeaning,
     /// The field that it was read as.

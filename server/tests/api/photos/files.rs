@@ -185,7 +185,7 @@ async fn photos_as_phones_make_them_are_accepted_all_at_once() {
     let extended = [8, 0, 0, 0, 29, 0, 0, 19, 0, 0];
     let turned = webp_of(&[("VP8X", &extended[..]), ("VP8L", &lossless[20..]), ("EXIF", EXIF)]);
     files.push(([&turned[..], video].concat(), "image/webp", [20, 30]));
-    for claimed in ["image/png", "image/jpg", "image/heic", "application/octet-stream"].repeat(2) {
+    for claimed in ["image/png", "image/jpeg", "image/heic", "application/octet-stream"].repeat(2) {
         files.push((jpeg(30, 20), claimed, [30, 20]));
     }
     let uploads = files

@@ -89,7 +89,7 @@ impl Summary<'_> {
                 (_, Some(field)) => meaning_label(ctx, field),
                 (_, None) => ctx.t("Ignored").to_owned(),
             };
-            (column_name(column), column.example.as_str(), meaning)
+            (column_name(column), column.sample.as_str(), meaning)
         });
         columns.collect()
     }
@@ -171,8 +171,8 @@ impl<'a> Correction<'a> {
             let meaning = column.field.as_deref().unwrap_or(Choices::IGNORE);
             self.f.select(name, column_name(column)).value(meaning)
         };
-        if !column.example.is_empty() {
-            field = field.hint(ctx.t("For example: {0}").with(&column.example));
+        if !column.sample.is_empty() {
+            field = field.hint(ctx.t("For example: {0}").with(&column.sample));
         }
         let likely = column.candidates.iter().map(String::as_str);
         let field = likely.fold(field, |field, it| field.option(it, meaning_label(ctx, it)));

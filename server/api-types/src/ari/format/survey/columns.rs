@@ -64,9 +64,9 @@ impl Columns {
             let text = row.cell(at);
             let is_first = !std::mem::replace(&mut self.has_example[at], true);
             if is_first
-                && let Some(column) = self.entry(table, at).filter(|it| it.example.is_empty())
+                && let Some(column) = self.entry(table, at).filter(|it| it.sample.is_empty())
             {
-                column.example = shortened(text);
+                column.sample = shortened(text);
             }
             let is_unknown = table.roles[at] == Role::Unknown
                 || table.status == Some(at) && is_closed(text).is_none();
@@ -104,7 +104,7 @@ impl Columns {
             if (!heading.is_empty() || !example.is_empty())
                 && let Some(column) = self.entry(table, at)
             {
-                column.example = example;
+                column.sample = example;
                 if matches!(table.roles[at], Role::Unknown | Role::RoomsLeft) {
                     mark_asked(column, &nearest_fields(heading));
                 }
@@ -152,7 +152,7 @@ impl Columns {
             self.listed.push(UnderstoodColumn {
                 number: at + 1,
                 heading,
-                example: String::new(),
+                sample: String::new(),
                 meaning: field.map_or(ColumnMeaning::Ignored, |_| ColumnMeaning::Field),
                 field: field.map(str::to_owned),
                 candidates: Vec::new(),

@@ -122,6 +122,8 @@ fn everyday_headings_and_names_give_the_clean_line() {
         "Date,Room Code,Room Type,Rate Code,Available Rooms,Rate per night\n@3,gv,Old,FL,7,2400",
         "Hotel,Room Name,Dates,Qty,Price THB,Guide\nsea view,GARDEN  VILLA,@3 - @3,7,2400,Ann",
         "No.,ห้อง / Room,Day,Inventory,ราคา/คืน,Min Stay (nights)\n1,GV,@3,7,2400,-",
+        "ï»¿Room,Date,Rooms,Rate\nGV,@3,7,2400",
+        "๏ปฟRoom,Date,Rooms,Rate\nGV,@3,7,2400",
         "sep=:\nRoom:Date:Rooms:Rate\nGV:@3:7:2400",
         "Valid from,@1,to,@9\nDate,@1\nRoom,Date,Rooms,Rate\nGV,@3,7,2400\nGV,@4,,\n,,7,\nBy,Ann",
         ",Room,Date,Rooms,Rate,,\n,GV,@3,7,2400\nรวม,,,7\n",
@@ -261,7 +263,7 @@ fn a_doubtful_column_is_asked_about_until_it_is_chosen_or_remembered() {
     let meanings: Vec<_> = understood.columns.iter().map(|it| it.meaning).collect();
     assert_eq!(meanings[1..], [ColumnMeaning::Field, ColumnMeaning::Asked, ColumnMeaning::Ignored]);
     assert_eq!(understood.columns[2].candidates, ["allotment", "available"]);
-    assert_eq!(understood.columns[2].example, "7");
+    assert_eq!(understood.columns[2].sample, "7");
     assert_eq!((understood.header_row, understood.skipped_count), (Some(2), 1));
 
     let meaning = |field: &str| [("available rooms".to_owned(), field.to_owned())].into();
@@ -275,7 +277,7 @@ fn a_doubtful_column_is_asked_about_until_it_is_chosen_or_remembered() {
     let foreign = dated("Zimmer;Tag\nGV;@3;7\n");
     let (_, understood) = read(options(), &Choices::default(), context(), &foreign);
     let asked = understood.columns.iter().filter(|it| it.meaning == ColumnMeaning::Asked);
-    assert_eq!(asked.map(|it| it.example.as_str()).collect::<Vec<_>>(), ["GV", "2027-08-03"]);
+    assert_eq!(asked.map(|it| it.sample.as_str()).collect::<Vec<_>>(), ["GV", "2027-08-03"]);
 }
 
 #[test]

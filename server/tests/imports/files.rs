@@ -54,7 +54,8 @@ async fn every_format_is_imported_once_for_its_key_and_its_file_is_deleted() {
         partner.file("", CSV, gzip.finish().unwrap()).header(CONTENT_ENCODING, "gzip"),
         partner.file("", FORM, part("ห้อง.CSV", &csv) + "--cut--\r\n"),
         partner.file("", FORM, part("text.xlsx", &csv) + "--cut--\r\n"),
-        partner.file("", "text/plain; charset=ISO-8859-1", format!("{line}\n")),
+        partner.file("", "text/plain; charset=ISO-8859-1", csv.clone()),
+        partner.file("", "application/octet-stream", format!("{line}\n")),
         partner.file("", "application/json", format!("\u{feff} [\n{line:#}\n]")),
         partner.file("", "application/x-ndjson", format!("\u{feff}{line}\n")),
     ] {
@@ -64,12 +65,12 @@ async fn every_format_is_imported_once_for_its_key_and_its_file_is_deleted() {
         assert!(partner.report(&job).await.is_empty());
         assert_eq!(partner.import(&request).await, job);
     }
-    assert_eq!(partner.allotments().await[0], ROOMS + 7);
+    assert_eq!(partner.allotments().await[0], ROOMS + 8);
     until("the files are deleted", async || chunks(dir.path()) == 0).await;
 
     let audit = client(&server, "admin").get("/v1/admin/audit").await.unwrap();
     let audit = audit.ok::<Value>().unwrap().to_string();
-    assert_eq!(audit.matches("post_hotels_by_id_inventory_import").count(), 7, "{audit}");
+    assert_eq!(audit.matches("post_hotels_by_id_inventory_import").count(), 8, "{audit}");
 }
 
 #[tokio::test]

@@ -107,8 +107,6 @@ fn marketplace(
     let data_dir = &config.data_dir;
     let cluster_id = keys.identity().cluster_id.as_str();
     let secrets = keys.secrets();
-    // It runs the long work of the audit trail and of photos.
-    let background = resources.lanes.bulk().handle();
     let keys = Keys::new(cluster_id, &secrets.signing_seed);
     let queues_mails = config.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
     let accounts =
@@ -126,13 +124,15 @@ fn marketplace(
         public_url: config.media_url.clone(),
         cluster_id,
         secret: &secrets.deployment_key,
-        runtime: background.clone(),
+        // Not at low priority: somebody waits for each picture, and would wait for minutes beside
+        // other busy programs. Only one is decoded and one drawn at a time.
+        runtime: Handle::current(),
     };
     let photos = Arc::new(Media::new(app.clone(), options));
     let per_address = config.limits.connections_per_address as usize;
     let refusals = Arc::clone(&resources.telemetry.refusals);
     Marketplace {
-        audit: audit.working_on(background.clone()),
+        audit: audit.working_on(resources.lanes.bulk().handle().clone()),
         cards: Cards::new(photos.clone()),
         events: Events::new(app.clone(), resources.connections_max, per_address),
         imports: Arc::new(imports),

@@ -55,7 +55,7 @@ async fn every_format_is_imported_once_for_its_key_and_its_file_is_deleted() {
         partner.file("", FORM, part("ห้อง.CSV", &csv) + "--cut--\r\n"),
         partner.file("", FORM, part("text.xlsx", &csv) + "--cut--\r\n"),
         partner.file("", "text/plain; charset=ISO-8859-1", csv.clone()),
-        partner.file("", "application/octet-stream", format!("{line}\n")),
+        partner.file("", "application/octet-stream", format!("\u{feff}{line}\n")),
         partner.file("", "application/json", format!("\u{feff} [\n{line:#}\n]")),
         partner.file("", "application/x-ndjson", format!("\u{feff}{line}\n")),
     ] {

@@ -105,8 +105,8 @@ pub(crate) struct Snapshots {
     newest: Mutex<Option<Newest>>,
     sending: Sending,
     cold: ColdFiles,
-    /// Held while a snapshot is written, from the capture until the file has its name. The capture
-    /// itself ends earlier.
+    /// Held while a snapshot is written, from the capture until openraft knows the file. The
+    /// capture itself ends earlier.
     pub(crate) writing: Arc<tokio::sync::Mutex<()>>,
     /// Held while a snapshot is received.
     receiving: Arc<tokio::sync::Mutex<()>>,

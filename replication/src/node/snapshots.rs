@@ -40,11 +40,11 @@ pub struct SnapshotTaker {
 
 impl SnapshotTaker {
     /// Writes a snapshot of the applied state while apply continues, then purges the log. The next
-    /// start loads the snapshot.
+    /// start loads the snapshot. Callers take turns, because a snapshot that is under way may lack
+    /// what they have just written.
     pub async fn take(&self) -> Result<SnapshotTaken, SnapshotError> {
+        let turn = Arc::new(self.files.writing.clone().lock_owned().await);
         self.look_who_needs_what_is_sent();
-        let alone = self.files.writing.clone().try_lock_owned();
-        let alone = alone.map_err(|_| SnapshotError::Running)?;
         let marked = self.replica.raft.with_state_machine(|machine| {
             let marked = machine.mark();
             Box::pin(async move { marked })
@@ -53,9 +53,10 @@ impl SnapshotTaker {
         let marked = marked.await.map_err(|fatal| stopped(fatal.to_string()))??;
         let (files, archive) = (self.files.clone(), self.archive.clone());
         let (feed, segment_bytes) = (self.feed.clone(), self.segment_bytes);
+        let turn_of_write = turn.clone();
         let written = runtime::spawn_blocking(move || {
-            // Held here, because the write continues even if the caller is gone.
-            let _alone = alone;
+            // Held here too, because the write continues even if the caller is gone.
+            let _turn = turn_of_write;
             files.write(marked, &archive, &feed, segment_bytes)
         });
         let written = written.await;

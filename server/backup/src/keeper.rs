@@ -8,7 +8,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use holdfast_marketplace_core::clock;
-use holdfast_replication::SnapshotError;
 use holdfast_snapshot::backup::Manifest;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
@@ -162,11 +161,6 @@ impl Keeper {
         match snapshot.await {
             Ok(Ok(Manifest { index, bytes, .. })) => {
                 tracing::info!(index, bytes, "wrote a snapshot to the backup");
-            }
-            // The node or an operator is taking one. The newest is still too old, so the next round
-            // tries again.
-            Ok(Err(Error::Snapshot(SnapshotError::Running))) => {
-                tracing::debug!("another snapshot is being written");
             }
             Ok(Err(error)) => self.failed(&error),
             Err(_) => self.failed(&Error::Ended),

@@ -6,23 +6,18 @@ use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx, UserId};
 use holdfast_engine::{Night, Reader};
 use holdfast_marketplace::accounts::users::User;
 use holdfast_marketplace::registry::ids_of;
-use holdfast_replication::{Node, ScanError, Scanned, SnapshotError};
+use holdfast_replication::{Node, ScanError, Scanned};
 use tokio::sync::mpsc;
 
 use crate::Error;
 use crate::database::Database;
-use crate::limits::{BATCH_PAUSE, CHUNK_BYTES};
+use crate::limits::CHUNK_BYTES;
 use crate::rows::{Days, HoldRow, Rows, STATE};
 use crate::table::Action;
 
 /// Takes a snapshot, after the one that may be under way. Returns its index.
 pub async fn take(node: &Node) -> Result<u64, Error> {
-    loop {
-        match Box::pin(node.snapshots().take()).await {
-            Err(SnapshotError::Running) => tokio::time::sleep(BATCH_PAUSE).await,
-            taken => return Ok(taken?.index),
-        }
-    }
+    Ok(Box::pin(node.snapshots().take()).await?.index)
 }
 
 /// Which nights of the inventory are staged.

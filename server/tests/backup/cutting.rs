@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use holdfast_engine::digest::Digest;
 use holdfast_replication::backup::SegmentError;
-use holdfast_replication::{DrivenTime, Node, Options, SnapshotError};
+use holdfast_replication::{DrivenTime, Node, Options};
 use holdfast_server::backup::archiver::Source;
 use holdfast_server::backup::keeper::{BackupStatus, Keeper};
 use holdfast_server::backup::place::Store;
@@ -64,13 +64,7 @@ fn place(dir: &TempDir) -> Store {
 
 /// Takes a snapshot on the node, in addition to those of the backup.
 async fn snapshot(node: &Node) -> u64 {
-    loop {
-        match node.snapshots().take().await {
-            Ok(taken) => return taken.index,
-            Err(SnapshotError::Running) => tokio::task::yield_now().await,
-            Err(error) => panic!("{error}"),
-        }
-    }
+    node.snapshots().take().await.unwrap().index
 }
 
 /// Index of the first entry in the node's log.

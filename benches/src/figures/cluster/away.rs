@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use holdfast_replication::{FatalError, Node, SnapshotError, SnapshotTaken};
+use holdfast_replication::{FatalError, Node};
 
 use super::{LOOK, PATIENCE, Three};
 use crate::figures::durable::Load;
@@ -85,9 +85,9 @@ async fn by_snapshot(three: &mut Three<'_>) -> anyhow::Result<()> {
     let ahead = three.nodes[leader].clone();
     let last = applied(&ahead);
     let missed = three.loaded.load(1_024, AWAY).await?;
-    snapshot(&ahead).await?;
+    ahead.snapshots().take().await?;
     three.loaded.load(CALLERS, AWAY / 8).await?;
-    let taken = snapshot(&ahead).await?;
+    let taken = ahead.snapshots().take().await?;
     let give_up = now() + PATIENCE;
     while ahead.status().purged < Some(last) {
         ensure!(now() < give_up, "the leader does not purge its log");
@@ -128,17 +128,6 @@ async fn by_snapshot(three: &mut Three<'_>) -> anyhow::Result<()> {
         ),
     );
     Ok(())
-}
-
-/// Takes a snapshot; waits if the node is already taking one.
-async fn snapshot(node: &Node) -> anyhow::Result<SnapshotTaken> {
-    let give_up = now() + PATIENCE;
-    loop {
-        match node.snapshots().take().await {
-            Err(SnapshotError::Running) if now() < give_up => tokio::time::sleep(LOOK).await,
-            taken => return Ok(taken?),
-        }
-    }
 }
 
 /// When the first part of a snapshot arrives on the receiving node's disk.

@@ -13,7 +13,7 @@ use super::*;
 use crate::GroupId;
 use crate::log::Log;
 use crate::member::{Change, ChangeError};
-use crate::snapshots::{SnapshotError, verify_snapshot_file};
+use crate::snapshots::verify_snapshot_file;
 use crate::verify::{Scope, verify_stopped};
 
 fn shelf(dir: &TempDir) -> PathBuf {
@@ -450,13 +450,8 @@ async fn snapshots_asked_for_at_once_are_written_one_after_another() {
     for _ in 0..8 {
         let node = node.clone();
         askers.spawn(async move {
-            let mut written = 0;
-            while written < 20 {
-                match node.snapshots().take().await {
-                    Ok(_) => written += 1,
-                    Err(SnapshotError::Running) => tokio::task::yield_now().await,
-                    Err(error) => panic!("{error}"),
-                }
+            for _ in 0..20 {
+                node.snapshots().take().await.expect("it waits for its turn");
             }
         });
     }

@@ -1,19 +1,15 @@
 //! `POST /v1/ops/snapshot`: writes a snapshot of the node's state now.
 //!
-//! Writes continue meanwhile. **Invariant:** one snapshot at a time; the node ensures it.
+//! Writes continue meanwhile. **Invariant:** one snapshot at a time; a request waits for its turn.
 
 use axum::Json;
 use axum::extract::State;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::snapshot::Taken;
 use holdfast_http::state::AppState;
-use holdfast_replication::SnapshotError;
 
 pub(super) async fn take(State(state): State<AppState>) -> Result<Json<Taken>, Problem> {
     let taken = state.node().snapshots().take().await.map_err(|error| {
-        if let SnapshotError::Running = error {
-            return Problem::conflict("snapshot.running", "A snapshot is already being written.");
-        }
         tracing::error!(
             %error,
             "the requested snapshot failed. Guests are not affected. Check the disk's free space, \

@@ -194,8 +194,10 @@ async fn a_code_is_unique_among_its_siblings_and_outlives_a_change_that_names_no
         assert_eq!(code_after(&body).await, "DLX");
 
         let siblings = format!("/v1/{owner}/{kind}");
-        let same = Request::post(&siblings).key(key()).json(&with("dlx"));
-        problem(&partner.send(&same).await.unwrap(), 422, "code.taken");
+        for same_in_a_file in ["dlx", "DL-X", "(D LX)"] {
+            let same = Request::post(&siblings).key(key()).json(&with(same_in_a_file));
+            problem(&partner.send(&same).await.unwrap(), 422, "code.taken");
+        }
         let longest = "X".repeat(CODE_GRAPHEMES_MAX);
         let second = create(&partner, &siblings, &with(&longest)).await;
         problem(&put(&with(&longest)).await, 422, "code.taken");

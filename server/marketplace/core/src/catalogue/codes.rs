@@ -7,10 +7,9 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use holdfast_api_types::ari::format::Hotels;
+use holdfast_api_types::ari::format::{Hotels, name_key};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::error::{Error, Unavailable};
-use holdfast_api_types::typed::folded;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{HotelId, PartnerId, RatePlanId, RoomTypeId};
@@ -104,9 +103,9 @@ impl App {
         let Codes(mut codes) = transaction.get(owner)?.unwrap_or_default();
         codes.retain(|(other, _)| *other != id && !self.is_removed(*other));
         if !code.is_empty() {
-            let wanted = folded(code);
+            let wanted = name_key(code);
             let mut check = Check::new();
-            if codes.iter().any(|(_, other)| folded(other) == wanted) {
+            if codes.iter().any(|(_, other)| name_key(other) == wanted) {
                 check.fault_of_state("/code", "code.taken", "is already in use; choose another");
             }
             check.finish()?;

@@ -211,7 +211,7 @@ pub(super) fn spellings(name: &Text) -> Vec<String> {
 }
 
 /// Without case, spaces, and the punctuation that exports and people add or leave out.
-pub(super) fn key(text: &str) -> String {
+pub fn key(text: &str) -> String {
     let mut key = typed::folded(text);
     key.retain(|it| !it.is_whitespace() && !"\"'’“”/()-–".contains(it));
     key

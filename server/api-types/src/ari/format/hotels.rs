@@ -9,9 +9,9 @@ use holdfast_engine::Reader;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, PartnerId};
 
+use self::directory::spellings;
 pub use self::directory::{Directory, RatePlanEntry, RoomTypeEntry, key};
 pub(crate) use self::directory::{Index, is_id};
-use self::directory::spellings;
 
 /// Gives the hotel's own codes, by the ids of its room types and rate plans as text.
 pub type Codes = Arc<dyn Fn(&Hotel) -> HashMap<String, String> + Send + Sync>;

@@ -140,6 +140,7 @@ async fn organisations_are_found_by_a_part_of_their_name() {
         let found = admin.get(&format!("/v1/admin/partners?{query}")).await.expect(200).body;
         assert_eq!(found["items"], json!([]), "{query}");
     }
+    app.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -313,6 +313,8 @@ impl Drop for TestNode {
     fn drop(&mut self) {
         if let Some(dir) = self.dir.take() {
             let _ = dir.keep();
+            // Otherwise RocksDB closes while the process destroys its static mutexes, and may abort.
+            assert!(std::thread::panicking(), "a test must end with `TestNode::close`");
         }
     }
 }

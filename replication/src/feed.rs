@@ -149,6 +149,12 @@ impl Feed {
         self.writer.flush()
     }
 
+    /// Makes no further entry readable until the result is dropped.
+    #[cfg(not(holdfast_sim))]
+    pub fn stall(&self) -> impl Send + use<> {
+        self.writer.stall()
+    }
+
     /// The next changes after a position: those of one block at most. Blocks.
     pub fn read_blocking(&self, after: Position) -> Result<FeedBatch, FeedError> {
         self.shared.read(Some(after), &Wanted::default())

@@ -53,6 +53,13 @@ impl ChangeFeed {
         self.feed.flush().map_err(|error| FeedError::Io(error.to_string()))
     }
 
+    /// For tests: the feed falls behind the state, as on a slow disk, until the result is dropped.
+    #[cfg(not(holdfast_sim))]
+    #[must_use]
+    pub fn stall(&self) -> impl Send + use<> {
+        self.feed.stall()
+    }
+
     /// All changes after a position, including future ones.
     pub fn follow(&self, after: Option<Position>, wanted: Wanted) -> Subscription {
         self.feed.follow(after, wanted)

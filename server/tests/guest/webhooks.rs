@@ -9,7 +9,7 @@ use holdfast_engine::{Command, Verb};
 use holdfast_marketplace::registry::Table;
 use holdfast_marketplace::webhooks::limits::{
     DELIVERY_PATIENCE_MS, LOG_PAGE_ATTEMPTS, LOG_PAGES, SECRET_OVERLAP_MS, SECRET_REPLAY_MS,
-    WEBHOOK_REQUESTS_MAX, WEBHOOKS_PER_PARTNER_MAX,
+    WEBHOOK_REQUESTS_MAX, WEBHOOKS_LOOK_EVERY, WEBHOOKS_PER_PARTNER_MAX,
 };
 use holdfast_server::client::Request;
 use holdfast_testkit::nodes::until;
@@ -17,6 +17,7 @@ use holdfast_testkit::receiver::{Call, Message, Receiver};
 use http::Method;
 use ring::hmac;
 use serde_json::{Value, json};
+use tokio::time::timeout;
 
 use crate::guest::test_node::{Answer, Caller, Hotel, TestNode};
 
@@ -198,6 +199,22 @@ async fn a_webhook_that_fails_for_three_days_is_disabled_with_a_mail_and_later_c
     assert_eq!(hook.patch(json!({"status": "active"})).await.body["failing_since"], Value::Null);
     assert_eq!(hook.answer(200).await.body, first.unwrap().body);
     assert_eq!(held(&hook.answer(200).await), meanwhile);
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_event_is_skipped_if_sending_begins_while_the_feed_lags() {
+    let app = TestNode::open_sending().await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let stalled = app.state.node().change_feed().stall();
+    let mut hook = Hook::of(app.partner("chain")).await;
+    let first = hold(&app, &hotel).await;
+    // The sender gets time to begin, and to take the end of the feed for the last event.
+    assert!(timeout(10 * WEBHOOKS_LOOK_EVERY, hook.receiver.next()).await.is_err());
+    drop(stalled);
+    let second = hold(&app, &hotel).await;
+    assert_eq!(held(&hook.answer(200).await), first);
+    assert_eq!(held(&hook.answer(200).await), second);
     app.close().await;
 }
 

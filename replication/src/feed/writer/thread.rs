@@ -46,6 +46,14 @@ impl Writer {
         flushed.recv_timeout(FEED_FLUSH_WAIT_MAX).map_err(io::Error::other)
     }
 
+    pub fn stall(&self) -> Receiver<()> {
+        // Without room for its reply, the thread waits for the receiver.
+        let (reply, stalled) = bounded(0);
+        // Fails if the thread has ended already.
+        let _ = self.work.send(Work::Flush(reply));
+        stalled
+    }
+
     pub fn sync(&self) -> io::Result<()> {
         let (reply, synced) = bounded(1);
         self.work.send(Work::Sync(reply)).map_err(|_| stopped())?;

@@ -84,7 +84,13 @@ fn build(sh: &Shell, checker: &str) -> Result<PathBuf> {
 }
 
 fn schedules<'sh>(sh: &'sh Shell, binary: &Path, tests: &str) -> Cmd<'sh> {
-    cmd!(sh, "nice -n 19 {binary} {tests} --nocapture").env("RUST_BACKTRACE", "0")
+    in_background(sh, binary).arg(tests)
+}
+
+/// A test binary that yields to the build and the other tests. With the lowest priority, it would
+/// take hours beside another busy program.
+pub fn in_background<'sh>(sh: &'sh Shell, binary: &Path) -> Cmd<'sh> {
+    cmd!(sh, "nice -n 3 {binary} --nocapture").env("RUST_BACKTRACE", "0")
 }
 
 fn passes(command: Cmd<'_>) -> Result<()> {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::thread;
 
 use anyhow::{Context, Result, bail, ensure};
-use xshell::{Cmd, Shell, cmd};
+use xshell::{Cmd, Shell};
 
 use crate::stages::{independent_stage, new_seed, say};
 use crate::{cargo, schedules};
@@ -49,9 +49,8 @@ impl Simulator {
     }
 
     fn seeds<'sh>(&self, sh: &'sh Shell, first: u64, count: u64) -> Cmd<'sh> {
-        let binary = &self.0;
-        cmd!(sh, "nice -n 19 {binary} sim::seeds --exact --nocapture")
-            .env("RUST_BACKTRACE", "0")
+        schedules::in_background(sh, &self.0)
+            .args(["sim::seeds", "--exact"])
             .env("HOLDFAST_SIM_FIRST", first.to_string())
             .env("HOLDFAST_SIM_SEEDS", count.to_string())
     }

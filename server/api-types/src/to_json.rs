@@ -1,5 +1,5 @@
-//! Writes the replies to holds with their keys ready as bytes. Serde would scan each of about a
-//! hundred keys for characters to escape.
+//! Writes the replies to holds and searches with their keys ready as bytes. Serde would scan each
+//! of hundreds of keys for characters to escape.
 //!
 //! **Invariant:** the bytes are those of `serde_json`. A view with a new field does not compile
 //! until the field is listed here.
@@ -13,12 +13,17 @@ use serde::Serialize;
 
 use crate::batch::{MinimalBooking, MinimalHold, MinimalQuote, Preferred};
 use crate::booking::BookingView;
+use crate::fx::FxUsed;
 use crate::hold::{HoldStatus, HoldView, LineView};
 use crate::instant::Local;
 use crate::money::Money;
 use crate::quote::{Amounts, LineQuote, NightView, QuoteView, StayQuote, TierView};
-use crate::rate_plan::Penalty;
+use crate::rate_plan::{MealPlan, Penalty};
+use crate::search::availability::{AvailabilityItem, AvailabilityList};
+use crate::search::cards::Card;
+use crate::search::results::{FoundItem, FoundOffer, SearchPage};
 use crate::shown::Shown;
+use crate::stay::RoomsView;
 
 /// A value that may have a faster way to its JSON than serde.
 pub trait ToJson: Serialize {
@@ -30,7 +35,7 @@ pub trait ToJson: Serialize {
 
 /// Lists the fields of structs in their order, with what their `serde` attributes say.
 macro_rules! objects {
-    ($($name:ident { $first:ident $(, $field:ident $(: $how:ident)?)* })*) => {$(
+    ($($name:ty { $first:ident $(, $field:ident $(: $how:ident)?)* })*) => {$(
         impl ToJson for $name {
             fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
                 let Self { $first, $($field),* } = self;
@@ -55,6 +60,15 @@ macro_rules! member {
             member!($json, $field);
         }
     };
+    ($json:ident, $field:ident, if_true) => {
+        if *$field {
+            member!($json, $field);
+        }
+    };
+    ($json:ident, $field:ident, as_rooms) => {
+        let $field = Vec::from_iter($field.iter().map(RoomsView::from));
+        member!($json, $field);
+    };
     ($json:ident, $field:ident, flatten) => {
         write_members($field, $json)?;
     };
@@ -76,6 +90,16 @@ objects! {
     Money { amount, currency }
     MinimalHold { id, status, quote, expires_at }
     MinimalQuote { total }
+    SearchPage<'_> { items, total, next_cursor }
+    FoundItem<'_> { hotel, offer, distance_km }
+    AvailabilityList<'_> { items }
+    AvailabilityItem<'_> { hotel_id, offer }
+    FoundOffer<'_> {
+        room_type_id, room_type_name, rate_plan_id, meal_plan, nights, available, party: as_rooms,
+        total, approx: if_some, fx: if_some, no_rate: if_true, average_night,
+        free_cancellation_until
+    }
+    RoomsView { quantity, adults, children_ages }
 }
 
 /// Continues an open object with the members of `object`.
@@ -106,10 +130,16 @@ impl ToJson for bool {}
 impl ToJson for u8 {}
 impl ToJson for u16 {}
 impl ToJson for u32 {}
+impl ToJson for usize {}
 impl ToJson for i64 {}
+impl ToJson for f64 {}
+impl ToJson for str {}
 impl ToJson for String {}
 impl ToJson for HoldStatus {}
+impl ToJson for MealPlan {}
 impl ToJson for Penalty {}
+impl ToJson for Card {}
+impl ToJson for FxUsed {}
 impl ToJson for BookingView {}
 impl ToJson for MinimalBooking {}
 
@@ -159,6 +189,7 @@ impl<Full: ToJson, Minimal: ToJson> ToJson for Preferred<Full, Minimal> {
 #[cfg(test)]
 mod tests {
     use holdfast_engine::civil::LogTimeMs;
+    use holdfast_engine::party::{Guests, Share};
     use holdfast_engine::zone::Zone;
 
     use super::*;
@@ -215,15 +246,45 @@ mod tests {
         }
     }
 
+    fn assert_like_serde(view: &impl ToJson) {
+        let mut json = Vec::new();
+        view.write_json(&mut json).unwrap();
+        assert_eq!(String::from_utf8(json).unwrap(), serde_json::to_string(view).unwrap());
+    }
+
     #[test]
-    fn the_bytes_are_those_of_serde() {
+    fn the_bytes_of_offers_are_those_of_serde() {
+        let guests = Guests { adults: 2, children: [8, 5].into_iter().collect() };
+        let party = [Share { rooms: 3, guests }];
+        let fx = FxUsed { rate: "0.03".into(), date: "2027-01-04".into(), source: "ECB".into() };
+        let offer = |is_full: bool| FoundOffer {
+            room_type_id: Shown(RoomTypeId(1)),
+            room_type_name: "\"ก\\\n",
+            rate_plan_id: Shown(RatePlanId(2)),
+            meal_plan: MealPlan::Breakfast,
+            nights: 4,
+            available: 5,
+            party: &party,
+            total: money(6),
+            approx: is_full.then(|| money(7)),
+            fx: is_full.then(|| Box::new(fx.clone())),
+            no_rate: is_full,
+            average_night: money(8),
+            free_cancellation_until: is_full.then_some(hold(false).expires_at),
+        };
+        let offers = [Some(offer(true)), Some(offer(false)), None];
+        let items = offers.map(|offer| AvailabilityItem { hotel_id: Shown(HotelId(3)), offer });
+        assert_like_serde(&AvailabilityList { items: items.into() });
+        assert_like_serde(&SearchPage { items: Vec::new(), total: 9, next_cursor: None });
+    }
+
+    #[test]
+    fn the_bytes_of_holds_are_those_of_serde() {
         let HoldView { id, status, expires_at, .. } = hold(false);
         let quote = MinimalQuote { total: money(1) };
         let minimal = Preferred::Minimal(MinimalHold { id, status, quote, expires_at });
         for view in [Preferred::Full(hold(true)), Preferred::Full(hold(false)), minimal] {
-            let mut json = Vec::new();
-            view.write_json(&mut json).unwrap();
-            assert_eq!(String::from_utf8(json).unwrap(), serde_json::to_string(&view).unwrap());
+            assert_like_serde(&view);
         }
     }
 }

@@ -9,7 +9,7 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::search::view::availability_list;
-use http::HeaderMap;
+use http::{HeaderMap, StatusCode};
 
 /// Get the availability of hotels
 ///
@@ -28,5 +28,6 @@ pub async fn read(
     let language = Language::choose(lang, &headers);
     let asked = body.check()?;
     let found = state.app.availability_of(&asked)?;
-    Ok(Reply::ok(&availability_list(&asked, &found, language)).language(language))
+    let list = availability_list(&asked, &found, language);
+    Ok(Reply::written(StatusCode::OK, &list).language(language))
 }

@@ -11,6 +11,7 @@ use holdfast_http::query::Query;
 use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::search::view::search_page;
+use http::StatusCode;
 
 /// Search hotels
 ///
@@ -30,5 +31,5 @@ pub async fn search(
     let found = state.app.search(principal.as_deref(), &search)?;
     let language = Language::choose(params.lang, request.headers());
     let page = search_page(&params, &search, &found, Wording { language, cards: &state.cards });
-    Ok(Reply::ok(&page).language(language).by_caller().kept(Keep::Reader))
+    Ok(Reply::written(StatusCode::OK, &page).language(language).by_caller().kept(Keep::Reader))
 }

@@ -28,8 +28,8 @@ pub struct RatePlanBody {
     #[schema(value_type = Name)]
     pub name: Text,
     /// The hotel's own code, by which its files may name it: up to 40 characters, and unique among
-    /// the plans of its room type, whatever the case. Guests do not see it. A change without
-    /// this field keeps the code; an empty text removes it.
+    /// the plans of its room type, whatever its case, spaces, hyphens, slashes, quotes and brackets.
+    /// Guests do not see it. A change without this field keeps the code; an empty text removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
     #[serde(default)]

@@ -40,7 +40,7 @@ pub use self::choices::{Choices, Context};
 pub use self::decoder::{Decoder, Parsed, Step};
 pub use self::digest::Digest;
 pub use self::export::Export;
-pub use self::hotels::{Codes, Directory, Hotels, RatePlanEntry, RoomTypeEntry, key as name_key};
+pub use self::hotels::{Codes, Directory, Hotels, RatePlanEntry, RoomTypeEntry, name_key};
 pub use self::inflate::Encoding;
 pub use self::names::{Names, Resolved, Row};
 pub use self::options::{Bounds, Format, Numbering, Options};

@@ -10,7 +10,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, PartnerId};
 
 use self::directory::spellings;
-pub use self::directory::{Directory, RatePlanEntry, RoomTypeEntry, key};
+pub use self::directory::{Directory, RatePlanEntry, RoomTypeEntry, name_key};
 pub(crate) use self::directory::{Index, is_id};
 
 /// Gives the hotel's own codes, by the ids of its room types and rate plans as text.
@@ -69,7 +69,7 @@ impl Hotels {
         if let Some(index) = known.and_then(|id| self.read.get(id)) {
             return Some(Arc::clone(index));
         }
-        let named = || self.ids.as_ref()?.get(&key(hotel))?.clone();
+        let named = || self.ids.as_ref()?.get(&name_key(hotel))?.clone();
         let id = self.only.clone().or_else(|| self.owner(room_type)).or_else(named)?;
         if let Some(index) = self.read.get(&id) {
             return Some(Arc::clone(index));
@@ -92,7 +92,7 @@ impl Hotels {
         }
         let ids = self.ids.insert(HashMap::new());
         for (id, names) in hotels {
-            for name in names.into_iter().chain([key(&id)]) {
+            for name in names.into_iter().chain([name_key(&id)]) {
                 let found = ids.entry(name).or_insert_with(|| Some(id.clone()));
                 found.take_if(|other| *other != id);
             }

@@ -72,13 +72,14 @@ struct Spellings(HashMap<String, Option<usize>>);
 
 impl Spellings {
     fn add(&mut self, at: usize, id: &str, name: &Text, code: Option<&str>) {
-        for spelling in spellings(name).into_iter().chain([key(id)]).chain(code.map(key)) {
+        for spelling in spellings(name).into_iter().chain([name_key(id)]).chain(code.map(name_key))
+        {
             self.0.entry(spelling).or_insert(Some(at)).take_if(|other| *other != at);
         }
     }
 
     fn find(&self, text: Option<&str>, pointer: &str) -> Result<Option<usize>, Refusal> {
-        match text.and_then(|text| self.0.get(&key(text))) {
+        match text.and_then(|text| self.0.get(&name_key(text))) {
             Some(None) => {
                 let detail = "Several room types or rate plans have this name or code. Write the \
                               id, or give each its own code.";
@@ -129,17 +130,17 @@ impl Index {
     }
 
     pub fn has_room_type(&self, text: &str) -> bool {
-        self.room_types.0.contains_key(&key(text))
+        self.room_types.0.contains_key(&name_key(text))
     }
 
     pub fn has_rate_plan(&self, text: &str) -> bool {
-        let key = key(text);
+        let key = name_key(text);
         self.rate_plans.iter().any(|plans| plans.0.contains_key(&key))
     }
 
     /// Whether it names a plan, and the hotel also has plans that it does not name.
     pub fn has_among_other_rate_plans(&self, text: &str) -> bool {
-        let key = key(text);
+        let key = name_key(text);
         let named = self.rate_plans.iter().filter(|plans| plans.0.contains_key(&key)).count();
         let all: usize = self.directory.room_types.iter().map(|it| it.rate_plans.len()).sum();
         (1..all).contains(&named)
@@ -204,14 +205,14 @@ pub fn is_id(text: &str) -> bool {
 
 /// In one language, or in both as in an export.
 pub(super) fn spellings(name: &Text) -> Vec<String> {
-    let thai = key(&name.th);
-    let english = key(&name.en);
+    let thai = name_key(&name.th);
+    let english = name_key(&name.en);
     let all = [format!("{thai}{english}"), format!("{english}{thai}"), thai, english];
     all.into_iter().filter(|it| !it.is_empty()).collect()
 }
 
 /// Without case, spaces, and the punctuation that exports and people add or leave out.
-pub fn key(text: &str) -> String {
+pub fn name_key(text: &str) -> String {
     let mut key = typed::folded(text);
     key.retain(|it| !it.is_whitespace() && !"\"'’“”/()-–".contains(it));
     key

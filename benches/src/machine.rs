@@ -59,7 +59,10 @@ pub fn print(scratch: &Path) -> std::io::Result<()> {
         kernel.trim(),
         fs::read_to_string("/proc/loadavg")?.trim()
     );
-    println!("         build: {}", option_env!("HOLDFAST_BUILD").unwrap_or(BUILD));
+    println!(
+        "         build, unless --binary names another: {}",
+        option_env!("HOLDFAST_BUILD").unwrap_or(BUILD)
+    );
     let syncs = sync_latency(scratch, 4_096, 500)?;
     println!("         disk of {}: fdatasync of 4 KiB {}", scratch.display(), syncs.summary());
     let load: f64 = fs::read_to_string("/proc/loadavg")?

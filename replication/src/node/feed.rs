@@ -9,6 +9,7 @@ use holdfast_engine::{Code, Command, Verb};
 
 use super::submitter::Submitter;
 use crate::feed::{Feed, FeedBatch, FeedError, FeedStatus, Position, Subscription, Wanted};
+use crate::runtime::spawn_blocking;
 use crate::submit::SubmitError;
 
 /// Why a confirmation had no effect.
@@ -51,6 +52,12 @@ impl ChangeFeed {
     /// Waits until the changes of all applied entries can be read. Blocks.
     pub fn flush(&self) -> Result<(), FeedError> {
         self.feed.flush().map_err(|error| FeedError::Io(error.to_string()))
+    }
+
+    /// [`Self::flush`] for a task.
+    pub async fn flushed(&self) -> Result<(), FeedError> {
+        let feed = self.clone();
+        spawn_blocking(move || feed.flush()).await.unwrap_or(Err(FeedError::Closed))
     }
 
     /// For tests: the feed falls behind the state, as on a slow disk, until the result is dropped.

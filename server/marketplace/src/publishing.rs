@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow};
 use holdfast_replication::feed::{FeedError, Position};
-use tokio::task::{spawn_blocking, yield_now};
+use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use self::event::Event;
@@ -153,8 +153,7 @@ impl Publisher {
     /// Returns once this node's feed shows every confirmation that is in the log.
     async fn catch_up(&self) -> anyhow::Result<()> {
         self.app.catch_up().await.map_err(|error| anyhow!("{error:?}"))?;
-        let app = self.app.clone();
-        Ok(spawn_blocking(move || app.node().change_feed().flush()).await??)
+        Ok(self.app.node().change_feed().flushed().await?)
     }
 
     /// Makes the events of the next block wait. Returns whether the feed had nothing later.

@@ -90,8 +90,8 @@ impl Mirror {
     /// Waits until state and feed have all that was committed so far; returns the newest change.
     async fn catch_up(&self) -> Result<Position, Error> {
         Box::pin(self.node.freshness().read_index()).await.map_err(|_| Error::CutOff)?;
-        let feed = self.node.change_feed().clone();
-        Ok(tokio::task::spawn_blocking(move || feed.flush().map(|()| feed.status().newest))
-            .await??)
+        let feed = self.node.change_feed();
+        feed.flushed().await?;
+        Ok(feed.status().newest)
     }
 }

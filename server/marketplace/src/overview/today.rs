@@ -7,7 +7,6 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_replication::ChangeFeed;
 use holdfast_replication::feed::{FeedError, Kind, Position, Wanted};
 use tokio::sync::Mutex;
-use tokio::task::spawn_blocking;
 
 /// The count so far.
 #[derive(Default)]
@@ -30,8 +29,7 @@ impl Tally {
     pub async fn count(&self, feed: &ChangeFeed, since: LogTimeMs) -> Result<Counts, FeedError> {
         let mut counted = self.0.lock().await;
         // So that an admin finds a booking that was just made.
-        let flushed = feed.clone();
-        spawn_blocking(move || flushed.flush()).await.unwrap_or(Err(FeedError::Closed))?;
+        feed.flushed().await?;
         let status = feed.status();
         counted.take_if(|counts| counts.since != since);
         let counts = counted.get_or_insert_with(|| {

@@ -12,7 +12,7 @@ use holdfast_api_types::webhook::WebhookId;
 use holdfast_engine::ids::PartnerId;
 use holdfast_replication::feed::record::Noted;
 use holdfast_replication::feed::{FeedBatch, FeedError, Kind, Position, What};
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 
 use self::slots::Slots;
@@ -97,8 +97,7 @@ impl Runner {
         let mut floor = claimed.await?.made;
         // The feed may lag behind the state. A turn would take its end for the last event, and
         // those from there to the floor would never be announced.
-        let feed = app.node().change_feed().clone();
-        spawn_blocking(move || feed.flush()).await??;
+        app.node().change_feed().flushed().await?;
         let mut follower = READER.follow(app.node(), floor.position);
         let gap = follower.skip_gap();
         let mut slots = Slots::new(webhooks.clone(), seats);

@@ -9,7 +9,7 @@ use holdfast_api_types::error::Thing;
 use holdfast_api_types::principal::{Credential, Scope};
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_replication::feed::{Change, FeedBatch, FeedError, Kind, Position, Wanted};
-use tokio::task::{spawn_blocking, yield_now};
+use tokio::task::yield_now;
 use tokio::time::timeout_at;
 
 use super::{Events, feed_error};
@@ -110,8 +110,7 @@ impl Events {
         let mut flushed = self.flushed.lock().await;
         if *flushed <= arrived {
             let began = clock::instant();
-            let feed = self.app.node().change_feed().clone();
-            spawn_blocking(move || feed.flush()).await.unwrap_or(Err(FeedError::Closed))?;
+            self.app.node().change_feed().flushed().await?;
             *flushed = began;
         }
         Ok(())

@@ -36,7 +36,7 @@ export async function measure({ binary, hotels, runs, shots }) {
     console.log(`${name}: FAILED: ${error.message}`);
   });
 
-  const browser = await launch();
+  const browser = await launch({ whole: true });
   const pages = new Pages(browser, node, { lang: 'en', size: 'desktop' });
   for (const lang of ['th', 'en']) await part('first page', () => firstPage(pages, lang, row));
   const stay = `check_in=${day(20)}&check_out=${day(22)}&adults=2`;
@@ -59,7 +59,7 @@ export async function measure({ binary, hotels, runs, shots }) {
 }
 
 async function cookiesOf(node, who) {
-  const browser = await launch();
+  const browser = await launch({ whole: true });
   const page = await new Pages(browser, node, { lang: 'en', size: 'desktop' }).open(who);
   const cookies = await page.context().cookies();
   await browser.close();

@@ -23,7 +23,7 @@ export default async function (given) {
     link: (page, name) => page.getByRole('link', { name: t(name), exact: true }),
     query: (page) => Object.fromEntries(new URL(page.url()).searchParams),
   };
-  for (const part of [family, live, calendar, results, nothing, withoutScripts, crawlers]) await part(scene);
+  for (const part of [family, compact, live, calendar, results, nothing, withoutScripts, crawlers]) await part(scene);
 }
 
 // Four adults and two children, who do not say how many rooms they need.
@@ -62,6 +62,23 @@ async function family({ page, demo, field, button, query, check, api, assert, da
   const hold = await api.post('guest', '/v1/holds', body);
   assert.equal(hold.quote.total.amount, total);
   await api.delete('guest', `/v1/holds/${hold.id}`);
+}
+
+// On a phone the first result is near the top, and rooms are short. Neither needs a script.
+async function compact({ open, demo, stay, assert }) {
+  const viewport = { width: 390, height: 844 };
+  const page = await open(null, { js: false, viewport, isMobile: true });
+  await page.goto(`/search?destination=prv_83&${stay(30, 32)}`);
+  const { y } = await page.locator('.hit').first().boundingBox();
+  assert(y <= 0.4 * viewport.height, `the first result starts at ${y} px`);
+
+  await page.goto(`/hotels/${demo.hotel.id}?${stay(30, 32)}`);
+  const rooms = await page.locator('.room:visible').count();
+  const offers = await page.locator('.offer:visible').count();
+  assert.equal(offers, demo.hotel.rooms.flatMap((room) => room.plans).length);
+  const { height } = await page.locator('body').boundingBox();
+  assert(height <= 1600 + 160 * (rooms + offers), `${rooms} rooms with ${offers} offers make a page of ${height} px`);
+  await page.close();
 }
 
 // Others take the rooms and give one back, while the page stays open.

@@ -238,15 +238,28 @@ async function usersAndAudit({ page, main, field, press, sees, faultAt, check, o
   await field('Last day').fill(day(0));
   await press('Search');
   const newest = main.locator('.trail li').first();
+  const cells = (name) => newest.getByRole('row', { name }).getByRole('cell').allInnerTexts();
   await newest.getByRole('link', { name: demo.admin.email }).waitFor();
-  await newest.locator('summary').click();
-  assert.deepEqual(await newest.getByRole('row', { name: 'name' }).getByRole('cell').allInnerTexts(), ['Coral House', 'Coral Bay House']);
+  await newest.locator('summary').first().click();
+  assert.deepEqual(await cells(`${t('Name')} · ${t('English')}`), ['Coral House', 'Coral Bay House']);
+  await newest.getByText(t('Technical details')).click();
+  await newest.getByText(/^(PUT|POST) \/v1\//).waitFor();
   await check(page, 'audit');
   await field('First day').fill(day(2));
   await field('Last day').fill('');
   await press('Search');
   await sees('No change matches. Try fewer filters.');
   assert.equal(await main.getByRole('link', { name: t('Remove this filter') }).count(), 1);
+
+  // No common kind of change shows a field's code, minor units, milliseconds or an ISO date.
+  for (const type of ['hotel.added', 'room_type.added', 'rate_plan.added', 'inventory.changed', 'hold.created', 'payment.changed', 'booking.confirmed']) {
+    await page.goto(`/admin/audit?hotel=${demo.hotel.id}&type=${type}`);
+    await newest.locator('summary').first().click();
+    for (const label of await newest.getByRole('rowheader').allInnerTexts()) assert.doesNotMatch(label, /(^|· )[a-z]/, type);
+    for (const value of await newest.getByRole('cell').allInnerTexts()) assert.doesNotMatch(value, /^(\d{4}|true$|false$|\[)/, type);
+  }
+  assert.match((await cells(`${t('Payment')} · ${t('Amount')}`))[1], /^(THB\s|฿)[\d,]+\.\d\d$/);
+  await check(page, 'audit-booking');
 }
 
 // A partner has a valid form token of its own, and still gets nothing of the console or of another partner.

@@ -4,6 +4,8 @@
 //! user is shown by their id.
 
 mod entry;
+mod fields;
+mod values;
 mod words;
 
 use holdfast_api_types::account::UserFilter;

@@ -1,14 +1,25 @@
 //! One change of the audit trail as the console shows it: names for ids, and the values that differ.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
-use holdfast_engine::money::Amount;
 use holdfast_marketplace::audit::view::AuditRecord;
+use holdfast_marketplace::permissions::{operation_id, operator_calls};
 
-use super::{narrowed, words};
+use super::values::Side;
+use super::{fields, narrowed, words};
 use crate::ledger::step_name;
 use crate::limits::AUDIT_VALUES_SHOWN_MAX;
 use crate::prelude::*;
+
+/// `PUT /v1/hotels/{id}` for `put_hotels_by_id`.
+static REQUESTS: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
+    let public = Operation::ALL.iter().map(|it| (it.method(), it.path()));
+    let operators = operator_calls::CALLS.iter().map(|(path, method, _)| (method.clone(), *path));
+    let all = public.chain(operators);
+    all.map(|(method, path)| (operation_id(method.as_str(), path), format!("{method} {path}")))
+        .collect()
+});
 
 pub struct Entry {
     pub when: String,
@@ -18,11 +29,13 @@ pub struct Entry {
     pub about: Option<(String, String)>,
     /// The same for who did it.
     pub by: Option<(String, String)>,
-    /// What was changed, and by which request. Fields are named as in the API.
+    /// What was changed: labels and values.
     pub facts: Vec<(String, String)>,
     /// The field, and its value before and after.
     pub values: Vec<(String, String, String)>,
     pub values_left_out: usize,
+    /// The request, and ids and versions under the names that the API gives them.
+    pub technical: Vec<(String, String)>,
 }
 
 impl Entry {
@@ -30,22 +43,16 @@ impl Entry {
         let link = |filter, id: &Option<String>| {
             id.as_deref().map(|id| (narrowed(ctx, filter, id), name_of(ctx, id)))
         };
-        let request = json!({"door": record.door, "trace_id": record.trace_id});
-        let facts = flat(&record.subject).into_iter().chain(flat(&request));
-        let mut values = differences(&record.before, &record.after);
-        let values_left_out = values.len().saturating_sub(AUDIT_VALUES_SHOWN_MAX);
-        values.truncate(AUDIT_VALUES_SHOWN_MAX);
-        let hotel = record
-            .hotel_id
-            .as_ref()
-            .and_then(|id| ctx.state.reader().hotel_by_id(id.parse().ok()?));
-        let is_money = |field: &str| field.ends_with(".price") || field.ends_with("waived");
-        let prices = values.iter_mut().filter(|(field, ..)| is_money(field));
-        for side in prices.flat_map(|(_, before, after)| [before, after]) {
-            if let (Some(hotel), Ok(minor)) = (&hotel, side.parse()) {
-                *side = ctx.amount(Amount(minor), hotel.draft.currency);
-            }
-        }
+        let old = Side::new(ctx, record, &record.before);
+        let new = Side::new(ctx, record, &record.after);
+        let facts = flat(&record.subject)
+            .into_iter()
+            .filter(|(path, _)| path != "action")
+            .map(|(path, value)| (fields::label(ctx, &path), new.show(&path, &value)));
+        let changed = differences(&record.before, &record.after);
+        let values = changed.iter().take(AUDIT_VALUES_SHOWN_MAX).map(|(path, (before, after))| {
+            (fields::label(ctx, path), old.show(path, before), new.show(path, after))
+        });
         let mut title = words::title(ctx, &record.kind, record.subject["action"].as_str());
         if let ("hotel.status_changed", Some(status)) =
             (&*record.kind, record.after["status"].as_str())
@@ -62,53 +69,83 @@ impl Entry {
             about: link("hotel", &record.hotel_id).or_else(|| link("partner", &record.partner_id)),
             by: link("principal", &record.actor),
             facts: facts.take(AUDIT_VALUES_SHOWN_MAX).collect(),
-            values: values
-                .into_iter()
-                .map(|(field, before, after)| words::value(ctx, field, before, after))
-                .collect(),
-            values_left_out,
+            values: values.collect(),
+            values_left_out: changed.len().saturating_sub(AUDIT_VALUES_SHOWN_MAX),
+            technical: technical(ctx, record),
         }
     }
 }
 
-/// The name of a hotel or partner, or a user's e-mail address; otherwise the id itself.
+/// The name of what an id stands for, or a user's e-mail address; otherwise the id itself.
 pub fn name_of(ctx: &PageContext, id: &str) -> String {
     let reader = ctx.state.reader();
     let hotel = || Some(ctx.name(&reader.hotel_by_id(id.parse().ok()?)?.draft.name).to_owned());
     let partner = || Some(reader.partner(id.parse().ok()?)?.name.clone());
     let user = || Some(ctx.state.accounts.account(id.parse().ok()?).ok()?.profile.email);
-    hotel().or_else(partner).or_else(user).unwrap_or_else(|| id.to_owned())
+    let room = || Some(ctx.name(&reader.room_type_by_id(id.parse().ok()?)?.draft.name).to_owned());
+    let plan = || Some(ctx.name(&reader.rate_plan_by_id(id.parse().ok()?)?.draft.name).to_owned());
+    let name = hotel().or_else(partner).or_else(user).or_else(room).or_else(plan);
+    name.unwrap_or_else(|| id.to_owned())
 }
 
-fn differences(before: &Value, after: &Value) -> Vec<(String, String, String)> {
-    let mut sides = BTreeMap::<String, (String, String)>::new();
-    for (field, value) in flat(before) {
-        sides.entry(field).or_default().0 = value;
+fn technical(ctx: &PageContext, record: &AuditRecord) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    if let Some(door) = &record.door {
+        all.push((ctx.t("API operation").to_owned(), REQUESTS.get(door).unwrap_or(door).clone()));
     }
-    for (field, value) in flat(after) {
-        sides.entry(field).or_default().1 = value;
+    if let Some(trace) = &record.trace_id {
+        all.push((ctx.t("Trace id").to_owned(), trace.clone()));
     }
-    // A range of nights says where the other values changed.
-    let is_range = |field: &str| field.ends_with(".from") || field.ends_with(".to");
-    let sides = sides.into_iter().filter(|(field, (old, new))| old != new || is_range(field));
-    sides.map(|(field, (old, new))| (field, old, new)).collect()
+    for (path, value) in flat(&record.after) {
+        if fields::is_technical(&path) {
+            all.push((path, value.as_str().map_or_else(|| value.to_string(), str::to_owned)));
+        }
+    }
+    all
+}
+
+fn differences(before: &Value, after: &Value) -> BTreeMap<String, (Value, Value)> {
+    let mut sides = BTreeMap::<String, (Value, Value)>::new();
+    for (path, value) in flat(before) {
+        sides.entry(path).or_default().0 = value;
+    }
+    for (path, value) in flat(after) {
+        sides.entry(path).or_default().1 = value;
+    }
+    // A status with details, such as a cancellation with its fee, is an object with one member.
+    for (at, side) in [before, after].into_iter().enumerate() {
+        if let Some(status) = side["status"].as_object().and_then(|it| it.keys().next()) {
+            let (old, new) = sides.entry("status".to_owned()).or_default();
+            let value = if at == 0 { old } else { new };
+            *value = json!(status);
+        }
+    }
+    sides.retain(|path, (old, new)| old != new && !fields::is_technical(path));
+    sides
 }
 
 /// Every value with its path, such as `name.en`.
-fn flat(value: &Value) -> Vec<(String, String)> {
+fn flat(value: &Value) -> Vec<(String, Value)> {
     let below = |name: &str, inner: &Value| {
         let leaves = flat(inner).into_iter();
         let path =
             |rest: String| if rest.is_empty() { name.into() } else { format!("{name}.{rest}") };
-        leaves.map(|(rest, text)| (path(rest), text)).collect::<Vec<_>>()
+        leaves.map(|(rest, leaf)| (path(rest), leaf)).collect::<Vec<(String, Value)>>()
     };
     match value {
         Value::Null => Vec::new(),
-        Value::String(text) => vec![(String::new(), text.clone())],
-        Value::Object(fields) => fields.iter().flat_map(|(name, it)| below(name, it)).collect(),
-        Value::Array(items) if items.iter().any(Value::is_object) => {
-            items.iter().zip(1..).flat_map(|(it, at)| below(&at.to_string(), it)).collect()
+        Value::Object(members) => members.iter().flat_map(|(name, it)| below(name, it)).collect(),
+        Value::Array(items) if items.iter().all(Value::is_object) => {
+            items.iter().zip(1..).flat_map(|(it, at)| below(&item_name(it, at), it)).collect()
         }
-        other => vec![(String::new(), other.to_string())],
+        other => vec![(String::new(), other.clone())],
+    }
+}
+
+/// A range of nights is named by its dates, and any other item of a list by its number.
+fn item_name(item: &Value, number: usize) -> String {
+    match (item["from"].as_str(), item["to"].as_str()) {
+        (Some(first), Some(last)) => format!("{first}/{last}"),
+        _ => number.to_string(),
     }
 }

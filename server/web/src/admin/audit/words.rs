@@ -1,8 +1,5 @@
 //! The types of changes, and roles, in words. One that has none here is shown by its code.
 
-use holdfast_api_types::cause::Initiator;
-
-use crate::ledger::initiator_name;
 use crate::prelude::*;
 
 /// `Hotel: status changed` for `hotel.status_changed`. A record's own `action` says more than its
@@ -20,25 +17,6 @@ pub fn role(ctx: &PageContext, role: &str) -> &'static str {
         "agent" => ctx.t("Agent"),
         "operator" => ctx.t("Operator"),
         _ => ctx.t("Automatic"),
-    }
-}
-
-/// The fields that say who pays are put in words. Others keep the path that the API gives them.
-pub fn value(
-    ctx: &PageContext,
-    field: String,
-    before: String,
-    after: String,
-) -> (String, String, String) {
-    let who = |code: String| match serde_json::from_value::<Initiator>(json!(code)) {
-        Ok(initiator) => initiator_name(ctx, initiator).to_owned(),
-        Err(_) => code,
-    };
-    match field.rsplit('.').next() {
-        Some("initiator") => (ctx.t("Who asked").to_owned(), who(before), who(after)),
-        Some("waived") => (ctx.t("Fee waived").to_owned(), before, after),
-        Some("reason") => (ctx.t("Reason").to_owned(), before, after),
-        _ => (field, before, after),
     }
 }
 
@@ -62,7 +40,7 @@ fn noun<'c>(ctx: &PageContext, code: &'c str) -> &'c str {
         "invitation" => ctx.t("Invitation"),
         "api_key" => ctx.t("API key"),
         "signing_key" => ctx.t("Signing key"),
-        "moderation" => ctx.t("Changed listing"),
+        "moderation" => ctx.t("Moderation"),
         "mirror" => ctx.t("Reporting mirror"),
         "fx" => ctx.t("Exchange rates"),
         _ => code,
@@ -110,6 +88,15 @@ fn verb<'c>(ctx: &PageContext, code: &'c str) -> &'c str {
         "unlocked" => ctx.t("unlocked"),
         "role_changed" => ctx.t("role changed"),
         "replaced" => ctx.t("replaced"),
+        "taken_down" => ctx.t("taken down"),
+        "totp_enabled" => ctx.t("two-step verification turned on"),
+        "totp_disabled" => ctx.t("two-step verification turned off"),
+        "hotels_changed" => ctx.t("access to hotels changed"),
+        "erased" => ctx.t("erased"),
+        "password_changed" => ctx.t("password changed"),
+        "password_reset" => ctx.t("password reset"),
+        "email_verified" => ctx.t("e-mail address verified"),
+        "profile_changed" => ctx.t("profile changed"),
         _ => code,
     }
 }

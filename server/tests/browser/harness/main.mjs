@@ -13,6 +13,7 @@ import { SIZES, launch } from './pages.mjs';
 const USAGE = `usage: run.sh BINARY [OPTIONS]
 
 Runs each journey once, on a new demo: in turn in Thai on a phone and in English on a desktop.
+A journey that exports inBothViews runs in both.
 
   --only NAME       this journey (may be repeated)
   --lang th|en      in this language; without --size, Thai is on a phone and English on a desktop
@@ -62,11 +63,11 @@ const MATRIX = [
 ];
 
 /** How the journey at a place in the list is run. */
-function views(at) {
+function views(at, { inBothViews }) {
   if (options.matrix) return MATRIX;
   if (options.both) return USUAL;
   const { lang, size } = options;
-  if (!lang && !size) return [USUAL[at % 2]];
+  if (!lang && !size) return inBothViews ? USUAL : [USUAL[at % 2]];
   const usual = USUAL[(lang ? lang === 'th' : SIZES[size].isMobile) ? 0 : 1];
   return [{ lang: lang ?? usual.lang, size: size ?? usual.size }];
 }
@@ -93,7 +94,7 @@ async function journeys() {
   let failed = 0;
   for (const [at, name] of (options.look ? ['look'] : (options.only ?? known)).entries()) {
     const journey = options.look ? { default: look } : await import(new URL(`${name}.mjs`, folder));
-    for (const view of views(at)) {
+    for (const view of views(at, journey)) {
       if (!(await run(name, journey, { binary, browser, hotels, view: { shots, small, dark, ...view } }))) failed += 1;
     }
   }

@@ -156,7 +156,7 @@ async function bookChangeCancel(tools, nok, page) {
   await press(page, 'Save the details');
   await page.getByText('A cot, please').and(page.locator('p')).waitFor();
   await follow(page, 'Change booking');
-  await field(page, "Children's ages").fill('');
+  await field(page, "Children's ages").first().fill('');
   await press(page, 'Show the new price');
   await press(page, 'Confirm the change');
   await sees(page, 'Your booking is changed.');
@@ -217,18 +217,13 @@ async function bookChangeCancel(tools, nok, page) {
 }
 
 async function lastRoom(tools, nok, page) {
-  const { open, check, api, assert, field, press, follow, sees, pay, idOf, bookings } = tools;
+  const { open, check, api, assert, press, follow, sees, pay, idOf, bookings } = tools;
   const owner = await api.newPartner();
   const hotel = await api.newHotel(owner, { name: 'Baan Lek', allotment: 1 });
   const mali = await api.register('Mali Boonma');
 
-  // Who is not signed in comes back to the room that they chose.
-  const other = await open(null);
-  await other.goto('/login');
-  await post(other, '/holds', wish(tools, hotel));
-  await field(other, 'E-mail address').fill(mali.email);
-  await field(other, 'Password').fill(mali.password);
-  await press(other, 'Sign in');
+  const other = await open(mali);
+  await other.goto(`/holds/new?${new URLSearchParams(wish(tools, hotel))}`);
   await sees(other, 'Your room is available');
   await page.goto(other.url());
 

@@ -81,13 +81,8 @@ async function newcomer({ open, api, demo, day, lang, field, press, follow, sees
   await page.waitForURL(/\/hotels\//);
   await press(page, 'Reserve');
 
-  // The choice outlasts the registration.
-  await follow(page, 'Create an account');
-  await field(page, 'Name').fill('Malee Sukjai');
+  await field(page, 'Full name').fill('Malee Sukjai');
   await field(page, 'E-mail address').fill('malee@example.com');
-  await field(page, 'Password').fill('a long password');
-  await press(page, 'Create an account');
-  await press(page, 'Reserve and continue');
   await page.locator('#booking button.primary').click();
   await sees(page, 'Thank you! Your booking is confirmed');
   const path = `/v1${new URL(page.url()).pathname}`;
@@ -105,6 +100,12 @@ async function newcomer({ open, api, demo, day, lang, field, press, follow, sees
   const { status, check_in } = await stored();
   assert.deepEqual([status, check_in], ['cancelled', day(31)]);
 
+  // Only saving a search needs an account.
+  await page.goto('/register');
+  await field(page, 'Name').fill('Malee Sukjai');
+  await field(page, 'E-mail address').fill('malee@example.com');
+  await field(page, 'Password').fill('a long password');
+  await Promise.all([page.waitForEvent('load'), press(page, 'Create an account')]);
   await page.goto(search);
   await page.getByText(t('Save this search')).click();
   await field(page, 'Name of the search').fill('Next time');

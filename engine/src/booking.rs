@@ -25,6 +25,18 @@ pub enum Status {
     NoShow(Settlement),
 }
 
+impl Status {
+    /// The status before the front desk's last step; `None` if there is no such step to undo.
+    #[must_use]
+    pub const fn undone(self) -> Option<Self> {
+        match self {
+            Self::CheckedIn | Self::NoShow(_) => Some(Self::Confirmed),
+            Self::CheckedOut(_) => Some(Self::CheckedIn),
+            Self::Confirmed | Self::Cancelled(_) => None,
+        }
+    }
+}
+
 /// How a stay ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Departure {
@@ -85,6 +97,10 @@ impl WrappedKey {
         self.bytes.is_empty()
     }
 }
+
+/// The method of a booking that is paid at the hotel's desk, without a deposit. Exists from rules
+/// 2 on.
+pub const AT_HOTEL: &str = "at_hotel";
 
 /// What was paid, and how.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -183,6 +183,18 @@ impl<C, A: Decode<C>, B: Decode<C>> Decode<C> for Widened<A, B> {
     }
 }
 
+/// A value, and one that was added behind it later. Without the second, the bytes are those of the
+/// first alone, so they can be hashed but not decoded.
+#[derive(Debug)]
+pub struct Appended<A, B>(pub A, pub Option<B>);
+
+impl<A: Encode, B: Encode> Encode for Appended<A, B> {
+    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
+        self.0.encode(encoder)?;
+        self.1.iter().try_for_each(|second| second.encode(encoder))
+    }
+}
+
 /// Encodes a type as another one. `$from` returns `None` for what this build does not know.
 macro_rules! encoded_as {
     ($type:ty, $form:ty, $to:expr, $from:expr) => {

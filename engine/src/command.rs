@@ -32,6 +32,7 @@ mod sweep;
 mod taxes;
 mod tick;
 mod transact;
+mod undo;
 mod waitlist;
 
 pub use allot::Allot;
@@ -63,12 +64,14 @@ pub(crate) use steps::{Due, Steps, Stop};
 pub use sweep::Sweep;
 pub use taxes::SetTaxes;
 pub use tick::Tick;
-pub use transact::{AllotStaged, Along, LineCounts, Transact};
+pub use transact::{AllotStaged, Along, LineCounts, Transact, Withhold};
+pub use undo::Undo;
 pub use waitlist::{JoinWaitlist, LeaveWaitlist};
 
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
 use crate::ids::{HoldId, PartnerId};
+use crate::visitor;
 
 /// Who makes a request. The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -116,7 +119,7 @@ impl Principal {
     #[must_use]
     pub fn owner(self) -> Owner {
         let (seed, kind, id) = match self {
-            Self::Guest(id) => (0, Owner::GUEST, id),
+            Self::Guest(id) => (0, Owner::GUEST, visitor::quota_holder(id)),
             Self::Partner(id) => (1, 0, id),
             Self::Admin(id) => (2, 0, id),
             Self::Agent(id) => (3, 0, id),
@@ -271,6 +274,7 @@ pub enum Verb {
     Transact(Box<Transact>),
     Decide(Box<Decide>),
     Cold(Cold),
+    Undo(Undo),
 }
 
 impl Verb {
@@ -323,6 +327,7 @@ impl Verb {
             Self::CheckIn(verb) => verb.principal,
             Self::CheckOut(verb) => verb.principal,
             Self::NoShow(verb) => verb.principal,
+            Self::Undo(verb) => verb.principal,
             Self::SetTaxes(verb) => verb.principal,
             Self::AddBlock(verb) => verb.principal,
             Self::ChangeBlock(verb) => verb.principal,

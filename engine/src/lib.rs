@@ -58,6 +58,7 @@ pub mod sync;
 pub mod trial;
 pub mod verify;
 mod version;
+pub mod visitor;
 pub mod waitlist;
 pub mod zone;
 

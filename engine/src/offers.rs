@@ -48,11 +48,11 @@ pub struct Offer {
 }
 
 impl Reader {
-    /// All products of a hotel, by room type, then rate plan, the oldest first.
+    /// What a hotel offers, by room type, then rate plan, the oldest first.
     #[must_use]
     pub fn products_of(&self, hotel: &Hotel) -> Vec<Product> {
         let room_types = hotel.room_types.iter().filter_map(|ix| self.room_type(*ix));
-        let room_types = room_types.filter(|room_type| !room_type.removed);
+        let room_types = room_types.filter(|it| !it.removed && !self.is_withheld(it.id.0));
         let products = room_types.flat_map(|room_type| {
             let plans = room_type.rate_plans.iter().filter_map(|ix| self.rate_plan(*ix));
             let plans = plans.filter(|rate_plan| !rate_plan.removed);

@@ -5,7 +5,8 @@
 //! without a new version of the engine's rules. **Invariant**: no version is used for two writes
 //! of one key, even if the record was removed in between.
 //!
-//! Apply reads only [`AGENT_QUOTA`], and the lines that a [`crate::command::AllotStaged`] names.
+//! Apply reads only [`AGENT_QUOTA`], [`WITHHELD`], and the lines that a
+//! [`crate::command::AllotStaged`] names.
 
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
@@ -13,6 +14,9 @@ use crate::ids::{HotelId, PartnerId};
 
 /// The room-nights that one agent may hold in one hotel, as a `u32`; 0 for no limit.
 pub const AGENT_QUOTA: Key = Key { table: 66, id: 0 };
+
+/// The table of what admins keep from guests, by its id. A record is the reason, as a `String`.
+pub const WITHHELD: u8 = 100;
 
 /// Names a record. Keys are ordered by table, then by id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]

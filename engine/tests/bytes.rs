@@ -22,7 +22,7 @@ use holdfast_engine::command::{
     Cancel, ChangeBlock, ChangeHotel, ChangeRatePlan, ChangeRoomType, CheckIn, CheckOut, Confirm,
     ConfirmFeed, DeclinePayment, Extend, Genesis, Hold, HoldLine, JoinWaitlist, LeaveWaitlist,
     Modify, NoShow, Release, ReleaseBlock, SetHotelStatus, SetTaxes, SetVersion, Sweep, Tick,
-    Transact,
+    Transact, Undo,
 };
 use holdfast_engine::command::{RemoveRatePlan, RemoveRoomType};
 use holdfast_engine::event::Position;
@@ -94,11 +94,12 @@ pub fn name(verb: &Verb) -> &'static str {
         Verb::Transact(_) => "transact",
         Verb::Decide(_) => "decide",
         Verb::Cold(_) => "cold",
+        Verb::Undo(_) => "undo",
     }
 }
 
 /// The number of verbs that [`name`] knows.
-const VERBS: usize = 40;
+const VERBS: usize = 41;
 
 fn hotel() -> HotelDraft {
     HotelDraft {
@@ -459,6 +460,7 @@ pub fn samples() -> Vec<Verb> {
             },
         })),
         Verb::Cold(Cold::Keep(2)),
+        Verb::Undo(Undo { booking: BookingId(2), principal, version }),
     ]
 }
 

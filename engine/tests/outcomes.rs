@@ -14,6 +14,7 @@ mod holds;
 mod keeps;
 mod ledgers;
 mod locks;
+mod moderation;
 mod money;
 mod parties;
 mod payments;
@@ -25,6 +26,8 @@ mod revivals;
 mod rules;
 mod shares;
 mod staged;
+mod undos;
+mod visitors;
 mod waiting;
 
 use std::collections::BTreeSet;
@@ -247,6 +250,8 @@ pub fn tables() -> BTreeSet<&'static str> {
         archive::tables,
         promos::tables,
         decisions::tables,
+        undos::tables,
+        moderation::tables,
     ];
     all.into_iter().flat_map(|tables| tables()).collect()
 }

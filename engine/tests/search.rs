@@ -117,7 +117,7 @@ fn naive(world: &World, query: &Query, hotels: usize) -> Vec<(i64, HotelId)> {
         let Some(best) = same.filter(|_| within) else { continue };
         let stars = i64::from(draft.stars);
         let key = match query.sort {
-            Sort::Recommended => best.total.0 * 10 / (10 + 3 * stars),
+            Sort::Recommended => best.total.0 * 10 / [10, 10, 20, 55, 130, 300][stars as usize],
             Sort::Price => best.total.0,
             Sort::PriceDesc => -best.total.0,
             Sort::Stars => -stars,

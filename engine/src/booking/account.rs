@@ -5,7 +5,7 @@
 //! **Invariant**: [`Account::adds_up`].
 
 use super::ledger::{Kind, State};
-use super::{Balance, Booking, Payment, Settlement, Status};
+use super::{AT_HOTEL, Balance, Booking, Payment, Settlement, Status};
 use crate::civil::LogTimeMs;
 use crate::money::Amount;
 
@@ -119,6 +119,11 @@ impl Booking {
         }
     }
 
+    /// What is due before the stay.
+    fn deposit(&self) -> Amount {
+        if self.payment.method == AT_HOTEL { Amount::ZERO } else { self.terms.deposit_due() }
+    }
+
     /// By the money that has moved.
     #[must_use]
     pub fn account(&self) -> Account {
@@ -139,7 +144,7 @@ impl Booking {
         let account = Account::of(price, &self.payment, Pending::Counts);
         let at_hotel = match self.status {
             Status::CheckedOut(_) => Amount::ZERO,
-            _ => account.owed_by_guest.min(beyond(price, self.terms.deposit_due())),
+            _ => account.owed_by_guest.min(beyond(price, self.deposit())),
         };
         Balance {
             due: beyond(account.owed_by_guest, at_hotel),
@@ -158,7 +163,7 @@ impl Booking {
             _ if owed_to_guest > Amount::ZERO => owed_to_guest.saturating_neg(),
             Status::Cancelled(_) | Status::NoShow(_) => owed_by_guest,
             _ if is_balance_due => owed_by_guest,
-            _ => beyond(owed_by_guest, beyond(price, self.terms.deposit_due())),
+            _ => beyond(owed_by_guest, beyond(price, self.deposit())),
         }
     }
 

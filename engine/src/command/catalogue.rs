@@ -194,8 +194,8 @@ impl Steps for SetHotelStatus {
     type Valid = Arc<Hotel>;
 
     /// `draft → pending` by the partner; `pending | suspended → live` and `live | pending →
-    /// suspended` by an admin. Refusals in order: not found, state conflict. Setting the current
-    /// status succeeds and changes nothing.
+    /// suspended` by an admin, and from rules 2 on `pending → draft`. Refusals in order: not found,
+    /// state conflict. Setting the current status succeeds and changes nothing.
     fn validate(&self, writer: &Writer) -> Result<Arc<Hotel>, Stop> {
         use HotelStatus::{Draft, Live, Pending, Suspended};
         let hotel = writer.hotel_for(self.hotel, self.principal).ok_or(Code::NotFound)?;
@@ -205,6 +205,7 @@ impl Steps for SetHotelStatus {
         }
         let allowed = match (hotel.status, self.status) {
             (Draft, Pending) => true,
+            (Pending, Draft) => is_admin && writer.shared.rules().at_least(2),
             (Pending | Suspended, Live) | (Live | Pending, Suspended) => is_admin,
             _ => false,
         };
@@ -318,7 +319,7 @@ impl Steps for AddRatePlan {
             return Err(Cap::RoomTypeRatePlans.into());
         }
         // Removed plans do not count: they are not in `offerings`, and searches skip them.
-        if !writer.is_legacy && hotel.offerings.len() >= RATE_PLANS_PER_HOTEL_MAX {
+        if !writer.is_legacy && writer.shared.count_rate_plans(&hotel) >= RATE_PLANS_PER_HOTEL_MAX {
             return Err(Cap::HotelRatePlans.into());
         }
         let at = writer.shared.rate_plans.len();

@@ -5,11 +5,13 @@
 
 mod along;
 mod staged;
+mod withhold;
 
 use std::sync::Arc;
 
 pub use along::Along;
 pub use staged::{AllotStaged, LineCounts};
+pub use withhold::Withhold;
 
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;

@@ -66,7 +66,7 @@ impl Writer {
     }
 
     /// The cell of a night, if the night is still kept.
-    fn kept_cell(&self, room_type: RoomTypeIx, night: Night) -> Option<Cell> {
+    pub(super) fn kept_cell(&self, room_type: RoomTypeIx, night: Night) -> Option<Cell> {
         let (first, end) = self.shared.window()?;
         if !(first..end).contains(&night) {
             return None;

@@ -4,16 +4,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Writer;
+use crate::admission::Demand;
 use crate::booking::{self, Booking};
 use crate::catalogue::Hotel;
 use crate::civil::Night;
 use crate::command::Principal;
 use crate::event::{Before, Event};
 use crate::hold::Terms;
-use crate::ids::{BookingId, RoomTypeIx};
+use crate::ids::{BlockId, BookingId, RoomTypeIx};
 use crate::money::Amount;
 use crate::outcome::Outcome;
-use crate::refusal::Code;
+use crate::refusal::{Blocker, Code, Layer, Reason, Refusal};
 use crate::stay::Stay;
 
 impl Writer {
@@ -92,10 +93,8 @@ impl Writer {
     ) -> Arc<Booking> {
         let (version, changed_ms) = (booking.version + 1, self.now_ms);
         let ended = Booking { status, version, changed_ms, ..booking.clone() };
-        let freed = Stay {
-            check_in: ended.sold_stay().check_out,
-            check_out: booking.sold_stay().check_out,
-        };
+        let check_out = booking.sold_stay().check_out;
+        let freed = Stay { check_in: ended.sold_stay().check_out.min(check_out), check_out };
         self.give_lines_back(&booking.terms, freed, |cell, rooms| {
             cell.with_sold(self.less(cell.sold(), rooms))
         });
@@ -106,6 +105,48 @@ impl Writer {
         let ended = Arc::new(ended);
         self.shared.bookings.insert(ended.id, Arc::clone(&ended));
         ended
+    }
+
+    /// Refuses if rooms that a booking has given back are neither free nor left in its block, and
+    /// names every such night.
+    pub(crate) fn check_retaking(
+        &self,
+        block: Option<BlockId>,
+        demand: &Demand,
+    ) -> Result<(), Refusal> {
+        let block = block.and_then(|id| self.shared.blocks.get(&id));
+        let narrow = |rooms: u32| u16::try_from(rooms).unwrap_or(u16::MAX);
+        let mut blockers = Vec::new();
+        for &(room_type, wanted) in demand.rooms() {
+            let exists = self.shared.room_types.get_full(room_type.0).is_some_and(|it| !it.removed);
+            for night in demand.stay().check_in.until(demand.stay().check_out) {
+                let Some(cell) = self.kept_cell(room_type, night) else { continue };
+                let left = block.as_ref().map_or(0, |block| block.left(room_type, night));
+                let free = if exists { cell.free() + left } else { 0 };
+                if free < wanted {
+                    let reason = Reason::Insufficient {
+                        free: narrow(free),
+                        wanted: narrow(wanted),
+                        held: narrow(cell.held()),
+                    };
+                    blockers.push(Blocker { reason, layer: Layer::RoomType(room_type), night });
+                }
+            }
+        }
+        if blockers.is_empty() { Ok(()) } else { Err(Refusal::blocked(blockers)) }
+    }
+
+    /// Sells such rooms to the booking again, by way of a hold's steps.
+    pub(crate) fn retake(&self, block: Option<BlockId>, demand: &Demand) {
+        match block.filter(|id| self.shared.blocks.contains(id)) {
+            Some(block) => self.pick_up(block, demand),
+            None => self.hold_rooms(demand),
+        }
+        for &(room_type, rooms) in demand.rooms() {
+            self.rewrite(room_type, demand.stay(), |cell| {
+                cell.with_held(self.less(cell.held(), rooms)).with_sold(cell.sold() + rooms)
+            });
+        }
     }
 
     /// Changes the booking's terms. Rooms it gains are sold before those it gives up become free.

@@ -20,6 +20,7 @@ use crate::limits::ROOMS_PER_CELL_MAX;
 use crate::outcome::Outcome;
 use crate::refusal::{Cap, Code, Refusal};
 use crate::stay::Stay;
+use crate::visitor::quota_holder;
 
 impl Writer {
     /// The hold, if the principal may access it.
@@ -138,7 +139,7 @@ impl Writer {
         let Terms { id, hotel, principal, .. } = *terms;
         self.track(hotel, hold.expires_ms, id);
         if let Principal::Guest(guest) = principal {
-            self.add_usage(UserId(guest), terms);
+            self.add_usage(UserId(quota_holder(guest)), terms);
         }
         self.agent_holds.add(terms);
         self.put_reference(principal, terms.client_reference(), Reference::live(id));
@@ -193,7 +194,7 @@ impl Writer {
         self.ended.push((self.now_ms, terms.id));
         self.untrack(terms.hotel);
         if let Principal::Guest(guest) = terms.principal {
-            self.subtract_usage(UserId(guest), terms);
+            self.subtract_usage(UserId(quota_holder(guest)), terms);
         }
         self.agent_holds.remove(terms);
     }
@@ -248,6 +249,7 @@ impl Writer {
         else {
             return Ok(());
         };
+        let guest = quota_holder(guest);
         let rooms = wish.lines.iter().map(|line| u64::from(line.quantity)).sum::<u64>();
         let room_nights = rooms * u64::from(wish.stay.nights());
         let quota = settings.quota;

@@ -301,6 +301,7 @@ impl Writer {
             Verb::ConfirmFeed(verb) => verb.apply(self),
             Verb::Transact(verb) => verb.apply(self),
             Verb::Decide(verb) => verb.run(self),
+            Verb::Undo(verb) => verb.run(self),
         }
     }
 
@@ -392,7 +393,7 @@ impl Writer {
         let mut offerings = Vec::new();
         for &room_type in &hotel.room_types {
             let Some(room_type) = self.shared.room_types.get_full(room_type.0) else { continue };
-            if room_type.removed {
+            if room_type.removed || self.shared.is_withheld(room_type.id.0) {
                 continue;
             }
             for &rate_plan in &room_type.rate_plans {

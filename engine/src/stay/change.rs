@@ -160,6 +160,14 @@ impl Change<'_> {
             self.check_portion(portion, &mut found)?;
         }
         for (room_type, extra) in self.extra_rooms(portions) {
+            let id = self.shared.room_types.get_full(room_type.0).map_or(0, |it| it.id.0);
+            if let Some(&night) = extra.keys().next().filter(|_| self.shared.is_withheld(id)) {
+                found.push(Blocker {
+                    reason: Reason::Closed,
+                    layer: Layer::RoomType(room_type),
+                    night,
+                });
+            }
             let Some(row) = self.shared.cells.row(room_type.0) else { continue };
             for (night, rooms) in extra {
                 let one = Stay { check_in: night, check_out: night.plus(1) };

@@ -16,6 +16,7 @@ use crate::hash::BuildFolded;
 use crate::hold::{Hold, Terms};
 use crate::ids::{BlockId, BookingId, HoldId, HotelIx, RoomTypeIx};
 use crate::state::Shared;
+use crate::visitor::quota_holder;
 
 /// Who can have rooms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -276,7 +277,7 @@ fn rooms_of(terms: &Terms) -> Vec<(RoomTypeIx, Night, Night, u32)> {
 fn claim_of_hold(hold: &Hold) -> Option<Claim> {
     let terms = &hold.terms;
     let guest = match terms.principal {
-        Principal::Guest(guest) => Some(guest),
+        Principal::Guest(guest) => Some(quota_holder(guest)),
         Principal::Partner(_) | Principal::Admin(_) | Principal::Agent(_) => None,
     };
     let live = LiveHold { hotel: terms.hotel, expires_ms: hold.expires_ms, guest };

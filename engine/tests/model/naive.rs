@@ -352,7 +352,9 @@ impl Model {
             // Traffic does not contain it, and it affects no sale.
             Verb::ConfirmFeed(_) => vec![Answer::Done],
             Verb::Transact(_) => unreachable!("traffic has no transactions"),
-            Verb::Decide(_) | Verb::Cold(_) => unreachable!("traffic stays under the first rules"),
+            Verb::Decide(_) | Verb::Cold(_) | Verb::Undo(_) => {
+                unreachable!("traffic stays under the first rules")
+            }
         }
     }
 

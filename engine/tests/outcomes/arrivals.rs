@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_engine::booking::Status;
+use holdfast_engine::booking::{AT_HOTEL, Payment, Status};
 use holdfast_engine::catalogue::policy::{Penalty, Tier};
 use holdfast_engine::catalogue::{HotelDraft, Policy, RatePlanDraft};
 use holdfast_engine::command::{ChangeHotel, ChangeRatePlan, CheckIn, CheckOut, Confirm, NoShow};
@@ -10,9 +10,11 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Outcome, Principal, Verb};
 
+use super::decisions::second_rules;
 use super::{Is::*, play};
 use crate::world::{
-    ADMIN, DAY, GUEST, HOUR, MINUTE, OWNER, RIVAL, World, cancel, drafts, night, payment, stay,
+    ADMIN, DAY, GUEST, HOUR, MINUTE, NIGHT_TOTAL, OWNER, RIVAL, World, cancel, drafts, night,
+    payment, stay,
 };
 
 /// From ten in the morning to midnight in Bangkok.
@@ -22,15 +24,15 @@ pub fn tables() -> BTreeSet<&'static str> {
     [check_ins(), check_outs(), no_shows()].into_iter().flatten().collect()
 }
 
-fn arrive(booking: BookingId) -> Verb {
+pub(super) fn arrive(booking: BookingId) -> Verb {
     Verb::CheckIn(CheckIn { booking, principal: OWNER, version: None })
 }
 
-fn depart(booking: BookingId) -> Verb {
+pub(super) fn depart(booking: BookingId) -> Verb {
     Verb::CheckOut(CheckOut { booking, principal: OWNER, version: None })
 }
 
-fn missed(booking: BookingId) -> Verb {
+pub(super) fn missed(booking: BookingId) -> Verb {
     Verb::NoShow(NoShow { booking, principal: OWNER, version: None })
 }
 
@@ -198,4 +200,21 @@ fn a_no_show_uses_the_check_in_time_at_booking() {
     let Outcome::BookingChanged(booking) = &outcome else { panic!("{outcome:?}") };
     let Status::NoShow(end) = booking.status else { panic!("{booking:?}") };
     assert_eq!(end.fee, Amount::ZERO);
+}
+
+#[test]
+fn a_booking_that_is_paid_at_the_hotel_owes_nothing_until_check_out() {
+    let (mut world, product) = World::open(1);
+    world.run(second_rules());
+    let hold = world.hold(product, stay(0, 1), 1);
+    let payment = Payment { method: AT_HOTEL.to_owned(), ..payment(0) };
+    let confirm = Confirm { payment, ..world.confirmation(hold) };
+    let id = confirm.booking;
+    for (verb, due) in [(Verb::Confirm(confirm), 0), (arrive(id), 0), (depart(id), NIGHT_TOTAL)] {
+        world.run(verb);
+        let booking = world.reader.booking(id).unwrap();
+        let balance = booking.balance();
+        assert_eq!((balance.due.0, balance.at_hotel.0), (due, NIGHT_TOTAL - due));
+        assert_eq!(booking.has_open_money(), due > 0);
+    }
 }

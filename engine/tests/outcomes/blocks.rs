@@ -36,24 +36,24 @@ fn change(version: Option<u32>, draft: BlockDraft) -> Verb {
     Verb::ChangeBlock(ChangeBlock { block: BLOCK, principal: OWNER, version, draft })
 }
 
-fn release(version: Option<u32>) -> Verb {
+pub(super) fn release(version: Option<u32>) -> Verb {
     Verb::ReleaseBlock(ReleaseBlock { block: BLOCK, principal: OWNER, version })
 }
 
 /// A world with this many rooms and a definite block.
-fn blocked(rooms: u16, nights: Stay, of: u16) -> (World, Product) {
+pub(super) fn blocked(rooms: u16, nights: Stay, of: u16) -> (World, Product) {
     let (mut world, product) = World::open(rooms);
     let outcome = world.run(add(BLOCK, product, draft(product, nights, of)));
     assert!(matches!(outcome, Outcome::Block(_)), "{outcome:?}");
     (world, product)
 }
 
-fn pickup(world: &mut World, product: Product, stay: Stay, rooms: u16) -> Hold {
+pub(super) fn pickup(world: &mut World, product: Product, stay: Stay, rooms: u16) -> Hold {
     Hold { block: Some(BLOCK), ..world.wish(product, stay, rooms) }
 }
 
 /// Blocked, held and sold on a night.
-fn counts(world: &World, product: Product, day: u16) -> (u32, u32, u32) {
+pub(super) fn counts(world: &World, product: Product, day: u16) -> (u32, u32, u32) {
     let cell = world.cell(product.room_type, night(day));
     (cell.blocked(), cell.held(), cell.sold())
 }

@@ -26,7 +26,7 @@ pub fn tables() -> BTreeSet<&'static str> {
     [cancellations(), changes(), steps(), archivings()].into_iter().flatten().collect()
 }
 
-fn second_rules() -> Verb {
+pub(super) fn second_rules() -> Verb {
     Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 })
 }
 

@@ -10,6 +10,7 @@ use holdfast_api_types::account::{
 };
 use holdfast_api_types::agent_key::AgentKeyBody;
 use holdfast_api_types::api_key::ApiKeyBody;
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::batch::parse_batch;
 use holdfast_api_types::block::{BlockBody, BlockPatch};
 use holdfast_api_types::booking::BookingBody;
@@ -17,6 +18,7 @@ use holdfast_api_types::calendar::edit::{CalendarEditBody, CalendarUndoBody};
 use holdfast_api_types::cause::NoShowBody;
 use holdfast_api_types::change::ChangeBody;
 use holdfast_api_types::check::Check;
+use holdfast_api_types::contact::Contact;
 use holdfast_api_types::fx::{FxBody, ecb};
 use holdfast_api_types::hold::{ExtendBody, HoldBody};
 use holdfast_api_types::hotel::HotelBody;
@@ -26,7 +28,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::limits::{PROBLEM_ERRORS_MAX, PROBLEM_TEXT_CHARS_MAX};
 use holdfast_api_types::moderation::{ApprovalBody, ReturnBody};
 use holdfast_api_types::organisation::{
-    AcceptBody, InvitationBody, PartnerBody, TransferBody, partner_id,
+    AcceptBody, InvitationBody, MemberBody, PartnerBody, TransferBody, partner_id,
 };
 use holdfast_api_types::payment::{AmountBody, CorrectionBody, PaymentSettings, ReversalBody};
 use holdfast_api_types::photo::{PhotoBody, PhotoPatch};
@@ -38,6 +40,8 @@ use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_api_types::saved_search::SavedSearchBody;
 use holdfast_api_types::search::availability::AvailabilityBody;
 use holdfast_api_types::tax::TaxesBody;
+use holdfast_api_types::totp::{TotpBody, TotpCodeBody};
+use holdfast_api_types::visitor::LookupBody;
 use holdfast_api_types::webhook::{WebhookBody, WebhookPatch};
 use holdfast_engine::command::{AddHotel, AddRatePlan, AddRoomType};
 use holdfast_engine::ids::{HotelId, RatePlanId, RatePlanIx, RoomTypeId};
@@ -124,6 +128,11 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"HoldBatchBody" => batch::<HoldBody>(body, |item| item.check().map(drop))?,
         b"HotelBody" => hotel(&parse(body)?)?,
         b"InvitationBody" => _ = parse::<InvitationBody>(body)?.check(Language::En)?,
+        b"LookupBody" => _ = parse::<LookupBody>(body)?.check()?,
+        b"MemberBody" => {
+            let MemberBody { role, hotels } = parse(body)?;
+            Check::one(|check| Assignment::check(role?, hotels.as_deref(), check))?;
+        }
         b"ObjectBody" => _ = parse::<ObjectBody>(body)?,
         b"PartnerBody" => _ = parse::<PartnerBody>(body)?.check()?,
         b"PasswordBody" => _ = password(&parse::<PasswordBody>(body)?.new)?,
@@ -141,6 +150,8 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"SignInBody" => _ = email(&parse::<SignInBody>(body)?.email)?,
         b"SignOutBody" => _ = parse::<SignOutBody>(body)?,
         b"TaxesBody" => _ = parse::<TaxesBody>(body)?.check()?,
+        b"TotpBody" => _ = parse::<TotpBody>(body)?,
+        b"TotpCodeBody" => _ = parse::<TotpCodeBody>(body)?,
         b"TransferBody" => _ = partner_id(&parse::<TransferBody>(body)?.partner)?,
         b"UploadBody" => _ = parse::<UploadBody>(body)?.check()?,
         b"UnsubscribeBody" => _ = parse::<UnsubscribeBody>(body)?,
@@ -157,7 +168,10 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
 
 fn hotel(body: &HotelBody) -> Result<(), Problem> {
     let draft = body.check()?;
-    assert_eq!(sent_back(&HotelBody::of(&draft)).check().expect("still valid"), draft);
+    let contact = body.contact(Contact::default())?;
+    let shown = sent_back(&contact.clone().put_into(HotelBody::of(&draft)));
+    assert_eq!(shown.check().expect("still valid"), draft);
+    assert_eq!(shown.contact(Contact::default()).expect("still valid"), contact);
     assert_well_formed(|_| Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft }));
     Ok(())
 }

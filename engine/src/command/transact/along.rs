@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::catalogue::{Hotel, HotelStatus};
 use crate::codec::{self, Decode, Encode};
 use crate::command::{
-    AddPartner, AddRatePlan, AddRoomType, Allot, AllotStaged, ChangeHotel, ChangeRatePlan,
-    ChangeRoomType, Pay, SetHotelStatus, Steps,
+    AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, AllotStaged, ChangeHotel,
+    ChangeRatePlan, ChangeRoomType, Pay, SetHotelStatus, Steps, Withhold,
 };
 use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
@@ -65,6 +65,8 @@ pub enum Along {
     AddRatePlan(Box<AddRatePlan>),
     ChangeRatePlan(Box<ChangeRatePlan>),
     AllotStaged(Box<AllotStaged>),
+    AddHotel(Box<AddHotel>),
+    Withhold(Withhold),
 }
 
 impl Along {
@@ -75,6 +77,8 @@ impl Along {
             | Self::ChangeRoomType(_)
             | Self::AddRatePlan(_)
             | Self::ChangeRatePlan(_)
+            | Self::AddHotel(_)
+            | Self::Withhold(_)
                 if !writer.shared.rules().at_least(2) =>
             {
                 Code::Malformed.into()
@@ -84,6 +88,8 @@ impl Along {
             Self::AddRatePlan(add) => add.run(writer),
             Self::ChangeRatePlan(change) => change.run(writer),
             Self::AddPartner(add) => add.run(writer),
+            Self::AddHotel(add) => add.run(writer),
+            Self::Withhold(withhold) => withhold.run(writer),
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::AllotIfUnchanged { allot, checksum } => {
                 allot_if_unchanged(writer, allot, *checksum)

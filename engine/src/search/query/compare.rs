@@ -103,12 +103,24 @@ impl Query {
     fn key(&self, candidate: &Candidate<'_>, total: Amount) -> i64 {
         let (total, stars) = (total.0, i64::from(candidate.entry.stars));
         match self.sort {
-            Sort::Recommended => total.saturating_mul(10) / (10 + 3 * stars),
+            Sort::Recommended => total.saturating_mul(10) / worth(stars),
             Sort::Price => total,
             Sort::PriceDesc => -total,
             Sort::Stars => -stars,
             Sort::Distance => candidate.distance_m.map_or(0, i64::from),
         }
+    }
+}
+
+/// What a stay is worth at a number of stars, in tenths of one at a single star. Prices at least
+/// double with most stars, so a gentler curve would sort by price alone.
+const fn worth(stars: i64) -> i64 {
+    match stars {
+        ..=1 => 10,
+        2 => 20,
+        3 => 55,
+        4 => 130,
+        _ => 300,
     }
 }
 

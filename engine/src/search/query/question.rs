@@ -42,7 +42,7 @@ pub struct Filters {
 /// The order of the results; ties by hotel id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sort {
-    /// Total divided by `1 + 0.3 × stars`: value for money.
+    /// Value for money: the total, divided by what a stay at the hotel's stars is worth.
     Recommended,
     Price,
     PriceDesc,

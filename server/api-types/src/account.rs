@@ -41,6 +41,9 @@ pub struct SignInBody {
     /// Get a guest's tokens, for your own stays, although you are a partner's user or an admin.
     #[serde(default)]
     pub as_guest: bool,
+    /// The authenticator's code, if the account has a second factor.
+    #[schema(max_length = 32)]
+    pub totp: Option<String>,
 }
 
 /// Names a session by its refresh token.
@@ -137,7 +140,7 @@ pub struct UserView {
     pub partner_id: Option<String>,
     /// The role within that organisation.
     pub partner_role: Option<Rank>,
-    /// Whether an operator has locked the account.
+    /// Whether an admin or an operator has locked the account.
     pub locked: bool,
     /// Increases with every change of name or language.
     pub version: u32,

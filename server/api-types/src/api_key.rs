@@ -6,8 +6,11 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use crate::account::check_name;
+use crate::assignment::Assignment;
 use crate::check::Check;
 use crate::desk::check_instant;
+use crate::message;
+use crate::organisation::Rank;
 use crate::principal::Scope;
 use crate::problem::Problem;
 
@@ -21,6 +24,12 @@ pub struct ApiKeyBody {
     /// What it may do.
     #[schema(min_items = 1)]
     pub scopes: Vec<Scope>,
+    /// `front_desk` or `viewer`: the key may do only what both this role and its scopes allow.
+    /// Default with `hotels`: `front_desk` if it has `bookings:write`, and otherwise `viewer`.
+    pub role: Option<Rank>,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
     /// When it stops working. Default: never.
     pub expires_at: Option<String>,
 }
@@ -38,6 +47,13 @@ pub struct ApiKeyView {
     /// What it may do.
     #[schema(max_items = 5)]
     pub scopes: Vec<Scope>,
+    /// The role that limits it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<Rank>,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
     /// The id of the user who created it.
     pub created_by: String,
     pub created_at: String,
@@ -49,7 +65,7 @@ pub struct ApiKeyView {
 }
 
 impl ApiKeyBody {
-    pub fn check(&self) -> Result<ApiKeyDraft, Problem> {
+    pub fn check(&self) -> Result<(ApiKeyDraft, Option<Assignment>), Problem> {
         Check::one(|check| {
             let mut scopes = Scope::ALL.to_vec();
             scopes.retain(|scope| self.scopes.contains(scope));
@@ -59,8 +75,30 @@ impl ApiKeyBody {
             let name = check_name(&self.name, check).unwrap_or_default();
             let expires_ms =
                 self.expires_at.as_deref().map(|at| check_instant("/expires_at", at, check));
-            ApiKeyDraft { name, scopes, expires_ms }
+            (ApiKeyDraft { name, scopes, expires_ms }, self.check_assignment(check))
         })
+    }
+
+    fn check_assignment(&self, check: &mut Check) -> Option<Assignment> {
+        let books = self.scopes.contains(&Scope::BookingsWrite);
+        let implied = if books { Rank::FrontDesk } else { Rank::Viewer };
+        let rank = self.role.or(self.hotels.as_ref().map(|_| implied))?;
+        let edits =
+            self.scopes.iter().any(|it| matches!(it, Scope::AriWrite | Scope::CatalogueWrite));
+        if !rank.is_limited() {
+            check.fault(
+                "/role",
+                "field.invalid",
+                message!("must be one of {@names}", names = "front_desk, viewer".to_owned()),
+            );
+        } else if edits || (books && rank == Rank::Viewer) {
+            check.fault(
+                "/scopes",
+                "field.unexpected",
+                "has more than a key for named hotels may do in this role",
+            );
+        }
+        Assignment::check(rank, self.hotels.as_deref(), check)
     }
 }
 

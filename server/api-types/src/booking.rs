@@ -1,26 +1,28 @@
 //! Booking requests and replies, with guests' personal data before encryption and after decryption.
 
 pub mod draft;
+pub mod extras;
+pub mod spoken;
 
 use holdfast_engine::booking::{Booking, Settlement, Status as EngineStatus};
 use holdfast_engine::money::Amount;
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use unicode_segmentation::UnicodeSegmentation;
 use utoipa::ToSchema;
 
 use self::draft::{BookingDraft, PaymentMeans, Personal};
+use self::extras::Extras;
 use super::cause::{ChangeView, Initiator};
 use super::check::Check;
 use super::hold::draft::HoldDraft;
 use super::hold::{HoldBody, LineView, Names};
 use super::money::{Expected, Money, MoneyBody, check_expected};
 use super::payment::{PaymentBody, PaymentView};
-use super::quote::{PolicyView, QuoteView};
+use super::quote::{PolicyTier, PolicyView, QuoteView};
 use super::text::check_line;
 use super::{email, phone};
-use crate::limits::{
-    NAME_GRAPHEMES_MAX, PERSONAL_BYTES_MAX, PHONE_CHARS_MAX, REQUESTS_GRAPHEMES_MAX,
-};
+use crate::limits::{NAME_GRAPHEMES_MAX, PERSONAL_BYTES_MAX, REQUESTS_GRAPHEMES_MAX};
 use crate::problem::Problem;
 use crate::{instant, message};
 
@@ -40,6 +42,18 @@ pub struct BookingBody {
     /// Free-text requests to the hotel.
     #[schema(max_length = 1_000)]
     pub requests: Option<String>,
+    /// Who books, if that is not the guest. Mails go to `guest.email` either way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 200)]
+    pub booker_name: Option<String>,
+    /// A name for each room, in the order of the lines; an empty one stands for the guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 50)]
+    pub room_guests: Option<Vec<String>>,
+    /// When the guest expects to arrive, by the hotel's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "18:30", max_length = 5)]
+    pub arrival_time: Option<String>,
     /// The total that the guest has agreed to pay.
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
@@ -55,8 +69,10 @@ pub struct BookingBody {
 pub struct GuestBody {
     #[schema(example = "สมชาย ใจดี")]
     pub name: String,
+    /// Only a hotel or an admin may leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "somchai@example.com")]
-    pub email: String,
+    pub email: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "+66 81 234 5678")]
     pub phone: Option<String>,
@@ -67,6 +83,7 @@ pub struct GuestBody {
 pub struct Guest {
     #[schema(example = "สมชาย ใจดี")]
     pub name: String,
+    /// Empty if the hotel has booked without one.
     #[schema(example = "somchai@example.com")]
     pub email: String,
     /// As entered.
@@ -94,6 +111,13 @@ impl BookingBody {
             guest: self.guest.check(&mut check),
             requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
             reads_thai: false,
+            extras: Extras::check(
+                self.booker_name.as_deref(),
+                self.room_guests.as_deref(),
+                self.arrival_time.as_deref(),
+                &mut check,
+            )
+            .over(Extras::default()),
         };
         if personal.check_size().is_err() {
             let detail = message!(
@@ -158,23 +182,11 @@ impl BookingBody {
 
 impl GuestBody {
     pub fn check(&self, check: &mut Check) -> draft::GuestData {
-        let email = email::check_new("/guest/email", &self.email, check);
+        let email = self.email.as_ref().map(|it| email::check_new("/guest/email", it, check));
         let phone = self.phone.as_ref().map(|phone| phone.trim().to_owned());
-        let phone_e164 = match phone.as_deref().map(phone::read) {
-            Some(Ok(e164)) => e164,
-            Some(Err(phone::NoNumber)) => {
-                let detail = message!(
-                    "must be a telephone number: digits of any script, spaces and `+-()./`, with \
-                     an optional extension (`ext. 12`), at most {most} characters",
-                    most = PHONE_CHARS_MAX
-                );
-                check.fault("/guest/phone", "phone.invalid", detail);
-                None
-            }
-            None => None,
-        };
+        let phone_e164 = phone.as_ref().and_then(|it| phone::check("/guest/phone", it, check));
         let name = check_line("/guest/name", &self.name, 1..=NAME_GRAPHEMES_MAX, check);
-        draft::GuestData { name, email, phone, phone_e164 }
+        draft::GuestData { name, email: email.unwrap_or_default(), phone, phone_e164 }
     }
 }
 
@@ -284,6 +296,18 @@ pub struct BookingView {
     pub guest: Option<Guest>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<String>,
+    /// Who books, if that is not the guest. Mails go to `guest.email` either way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 200)]
+    pub booker_name: Option<String>,
+    /// A name for each room, in the order of the lines; an empty one stands for the guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 50)]
+    pub room_guests: Option<Vec<String>>,
+    /// When the guest expects to arrive, by the hotel's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "18:30", max_length = 5)]
+    pub arrival_time: Option<String>,
     pub payment: PaymentView,
     /// Outstanding payments and refunds of an active booking, and after check-out while there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -320,6 +344,20 @@ pub struct BookingView {
     /// When the status last changed.
     #[schema(format = DateTime)]
     pub changed_at: String,
+}
+
+impl BookingView {
+    /// The tiers of its policy that tell something: those that had not passed when it was made, and
+    /// that cost less than the last fee. A rate that is not refundable has none.
+    pub fn deadlines(&self) -> Vec<&PolicyTier> {
+        let time = |text: &str| text.parse::<Timestamp>().ok();
+        let ahead = self
+            .policy
+            .tiers
+            .iter()
+            .filter(|it| time(&it.until.0.to_string()) >= time(&self.created_at));
+        ahead.filter(|tier| tier.fee != self.policy.fee_after).collect()
+    }
 }
 
 impl SettlementView {

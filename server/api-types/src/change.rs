@@ -1,7 +1,7 @@
 //! Changes of bookings; fields that are left out do not change.
 
 use holdfast_engine::Night;
-use holdfast_engine::codec::Encode;
+use holdfast_engine::codec::{Appended, Encode};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -12,6 +12,7 @@ use super::hold::{LineBody, check_lines};
 use super::money::{Money, MoneyBody, check_expected};
 use super::stay::check_night;
 use crate::booking::draft::GuestData;
+use crate::booking::extras::Extras;
 use crate::cause::draft::CauseDraft;
 use crate::hold::draft::{LineDraft, meaning_of};
 use crate::money::Expected;
@@ -32,6 +33,18 @@ pub struct ChangeBody {
     pub guest: Option<GuestBody>,
     #[schema(max_length = 1_000)]
     pub requests: Option<String>,
+    /// Who books, if that is not the guest. Mails go to `guest.email` either way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 200)]
+    pub booker_name: Option<String>,
+    /// A name for each room, in the order of the lines; an empty one stands for the guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 50)]
+    pub room_guests: Option<Vec<String>>,
+    /// When the guest expects to arrive, by the hotel's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = "18:30", max_length = 5)]
+    pub arrival_time: Option<String>,
     /// The new total that you have agreed to pay; if it differs, the change is refused with the
     /// actual total.
     #[schema(value_type = Option<MoneyBody>)]
@@ -71,6 +84,12 @@ impl ChangeBody {
             lines: self.lines.as_ref().map(|lines| check_lines(lines, &mut check)),
             guest: self.guest.as_ref().map(|guest| guest.check(&mut check)),
             requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
+            extras: Extras::check(
+                self.booker_name.as_deref(),
+                self.room_guests.as_deref(),
+                self.arrival_time.as_deref(),
+                &mut check,
+            ),
             expected_total: check_expected(self.expected_total.as_ref(), &mut check),
             cause: CauseDraft {
                 initiator: self.initiated_by.map(Into::into),
@@ -93,6 +112,7 @@ pub struct ChangeDraft {
     pub lines: Option<Vec<LineDraft>>,
     pub guest: Option<GuestData>,
     pub requests: Option<String>,
+    pub extras: Extras,
     pub expected_total: Option<Expected>,
     pub cause: CauseDraft,
 }
@@ -104,6 +124,7 @@ impl ChangeDraft {
         let guest = self.guest.as_ref().map(GuestData::meaning);
         let total = self.expected_total.as_ref().map(Expected::meaning);
         let stay = (self.check_in, self.check_out, lines);
-        (stay, guest, self.requests.clone(), total, self.cause.clone())
+        let released = (stay, guest, self.requests.clone(), total, self.cause.clone());
+        Appended(released, self.extras.meaning())
     }
 }

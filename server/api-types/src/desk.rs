@@ -20,6 +20,7 @@ use super::page::{decode_cursor, encode_cursor};
 use super::stay::check_night;
 use crate::message;
 use crate::problem::Problem;
+use crate::sheet::Format;
 
 /// Which bookings of a hotel. Today's arrivals: `on=arrival&from=TODAY&to=TODAY&status=confirmed`;
 /// departures: `on=departure…&status=checked_in`; current guests: `on=stay…&status=checked_in`.
@@ -46,12 +47,29 @@ pub struct DeskParams {
     /// telephone number. A part of a word is enough, and case does not matter.
     #[param(max_length = 254)]
     pub q: Option<String>,
+    /// Whether `q` also finds names that sound like it, in Thai or Latin letters.
+    pub similar: Option<bool>,
+    /// `csv` or `xlsx` gives all pages as one file, with amounts in major units. Default: `json`.
+    #[param(inline)]
+    pub format: Option<Format>,
     /// Page size, 1 to 200. Default 50. A page may have fewer items although `next_cursor` is set.
     pub limit: Option<usize>,
     /// `next_cursor` of the previous page.
     pub cursor: Option<String>,
     #[param(inline)]
     pub lang: Option<Language>,
+}
+
+/// Which bookings of the whole marketplace.
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct SupportParams {
+    /// A booking's id or reference, a whole e-mail address, or a telephone number or a part of one.
+    #[param(max_length = 254, example = "7K2M9Q4TXB")]
+    pub q: String,
+    pub limit: Option<usize>,
+    pub cursor: Option<String>,
 }
 
 /// The dates of a stay that a query refers to.
@@ -64,7 +82,7 @@ pub enum OnParam {
 }
 
 /// A validated query.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct DeskQuery {
     pub dates: Dates,
     /// Empty for any status.
@@ -72,6 +90,8 @@ pub struct DeskQuery {
     pub changed_since_ms: LogTimeMs,
     /// Empty for any booking.
     pub words: String,
+    /// Whether names that sound like the words count.
+    pub is_similar: bool,
     pub limit: usize,
     pub after: Option<(Night, BookingId)>,
 }
@@ -122,7 +142,15 @@ impl DeskParams {
         let words = page::search_text(self.q.as_deref())?;
         let limit = page::limit(self.limit)?;
         let after = self.cursor.as_deref().map(position_of).transpose()?;
-        Ok(DeskQuery { dates, statuses, changed_since_ms, words, limit, after })
+        Ok(DeskQuery {
+            dates,
+            statuses,
+            changed_since_ms,
+            words,
+            is_similar: self.similar == Some(true),
+            limit,
+            after,
+        })
     }
 }
 

@@ -110,6 +110,7 @@ pub enum Thing {
     Webhook,
     Delivery,
     SavedSearch,
+    Addition,
 }
 
 impl Thing {
@@ -135,6 +136,7 @@ impl Thing {
             Self::Webhook => "webhook",
             Self::Delivery => "delivery",
             Self::SavedSearch => "saved_search",
+            Self::Addition => "addition",
         }
     }
 }

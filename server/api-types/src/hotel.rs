@@ -3,7 +3,7 @@
 use holdfast_engine::catalogue::{
     AgeBands, ChildCharge, HotelDraft, HotelStatus, TaxProfile as EngineTaxProfile,
 };
-use holdfast_engine::codec::Encode;
+use holdfast_engine::codec::{Appended, Encode};
 use holdfast_engine::ids::PartnerId;
 use holdfast_engine::limits::{ADULT_AGE, MAX_STAY_DEFAULT, MAX_STAY_MAX};
 use holdfast_engine::money::Currency;
@@ -16,6 +16,7 @@ use super::money::check_currency;
 use super::pricing::{AgeBand, age_bands_of, check_age_bands};
 use super::text::{Name, Text};
 use super::words::{self, Amenity, PropertyType};
+use crate::contact::Contact;
 use crate::gazetteer::Gazetteer;
 use crate::limits::{HOTEL_TO_PROVINCE_KM_MAX, LIST_ITEMS_MAX, WORD_BYTES_MAX};
 use crate::message;
@@ -75,6 +76,19 @@ pub struct HotelBody {
     #[serde(default = "default_check_out")]
     #[schema(example = "12:00")]
     pub check_out_time: String,
+    /// The street address, up to 300 characters in each language. Guests show the Thai one to a
+    /// driver. This and the next three fields stay if they are left out; an empty text removes one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<Text>,
+    /// The number that guests call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// The address that guests write to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    /// What guests should know before they book.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub house_rules: Option<Text>,
 }
 
 fn default_property_type() -> String {
@@ -180,13 +194,24 @@ impl HotelBody {
             tax_profile: self.tax_profile.into(),
             age_bands: check_age_bands(&self.age_bands, &mut check),
         };
+        let _ = Contact::default().changed_by(self, &mut check);
         check.finish()?;
         Ok(draft)
     }
+
+    /// The hotel's contact after this request.
+    pub fn contact(&self, before: Contact) -> Result<Contact, Problem> {
+        Check::one(|check| before.changed_by(self, check))
+    }
+
+    /// Equal if and only if two requests to create a hotel ask for the same.
+    pub fn meaning(&self) -> Result<impl Encode + use<>, Problem> {
+        let draft = meaning_of(&self.check()?);
+        Ok(Appended(draft, Some(self.contact(Contact::default())?).filter(|it| !it.is_empty())))
+    }
 }
 
-/// The meaning of a validated body; equal if and only if two requests ask for the same.
-pub fn meaning_of(draft: &HotelDraft) -> impl Encode + use<> {
+fn meaning_of(draft: &HotelDraft) -> impl Encode + use<> {
     let mut draft = draft.clone();
     let bands = &draft.age_bands.0;
     let all_ages = bands.last().is_some_and(|last| last.up_to_age == ADULT_AGE - 1);
@@ -273,6 +298,10 @@ pub struct HotelView {
     /// A change of name, texts or place that waits for an admin, or that an admin has returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub change: Option<ListingChange>,
+    /// Why an admin has returned this draft.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 16_000)]
+    pub return_reason: Option<String>,
 }
 
 /// The status of a hotel.
@@ -303,6 +332,7 @@ pub struct HotelFilter {
 }
 
 impl HotelBody {
+    /// Without the contact.
     pub fn of(draft: &HotelDraft) -> Self {
         Self {
             name: Text::from(&draft.name),
@@ -320,6 +350,10 @@ impl HotelBody {
             age_bands: age_bands_of(&draft.age_bands),
             check_in_time: minute_text(draft.check_in_minute),
             check_out_time: minute_text(draft.check_out_minute),
+            address: None,
+            phone: None,
+            email: None,
+            house_rules: None,
         }
     }
 }

@@ -64,4 +64,8 @@ pub struct HotelOwn {
     /// A change of name, texts or place that waits for an admin, or that an admin has returned.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub change: Option<ListingChange>,
+    /// Why an admin has returned this draft.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 16_000)]
+    pub return_reason: Option<String>,
 }

@@ -19,17 +19,17 @@ pub type CellKey = (u32, Night);
 #[into_params(parameter_in = Query)]
 pub struct Range {
     #[param(example = "2027-04-01", format = Date)]
-    from: String,
+    pub(crate) from: String,
     /// Inclusive.
     #[param(example = "2027-04-30", format = Date)]
-    to: String,
+    pub(crate) to: String,
     /// Page size, 1 to 200. Default: the whole range, up to 20,000 items.
-    limit: Option<usize>,
+    pub(crate) limit: Option<usize>,
     /// `next_cursor` of the previous page.
-    cursor: Option<String>,
+    pub(crate) cursor: Option<String>,
     #[param(inline)]
     #[expect(dead_code, reason = "accepted and without effect")]
-    lang: Option<Language>,
+    pub(crate) lang: Option<Language>,
 }
 
 impl Range {

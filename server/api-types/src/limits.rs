@@ -176,3 +176,12 @@ pub const PASSWORD_CHARS_MIN: usize = 8;
 
 /// Longest password, in characters.
 pub const PASSWORD_CHARS_MAX: usize = 256;
+
+/// Hotels that one clerk, viewer or API key can be limited to.
+pub const ASSIGNED_HOTELS_MAX: usize = 200;
+
+/// Characters of a hotel's address in one language.
+pub const STREET_ADDRESS_GRAPHEMES_MAX: usize = 300;
+
+/// Names for the rooms of one booking.
+pub const ROOM_GUESTS_MAX: usize = 50;

@@ -1,11 +1,12 @@
 //! Partner organisations, their users and their invitations.
 
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::codec::{Decode, Encode};
+use holdfast_engine::codec::{Appended, Decode, Encode};
 use holdfast_engine::ids::{InvitationId, PartnerId};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::assignment::Assignment;
 use crate::check::Check;
 use crate::email::check_new;
 use crate::instant;
@@ -69,13 +70,34 @@ pub struct TransferBody {
     pub partner: String,
 }
 
-/// Owners manage an organisation's users and API keys; staff do everything else.
+/// Owners manage an organisation's users and API keys; staff do everything else. The front desk
+/// makes and serves the bookings of named hotels, and a viewer reads their bookings and reports.
 // The tags are stored: append only.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, Serialize, Deserialize, ToSchema)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "snake_case")]
 pub enum Rank {
     Owner,
     Staff,
+    FrontDesk,
+    Viewer,
+}
+
+impl Rank {
+    /// Whether it is limited to named hotels. Such roles exist from rules 2 on.
+    pub const fn is_limited(self) -> bool {
+        matches!(self, Self::FrontDesk | Self::Viewer)
+    }
+}
+
+/// A user's new role or hotels; what is left out stays.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct MemberBody {
+    /// The role within the organisation.
+    pub role: Option<Rank>,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
 }
 
 /// A user of your organisation.
@@ -88,6 +110,10 @@ pub struct MemberView {
     pub name: Option<String>,
     /// The role within the organisation.
     pub role: Rank,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
 }
 
 /// Whom to invite.
@@ -98,6 +124,9 @@ pub struct InvitationBody {
     pub email: String,
     /// The role within the organisation.
     pub role: Rank,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
     /// The language of the mail. Default: that of this request.
     pub language: Option<Language>,
 }
@@ -111,6 +140,10 @@ pub struct InvitationView {
     pub email: String,
     /// The role within the organisation.
     pub role: Rank,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
     pub expires_at: String,
 }
 
@@ -137,16 +170,23 @@ impl PartnerBody {
 
 impl InvitationBody {
     /// `spoken` is the language of the request.
-    pub fn check(&self, spoken: Language) -> Result<Invitee, Problem> {
-        let email = Check::one(|check| check_new("/email", &self.email, check))?;
-        Ok(Invitee { email, language: self.language.unwrap_or(spoken), rank: self.role })
+    pub fn check(&self, spoken: Language) -> Result<InvitationDraft, Problem> {
+        Check::one(|check| {
+            let email = check_new("/email", &self.email, check);
+            let language = self.language.unwrap_or(spoken);
+            InvitationDraft {
+                invitee: Invitee { email, language, rank: self.role },
+                assignment: Assignment::check(self.role, self.hotels.as_deref(), check),
+            }
+        })
     }
 }
 
 impl InvitationView {
-    pub fn of(id: InvitationId, expires_ms: LogTimeMs, invitee: Invitee) -> Self {
-        let Invitee { email, rank: role, .. } = invitee;
-        Self { id: id.to_string(), email, role, expires_at: instant::utc(expires_ms) }
+    pub fn of(id: InvitationId, expires_ms: LogTimeMs, draft: InvitationDraft) -> Self {
+        let Invitee { email, rank: role, .. } = draft.invitee;
+        let hotels = draft.assignment.as_ref().map(Assignment::hotel_ids);
+        Self { id: id.to_string(), email, role, hotels, expires_at: instant::utc(expires_ms) }
     }
 }
 
@@ -168,9 +208,16 @@ pub struct Invitee {
     pub rank: Rank,
 }
 
-impl Invitee {
+/// A validated invitation.
+#[derive(Clone)]
+pub struct InvitationDraft {
+    pub invitee: Invitee,
+    pub assignment: Option<Assignment>,
+}
+
+impl InvitationDraft {
     /// What makes two requests the same; a retry may be in another language.
     pub fn meaning(&self) -> impl Encode + use<> {
-        (self.email.clone(), self.rank)
+        Appended((self.invitee.email.clone(), self.invitee.rank), self.assignment.clone())
     }
 }

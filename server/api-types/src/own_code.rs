@@ -1,8 +1,6 @@
 //! The hotel's own code for a room type or a rate plan, in a request.
 
-use bincode::enc::Encoder;
-use bincode::error::EncodeError;
-use holdfast_engine::codec::Encode;
+use holdfast_engine::codec::Appended;
 
 use crate::check::Check;
 use crate::limits::CODE_GRAPHEMES_MAX;
@@ -14,20 +12,6 @@ pub(crate) fn check_code(code: Option<&str>, check: &mut Check) {
 
 /// The meaning of a request that may have a code. Without one, it has the bytes that it has in
 /// releases that know no codes.
-pub(crate) struct WithCode<T> {
-    rest: T,
-    code: String,
-}
-
-impl<T> WithCode<T> {
-    pub(crate) fn new(rest: T, code: Option<&str>) -> Self {
-        Self { rest, code: code.unwrap_or_default().trim().to_owned() }
-    }
-}
-
-impl<T: Encode> Encode for WithCode<T> {
-    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
-        self.rest.encode(encoder)?;
-        if self.code.is_empty() { Ok(()) } else { self.code.encode(encoder) }
-    }
+pub(crate) fn with_code<T>(rest: T, code: Option<&str>) -> Appended<T, String> {
+    Appended(rest, code.map(str::trim).filter(|code| !code.is_empty()).map(str::to_owned))
 }

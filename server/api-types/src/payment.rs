@@ -3,6 +3,7 @@
 
 pub mod payee;
 
+use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
 use qrcode::render::svg;
@@ -23,7 +24,8 @@ use crate::problem::Problem;
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PaymentBody {
-    /// A deployment may have only some of them.
+    /// A deployment may have only some of them. `at_hotel` is for hotels and admins: it takes no
+    /// token and no deposit.
     #[schema(value_type = PaymentMethod, example = "mock")]
     pub method: String,
     /// For `stripe`, the id of a PaymentMethod. For `mock`: `tok_ok`, `tok_declined`, `tok_timeout`,
@@ -53,6 +55,7 @@ enum PaymentMethod {
     Mock,
     Stripe,
     Promptpay,
+    AtHotel,
 }
 
 /// The payment methods of this deployment, for one hold.
@@ -94,7 +97,7 @@ impl PaymentBody {
                 check.fault(pointer, "field.range", detail);
             }
         }
-        let is_card = self.method != payee::PROMPTPAY;
+        let is_card = self.method != payee::PROMPTPAY && self.method != AT_HOTEL;
         if is_card && self.token.is_none() && self.return_url.is_none() {
             check.fault("/payment/token", "field.required", "required with this method");
         }

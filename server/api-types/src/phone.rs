@@ -6,7 +6,9 @@
 
 use phonenumber::{Mode, country};
 
+use crate::check::Check;
 use crate::limits::PHONE_CHARS_MAX;
+use crate::message;
 
 /// Digits of a number without its extension. E.164 allows at most 15, but people add prefixes.
 const DIGITS: std::ops::RangeInclusive<usize> = 3..=20;
@@ -51,6 +53,19 @@ pub fn read(text: &str) -> Result<Option<String>, NoNumber> {
     Ok(known.map(|number| number.format().mode(Mode::E164).to_string()))
 }
 
+/// The same for a field of a request.
+pub(crate) fn check(pointer: &str, text: &str, check: &mut Check) -> Option<String> {
+    read(text).unwrap_or_else(|NoNumber| {
+        let detail = message!(
+            "must be a telephone number: digits of any script, spaces and `+-()./`, with an \
+             optional extension (`ext. 12`), at most {most} characters",
+            most = PHONE_CHARS_MAX
+        );
+        check.fault(pointer, "phone.invalid", detail);
+        None
+    })
+}
+
 fn is_extension(text: &str) -> bool {
     let text = text.trim_matches(['.', ':', ' ']);
     (1..=EXTENSION_DIGITS_MAX).contains(&text.len())
@@ -64,7 +79,7 @@ fn split(text: &str) -> (&str, Option<&str>) {
 }
 
 /// Converts digits of the supported scripts, spaces and dashes to ASCII.
-fn plain(symbol: char) -> char {
+pub(crate) fn plain(symbol: char) -> char {
     let zeros = ['๐', '٠', '۰', '०', '၀', '០', '໐', '０'];
     let digit = zeros.iter().find_map(|zero| {
         let digit = u32::from(symbol).checked_sub(u32::from(*zero))?;

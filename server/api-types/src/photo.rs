@@ -14,6 +14,7 @@ use crate::limits::{
     PHOTO_ALT_BYTES_MAX, PHOTO_ALT_GRAPHEMES_MAX, PHOTO_BYTES_MAX, PHOTO_UPLOAD_S_MAX,
 };
 use crate::message;
+use crate::moderation::Review;
 use crate::problem::Problem;
 use crate::text::{Text, check_line};
 pub use crate::webhook::ids::PhotoId;
@@ -262,6 +263,9 @@ pub struct PhotoView {
     /// What is wrong with a refused file and what to do about it, in English.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refusal_detail: Option<String>,
+    /// Present while it waits for an admin, or is kept from guests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub review: Option<Review>,
     pub alt: Text,
     /// Smallest first; none unless it is `ready`.
     pub sizes: Vec<Size>,

@@ -1,17 +1,19 @@
 //! Principals, their roles and their organisations.
 //!
-//! It owns identity, not permissions on a particular hotel, which are checked where the hotel is
-//! known. Ids of subjects are derived, never looked up, so a token created while the node is down
-//! has the same meaning after it starts.
+//! Ids of subjects are derived, never looked up, so a token created while the node is down has the
+//! same meaning after it starts.
 
 use std::str::FromStr;
 
 use holdfast_engine::Principal as EnginePrincipal;
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::{Decode, Encode};
-use holdfast_engine::ids::{ApiKeyId, PartnerId, SessionId, UserId};
+use holdfast_engine::ids::{ApiKeyId, BookingId, PartnerId, SessionId, UserId};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use utoipa::ToSchema;
+
+use crate::assignment::Assignment;
 
 /// The role of a caller.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
@@ -72,6 +74,8 @@ pub struct Principal {
     /// When the token expires, in seconds since 1970.
     pub expires_s: u64,
     pub credential: Credential,
+    /// What a clerk, a viewer or an API key is limited to.
+    pub assignment: Option<Box<Assignment>>,
 }
 
 /// How a principal has proved who it is.
@@ -89,6 +93,14 @@ pub enum Credential {
     /// An API key, whose id is the subject. A partner's user id has the digits of that id; an
     /// agent has the same user id with every key.
     ApiKey(Vec<Scope>),
+    /// The token of a guest without an account.
+    Visitor,
+    /// The mailed token of one booking.
+    BookingLink {
+        booking: BookingId,
+        /// Whether a visitor has made the booking, for whom the token then acts.
+        may_change: bool,
+    },
 }
 
 /// What an API key may do. Every key can read the organisation's catalogue.
@@ -151,6 +163,7 @@ impl Principal {
             subject: "operator".to_owned(),
             expires_s: u64::MAX,
             credential: Credential::Token,
+            assignment: None,
         }
     }
 
@@ -167,6 +180,28 @@ impl Principal {
             }
             _ => self.user.0,
         }
+    }
+
+    /// Whether it acts for this hotel.
+    pub fn manages(&self, hotel: &Hotel) -> bool {
+        self.acting().acts_for(hotel.partner) && self.is_assigned_to(hotel)
+    }
+
+    /// Whether it may read and change what `owner` has made in this hotel.
+    pub fn may_touch(&self, owner: EnginePrincipal, hotel: &Hotel) -> bool {
+        self.acting().may_touch(owner, hotel.partner) && self.is_assigned_to(hotel)
+    }
+
+    /// Whether it may read the booking that `owner` has made in this hotel.
+    pub fn may_see(&self, id: BookingId, owner: EnginePrincipal, hotel: &Hotel) -> bool {
+        match self.credential {
+            Credential::BookingLink { booking, .. } => booking == id,
+            _ => self.may_touch(owner, hotel),
+        }
+    }
+
+    fn is_assigned_to(&self, hotel: &Hotel) -> bool {
+        self.assignment.as_ref().is_none_or(|it| it.hotels.contains(&hotel.id))
     }
 
     /// The engine's principal: a guest, agent or admin by user, a partner by organisation.

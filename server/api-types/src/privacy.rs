@@ -19,6 +19,12 @@ pub struct ExportView {
     pub exported_at: String,
     /// Your account; `null` for a token of the command line or of an external issuer.
     pub user: Option<UserView>,
+    /// Whether your account has a second factor. Its secret is never shown again.
+    pub totp_enabled: bool,
+    /// The ids of the hotels that the roles `front_desk` and `viewer` are limited to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(max_items = 200)]
+    pub hotels: Option<Vec<String>>,
     /// Your sign-ins.
     pub sessions: Vec<SessionView>,
     /// Those that you have made as a guest and, if your address is verified, all under that

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::check::{Check, minute_text};
-use super::own_code::{WithCode, check_code};
+use super::own_code::{check_code, with_code};
 use super::pricing::{DerivedFrom, Occupancy, check_occupancy, occupancy_of};
 use super::text::{Name, Text};
 use crate::limits::AMOUNT_MAX;
@@ -169,7 +169,7 @@ impl RatePlanBody {
         {
             draft.deposit = EngineDeposit::Whole;
         }
-        Ok(WithCode::new((draft, derivation), self.code.as_deref()))
+        Ok(with_code((draft, derivation), self.code.as_deref()))
     }
 
     /// `parent` finds a plan of the hotel by its id.

@@ -13,11 +13,38 @@ use utoipa::{IntoParams, ToSchema};
 
 use crate::check::Check;
 use crate::desk::check_instant;
+use crate::inventory::Range;
 use crate::limits::PACE_DAYS_DEFAULT;
 use crate::money::Money;
 use crate::position::position_text;
 use crate::problem::Problem;
+use crate::sheet::Format;
 use crate::stay::check_night;
+
+/// The nights of a daily report.
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct DailyParams {
+    #[param(example = "2027-04-01", format = Date)]
+    from: String,
+    /// Inclusive.
+    #[param(example = "2027-04-30", format = Date)]
+    to: String,
+    /// Page size, 1 to 200. Default: the whole range, up to 20,000 items.
+    limit: Option<usize>,
+    /// `next_cursor` of the previous page.
+    cursor: Option<String>,
+    /// `csv` or `xlsx` gives all pages as one file, with amounts in major units. Default: `json`.
+    #[param(inline)]
+    pub format: Option<Format>,
+}
+
+impl From<DailyParams> for Range {
+    fn from(DailyParams { from, to, limit, cursor, .. }: DailyParams) -> Self {
+        Self { from, to, limit, cursor, lang: None }
+    }
+}
 
 /// The nights of a summary.
 #[derive(Debug, Deserialize, IntoParams)]
@@ -29,6 +56,9 @@ pub struct SummaryParams {
     /// Inclusive.
     #[param(example = "2027-04-30", format = Date)]
     pub to: String,
+    /// `csv` or `xlsx` gives all pages as one file, with amounts in major units. Default: `json`.
+    #[param(inline)]
+    pub format: Option<Format>,
 }
 
 /// The nights of a pace report, and the earlier time.
@@ -41,6 +71,9 @@ pub struct PaceParams {
     /// Inclusive.
     #[param(example = "2027-04-30", format = Date)]
     pub to: String,
+    /// `csv` or `xlsx` gives all pages as one file, with amounts in major units. Default: `json`.
+    #[param(inline)]
+    pub format: Option<Format>,
     /// A date, for the end of that day at the hotel, or an instant. Default: seven days ago.
     #[param(example = "2026-11-01")]
     as_of: Option<String>,

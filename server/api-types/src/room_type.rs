@@ -11,12 +11,13 @@ use utoipa::ToSchema;
 
 use super::check::Check;
 use super::hotel::check_amenities;
-use super::own_code::{WithCode, check_code};
+use super::own_code::{check_code, with_code};
 use super::text::{Name, Text};
 use super::words;
 use super::words::{Amenity, BedKind};
 use crate::limits::LIST_ITEMS_MAX;
 use crate::message;
+use crate::moderation::Review;
 use crate::problem::Problem;
 
 /// The data of a room type that its partner sets.
@@ -113,7 +114,7 @@ impl Bed {
 impl RoomTypeBody {
     /// The meaning of the request; equal if and only if two requests ask for the same.
     pub fn meaning(&self) -> Result<impl Encode + use<>, Problem> {
-        Ok(WithCode::new(self.check()?, self.code.as_deref()))
+        Ok(with_code(self.check()?, self.code.as_deref()))
     }
 
     pub fn check(&self) -> Result<RoomTypeDraft, Problem> {
@@ -204,6 +205,9 @@ pub struct RoomTypeView {
     /// Ids of its rate plans.
     pub rate_plans: Vec<String>,
     pub photos: Vec<crate::photo::Photo>,
+    /// Present while it waits for an admin, or is kept from guests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub review: Option<Review>,
 }
 
 #[cfg(test)]

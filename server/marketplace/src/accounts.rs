@@ -9,6 +9,7 @@
 
 mod agent_keys;
 pub mod api_keys;
+mod assignments;
 mod authenticate;
 mod erasure;
 pub mod limits;
@@ -27,8 +28,10 @@ mod secret;
 pub mod sessions;
 mod tally;
 pub mod teams;
+mod totp;
 pub mod users;
 pub mod view;
+mod visitors;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

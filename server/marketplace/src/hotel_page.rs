@@ -1,7 +1,6 @@
 //! The views of the catalogue that include photos: a hotel's page, and a room type.
 
 use holdfast_api_types::gazetteer::Gazetteer;
-use holdfast_api_types::hotel::HotelBody;
 use holdfast_api_types::hotel_page::{HotelOwn, HotelPage, RatePlanPage, RoomTypePage};
 use holdfast_api_types::instant;
 use holdfast_api_types::language::Language;
@@ -26,7 +25,9 @@ impl Marketplace {
         let (hotel, is_own) = self.visible_hotel(caller, id)?;
         let gallery = self.photos.gallery(id);
         let province = Gazetteer::get().province(hotel.draft.province);
-        let room_types = self.room_types_of(&hotel).map(|room_type| RoomTypePage {
+        let shown =
+            self.room_types_of(&hotel).filter(|it| is_own || !self.reader().is_withheld(it.id.0));
+        let room_types = shown.map(|room_type| RoomTypePage {
             id: room_type.id.to_string(),
             display_name: language.of(&room_type.draft.name).to_owned(),
             body: RoomTypeBody::of(&room_type.draft),
@@ -42,12 +43,13 @@ impl Marketplace {
                 th: province.name_th.to_owned(),
                 en: province.name_en.to_owned(),
             }),
-            body: HotelBody::of(&hotel.draft),
+            body: self.hotel_body(&hotel),
             room_types,
             photos: gallery.of_hotel(),
             own: is_own.then(|| HotelOwn {
                 partner_id: hotel.partner.to_string(),
                 version: hotel.version,
+                return_reason: self.return_reason(&hotel),
                 created_at: instant::local(hotel.created_ms, &hotel.zone),
                 change: self.change_of(&hotel).map(listing_change_view),
             }),
@@ -61,6 +63,7 @@ impl Marketplace {
             id: room_type.id.to_string(),
             hotel_id: hotel.map(|id| id.to_string()).unwrap_or_default(),
             version: room_type.version,
+            review: self.review_of(room_type.id.0),
             body: RoomTypeBody {
                 code: self.room_type_code(room_type),
                 ..RoomTypeBody::of(&room_type.draft)

@@ -5,6 +5,7 @@
 //! business rules. It reads no request and writes no reply.
 
 pub mod accounts;
+mod additions;
 pub mod audit;
 mod hotel_page;
 pub mod imports;

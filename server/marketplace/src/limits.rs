@@ -19,3 +19,6 @@ pub const PROGRESS_CONFIRM_EVERY: Duration = Duration::from_secs(5);
 
 /// Mails that wait. At the limit, those about bookings wait in the feed, and others are not sent.
 pub const MAILS_WAITING_MAX: usize = 1_000_000;
+
+/// Bookings in one file for spreadsheets.
+pub const SHEET_BOOKINGS_MAX: usize = 50_000;

@@ -7,6 +7,7 @@ mod account;
 mod arrival;
 mod calendar;
 mod dead;
+mod decisions;
 mod erasure;
 #[cfg(test)]
 mod layouts;

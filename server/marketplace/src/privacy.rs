@@ -4,6 +4,7 @@
 //! It knows no HTTP. **Invariant:** what is kept under an e-mail address is exported or erased only
 //! for somebody who has verified that address, or by an operator who names it.
 
+mod bookings;
 mod erase;
 mod export;
 mod find;
@@ -29,11 +30,20 @@ pub struct Privacy {
     data_dir: PathBuf,
     /// Held while whole tables are searched.
     searching: Arc<Semaphore>,
+    /// The same for guests' look-ups, whose length nobody else may notice.
+    looking_up: Arc<Semaphore>,
 }
 
 impl Privacy {
     pub fn new(app: App, identity: Arc<Identity>, mailer: Arc<Mailer>, data_dir: &Path) -> Self {
         let searching = Arc::new(Semaphore::new(limits::PERSON_SEARCHES_MAX));
-        Self { app, identity, mailer, data_dir: data_dir.to_owned(), searching }
+        Self {
+            app,
+            identity,
+            mailer,
+            data_dir: data_dir.to_owned(),
+            searching,
+            looking_up: Arc::new(Semaphore::new(1)),
+        }
     }
 }

@@ -4,6 +4,7 @@
 //! **Invariant:** a report that would lack archived bookings is refused, not answered with less.
 
 pub mod dashboard;
+pub mod sheets;
 mod view;
 
 use std::cmp::Reverse;

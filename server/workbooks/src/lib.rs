@@ -11,7 +11,7 @@ mod write;
 use parking_lot::Mutex;
 
 pub use self::read::{SIGNATURE_BYTES, is_workbook, to_text};
-pub use self::write::{export, report, template};
+pub use self::write::{export, report, sheet_as_csv, sheet_as_xlsx, template};
 
 /// The media type of `.xlsx`.
 pub const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";

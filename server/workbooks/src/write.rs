@@ -1,4 +1,4 @@
-//! Writes `.xlsx`: the export, the template for hoteliers, and the report of an import.
+//! Writes spreadsheets: the export, the template for hoteliers, bookings and reports.
 //!
 //! **Invariant:** the export and the template are read back as lines that change nothing.
 
@@ -10,9 +10,10 @@ use holdfast_api_types::ari::format::{Export, Selection};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::message;
 use holdfast_api_types::problem::Problem;
+use holdfast_api_types::sheet::{Kind, Sheet};
 use rust_xlsxwriter::{Workbook, Worksheet, XlsxError};
 
-use self::table::{Kind, Table};
+use self::table::Table;
 use crate::limits::WORKBOOK_ROWS_WRITTEN_MAX;
 
 const ISO_DATES: &str = "yyyy-mm-dd";
@@ -47,6 +48,30 @@ pub fn template(selection: &Selection, language: Language) -> Result<Vec<u8>, Pr
 pub fn report(csv: &[u8]) -> Result<Vec<u8>, Problem> {
     let _turn = crate::TURN.lock();
     save(table_of_csv(csv).and_then(|table| table.finish("Report")).map(|sheet| vec![sheet]))
+}
+
+/// Bookings or a report as a workbook. Blocks.
+pub fn sheet_as_xlsx(sheet: &Sheet) -> Result<Vec<u8>, Problem> {
+    check_rows(sheet.rows.len())?;
+    let _turn = crate::TURN.lock();
+    save(Table::new(sheet.columns.iter().copied(), ISO_DATES).and_then(|mut table| {
+        sheet.rows.iter().try_for_each(|row| table.push(row.iter().map(String::as_str)))?;
+        Ok(vec![table.finish(sheet.name)?])
+    }))
+}
+
+/// The same as CSV, in which no text is a formula. Excel needs the byte order mark to read Thai.
+pub fn sheet_as_csv(sheet: &Sheet) -> Result<Vec<u8>, Problem> {
+    let mut writer = csv::Writer::from_writer("\u{FEFF}".as_bytes().to_vec());
+    writer.write_record(sheet.columns.iter().map(|it| it.0)).map_err(|_| Problem::internal())?;
+    for row in &sheet.rows {
+        let cells = row.iter().zip(&sheet.columns).map(|(cell, (_, kind))| match kind {
+            Kind::Number => cell.clone(),
+            _ => inert(cell).into_owned(),
+        });
+        writer.write_record(cells).map_err(|_| Problem::internal())?;
+    }
+    writer.into_inner().map_err(|_| Problem::internal())
 }
 
 fn check_rows(rows: usize) -> Result<(), Problem> {

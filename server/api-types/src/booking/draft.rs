@@ -1,9 +1,10 @@
 //! A request to book after its validation, with the personal data that a booking stores.
 
-use holdfast_engine::codec::{Encode, Widened};
+use holdfast_engine::codec::{Appended, Encode, Widened};
 use holdfast_engine::ids::HoldId;
 use serde::{Deserialize, Serialize};
 
+use super::extras::Extras;
 use crate::error::Error;
 use crate::hold::draft::HoldDraft;
 use crate::limits::PERSONAL_BYTES_MAX;
@@ -13,6 +14,7 @@ use crate::money::Expected;
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GuestData {
     pub name: String,
+    /// Empty if the hotel has booked without one.
     pub email: String,
     /// As entered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -33,6 +35,8 @@ pub struct Personal {
     /// The language of mails, which is that of the request that booked.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reads_thai: bool,
+    #[serde(default, skip_serializing_if = "Extras::is_empty")]
+    pub extras: Extras,
 }
 
 impl std::fmt::Debug for GuestData {
@@ -104,7 +108,7 @@ impl BookingDraft {
     /// The meaning of the request; equal if and only if two requests ask for the same.
     pub fn meaning(&self) -> impl Encode + use<> {
         // A retry may ask for its reply in another language.
-        let Personal { guest, requests, reads_thai: _ } = &self.personal;
+        let Personal { guest, requests, extras, reads_thai: _ } = &self.personal;
         // An empty text counts as none.
         let requests = requests.clone().filter(|text| !text.is_empty());
         let total = self.expected_total.as_ref().map(Expected::meaning);
@@ -114,6 +118,7 @@ impl BookingDraft {
             return_url.as_ref().map_or_else(|| token.clone(), |url| format!("{token}\n{url}"));
         let payment = (method.clone(), token);
         let rooms = Widened(self.hold, self.stay.as_deref().map(HoldDraft::meaning));
-        (rooms, GuestData::meaning(guest), requests, total, self.revive, payment)
+        let released = (rooms, GuestData::meaning(guest), requests, total, self.revive, payment);
+        Appended(released, extras.meaning())
     }
 }

@@ -40,6 +40,9 @@ fn trimmed_nfc(text: &str) -> String {
 
 /// The name and the domain, or what is wrong.
 fn split(email: &str) -> Result<(&str, &str), Message> {
+    if email.is_empty() {
+        return Err(message!("must not be empty"));
+    }
     if email.len() > EMAIL_BYTES_MAX {
         return Err(too_long());
     }
@@ -128,7 +131,8 @@ mod tests {
             ("without spaces", &["pat @example.com"][..]),
             ("U+000A", &["a\n@b"][..]),
             ("U+200B", &["a@b\u{200b}.c"][..]),
-            ("one `@`", &["", "a", "@b", "a@", "a@b@c"][..]),
+            ("empty", &[""][..]),
+            ("one `@`", &["a", "@b", "a@", "a@b@c"][..]),
             ("a dot", &[".a@b", "a.@b", "a@.b", "a@b.", "a..b@c", "a@b..c"][..]),
             ("domain name", &["a@b/c", "a@b_c.d", "a@-b.c", "a@b.c?", "a@xn--a.b"][..]),
         ] {

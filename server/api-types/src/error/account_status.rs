@@ -31,7 +31,28 @@ impl From<AccountError> for Problem {
             AccountError::Disabled => Self::new(
                 StatusCode::FORBIDDEN,
                 "auth.disabled",
-                "An operator has locked this account; contact the marketplace.",
+                "This account is locked; contact the marketplace.",
+            ),
+            AccountError::TotpRequired => Self::unauthorized(
+                "auth.totp_required",
+                "Sign in with the code from your authenticator app.",
+            ),
+            AccountError::TotpWrong => Self::field(
+                "/totp",
+                "auth.totp_invalid",
+                "is wrong or was used; wait for the next code",
+            ),
+            AccountError::TotpState => Self::conflict(
+                "auth.totp_state",
+                "The second factor is on already, or its set-up has expired.",
+            ),
+            AccountError::TotpUnverified => {
+                Self::conflict("user.unverified", "Verify the e-mail address first.")
+            }
+            AccountError::OwnLock => Self::forbidden("You cannot lock your own account."),
+            AccountError::HasAddress => Self::conflict(
+                "booking.has_address",
+                "This booking has an e-mail address. Its guest is erased by that address.",
             ),
             AccountError::EmailTaken => Self::conflict(
                 "auth.email_taken",

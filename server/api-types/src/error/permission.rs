@@ -19,6 +19,10 @@ pub enum PermissionError {
     /// The API key lacks this scope; `None` if no API key can use the operation.
     MissingScope(Option<Scope>),
     NotOwner,
+    /// The caller is a clerk or a viewer, or has the key of one.
+    LimitedRole,
+    /// The caller is a visitor, or has the token of one booking.
+    NoAccount,
     /// The caller's organisation is suspended.
     Suspended,
 }
@@ -41,6 +45,12 @@ impl From<PermissionError> for Problem {
             }
             PermissionError::NotOwner => {
                 Self::forbidden("This operation is for owners of the organisation.")
+            }
+            PermissionError::LimitedRole => {
+                Self::forbidden("Your role does not allow this; ask an owner of the organisation.")
+            }
+            PermissionError::NoAccount => {
+                Self::forbidden("This operation needs an account; sign in.")
             }
             PermissionError::Suspended => Self::suspended(),
         }

@@ -2,8 +2,8 @@
 //!
 //! It owns the way by which a single command reaches the log ([`App::submit`]).
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 
 use holdfast_api_types::error::refused::{Decided, Refused};
 use holdfast_api_types::error::{Error, Thing, Unavailable};
@@ -35,6 +35,8 @@ struct Inner {
     in_flight: InFlight,
     payments: Payments,
     hotel_names: HotelNames,
+    /// `moderation.hold_back` of the configuration; off until it is set.
+    holds_back: OnceLock<bool>,
     /// When the lack of a leader was last logged.
     warned_s: AtomicU64,
 }
@@ -89,7 +91,33 @@ impl App {
         let sealer = Sealer::new(deployment_key);
         let in_flight = InFlight::new();
         let hotel_names = HotelNames::new();
-        Self(Arc::new(Inner { node, sealer, in_flight, payments, hotel_names, warned_s: 0.into() }))
+        Self(Arc::new(Inner {
+            node,
+            sealer,
+            in_flight,
+            payments,
+            hotel_names,
+            holds_back: OnceLock::new(),
+            warned_s: 0.into(),
+        }))
+    }
+
+    /// Says once whether new photos and room types of approved hotels wait for an admin.
+    pub fn hold_back_additions(&self, holds_back: bool) {
+        let _ = self.0.holds_back.set(holds_back);
+    }
+
+    pub(crate) fn holds_back_additions(&self) -> bool {
+        self.0.holds_back.get() == Some(&true)
+    }
+
+    /// Refuses what a node with the first rules could not apply or read, while one may be a member.
+    pub fn check_upgraded(&self) -> Result<(), Error> {
+        self.reader()
+            .rules()
+            .at_least(2)
+            .then_some(())
+            .ok_or(Error::Unavailable(Unavailable::Upgrading))
     }
 
     /// What this principal can do.
@@ -237,7 +265,7 @@ impl App {
         id: HotelId,
     ) -> Result<(Arc<Hotel>, bool), Error> {
         let hotel = self.reader().hotel_by_id(id).ok_or(Error::NotFound(Thing::Hotel))?;
-        let own = principal.is_some_and(|caller| caller.acting().acts_for(hotel.partner));
+        let own = principal.is_some_and(|caller| caller.manages(&hotel));
         if own || hotel.status == HotelStatus::Live {
             Ok((hotel, own))
         } else {

@@ -63,7 +63,7 @@ impl OnBehalfOf<'_> {
                 Some(Visible { booking, hotel, archived })
             })
             .filter(|Visible { booking, hotel, .. }| {
-                self.acting().may_touch(booking.principal, hotel.partner)
+                self.principal.may_see(booking.id, booking.principal, hotel)
             })
             .ok_or(Error::NotFound(Thing::Booking))
     }

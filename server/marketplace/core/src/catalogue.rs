@@ -14,8 +14,10 @@ macro_rules! outcome_of {
     };
 }
 
+pub mod additions;
 pub mod blocks;
 pub mod codes;
+mod contact;
 pub mod example;
 pub mod hotels;
 pub mod moderation;
@@ -61,9 +63,7 @@ impl OnBehalfOf<'_> {
     /// The hotel, if this principal manages it.
     pub fn own_hotel(self, id: HotelId) -> Result<Arc<Hotel>, Error> {
         let hotel = self.app.reader().hotel_by_id(id);
-        hotel
-            .filter(|hotel| self.acting().acts_for(hotel.partner))
-            .ok_or(Error::NotFound(Thing::Hotel))
+        hotel.filter(|hotel| self.principal.manages(hotel)).ok_or(Error::NotFound(Thing::Hotel))
     }
 
     /// The room type with its hotel, if this principal manages them.
@@ -90,7 +90,7 @@ impl OnBehalfOf<'_> {
     }
 
     fn managed_hotel(self, hotel: HotelIx) -> Option<Arc<Hotel>> {
-        self.app.reader().hotel(hotel).filter(|hotel| self.acting().acts_for(hotel.partner))
+        self.app.reader().hotel(hotel).filter(|hotel| self.principal.manages(hotel))
     }
 
     /// Registers a partner on first use.

@@ -18,7 +18,7 @@ use holdfast_engine::hold::{Hold, Terms};
 use holdfast_engine::ids::HoldId;
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
 
-pub(crate) use self::request::{expected_in, hold_line, rate_plan_of};
+pub(crate) use self::request::{check_offered, expected_in, hold_line, rate_plan_of};
 use crate::app::{Applied, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 use crate::stages::{self, Stage};
@@ -77,7 +77,7 @@ impl OnBehalfOf<'_> {
         let reader = self.app.reader();
         id.map_or(Ok(None), |id| self.app.find_hold(id))?
             .and_then(|hold| reader.hotel(hold.terms.hotel).map(|hotel| (hold, hotel)))
-            .filter(|(hold, hotel)| self.acting().may_touch(hold.terms.principal, hotel.partner))
+            .filter(|(hold, hotel)| self.principal.may_touch(hold.terms.principal, hotel))
             .ok_or(Error::NotFound(Thing::Hold))
     }
 

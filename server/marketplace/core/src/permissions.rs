@@ -3,6 +3,7 @@
 //! **Invariant:** an API key can use only the operations whose row names one of its scopes.
 //! Whether a hotel or a booking belongs to the caller is decided by its use case.
 
+mod limited;
 mod operations;
 pub mod operator_calls;
 
@@ -150,6 +151,7 @@ impl Operation {
             return Err(PermissionError::ExternalIssuer);
         }
         let Some(caller) = caller else { return Ok(()) };
+        limited::check(self, caller)?;
         match &caller.credential {
             Credential::ApiKey(granted) if !scopes.iter().any(|it| granted.contains(it)) => {
                 Err(PermissionError::MissingScope(scopes.first().copied()))
@@ -235,6 +237,7 @@ mod tests {
             subject: String::new(),
             expires_s: 0,
             credential: Credential::Token,
+            assignment: None,
         });
         // Whether it admits nobody in particular, and then a guest, a partner, an admin and an agent.
         for (access, without_token, by_role) in [

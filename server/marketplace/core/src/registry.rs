@@ -4,6 +4,7 @@
 //! read has changed, and otherwise the use case decides again (ADR 0030). **Invariant:** successful
 //! transactions are serializable in log order, however far this node lags.
 
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::{Error, Unavailable};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
@@ -77,6 +78,12 @@ pub enum Table {
     PhotoFiles = 51,
     PhotoMarks = 52,
     Checkouts = 63,
+    Withheld = 100,
+    Additions = 101,
+    Contacts = 102,
+    ReturnedHotels = 103,
+    Assignments = 104,
+    SecondFactors = 105,
 }
 
 /// A record of one table.
@@ -91,6 +98,11 @@ pub trait Row: Encode + Decode<()> {
     fn key(id: u128) -> Key {
         Key { table: Self::TABLE as u8, id }
     }
+}
+
+/// Stored by the id of its user, API key or invitation.
+impl Row for Assignment {
+    const TABLE: Table = Table::Assignments;
 }
 
 /// The ids of a table after an id, in order.

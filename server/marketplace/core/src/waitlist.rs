@@ -36,7 +36,7 @@ impl OnBehalfOf<'_> {
         reader
             .waitlist_entry(id)
             .and_then(|entry| Some((reader.hotel(entry.wish.hotel)?, entry)))
-            .filter(|(hotel, entry)| self.acting().may_touch(entry.wish.principal, hotel.partner))
+            .filter(|(hotel, entry)| self.principal.may_touch(entry.wish.principal, hotel))
             .map(|(_, entry)| entry)
             .ok_or(Error::NotFound(Thing::Waitlist))
     }

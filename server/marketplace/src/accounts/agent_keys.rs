@@ -157,6 +157,7 @@ impl Identity {
             subject: key.id.to_string(),
             expires_s: key.draft.expires_ms.map_or(u64::MAX, |at| at.0 / 1_000),
             credential: Credential::ApiKey(vec![Scope::BookingsRead, Scope::BookingsWrite]),
+            assignment: None,
         })
     }
 }

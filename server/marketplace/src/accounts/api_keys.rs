@@ -4,6 +4,7 @@
 //! hour, in which a retry must get it again, the state has only its hash.
 
 use holdfast_api_types::api_key::{ApiKeyDraft, ApiKeyView};
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::{TokenRefusal, check_room};
 use holdfast_api_types::principal::{Credential, Principal, Role, api_key_id};
@@ -19,7 +20,6 @@ use crate::accounts::limits::{
 };
 use crate::accounts::secret::Purpose;
 use crate::accounts::teams::{Team, partner_of};
-use crate::accounts::view::api_key_view;
 use crate::accounts::{AccountError, Identity};
 use crate::registry::{Row, Table};
 use crate::{Done, Error, random};
@@ -73,6 +73,7 @@ impl Identity {
         &self,
         caller: &Principal,
         draft: &ApiKeyDraft,
+        assignment: Option<&Assignment>,
         key: Idempotency,
     ) -> Result<Done<ApiKeyView>, Error> {
         let partner = partner_of(caller)?;
@@ -103,6 +104,7 @@ impl Identity {
                 hash: blake3::hash(text(id, salt).as_bytes()).into(),
             };
             transaction.put(partner.0, &team);
+            self.assign(transaction, caller, id.0, assignment)?;
             transaction.put(id.0, &made);
             transaction.put(id.0, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
             transaction.note(Note { after: Some(made.scopes()), ..made.note("created") });
@@ -113,7 +115,7 @@ impl Identity {
         let seed =
             self.app.row::<Seed>(done.made.id.0)?.filter(|_| done.made.created_by == caller.user);
         let key = seed.map(|seed| text(done.made.id, seed.salt));
-        Ok(done.with(ApiKeyView { key, ..api_key_view(done.made.clone()) }))
+        Ok(done.with(ApiKeyView { key, ..self.api_key_view(done.made.clone()) }))
     }
 
     /// Removes a key of the caller's organisation; an admin may remove any, also an agent's.
@@ -133,6 +135,7 @@ impl Identity {
             transaction.put(key.partner.0, &team);
             transaction.remove::<ApiKey>(id.0);
             transaction.remove::<Seed>(id.0);
+            transaction.remove::<Assignment>(id.0);
             transaction.by_caller(caller)?;
             transaction.note(Note { before: Some(key.scopes()), ..key.note("revoked") });
             Ok(())
@@ -164,10 +167,12 @@ impl Identity {
 
     pub(crate) fn verify_api_key(&self, text: &str) -> Result<Principal, TokenRefusal> {
         let id = Purpose::ApiKey.read(text).ok_or(TokenRefusal::Invalid)?.id;
+
         let Some(key) = self.app.row::<ApiKey>(id).ok().flatten() else {
             return self.verify_agent_key(id, text);
         };
-        if blake3::hash(text.as_bytes()) != key.hash {
+        let assignment = self.assignment(id).or(Err(TokenRefusal::Revoked))?.map(Box::new);
+        if blake3::hash(text.as_bytes()) != key.hash || !self.app.has_row::<ApiKey>(id) {
             return Err(TokenRefusal::Revoked);
         }
         let now = self.app.now_ms();
@@ -182,6 +187,7 @@ impl Identity {
             subject: key.id.to_string(),
             expires_s: key.draft.expires_ms.map_or(u64::MAX, |at| at.0 / 1_000),
             credential: Credential::ApiKey(key.draft.scopes),
+            assignment,
         })
     }
 

@@ -21,9 +21,22 @@ impl Identity {
         if token.starts_with(Purpose::ApiKey.prefix()) {
             return self.verify_api_key(token).map(Arc::new);
         }
-        let principal = self.keys().verify(token)?;
-        let has_ended = principal.session().is_some_and(|id| !self.app.has_row::<Session>(id.0));
-        if has_ended { Err(TokenRefusal::Revoked) } else { Ok(principal) }
+        // A JWT begins with the Base64 of a brace.
+        if token.starts_with("hf") {
+            return self.verify_visitor(token).map(Arc::new);
+        }
+        let mut principal = self.keys().verify(token)?;
+        let Some(session) = principal.session() else { return Ok(principal) };
+        let check_session =
+            || self.app.has_row::<Session>(session.0).then_some(()).ok_or(TokenRefusal::Revoked);
+        check_session()?;
+        if principal.org.is_some() {
+            match self.assignment(principal.user.0).or(Err(TokenRefusal::Revoked))? {
+                Some(limit) => Arc::make_mut(&mut principal).assignment = Some(Box::new(limit)),
+                None => check_session()?,
+            }
+        }
+        Ok(principal)
     }
 
     /// Whether this node may have missed a revocation for longer than is promised. Then it must

@@ -3,12 +3,14 @@
 //! Who may erase whom is decided by [`crate::privacy`]. **Invariant:** no record that is left names
 //! an erased user as a member, or holds the key of their profile.
 
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::organisation::{Invitee, Rank, Status};
 use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 
 use crate::Error;
 use crate::accounts::lockout::Failures;
 use crate::accounts::teams::{Invitation, Team};
+use crate::accounts::totp::SecondFactor;
 use crate::accounts::users::{Address, Affiliation, User};
 use crate::accounts::{AccountError, Identity};
 use crate::registry::Transaction;
@@ -76,6 +78,8 @@ impl Identity {
         }
         user.end_sessions(transaction, None);
         transaction.remove::<User>(id.0);
+        transaction.remove::<Assignment>(id.0);
+        transaction.remove::<SecondFactor>(id.0);
         transaction.remove::<Address>(user.address);
         transaction.remove::<Failures>(user.address);
         Ok(user.affiliation.partner())

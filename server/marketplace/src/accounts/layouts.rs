@@ -3,12 +3,18 @@
 use holdfast_api_types::account::Profile;
 use holdfast_api_types::agent_key::AgentKeyDraft;
 use holdfast_api_types::api_key::ApiKeyDraft;
+use holdfast_api_types::assignment::Assignment;
+use holdfast_api_types::contact::Contact;
 use holdfast_api_types::language::Language;
+use holdfast_api_types::moderation::AdditionId;
 use holdfast_api_types::organisation::{Invitee, Rank};
 use holdfast_api_types::principal::Scope;
+use holdfast_engine::catalogue::Text;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::codec::{Encode, encode};
-use holdfast_engine::ids::{ApiKeyId, InvitationId, PartnerId, SessionId, UserId};
+use holdfast_engine::codec::{Encode, decode, encode};
+use holdfast_engine::ids::{
+    ApiKeyId, HotelId, InvitationId, PartnerId, RoomTypeId, SessionId, UserId,
+};
 
 use crate::accounts::Network;
 use crate::accounts::agent_keys::AgentKey;
@@ -21,7 +27,9 @@ use crate::accounts::sealed::Sealed;
 use crate::accounts::sessions::Session;
 use crate::accounts::tally::Tally;
 use crate::accounts::teams::{Invitation, Team};
+use crate::accounts::totp::SecondFactor;
 use crate::accounts::users::{Address, Affiliation, User};
+use crate::catalogue::additions::{Addition, Withheld};
 use crate::registry::Row;
 
 /// Two empty lists.
@@ -108,4 +116,29 @@ fn teams_and_keys_keep_their_layout() {
     let public = vec![PublicKey { bytes: [1; 32], retired_s: Some(2) }];
     let keys = SigningKeys { seed: Sealed::default(), public };
     stored(&keys, 14, (SEALED, vec![([1u8; 32], Some(2u64))]));
+}
+
+#[test]
+fn assignments_and_second_factors_keep_their_layout() {
+    for (rank, tag) in [(Rank::FrontDesk, 2u32), (Rank::Viewer, 3)] {
+        stored(&Assignment { rank, hotels: vec![HotelId(1)] }, 104, (tag, vec![1u128]));
+    }
+    let fields = (SEALED, Some((1u128, 2u64)), 3u64);
+    let factor: SecondFactor = decode(&encode(&fields)).unwrap();
+    assert_eq!(factor.expires_ms(), Some(LogTimeMs(2)));
+    stored(&factor, 105, fields);
+}
+
+#[test]
+fn contacts_and_additions_keep_their_layout() {
+    stored(&Withheld("a".into()), 100, "a");
+    stored(&Addition(AdditionId::Photo(1)), 101, (0u32, 1u128));
+    stored(&Addition(AdditionId::RoomType(RoomTypeId(2))), 101, (1u32, 2u128));
+    let contact = Contact {
+        address: Text { th: "a".into(), en: "b".into() },
+        phone: "c".into(),
+        email: "d".into(),
+        house_rules: Text { th: "e".into(), en: "f".into() },
+    };
+    stored(&contact, 102, ("a", "b", "c", "d", "e", "f"));
 }

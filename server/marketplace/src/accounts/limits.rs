@@ -56,6 +56,15 @@ pub const OUTBOX_MAILS_MAX: usize = 100_000;
 /// How often the outbox is pruned.
 pub const OUTBOX_PRUNE_EVERY: Duration = Duration::from_secs(600);
 
+/// A session without an account, and the mailed token of a booking, last a day; in milliseconds.
+pub const VISIT_MS: u64 = 86_400_000;
+/// Bookings that one client address can look up within an hour.
+pub const LOOKUPS_PER_HOUR_MAX: u16 = 100;
+/// Codes of a second factor that can be tried for one account within an hour.
+pub const TOTP_CODES_PER_HOUR_MAX: u16 = 20;
+/// A second factor must be confirmed within 15 minutes; in milliseconds.
+pub const TOTP_SETUP_MS: u64 = 15 * 60_000;
+
 /// Users of one organisation.
 pub const MEMBERS_MAX: usize = 1_000;
 /// Open invitations of one organisation.

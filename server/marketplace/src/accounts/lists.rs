@@ -4,7 +4,8 @@
 
 use holdfast_api_types::account::{SessionView, UserFilter};
 use holdfast_api_types::api_key::ApiKeyView;
-use holdfast_api_types::organisation::{InvitationView, MemberView};
+use holdfast_api_types::error::Thing;
+use holdfast_api_types::organisation::{InvitationDraft, InvitationView, MemberView};
 use holdfast_api_types::page::{Page, Paging, cut, encode_cursor};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::ids::{PartnerId, UserId};
@@ -12,7 +13,7 @@ use holdfast_engine::ids::{PartnerId, UserId};
 use crate::accounts::sessions::Session;
 use crate::accounts::teams::Invitation;
 use crate::accounts::users::Account;
-use crate::accounts::view::{api_key_view, member_view, session_view};
+use crate::accounts::view::session_view;
 use crate::{Error, Marketplace};
 
 impl Marketplace {
@@ -30,13 +31,19 @@ impl Marketplace {
         paging: &Paging,
     ) -> Result<Page<MemberView>, Error> {
         let filter = UserFilter { partner: Some(partner), ..UserFilter::default() };
-        Ok(self.list_users(&filter, paging)?.map(member_view))
+        Ok(self.list_users(&filter, paging)?.map(|it| self.accounts.member_view(it)))
     }
 
-    /// The name or address of a user of the caller's organisation.
+    /// A user of the caller's organisation.
+    pub fn member(&self, caller: &Principal, id: UserId) -> Result<MemberView, Error> {
+        let account = self.accounts.account(id)?;
+        let is_colleague = caller.org.is_some() && account.user.affiliation.partner() == caller.org;
+        Ok(is_colleague.then(|| self.accounts.member_view(account)).ok_or(Thing::User)?)
+    }
+
+    /// The name or address of such a user.
     pub fn colleague_name(&self, caller: &Principal, id: UserId) -> Option<String> {
-        let Account { user, profile } = self.accounts.account(id).ok()?;
-        (user.affiliation.partner()? == caller.org?).then(|| profile.name.unwrap_or(profile.email))
+        self.member(caller, id).ok().map(|it| it.name.unwrap_or(it.email))
     }
 
     /// The caller's live sessions, each with its id.
@@ -58,7 +65,9 @@ impl Marketplace {
         for id in self.accounts.team(partner)?.invitations {
             if let Some(invitation) = self.app.row::<Invitation>(id.0)? {
                 let invitee = invitation.invitee.open(self.app.sealer(), id.0)?;
-                open.push((id.0, InvitationView::of(id, invitation.expires_ms, invitee)));
+                let draft =
+                    InvitationDraft { invitee, assignment: self.accounts.assignment(id.0)? };
+                open.push((id.0, InvitationView::of(id, invitation.expires_ms, draft)));
             }
         }
         Ok(open)
@@ -72,6 +81,6 @@ impl Marketplace {
     ) -> Result<Page<ApiKeyView>, Error> {
         let (after, most) = paging.by_id()?;
         let keys = self.accounts.api_keys(partner, after, most + 1)?.into_iter();
-        Ok(cut(most, keys.map(|key| (key.id.0.to_be_bytes(), api_key_view(key)))))
+        Ok(cut(most, keys.map(|key| (key.id.0.to_be_bytes(), self.accounts.api_key_view(key)))))
     }
 }

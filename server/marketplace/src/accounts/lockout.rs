@@ -60,6 +60,15 @@ pub struct Claim<'a> {
     pub address: u128,
     pub password: &'a Password,
     pub from: Network,
+    pub factor: Factor<'a>,
+}
+
+/// What a claim has for an account with a second factor.
+#[derive(Clone, Copy)]
+pub enum Factor<'a> {
+    Code(Option<&'a str>),
+    /// The user has a session, and so has shown it before.
+    SignedIn,
 }
 
 impl Identity {
@@ -72,7 +81,7 @@ impl Identity {
     /// same steps as a wrong password: one hash and one log entry.
     pub(crate) async fn with_password<T>(
         &self,
-        Claim { address, password, from }: Claim<'_>,
+        Claim { address, password, from, factor }: Claim<'_>,
         mut then: impl FnMut(&mut Transaction<'_>, User) -> Result<T, Error>,
     ) -> Result<Done<T>, Error> {
         self.app.catch_up().await?;
@@ -90,17 +99,21 @@ impl Identity {
             let Some(user) = user else {
                 failures.0.push((from, self.app.now_ms()));
                 transaction.put(address, &failures);
-                return Ok(None);
+                return Ok(Err(AccountError::Credentials));
             };
+            if let Factor::Code(code) = factor
+                && !self.passes_totp(transaction, user.id, code)?
+            {
+                return Ok(Err(AccountError::TotpWrong));
+            }
             if failures.0.extract_if(.., |(network, _)| *network == from).count() > 0 {
                 transaction.put(address, &failures);
             }
             transaction.by(user.acting(), user.id);
-            then(transaction, user.unless_locked()?).map(Some)
+            then(transaction, user.unless_locked()?).map(Ok)
         });
-        let mut done = done.await?;
-        let made = done.made.take().ok_or(AccountError::Credentials)?;
-        Ok(done.with(made))
+        let Done { made, index, replayed } = done.await?;
+        Ok(Done { made: made?, index, replayed })
     }
 }
 

@@ -24,6 +24,7 @@ pub enum Kind<'a> {
     Reset,
     Invitation { organisation: &'a str },
     WebhookDisabled,
+    Booking,
 }
 
 /// A mail in words. The layout is stored, encrypted, while it waits to be sent.
@@ -88,6 +89,10 @@ impl Mail<'_> {
             Kind::Verification => (
                 self.t("Verify your e-mail address"),
                 self.t("Use this token within 7 days to verify your address:").into(),
+            ),
+            Kind::Booking => (
+                self.t("Your booking"),
+                self.t("Use this token within a day to open your booking:").into(),
             ),
             Kind::Reset => (
                 self.t("Reset your password"),

@@ -1,13 +1,14 @@
-//! Registration, changes of one's own account, and what operators do to accounts.
+//! Registration, changes of one's own account, and what admins and operators do to accounts.
 
 use std::ops::Range;
 
 use holdfast_api_types::account::{Password, Profile};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
+use holdfast_engine::Idempotency;
 use holdfast_engine::ids::UserId;
 
-use crate::accounts::lockout::{Claim, Failures};
+use crate::accounts::lockout::{Claim, Factor, Failures};
 use crate::accounts::passwords::Hash;
 use crate::accounts::sealed::Sealed;
 use crate::accounts::sessions::SignedIn;
@@ -147,7 +148,12 @@ impl Identity {
         new: &Password,
         from: Network,
     ) -> Result<Done<()>, Error> {
-        let claim = Claim { address: self.user(caller.user)?.address, password: old, from };
+        let claim = Claim {
+            address: self.user(caller.user)?.address,
+            password: old,
+            from,
+            factor: Factor::SignedIn,
+        };
         let new = self.hash(new, from).await?;
         let changed = self.with_password(claim, |transaction, mut user| {
             user.password = new;
@@ -165,9 +171,18 @@ impl Identity {
 
     /// Locks an account and ends its sessions and invitations, or unlocks it and forgets its wrong
     /// passwords.
-    pub async fn set_locked(&self, id: UserId, is_locked: bool) -> Result<Done<Account>, Error> {
-        let operator = Principal::operator();
-        let changed = self.change_user(&operator, id, |transaction, user| {
+    pub async fn set_locked(
+        &self,
+        by: &Principal,
+        id: UserId,
+        is_locked: bool,
+        key: Option<Idempotency>,
+    ) -> Result<Done<Account>, Error> {
+        if is_locked && by.user == id {
+            return Err(AccountError::OwnLock.into());
+        }
+        let applied = self.app.on_behalf_of(by).transact(key, |transaction| {
+            let user = &mut User::get(transaction, id)?;
             user.is_locked = is_locked;
             if is_locked {
                 user.end_sessions(transaction, None);
@@ -178,9 +193,11 @@ impl Identity {
                 transaction.remove::<Failures>(user.address);
             }
             transaction.note(user.note(if is_locked { "locked" } else { "unlocked" }));
-            Ok(())
+            user.put(transaction);
+            Ok::<_, Error>(())
         });
-        changed.await
+        let applied = applied.await?;
+        Ok(applied.with(self.opened(User { is_locked, ..self.user(id)? })?))
     }
 
     /// Gives a user any role; for operators, who may leave an organisation without an owner.

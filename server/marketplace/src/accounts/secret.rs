@@ -2,7 +2,8 @@
 //!
 //! Each is a prefix and 80 hexadecimal digits: the id of a record, a number, and a 128-bit keyed
 //! BLAKE3 digest of these and of a random salt in the record. **Invariant:** making one takes both
-//! the deployment's key and the record; replacing the salt ends all that were made with it.
+//! the deployment's key and the record; replacing the salt ends all that were made with it. A
+//! visitor's token has no record, and ends only with its time.
 
 use holdfast_engine::codec;
 
@@ -17,6 +18,8 @@ pub enum Purpose {
     Verification,
     Invitation,
     ApiKey,
+    Visitor,
+    Booking,
 }
 
 /// A secret as a client sent it; not checked yet.
@@ -36,13 +39,15 @@ impl Purpose {
             Self::Verification => "hfv_",
             Self::Invitation => "hfi_",
             Self::ApiKey => "hfk_",
+            Self::Visitor => "hfg_",
+            Self::Booking => "hfb_",
         }
     }
 
     /// What a secret claims to be for, by its prefix.
     pub fn of(text: &str) -> Option<Self> {
-        use Purpose::{ApiKey, Cookie, Invitation, Refresh, Reset, Verification};
-        let all = [Refresh, Cookie, Reset, Verification, Invitation, ApiKey];
+        use Purpose::{ApiKey, Booking, Cookie, Invitation, Refresh, Reset, Verification, Visitor};
+        let all = [Refresh, Cookie, Reset, Verification, Invitation, ApiKey, Visitor, Booking];
         all.into_iter().find(|purpose| text.starts_with(purpose.prefix()))
     }
 

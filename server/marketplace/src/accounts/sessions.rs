@@ -5,6 +5,7 @@
 //! 4.14.2).
 
 use holdfast_api_types::account::Password;
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal};
@@ -14,7 +15,7 @@ use holdfast_engine::ids::{SessionId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 
 use crate::accounts::limits::{SESSION_IDLE_MS_MAX, SESSION_MS_MAX, SESSIONS_PER_USER_MAX};
-use crate::accounts::lockout::Claim;
+use crate::accounts::lockout::{Claim, Factor};
 use crate::accounts::secret::{Purpose, Secret};
 use crate::accounts::tally::Counted;
 use crate::accounts::users::{Account, Affiliation, User};
@@ -88,10 +89,12 @@ impl Identity {
         &self,
         email: &str,
         password: &Password,
+        totp: Option<&str>,
         from: Network,
         as_guest: bool,
     ) -> Result<Done<SignedIn>, Error> {
-        let claim = Claim { address: self.address(email), password, from };
+        let claim =
+            Claim { address: self.address(email), password, from, factor: Factor::Code(totp) };
         self.with_password(claim, |transaction, user| {
             self.begin_session(transaction, user, from, as_guest)
         })
@@ -133,7 +136,13 @@ impl Identity {
             user.affiliation = Affiliation::Guest;
         }
         let is_owner = user.affiliation.rank() == Some(Rank::Owner);
+        let limited = user.affiliation.rank().filter(|rank| rank.is_limited());
+        let assignment = limited.map(|rank| {
+            let stored = self.assignment(user.id.0).ok().flatten();
+            Box::new(stored.unwrap_or(Assignment { rank, hotels: Vec::new() }))
+        });
         let principal = Principal {
+            assignment,
             role: user.affiliation.role(),
             user: user.id,
             org: user.affiliation.partner(),

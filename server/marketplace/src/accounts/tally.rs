@@ -3,11 +3,12 @@
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
-use holdfast_engine::ids::{PartnerId, SessionId};
+use holdfast_engine::ids::{PartnerId, SessionId, UserId};
 
 use crate::Error;
 use crate::accounts::limits::{
-    MAILS_PER_HOUR_MAX, REFRESHES_PER_HOUR_MAX, REGISTRATIONS_PER_HOUR_MAX,
+    LOOKUPS_PER_HOUR_MAX, MAILS_PER_HOUR_MAX, REFRESHES_PER_HOUR_MAX, REGISTRATIONS_PER_HOUR_MAX,
+    TOTP_CODES_PER_HOUR_MAX,
 };
 use crate::accounts::lockout::seconds_until;
 use crate::accounts::{AccountError, Identity, Network};
@@ -25,6 +26,10 @@ pub enum Counted {
     Refreshes(SessionId),
     /// Changes of the password that end the tokens to reset it.
     ResetsEnded(u128),
+    Lookups(Network),
+    /// By the digest of the reference and the address together.
+    LookupMails(u128),
+    TotpCodes(UserId),
 }
 
 /// How often it has happened in the hour that began with the first time.
@@ -53,6 +58,8 @@ impl Identity {
             Counted::Registrations(_) => REGISTRATIONS_PER_HOUR_MAX,
             Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
             Counted::ResetsEnded(_) => 1,
+            Counted::Lookups(_) => LOOKUPS_PER_HOUR_MAX,
+            Counted::TotpCodes(_) => TOTP_CODES_PER_HOUR_MAX,
             _ => MAILS_PER_HOUR_MAX,
         };
         let id = self.tally_id(what);

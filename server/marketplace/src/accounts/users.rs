@@ -4,6 +4,7 @@
 //! build may have given two spellings a user each, and each is then found by its own.
 
 use holdfast_api_types::account::{Profile, UserFilter};
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::Role;
@@ -37,7 +38,7 @@ pub struct User {
     pub affiliation: Affiliation,
     /// Whether the user has shown that they read the address's mail.
     pub is_verified: bool,
-    /// By an operator.
+    /// By an admin or an operator.
     pub is_locked: bool,
     pub created_ms: LogTimeMs,
     /// The digest of the e-mail address.
@@ -92,6 +93,8 @@ impl Affiliation {
         match self.rank() {
             Some(Rank::Owner) => "owner",
             Some(Rank::Staff) => "staff",
+            Some(Rank::FrontDesk) => "front_desk",
+            Some(Rank::Viewer) => "viewer",
             None => self.role().name(),
         }
     }
@@ -142,8 +145,10 @@ impl User {
         affiliation: Affiliation,
     ) {
         let before = std::mem::replace(&mut self.affiliation, affiliation);
-        if before != Affiliation::Guest {
+        // A node that lags must not know the session of a clerk without the limit.
+        if before != Affiliation::Guest || affiliation.rank().is_some_and(Rank::is_limited) {
             self.end_sessions(transaction, None);
+            transaction.remove::<Assignment>(self.id.0);
         }
         let note = self.note("role_changed").changed(before.name(), affiliation.name());
         transaction.note(Note { partner: affiliation.partner().or(before.partner()), ..note });

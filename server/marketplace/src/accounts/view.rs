@@ -6,6 +6,7 @@ use holdfast_api_types::instant;
 use holdfast_api_types::organisation::{MemberView, Rank};
 use holdfast_api_types::principal::Principal;
 
+use crate::accounts::Identity;
 use crate::accounts::api_keys::ApiKey;
 use crate::accounts::limits::ACCESS_TTL_S;
 use crate::accounts::sessions::{Session, SignedIn};
@@ -47,21 +48,33 @@ pub fn session_view(session: &Session, caller: &Principal) -> SessionView {
     }
 }
 
-pub fn api_key_view(stored: ApiKey) -> ApiKeyView {
-    ApiKeyView {
-        id: stored.id.to_string(),
-        key: None,
-        partner_id: stored.partner.to_string(),
-        name: stored.draft.name,
-        scopes: stored.draft.scopes,
-        created_by: stored.created_by.to_string(),
-        created_at: instant::utc(stored.created_ms),
-        expires_at: stored.draft.expires_ms.map(instant::utc),
-        last_used_at: stored.used_ms.map(instant::utc),
+impl Identity {
+    pub fn api_key_view(&self, stored: ApiKey) -> ApiKeyView {
+        let assignment = self.assignment(stored.id.0).ok().flatten();
+        ApiKeyView {
+            role: assignment.as_ref().map(|it| it.rank),
+            hotels: assignment.map(|it| it.hotel_ids()),
+            id: stored.id.to_string(),
+            key: None,
+            partner_id: stored.partner.to_string(),
+            name: stored.draft.name,
+            scopes: stored.draft.scopes,
+            created_by: stored.created_by.to_string(),
+            created_at: instant::utc(stored.created_ms),
+            expires_at: stored.draft.expires_ms.map(instant::utc),
+            last_used_at: stored.used_ms.map(instant::utc),
+        }
     }
-}
 
-pub fn member_view(Account { user, profile }: Account) -> MemberView {
-    let role = user.affiliation.rank().unwrap_or(Rank::Staff);
-    MemberView { id: user.id.to_string(), email: profile.email, name: profile.name, role }
+    pub fn member_view(&self, Account { user, profile }: Account) -> MemberView {
+        let role = user.affiliation.rank().unwrap_or(Rank::Staff);
+        let hotels = self.assignment(user.id.0).ok().flatten().map(|it| it.hotel_ids());
+        MemberView {
+            id: user.id.to_string(),
+            email: profile.email,
+            name: profile.name,
+            role,
+            hotels,
+        }
+    }
 }

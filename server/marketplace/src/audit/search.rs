@@ -52,7 +52,7 @@ impl Marketplace {
     ) -> Result<AuditSearch, Error> {
         let visible = self.app.on_behalf_of(caller).visible_booking(id).await?;
         // A former partner of the hotel still sees the bookings that it made itself.
-        if !caller.acting().acts_for(visible.hotel.partner) {
+        if !caller.manages(&visible.hotel) {
             return Err(Thing::Booking.into());
         }
         let mut search = self.search_audit_as(caller.org, &params.into())?;
@@ -73,8 +73,7 @@ impl Marketplace {
         let room_type =
             reader.rate_plan_by_id(id).and_then(|plan| reader.room_type(plan.room_type));
         let hotel = room_type.and_then(|room_type| reader.hotel(room_type.hotel));
-        let hotel =
-            hotel.filter(|it| caller.acting().acts_for(it.partner)).ok_or(Thing::RatePlan)?;
+        let hotel = hotel.filter(|it| caller.manages(it)).ok_or(Thing::RatePlan)?;
         let mut search = self.search_audit_as(caller.org, &params.into())?;
         search.query.filter.subjects.push(id.0);
         search.query.filter.hotel = Some(hotel.id.0);

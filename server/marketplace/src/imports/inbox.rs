@@ -237,6 +237,7 @@ fn principal_of(partner: PartnerId) -> Principal {
         subject: FOLDER.to_owned(),
         expires_s: u64::MAX,
         credential: Credential::Token,
+        assignment: None,
     }
 }
 

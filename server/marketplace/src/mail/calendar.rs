@@ -20,6 +20,10 @@ pub struct Stay<'a> {
     pub nights: (Night, Night),
     pub zone: &'a str,
     pub hotel: &'a str,
+    /// Empty if it is unknown.
+    pub address: &'a str,
+    /// Names with their values, for its description.
+    pub details: &'a [(String, String)],
     /// The sender's address.
     pub organizer: &'a str,
     pub is_cancelled: bool,
@@ -36,8 +40,10 @@ impl Stay<'_> {
         let method = if self.is_cancelled { "CANCEL" } else { "PUBLISH" };
         let date = |night: Night| night.date().strftime("%Y%m%d").to_string();
         let changed = Timestamp::from_millisecond(self.changed_ms.0.cast_signed());
-        let hotel = self.hotel.replace('\\', "\\\\").replace(';', "\\;").replace(',', "\\,");
-        let hotel = hotel.replace(char::is_control, " ");
+        let hotel = escaped(self.hotel);
+        let place = escaped(format!("{}, {}", self.hotel, self.address).trim_end_matches(", "));
+        let details = self.details.iter().map(|(name, value)| escaped(&format!("{name}: {value}")));
+        let details = details.collect::<Vec<_>>().join("\\n");
         let lines = [
             "BEGIN:VCALENDAR",
             "VERSION:2.0",
@@ -52,14 +58,24 @@ impl Stay<'_> {
             &format!("DTSTART;VALUE=DATE:{}", date(self.nights.0)),
             &format!("DTEND;VALUE=DATE:{}", date(self.nights.1)),
             &format!("SUMMARY:{hotel} ({})", self.id.reference()),
-            &format!("LOCATION:{hotel}"),
+            &format!("LOCATION:{place}"),
+            &format!("DESCRIPTION:{details}"),
             if self.is_cancelled { "STATUS:CANCELLED" } else { "STATUS:CONFIRMED" },
             "TRANSP:TRANSPARENT",
             "END:VEVENT",
             "END:VCALENDAR",
         ];
-        Calendar { method, text: lines.into_iter().map(folded).collect() }
+        let lines = lines.into_iter().filter(|line| *line != "DESCRIPTION:");
+        Calendar { method, text: lines.map(folded).collect() }
     }
+}
+
+/// RFC 5545, 3.3.11.
+fn escaped(text: &str) -> String {
+    text.replace('\\', "\\\\")
+        .replace(';', "\\;")
+        .replace(',', "\\,")
+        .replace(char::is_control, " ")
 }
 
 /// Breaks a long line between characters.

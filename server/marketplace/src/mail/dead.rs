@@ -49,6 +49,7 @@ impl Mailer {
     fn view(&self, id: u128, Dead { letter, fault, at_ms }: &Dead) -> DeadLetterView {
         let kind = match letter.content {
             Content::Account(_) => "account",
+            Content::Decision { .. } => "hotel_decision",
             Content::Arrival(_) => "pre_arrival",
             Content::Offer { .. } => "waitlist_offer",
             Content::Payment { .. } | Content::Step { .. } | Content::Note { .. } => "payment",

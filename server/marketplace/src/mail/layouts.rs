@@ -2,7 +2,9 @@
 
 use holdfast_engine::booking::ledger::State;
 use holdfast_engine::codec::{decode, encode};
+use holdfast_engine::ids::{HotelId, RoomTypeId, UserId};
 
+use super::decisions::Decision;
 use super::letter::{Content, Dead, Event, Fault, Followed, Letter};
 use super::notes::Action;
 use crate::accounts::Written;
@@ -33,4 +35,16 @@ fn mails_that_the_first_rules_lack_have_their_tags_and_say_so() {
         |event: u32| -> Content { decode(&encode(&(1u32, 2u128, event, Some(3u128)))).unwrap() };
     let known = [step, note, booking(3), booking(2)].map(|it| it.is_of_first_rules());
     assert_eq!(known, [false, false, false, true]);
+}
+
+#[test]
+fn decisions_keep_their_layout() {
+    let mail =
+        Content::Decision { hotel: HotelId(1), decision: Decision::Approved, owner: UserId(2) };
+    assert_eq!(encode(&mail), encode(&(8u32, 1u128, 0u32, 2u128)));
+    assert!(!mail.is_of_first_rules());
+    assert_eq!(encode(&Decision::Suspended), encode(&1u32));
+    assert_eq!(encode(&Decision::Returned { reason: "a".into() }), encode(&(2u32, "a")));
+    let taken_down = Decision::TakenDown { room_type: Some(RoomTypeId(1)), reason: "a".into() };
+    assert_eq!(encode(&taken_down), encode(&(3u32, Some(1u128), "a")));
 }

@@ -66,6 +66,12 @@ pub enum Content {
         amount: String,
         owner: Option<UserId>,
     },
+    /// An admin's decision, to an owner of the hotel.
+    Decision {
+        hotel: HotelId,
+        decision: super::decisions::Decision,
+        owner: UserId,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -130,7 +136,10 @@ impl Content {
             | Self::Step { id, .. }
             | Self::Note { id, .. }
             | Self::Arrival(id) => Some(id),
-            Self::Account(_) | Self::Offer { .. } | Self::PriceFall { .. } => None,
+            Self::Account(_)
+            | Self::Offer { .. }
+            | Self::Decision { .. }
+            | Self::PriceFall { .. } => None,
         }
     }
 
@@ -138,7 +147,10 @@ impl Content {
     pub const fn is_of_first_rules(&self) -> bool {
         !matches!(
             self,
-            Self::Step { .. } | Self::Note { .. } | Self::Booking { event: Event::NoShow, .. }
+            Self::Step { .. }
+                | Self::Note { .. }
+                | Self::Decision { .. }
+                | Self::Booking { event: Event::NoShow, .. }
         )
     }
 }

@@ -74,6 +74,9 @@ impl Mailer {
             }
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
             Content::Arrival(id) => self.about_arrival(id),
+            Content::Decision { hotel, ref decision, owner } => {
+                self.about_decision(hotel, decision, owner)
+            }
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
             Content::Step { id, number, state, owner } => self.about_step(id, number, state, owner),
@@ -110,6 +113,9 @@ impl Page {
             | Content::Payment { id, .. }
             | Content::Step { id, .. }
             | Content::Note { id, .. } => booking(id),
+            Content::Decision { hotel, .. } => {
+                (words.t("Open the portal"), format!("/partner/hotels/{hotel}"))
+            }
             Content::Offer { hold, .. } => (words.t("Book now"), format!("/holds/{hold}")),
             Content::PriceFall { .. } => {
                 (words.t("Your saved searches"), "/saved-searches".to_owned())
@@ -119,7 +125,10 @@ impl Page {
                     Purpose::Verification => (words.t("Verify the address"), "/verify"),
                     Purpose::Reset => (words.t("Set a new password"), "/password/reset"),
                     Purpose::Invitation => (words.t("Accept"), "/invitations/accept"),
-                    Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey => return None,
+                    Purpose::Booking => (words.t("See the booking"), "/bookings/open"),
+                    Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey | Purpose::Visitor => {
+                        return None;
+                    }
                 };
                 (label, format!("{path}?token={}", self.code))
             }

@@ -14,6 +14,7 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use super::Mailer;
+use super::decisions::Decision;
 use super::letter::{Content, Event, Followed, Letter};
 use crate::App;
 use crate::accounts::{Sealed, Written};
@@ -24,7 +25,9 @@ use crate::mail::limits::{MAILED_CHANGES_MAX, MAILS_LOOK_EVERY};
 
 const READER: FeedReader =
     FeedReader { name: "mail", pause: MAILS_LOOK_EVERY, confirm_every: PROGRESS_CONFIRM_EVERY };
-const MAILED: [Kind; 9] = [
+const MAILED: [Kind; 11] = [
+    Kind::HotelStatusChanged,
+    Kind::ModerationChanged,
     Kind::BookingConfirmed,
     Kind::BookingChanged,
     Kind::BookingCancelled,
@@ -164,6 +167,11 @@ impl Mailer {
     }
 
     fn contents_at(&self, hotel: &Hotel, what: &What) -> Vec<Content> {
+        if let Some(decision) = Decision::of(what) {
+            let letter =
+                |owner| Content::Decision { hotel: hotel.id, decision: decision.clone(), owner };
+            return self.identity.mailed_owners(hotel.partner).map(letter).collect();
+        }
         let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
             What::BookingChanged(it) | What::BookingCheckedIn(it) if is_mailed_change(it) => {
@@ -192,6 +200,6 @@ impl Mailer {
 /// The feed names a change by the status after it, so one during the stay looks like a check-in.
 fn is_mailed_change(Changed { after, before }: &Changed<Booking>) -> bool {
     let is_checked_in = |booking: &Booking| matches!(booking.status, BookingStatus::CheckedIn);
-    let is_check_in = is_checked_in(after) && !before.as_ref().is_some_and(is_checked_in);
-    !is_check_in && after.version <= 1 + MAILED_CHANGES_MAX
+    let is_check_in_or_undo = is_checked_in(after) != before.as_ref().is_some_and(is_checked_in);
+    !is_check_in_or_undo && after.version <= 1 + MAILED_CHANGES_MAX
 }

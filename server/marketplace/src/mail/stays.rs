@@ -5,6 +5,7 @@
 
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::cause::Initiator;
+use holdfast_api_types::contact::Contact;
 use holdfast_api_types::hold::Names;
 use holdfast_api_types::instant::Local;
 use holdfast_api_types::language::Language;
@@ -40,12 +41,22 @@ impl Mailer {
         if has_ended && matches!(event, Event::Confirmed | Event::Changed) {
             return None;
         }
+        // It was undone before this mail was sent.
+        if event == Event::NoShow && view.no_show.is_none() {
+            return None;
+        }
         let (to, words) = owner.map_or_else(|| self.guest_of(&booking), |id| self.recipient(id))?;
         let (title, text) = heading(words, event, owner.is_some());
         let name = words.name(&hotel.draft.name);
         let mut stay = self.stay(words, &hotel, terms);
         stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));
         stay.rows.insert(1, row(words.t("Guest"), personal.guest.name));
+        let extras = personal.extras;
+        stay.rows
+            .extend(extras.room_guests_line().map(|it| row(words.t("Names for the rooms"), it)));
+        stay.rows.extend(extras.booker_name.map(|it| row(words.t("Booked by"), it)));
+        stay.rows.extend(extras.arrival_time.map(|it| row(words.t("Time of arrival"), it)));
+        let reach = contact(words, &hotel, &self.app.contact_of(&hotel));
         if let Some(requests) = personal.requests.filter(|it| owner.is_some() && !it.is_empty()) {
             // On one line, so that no part of it can pass for another row.
             let requests = requests.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -60,6 +71,8 @@ impl Mailer {
                 nights: (terms.check_in, terms.check_out),
                 zone: names.zone.name(),
                 hotel: &name,
+                address: &words.name(&self.app.contact_of(&hotel).address),
+                details: &reach.rows,
                 organizer: settings.from.email.as_ref(),
                 is_cancelled: event == Event::Cancelled,
             };
@@ -73,6 +86,7 @@ impl Mailer {
             account::section(words, &booking, &outlook),
         ];
         sections.extend((!has_ended).then(|| policy(words, &view)));
+        sections.extend(owner.is_none().then_some(reach));
         sections.retain(|section| !section.rows.is_empty());
         let text = match owner {
             Some(_) => account::with_task(words, text, &outlook),
@@ -125,11 +139,11 @@ impl Mailer {
         })
     }
 
-    /// The guest's address and language; `None` after an erasure.
+    /// The guest's address and language; `None` without an address, and after an erasure.
     pub(super) fn guest_of(&self, booking: &Booking) -> Option<(String, Words)> {
         let personal = self.app.personal_of(booking)?;
         let language = if personal.reads_thai { Language::Th } else { Language::En };
-        Some((personal.guest.email, Words(language)))
+        Some((personal.guest.email, Words(language))).filter(|(to, _)| !to.is_empty())
     }
 
     pub(super) fn recipient(&self, user: UserId) -> Option<(String, Words)> {
@@ -171,6 +185,26 @@ pub(super) fn closing(words: Words, is_for_hotel: bool) -> String {
         words.t("Please quote the reference when you contact the hotel.")
     };
     closing.to_owned()
+}
+
+/// How to find and reach the hotel. It has no rows if the hotel has said nothing of that.
+fn contact(words: Words, hotel: &Hotel, contact: &Contact) -> Section {
+    let address = words.name(&contact.address);
+    let for_driver = contact.for_driver(hotel).filter(|_| address != contact.address.th);
+    let rules = words.name(&contact.house_rules);
+    let all = [
+        (words.t("Address"), address),
+        (words.t("For a taxi driver"), for_driver.unwrap_or_default()),
+        (words.t("Phone"), contact.phone.clone()),
+        (words.t("E-mail address"), contact.email.clone()),
+        (
+            words.t("House rules"),
+            rules.lines().filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" · "),
+        ),
+    ];
+    let rows =
+        all.into_iter().filter(|it| !it.1.is_empty()).map(|(label, value)| row(label, value));
+    Section { title: words.t("Address and contact"), rows: rows.collect() }
 }
 
 /// The guests of one room.
@@ -261,10 +295,11 @@ fn decision(words: Words, event: Event, view: &BookingView) -> Section {
 }
 
 fn policy(words: Words, view: &BookingView) -> Section {
-    let tiers = view.policy.tiers.iter().map(|tier| {
+    let deadlines = view.deadlines();
+    let tiers = deadlines.iter().map(|tier| {
         (format!("{} {}", words.t("Until"), words.instant(tier.until.0)), words.money(&tier.fee))
     });
-    let last = match view.policy.tiers[..] {
+    let last = match deadlines[..] {
         [] => words.t("At any time"),
         _ => words.t("After that"),
     };

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use futures_util::Stream;
 use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;
+use holdfast_api_types::moderation::AdditionId;
 use holdfast_api_types::photo::{Amendment, Draft, PhotoId, PhotoView, Refusal};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
@@ -11,6 +12,7 @@ use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{HotelId, RoomTypeId};
 
+use crate::catalogue::additions::{Addition, Withheld};
 use crate::catalogue::check_version;
 use crate::photos::Media;
 use crate::photos::album::{Album, Entry, has_room_type};
@@ -45,6 +47,7 @@ impl Media {
             let mut album = Album::read(transaction, hotel.id)?;
             let entry = Entry::new(id, draft, made.record(transaction));
             album.add(transaction, hotel.id, entry, self.app.now_ms())?;
+            self.app.queue_addition(transaction, &hotel, AdditionId::Photo(id));
             album.save(transaction, hotel.id);
             transaction.answer(&id);
             Ok::<_, Error>(())
@@ -83,6 +86,9 @@ impl Media {
                 }
                 other => album.insert(entry, other),
             }
+            if amendment.alt.is_some() || amendment.room_type.is_some() {
+                self.app.queue_correction(transaction, AdditionId::Photo(id.0));
+            }
             album.save(transaction, hotel.id);
             self.view(hotel.id, &album, id)
         });
@@ -97,6 +103,8 @@ impl Media {
             let mut album = Album::read(transaction, hotel)?;
             album.delete(transaction, id, self.app.now_ms())?;
             album.save(transaction, hotel);
+            transaction.remove::<Addition>(id.0);
+            transaction.remove::<Withheld>(id.0);
             Ok(())
         });
         deleted.await

@@ -16,7 +16,7 @@ use holdfast_images::pixels::{Format, frames};
 use crate::Error;
 use crate::photos::album::{Album, Entry, Mark, Owner, State, has_room_type};
 use crate::photos::{Media, PATH};
-use crate::registry::Row;
+use crate::registry::{Row, Transaction};
 
 /// The photos of one hotel that are ready, in the partner's order.
 #[derive(Debug, Default)]
@@ -47,7 +47,8 @@ impl Media {
     /// The first photo of the hotel, or else of a room type.
     pub fn cover(&self, hotel: &Hotel) -> Option<Photo> {
         let entries = self.album(hotel.id).entries;
-        let is_shown = |id| has_room_type(self.app.reader(), hotel, id);
+        let reader = self.app.reader();
+        let is_shown = |id| has_room_type(reader, hotel, id) && !reader.is_withheld(id.0);
         let own = entries.iter().filter(|entry| entry.room_type.is_none());
         let of_rooms = entries.iter().filter(|entry| entry.room_type.is_some_and(is_shown));
         own.chain(of_rooms).find_map(|entry| self.photo(entry))
@@ -76,6 +77,11 @@ impl Media {
         own.ok_or(Error::Photo(PhotoError::NotFound))
     }
 
+    /// Makes searches choose their covers again.
+    pub(crate) fn outdate_covers(transaction: &mut Transaction<'_>) {
+        transaction.put(Mark::EDITION, &Mark);
+    }
+
     /// A record that cannot be read has been logged, and must not keep guests from booking.
     pub(crate) fn album(&self, hotel: HotelId) -> Album {
         self.app.row(hotel.0).ok().flatten().unwrap_or_default()
@@ -98,13 +104,14 @@ impl Media {
             status: entry.status(self.app.now_ms()),
             refusal,
             refusal_detail: refusal.map(|why| why.detail().to_string()),
+            review: self.app.review_of(id.0),
             alt: alt(entry),
             sizes: self.sizes(entry).unwrap_or_default(),
         })
     }
 
     fn photo(&self, entry: &Entry) -> Option<Photo> {
-        let sizes = self.sizes(entry)?;
+        let sizes = self.sizes(entry).filter(|_| !self.app.reader().is_withheld(entry.id))?;
         Some(Photo { id: PhotoId(entry.id).to_string(), alt: alt(entry), sizes })
     }
 

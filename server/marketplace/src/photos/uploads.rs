@@ -12,6 +12,7 @@ use holdfast_api_types::error::photo::PhotoError;
 use holdfast_api_types::import::UploadTarget;
 use holdfast_api_types::instant;
 use holdfast_api_types::limits::PHOTO_BYTES_MAX;
+use holdfast_api_types::moderation::AdditionId;
 use holdfast_api_types::photo::{Announced, PhotoId, PhotoUpload, Refusal};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
@@ -152,6 +153,9 @@ impl Media {
                 Ok(made) => made.record(transaction),
                 Err(why) => State::Refused { why: *why, at_ms: self.app.now_ms(), sent },
             };
+            if let Some(hotel) = self.app.reader().hotel_by_id(hotel).filter(|_| outcome.is_ok()) {
+                self.app.queue_addition(transaction, &hotel, AdditionId::Photo(id.0));
+            }
             transaction.remove::<Open>(id.0);
             album.save(transaction, hotel);
             Ok::<_, Error>((true, Some(sent)))

@@ -8,7 +8,7 @@ use holdfast_api_types::error::Thing;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::command::{Along, LeaveWaitlist};
 use holdfast_engine::hold::Status as HoldStatus;
-use holdfast_engine::ids::{InvitationId, UserId};
+use holdfast_engine::ids::{BookingId, InvitationId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::waitlist::Entry;
 use holdfast_engine::{Command, Principal as Booker, Verb};
@@ -29,6 +29,8 @@ pub enum Named<'a> {
     User(UserId),
     /// An e-mail address, and its account if it has one. For operators.
     Address(&'a str),
+    /// The guest of a booking without an address. For those who manage its hotel.
+    Booking(BookingId),
 }
 
 /// What goes with an erasure, and has to be searched for.
@@ -63,6 +65,16 @@ impl Privacy {
                 let user = self.identity.user(id)?;
                 (Some(id), user.address, self.identity.addresses_of(&user), user.is_verified)
             }
+            Named::Booking(id) => {
+                let acting = self.app.on_behalf_of(by);
+                let found = acting.visible_booking(id).await?;
+                acting.own_hotel(found.hotel.id).or(Err(Thing::Booking))?;
+                let guest = self.app.own_guest_of(id);
+                if found.booking.guest.guest != guest {
+                    return Err(AccountError::HasAddress.into());
+                }
+                (None, guest, vec![guest], true)
+            }
             Named::Address(email) => {
                 let address = self.identity.address(email);
                 let user = self.identity.user_at(address)?.map(|user| user.id);
@@ -71,17 +83,26 @@ impl Privacy {
         };
         let person = self.person(user, if owns_address { spellings.clone() } else { Vec::new() });
         let erasure = Erasure { user, address, owns_address, keys: person.keys.clone() };
-        let planned = erasure.clone();
+        let mut planned = erasure.clone();
         let is_owed_refund = !force && self.is_owed_refund(&person).await?;
         let searched = self.search(turn, move |privacy| {
+            let found = privacy.find(&person, true)?;
             if !force {
-                let found = privacy.find(&person, !owns_address)?;
                 privacy.check(&planned, &spellings, &found)?;
                 if is_owed_refund || found.has_open_money {
                     return Err(AccountError::HasOpenMoney.into());
                 }
             }
-            Ok(privacy.steps(&planned, &person.addresses))
+            // A booking that got its address later has a key of its own too, for its first receipts.
+            let mut guests = person.addresses.clone();
+            for booking in found.bookings.values().filter(|it| person.keys.contains(&it.guest.key))
+            {
+                let own = privacy.app.own_guest_of(booking.id);
+                let keys = privacy.app.reader().guest_key_ids(own);
+                guests.extend((!keys.is_empty()).then_some(own));
+                planned.keys.extend(keys);
+            }
+            Ok(privacy.steps(&planned, &guests))
         });
         let mut done = None;
         for (step, traces) in searched.await? {

@@ -5,7 +5,7 @@
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::hold::{HoldView, Names};
 use holdfast_api_types::instant;
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::principal::{Credential, Principal};
 use holdfast_api_types::privacy::{ExportView, InvitedView};
 use holdfast_api_types::saved_search::SavedSearchView;
 
@@ -31,8 +31,12 @@ impl Marketplace {
         let verified = account.as_ref().filter(|account| account.user.is_verified);
         let addresses = verified.map(|it| self.accounts.addresses_of(&it.user));
         let person = self.privacy.person(Some(caller.user), addresses.unwrap_or_default());
-        let found =
-            self.privacy.search(Some(turn), move |privacy| privacy.find(&person, true)).await?;
+        // A visit is shorter than the time until a booking is archived.
+        let with_archive = caller.credential != Credential::Visitor;
+        let found = self
+            .privacy
+            .search(Some(turn), move |privacy| privacy.find(&person, with_archive))
+            .await?;
 
         let now = app.now_ms();
         let mut bookings = Vec::new();
@@ -61,6 +65,8 @@ impl Marketplace {
         Ok(ExportView {
             exported_at: instant::utc(now),
             user: account.as_ref().map(user_view),
+            totp_enabled: self.accounts.has_totp(caller.user)?,
+            hotels: self.accounts.assignment(caller.user.0)?.map(|it| it.hotel_ids()),
             sessions: sessions.into_iter().map(|(_, view)| view).collect(),
             bookings,
             more_bookings: found.more_bookings.try_into().unwrap_or(u32::MAX),

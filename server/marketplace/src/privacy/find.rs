@@ -53,7 +53,7 @@ pub(crate) struct PersonalRecords {
 }
 
 impl Person {
-    fn has(&self, booking: &Booking) -> bool {
+    pub(super) fn has(&self, booking: &Booking) -> bool {
         let sealed = &booking.guest;
         self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
             || (self.addresses.contains(&sealed.guest) && self.keys.contains(&sealed.key))
@@ -171,7 +171,7 @@ impl Privacy {
     }
 }
 
-fn unreadable_archive(error: impl Display) -> Error {
+pub(super) fn unreadable_archive(error: impl Display) -> Error {
     tracing::error!(
         %error,
         "the archive cannot be searched: guests get 500 for an export or an erasure at this node. \

@@ -62,7 +62,7 @@ impl Receipts<'_> {
         let applied = self.app.on_behalf_of(self.caller).transact(Some(key), |transaction| {
             let mut receipt = self.visible(transaction.get(id.0)?)?;
             let hotel = self.app.reader().hotel(hotel_of(id.0));
-            let hotel = hotel.filter(|hotel| self.caller.acting().acts_for(hotel.partner));
+            let hotel = hotel.filter(|hotel| self.caller.manages(hotel));
             let hotel = hotel.ok_or(Error::NotFound(Thing::Receipt))?;
             if receipt.voided.is_none() {
                 let at_ms = self.app.now_ms();

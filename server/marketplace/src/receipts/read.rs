@@ -90,7 +90,10 @@ impl Receipts<'_> {
     pub(crate) fn visible(self, receipt: Option<Receipt>) -> Result<Receipt, Error> {
         let may_see = |receipt: &Receipt| {
             let hotel = self.app.reader().hotel(hotel_of(receipt.id));
-            hotel.is_some_and(|it| self.caller.acting().may_touch(receipt.owner, it.partner))
+            hotel.is_some_and(|it| {
+                self.caller.may_touch(receipt.owner, &it)
+                    && self.caller.may_see(receipt.booking, receipt.owner, &it)
+            })
         };
         receipt.filter(may_see).ok_or(Error::NotFound(Thing::Receipt))
     }

@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** no cell is a formula. What is not a date or a number is written as a string.
 
+use holdfast_api_types::sheet::Kind;
 use jiff::civil::Date;
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};
 
@@ -12,16 +13,6 @@ const NARROWEST: usize = 10;
 const WIDEST: usize = 60;
 /// Room for the button of a filter.
 const MARGIN: usize = 4;
-
-/// What the cells of a column are, if they look like it. Other cells are text.
-#[derive(Clone, Copy)]
-pub enum Kind {
-    Text,
-    /// Text that is shown in grey.
-    Id,
-    Date,
-    Number,
-}
 
 pub struct Table {
     sheet: Worksheet,

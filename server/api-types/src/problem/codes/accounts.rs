@@ -18,6 +18,21 @@ super::codes! {
     ["auth.invalid_credentials", 401] "Wrong address or password"
         "The address has no account, or the password is wrong."
         "Check both, or reset the password.";
+    ["auth.totp_required", 401] "A second factor is required"
+        "The password is right, and the account has a second factor."
+        "Sign in with the authenticator's code in `totp`.";
+    ["auth.totp_invalid", 422] "Wrong code"
+        "The code of the second factor is wrong, or was used before."
+        "Check the device's clock, and send its next code.";
+    ["auth.totp_state", 409] "The second factor cannot be set up"
+        "The account has one already, or the set-up was not confirmed in time."
+        "Turn the old one off, or begin again.";
+    ["booking.has_address", 409] "The booking has an e-mail address"
+        "Its key is that of the address, which other bookings may share."
+        "Let the guest or an operator erase the address.";
+    ["addition.not_found", 404] "Photo or room type not found"
+        "No photo or room type has this id, or its partner has removed it."
+        "List the additions again.";
     ["auth.locked", 429] "Too many wrong passwords"
         "Too many wrong passwords were tried for this address."
         "Wait for the time in `Retry-After`, or reset the password.";
@@ -64,6 +79,6 @@ super::codes! {
         "There is no such user. Tokens from the command line or an external issuer have no account."
         "Check the id, or sign in with an account.";
     ["user.unverified", 409] "The address is not verified"
-        "The account has booked under its address. Only who reads that address's mail may erase its bookings."
+        "The request erases the address's bookings, or sets up a second factor. Only who reads that address's mail may do that."
         "Verify the address, or contact the marketplace.";
 }

@@ -3,6 +3,7 @@
 use holdfast_engine::Night;
 use holdfast_engine::civil::Weekdays;
 use holdfast_engine::ids::RoomTypeId;
+use holdfast_replication::feed::record::BookingStatus;
 use holdfast_snapshot::feed::What;
 use holdfast_snapshot::feed::record::{Changed, Rooms, Terms, Written};
 
@@ -25,7 +26,14 @@ pub fn touches(what: &What, room_type: RoomTypeId, night: Night) -> bool {
         What::BlockAdded(it) | What::BlockChanged(it) | What::BlockReleased(it) => {
             either(it, |block| has(block.check_in, block.check_out, &block.lines))
         }
+        // A plain check-in moves no room, but a change during the stay or an undo does.
+        What::BookingCheckedIn(it)
+            if it.before.as_ref().is_some_and(|it| it.status == BookingStatus::Confirmed) =>
+        {
+            false
+        }
         What::BookingConfirmed(it)
+        | What::BookingCheckedIn(it)
         | What::BookingChanged(it)
         | What::BookingCancelled(it)
         | What::BookingCheckedOut(it)

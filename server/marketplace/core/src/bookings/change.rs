@@ -13,9 +13,10 @@ use holdfast_engine::stay::{StayRequest, check_change};
 use holdfast_engine::{Code, Command, Idempotency, Refusal};
 
 use super::cause::{check_fee, with_fee};
+use super::personal::address_missing;
 use super::{Visible, changed};
 use crate::app::{Done, OnBehalfOf};
-use crate::holds::{expected_in, hold_line, rate_plan_of};
+use crate::holds::{check_offered, expected_in, hold_line, rate_plan_of};
 use crate::idempotency::Begun;
 
 /// A request to change a booking.
@@ -85,14 +86,15 @@ impl Change<'_> {
         let Self { by, found, version, draft } = *self;
         let app = by.app;
         let mut booking = found.booking.clone();
-        if keeps_some_personal(draft) && version != Some(booking.version) {
+        if changes_personal(draft) && version != Some(booking.version) {
             // Missing fields come from the current state, which this node may not have yet. Confirm
             // it first, so that a concurrent change is not undone.
             app.catch_up().await?;
             booking = by.visible_booking(booking.id).await?.booking;
         }
-        let version = version.or(keeps_some_personal(draft).then_some(booking.version));
+        let version = version.or(changes_personal(draft).then_some(booking.version));
         let personal = changed_personal(draft, app.personal_of(&booking))?;
+        personal.iter().try_for_each(|personal| by.check_personal(personal))?;
         let sealed = personal.map(|personal| app.seal(booking.id, &personal));
         let (guest, guest_key) = match sealed {
             Some(sealed) => (Some(sealed.sealed), sealed.key),
@@ -149,6 +151,9 @@ impl Change<'_> {
         let mut found = Vec::with_capacity(lines.len());
         for (position, line) in lines.iter().enumerate() {
             let rate_plan = rate_plan_of(self.by.app, &self.found.hotel, line, position)?;
+            if self.found.booking.terms.lines.iter().all(|it| it.room_type != rate_plan.room_type) {
+                check_offered(self.by.app, line, position)?;
+            }
             found.push(hold_line(line, &rate_plan));
         }
         Ok(StayRequest { check_in, check_out, lines: Some(found) })
@@ -167,21 +172,28 @@ fn changed_personal(
     draft: &ChangeDraft,
     before: Option<Personal>,
 ) -> Result<Option<Personal>, Error> {
-    if draft.guest.is_none() && draft.requests.is_none() {
+    if !changes_personal(draft) {
         return Ok(None);
     }
     let reads_thai = before.as_ref().is_some_and(|before| before.reads_thai);
-    let (guest, requests) = match before {
-        Some(before) => (Some(before.guest), before.requests),
-        None => (None, None),
-    };
+    let (guest, requests, extras) =
+        before.map(|it| (Some(it.guest), it.requests, it.extras)).unwrap_or_default();
+    let had_address = guest.as_ref().is_some_and(|it| !it.email.is_empty());
     let guest = draft.guest.clone().or(guest).ok_or(Error::GuestErased)?;
-    let personal = Personal { guest, requests: draft.requests.clone().or(requests), reads_thai };
+    // The guest could no longer erase the booking by that address.
+    if had_address && guest.email.is_empty() {
+        return Err(address_missing());
+    }
+    let personal = Personal {
+        guest,
+        requests: draft.requests.clone().or(requests),
+        extras: draft.extras.clone().over(extras),
+        reads_thai,
+    };
     personal.check_size()?;
     Ok(Some(personal))
 }
 
-/// Whether only part of the guest's data changes.
-fn keeps_some_personal(draft: &ChangeDraft) -> bool {
-    draft.guest.is_some() != draft.requests.is_some()
+fn changes_personal(draft: &ChangeDraft) -> bool {
+    draft.guest.is_some() || draft.requests.is_some() || !draft.extras.is_empty()
 }

@@ -1,4 +1,4 @@
-//! The front desk: check-in, check-out and no-show, for hotel staff.
+//! The front desk: check-in, check-out, no-show and their undoing, for hotel staff.
 
 use std::sync::Arc;
 
@@ -7,11 +7,11 @@ use holdfast_api_types::error::Error;
 use holdfast_engine::booking::cause::Initiator;
 use holdfast_engine::booking::{Booking, Status, fees};
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow};
+use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow, Undo};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::limits::NO_SHOW_MS_MAX;
 use holdfast_engine::money::Amount;
-use holdfast_engine::{Command, Idempotency, Verb};
+use holdfast_engine::{Code, Command, Idempotency, Verb};
 
 use super::{Visible, changed};
 use crate::app::{App, Done, OnBehalfOf};
@@ -61,6 +61,23 @@ impl OnBehalfOf<'_> {
         self.record(booking, key, verb).await
     }
 
+    /// Takes back the booking's last check-in, check-out or no-show, if its rooms are still free.
+    pub async fn undo_desk_step(
+        self,
+        booking: BookingId,
+        version: Option<u32>,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Booking>>, Error> {
+        self.app.check_upgraded()?;
+        let principal = self.acting();
+        let verb = |found: &Visible| match self.app.personal_of(&found.booking) {
+            Some(_) => Ok(Verb::Undo(Undo { booking, principal, version })),
+            // An erased guest has no stay to come, and must not be charged for one.
+            None => Err(Error::judged(Code::BookingState.into(), self.app.reader())),
+        };
+        self.record(booking, key, verb).await
+    }
+
     async fn record(
         self,
         booking: BookingId,
@@ -85,6 +102,7 @@ impl OnBehalfOf<'_> {
 pub struct Steps {
     pub can_check_in: bool,
     pub can_be_no_show: bool,
+    pub can_undo: bool,
     /// The guest is in the hotel, and this is their last day or a later one.
     pub is_leaving: bool,
     /// The day of the next step has passed.
@@ -97,19 +115,22 @@ impl Steps {
         let now = app.now_ms();
         let zone = terms.zone(hotel);
         let today = zone.night_at(now);
+        let is_in_time = now <= zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX;
+        let usual =
+            Self { can_undo: is_in_time && booking.status.undone().is_some(), ..Self::default() };
         match booking.status {
             Status::Confirmed if terms.check_in <= today => Self {
                 can_check_in: now < zone.instant(terms.check_out, hotel.draft.check_out_minute),
-                can_be_no_show: now <= zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX,
-                is_leaving: false,
+                can_be_no_show: is_in_time,
                 is_late: terms.check_in < today,
+                ..usual
             },
             Status::CheckedIn => Self {
                 is_leaving: terms.check_out <= today,
                 is_late: terms.check_out < today,
-                ..Self::default()
+                ..usual
             },
-            _ => Self::default(),
+            _ => usual,
         }
     }
 }

@@ -6,16 +6,27 @@
 use std::sync::Arc;
 
 use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::booking::spoken::Spoken;
 use holdfast_api_types::desk::{DeskQuery, cursor_of};
-use holdfast_api_types::email::spellings;
-use holdfast_api_types::gazetteer::fold;
 use holdfast_api_types::page::Page;
-use holdfast_engine::booking::Booking;
+use holdfast_api_types::principal::Credential;
+use holdfast_engine::Night;
+use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::state::arrivals::Dates;
+use holdfast_engine::stay::Stay;
 
 use super::view::show_booking;
 use crate::app::{App, OnBehalfOf};
 use crate::limits::LISTED_BOOKINGS_MAX;
+
+/// The lists of one day. A booking can be in two of them.
+#[derive(Default)]
+pub struct DayLists {
+    pub arrivals: Vec<Arc<Booking>>,
+    pub departures: Vec<Arc<Booking>>,
+    pub in_house: Vec<Arc<Booking>>,
+}
 
 impl OnBehalfOf<'_> {
     /// The caller's bookings before a position, newest first, and the position for the next page.
@@ -25,20 +36,26 @@ impl OnBehalfOf<'_> {
         limit: usize,
     ) -> (Vec<BookingView>, Option<usize>) {
         let reader = self.app.reader();
-        let listed = reader.bookings_of(self.acting(), before, limit);
-        let views = listed.bookings.iter().filter_map(|id| {
+        let (ids, next) = match self.principal.credential {
+            Credential::BookingLink { booking, .. } => (vec![booking], None),
+            _ => {
+                let listed = reader.bookings_of(self.acting(), before, limit);
+                (listed.bookings, listed.next)
+            }
+        };
+        let views = ids.iter().filter_map(|id| {
             let booking = reader.booking(*id)?;
             let hotel = reader.hotel(booking.terms.hotel)?;
             Some(show_booking(self.app, &hotel, &booking))
         });
-        (views.collect(), listed.next)
+        (views.collect(), next)
     }
 }
 
 impl App {
     /// One page of a hotel's bookings that match the query. With words, run it as bulk work.
     pub fn hotel_bookings(&self, hotel: &Hotel, query: &DeskQuery) -> Page<Arc<Booking>> {
-        let words = fold(&query.words);
+        let words = Spoken::new(&query.words);
         let mut items = Vec::new();
         let mut last = None;
         let positions = self.reader().bookings_of_hotel(hotel.ix, query.dates, query.after);
@@ -47,7 +64,7 @@ impl App {
             let booking = self.reader().booking(id).filter(|booking| {
                 booking.terms.check_in == check_in
                     && query.means(booking)
-                    && (words.is_empty() || has_words(self, booking, &words))
+                    && (words.is_empty() || has_words(self, booking, &words, query.is_similar))
             });
             if examined == LISTED_BOOKINGS_MAX || (booking.is_some() && items.len() == query.limit)
             {
@@ -61,18 +78,51 @@ impl App {
         }
         Page { items, next_cursor: None }
     }
+
+    /// Who arrives, leaves and stays overnight on a day, whether or not that has happened yet. It
+    /// reads the hotel's bookings, so run it as bulk work.
+    pub fn day_lists(&self, hotel: &Hotel, day: Night) -> DayLists {
+        let mut lists = DayLists::default();
+        let today = hotel.zone.night_at(self.now_ms());
+        for booking in self.bookings_at(hotel, Dates { to: day, ..Dates::ALL }) {
+            let Stay { check_in, mut check_out } = booking.sold_stay();
+            // A guest who is overdue has still to leave.
+            if booking.status == Status::CheckedIn {
+                check_out = check_out.max(today);
+            }
+            if matches!(booking.status, Status::Cancelled(_) | Status::NoShow(_)) {
+                continue;
+            }
+            lists.arrivals.extend((check_in == day).then(|| Arc::clone(&booking)));
+            lists.departures.extend((check_out == day).then(|| Arc::clone(&booking)));
+            lists.in_house.extend((check_in..check_out).contains(&day).then_some(booking));
+        }
+        lists
+    }
+
+    /// All of a hotel's bookings that match the query, whatever its page. Run it as bulk work.
+    pub fn all_hotel_bookings(
+        &self,
+        hotel: &Hotel,
+        query: &DeskQuery,
+    ) -> impl Iterator<Item = Arc<Booking>> {
+        let words = Spoken::new(&query.words);
+        self.bookings_at(hotel, query.dates).filter(move |booking| {
+            query.means(booking)
+                && (words.is_empty() || has_words(self, booking, &words, query.is_similar))
+        })
+    }
+
+    fn bookings_at(&self, hotel: &Hotel, dates: Dates) -> impl Iterator<Item = Arc<Booking>> {
+        let positions = self.reader().bookings_of_hotel(hotel.ix, dates, None);
+        positions.filter_map(|(check_in, id)| {
+            self.reader().booking(id).filter(|it| it.terms.check_in == check_in)
+        })
+    }
 }
 
-/// Whether each of the folded words is a part of a reference, or of the guest's data.
-fn has_words(app: &App, booking: &Booking, words: &str) -> bool {
-    let mut texts = vec![booking.id.reference()];
-    texts.extend(booking.terms.client_reference().map(str::to_owned));
-    if let Some(personal) = app.personal_of(booking) {
-        let guest = personal.guest;
-        let digits = guest.phone.map(|phone| phone.replace(|it: char| !it.is_numeric(), ""));
-        texts.extend(spellings(&guest.email));
-        texts.extend([guest.name].into_iter().chain(digits).chain(guest.phone_e164));
-    }
-    let text = fold(&texts.join(" "));
-    words.split(' ').all(|word| text.contains(word))
+fn has_words(app: &App, booking: &Booking, words: &Spoken, is_similar: bool) -> bool {
+    let personal = app.personal_of(booking);
+    words.is_in(&booking.id.reference(), booking.terms.client_reference(), personal.as_ref())
+        || (is_similar && personal.is_some_and(|it| words.sounds_like(&it)))
 }

@@ -5,11 +5,14 @@
 //! only this deployment can compute. **Invariant:** nothing here is logged.
 
 use holdfast_api_types::booking::draft::Personal;
+use holdfast_api_types::error::Error;
+use holdfast_api_types::problem::Problem;
 use holdfast_engine::booking::{Booking, Sealed, WrappedKey};
+use holdfast_engine::codec;
 use holdfast_engine::ids::BookingId;
 use zeroize::Zeroizing;
 
-use crate::app::App;
+use crate::app::{App, OnBehalfOf};
 use crate::seal::GuestKey;
 
 /// An encrypted field, and its key if the state may not have it yet.
@@ -18,12 +21,35 @@ pub(crate) struct SealedGuest {
     pub key: Option<WrappedKey>,
 }
 
+pub(super) fn address_missing() -> Error {
+    Problem::field("/guest/email", "field.missing", "is missing").of_request().into()
+}
+
+impl OnBehalfOf<'_> {
+    /// Refuses a guest without an address unless staff ask, and what an earlier release would drop.
+    pub(super) fn check_personal(self, personal: &Personal) -> Result<(), Error> {
+        let has_address = !personal.guest.email.is_empty();
+        if !has_address && !self.acting().is_staff() {
+            return Err(address_missing());
+        }
+        if has_address && personal.extras.is_empty() { Ok(()) } else { self.app.check_upgraded() }
+    }
+}
+
 impl App {
+    /// The id of a booking's guest who has no e-mail address, and so a key for this booking alone.
+    pub fn own_guest_of(&self, booking: BookingId) -> u128 {
+        self.sealer().digest(&codec::encode(&("guest of", booking)))
+    }
+
     /// Encrypts the data of one booking.
     pub(crate) fn seal(&self, booking: BookingId, personal: &Personal) -> SealedGuest {
         let reader = self.reader();
         let sealer = self.sealer();
-        let guest = sealer.guest_digest(&personal.guest.email);
+        let guest = match personal.guest.email.as_str() {
+            "" => self.own_guest_of(booking),
+            email => sealer.guest_digest(email),
+        };
         let known = reader
             .guest_key_newest(guest)
             .and_then(|wrapped| sealer.unwrap_guest_key(guest, &wrapped.bytes).ok());
@@ -95,6 +121,7 @@ mod tests {
     #[test]
     fn personal_data_survives_encryption_and_decryption() {
         let personal = Personal {
+            extras: Default::default(),
             reads_thai: false,
             guest: GuestData {
                 name: "ก".into(),
@@ -122,8 +149,12 @@ mod tests {
             phone: Some("081".into()),
             phone_e164: None,
         };
-        let personal =
-            Personal { guest: guest.clone(), requests: Some("cot".into()), reads_thai: false };
+        let personal = Personal {
+            guest: guest.clone(),
+            requests: Some("cot".into()),
+            extras: Default::default(),
+            reads_thai: false,
+        };
         let text = format!("{guest:?} {personal:?}");
         assert!(["Somchai", "a@b", "081", "cot"].iter().all(|word| !text.contains(word)), "{text}");
     }

@@ -2,7 +2,7 @@
 //!
 //! The intent is in the log before the provider is asked. If this request fails at any point, a
 //! retry with its key continues the same payment. **Invariant:** no booking without an authorised
-//! payment, and no payment that its hold does not name.
+//! payment unless its hotel says so, and no payment that its hold does not name.
 
 mod batch;
 mod by_checkout;
@@ -17,7 +17,7 @@ use holdfast_api_types::error::refused::{Price, Quote, Refused};
 use holdfast_api_types::error::{Error, KeyError, PaymentError};
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::booking::ledger::Ledger;
-use holdfast_engine::booking::{Booking, Payment};
+use holdfast_engine::booking::{AT_HOTEL, Booking, Payment};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{BeginPayment, Confirm, DeclinePayment};
 use holdfast_engine::hold::{Confirming, Hold, Status, Terms};
@@ -32,6 +32,7 @@ use crate::idempotency::Begun;
 use crate::payments::promptpay::PromptPay;
 use crate::payments::transfer::Transfer;
 use crate::payments::{AUTHORISATIONS, Authorisation, Charge, PaymentProvider};
+use crate::permissions::Access;
 use crate::waits;
 
 /// The lower half of a digest.
@@ -84,6 +85,7 @@ pub enum PurchaseOutcome {
 enum Method<'a> {
     Provider(&'a dyn PaymentProvider),
     Transfer(&'a PromptPay),
+    AtHotel,
 }
 
 /// The log's answer to the start of a payment.
@@ -133,6 +135,7 @@ impl Purchase<'_> {
             Method::Provider(provider) if provider.takes(hold.terms.currency) => {}
             Method::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
             Method::Transfer(_) => self.check_transfer(&hotel, &hold.terms)?,
+            Method::AtHotel => {}
         }
         let (intent, terms) = match self.start(hold.terms.id, name, expected_total).await? {
             Started::Ended(applied) => return Ok(applied),
@@ -142,6 +145,9 @@ impl Purchase<'_> {
         let amount = payment.amount;
         match method {
             Method::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
+            Method::AtHotel => {
+                self.confirm(terms.id, Payment { amount: Amount::ZERO, ..payment }).await
+            }
             // A code without an amount would let the payer type any.
             Method::Transfer(_) if amount == Amount::ZERO => self.confirm(terms.id, payment).await,
             Method::Transfer(promptpay) => {
@@ -223,6 +229,11 @@ impl Purchase<'_> {
     /// Checked before anything is recorded: an unknown method or token is an invalid field.
     fn method(&self) -> Result<Method<'_>, Error> {
         let PaymentMeans { method, token, return_url } = &self.draft.payment;
+        self.by.check_personal(&self.draft.personal)?;
+        if method == AT_HOTEL {
+            Access::Managers.check(Some(self.by.principal)).map_err(Error::Permission)?;
+            return self.by.app.check_upgraded().map(|()| Method::AtHotel);
+        }
         let all = self.by.app.payments();
         match (all.provider(method), all.promptpay()) {
             (Some(_), _) if return_url.is_some() && !self.by.app.has_checkouts() => {

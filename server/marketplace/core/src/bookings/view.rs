@@ -64,8 +64,8 @@ pub fn booking_view(
     names: &Names<'_>,
 ) -> BookingView {
     let terms = &booking.terms;
-    let (guest, requests) =
-        personal.map_or((None, None), |personal| (Some(personal.guest.into()), personal.requests));
+    let (guest, requests, extras) =
+        personal.map(|it| (Some(it.guest.into()), it.requests, it.extras)).unwrap_or_default();
     let change = ChangeView::of(booking, reason);
     let settled = |ended| Some(SettlementView::of(ended, change.clone(), booking, names));
     let (cancellation, no_show, departed_at) = match booking.status {
@@ -90,6 +90,9 @@ pub fn booking_view(
         policy: PolicyView::of(booking, &names.zone),
         guest,
         requests,
+        booker_name: extras.booker_name,
+        room_guests: extras.room_guests,
+        arrival_time: extras.arrival_time,
         payment: payment_view(booking, &names.zone),
         balance: balance_view(booking),
         dry_run: false,

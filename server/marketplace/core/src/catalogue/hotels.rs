@@ -1,12 +1,14 @@
-//! Hotels: list, create, change, submit for approval, put on sale, suspend, transfer.
+//! Hotels: list, create, change, submit for approval, return, put on sale, suspend, transfer.
 
 use std::sync::Arc;
 
-use holdfast_api_types::error::Error;
+use holdfast_api_types::contact::Contact;
+use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::gazetteer::containing;
 use holdfast_api_types::hotel::{HotelBody, HotelFilter, Status};
 use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
+use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
 use holdfast_engine::ids::{HotelId, PartnerId};
 use holdfast_engine::registry::{Note, Topic};
@@ -16,17 +18,21 @@ use super::{check_version, moderation, partners, ready};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 use crate::inventory::columns;
+use crate::registry::{Row, Table};
+
+/// The reason of a hotel's last return; stored by the hotel until an admin decides again.
+#[derive(Encode, Decode)]
+struct Returned(String);
+
+impl Row for Returned {
+    const TABLE: Table = Table::ReturnedHotels;
+}
 
 impl App {
-    /// A page of a partner's hotels, oldest first.
-    pub fn hotels_of_partner(
-        &self,
-        partner: PartnerId,
-        paging: &Paging,
-    ) -> Result<Page<Arc<Hotel>>, Error> {
-        let own = self.reader().hotels_of(partner);
-        let own = own.iter().filter_map(|ix| Some((ix.0, self.reader().hotel(*ix)?)));
-        Ok(page::of_positions(paging, own)?)
+    /// Why an admin has returned a hotel, until it is submitted again.
+    pub fn return_reason(&self, hotel: &Hotel) -> Option<String> {
+        let Returned(reason) = self.row(hotel.id.0).ok()??;
+        (hotel.status == HotelStatus::Draft).then_some(reason)
     }
 
     /// A page of the hotels of all partners, oldest first. With a name, run it as bulk work.
@@ -48,11 +54,18 @@ impl App {
 }
 
 impl OnBehalfOf<'_> {
+    /// A page of the caller's hotels, oldest first.
+    pub fn own_hotels(self, paging: &Paging) -> Result<Page<Arc<Hotel>>, Error> {
+        let all = self.app.reader().hotels_of(self.principal.org.ok_or(Thing::Partner)?);
+        let own = all.iter().filter_map(|ix| Some((ix.0, self.managed_hotel(*ix)?)));
+        Ok(page::of_positions(paging, own)?)
+    }
+
     /// Creates a hotel of a partner as a draft.
     pub async fn add_hotel(
         self,
         partner: PartnerId,
-        draft: HotelDraft,
+        body: &HotelBody,
         key: Idempotency,
     ) -> Result<Done<Arc<Hotel>>, Error> {
         let applied = match self.app.begin(key)? {
@@ -61,8 +74,17 @@ impl OnBehalfOf<'_> {
                 self.make_known(partner).await?;
                 // A partner's hotels are in the partner's Raft group.
                 let id = HotelId(self.app.mint(partner.group()));
-                let verb = Verb::AddHotel(AddHotel { id, partner, draft });
-                self.app.submit(Command::keyed(key, verb), None).await?
+                let add = AddHotel { id, partner, draft: body.check()? };
+                if body.contact(Contact::default())?.is_empty() {
+                    self.app.submit(Command::keyed(key, Verb::AddHotel(add)), None).await?
+                } else {
+                    let added = self.app.attempt(Some(key), |transaction| {
+                        transaction.by_caller(self.principal)?;
+                        transaction.along(Along::AddHotel(Box::new(add.clone())));
+                        self.app.put_contact(transaction, id, body)
+                    });
+                    added.await?.1
+                }
             }
         };
         applied.of_kind(outcome_of!(Hotel))
@@ -80,6 +102,7 @@ impl OnBehalfOf<'_> {
             let found = self.own_hotel(id)?;
             check_version(version, found.version)?;
             let draft = self.moderated(transaction, &found, body.check()?)?;
+            self.app.put_contact(transaction, id, body)?;
             transaction.along(self.replace(&found, draft));
             Ok::<_, Error>(())
         });
@@ -124,11 +147,37 @@ impl OnBehalfOf<'_> {
             } else {
                 partners::keep_off_sale(transaction, &hotel)?;
             }
+            transaction.remove::<Returned>(id.0);
             let set = self.set_status(&hotel, status);
             transaction.along(Along::SetHotelStatus { set, version: hotel.version });
             Ok(())
         });
         applied.await.map_err(of_status)?.of_kind(outcome_of!(Hotel))
+    }
+
+    /// Makes a submitted hotel a draft again, which its partner can correct; for admins.
+    pub async fn return_hotel(
+        self,
+        id: HotelId,
+        reason: &str,
+        key: Idempotency,
+    ) -> Result<Done<Arc<Hotel>>, Error> {
+        self.app.check_upgraded()?;
+        let applied = self.transact(Some(key), |transaction| {
+            let hotel = self.own_hotel(id)?;
+            if hotel.status != HotelStatus::Pending {
+                return Err(Error::HotelStatus(None));
+            }
+            transaction.put(id.0, &Returned(reason.to_owned()));
+            transaction.note(Note {
+                after: Some(reason.to_owned()),
+                ..moderation::note(&id, &hotel, "returned")
+            });
+            let set = self.set_status(&hotel, HotelStatus::Draft);
+            transaction.along(Along::SetHotelStatus { set, version: hotel.version });
+            Ok(())
+        });
+        applied.await?.of_kind(outcome_of!(Hotel))
     }
 
     /// Gives a hotel to another organisation, which must be approved; for admins.

@@ -128,7 +128,7 @@ impl OnBehalfOf<'_> {
         let change = Change { id, hotel: hotel.id, current, proposed, verdict: None, created_ms };
         transaction.put(hotel.id.0, &change);
         transaction.put(id.0, &Waiting(hotel.id));
-        transaction.note(note(id, hotel, "proposed"));
+        transaction.note(note(&id, hotel, "proposed"));
         Ok(draft)
     }
 
@@ -144,7 +144,7 @@ impl OnBehalfOf<'_> {
             super::check_version(version, hotel.version)?;
             if let Some(change) = transaction.get::<Change>(id.0)? {
                 discard(transaction, id)?;
-                transaction.note(note(change.id, &hotel, "withdrawn"));
+                transaction.note(note(&change.id, &hotel, "withdrawn"));
             }
             Ok::<_, Error>(())
         });
@@ -170,10 +170,11 @@ impl OnBehalfOf<'_> {
             if let Verdict::Approved = verdict {
                 transaction
                     .along(self.replace(&hotel, change.proposed.put_into(hotel.draft.clone())));
-                transaction.note(note(id, &hotel, "approved"));
+                transaction.note(note(&id, &hotel, "approved"));
             } else {
                 transaction.put(hotel.id.0, &change);
-                transaction.note(note(id, &hotel, "returned"));
+                let after = change.returned_because().map(str::to_owned);
+                transaction.note(Note { after, ..note(&id, &hotel, "returned") });
             }
             Ok::<_, Error>(())
         });
@@ -190,6 +191,7 @@ pub(super) fn discard(transaction: &mut Transaction<'_>, hotel: HotelId) -> Resu
     Ok(())
 }
 
-fn note(id: ChangeId, hotel: &Hotel, action: &str) -> Note {
-    Note { hotel: Some(hotel.id), ..Note::new(Topic::Moderation, &id, action).of(hotel.partner) }
+/// Tells the feed of a step in the moderation of what has this id.
+pub fn note(id: &impl ToString, hotel: &Hotel, action: &str) -> Note {
+    Note { hotel: Some(hotel.id), ..Note::new(Topic::Moderation, id, action).of(hotel.partner) }
 }

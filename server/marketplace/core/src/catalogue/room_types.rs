@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
+use holdfast_api_types::moderation::AdditionId;
 use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_engine::catalogue::RoomType;
 use holdfast_engine::command::{AddRoomType, Along, ChangeRoomType, RemoveRoomType};
@@ -26,13 +27,21 @@ impl OnBehalfOf<'_> {
             let draft = body.check()?;
             Ok::<_, Error>(AddRoomType { id, hotel: hotel.ix, principal: self.acting(), draft })
         };
-        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+        let code = self.app.code_to_write(body.code.as_deref())?;
+        if self.app.check_upgraded().is_err() {
             let applied = self.app.submit_keyed(key, || add().map(Verb::AddRoomType)).await?;
             return applied.of_kind(outcome_of!(RoomType));
-        };
+        }
         let applied = self.transact(Some(key), |transaction| {
             let add = add()?;
-            self.app.put_code(transaction, hotel.0, add.id.0, code)?;
+            if let Some(code) = code {
+                self.app.put_code(transaction, hotel.0, add.id.0, code)?;
+            }
+            self.app.queue_addition(
+                transaction,
+                &*self.own_hotel(hotel)?,
+                AdditionId::RoomType(add.id),
+            );
             transaction.along(Along::AddRoomType(Box::new(add)));
             Ok::<_, Error>(())
         });
@@ -54,13 +63,17 @@ impl OnBehalfOf<'_> {
                 ChangeRoomType { room_type: found.ix, principal: self.acting(), version, draft };
             Ok::<_, Error>((change, hotel.id))
         };
-        let Some(code) = self.app.code_to_write(body.code.as_deref())? else {
+        let code = self.app.code_to_write(body.code.as_deref())?;
+        if code.is_none() && !self.app.reader().is_withheld(id.0) {
             let command = Command::plain(Verb::ChangeRoomType(change()?.0));
             return self.app.submit(command, None).await?.of_kind(outcome_of!(RoomType));
-        };
+        }
         let applied = self.transact(None, |transaction| {
             let (change, hotel) = change()?;
-            self.app.put_code(transaction, hotel.0, id.0, code)?;
+            if let Some(code) = code {
+                self.app.put_code(transaction, hotel.0, id.0, code)?;
+            }
+            self.app.queue_correction(transaction, AdditionId::RoomType(id));
             transaction.along(Along::ChangeRoomType(Box::new(change)));
             Ok::<_, Error>(())
         });

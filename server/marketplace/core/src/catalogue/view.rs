@@ -1,7 +1,7 @@
 //! The catalogue as replies show it to partners and admins.
 
 use holdfast_api_types::block::{BlockLineView, BlockNight, BlockView};
-use holdfast_api_types::hotel::{HotelBody, HotelView};
+use holdfast_api_types::hotel::HotelView;
 use holdfast_api_types::instant;
 use holdfast_api_types::moderation::{ChangeStatus, ListingChange, ListingView, Verdict};
 use holdfast_api_types::money::Money;
@@ -27,7 +27,8 @@ impl App {
             partner_id: hotel.partner.to_string(),
             status: hotel.status.into(),
             version: hotel.version,
-            body: HotelBody::of(&hotel.draft),
+            body: self.hotel_body(hotel),
+            return_reason: self.return_reason(hotel),
             room_types: self.room_types_of(hotel).map(|it| it.id.to_string()).collect(),
             created_at: instant::local(hotel.created_ms, &hotel.zone),
             change: self.change_of(hotel).map(listing_change_view),

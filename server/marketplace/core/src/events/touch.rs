@@ -4,7 +4,7 @@
 
 use holdfast_engine::Night;
 use holdfast_engine::ids::RoomTypeId;
-use holdfast_replication::feed::record::{Changed, Rooms, Terms};
+use holdfast_replication::feed::record::{BookingStatus, Changed, Rooms, Terms};
 use holdfast_replication::feed::{Change, ChangeError, Position, Raw, What};
 
 #[derive(Debug, Clone)]
@@ -35,7 +35,14 @@ impl Touch {
             What::HoldReleased(hold) | What::HoldExpired(hold) => {
                 (of_rooms(&hold.rooms, hold.check_in, hold.check_out).collect(), false)
             }
+            // A plain check-in moves no room, but a change during the stay or an undo does.
+            What::BookingCheckedIn(it)
+                if it.before.as_ref().is_some_and(|it| it.status == BookingStatus::Confirmed) =>
+            {
+                return None;
+            }
             What::BookingConfirmed(booking)
+            | What::BookingCheckedIn(booking)
             | What::BookingChanged(booking)
             | What::BookingCancelled(booking)
             | What::BookingCheckedOut(booking)

@@ -7,6 +7,7 @@
 
 use std::sync::Arc;
 
+use holdfast_api_types::error::permission::PermissionError;
 use holdfast_api_types::error::refused::{Decided, Price, Quote, Refused, product_ids};
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::hold::draft::{HoldDraft, LineDraft, NamedBlock};
@@ -46,10 +47,14 @@ impl OnBehalfOf<'_> {
         if sale.is_some() && !self.acting().is_staff() {
             return Err(Error::SaleByGuest);
         }
+        if draft.sale.complimentary && self.principal.assignment.is_some() {
+            return Err(Error::Permission(PermissionError::LimitedRole));
+        }
         let hotel = self.holdable_hotel(draft)?;
         let expected_total = expected_in(draft.expected_total.as_ref(), hotel.draft.currency)?;
         let mut rate_plans = Vec::with_capacity(draft.lines.len());
         for (position, line) in draft.lines.iter().enumerate() {
+            check_offered(app, line, position)?;
             rate_plans.push(rate_plan_of(app, &hotel, line, position)?);
         }
         stay::check_dates(reader, &hotel, draft.stay, app.now_ms())
@@ -99,7 +104,7 @@ impl OnBehalfOf<'_> {
                 EnginePrincipal::Guest(_) | EnginePrincipal::Agent(_) => {
                     matches!(hotel.status, HotelStatus::Live | HotelStatus::Suspended)
                 }
-                staff => staff.acts_for(hotel.partner),
+                _ => self.principal.manages(hotel),
             })
             .ok_or(Error::NotFound(Thing::Hotel))
     }
@@ -135,6 +140,14 @@ pub(crate) fn rate_plan_of(
         .and_then(|id| reader.rate_plan_by_id(id))
         .filter(|rate_plan| rate_plan.room_type == room_type.ix)
         .ok_or(Error::LineNotFound { line, thing: Thing::RatePlan })
+}
+
+/// Refuses a room type that an admin keeps from guests. The log's refusal would not name the line.
+pub(crate) fn check_offered(app: &App, named: &LineDraft, line: usize) -> Result<(), Error> {
+    if named.room_type.is_some_and(|id| app.reader().is_withheld(id.0)) {
+        return Err(Error::LineNotFound { line, thing: Thing::RoomType });
+    }
+    Ok(())
 }
 
 /// A line of a command, without its price.

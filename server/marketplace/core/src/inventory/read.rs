@@ -145,7 +145,8 @@ impl OnBehalfOf<'_> {
             let required = || Problem::field("?hotel", "field.required", "required for admins");
             let reader = self.app.reader();
             let all = reader.hotels_of(self.principal.org.ok_or_else(required)?);
-            return Ok(all.iter().filter_map(|ix| reader.hotel(*ix)).collect());
+            let all = all.iter().filter_map(|ix| reader.hotel(*ix));
+            return Ok(all.filter(|hotel| self.principal.manages(hotel)).collect());
         };
         let hotels = ids.split(',').map(|id| self.hotel_of_lines(id));
         let mut hotels = hotels.collect::<Result<Vec<_>, _>>()?;

@@ -234,7 +234,7 @@ impl OnBehalfOf<'_> {
             Err(Error::NotFound(_)) => self.visible_transfer(id).map(|it| (it.0.booking, it.1))?,
             Err(error) => return Err(error),
         };
-        let manages = self.acting().acts_for(hotel.partner);
+        let manages = self.principal.manages(&hotel);
         manages.then_some(booking).ok_or(Error::NotFound(Thing::Booking))
     }
 }

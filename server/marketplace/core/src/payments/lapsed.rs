@@ -11,6 +11,7 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::visitor::quota_holder;
 use holdfast_engine::{Event, Principal};
 use holdfast_replication::Follower;
 use tokio::sync::Notify;
@@ -41,6 +42,10 @@ struct Waiting {
 
 impl Waiting {
     fn add(&mut self, principal: Principal, intent: u128) {
+        let principal = match principal {
+            Principal::Guest(id) => Principal::Guest(quota_holder(id)),
+            other => other,
+        };
         let intents = self.of.entry(principal).or_default();
         if intents.is_empty() {
             self.turns.push_back(principal);

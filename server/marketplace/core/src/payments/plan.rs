@@ -8,7 +8,7 @@ use holdfast_api_types::payment::PaymentStatus;
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::Night;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
-use holdfast_engine::booking::{Booking, Payment, Status};
+use holdfast_engine::booking::{AT_HOTEL, Booking, Payment, Status};
 use holdfast_engine::money::Amount;
 
 use super::refunds::{refund_by_provider, to_refund};
@@ -37,7 +37,7 @@ pub fn next(booking: &Booking, today: Night) -> Next {
     if let Some(number) = steps.iter().position(is_pending) {
         return Next::Finish(number);
     }
-    if booking.payment.method == PROMPTPAY {
+    if [PROMPTPAY, AT_HOTEL].contains(&booking.payment.method.as_str()) {
         return Next::Nothing;
     }
     if booking.payment.authorised() > Amount::ZERO && !booking.payment.is_captured() {

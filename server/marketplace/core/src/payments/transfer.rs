@@ -218,7 +218,7 @@ impl OnBehalfOf<'_> {
     pub fn visible_transfer(self, id: BookingId) -> Result<(Transfer, Arc<Hotel>), Error> {
         let transfer = self.app.transfer(id)?.ok_or(Error::NotFound(Thing::Booking))?;
         let hotel = self.app.hotel_of(&transfer.booking.terms)?;
-        let may = self.acting().may_touch(transfer.booking.principal, hotel.partner);
+        let may = self.principal.may_see(transfer.booking.id, transfer.booking.principal, &hotel);
         may.then_some((transfer, hotel)).ok_or(Error::NotFound(Thing::Booking))
     }
 

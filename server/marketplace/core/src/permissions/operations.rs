@@ -70,6 +70,7 @@ operations! {
         LeaveWaitlist: DELETE "/v1/waitlist/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         CreateBooking: POST "/v1/bookings", SignedIn, [BookingsWrite];
         CreateBookings: POST "/v1/bookings/batch", SignedIn, [BookingsWrite];
+        LookUpBooking: POST "/v1/bookings/lookup", Open, [], WhileSuspended, OwnAccounts;
         ListBookings: GET "/v1/bookings", SignedIn, [BookingsRead];
         GetBooking: GET "/v1/bookings/{id}", SignedIn, [BookingsRead];
         ChangeBooking: PATCH "/v1/bookings/{id}", SignedIn, [BookingsWrite], WhileSuspended;
@@ -116,6 +117,8 @@ operations! {
         CheckIn: POST "/v1/bookings/{id}/check-in", Managers, [BookingsWrite], WhileSuspended;
         CheckOut: POST "/v1/bookings/{id}/check-out", Managers, [BookingsWrite], WhileSuspended;
         ReportNoShow: POST "/v1/bookings/{id}/no-show", Managers, [BookingsWrite], WhileSuspended;
+        UndoDeskStep: POST "/v1/bookings/{id}/undo", Managers, [BookingsWrite], WhileSuspended;
+        EraseGuest: DELETE "/v1/bookings/{id}/guest", Managers, [BookingsWrite], WhileSuspended;
         GetPaymentSettings: GET "/v1/hotels/{id}/payment-settings", Managers, [];
         SetPaymentSettings: PUT "/v1/hotels/{id}/payment-settings", Managers, [], OwnersOnly;
         ListOpenPayments: GET "/v1/hotels/{id}/payments", Managers, [BookingsRead];
@@ -164,16 +167,23 @@ operations! {
         GetOverview: GET "/v1/admin/overview", Admins, [];
         SearchAudit: GET "/v1/admin/audit", Admins, [];
         ListUsers: GET "/v1/admin/users", Admins, [];
+        LockUser: POST "/v1/admin/users/{id}/lock", Admins, [];
+        UnlockUser: POST "/v1/admin/users/{id}/unlock", Admins, [];
+        FindBookings: GET "/v1/admin/bookings", Admins, [];
         CreateAgentKey: POST "/v1/admin/agent-keys", Admins, [];
         ListAgentKeys: GET "/v1/admin/agent-keys", Admins, [];
         RevokeAgentKey: DELETE "/v1/admin/agent-keys/{id}", Admins, [];
         ListAllHotels: GET "/v1/admin/hotels", Admins, [];
         ApproveHotel: POST "/v1/admin/hotels/{id}/approve", Admins, [];
+        ReturnHotel: POST "/v1/admin/hotels/{id}/return", Admins, [];
         SuspendHotel: POST "/v1/admin/hotels/{id}/suspend", Admins, [];
         TransferHotel: POST "/v1/admin/hotels/{id}/transfer", Admins, [];
         ListChanges: GET "/v1/admin/changes", Admins, [];
         ApproveChange: POST "/v1/admin/changes/{id}/approve", Admins, [];
         ReturnChange: POST "/v1/admin/changes/{id}/return", Admins, [];
+        ListAdditions: GET "/v1/admin/additions", Admins, [];
+        ApproveAddition: POST "/v1/admin/additions/{id}/approve", Admins, [];
+        TakeDownAddition: POST "/v1/admin/additions/{id}/take-down", Admins, [];
         ListPartners: GET "/v1/admin/partners", Admins, [];
         ApprovePartner: POST "/v1/admin/partners/{id}/approve", Admins, [];
         SuspendPartner: POST "/v1/admin/partners/{id}/suspend", Admins, [];
@@ -190,6 +200,7 @@ operations! {
         GetSigningKeys: GET "/.well-known/jwks.json", Open, [];
         Register: POST "/v1/auth/register", Open, [], WhileSuspended, OwnAccounts;
         SignIn: POST "/v1/auth/token", Open, [], WhileSuspended, OwnAccounts;
+        BeginVisit: POST "/v1/auth/guest", Open, [], WhileSuspended, OwnAccounts;
         RefreshTokens: POST "/v1/auth/refresh", Open, [], WhileSuspended, OwnAccounts;
         SignOut: POST "/v1/auth/logout", Anyone, [], WhileSuspended, OwnAccounts;
         ChangePassword: POST "/v1/auth/password/change", SignedIn, [], WhileSuspended, OwnAccounts;
@@ -204,6 +215,9 @@ operations! {
         UpdateProfile: PATCH "/v1/me", SignedIn, [], WhileSuspended;
         EraseAccount: DELETE "/v1/me", SignedIn, [], WhileSuspended;
         ExportAccount: GET "/v1/me/export", SignedIn, [];
+        BeginTotp: POST "/v1/me/totp", SignedIn, [], WhileSuspended, OwnAccounts;
+        EnableTotp: POST "/v1/me/totp/enable", SignedIn, [], WhileSuspended, OwnAccounts;
+        DisableTotp: POST "/v1/me/totp/disable", SignedIn, [], WhileSuspended, OwnAccounts;
         ListSessions: GET "/v1/me/sessions", SignedIn, [];
         EndSession: DELETE "/v1/me/sessions/{id}", SignedIn, [], WhileSuspended;
     }
@@ -211,6 +225,7 @@ operations! {
         CreatePartner: POST "/v1/partner", Guests, [];
         GetPartner: GET "/v1/partner", Partners, [];
         ListMembers: GET "/v1/partner/users", Partners, [];
+        UpdateMember: PATCH "/v1/partner/users/{id}", Partners, [], OwnersOnly, WhileSuspended;
         RemoveMember: DELETE "/v1/partner/users/{id}", Partners, [], OwnersOnly, WhileSuspended;
         CreateInvitation: POST "/v1/partner/invitations", Partners, [], OwnersOnly, OwnAccounts;
         ListInvitations: GET "/v1/partner/invitations", Partners, [], OwnersOnly, OwnAccounts;

@@ -38,6 +38,7 @@ pub const CALLS: &[(&str, Method, &[&str])] = &[
     ("/v1/ops/users/{id}/lock", Method::POST, &[]),
     ("/v1/ops/users/{id}/unlock", Method::POST, &[]),
     ("/v1/ops/users/{id}/role", Method::PUT, &[]),
+    ("/v1/ops/users/{id}/totp", Method::DELETE, &[]),
     ("/v1/ops/erasures", Method::POST, &[]),
     ("/v1/ops/partners", Method::GET, &["status", "limit", "cursor"]),
     ("/v1/ops/partners/{id}/approve", Method::POST, &[]),

@@ -302,6 +302,7 @@ impl Keys {
             org,
             subject: claims.sub,
             expires_s: claims.exp,
+            assignment: None,
             credential: session
                 .map_or(Credential::Token, |id| Credential::Session { id, is_owner }),
         })

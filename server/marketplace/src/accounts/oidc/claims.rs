@@ -41,7 +41,15 @@ impl Claims {
             (Role::Partner, None) => (Some(org_of(&person)), user.to_string()),
             (Role::Guest | Role::Admin | Role::Agent, _) => (None, user.to_string()),
         };
-        Ok(Principal { role, user, org, subject, expires_s, credential: Credential::Token })
+        Ok(Principal {
+            role,
+            user,
+            org,
+            subject,
+            expires_s,
+            credential: Credential::Token,
+            assignment: None,
+        })
     }
 
     /// Checks that an ID token is from the issuer, for this client, and not expired.

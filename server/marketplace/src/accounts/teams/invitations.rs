@@ -4,9 +4,10 @@
 //! it is an owner. It never replaces the password of an existing account.
 
 use holdfast_api_types::account::{Password, Profile};
+use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::check_room;
-use holdfast_api_types::organisation::{InvitationView, Invitee, Rank};
+use holdfast_api_types::organisation::{InvitationDraft, InvitationView, Invitee, Rank};
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
@@ -16,7 +17,7 @@ use holdfast_engine::registry::{Note, Topic};
 
 use super::{Team, partner_of};
 use crate::accounts::limits::{INVITATION_MS, INVITATIONS_MAX};
-use crate::accounts::lockout::Claim;
+use crate::accounts::lockout::{Claim, Factor};
 use crate::accounts::mail::{Kind, Mail};
 use crate::accounts::sealed::Sealed;
 use crate::accounts::secret::Purpose;
@@ -63,6 +64,7 @@ impl Row for Invitation {
 impl Invitation {
     pub(crate) fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
         transaction.remove::<Self>(self.id.0);
+        transaction.remove::<Assignment>(self.id.0);
         transaction.note(Note::new(Topic::Invitation, &self.id, action).of(self.partner));
     }
 }
@@ -74,16 +76,17 @@ impl Identity {
     pub async fn invite(
         &self,
         caller: &Principal,
-        invitee: &Invitee,
+        draft: &InvitationDraft,
         key: Idempotency,
     ) -> Result<Done<InvitationView>, Error> {
         let partner = partner_of(caller)?;
+        let invitee = &draft.invitee;
         let acting = self.app.on_behalf_of(caller);
         acting.make_known(partner).await?;
-        let applied = acting.transact(Some(key), |it| self.add_invitation(it, caller, invitee));
+        let applied = acting.transact(Some(key), |it| self.add_invitation(it, caller, draft));
         let stored: Done<(InvitationId, LogTimeMs)> = applied.await?.answer()?;
         let (InvitationId(id), expires_ms) = stored.made;
-        let done = stored.with(InvitationView::of(InvitationId(id), expires_ms, invitee.clone()));
+        let done = stored.with(InvitationView::of(InvitationId(id), expires_ms, draft.clone()));
         if let Some(open) = self.app.row::<Invitation>(id)? {
             let again = Counted::Invitations(partner, open.address);
             if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
@@ -102,9 +105,10 @@ impl Identity {
         &self,
         transaction: &mut Transaction<'_>,
         caller: &Principal,
-        invitee: &Invitee,
+        draft: &InvitationDraft,
     ) -> Result<(), Error> {
         let partner = partner_of(caller)?;
+        let invitee = &draft.invitee;
         let address = self.address(&invitee.email);
         let spellings = self.app.sealer().guest_digests(&invitee.email);
         let mut team = Team::get(transaction, partner)?;
@@ -114,7 +118,7 @@ impl Identity {
                     open.end(transaction, "replaced");
                 }
                 Some(_) => team.invitations.push(id),
-                None => {}
+                None => transaction.remove::<Assignment>(id.0),
             }
         }
         check_room(team.invitations.len(), INVITATIONS_MAX)?;
@@ -132,6 +136,7 @@ impl Identity {
         };
         team.invitations.push(id);
         transaction.put(partner.0, &team);
+        self.assign(transaction, caller, id.0, draft.assignment.as_ref())?;
         transaction.put(id.0, &invitation);
         let after = Some(Affiliation::Member(partner, invitee.rank).name().to_owned());
         transaction.note(Note { after, ..Note::new(Topic::Invitation, &id, "sent").of(partner) });
@@ -191,6 +196,11 @@ impl Identity {
             open.end(transaction, "accepted");
             user.is_verified = true;
             self.join(transaction, &mut user, Affiliation::Member(open.partner, rank))?;
+            if rank.is_limited() {
+                let assignment: Assignment =
+                    transaction.get(secret.id)?.ok_or(Thing::Invitation)?;
+                transaction.put(user.id.0, &assignment);
+            }
             self.begin_session(transaction, user.unless_locked()?, from, false)
         };
         let address = self.address(&email);
@@ -202,7 +212,11 @@ impl Identity {
             }
             (_, None) => Err(AccountError::PasswordRequired.into()),
             (Some(_), Some(password)) => {
-                self.with_password(Claim { address, password, from }, enter).await
+                self.with_password(
+                    Claim { address, password, from, factor: Factor::Code(None) },
+                    enter,
+                )
+                .await
             }
             (None, Some(password)) => {
                 let profile = Profile { email, name, language };

@@ -13,6 +13,7 @@ use holdfast_engine::command::{Along, AwaitTransfer, Pay};
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::visitor::quota_holder;
 use holdfast_engine::{Code as Refusal, Principal};
 
 use super::Purchase;
@@ -42,7 +43,7 @@ impl Purchase<'_> {
         | Principal::Partner(id)
         | Principal::Admin(id)
         | Principal::Agent(id)) = self.by.acting();
-        id
+        quota_holder(id)
     }
 
     fn one_more(&self, count: Option<CodeCount>) -> Result<CodeCount, Error> {

@@ -154,6 +154,7 @@ fn an_expired_token_is_refused_even_if_cached() {
         subject: "g".into(),
         expires_s: 2,
         credential: Credential::Token,
+        assignment: None,
     };
     keys.ring.load().cache.put(blake3::hash(old.as_bytes()), remembered.into());
     assert_eq!(keys.verify(&old), Err(TokenRefusal::Expired));

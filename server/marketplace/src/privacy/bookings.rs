@@ -1,0 +1,145 @@
+//! Finds bookings in the whole marketplace: for an admin, and for a guest who has lost theirs.
+//!
+//! Personal data has no index, so both read all bookings, one search at a time.
+//! **Invariant:** a guest's look-up is answered before anything is searched, so neither its answer
+//! nor its time tells who has booked.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::booking::spoken::{self, Spoken};
+use holdfast_api_types::language::Language;
+use holdfast_api_types::page::{Page, Paging, cut, search_text};
+use holdfast_engine::booking::Booking;
+use holdfast_engine::ids::BookingId;
+use tokio::time::timeout;
+
+use super::Privacy;
+use super::find::unreadable_archive;
+use super::limits::PERSON_SEARCH_WAIT_MAX;
+use crate::Error;
+use crate::accounts::Network;
+use crate::bookings::view::show_booking;
+
+impl Privacy {
+    /// Mails a booking's token to its address, if a booking in memory has both this reference and
+    /// this address. The guest can ask again if the mail is lost.
+    pub async fn look_up_booking(
+        &self,
+        reference: String,
+        email: &str,
+        language: Language,
+        from: Network,
+    ) -> Result<(), Error> {
+        self.app.check_upgraded()?;
+        if self.identity.admit_lookup(&reference, email, from).await? {
+            let addresses = self.app.sealer().guest_digests(email);
+            tokio::spawn(self.clone().mail_if_found(reference, addresses, language));
+        }
+        Ok(())
+    }
+
+    async fn mail_if_found(
+        self,
+        reference: String,
+        addresses: Vec<u128>,
+        language: Language,
+    ) -> Result<(), Error> {
+        let person = self.person(None, addresses);
+        if person.keys.is_empty() {
+            return Ok(());
+        }
+        let turn = timeout(PERSON_SEARCH_WAIT_MAX, self.looking_up.clone().acquire_owned());
+        let Ok(turn) = turn.await else {
+            tracing::warn!(
+                "too many bookings are looked up at once: a guest gets no link and has to ask again. \
+                 Check the requests to /v1/bookings/lookup if this goes on"
+            );
+            return Ok(());
+        };
+        let found = self.search(turn.ok(), move |privacy| {
+            let mut found = None;
+            privacy.app.reader().for_each_booking(|booking| {
+                if person.has(booking) && booking.id.reference() == reference {
+                    found = Some(Arc::clone(booking));
+                }
+            });
+            Ok(found)
+        });
+        if let Some(booking) = found.await? {
+            self.identity.mail_booking_token(&booking, language).await;
+        }
+        Ok(())
+    }
+
+    /// By id, reference, e-mail address or telephone number; newest first, archived ones included.
+    /// For admins.
+    pub async fn find_bookings(
+        &self,
+        text: &str,
+        paging: &Paging,
+    ) -> Result<Page<BookingView>, Error> {
+        let (before, most) = paging.by_id()?;
+        let text = search_text(Some(text.trim()))?;
+        let searched = self.search(Some(self.turn().await?), move |privacy| {
+            let app = &privacy.app;
+            let id = text.parse::<BookingId>().ok();
+            let reference = spoken::reference(&text);
+            let person = privacy.person(None, app.sealer().guest_digests(&text));
+            let spoken = Spoken::new(&text);
+            let has_phone = |booking: &Booking| {
+                app.personal_of(booking).is_some_and(|it| spoken.is_phone_of(&it.guest))
+            };
+            let found = privacy.newest_bookings(most + 1, |booking| {
+                before.is_none_or(|before| booking.id.0 < before)
+                    && (Some(booking.id) == id
+                        || booking.id.reference() == reference
+                        || person.has(booking)
+                        || (spoken.may_be_phone() && has_phone(booking)))
+            })?;
+            let views = found.iter().filter_map(|booking| {
+                let hotel = app.hotel_of(&booking.terms).ok()?;
+                Some((booking.id.0.to_be_bytes(), show_booking(app, &hotel, booking)))
+            });
+            Ok(cut(most, views))
+        });
+        searched.await
+    }
+
+    /// The booking with this reference, for an operator.
+    pub async fn booking_by_reference(&self, text: &str) -> Result<Option<BookingId>, Error> {
+        self.app.catch_up().await?;
+        let reference = spoken::reference(text);
+        let found = self.search(None, move |it| {
+            it.newest_bookings(1, |booking| booking.id.reference() == reference)
+        });
+        Ok(found.await?.first().map(|booking| booking.id))
+    }
+
+    /// Blocks.
+    fn newest_bookings(
+        &self,
+        most: usize,
+        is_wanted: impl Fn(&Booking) -> bool,
+    ) -> Result<Vec<Arc<Booking>>, Error> {
+        // Copied first, because the writer would wait for each decryption.
+        let mut in_memory = Vec::new();
+        self.app.reader().for_each_booking(|booking| in_memory.push(Arc::clone(booking)));
+        let mut found = BTreeMap::new();
+        let mut consider = |booking: Arc<Booking>| {
+            if is_wanted(&booking) {
+                found.insert(booking.id, booking);
+                if found.len() > most {
+                    found.pop_first();
+                }
+            }
+        };
+        in_memory.into_iter().for_each(&mut consider);
+        self.app
+            .node()
+            .for_each_archived(|it| consider(Arc::new(it)))
+            .map_err(unreadable_archive)?;
+        Ok(found.into_values().rev().collect())
+    }
+}

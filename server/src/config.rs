@@ -37,7 +37,8 @@ pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
 pub use queues::Events;
 use sections::{
-    FileArchive, FileLog, FilePrivacy, FileQuota, FileSize, FileSnapshots, FileWebhooks,
+    FileArchive, FileLog, FileModeration, FilePrivacy, FileQuota, FileSize, FileSnapshots,
+    FileWebhooks,
 };
 use serde::{Deserialize, Serialize};
 use toml::Value;
@@ -122,6 +123,9 @@ pub struct Config {
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
     /// a file: `allow_private` under `[webhooks]`.
     pub webhooks_allow_private: bool,
+    /// Whether new photos and room types of approved hotels wait for an admin. Default `false`. In a
+    /// file: `hold_back` under `[moderation]`.
+    pub holds_back_additions: bool,
     /// `None`: there are no pages. In a file: `[pages]`.
     pub pages: Option<holdfast_web::Settings>,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
@@ -174,6 +178,7 @@ struct File {
     imports: queues::FileImports,
     mirror: holdfast_mirror::settings::File,
     webhooks: FileWebhooks,
+    moderation: FileModeration,
     mail: mail::File,
     payments: holdfast_marketplace::payments::settings::File,
     pages: holdfast_web::settings::File,
@@ -326,6 +331,7 @@ impl Config {
             mail: file.mail.check()?,
             payments: file.payments.check()?,
             pages: file.pages.check()?,
+            holds_back_additions: file.moderation.hold_back.unwrap_or(false),
             media_url: file.media.public_url()?,
             media_store: file.media.check()?,
             mirror: file.mirror.check(beside)?,

@@ -222,6 +222,7 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
         }
     };
     let app = App::new(node, &data_dir.secrets().deployment_key, config.payments.open());
+    app.hold_back_additions(config.holds_back_additions);
     let resources = Resources { lanes, telemetry, media, connections_max: http.connections_max() };
     let (state, ops_state) = services::construct(app, audit, &config, &data_dir, resources);
     recording.start(&state, data_dir.identity());

@@ -37,8 +37,11 @@ pub mod room_types;
 pub mod saved_searches;
 pub mod sessions;
 pub mod states;
+pub mod support;
 pub mod taxes;
 pub mod teams;
+pub mod totp;
+pub mod visitors;
 pub mod waitlist;
 pub mod webhooks;
 
@@ -55,6 +58,12 @@ use utoipa_axum::routes;
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Empty {}
+
+/// A workbook for Excel.
+#[derive(ToSchema)]
+#[schema(as = SheetWorkbook, value_type = String, format = Binary)]
+#[expect(dead_code, reason = "only described")]
+pub struct Workbook(String);
 
 /// Something with a version that partners create and change: what its handlers show, and where.
 pub struct Resource<V> {
@@ -143,6 +152,8 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(bookings::desk::check_in))
         .routes(routes!(bookings::desk::check_out))
         .routes(routes!(bookings::desk::no_show))
+        .routes(routes!(bookings::desk::undo))
+        .routes(routes!(bookings::desk::erase_guest))
         .routes(routes!(payments::confirm))
         .routes(routes!(payments::received))
         .routes(routes!(payments::refunded))
@@ -179,6 +190,13 @@ fn admins() -> OpenApiRouter<AppState> {
         .routes(routes!(moderation::list))
         .routes(routes!(moderation::approve))
         .routes(routes!(moderation::send_back))
+        .routes(routes!(moderation::additions))
+        .routes(routes!(moderation::approve_addition))
+        .routes(routes!(moderation::take_down))
+        .routes(routes!(hotels::approval::send_back))
+        .routes(routes!(support::find_bookings))
+        .routes(routes!(support::lock))
+        .routes(routes!(support::unlock))
         .routes(routes!(taxes::read, taxes::set))
         .routes(routes!(fx::read, fx::set))
         .routes(routes!(mail::list))
@@ -197,6 +215,11 @@ fn accounts() -> OpenApiRouter<AppState> {
         .routes(routes!(sessions::sign_out))
         .routes(routes!(sessions::list))
         .routes(routes!(sessions::end))
+        .routes(routes!(visitors::begin))
+        .routes(routes!(visitors::look_up))
+        .routes(routes!(totp::begin))
+        .routes(routes!(totp::enable))
+        .routes(routes!(totp::disable))
         .routes(routes!(accounts::read, accounts::change, privacy::erase))
         .routes(routes!(privacy::export))
         .routes(routes!(accounts::change_password))
@@ -214,7 +237,7 @@ fn accounts() -> OpenApiRouter<AppState> {
         .routes(routes!(teams::withdraw))
         .routes(routes!(teams::accept))
         .routes(routes!(teams::members))
-        .routes(routes!(teams::remove))
+        .routes(routes!(teams::change, teams::remove))
         .routes(routes!(api_keys::create, api_keys::list))
         .routes(routes!(api_keys::revoke))
 }

@@ -27,6 +27,10 @@ pub struct HotelBody {
     pub amenities: Vec<&'static str>,
     pub check_in_time: &'static str,
     pub check_out_time: &'static str,
+    pub address: Text,
+    pub phone: &'static str,
+    pub email: &'static str,
+    pub house_rules: Text,
 }
 
 /// `POST /v1/hotels/{id}/room-types`

@@ -162,6 +162,17 @@ impl Demo {
             amenities,
             check_in_time,
             check_out_time,
+            // Nobody is reached at these.
+            address: Text {
+                th: format!("{count} ถนนตัวอย่าง {}", spot.place.name_th),
+                en: format!("{count} Example Road, {}", spot.place.name_en),
+            },
+            phone: "+66 0 000 0000",
+            email: "reception@hotel.example",
+            house_rules: Text {
+                th: "งดใช้เสียงหลัง 22:00 น.\nห้ามสูบบุหรี่และนำทุเรียนเข้าห้องพัก".to_owned(),
+                en: "Quiet after 22:00.\nNo smoking and no durian in the rooms.".to_owned(),
+            },
         };
         let climate = spot.climate;
         Some(Hotel { body, rooms, pricing, closed, climate, calendar: &self.calendar })

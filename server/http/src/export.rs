@@ -3,12 +3,16 @@
 //! **Invariant:** it counts as a stream of its organisation, and reads one calendar in a turn.
 
 use axum::body::Body;
+use axum::response::{IntoResponse, Response};
 use holdfast_api_types::ari::format::limits::TURN_BYTES;
 use holdfast_api_types::ari::format::{Export, Selection};
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::problem::Problem;
+use holdfast_api_types::sheet::{Format, Sheet};
 use holdfast_engine::ids::PartnerId;
-use holdfast_marketplace::waits;
+use holdfast_marketplace::{Error, waits};
+use holdfast_workbooks::{XLSX, sheet_as_csv, sheet_as_xlsx};
+use http::header;
 use tokio::task::yield_now;
 
 use crate::auth::Principal;
@@ -43,13 +47,37 @@ impl AppState {
         Ok(body)
     }
 
-    /// Runs a function of `holdfast_workbooks` off the async threads. A workbook is made whole
-    /// before it is sent.
-    pub async fn write_workbook(
+    /// The reply with a table as a file: a workbook, or else CSV. `make` may block.
+    pub async fn download(
         &self,
         principal: &Principal,
-        write: impl FnOnce() -> Result<Vec<u8>, Problem> + Send + 'static,
-    ) -> Result<Vec<u8>, Problem> {
+        format: Format,
+        make: impl FnOnce() -> Result<Sheet, Error> + Send + 'static,
+    ) -> Result<Response, Problem> {
+        let write = move || {
+            let sheet = make()?;
+            let (kind, extension, file) = match format {
+                Format::Xlsx => (XLSX, "xlsx", sheet_as_xlsx(&sheet)?),
+                _ => ("text/csv;charset=utf-8", "csv", sheet_as_csv(&sheet)?),
+            };
+            let name = format!("attachment;filename={}.{extension}", sheet.name);
+            let headers = [
+                (header::CONTENT_TYPE, kind),
+                (header::CONTENT_DISPOSITION, &name),
+                (header::CACHE_CONTROL, "no-store"),
+            ];
+            Ok((headers, file).into_response())
+        };
+        self.write_workbook(principal, write).await
+    }
+
+    /// Runs a function of `holdfast_workbooks` off the async threads. A workbook is made whole
+    /// before it is sent.
+    pub async fn write_workbook<T: Send + 'static>(
+        &self,
+        principal: &Principal,
+        write: impl FnOnce() -> Result<T, Problem> + Send + 'static,
+    ) -> Result<T, Problem> {
         let place = self.open_stream(principal.org)?;
         let written = self.lanes.bulk().handle().spawn_blocking(move || {
             // The place is kept until the work has ended, even if its request has.

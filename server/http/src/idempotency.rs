@@ -129,7 +129,9 @@ impl IdempotencyKey {
         principal: &Principal,
         meaning: &impl Encode,
     ) -> Idempotency {
-        let scope = principal.org.map_or(principal.user.0, |org| org.0);
+        // A clerk must not get the stored answers of other hotels.
+        let org = principal.org.filter(|_| principal.assignment.is_none());
+        let scope = org.map_or(principal.user.0, |org| org.0);
         let role = principal.role.name();
         let mut hasher = blake3::Hasher::new();
         hasher.update(&scope.to_be_bytes());

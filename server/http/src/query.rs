@@ -78,6 +78,7 @@ id_kinds! {
     holdfast_engine::ids::BookingId => "booking",
     holdfast_api_types::receipt::ReceiptId => "receipt",
     holdfast_api_types::photo::PhotoId => "photo",
+    holdfast_api_types::moderation::AdditionId => "addition",
     holdfast_engine::ids::BlockId => "block",
     holdfast_engine::ids::WaitId => "waitlist",
     holdfast_engine::ids::PartnerId => "partner",

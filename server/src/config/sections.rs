@@ -42,6 +42,12 @@ pub struct FileWebhooks {
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
+pub struct FileModeration {
+    pub hold_back: Option<bool>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct FileLog {
     pub format: Option<LogFormat>,
     pub filter: Option<String>,

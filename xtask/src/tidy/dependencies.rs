@@ -47,7 +47,10 @@ pub const MAY_USE: [(&str, &[&str]); 28] = [
         &["engine", "snapshot", "replication", "api-types", "blobs", "marketplace-core"],
     ),
     ("server/mirror", &["engine", "replication", "api-types", "http-client", "marketplace"]),
-    ("server/http", &["engine", "replication", "api-types", "marketplace", "telemetry"]),
+    (
+        "server/http",
+        &["engine", "replication", "api-types", "marketplace", "telemetry", "workbooks"],
+    ),
     ("server/api/hot", &["engine", "api-types", "marketplace", "http", "workbooks"]),
     (
         "server/api",

@@ -4,6 +4,7 @@ use axum::extract::State;
 use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
 use holdfast_api_types::page::{Page, Paging};
 use holdfast_api_types::problem::Problem;
+use holdfast_engine::codec::Appended;
 use holdfast_engine::ids::ApiKeyId;
 use holdfast_http::auth::Partner;
 use holdfast_http::body::Json;
@@ -24,9 +25,10 @@ pub async fn create(
     key: IdempotencyKey,
     Json(body): Json<ApiKeyBody>,
 ) -> Result<Reply, Problem> {
-    let draft = body.check()?;
-    let key = key.bind(state.sealer(), &partner.principal, &draft);
-    let done = state.accounts.add_api_key(&partner.principal, &draft, key).await?;
+    let (draft, assignment) = body.check()?;
+    let key = key.bind(state.sealer(), &partner.principal, &Appended(&draft, assignment.as_ref()));
+    let done =
+        state.accounts.add_api_key(&partner.principal, &draft, assignment.as_ref(), key).await?;
     Ok(Reply::new(StatusCode::CREATED, &done.made).done(&done))
 }
 

@@ -3,7 +3,7 @@
 pub mod approval;
 
 use axum::extract::State;
-use holdfast_api_types::hotel::{HotelBody, HotelView, meaning_of};
+use holdfast_api_types::hotel::{HotelBody, HotelView};
 use holdfast_api_types::hotel_page::HotelPage;
 use holdfast_api_types::language::{Language, Spoken};
 use holdfast_api_types::page::{Page, Paging};
@@ -38,10 +38,9 @@ pub async fn create(
     key: IdempotencyKey,
     Json(body): Json<HotelBody>,
 ) -> Result<Reply, Problem> {
-    let draft = body.check()?;
-    let key = key.bind(state.sealer(), &partner.principal, &meaning_of(&draft));
+    let key = key.bind(state.sealer(), &partner.principal, &body.meaning()?);
     let caller = state.on_behalf_of(&partner.principal);
-    let added = caller.add_hotel(partner.org, draft, key).await?;
+    let added = caller.add_hotel(partner.org, &body, key).await?;
     Ok(resource(&state, &added.made).created(&added))
 }
 
@@ -55,7 +54,7 @@ pub async fn list(
     partner: Partner,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    let page = state.hotels_of_partner(partner.org, &paging)?;
+    let page = state.on_behalf_of(&partner.principal).own_hotels(&paging)?;
     Ok(Reply::ok(&page.map(|hotel| state.hotel_view(&hotel))))
 }
 
@@ -83,9 +82,9 @@ pub async fn read(
 
 /// Change a hotel
 ///
-/// Replaces all data that the partner sets; fields that are left out get their defaults. Once a
-/// hotel is approved, a partner's new name, description or place waits in `change` for an admin; the
-/// rest takes effect at once.
+/// Replaces all data that the partner sets. Fields that are left out get their defaults, but
+/// `address`, `phone`, `email` and `house_rules` stay. Once a hotel is approved, a partner's new
+/// name, description or place waits in `change` for an admin; the rest takes effect at once.
 #[utoipa::path(put, path = "/v1/hotels/{id}", request_body = HotelBody,
     params(("If-Match" = String, Header)), responses((status = 200, body = HotelView)))]
 pub async fn change(

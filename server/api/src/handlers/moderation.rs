@@ -1,7 +1,9 @@
-//! Operations for admins on the changes that partners propose for their hotels.
+//! Operations for admins on what partners change in their hotels, and add to them.
 
 use axum::extract::State;
-use holdfast_api_types::moderation::{ListingChange, ReturnBody, Verdict};
+use holdfast_api_types::moderation::{
+    AdditionId, AdditionView, ListingChange, ReturnBody, Verdict,
+};
 use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::ChangeId;
@@ -70,4 +72,56 @@ async fn decide(
     let key = key.bind(state.sealer(), caller, &verdict);
     let done = state.on_behalf_of(caller).moderate(id, verdict, key).await?;
     Ok(Reply::ok(&listing_change_view(done.made.clone())).done(&done))
+}
+
+/// List new photos and room types
+///
+/// Those of approved hotels that no admin has reviewed, oldest first. Guests see them meanwhile,
+/// unless the deployment holds them back.
+#[utoipa::path(get, path = "/v1/admin/additions", params(Paging),
+    responses((status = 200, body = Page<AdditionView>)))]
+pub async fn additions(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Query(paging): Query<Paging>,
+) -> Result<Reply, Problem> {
+    Ok(Reply::ok(&state.additions_waiting(&caller, &paging)?))
+}
+
+/// Approve a photo or a room type
+///
+/// It leaves the queue, and guests see it, even if it was taken down before.
+#[utoipa::path(post, path = "/v1/admin/additions/{id}/approve", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)),
+    responses((status = 200, body = AdditionView)))]
+pub async fn approve_addition(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<AdditionId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    let done = state.review_addition(&caller, id, None, key).await?;
+    Ok(Reply::ok(&done.made).done(&done))
+}
+
+/// Take a photo or a room type down
+///
+/// Works for any, whether or not it waits. Guests no longer see it; holds and bookings stay. Its
+/// partner reads the reason in its `review` and in a mail, and a correction puts it into the queue.
+#[utoipa::path(post, path = "/v1/admin/additions/{id}/take-down", request_body = ReturnBody,
+    params(("Idempotency-Key" = String, Header)),
+    responses((status = 200, body = AdditionView)))]
+pub async fn take_down(
+    State(state): State<AppState>,
+    Admin(caller): Admin,
+    Id(id): Id<AdditionId>,
+    key: IdempotencyKey,
+    Json(body): Json<ReturnBody>,
+) -> Result<Reply, Problem> {
+    let reason = body.reason()?;
+    let key = key.bind(state.sealer(), &caller, &reason);
+    let done = state.review_addition(&caller, id, Some(reason), key).await?;
+    Ok(Reply::ok(&done.made).done(&done))
 }

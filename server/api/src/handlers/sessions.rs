@@ -49,7 +49,10 @@ pub async fn sign_in(
 ) -> Result<Reply, Problem> {
     let email = Check::one(|check| check_email(&body.email, check))?;
     let password = Password::new(&body.password);
-    let done = state.accounts.sign_in(&email, &password, from, body.as_guest).await?;
+    let done = state
+        .accounts
+        .sign_in(&email, &password, body.totp.as_deref(), from, body.as_guest)
+        .await?;
     Ok(Reply::ok(&tokens_view(&done.made)).done(&done))
 }
 

@@ -3,7 +3,9 @@
 use axum::extract::{Path, State};
 use holdfast_api_types::account::{TokensView, check_name, check_password};
 use holdfast_api_types::check::Check;
-use holdfast_api_types::organisation::{AcceptBody, InvitationBody, InvitationView, MemberView};
+use holdfast_api_types::organisation::{
+    AcceptBody, InvitationBody, InvitationView, MemberBody, MemberView,
+};
 use holdfast_api_types::page::{Page, Paging, of_ids};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::{InvitationId, UserId};
@@ -97,6 +99,21 @@ pub async fn members(
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
     Ok(Reply::ok(&state.list_members(partner.org, &paging)?))
+}
+
+/// Change a user's role or hotels
+///
+/// For owners. Other hotels count at once. Another role signs the user out everywhere.
+#[utoipa::path(patch, path = "/v1/partner/users/{id}", request_body = MemberBody,
+    responses((status = 200, body = MemberView)))]
+pub async fn change(
+    State(state): State<AppState>,
+    partner: Partner,
+    Id(id): Id<UserId>,
+    Json(body): Json<MemberBody>,
+) -> Result<Reply, Problem> {
+    let done = state.accounts.change_member(&partner.principal, id, &body).await?;
+    Ok(Reply::ok(&done.made).done(&done))
 }
 
 /// Remove a user

@@ -98,7 +98,15 @@ fn facts_of(operation: Operation, described: &Value, schemas: &Map<String, Value
     Facts {
         keyed: has_parameter(described, "Idempotency-Key"),
         shortened: has_parameter(described, "Prefer"),
-        download: matches!(operation, Operation::GetImportReport | Operation::GetReceipt),
+        download: matches!(
+            operation,
+            Operation::ListHotelBookings
+                | Operation::GetDailyReport
+                | Operation::GetPaceReport
+                | Operation::GetSummaryReport
+                | Operation::GetImportReport
+                | Operation::GetReceipt
+        ),
         spoken: SPOKEN.contains(&operation),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
         tagged: versioned || PUBLIC.contains(&operation),

@@ -151,7 +151,13 @@ fn of(operation: Operation) -> Option<Value> {
         CreateAgentKey => json!({"agent": "siam-travel", "name": "Booking site"}),
         CreateApiKey => json!({"name": "Channel manager", "scopes": ["ari:write"]}),
         TransferHotel => json!({"partner": "ptn_06f2k9d0c5xk7v8zq1m3n4p5r6"}),
-        ReturnChange => json!({"reason": "A name may not contain a price."}),
+        LookUpBooking => json!({"reference": "7K2M9Q4TXB", "email": email}),
+        UpdateMember => json!({"role": "front_desk", "hotels": [HOTEL]}),
+        BeginTotp => json!({"password": password}),
+        EnableTotp | DisableTotp => json!({"totp": "287082"}),
+        ReturnChange | ReturnHotel | TakeDownAddition => {
+            json!({"reason": "A name may not contain a price."})
+        }
         _ => return None,
     })
 }

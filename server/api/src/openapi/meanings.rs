@@ -11,7 +11,7 @@ use holdfast_api_types::cause::NoShowBody;
 use holdfast_api_types::change::ChangeBody;
 use holdfast_api_types::digest::first_128;
 use holdfast_api_types::hold::{ExtendBody, HoldBody};
-use holdfast_api_types::hotel::{HotelBody, meaning_of};
+use holdfast_api_types::hotel::HotelBody;
 use holdfast_api_types::import::UploadBody;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::moderation::ReturnBody;
@@ -35,8 +35,10 @@ use serde_json::{Value, json};
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[
     ("patch /v1/bookings/{id}", 0xfc9c_67ae_0ec0_7591),
+    ("post /v1/admin/additions/{id}/take-down", 0xce57_1d46_2a59_79be),
     ("post /v1/admin/agent-keys", 0xcf84_494e_ec3c_64eb),
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
+    ("post /v1/admin/hotels/{id}/return", 0xce57_1d46_2a59_79be),
     ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
     ("post /v1/bookings/{id}/no-show", 0x0a9a_4714_bdc5_9961),
@@ -74,7 +76,7 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         Some(encode(meaning))
     }
     match operation {
-        "post /v1/hotels" => bytes(&meaning_of(&read::<HotelBody>(example).check().unwrap())),
+        "post /v1/hotels" => bytes(&read::<HotelBody>(example).meaning().unwrap()),
         "post /v1/hotels/{id}/room-types" => {
             bytes(&read::<RoomTypeBody>(example).meaning().unwrap())
         }
@@ -111,12 +113,15 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         }
         "post /v1/partner" => bytes(&read::<PartnerBody>(example).check().unwrap()),
         "post /v1/admin/agent-keys" => bytes(&read::<AgentKeyBody>(example).check().unwrap()),
-        "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap()),
+        "post /v1/partner/api-keys" => bytes(&read::<ApiKeyBody>(example).check().unwrap().0),
         "post /v1/partner/invitations" => {
             bytes(&read::<InvitationBody>(example).check(Language::En).unwrap().meaning())
         }
         "post /v1/admin/changes/{id}/return" => {
             bytes(&read::<ReturnBody>(example).check().unwrap())
+        }
+        "post /v1/admin/hotels/{id}/return" | "post /v1/admin/additions/{id}/take-down" => {
+            bytes(&read::<ReturnBody>(example).reason().unwrap())
         }
         "post /v1/admin/hotels/{id}/transfer" => {
             bytes(&partner_id(&read::<TransferBody>(example).partner).unwrap())

@@ -38,6 +38,7 @@ impl Resource {
             "api-keys" | "agent-keys" => ("API key", "key", "api_key.not_found"),
             "imports" => ("import", "imp", "import.not_found"),
             "webhooks" => ("webhook", "whk", "webhook.not_found"),
+            "additions" => ("photo or room type", "(pho|rt)", "addition.not_found"),
             "changes" => ("change", "chg", "change.not_found"),
             other => panic!("add the resource `{other}` here"),
         };

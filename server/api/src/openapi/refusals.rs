@@ -162,7 +162,7 @@ const BLOCK: Codes = &[
     "state.conflict",
 ];
 /// Errors in a guest's data.
-const GUEST: Codes = &["email.invalid", "field.required", "phone.invalid"];
+const GUEST: Codes = &["email.invalid", "field.required", "field.time", "phone.invalid"];
 /// For requests that say who pays.
 const CAUSE: Codes = &["booking.state", "engine.upgrading", "payment.fee"];
 /// Errors in the body of a hold.
@@ -215,6 +215,10 @@ const PAYMENT: Codes = &[
 const RANGE: Codes = &["date.invalid", "date.order"];
 /// For operations that check a password.
 const PASSWORD: Codes = &["auth.disabled", "auth.invalid_credentials", "auth.locked"];
+/// Errors in a role and its hotels.
+const ASSIGNMENT: Codes =
+    &["engine.upgrading", "field.unexpected", "hotel.not_found", "list.length"];
+
 /// For operations that store or send a file.
 const FILES: Codes = &["import.capacity", "import.storage", "import.too_many"];
 const UPLOAD: Codes = &["upload.not_found", "upload.size"];
@@ -266,9 +270,29 @@ fn own(operation: Operation) -> &'static [Codes] {
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
         ReportNoShow => &[CAUSE, TEXT],
         CheckIn | CheckOut | ConfirmTransfer => &[&["booking.state"]],
-        ListHotelBookings => &[RANGE, &["instant.invalid", "text.too_long"]],
+        UndoDeskStep => &[&["booking.state", "engine.upgrading", "inventory.insufficient"]],
+        EraseGuest => &[&[
+            "booking.has_address",
+            "user.has_bookings",
+            "user.has_open_money",
+            "user.not_found",
+        ]],
+        FindBookings => &[&["text.too_long"]],
+        BeginVisit | ApproveAddition => &[&["engine.upgrading"]],
+        LookUpBooking => &[&["email.invalid", "engine.upgrading"]],
+        ReturnHotel => &[TEXT, &["engine.upgrading", "hotel.state"]],
+        TakeDownAddition => &[TEXT, &["engine.upgrading"]],
+        BeginTotp => &[PASSWORD, &["auth.totp_state", "user.not_found", "user.unverified"]],
+        EnableTotp => &[&["auth.totp_invalid", "auth.totp_state", "user.not_found"]],
+        DisableTotp => &[&["auth.too_often", "auth.totp_invalid", "user.not_found"]],
+        UpdateMember => &[ASSIGNMENT, &["partner.last_owner"]],
+        ListHotelBookings => {
+            &[RANGE, &["instant.invalid", "ari.too_many_streams", "text.too_long"]]
+        }
         GetRatePlanHistory => &[RANGE, &["instant.invalid"]],
-        GetDailyReport | GetPaceReport | GetSummaryReport => &[RANGE, &["instant.invalid"]],
+        GetDailyReport | GetPaceReport | GetSummaryReport => {
+            &[RANGE, &["instant.invalid", "ari.too_many_streams"]]
+        }
 
         RecordPayment | RecordRefund => &[&["booking.state", "payment.amount"]],
         GrantRefund | WriteOff => &[TEXT, &["booking.state", "engine.upgrading", "payment.amount"]],
@@ -288,7 +312,9 @@ fn own(operation: Operation) -> &'static [Codes] {
         VoidReceipt => &[&["receipt.limit"]],
         SetSeller | ReturnChange => &[TEXT],
 
-        CreateHotel | UpdateHotel => &[HOTEL, TEXT],
+        CreateHotel | UpdateHotel => {
+            &[HOTEL, TEXT, &["email.invalid", "engine.upgrading", "phone.invalid"]]
+        }
         ListAllHotels => &[&["partner.not_found", "text.too_long"]],
         SubmitHotel | SuspendHotel => &[HOTEL_STATE],
         ApproveHotel => &[HOTEL_STATE, &["partner.state", "precondition.failed"]],
@@ -343,7 +369,10 @@ fn own(operation: Operation) -> &'static [Codes] {
         SendUpload => &[FILES, UPLOAD],
 
         Register => &[TEXT, &["auth.email_taken", "auth.too_often", "email.invalid"]],
-        SignIn => &[PASSWORD, &["email.invalid"]],
+        SignIn => &[
+            PASSWORD,
+            &["auth.too_often", "auth.totp_invalid", "auth.totp_required", "email.invalid"],
+        ],
         RefreshTokens => &[&["auth.refresh_reused", "auth.revoked", "auth.too_often"]],
         SignOut => &[&["session.not_found"]],
         ChangePassword => &[PASSWORD, TEXT, &["user.not_found"]],
@@ -362,14 +391,15 @@ fn own(operation: Operation) -> &'static [Codes] {
         ListPartners => &[&["text.too_long"]],
         GetPartner => &[&["partner.not_found"]],
         RemoveMember => &[&["partner.last_owner"]],
-        CreateInvitation => &[&["email.invalid", "auth.too_often"]],
+        CreateInvitation => &[ASSIGNMENT, &["email.invalid", "auth.too_often"]],
         AcceptInvitation => &[
             PASSWORD,
             TEXT,
+            &["auth.totp_required"],
             &["auth.email_taken", "field.required", "invitation.not_found", "user.has_role"],
         ],
         CreateAgentKey => &[TEXT, &["engine.upgrading", "instant.invalid"]],
-        CreateApiKey => &[TEXT, &["instant.invalid", "list.length"]],
+        CreateApiKey => &[ASSIGNMENT, TEXT, &["instant.invalid", "list.length"]],
         ListUsers => &[&["email.invalid", "partner.not_found"]],
 
         ListEvents => &[&["events.gone", "events.too_many", "hotel.not_found", "word.unknown"]],

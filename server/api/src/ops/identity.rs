@@ -38,6 +38,7 @@ pub fn router() -> Router<AppState> {
         .route("/v1/ops/users/{id}/lock", post(set_locked::<true>))
         .route("/v1/ops/users/{id}/unlock", post(set_locked::<false>))
         .route("/v1/ops/users/{id}/role", put(set_role))
+        .route("/v1/ops/users/{id}/totp", delete(reset_totp))
         .route("/v1/ops/erasures", post(erase))
         .route("/v1/ops/partners", get(organisations))
         .route("/v1/ops/partners/{id}/approve", post(approve))
@@ -58,7 +59,7 @@ struct NewRole {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct NewErasure {
-    /// An id or an e-mail address.
+    /// An id, an e-mail address or a booking's reference.
     user: String,
     force: bool,
 }
@@ -93,7 +94,13 @@ async fn set_locked<const LOCKED: bool>(
     Id(id): Id<UserId>,
 ) -> Answer {
     state.app.catch_up().await?;
-    Ok(accounts::shown(&state.accounts.set_locked(id, LOCKED).await?.made))
+    let done = state.accounts.set_locked(&Principal::operator(), id, LOCKED, None).await?;
+    Ok(accounts::shown(&done.made))
+}
+
+async fn reset_totp(State(state): State<AppState>, Id(id): Id<UserId>) -> Answer {
+    state.app.catch_up().await?;
+    Ok(accounts::shown(&state.accounts.reset_totp(id).await?.made))
 }
 
 async fn set_role(
@@ -120,8 +127,9 @@ async fn erase(State(state): State<AppState>, Json(new): Json<NewErasure>) -> An
         Ok(id) => Named::User(id),
         Err(_) if new.user.contains('@') => Named::Address(&new.user),
         Err(_) => {
-            let detail = "must be a user's id or an e-mail address";
-            return Err(Problem::field("/user", "field.invalid", detail));
+            let detail = "must be a user's id, an e-mail address or a booking's reference";
+            let booking = state.privacy.booking_by_reference(&new.user).await?;
+            Named::Booking(booking.ok_or_else(|| Problem::field("/user", "field.invalid", detail))?)
         }
     };
     let erased = match state.privacy.erase(&Principal::operator(), named, new.force).await {

@@ -49,6 +49,8 @@ pub enum UserCall {
     Lock(UserArg),
     /// Let a user sign in again, also after too many wrong passwords
     Unlock(UserArg),
+    /// Turn off the second factor of a user who has lost it
+    ResetTotp(UserArg),
     /// Give a user another role; this is how the first admin is made
     Role {
         #[command(flatten)]
@@ -61,7 +63,7 @@ pub enum UserCall {
         partner: Option<PartnerId>,
     },
     /// Erase a person for good: the account, and their data in bookings. An address also names a
-    /// guest without an account
+    /// guest without an account, and a booking's reference names one without an address
     Erase {
         #[command(flatten)]
         user: UserArg,
@@ -180,6 +182,7 @@ async fn user(client: &Client, call: UserCall) -> anyhow::Result<Value> {
         UserCall::Show(user) => Request::get(user.path(client).await?),
         UserCall::Lock(user) => Request::post(user.path(client).await? + "/lock"),
         UserCall::Unlock(user) => Request::post(user.path(client).await? + "/unlock"),
+        UserCall::ResetTotp(user) => Request::delete(user.path(client).await? + "/totp"),
         UserCall::Erase { user, force } => {
             Request::post("/v1/ops/erasures").json(&json!({"user": user.user, "force": force}))
         }

@@ -1,9 +1,9 @@
-//! Operations for admins: list hotels, approve, suspend, transfer.
+//! Operations for admins: list hotels, approve, return, suspend, transfer.
 
 use axum::extract::State;
 use holdfast_api_types::hotel::{HotelFilter, HotelView, Status};
 use holdfast_api_types::language::Language;
-use holdfast_api_types::moderation::ApprovalBody;
+use holdfast_api_types::moderation::{ApprovalBody, ReturnBody};
 use holdfast_api_types::organisation::{TransferBody, partner_id};
 use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_api_types::problem::Problem;
@@ -92,6 +92,26 @@ pub async fn approve(
     let caller = state.on_behalf_of(&principal);
     let approved = caller.set_hotel_status(id, version, HotelStatus::Live, Some(key)).await?;
     Ok(resource(&state, &approved.made).changed(&approved))
+}
+
+/// Return a new hotel
+///
+/// A pending hotel becomes a draft again. Its partner reads the reason in `return_reason` and in a
+/// mail, and can submit it again.
+#[utoipa::path(post, path = "/v1/admin/hotels/{id}/return", request_body = ReturnBody,
+    params(("Idempotency-Key" = String, Header)),
+    responses((status = 200, body = HotelView)))]
+pub async fn send_back(
+    State(state): State<AppState>,
+    Admin(principal): Admin,
+    Id(id): Id<HotelId>,
+    key: IdempotencyKey,
+    Json(body): Json<ReturnBody>,
+) -> Result<Reply, Problem> {
+    let reason = body.reason()?;
+    let key = key.bind(state.sealer(), &principal, &reason);
+    let returned = state.on_behalf_of(&principal).return_hotel(id, &reason, key).await?;
+    Ok(resource(&state, &returned.made).changed(&returned))
 }
 
 /// Suspend a hotel

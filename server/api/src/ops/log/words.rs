@@ -56,6 +56,7 @@ pub fn of(verb: &Verb, reader: &Reader) -> String {
         Verb::Confirm(it) => format!("book {} as {}", it.hold, it.booking),
         Verb::Modify(it) => format!("change {}", it.booking),
         Verb::Cancel(it) => format!("cancel {}", it.booking),
+        Verb::Undo(it) => format!("undo the last step of {}", it.booking),
         Verb::Decide(it) => {
             let act = match &it.act {
                 Act::Cancel(act) => format!("cancel {}", act.booking),
@@ -139,6 +140,11 @@ impl Words<'_> {
                 format!("import: apply all staged lines or none to {}", self.hotel(it.hotel))
             }
             Along::Pay(pay) => payment(pay),
+            Along::AddHotel(it) => format!("add hotel {}", it.id),
+            Along::Withhold(it) => {
+                let verb = if it.reason.is_some() { "withhold" } else { "offer" };
+                format!("{verb} room type {}", self.room(it.room_type))
+            }
             Along::AddRoomType(it) => {
                 format!("add room type {} to {}", it.id, self.hotel(it.hotel))
             }

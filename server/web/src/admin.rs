@@ -3,7 +3,9 @@
 //! Partners' promotions are here too, because admins and partners share their pages. **Invariant:**
 //! nothing that only an operator may do can be done here.
 
+mod additions;
 mod audit;
+mod bookings;
 mod fx;
 mod health;
 mod hotel;
@@ -23,8 +25,12 @@ pub fn router() -> Router {
         .route("/admin", get(overview::page))
         .route("/admin/hotels", get(hotels::page))
         .route("/admin/users", get(users::page))
+        .route("/admin/users/{id}/lock", post(users::set_locked::<true>))
+        .route("/admin/users/{id}/unlock", post(users::set_locked::<false>))
+        .route("/admin/bookings", get(bookings::page))
         .route("/admin/audit", get(audit::page))
         .merge(hotel::router())
+        .merge(additions::router())
         .merge(partners::router())
         .merge(promotions::router())
         .merge(taxes::router())

@@ -10,7 +10,7 @@ use axum::extract::FromRequestParts;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use holdfast_api_types::language::{Language, Message};
-use holdfast_api_types::principal::{Credential, Principal, Role};
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::codec::encode;
 use holdfast_engine::ids::HoldId;
 use holdfast_http::pages::{self, Rendered, parse_query};
@@ -44,6 +44,10 @@ pub struct PageRequest {
     pub state: AppState,
     pub language: Language,
     pub user: Option<User>,
+    /// Who has booked in this browser without an account.
+    pub(crate) visitor: Option<Principal>,
+    /// Who has opened a booking here by its mailed link.
+    pub(crate) linked: Option<Principal>,
     /// The message about the last action.
     pub notice: Option<String>,
     /// The scheme and host of this site, for absolute links.
@@ -147,8 +151,11 @@ impl PageContext {
             let scheme = if site.jar.is_secure { "https" } else { "http" };
             format!("{scheme}://{}", host.unwrap_or("localhost"))
         });
+        let guest = |name| site.state.accounts.verify_visitor(cookie(name)?).ok();
         Self(Arc::new(PageRequest {
             state: site.state.clone(),
+            visitor: guest(Cookie::Visitor),
+            linked: guest(Cookie::Booking),
             language: Language::choose(language, headers),
             user,
             notice,
@@ -171,14 +178,10 @@ impl PageContext {
         self.admit(operation, self.user.as_ref().map(|user| Arc::clone(&user.principal))).await
     }
 
-    /// The same for a user's own stays, where partners' users and admins are guests too.
-    pub async fn may_as_guest(&self, operation: Operation) -> Result<Arc<Principal>, Problem> {
-        let guest = self.user.as_ref().map(|User { principal, .. }| {
-            let session = principal.session().map(|id| Credential::Session { id, is_owner: false });
-            let credential = session.unwrap_or_default();
-            Principal { role: Role::Guest, org: None, credential, ..Principal::clone(principal) }
-        });
-        self.admit(operation, guest.map(Arc::new)).await
+    /// Whether a page should offer the user what `operation` does.
+    pub fn can(&self, operation: Operation) -> bool {
+        let caller = self.user.as_ref().map(|user| &*user.principal);
+        operation.check(&self.state, caller, self.uses_issuer()).is_ok()
     }
 
     /// The same for an operation that needs no user, such as signing in.
@@ -186,7 +189,7 @@ impl PageContext {
         pages::admit(operation, None, &self.state).await
     }
 
-    async fn admit(
+    pub(crate) async fn admit(
         &self,
         operation: Operation,
         caller: Option<Arc<Principal>>,
@@ -307,6 +310,12 @@ impl PageContext {
     /// Makes a reply remove the session's cookie, and its pages from the browser's history.
     pub fn signed_out(&self, mut reply: Response) -> Response {
         self.site.jar.remove(reply.headers_mut(), Cookie::Session);
+        if self.is_visiting() {
+            // An old form of this browser would begin the same visit again.
+            for cookie in [Cookie::Visitor, Cookie::Booking, Cookie::Browser] {
+                self.site.jar.remove(reply.headers_mut(), cookie);
+            }
+        }
         reply.headers_mut().insert("clear-site-data", HeaderValue::from_static("\"cache\""));
         reply
     }

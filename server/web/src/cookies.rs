@@ -15,6 +15,10 @@ pub enum Cookie {
     Written,
     /// The id of the hold that this browser has seen last.
     Held,
+    /// The token of a guest without an account.
+    Visitor,
+    /// The mailed token of the booking that this browser has opened last.
+    Booking,
     /// The parts of an encrypted session of the external issuer.
     Tokens1,
     Tokens2,
@@ -39,6 +43,8 @@ impl Cookie {
             Self::Notice => "notice",
             Self::Written => "written",
             Self::Held => "held",
+            Self::Visitor => "visitor",
+            Self::Booking => "booking",
             Self::Tokens1 => "tokens1",
             Self::Tokens2 => "tokens2",
             Self::Tokens3 => "tokens3",

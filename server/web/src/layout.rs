@@ -102,15 +102,26 @@ impl PageContext {
         self.user.as_ref().is_some_and(|user| match user.principal.credential {
             Credential::Session { is_owner, .. } => is_owner,
             Credential::Token => user.principal.role == Role::Partner,
-            Credential::ApiKey(_) => false,
+            _ => false,
         })
+    }
+
+    /// Whether this page is in the portal. Guests and hotels have some forms in common.
+    pub fn is_portal(&self) -> bool {
+        self.path().starts_with("/partner/")
+    }
+
+    /// Whether the user is a clerk or a viewer.
+    pub fn is_limited(&self) -> bool {
+        self.user.as_ref().is_some_and(|user| user.principal.assignment.is_some())
     }
 
     pub(crate) fn main_links(&self) -> Vec<Link> {
         let own = [("/bookings", self.t("My bookings")), ("/profile", self.t("Profile"))];
         let work = match self.role() {
             None | Some(Role::Agent) => {
-                return self.links("", [("/partner", self.t("For hotels"))]);
+                let bookings = own.into_iter().take(usize::from(self.is_visiting()));
+                return self.links("", bookings.chain([("/partner", self.t("For hotels"))]));
             }
             Some(Role::Guest) => ("/partner", self.t("For hotels")),
             Some(Role::Partner) => ("/partner", self.t("Hotel portal")),
@@ -132,7 +143,7 @@ impl PageContext {
     }
 
     pub fn partner_links(&self) -> Vec<Link> {
-        if self.role() != Some(Role::Partner) {
+        if !self.can(Operation::ListMembers) {
             return Vec::new();
         }
         let all = [
@@ -148,21 +159,24 @@ impl PageContext {
     }
 
     pub fn hotel_links(&self, hotel: impl Display) -> Vec<Link> {
-        self.links(
-            &format!("/partner/hotels/{hotel}"),
-            [
-                ("", self.t("Overview")),
-                ("/desk", self.t("Today")),
-                ("/calendar", self.t("Calendar")),
-                ("/bookings", self.t("Bookings")),
-                ("/reports", self.t("Reports")),
-                ("/rooms", self.t("Rooms and rates")),
-                ("/photos", self.t("Photos")),
-                ("/blocks", self.t("Group blocks")),
-                ("/waitlist", self.t("Waitlist")),
-                ("/import", self.t("Import")),
-            ],
-        )
+        let manages = !self.is_limited();
+        let all = [
+            ("", self.t("Overview"), manages),
+            ("/desk", self.t("Today"), true),
+            ("/lists", self.t("Lists"), true),
+            ("/calendar", self.t("Calendar"), true),
+            ("/bookings", self.t("Bookings"), true),
+            ("/reports", self.t("Reports"), self.can(Operation::GetSummaryReport)),
+            ("/rooms", self.t("Rooms and rates"), manages),
+            ("/photos", self.t("Photos"), manages),
+            ("/blocks", self.t("Group blocks"), manages),
+            ("/waitlist", self.t("Waitlist"), manages),
+            ("/import", self.t("Import"), manages),
+        ];
+        let offered = all
+            .into_iter()
+            .filter_map(|(path, label, is_offered)| is_offered.then_some((path, label)));
+        self.links(&format!("/partner/hotels/{hotel}"), offered)
     }
 
     pub fn admin_links(&self) -> Vec<Link> {
@@ -171,6 +185,8 @@ impl PageContext {
             [
                 ("", self.t("Overview")),
                 ("/hotels", self.t("Hotels")),
+                ("/additions", self.t("Photos and rooms")),
+                ("/bookings", self.t("Bookings")),
                 ("/partners", self.t("Partners")),
                 ("/users", self.t("Users")),
                 ("/promotions", self.t("Promotions")),

@@ -8,7 +8,7 @@ use holdfast_api_types::cause::draft::{CauseDraft, StatedAmount};
 use holdfast_api_types::payment::{PaymentStatus, PaymentStep, PaymentView};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::receipt::{Kind, ReceiptView};
-use holdfast_engine::booking::{Settlement, Status};
+use holdfast_engine::booking::{AT_HOTEL, Settlement, Status};
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
 
@@ -73,6 +73,12 @@ pub fn step_name(ctx: &PageContext, kind: &str, is_by_hand: bool) -> &'static st
 pub fn payment_status(ctx: &PageContext, payment: &PaymentView) -> String {
     if payment.status == PaymentStatus::Captured && payment.owed_by_guest.amount > 0 {
         return ctx.t("Partly paid").to_owned();
+    }
+    if payment.method == AT_HOTEL
+        && payment.status == PaymentStatus::NotRequired
+        && payment.owed_by_guest.amount > 0
+    {
+        return ctx.t("To pay at the hotel").to_owned();
     }
     ctx.status("payment", payment.status)
 }

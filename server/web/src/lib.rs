@@ -6,6 +6,7 @@
 
 mod admin;
 pub mod assets;
+mod contact;
 pub mod context;
 mod cookies;
 mod features;
@@ -25,6 +26,7 @@ pub mod prelude;
 pub mod settings;
 mod sign_in;
 mod upload;
+mod visitor;
 pub mod words;
 
 use std::sync::Arc;

@@ -93,3 +93,9 @@ pub const HEALTH_BACKUP_AGE_S_MAX: u64 = 300;
 pub const HEALTH_MIRROR_LAG_S_MAX: u64 = 60;
 /// How long a mail may wait before the health page warns, in seconds.
 pub const HEALTH_MAIL_WAIT_S_MAX: u64 = 900;
+
+/// A visitor whose session has less than three hours left renews it to reserve; in seconds.
+pub const VISIT_S_LEFT_MIN: u64 = 3 * 3_600;
+
+/// Lines of a form in which a guest or a clerk combines different rooms.
+pub const COMBINED_LINES: usize = 4;

@@ -5,6 +5,7 @@ mod issuer;
 use holdfast_api_types::account::{Password, RegisterBody, check_email};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::principal::Role;
+use holdfast_engine::ids::BookingId;
 use holdfast_http::pages::ClientNetwork;
 use holdfast_marketplace::accounts::oidc::sign_in::CALLBACK_PATH;
 use holdfast_marketplace::accounts::sessions::SignedIn;
@@ -40,6 +41,19 @@ async fn page(ctx: PageContext, headers: HeaderMap, is_new: bool) -> Answer {
 }
 
 impl Page<'_> {
+    /// Whether the account has turned out to have a second factor.
+    fn asks_for_code(&self) -> bool {
+        let has_typed = self.ctx.refused_form().is_some_and(|form| form.flag("/totp"));
+        has_typed || self.ctx.problem().is_some_and(|it| it.code == "auth.totp_required")
+    }
+
+    /// Where somebody without an account gets to the booking that they have asked for.
+    fn lookup(&self) -> Option<String> {
+        let id = self.next.strip_prefix("/bookings")?.split(['/', '?']).nth(1);
+        let reference = id.and_then(|id| id.parse().ok()).map(BookingId::reference);
+        Some(format!("/bookings/find?reference={}", reference.unwrap_or_default()))
+    }
+
     /// The other of the two pages.
     fn other(&self) -> String {
         let path = if self.is_new { "/login" } else { "/register" };
@@ -55,7 +69,12 @@ async fn sign_in(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: For
     ctx.may_anyone(Operation::SignIn).await?;
     let email = Check::one(|check| check_email(form.text("/email"), check))?;
     let password = Password::new(form.raw("/password"));
-    let session = ctx.state.accounts.sign_in(&email, &password, from, false).await?.made;
+    let session = ctx
+        .state
+        .accounts
+        .sign_in(&email, &password, form.optional("/totp"), from, false)
+        .await?
+        .made;
     Ok(ctx.signed_in(&session, ctx.see(next(&form, &session))?))
 }
 

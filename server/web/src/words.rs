@@ -10,7 +10,9 @@ use holdfast_api_types::instant;
 use holdfast_api_types::language::states::label;
 use holdfast_api_types::language::{Language, buddhist_year};
 use holdfast_api_types::limits::PASSWORD_CHARS_MIN;
+use holdfast_api_types::moderation::Review;
 use holdfast_api_types::money::Money;
+use holdfast_api_types::organisation::Rank;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::zone::{self, Zone};
@@ -123,6 +125,39 @@ impl PageContext {
         self.plural(number, self.t("{0} child"), self.t("{0} children"))
     }
 
+    /// The name of the hotel with this id; empty for none.
+    pub fn hotel_name(&self, id: &str) -> String {
+        let hotel = id.parse().ok().and_then(|id| self.state.reader().hotel_by_id(id));
+        hotel.map(|it| self.name(&it.draft.name).to_owned()).unwrap_or_default()
+    }
+
+    pub fn rank(&self, rank: impl Borrow<Rank>) -> &'static str {
+        match rank.borrow() {
+            Rank::Owner => self.t("Owner"),
+            Rank::Staff => self.t("Staff"),
+            Rank::FrontDesk => self.t("Front desk"),
+            Rank::Viewer => self.t("Viewer"),
+        }
+    }
+
+    /// What admins make of a photo or a room type, in a sentence.
+    pub fn review(&self, review: &Review) -> String {
+        match review {
+            Review { reason: Some(reason), waiting: false, .. } => {
+                self.t("Taken down: {0}").with(reason)
+            }
+            Review { reason: Some(reason), .. } => {
+                self.t("Corrected, and awaits approval. It was taken down: {0}").with(reason)
+            }
+            Review { withheld: true, .. } => {
+                self.t("Guests see it once the marketplace has approved it.").to_owned()
+            }
+            Review { .. } => {
+                self.t("Guests see it. The marketplace has not reviewed it yet.").to_owned()
+            }
+        }
+    }
+
     pub fn password_hint(&self) -> String {
         self.t("At least {0} characters.").with(PASSWORD_CHARS_MIN)
     }
@@ -138,8 +173,7 @@ impl PageContext {
 
     /// `1234.50`: minor units as the value of a field.
     pub fn major(&self, minor: impl Borrow<i64>, currency: impl Borrow<Currency>) -> String {
-        let text = iso4217::text(Amount(*minor.borrow()), *currency.borrow());
-        text.split(' ').next().unwrap_or_default().replace(',', "")
+        iso4217::decimal(Amount(*minor.borrow()), *currency.borrow())
     }
 
     /// `Tue 13 Apr 2027`, from anything that displays as `2027-04-13`, with or without a time.
@@ -169,9 +203,11 @@ impl PageContext {
         self.language.weekday(*number.borrow())
     }
 
-    /// `Tue 13 Apr – Thu 15 Apr 2027`.
+    /// `Tue 13 Apr – Thu 15 Apr 2027`, or with both years if they differ.
     pub fn stay(&self, check_in: impl Display, check_out: impl Display) -> String {
-        format!("{} – {}", self.day(check_in), self.date(check_out))
+        let is_one_year = check_in.to_string().get(..4) == check_out.to_string().get(..4);
+        let first = if is_one_year { self.day(check_in) } else { self.date(check_in) };
+        format!("{first} – {}", self.date(check_out))
     }
 
     /// `Tue 13 Apr 2027, 14:00`, from RFC 3339: the clock at that offset, which is named if it is UTC.

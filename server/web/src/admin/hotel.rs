@@ -40,6 +40,7 @@ pub fn router() -> Router {
     Router::new()
         .route("/admin/hotels/{id}", get(page))
         .route("/admin/hotels/{id}/approve", post(approve))
+        .route("/admin/hotels/{id}/return", post(return_hotel))
         .route("/admin/hotels/{id}/suspend", post(suspend))
         .route("/admin/changes/{id}/approve", post(approve_change))
         .route("/admin/changes/{id}/return", post(return_change))
@@ -99,6 +100,13 @@ async fn approve(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
         by.set_hotel_status(id, version, HotelStatus::Live, key).await?;
     }
     ctx.done(form.page(), ctx.t("The hotel is approved and on sale."))
+}
+
+async fn return_hotel(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::ReturnHotel).await?;
+    let reason = ReturnBody { reason: form.text("/reason").to_owned() }.reason()?;
+    ctx.state.on_behalf_of(&caller).return_hotel(id, &reason, form.key(&caller, &reason)?).await?;
+    ctx.done(form.page(), ctx.t("The hotel is returned to the partner, with your reason."))
 }
 
 async fn suspend(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {

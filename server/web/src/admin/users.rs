@@ -1,9 +1,8 @@
-//! Finding users. Locks and roles are for operators, so the page only shows them.
+//! Finding and locking users. Roles are for operators, so the page only shows them.
 
 use holdfast_api_types::account::UsersQuery;
-use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::page::Page as List;
-use holdfast_engine::ids::PartnerId;
+use holdfast_engine::ids::{PartnerId, UserId};
 use holdfast_marketplace::accounts::users::{Account, Affiliation};
 
 use super::labels;
@@ -38,17 +37,40 @@ pub async fn page(ctx: PageContext) -> Answer {
     ctx.render(&Page { ctx: &ctx, list, partner: partner.map(|id| labels::partner_name(&ctx, id)) })
 }
 
+pub async fn set_locked<const LOCKED: bool>(
+    ctx: PageContext,
+    Id(id): Id<UserId>,
+    form: Form,
+) -> Answer {
+    let caller = ctx.may(if LOCKED { Operation::LockUser } else { Operation::UnlockUser }).await?;
+    ctx.state.accounts.set_locked(&caller, id, LOCKED, Some(form.key(&caller, &())?)).await?;
+    ctx.done(
+        form.page(),
+        if LOCKED {
+            ctx.t("The user is locked and signed out.")
+        } else {
+            ctx.t("The user can sign in again.")
+        },
+    )
+}
+
 fn found(ctx: &PageContext) -> Result<List<Row>, Problem> {
     let filter = ctx.query::<UsersQuery>(&["email", "role", "partner_id"])?.check()?;
     Ok(ctx.state.list_users(&filter, &ctx.query(&["cursor"])?)?.map(|account| {
         let affiliation = account.user.affiliation;
         let role = match affiliation {
             Affiliation::Guest => ctx.t("Guest"),
-            Affiliation::Member(_, Rank::Owner) => ctx.t("Owner"),
-            Affiliation::Member(_, Rank::Staff) => ctx.t("Staff"),
+            Affiliation::Member(_, rank) => ctx.rank(rank),
             Affiliation::Admin => ctx.t("Admin"),
         };
         let partner = affiliation.partner().map(|id| (id, labels::partner_name(ctx, id)));
         Row { role, partner, since: ctx.date(in_thailand(account.user.created_ms)), account }
     }))
+}
+
+impl Row {
+    fn lock_action(&self) -> String {
+        let user = &self.account.user;
+        format!("/admin/users/{}/{}", user.id, if user.is_locked { "unlock" } else { "lock" })
+    }
 }

@@ -1,6 +1,8 @@
-//! What waits for an admin's decision: new hotels, changes of listings, and new partners.
+//! What waits for an admin's decision: new hotels, changes and additions, and new partners.
 
 use holdfast_api_types::organisation::Status;
+use holdfast_api_types::page::Paging;
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 
 use super::labels::partner_name;
@@ -25,9 +27,10 @@ pub struct Item {
 
 /// The queues that are not empty.
 pub async fn queues(ctx: &PageContext, with_partners: bool) -> Result<Vec<Queue>, Problem> {
+    let caller = ctx.may(Operation::ListAdditions).await?;
     let owned = ctx.clone();
     let read = async move {
-        let all = [hotels(&owned), changes(&owned)].into_iter();
+        let all = [hotels(&owned), changes(&owned), additions(&owned, &caller)?].into_iter();
         let all = all.chain(with_partners.then(|| partners(&owned)));
         Ok(all.filter(|queue| queue.total > 0).collect())
     };
@@ -55,6 +58,21 @@ fn changes(ctx: &PageContext) -> Queue {
         all: "/admin/hotels?status=changed",
         items: hotels.map(|hotel| item(ctx, &hotel)).collect(),
     }
+}
+
+fn additions(ctx: &PageContext, caller: &Principal) -> Result<Queue, Problem> {
+    let paging = Paging { limit: Some(CONSOLE_SHORT_LIST_MAX), ..Paging::default() };
+    let items = ctx.state.additions_waiting(caller, &paging)?.items.into_iter().map(|it| Item {
+        name: ctx.hotel_name(&it.hotel_id),
+        note: ctx.name(&it.name).to_owned(),
+        href: format!("/admin/additions#{}", it.id),
+    });
+    Ok(Queue {
+        kind: ctx.t("New photo or room type"),
+        total: ctx.state.count_additions_waiting(),
+        all: "/admin/additions",
+        items: items.collect(),
+    })
 }
 
 fn partners(ctx: &PageContext) -> Queue {

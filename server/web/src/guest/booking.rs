@@ -5,16 +5,20 @@
 
 mod bookings;
 mod cancel;
-mod change;
+pub mod change;
 mod codes;
+pub mod guest_fields;
 mod hold;
+pub mod line_fields;
+mod lookup;
 mod pay;
 mod profile;
 pub mod receipts;
 mod reserve;
 mod searches;
-mod stay_fields;
-mod summary;
+pub mod stay_fields;
+pub mod summary;
+mod totp;
 pub mod unsubscribe;
 mod waitlist;
 
@@ -44,4 +48,6 @@ pub fn router() -> Router {
         .route(unsubscribe::PATH, get(unsubscribe::page).post(unsubscribe::stop))
         .merge(profile::router())
         .merge(codes::router())
+        .merge(lookup::router())
+        .merge(totp::router())
 }

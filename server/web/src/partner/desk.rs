@@ -8,6 +8,7 @@ mod booking;
 mod bookings;
 mod history;
 mod keys;
+mod lists;
 mod money;
 mod reports;
 mod secret;
@@ -16,6 +17,7 @@ mod table;
 mod today;
 mod users;
 mod waitlist;
+mod walk_in;
 mod webhooks;
 
 use std::str::FromStr;
@@ -23,8 +25,10 @@ use std::sync::Arc;
 
 use axum::extract::Path;
 use holdfast_api_types::principal::Principal;
+use holdfast_api_types::sheet::Format;
 use holdfast_engine::catalogue::Hotel;
 
+use crate::guest::booking::change;
 use crate::prelude::*;
 
 pub fn router() -> Router {
@@ -33,6 +37,10 @@ pub fn router() -> Router {
         .route("/partner/hotels/{id}/desk", get(today::page))
         .route("/partner/hotels/{id}/bookings", get(bookings::page))
         .route("/partner/hotels/{id}/bookings/{booking}", get(booking::page))
+        .route("/partner/hotels/{id}/bookings/new", get(walk_in::page).post(walk_in::book))
+        .route("/partner/hotels/{id}/lists", get(lists::page))
+        .route("/partner/bookings/{id}/change", get(change::page).post(change::stay))
+        .route("/partner/bookings/{id}/guest", get(change::guest_page).post(change::guest))
         .route("/partner/receipts/{id}/pdf", get(booking::receipt))
         .merge(actions::router())
         .merge(money::router())
@@ -51,6 +59,11 @@ fn in_hotel<T: FromStr>(
 ) -> Result<(Arc<Hotel>, T), Problem> {
     let (hotel, id) = hotel.parse().ok().zip(id.parse().ok()).ok_or_else(no_page)?;
     Ok((ctx.state.on_behalf_of(caller).own_hotel(hotel)?, id))
+}
+
+/// The kind of file that the query asks for instead of the page.
+fn file_format(ctx: &PageContext) -> Option<Format> {
+    serde_json::from_value(json!(ctx.param("format"))).ok()
 }
 
 fn no_page() -> Problem {

@@ -35,6 +35,8 @@ struct Page<'a> {
     policy: Vec<String>,
     /// Whether the guest has just booked it.
     is_new: bool,
+    /// If not, a link has opened the booking of an account, a hotel or an agent.
+    is_own: bool,
     may_change: bool,
     may_cancel: bool,
 }
@@ -55,8 +57,14 @@ struct TransferPage<'a> {
 pub async fn list(ctx: PageContext) -> Answer {
     let caller = ctx.may_as_guest(Operation::ListBookings).await?;
     let before = ctx.param("before").and_then(|it| it.parse().ok());
-    let (bookings, older) =
+    let (mut bookings, older) =
         ctx.state.on_behalf_of(&caller).own_bookings(before, OWN_BOOKINGS_PER_PAGE);
+    for other in ctx.guests().skip(1).filter(|_| before.is_none()) {
+        let (mut more, _) =
+            ctx.state.on_behalf_of(&other).own_bookings(None, OWN_BOOKINGS_PER_PAGE);
+        more.retain(|it| bookings.iter().all(|known| known.id != it.id));
+        bookings.splice(..0, more);
+    }
     let mut items = Vec::new();
     for booking in bookings {
         let summary = Summary::of_booking(&ctx, &booking)?;
@@ -83,6 +91,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
         });
     }
     let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let is_own = caller.may_touch(found.booking.principal, &found.hotel);
     let costs = ledger::cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
     ctx.render(&Page {
         ctx: &ctx,
@@ -91,7 +100,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
         receipts: Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?,
         policy: policy(&ctx, &booking.policy),
         is_new: ctx.param("new").is_some() && booking.status == BookingStatus::Confirmed,
-        may_change: found.is_active(),
+        is_own,
+        may_change: is_own && found.is_active(),
         may_cancel: !found.archived && matches!(costs, Ok(Some(_))),
     })
 }
@@ -174,6 +184,6 @@ impl Page<'_> {
                 payment.captured.amount.saturating_sub(returned)
             }
         };
-        paid > stated
+        self.is_own && paid > stated
     }
 }

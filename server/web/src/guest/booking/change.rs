@@ -1,10 +1,13 @@
 //! Changing a booking: other dates or rooms, with the difference shown first, and the guest's details.
 //!
+//! Guests and the front desk have the same pages, each under their own addresses.
 //! The preview is the page's query, so it changes nothing and can be reloaded.
 
+use std::sync::Arc;
+
 use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::change::{ChangeBody, ChangeDraft};
-use holdfast_api_types::hold::LineView;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Night;
@@ -15,7 +18,9 @@ use holdfast_marketplace::bookings::Visible;
 use holdfast_marketplace::bookings::change::Change;
 use holdfast_marketplace::bookings::view::show_booking;
 
-use super::stay_fields::{StayFields, ages};
+use super::guest_fields::{GuestFields, with_guest};
+use super::line_fields::LineFields;
+use super::stay_fields::StayFields;
 use super::summary::{Facts, Summary, plainly, policy, refusal};
 use crate::ledger::expected_fee;
 use crate::prelude::*;
@@ -26,8 +31,8 @@ struct Page<'a> {
     ctx: &'a PageContext,
     booking: &'a BookingView,
     summary: Summary<'a>,
-    /// Every rate plan of the hotel: its id, and its name with that of its room type.
-    plans: Vec<(String, String)>,
+    choice: LineFields,
+    back: String,
     preview: Option<Preview<'a>>,
 }
 
@@ -37,6 +42,8 @@ struct GuestPage<'a> {
     ctx: &'a PageContext,
     booking: &'a BookingView,
     summary: Summary<'a>,
+    who: GuestFields,
+    back: String,
 }
 
 /// The booking as it would be.
@@ -50,21 +57,28 @@ struct Preview<'a> {
     fee: Amount,
 }
 
-/// The fields of one line, with their present values.
-struct Line {
-    name: String,
-    plan: String,
-    quantity: u16,
-    adults: u8,
-    ages: String,
+/// The caller, as the hotel in the portal and otherwise as the guest; the booking; and its page.
+async fn open(
+    ctx: &PageContext,
+    id: BookingId,
+) -> Result<(Arc<Principal>, Visible, String), Problem> {
+    if !ctx.is_portal() {
+        let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
+        let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+        return Ok((caller, found, format!("/bookings/{id}")));
+    }
+    let caller = ctx.may(Operation::ChangeBooking).await?;
+    let by = ctx.state.on_behalf_of(&caller);
+    let found = by.visible_booking(id).await?;
+    let back = format!("/partner/hotels/{}/bookings/{id}", by.own_hotel(found.hotel.id)?.id);
+    Ok((caller, found, back))
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
-    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let (caller, found, back) = open(&ctx, id).await?;
     let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
     if !found.is_active() {
-        return ctx.see(format!("/bookings/{id}"));
+        return ctx.see(back);
     }
     let fields = StayFields::of_query(&ctx).for_total(None);
     let dry_run = || {
@@ -80,15 +94,9 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
         Err(problem) => (ctx.with_problem(plainly(&ctx, problem)), None),
     };
     let preview = after.map(|after| Preview::of(&ctx, &found, &after, fields)).transpose()?;
-    let products = ctx.state.reader().products_of(&found.hotel);
-    let plans = products.iter().map(|(room, plan)| {
-        (
-            plan.id.to_string(),
-            format!("{} · {}", ctx.name(&room.draft.name), ctx.name(&plan.draft.name)),
-        )
-    });
+    let choice = LineFields::new(&ctx, &found.hotel, &booking.lines, 1);
     let summary = Summary::of_booking(&ctx, booking)?;
-    ctx.render(&Page { ctx: &ctx, booking, summary, plans: plans.collect(), preview })
+    ctx.render(&Page { ctx: &ctx, booking, summary, choice, back, preview })
 }
 
 fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem> {
@@ -97,37 +105,46 @@ fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem>
         check_out: fields.date(ctx, "/check_out")?,
         lines: fields.lines(ctx)?,
         expected_total: fields.total(ctx)?,
+        initiated_by: ctx.is_portal().then_some(if fields.text("/by_hotel").is_some() {
+            Initiator::Hotel
+        } else {
+            Initiator::Guest
+        }),
         ..ChangeBody::default()
     };
     body.check()
 }
 
 pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
-    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let (caller, found, back) = open(&ctx, id).await?;
     let mut draft = draft(&ctx, &StayFields::of_form(&form))?;
     draft.cause.expected_fee = Some(expected_fee(&ctx, &form)?);
     submit(&ctx, &caller, &found, &form, &draft).await?;
-    ctx.done(format!("/bookings/{id}"), ctx.t("Your booking is changed."))
+    ctx.done(
+        back,
+        if ctx.is_portal() {
+            ctx.t("The booking is changed.")
+        } else {
+            ctx.t("Your booking is changed.")
+        },
+    )
 }
 
 pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let caller = ctx.may_as_guest(Operation::GetBooking).await?;
-    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let (_, found, back) = open(&ctx, id).await?;
     let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
-    if !found.is_active() || booking.guest.is_none() {
-        return ctx.see(format!("/bookings/{id}"));
-    }
-    ctx.render(&GuestPage { ctx: &ctx, booking, summary: Summary::of_booking(&ctx, booking)? })
+    let summary = Summary::of_booking(&ctx, booking)?;
+    let Some(who) = GuestFields::of(&summary, booking).filter(|_| found.is_active()) else {
+        return ctx.see(back);
+    };
+    ctx.render(&GuestPage { ctx: &ctx, booking, summary, who, back })
 }
 
 pub async fn guest(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
-    let body = json!({"guest": super::pay::guest(&form), "requests": form.text("/requests")});
-    let draft = form.body::<ChangeBody>(body)?.check()?;
-    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
-    submit(&ctx, &caller, &found, &form, &draft).await?;
-    ctx.done(format!("/bookings/{id}"), ctx.t("The guest's details are saved."))
+    let (caller, found, back) = open(&ctx, id).await?;
+    let body = with_guest(&ctx, &form, json!({"requests": form.text("/requests")}));
+    submit(&ctx, &caller, &found, &form, &form.body::<ChangeBody>(body)?.check()?).await?;
+    ctx.done(back, ctx.t("The guest's details are saved."))
 }
 
 async fn submit(
@@ -172,6 +189,9 @@ impl<'a> Preview<'a> {
             );
             money = match (balance.due.amount, balance.refund.amount) {
                 (0, 0) => money.total(ctx.t("To pay or get back now"), ctx.t("Nothing")),
+                (0, _) if ctx.is_portal() => {
+                    money.total(ctx.t("Back to the guest"), ctx.money(&balance.refund))
+                }
                 (0, _) => money.total(ctx.t("You get back"), ctx.money(&balance.refund)),
                 _ => money.total(ctx.t("To pay now"), ctx.money(&balance.due)),
             };
@@ -196,31 +216,5 @@ impl Page<'_> {
 
     fn moved(&self, check_in: Night, check_out: Night) -> String {
         format!("{}?/check_in={check_in}&/check_out={check_out}", self.ctx.path())
-    }
-
-    fn lines(&self) -> Vec<Line> {
-        // A query has no empty values: ages that were removed must not come back.
-        let is_typed = self.ctx.param("/lines/0/rate_plan_id").is_some();
-        let line = |(at, line): (usize, &LineView)| Line {
-            name: format!("/lines/{at}"),
-            plan: line.rate_plan_id.map(|id| id.0.to_string()).unwrap_or_default(),
-            quantity: line.quantity,
-            adults: line.adults,
-            ages: if is_typed { String::new() } else { ages(&line.children_ages) },
-        };
-        self.booking.lines.iter().enumerate().map(line).collect()
-    }
-
-    /// A plan that is no longer sold can be kept.
-    fn plans_for(&self, line: &Line) -> Vec<(String, String)> {
-        let is_sold = self.plans.iter().any(|(id, _)| *id == line.plan);
-        let kept = (!is_sold).then(|| (line.plan.clone(), self.ctx.t("As booked").to_owned()));
-        kept.into_iter().chain(self.plans.iter().cloned()).collect()
-    }
-}
-
-impl Line {
-    fn field(&self, name: &str) -> String {
-        format!("{}/{name}", self.name)
     }
 }

@@ -4,7 +4,6 @@ use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::hold::{HoldStatus, HoldView};
 use holdfast_api_types::instant;
 use holdfast_engine::Code;
-use holdfast_engine::command::Principal;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
@@ -12,6 +11,7 @@ use holdfast_marketplace::Error;
 use holdfast_marketplace::holds::view::show_hold;
 use http::{HeaderValue, header};
 
+use super::guest_fields::GuestFields;
 use super::pay::PaymentMethods;
 use super::stay_fields::StayFields;
 use super::summary::{Countdown, Facts, Summary};
@@ -27,8 +27,7 @@ struct Page<'a> {
     summary: Summary<'a>,
     countdown: Countdown<'a>,
     methods: PaymentMethods,
-    name: &'a str,
-    email: &'a str,
+    who: GuestFields,
 }
 
 /// A hold that is over, or is being paid for.
@@ -105,14 +104,18 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
         }
         Status::Active => {
             let user = ctx.user.as_ref();
+            let who = GuestFields {
+                name: user.and_then(|it| it.name.clone()).unwrap_or_default(),
+                email: user.map(|it| it.email.clone()).unwrap_or_default(),
+                ..GuestFields::new(&summary, &[])
+            };
             let mut reply = ctx.render(&Page {
                 ctx: &ctx,
                 hold: &hold,
                 summary,
                 countdown: Countdown::to(&ctx, held.expires_ms),
                 methods,
-                name: user.and_then(|it| it.name.as_deref()).unwrap_or_default(),
-                email: user.map_or("", |it| &it.email),
+                who,
             })?;
             ctx.site.jar.set(reply.headers_mut(), Cookie::Held, &id.to_string(), HOLD_S_REMEMBERED);
             Ok(reply)
@@ -163,7 +166,7 @@ fn declined(ctx: &PageContext) -> &'static str {
 impl PageContext {
     /// A reminder of rooms that wait for this guest, and their address; not on their own pages.
     pub(crate) fn unfinished(&self) -> Option<(String, String)> {
-        let (id, user) = self.last_hold.zip(self.user.as_ref())?;
+        let id = self.last_hold?;
         let hold = self.state.reader().hold(id)?;
         let is_here = match hold.status_at(self.state.now_ms()) {
             Status::Active => false,
@@ -172,7 +175,7 @@ impl PageContext {
             }
             _ => return None,
         };
-        let is_own = hold.terms.principal == Principal::Guest(user.principal.user.0);
+        let is_own = self.guests().any(|guest| guest.acting() == hold.terms.principal);
         if is_here || !is_own || self.path().starts_with("/holds") {
             return None;
         }

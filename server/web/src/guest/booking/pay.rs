@@ -12,6 +12,7 @@ use holdfast_engine::ids::BookingId;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::bookings::purchase::{Purchase, PurchaseOutcome};
 
+use super::guest_fields::with_guest;
 use super::hold::refused;
 use super::stay_fields::StayFields;
 use crate::prelude::*;
@@ -77,24 +78,14 @@ fn is_card(method: &str) -> bool {
     method != MOCK && method != PROMPTPAY
 }
 
-/// The fields of the guest, as a body has them.
-pub fn guest(form: &Form) -> Value {
-    json!({
-        "name": form.text("/guest/name"),
-        "email": form.text("/guest/email"),
-        "phone": form.optional("/guest/phone"),
-    })
-}
-
 pub async fn book(ctx: PageContext, form: Form) -> Answer {
-    let caller = ctx.may_as_guest(Operation::CreateBooking).await?;
+    let caller = ctx.may_as_guest_of(form.text("/hold_id"), Operation::CreateBooking).await?;
     let method = form.text("/payment/method");
     let token = form.optional("/payment/token").filter(|_| method == MOCK);
     let return_url =
         is_card(method).then(|| format!("{}/holds/{}", ctx.origin, form.text("/hold_id")));
-    let body: BookingBody = form.body(json!({
+    let body = json!({
         "hold_id": form.text("/hold_id"),
-        "guest": guest(&form),
         "requests": form.optional("/requests"),
         "payment": {
             "method": method,
@@ -103,8 +94,8 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
             "later_charges_agreed": form.flag("/payment/later_charges_agreed"),
         },
         "expected_total": StayFields::of_form(&form).total(&ctx)?,
-    }))?;
-    let mut draft = body.check()?;
+    });
+    let mut draft = form.body::<BookingBody>(with_guest(&ctx, &form, body))?.check()?;
     draft.personal.reads_thai = ctx.is_thai();
     let hold = draft.hold.ok_or_else(|| Problem::not_found("hold"))?;
     let idempotency = form.key(&caller, &draft.meaning())?;

@@ -5,11 +5,12 @@
 
 use holdfast_api_types::money::Money;
 use holdfast_api_types::offer::OfferState;
-use holdfast_marketplace::holds::preview::HoldPreview;
+use holdfast_http::pages::ClientNetwork;
 
 use super::stay_fields::StayFields;
-use super::summary::{Room, Summary, plainly};
+use super::summary::{Summary, plainly};
 use crate::context::encoded;
+use crate::cookies::Cookie;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -24,20 +25,30 @@ struct Page<'a> {
     prices: Option<(Money, Money)>,
 }
 
-pub async fn reserve(ctx: PageContext, form: Form) -> Answer {
+pub async fn reserve(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {
     let fields = StayFields::of_form(&form);
-    if ctx.user.is_none() {
-        return sign_in_first(&ctx, &fields);
-    }
-    let caller = ctx.may_as_guest(Operation::CreateHold).await?;
+    let (caller, token) = if ctx.user.is_some() {
+        (ctx.may_as_guest(Operation::CreateHold).await?, None)
+    } else {
+        // There are no visitors with an external issuer, or during an upgrade.
+        let Ok((visitor, token)) = ctx.visit(&form, from).await else {
+            return sign_in_first(&ctx, &fields);
+        };
+        (ctx.admit(Operation::CreateHold, Some(visitor.into())).await?, token)
+    };
     let draft = fields.hold(&ctx)?.check()?;
     let key = form.key(&caller, &draft.meaning())?;
     let problem = match ctx.state.on_behalf_of(&caller).hold(&draft, key).await {
-        Ok(held) => return ctx.see(format!("/holds/{}", held.made.terms.id)),
+        Ok(held) => {
+            let reply = ctx.see(format!("/holds/{}", held.made.terms.id))?;
+            return Ok(ctx.with_token(Cookie::Visitor, token.as_deref(), reply));
+        }
         Err(error) => Problem::from(error).of_stay(&draft),
     };
     match problem.code.as_str() {
         "price.changed" | "inventory.insufficient" => ctx.see(fields.address()),
+        // Others in the same network may have used it up. An account has its own.
+        "hold.quota_exceeded" if ctx.user.is_none() => sign_in_first(&ctx, &fields),
         _ => Err(plainly(&ctx, problem)),
     }
 }
@@ -48,17 +59,11 @@ pub fn sign_in_first(ctx: &PageContext, fields: &StayFields) -> Answer {
 }
 
 pub async fn page(ctx: PageContext) -> Answer {
-    ctx.may_as_guest(Operation::GetOffers).await?;
+    ctx.may_anyone(Operation::GetOffers).await?;
     let fields = StayFields::of_query(&ctx);
-    let draft = fields.hold(&ctx)?.check()?;
+    let draft = fields.hold(&ctx)?.check().map_err(|problem| plainly(&ctx, problem))?;
     let seen = fields.total(&ctx)?;
-    let preview = ctx.state.preview_hold(&draft).map_err(|error| plainly(&ctx, error.into()))?;
-    let HoldPreview { hotel, state, quotes } = preview;
-    let rooms = draft.lines.iter().zip(quotes).map(|(line, quote)| {
-        let room = Room::of(&ctx, line.rate_plan, line.quantity, line.adults, &line.children);
-        Room { quote, ..room }
-    });
-    let summary = Summary { ctx: &ctx, hotel, stay: draft.stay, rooms: rooms.collect() };
+    let (summary, state) = Summary::of_wish(&ctx, &draft)?;
     let total = summary.price().map(|price| price.amounts.total);
     let fields = fields.for_total(total.as_ref());
     let prices = seen.zip(total).filter(|(seen, total)| seen != total);

@@ -9,7 +9,9 @@ use askama::filters::HtmlSafe;
 use holdfast_api_types::booking::{BalanceView, BookingView};
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::hold::LineView;
+use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_api_types::money::Money;
+use holdfast_api_types::offer::OfferState;
 use holdfast_api_types::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
 use holdfast_api_types::stay::RoomsView;
 use holdfast_engine::catalogue::{Hotel, RatePlan};
@@ -18,6 +20,7 @@ use holdfast_engine::ids::RatePlanId;
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
 use holdfast_engine::stay::Stay;
 use holdfast_marketplace::Error;
+use holdfast_marketplace::holds::preview::HoldPreview;
 use jiff::Timestamp;
 
 use super::stay_fields::ages;
@@ -37,6 +40,8 @@ pub struct Summary<'a> {
 
 /// One line of a stay, in words.
 pub struct Room {
+    pub room_type: String,
+    /// With the number of rooms.
     pub name: String,
     pub plan: String,
     pub party: String,
@@ -86,6 +91,17 @@ impl<'a> Summary<'a> {
         let dates = booking.check_in.parse().ok().zip(booking.check_out.parse().ok());
         let (hotel, (check_in, check_out)) = hotel.zip(dates).ok_or_else(Problem::internal)?;
         Ok(Self::of(ctx, hotel, Stay { check_in, check_out }, &booking.lines, &booking.quote))
+    }
+
+    /// The rooms of a request to hold at today's prices, and whether they can be had.
+    pub fn of_wish(ctx: &'a PageContext, draft: &HoldDraft) -> Result<(Self, OfferState), Problem> {
+        let preview = ctx.state.preview_hold(draft).map_err(|error| plainly(ctx, error.into()))?;
+        let HoldPreview { hotel, state, quotes } = preview;
+        let rooms = draft.lines.iter().zip(quotes).map(|(line, quote)| {
+            let room = Room::of(ctx, line.rate_plan, line.quantity, line.adults, &line.children);
+            Room { quote, ..room }
+        });
+        Ok((Self { ctx, hotel, stay: draft.stay, rooms: rooms.collect() }, state))
     }
 
     pub fn hotel_name(&self) -> &str {
@@ -207,6 +223,7 @@ impl Room {
         let name = room_type.as_ref().map_or("", |it| ctx.name(&it.draft.name));
         let party = party(ctx, adults, children);
         Self {
+            room_type: name.to_owned(),
             name: format!("{quantity} × {name}"),
             plan: plan.map(|plan| plan_words(ctx, &plan)).unwrap_or_default(),
             party: if quantity > 1 { ctx.t("{0} in each room").with(party) } else { party },
@@ -297,9 +314,11 @@ pub fn plainly(ctx: &PageContext, problem: Problem) -> Problem {
         "stay.restricted" => ctx.t("The hotel does not allow this stay."),
         "promo.not_valid" | "promo.exhausted" => ctx.t("The promotion code cannot be used here."),
         "price.changed" => ctx.t("The price has changed. Check the new one, and confirm again."),
-        "booking.state" => {
+        "booking.state" if ctx.is_portal() => ctx.t("This is no longer possible. Once a guest has arrived, only the check-out can change; on the day of arrival, undo the check-in first."),
+"booking.state" => {
             ctx.t("This is no longer possible for this booking. Please ask the hotel.")
         }
+        "list.length" => ctx.t("Choose at least one room."),
         "stay.too_short" => {
             return ctx.own_fault("/check_out", ctx.t("Check-out must be after check-in."));
         }

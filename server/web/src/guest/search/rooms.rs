@@ -20,7 +20,8 @@ use super::advice::Proposal;
 use super::offer::{Offer, Terms};
 use super::trip::{Trip, at_its_field};
 use super::{hotel, labels};
-use crate::limits::ROOM_TYPES_PER_PAGE;
+use crate::guest::booking::line_fields::LineFields;
+use crate::limits::{COMBINED_LINES, ROOM_TYPES_PER_PAGE};
 use crate::photos::Photo;
 use crate::prelude::*;
 
@@ -56,8 +57,8 @@ impl<'a> Rooms<'a> {
     pub fn of(ctx: &'a PageContext, hotel: &'a Hotel, trip: &'a Trip) -> Result<Self, Problem> {
         let page = ctx.param("page").and_then(|it| it.parse::<u16>().ok()).unwrap_or(1).max(1);
         let all = hotel.room_types.iter().filter_map(|ix| ctx.state.reader().room_type(*ix));
-        let mut all =
-            all.filter(|it| !it.removed).skip(usize::from(page - 1) * ROOM_TYPES_PER_PAGE);
+        let all = all.filter(|it| !it.removed && !ctx.state.reader().is_withheld(it.id.0));
+        let mut all = all.skip(usize::from(page - 1) * ROOM_TYPES_PER_PAGE);
         let mut by_quantity: BTreeMap<u16, Vec<Arc<RoomType>>> = BTreeMap::new();
         for room_type in all.by_ref().take(ROOM_TYPES_PER_PAGE) {
             by_quantity.entry(needed(hotel, &room_type, trip)).or_default().push(room_type);
@@ -149,6 +150,19 @@ impl<'a> Rooms<'a> {
             }
         }
         proposals
+    }
+
+    /// The form in which different rooms are combined, if several can be booked.
+    pub fn choice(&self) -> Option<LineFields> {
+        let mut choice = LineFields::new(self.ctx, self.hotel, &[], COMBINED_LINES);
+        // A room that is too small for the whole party may still take a part of it.
+        let free = self.rooms.iter().filter(|room| room.available() > 0);
+        let plans: Vec<_> = free
+            .flat_map(|it| self.ctx.state.rate_plans_of(&it.room_type))
+            .map(|it| it.id.to_string())
+            .collect();
+        choice.plans.retain(|(id, _)| plans.contains(id));
+        (choice.plans.len() > 1).then_some(choice)
     }
 
     fn offers(&self) -> impl Iterator<Item = &Offer> {

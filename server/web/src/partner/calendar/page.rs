@@ -82,7 +82,7 @@ fn table<'a>(ctx: &PageContext, sheet: &'a Sheet, month: Nights) -> Vec<(&'a Row
 
 impl Page<'_> {
     fn may_write(&self) -> bool {
-        self.ctx.role() == Some(Role::Partner)
+        self.ctx.role() == Some(Role::Partner) && !self.ctx.is_limited()
     }
 
     fn label(&self, name: &'static str) -> &'static str {

@@ -1,9 +1,10 @@
-//! Adding a hotel, and editing it in three parts: its listing, its facilities and its terms.
+//! Adding a hotel, and editing it in four parts: its listing, its contact, its facilities and its terms.
 //!
 //! The listing has a form of its own, because for an approved hotel it alone waits for an admin.
 
+use holdfast_api_types::contact::Contact;
 use holdfast_api_types::gazetteer::Gazetteer;
-use holdfast_api_types::hotel::{HotelBody, OUTSIDE_PROVINCE, meaning_of};
+use holdfast_api_types::hotel::{HotelBody, OUTSIDE_PROVINCE};
 use holdfast_api_types::principal::Role;
 use holdfast_api_types::typed::plain;
 use holdfast_engine::catalogue::{ChildCharge, Hotel, HotelDraft, HotelStatus};
@@ -22,6 +23,7 @@ use crate::prelude::*;
 #[derive(Clone, Copy, PartialEq)]
 enum Part {
     Listing,
+    Contact,
     Facilities,
     Terms,
 }
@@ -45,8 +47,12 @@ struct Details<'a> {
 }
 
 pub fn router() -> Router {
-    let parts =
-        [("listing", Part::Listing), ("facilities", Part::Facilities), ("terms", Part::Terms)];
+    let parts = [
+        ("listing", Part::Listing),
+        ("contact", Part::Contact),
+        ("facilities", Part::Facilities),
+        ("terms", Part::Terms),
+    ];
     let router = Router::new().route("/partner/hotels/new", get(new).post(add));
     let router = router.route("/partner/hotels/{id}/withdraw", post(withdraw));
     parts.into_iter().fold(router, |router, (name, part)| {
@@ -75,17 +81,16 @@ async fn add(ctx: PageContext, form: Form) -> Answer {
     let mut typed = Typed::new(&ctx, &form, Currency::THB);
     let changes = listing(&ctx, &mut typed);
     let body: HotelBody = typed.finish(json!({"stars": 0}), changes)?;
-    let draft = body.check().map_err(|problem| reworded(&ctx, problem))?;
-    let key = form.key(&caller, &meaning_of(&draft))?;
-    let hotel = ctx.state.on_behalf_of(&caller).add_hotel(org, draft, key).await?.made;
+    let key = form.key(&caller, &body.meaning().map_err(|problem| reworded(&ctx, problem))?)?;
+    let hotel = ctx.state.on_behalf_of(&caller).add_hotel(org, &body, key).await?.made;
     ctx.done(address(&hotel, ""), ctx.t("Your hotel is added. Guests cannot see it yet."))
 }
 
 async fn page(ctx: PageContext, Id(id): Id<HotelId>, part: Part) -> Answer {
     let caller = ctx.may(Operation::ListRoomTypes).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let e =
-        Editor::new(&ctx, ctx.path(), saved(&ctx, &proposed(&ctx, &hotel)), Some(hotel.version));
+    let saved = saved(&ctx, &proposed(&ctx, &hotel), ctx.state.contact_of(&hotel));
+    let e = Editor::new(&ctx, ctx.path(), saved, Some(hotel.version));
     ctx.render(&Details { ctx: &ctx, say: Labels(&ctx), hotel: &hotel, part, e })
 }
 
@@ -97,6 +102,7 @@ async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> 
     let mut typed = Typed::new(&ctx, &form, currency);
     let changes = match part {
         Part::Listing => listing(&ctx, &mut typed),
+        Part::Contact => contact(&typed),
         Part::Facilities => facilities(&mut typed),
         Part::Terms => terms(&mut typed),
     };
@@ -107,7 +113,8 @@ async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form, part: Part) -> 
         return withdraw(ctx.clone(), Id(id), form.clone()).await;
     }
     let is_repeated = change.is_some_and(|it| it.is_waiting()) && draft == proposed(&ctx, &hotel);
-    if draft != hotel.draft && !is_repeated {
+    let contact = ctx.state.contact_of(&hotel);
+    if (draft != hotel.draft && !is_repeated) || body.contact(contact.clone())? != contact {
         let changed = caller.change_hotel(id, Some(form.version()?), &body).await;
         hotel = changed.map_err(|error| reworded(&ctx, error.into()))?.made;
     }
@@ -133,11 +140,15 @@ fn proposed(ctx: &PageContext, hotel: &Hotel) -> HotelDraft {
     change.proposed.put_into(draft)
 }
 
-fn saved(ctx: &PageContext, draft: &HotelDraft) -> Saved {
+fn saved(ctx: &PageContext, draft: &HotelDraft, contact: Contact) -> Saved {
     let mut saved = Saved::default();
     let body = HotelBody::of(draft);
     saved.text("/name", &draft.name);
     saved.text("/description", &draft.description);
+    saved.text("/address", &contact.address);
+    saved.set("/phone", contact.phone);
+    saved.set("/email", contact.email);
+    saved.text("/house_rules", &contact.house_rules);
     saved.set("/province", body.province);
     saved.each("/lat", is_placed(draft).then(|| format!("{}, {}", body.lat, body.lon)));
     saved.set("/property_type", body.property_type);
@@ -181,6 +192,15 @@ fn listing(ctx: &PageContext, typed: &mut Typed<'_>) -> Value {
     let (lat, lon) = point.unzip();
     let texts = json!({"name": typed.text("/name"), "description": typed.text("/description")});
     joined(texts, json!({"province": province, "lat": lat, "lon": lon}))
+}
+
+fn contact(typed: &Typed<'_>) -> Value {
+    json!({
+        "address": typed.text("/address"),
+        "phone": typed.form.text("/phone"),
+        "email": typed.form.text("/email"),
+        "house_rules": typed.text("/house_rules"),
+    })
 }
 
 fn facilities(typed: &mut Typed<'_>) -> Value {
@@ -228,6 +248,7 @@ impl Details<'_> {
     fn title(&self) -> &'static str {
         match self.part {
             Part::Listing => self.ctx.t("Name, description and place"),
+            Part::Contact => self.ctx.t("Address, contact and house rules"),
             Part::Facilities => self.ctx.t("Type, stars and amenities"),
             Part::Terms => self.ctx.t("Times, taxes and children"),
         }

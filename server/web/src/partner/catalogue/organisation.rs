@@ -38,7 +38,7 @@ async fn page(ctx: PageContext) -> Answer {
     }
     let caller = ctx.may(Operation::ListHotels).await?;
     let org = caller.org.ok_or_else(|| Problem::not_found("partner"))?;
-    let hotels = ctx.state.hotels_of_partner(org, &ctx.query(&["cursor"])?)?;
+    let hotels = ctx.state.on_behalf_of(&caller).own_hotels(&ctx.query(&["cursor"])?)?;
     // An external issuer's organisation is stored with its first write, and may have only its
     // user's id for a name.
     let name = ctx.state.reader().partner(org).map(|partner| partner.name.clone());
@@ -61,6 +61,9 @@ async fn found(ctx: PageContext, form: Form) -> Answer {
 
 impl Hotels<'_> {
     fn has_change(&self, hotel: &Hotel) -> Option<&'static str> {
+        if self.ctx.state.return_reason(hotel).is_some() {
+            return Some(self.ctx.t("Returned for correction"));
+        }
         Some(match self.ctx.state.app.change_of(hotel)?.verdict {
             None => self.ctx.t("A change awaits approval"),
             Some(_) => self.ctx.t("A change was returned"),

@@ -44,6 +44,9 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may(Operation::ListRoomTypes).await?;
     let app = &ctx.state.app;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
+    if ctx.is_limited() {
+        return ctx.see(address(&hotel, "/desk"));
+    }
     let has_seller = Receipts { app, caller: &caller }.seller(id)?.seller.is_some();
     ctx.render(&Overview {
         ctx: &ctx,
@@ -71,12 +74,19 @@ fn steps(ctx: &PageContext, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
     };
     let draft = &hotel.draft;
     let description = &hotel.draft.description;
+    let contact = ctx.state.contact_of(hotel);
     vec![
         step(
             "/listing",
             ctx.t("Name, description and place"),
             ctx.t("Describe the hotel, and give its exact place on the map."),
             is_placed(draft) && !(description.th.is_empty() && description.en.is_empty()),
+        ),
+        step(
+            "/contact",
+            ctx.t("Address, contact and house rules"),
+            ctx.t("Guests find them on your page and in their confirmation."),
+            !contact.address.th.is_empty() && !contact.phone.is_empty(),
         ),
         step(
             "/facilities",

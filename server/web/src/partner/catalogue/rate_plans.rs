@@ -140,14 +140,14 @@ impl Edit<'_> {
     fn parents(&self) -> Options {
         let ctx = self.ctx;
         let own = self.subject.plan.as_ref().map(|plan| plan.ix);
-        let others = self.hotel.offerings.iter().filter(|it| Some(it.rate_plan) != own);
-        let options = others.filter_map(|offering| {
-            let plan = ctx.state.reader().rate_plan(offering.rate_plan)?;
-            let room_type = ctx.state.reader().room_type(offering.room_type)?;
-            let name =
-                format!("{}: {}", ctx.name(&room_type.draft.name), ctx.name(&plan.draft.name));
-            Some((plan.id.to_string(), name))
-        });
+        let mut options = Vec::new();
+        for room_type in ctx.state.room_types_of(self.hotel) {
+            for plan in ctx.state.rate_plans_of(&room_type).filter(|it| Some(it.ix) != own) {
+                let name =
+                    format!("{}: {}", ctx.name(&room_type.draft.name), ctx.name(&plan.draft.name));
+                options.push((plan.id.to_string(), name));
+            }
+        }
         let calendar = (String::new(), ctx.t("The calendar: I enter them myself").to_owned());
         std::iter::once(calendar).chain(options).collect()
     }

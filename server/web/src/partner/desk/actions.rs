@@ -10,7 +10,8 @@ use holdfast_api_types::principal::{Principal, Role};
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
-use holdfast_marketplace::Error;
+use holdfast_marketplace::privacy::Named;
+use holdfast_marketplace::{Error, waits};
 
 use super::stays::{address, guest_name};
 use crate::ledger::expected_fee;
@@ -22,6 +23,8 @@ pub fn router() -> Router {
         .route("/partner/bookings/{id}/check-in", post(check_in))
         .route("/partner/bookings/{id}/check-out", post(check_out))
         .route("/partner/bookings/{id}/no-show", post(no_show))
+        .route("/partner/bookings/{id}/undo", post(undo))
+        .route("/partner/bookings/{id}/erase", post(erase))
         .route("/partner/bookings/{id}/cancel", post(cancel))
 }
 
@@ -46,6 +49,20 @@ async fn no_show(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer 
     let done = Box::pin(by.no_show(id, Some(form.version()?), &draft, key)).await;
     done.map_err(|error| worded(&ctx, error))?;
     ctx.done(address(&found.hotel, id), ctx.t("The no-show is recorded."))
+}
+
+async fn undo(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::UndoDeskStep).await?;
+    let by = ctx.state.on_behalf_of(&caller);
+    let done = by.undo_desk_step(id, Some(form.version()?), form.key(&caller, &())?).await;
+    let hotel = ctx.state.hotel_of(&done?.made.terms)?;
+    ctx.done(address(&hotel, id), ctx.t("It is undone."))
+}
+
+async fn erase(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::EraseGuest).await?;
+    waits::outside(Box::pin(ctx.state.privacy.erase(&caller, Named::Booking(id), false))).await?;
+    ctx.done(form.page(), ctx.t("The guest's data is erased."))
 }
 
 async fn cancel(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {

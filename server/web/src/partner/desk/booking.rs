@@ -37,7 +37,7 @@ struct Page<'a> {
     booking: Arc<Booking>,
     view: BookingView,
     steps: Steps,
-    /// It is made, and not archived.
+    /// It is made and not archived, and the user may act on it.
     is_open: bool,
     /// What cancelling costs now, by who wants it; empty if it is not possible.
     cancelling: Vec<(Initiator, Settlement)>,
@@ -49,7 +49,8 @@ struct Page<'a> {
     history: Option<Vec<Event>>,
 }
 
-/// A step that cannot be undone, with what it does.
+/// A step that is confirmed first, with what it does.
+#[derive(Default)]
 struct Question {
     /// The end of its action's path.
     step: &'static str,
@@ -75,7 +76,7 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
         Some(_) => Box::pin(history::of(&ctx, &caller, &hotel, id)).await.ok(),
         None => Some(Vec::new()),
     };
-    let open = made.filter(|it| !it.archived);
+    let open = made.filter(|it| !it.archived && ctx.can(Operation::CheckIn));
     let steps =
         open.as_ref().map(|_| Steps::of(&ctx.state.app, &hotel, &booking)).unwrap_or_default();
     let cancelling = open.as_ref().map(|it| cancelling(&ctx, &caller, it)).unwrap_or_default();
@@ -183,7 +184,31 @@ impl Page<'_> {
             choices: self.cancelling.iter().map(|(who, costs)| self.choice(*who, *costs)).collect(),
             fee: Some(by_policy.fee),
         });
-        [early, no_show, cancel].into_iter().flatten().collect()
+        [early, no_show, self.undo(), cancel, self.erasure()].into_iter().flatten().collect()
+    }
+
+    fn undo(&self) -> Option<Question> {
+        let ctx = self.ctx;
+        let (label, effect) = match self.view.status {
+_ if !self.steps.can_undo || self.view.guest.is_none() => return None,
+BookingStatus::CheckedIn => (ctx.t("Undo the check-in"), ctx.t("The guest is expected again.")),
+BookingStatus::CheckedOut => (ctx.t("Undo the check-out"), ctx.t("The guest is in house again, if the rooms are still free.")),
+BookingStatus::NoShow => (ctx.t("Undo the no-show"), ctx.t("The booking holds again, if the rooms are still free. The guest owes the stay instead of the fee, and a card is charged what is due.")),
+_ => return None, };
+        Some(Question { step: "undo", label, effect, ..Question::default() })
+    }
+
+    fn erasure(&self) -> Option<Question> {
+        let ctx = self.ctx;
+        let has_own_key = self.view.guest.as_ref().is_some_and(|it| it.email.is_empty());
+        let is_over = self.booking.ended_ms().is_some()
+            || self.booking.terms.check_out < self.hotel.zone.night_at(ctx.state.now_ms());
+        (has_own_key && is_over && ctx.can(Operation::EraseGuest)).then(|| Question {
+            step: "erase",
+            label: ctx.t("Erase the guest's data"),
+            effect: ctx.t("Names, phone and requests are erased. Dates, rooms and amounts stay."),
+            ..Question::default()
+        })
     }
 
     fn is_asked(&self, question: &Question) -> bool {

@@ -8,7 +8,9 @@ use holdfast_api_types::page::Page as Listed;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
+use holdfast_marketplace::reports::sheets;
 
+use super::file_format;
 use super::stays::Stay;
 use crate::prelude::*;
 
@@ -18,23 +20,33 @@ struct Page<'a> {
     ctx: &'a PageContext,
     hotel: &'a Hotel,
     found: Listed<Arc<Booking>>,
+    /// Whether these only sound like the words, because nothing has them.
+    is_similar: bool,
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let caller = ctx.may(Operation::ListHotelBookings).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
-    let query = match query(&ctx, &hotel) {
+    let mut query = match query(&ctx, &hotel) {
         Ok(query) => query,
         Err(problem) => {
             let ctx = ctx.with_problem(problem);
             let found = Listed { items: Vec::new(), next_cursor: None };
-            return ctx.render(&Page { ctx: &ctx, hotel: &hotel, found });
+            return ctx.render(&Page { ctx: &ctx, hotel: &hotel, found, is_similar: false });
         }
     };
     let runner = ctx.clone();
+    if let Some(format) = file_format(&ctx) {
+        let sheet = move || sheets::bookings(&ctx.state, &hotel, &query, ctx.language);
+        return runner.state.download(&caller, format, sheet).await;
+    }
     let work = async move {
-        let found = ctx.state.hotel_bookings(&hotel, &query);
-        ctx.render(&Page { ctx: &ctx, hotel: &hotel, found })
+        let mut found = ctx.state.hotel_bookings(&hotel, &query);
+        if found.items.is_empty() && !query.words.is_empty() {
+            query.is_similar = true;
+            found = ctx.state.hotel_bookings(&hotel, &query);
+        }
+        ctx.render(&Page { ctx: &ctx, hotel: &hotel, found, is_similar: query.is_similar })
     };
     runner.in_bulk(work).await
 }

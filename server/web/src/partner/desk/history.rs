@@ -6,6 +6,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ApiKeyId, BookingId};
 use holdfast_marketplace::audit::view::{AuditRecord, HistoryParams};
 use holdfast_replication::feed::What;
+use holdfast_replication::feed::record::BookingStatus::{CheckedIn, CheckedOut, Confirmed, NoShow};
 
 use crate::ledger::{initiator_name, step_name};
 use crate::limits::BOOKING_HISTORY_ROWS_MAX;
@@ -45,14 +46,16 @@ pub async fn of(
 fn what(ctx: &PageContext, what: &What) -> Option<&'static str> {
     Some(match what {
         What::BookingConfirmed(_) => ctx.t("Booking made"),
-        What::BookingChanged(_) => ctx.t("Booking changed"),
-        What::BookingCancelled(_) => ctx.t("Booking cancelled"),
-        What::BookingCheckedIn(it)
-            if it.before.as_ref().is_some_and(|before| before.status == it.after.status) =>
-        {
-            ctx.t("Booking changed")
+        What::BookingChanged(it) | What::BookingCheckedIn(it) => {
+            match (it.before.as_ref().map(|it| &it.status), &it.after.status) {
+                (Some(CheckedIn), Confirmed) => ctx.t("Check-in undone"),
+                (Some(CheckedOut(_)), _) => ctx.t("Check-out undone"),
+                (Some(NoShow(_)), _) => ctx.t("No-show undone"),
+                (Some(Confirmed) | None, CheckedIn) => ctx.t("Guest checked in"),
+                _ => ctx.t("Booking changed"),
+            }
         }
-        What::BookingCheckedIn(_) => ctx.t("Guest checked in"),
+        What::BookingCancelled(_) => ctx.t("Booking cancelled"),
         What::BookingCheckedOut(_) => ctx.t("Guest checked out"),
         What::BookingNoShow(_) => ctx.t("No-show reported"),
         What::PaymentChanged(paid) if paid.kind.is_correction() => {

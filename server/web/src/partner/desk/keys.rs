@@ -3,7 +3,6 @@
 use holdfast_api_types::api_key::{ApiKeyBody, ApiKeyView};
 use holdfast_engine::ids::ApiKeyId;
 use holdfast_marketplace::accounts::limits::API_KEYS_MAX;
-use holdfast_marketplace::accounts::view::api_key_view;
 
 use super::no_page;
 use super::secret::Secret;
@@ -28,7 +27,7 @@ async fn page(ctx: PageContext) -> Answer {
     let org = caller.org.ok_or_else(no_page)?;
     let keys = ctx.state.accounts.api_keys(Some(org), None, API_KEYS_MAX)?.into_iter().map(|key| {
         let has_expired = key.draft.has_expired(ctx.state.now_ms());
-        (api_key_view(key), has_expired)
+        (ctx.state.accounts.api_key_view(key), has_expired)
     });
     ctx.render(&Page { ctx: &ctx, keys: keys.collect() })
 }
@@ -41,10 +40,12 @@ async fn create(ctx: PageContext, form: Form) -> Answer {
     let body: ApiKeyBody = form.body(json!({
         "name": form.text("/name"),
         "scopes": form.all("/scopes"),
+        "hotels": form.flag("/hotels").then(|| form.all("/hotels")),
         "expires_at": form.date("/expires_at")?.map(|day| format!("{day}T23:59:59Z")),
     }))?;
-    let draft = body.check()?;
-    let done = ctx.state.accounts.add_api_key(&caller, &draft, form.key(&caller, &draft)?).await?;
+    let (draft, assignment) = body.check()?;
+    let key = form.key(&caller, &(&draft, &assignment))?;
+    let done = ctx.state.accounts.add_api_key(&caller, &draft, assignment.as_ref(), key).await?;
     let usage =
         ctx.t("Your system sends it with every request, in the header Authorization: Bearer.");
     let title = ctx.t("Your new API key");

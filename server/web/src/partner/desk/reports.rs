@@ -3,6 +3,7 @@
 //!
 //! **Invariant:** every ratio is made from sums, by the definitions in docs/guides/reports.md.
 
+use holdfast_api_types::limits::PACE_DAYS_DEFAULT;
 use holdfast_api_types::report::{adr, revpar, sellable};
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::Hotel;
@@ -12,6 +13,7 @@ use holdfast_engine::report::{Figures, Sales};
 use holdfast_marketplace::reports::Reports;
 use holdfast_marketplace::reports::dashboard::{LEAD_DAYS, Month, Sums, month_of};
 
+use super::file_format;
 use super::stays::{channel, room_name};
 use super::table::{Cell, Row, Table};
 use crate::limits::REPORT_PAGE_NIGHTS_MAX;
@@ -45,6 +47,16 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
         Ok(nights) => (ctx, nights),
         Err(problem) => (ctx.with_problem(problem), this_month),
     };
+    if let Some(format) = file_format(&ctx).filter(|_| ctx.problem().is_none()) {
+        let state = ctx.state.clone();
+        let until = hotel.zone.instant(today.minus(PACE_DAYS_DEFAULT).plus(1), 0);
+        let sheet = move || match ctx.param("report").as_deref() {
+            Some("pace") => reports.pace_sheet(from, to, until),
+            Some("summary") => reports.summary_sheet(from, to),
+            _ => reports.daily_sheet(from, to, ctx.language),
+        };
+        return state.download(&caller, format, sheet).await;
+    }
     let sums = ctx.in_bulk(async move { Ok(reports.dashboard(from, to, today)?) }).await?;
     ctx.render(&Page { ctx: &ctx, hotel: &hotel, from, to, sums })
 }

@@ -1,6 +1,8 @@
 //! The users of an organisation, and invitations to it. Staff see their colleagues; owners change.
 
-use holdfast_api_types::organisation::{InvitationBody, InvitationView, MemberView, Rank};
+use holdfast_api_types::organisation::{
+    InvitationBody, InvitationView, MemberBody, MemberView, Rank,
+};
 use holdfast_api_types::page::Page as Listed;
 use holdfast_engine::ids::{InvitationId, UserId};
 
@@ -16,9 +18,17 @@ struct Page<'a> {
     invitations: Vec<InvitationView>,
 }
 
+#[derive(Template)]
+#[template(path = "partner/desk/member.html")]
+struct MemberPage<'a> {
+    ctx: &'a PageContext,
+    member: MemberView,
+}
+
 pub fn router() -> Router {
     Router::new()
         .route("/partner/users", get(page).post(invite))
+        .route("/partner/users/{id}", get(member).post(change))
         .route("/partner/users/{id}/remove", post(remove))
         .route("/partner/invitations/{id}/withdraw", post(withdraw))
 }
@@ -42,6 +52,7 @@ async fn invite(ctx: PageContext, form: Form) -> Answer {
     let body: InvitationBody = form.body(json!({
         "email": form.text("/email"),
         "role": form.text("/role"),
+        "hotels": form.all("/hotels"),
         "language": form.optional("/language"),
     }))?;
     let invitee = body.check(ctx.language)?;
@@ -61,12 +72,39 @@ async fn remove(ctx: PageContext, Id(id): Id<UserId>, form: Form) -> Answer {
     ctx.done(form.page(), ctx.t("The user is no longer in your organisation."))
 }
 
-impl Page<'_> {
-    fn rank(&self, rank: impl std::borrow::Borrow<Rank>) -> &'static str {
-        let ctx = self.ctx;
-        match rank.borrow() {
-            Rank::Owner => ctx.t("Owner"),
-            Rank::Staff => ctx.t("Staff"),
-        }
+async fn member(ctx: PageContext, Id(id): Id<UserId>) -> Answer {
+    let caller = ctx.may(Operation::UpdateMember).await?;
+    let member = ctx.state.member(&caller, id)?;
+    ctx.render(&MemberPage { ctx: &ctx, member })
+}
+
+async fn change(ctx: PageContext, Id(id): Id<UserId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::UpdateMember).await?;
+    let mut body: MemberBody =
+        form.body(json!({"role": form.text("/role"), "hotels": form.all("/hotels")}))?;
+    // The boxes of a former clerk are still ticked.
+    body.hotels
+        .take_if(|_| body.role.is_some_and(|it| !it.is_limited()) && form.flag("was_limited"));
+    ctx.state.accounts.change_member(&caller, id, &body).await?;
+    ctx.done("/partner/users", ctx.t("Saved."))
+}
+
+impl PageContext {
+    fn ranks(&self) -> [(String, &'static str); 4] {
+        [Rank::FrontDesk, Rank::Viewer, Rank::Staff, Rank::Owner]
+            .map(|it| (self.code(it), self.rank(it)))
+    }
+
+    /// The hotels of the user's organisation: each id with its name.
+    pub(super) fn hotel_options(&self) -> Vec<(String, String)> {
+        let reader = self.state.reader();
+        let org = self.user.as_ref().and_then(|user| user.principal.org);
+        let all = org.map(|org| reader.hotels_of(org)).unwrap_or_default();
+        let hotels = all.iter().filter_map(|ix| reader.hotel(*ix));
+        hotels.map(|it| (it.id.to_string(), self.name(&it.draft.name).to_owned())).collect()
+    }
+
+    pub(super) fn hotel_names(&self, ids: &[String]) -> String {
+        ids.iter().map(|id| self.hotel_name(id)).collect::<Vec<_>>().join(" · ")
     }
 }

@@ -6,6 +6,7 @@ use holdfast_api_types::booking::BookingStatus;
 use holdfast_api_types::payment::PaymentStatus;
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_api_types::receipt::ReceiptView;
+use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::payments::corrections::{collectable, goodwill_max, is_reversible};
@@ -97,6 +98,7 @@ impl Page<'_> {
         });
         let method = match payment.method.as_str() {
             PROMPTPAY => ctx.t("PromptPay"),
+            AT_HOTEL => ctx.t("At the hotel"),
             "mock" => ctx.t("Test card"),
             _ => ctx.t("Card"),
         };

@@ -1,6 +1,7 @@
 //! The guests' API of a real node, over HTTP. The tests control the node's clock.
 
 mod accounts;
+mod additions;
 mod addresses;
 mod agents;
 mod archive;
@@ -14,6 +15,7 @@ mod cancellations;
 mod cards;
 mod changes;
 mod cold;
+mod contacts;
 mod corrections;
 mod credit_notes;
 mod currencies;
@@ -23,6 +25,7 @@ mod desk;
 mod destinations;
 mod examples;
 mod explain;
+mod extras;
 mod groups;
 mod holds;
 mod idempotency;
@@ -44,14 +47,21 @@ mod quotas;
 mod receipts;
 mod reminders;
 mod reports;
+mod roles;
 mod saved_searches;
 mod search;
+mod second_factor;
+mod sheets;
 mod stripe;
+mod support_calls;
 mod teams;
 mod test_node;
 mod today;
 mod transfers;
+mod undoing;
 mod upgrading;
+mod visitors;
+mod walk_ins;
 mod webhooks;
 mod who_pays;
 

@@ -16,6 +16,7 @@ mod photos;
 mod receipts;
 mod stays;
 mod test_cluster;
+mod totp;
 mod webhooks;
 mod world;
 

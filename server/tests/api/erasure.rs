@@ -29,6 +29,7 @@ async fn book(client: &Client, hotel: &Hotel, (name, email): (&str, &str)) -> St
     let body = json!({
         "hold_id": client.send(&hold(hotel, 1)).await.unwrap().field("id").unwrap(),
         "guest": {"name": name, "email": email, "phone": "0066 812345699"},
+        "booker_name": name, "room_guests": [name],
         "requests": if name == NAME { "wheelchair" } else { "quiet" },
         "payment": {"method": "mock", "token": "tok_ok"},
     });
@@ -196,6 +197,34 @@ async fn a_quiet_node_purges_erased_keys_from_all_files_even_across_a_restart() 
 
     let app = app.reopen().await;
     assert_eq!(guest_of(&app.admin(), &stays).await["name"], "Stays");
+    app.server.shutdown().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_operator_erases_one_guest_without_an_address_by_the_reference() {
+    let app = TestServer::open().await;
+    let partner = app.partner("inn");
+    let hotel = Hotel::open(&partner, &app.admin(), &[5], 5).await;
+    let mut bookings = Vec::new();
+    for email in [None, None, Some(EMAIL)] {
+        let body = json!({
+            "stay": hotel.stay(0), "guest": {"name": NAME, "email": email},
+            "payment": {"method": "at_hotel"},
+        });
+        let booked = partner.post("/v1/bookings", key(), &body).await.unwrap();
+        assert_eq!(booked.status, 201, "{}", booked.refusal());
+        bookings.push(["id", "reference"].map(|name| booked.field(name).unwrap()));
+    }
+    call(&app, &["user", "erase", &bookings[0][1].to_lowercase(), "--force"]);
+    let words = ["user", "erase", bookings[2][1].as_str(), "--force"];
+    let refused = tokio::task::block_in_place(|| admin(app.dir.path(), &words));
+    assert!(
+        String::from_utf8_lossy(&refused.stderr).contains("has an e-mail address"),
+        "{refused:?}"
+    );
+    for ([id, _], is_erased) in bookings.iter().zip([true, false, false]) {
+        assert_eq!(guest_of(&partner, &format!("/v1/bookings/{id}")).await.is_null(), is_erased);
+    }
     app.server.shutdown().await;
 }
 

@@ -212,3 +212,15 @@ async fn without_pages_only_the_api_answers() {
     assert!(browser.cookies.is_empty());
     app.server.shutdown().await;
 }
+
+#[tokio::test]
+async fn pages_link_to_the_contact_and_the_terms_of_the_marketplace() {
+    let section = "contact_email = 'help@example.com'\ncontact_phone = '+6621234567'\n\
+        terms_url = 'https://example.com/terms'\nprivacy_url = 'https://example.com/privacy'";
+    let app = house_with(section).await;
+    let links = addresses(&Browser::of(&app).get("/login").await);
+    for end in ["mailto:help@example.com", "tel:+6621234567", ".com/terms", ".com/privacy"] {
+        assert!(links.iter().any(|link| link.ends_with(end)), "no {end} in {links:?}");
+    }
+    app.server.shutdown().await;
+}

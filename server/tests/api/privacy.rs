@@ -70,6 +70,7 @@ async fn book_and_cancel(guest: &Client, partner: &Client, hotel: &Hotel) {
         "hold_id": guest.send(&hold(hotel, 1)).await.unwrap().field("id").unwrap(),
         "guest": {"name": "Kanokwan กนกวรรณ Zetterlund", "email": EMAIL, "phone": "+66812345699"},
         "requests": "wheelchair", "payment": {"method": "mock", "token": "tok_ok"},
+        "booker_name": "Nils Zetterlund", "room_guests": ["Kanokwan"],
     });
     // Error texts tend to repeat what was wrong.
     for (name, wrong) in [
@@ -98,6 +99,9 @@ async fn send_names_in_wrong_places(guest: &Client) {
         Request::get("/v1/promo-codes/Zetterlund"),
         Request::get(format!("/v1/bookings?Zetterlund={EMAIL}")),
         Request::get(format!("/v1/admin/users?email={EMAIL}")),
+        Request::get(format!("/v1/admin/bookings?q={EMAIL}")),
+        Request::post("/v1/bookings/lookup")
+            .json(&json!({"reference": "Kanokwan", "email": EMAIL})),
         Request::get("/v1/destinations?q=Zetterlund"),
         Request::post("/v1/auth/invitations/Zetterlund/accept").json(&json!({"name": "Kanokwan"})),
         Request::new(Method::from_bytes(b"ZETTERLUND").unwrap(), "/v1/bookings"),

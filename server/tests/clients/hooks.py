@@ -110,11 +110,13 @@ FORM = {
 }
 # Fields whose range or presence depends on another one, which the schemas do not say.
 RELATIVE = {
+    "/guest/email",
     "/hold_id",
     "/max_advance",
     "/max_stay_arrival",
     "/max_stay_through",
     "/price_max",
+    "/role",
     "/search/bbox",
     "?bbox",
     "?to",

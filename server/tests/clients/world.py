@@ -3,8 +3,10 @@
 Things are made through the endpoints by their owners, with the bodies that the description gives as examples.
 """
 
+import base64
 import contextlib
 import datetime
+import hmac
 import json
 import os
 import pathlib
@@ -37,6 +39,7 @@ KINDS = {
     "api-keys": "key",
     "agent-keys": "key",
     "changes": "chg",
+    "additions": "rt",
     "imports": "imp",
     "webhooks": "whk",
 }
@@ -51,6 +54,14 @@ def day(later):
     """A night so many days from now, in a country seven hours ahead."""
     now = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=7)))
     return (now.date() + datetime.timedelta(days=later)).isoformat()
+
+
+def totp(secret, later):
+    """An authenticator's code, so many time steps from now."""
+    step = int(time.time()) // 30 + later
+    tag = hmac.digest(base64.b32decode(secret), step.to_bytes(8, "big"), "sha1")
+    word = int.from_bytes(tag[tag[-1] & 0xF :][:4], "big")
+    return f"{(word & 0x7FFFFFFF) % 1_000_000:06}"
 
 
 TODAY = {"check_in": day(0), "check_out": day(2)}
@@ -90,6 +101,8 @@ OWING = [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(43)})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
 PROMOTED = [*DRAFT, ("post", "/v1/promo-codes", {})]
 REGISTERED = [("post", "/v1/auth/register", {})]
+VERIFIED = [*REGISTERED, ("post", "/v1/auth/email/verify", {})]
+TOTP_BEGUN = [*VERIFIED, ("post", "/v1/me/totp", {})]
 INVITED = [("post", "/v1/partner/invitations", {})]
 RENAMED = [*LIVE, ("put", "/v1/hotels/{id}", {"name": {"th": "ชื่อใหม่", "en": "New name"}})]
 PRESIGNED = [*DRAFT, ("post", "/v1/imports/uploads", {})]
@@ -99,12 +112,25 @@ BEFORE = {
     "post /v1/auth/register": DRAFT,
     "post /v1/auth/invitations": INVITED,
     "post /v1/auth/password/reset": [*REGISTERED, ("post", "/v1/auth/password/forgot", {})],
+    "post /v1/me/totp/enable": TOTP_BEGUN,
+    "post /v1/me/totp/disable": [*TOTP_BEGUN, ("post", "/v1/me/totp/enable", {})],
+    "post /v1/me/totp": VERIFIED,
+    "patch /v1/partner/users": [*DRAFT, *INVITED, ("post", "/v1/auth/invitations/{token}/accept", {})],
     "post /v1/partner": REGISTERED,
     "post /v1/hotels/{id}/submit": DRAFT,
     f"post {IMPORT}": UPLOADED,
     "post /v1/hotels/{id}/calendar/undo": [*LIVE, ("post", EDIT, {})],
     "post /v1/hotels": LIVE,
     "post /v1/admin/hotels/{id}/approve": PENDING,
+    "post /v1/admin/hotels/{id}/return": PENDING,
+    "post /v1/admin/users": REGISTERED,
+    "delete /v1/bookings/{id}/guest": [
+        *LIVE,
+        ("post", "/v1/holds", TODAY),
+        ("post", "/v1/bookings", {"guest": {"name": "Somchai"}, "payment": {"method": "at_hotel"}}),
+        ("post", "/v1/bookings/{id}/no-show", {}),
+    ],
+    "post /v1/bookings/{id}/undo": STAYING,
     "post /v1/bookings/{id}/check-in": EXPECTED,
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
@@ -188,6 +214,8 @@ class World:
                 parts["query"][name] = self.query[name]
             elif parameter.get("in") == "path":
                 parts["path_parameters"][name] = self.value(path, name)
+        if path == "/v1/admin/bookings":
+            parts["query"]["q"] = self.email
         if "hotel" in named:
             parts["query"]["hotel"] = self.made["htl"]
         if "partner_id" in named and ROLE == "admin":
@@ -199,6 +227,9 @@ class World:
             parts["body"] = self.real(media["example"]) | (said or {})
             if "email" in parts["body"]:
                 parts["body"]["email"] = self.email
+            if "totp" in parts["body"]:
+                # A code works once.
+                parts["body"]["totp"] = totp(self.made["totp"], int(path.endswith("/disable")))
             if "undo" in parts["body"]:
                 parts["body"]["undo"] = self.made["undo"]
             if path.startswith("/v1/promo-codes"):
@@ -284,6 +315,8 @@ class World:
             made = reply.json()
             if "upload" in made and "object" in made:
                 self.made |= {"upl": made["object"], "hfu": made["upload"]["url"].rsplit("/", 1)[-1]}
+            if "totp_secret" in made:
+                self.made["totp"] = made["totp_secret"]
             if "undo" in made:
                 self.made["undo"] = made["undo"]
             if "access_token" in made:

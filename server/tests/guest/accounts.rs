@@ -118,7 +118,7 @@ async fn guessing_is_limited_alike_for_known_and_unknown_addresses_and_locks_nob
     assert_eq!(seen[0], seen[1]);
     let identity = &app.state.accounts;
     let elsewhere = identity.network([203, 0, 113, 5].into());
-    assert!(identity.sign_in(ANN, &Password::new(PASSWORD), elsewhere, false).await.is_ok());
+    assert!(identity.sign_in(ANN, &Password::new(PASSWORD), None, elsewhere, false).await.is_ok());
     app.wait(899);
     assert_eq!(app.sign_in(ANN, PASSWORD).await.expect(429).header("retry-after"), Some("1"));
     app.wait(1);

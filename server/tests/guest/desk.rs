@@ -176,3 +176,32 @@ async fn a_hotels_bookings_are_found_by_words_of_their_reference_or_guest() {
     app.partner("rival").get(&format!("{path}lee")).await.refuses(404, "hotel.not_found");
     app.close().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_is_found_by_a_name_or_a_number_as_it_is_said() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Heard", (1, 5), |_| {}).await;
+    let (desk, stay) = (app.partner("chain"), hotel.hold("2027-01-20", "2027-01-21", 1));
+    let names = json!({"booker_name": "Malee", "room_guests": ["Catherine Smith"]});
+    let booked = desk.books_with(&stay, &names).await.expect(201);
+    let (start, end) = booked.text("reference").split_at(4);
+    let spelled = format!("{start}-{end}").to_lowercase().replace('0', "o");
+    for (said, is_similar, found) in [
+        (spelled.as_str(), false, 1),
+        ("081 234 5678", false, 1),
+        ("๕๖๗๘", false, 1),
+        ("คุณสมชาย", false, 1),
+        ("Khun Malee", false, 1),
+        ("Mrs Smith", false, 1),
+        ("Kathryn", false, 0),
+        ("Kathryn", true, 1),
+        ("Somchay Chaidi", true, 1),
+        ("Somsak", true, 0),
+        ("081 234 5679", true, 0),
+    ] {
+        let words: String = form_urlencoded::byte_serialize(said.as_bytes()).collect();
+        let query = format!("q={}&similar={is_similar}", words.replace('+', "%20"));
+        assert_eq!(listed(&desk, &hotel, &query).await.len(), found, "{said}");
+    }
+    app.close().await;
+}

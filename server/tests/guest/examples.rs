@@ -7,7 +7,8 @@ use holdfast_engine::civil::DAY_MS;
 use holdfast_server::client::Request;
 use serde_json::{Map, Value, json};
 
-use crate::guest::test_node::{Answer, Caller, TestNode};
+use crate::guest::second_factor::code;
+use crate::guest::test_node::{Answer, Caller, TestNode, merged};
 
 /// The description, and the newest id of each kind from the replies so far, by prefix.
 struct Walk {
@@ -76,6 +77,8 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&partner, "post", "/v1/room-types/{id}/rate-plans", "rt"),
         (&partner, "put", "/v1/rate-plans/{id}", "rp"),
         (&partner, "post", "/v1/hotels/{id}/submit", "htl"),
+        (&admin, "post", "/v1/admin/hotels/{id}/return", "htl"),
+        (&partner, "post", "/v1/hotels/{id}/submit", "htl"),
         (&admin, "post", "/v1/admin/hotels/{id}/approve", "htl"),
         (&admin, "put", "/v1/admin/taxes/{province}", "TH-83"),
         (&admin, "put", "/v1/admin/fx", ""),
@@ -91,6 +94,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
     }
     let line = walk.example("post", "/v1/ari");
     app.ari("examples", &line).await;
+    let nobody = app.nobody();
     for (caller, method, path, about) in [
         (&guest, "post", "/v1/availability", ""),
         (&guest, "post", "/v1/holds", ""),
@@ -100,6 +104,10 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&partner, "post", "/v1/hotels/{id}/calendar/edit", "htl"),
         (&partner, "post", "/v1/hotels/{id}/blocks", "htl"),
         (&partner, "patch", "/v1/blocks/{id}", "blk"),
+        (&admin, "post", "/v1/admin/additions/{id}/take-down", "rt"),
+        (&admin, "post", "/v1/admin/additions/{id}/approve", "rt"),
+        (&nobody, "post", "/v1/auth/guest", ""),
+        (&nobody, "post", "/v1/bookings/lookup", ""),
         (&admin, "post", "/v1/admin/hotels/{id}/suspend", "htl"),
         (&admin, "post", "/v1/admin/hotels/{id}/approve", "htl"),
     ] {
@@ -112,6 +120,19 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
     }
     app.ari("examples", &gone).await;
     walk.send(&guest, "post", "/v1/waitlist", "").await;
+
+    let staff = app.colleague(&partner, "malee@example.com", "staff").await;
+    let begun = walk.send(&staff.caller, "post", "/v1/me/totp", "").await;
+    for path in ["/v1/me/totp/enable", "/v1/me/totp/disable"] {
+        // Like an id, the example's code stands for a real one.
+        let body = merged(&walk.example("post", path), &code(&app, begun.text("totp_secret")));
+        staff.caller.post_once(path, &body).await.expect(204);
+        app.wait(30);
+    }
+    let user = staff.user["id"].as_str().unwrap();
+    walk.send(&partner, "patch", "/v1/partner/users/{id}", user).await;
+    walk.send(&admin, "post", "/v1/admin/users/{id}/lock", user).await;
+    walk.send(&admin, "post", "/v1/admin/users/{id}/unlock", user).await;
     app.close().await;
 }
 

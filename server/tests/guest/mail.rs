@@ -19,7 +19,7 @@ use crate::guest::test_node::{Answer, Hotel, TestNode, booking};
 
 const DEAD: &str = "/v1/admin/dead-letters";
 
-async fn open() -> (TestNode, Smtp) {
+pub async fn open() -> (TestNode, Smtp) {
     open_with(Smtp::start(&[])).await
 }
 
@@ -29,6 +29,16 @@ async fn open_with(smtp: Smtp) -> (TestNode, Smtp) {
     let registry = app.state.reader().registry();
     until("the feed is followed", async || registry.count(Table::LettersFollowed as u8) == 1).await;
     (app, smtp)
+}
+
+/// Gives the partner `chain` an owner, whose first mail is the invitation.
+pub async fn add_owner(app: &TestNode, smtp: &mut Smtp, email: &str) {
+    let invited = json!({"email": email, "role": "owner"});
+    app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
+    let invitation = smtp.mail(email, 1).await;
+    let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
+    let endpoint = format!("invitations/{}/accept", token.unwrap());
+    app.nobody().auth(&endpoint, json!({"password": "mango and sticky rice"})).await.expect(200);
 }
 
 async fn book(app: &TestNode, hotel: &Hotel, email: &str, language: &str) -> Answer {
@@ -44,7 +54,7 @@ fn waiting(app: &TestNode) -> usize {
 }
 
 #[track_caller]
-fn says(mail: &Value, texts: &[&str]) {
+pub fn says(mail: &Value, texts: &[&str]) {
     for (part, text) in
         ["text", "html"].iter().flat_map(|it| texts.iter().map(move |text| (it, text)))
     {
@@ -61,14 +71,10 @@ async fn dead_letters(app: &TestNode, count: usize) -> Vec<Value> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_languages() {
     let (app, mut smtp) = open().await;
+    add_owner(&app, &mut smtp, "o@example.com").await;
     let name = "ทะเลสวยน้ำใสหาดทรายขาวรีสอร์ต; Sea, Sun";
     let hotel = app.hotel("Sea", (1, 5), |body| body["name"]["th"] = json!(name)).await;
-    let invited = json!({"email": "o@example.com", "role": "owner"});
-    app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
-    let invitation = smtp.mail("o@example.com", 1).await;
-    let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
-    let endpoint = format!("invitations/{}/accept", token.unwrap());
-    app.nobody().auth(&endpoint, json!({"password": "mango and sticky rice"})).await.expect(200);
+    says(&smtp.mail("o@example.com", 2).await, &["Hotel approved"]);
 
     let booked = book(&app, &hotel, "สมชาย@example.com", "th").await;
     let (reference, path) =
@@ -80,7 +86,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     assert_eq!(mail["stays"], stay("2027-02-04", "CONFIRMED"));
     let has_markup = |part: &str| mail[part].as_str().unwrap().contains("Ann <b>&");
     assert!(has_markup("text") && !has_markup("html"));
-    let mail = smtp.mail("o@example.com", 2).await;
+    let mail = smtp.mail("o@example.com", 3).await;
     assert_eq!(mail["subject"], format!("New booking: Sea ({reference})"));
     says(&mail, &["Mon 1 February 2027, 14:00", "1 × Room 0 (Rate)", "VAT", "Service charge"]);
     says(&mail, &["Requests", "high floor"]);
@@ -91,14 +97,14 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
     let mail = smtp.mail("สมชาย@example.com", 2).await;
     says(&mail, &["แก้ไขการจอง", "฿3,000.00"]);
     assert_eq!(mail["stays"], stay("2027-02-03", "CONFIRMED"));
-    says(&smtp.mail("o@example.com", 3).await, &["Booking changed"]);
+    says(&smtp.mail("o@example.com", 4).await, &["Booking changed"]);
 
     // Before the hour of the pre-arrival mail.
     app.wait(20 * 86_400 - 3 * 3_600);
     let ended = app.guest("ann").delete(path).await.expect(200).body["cancellation"].clone();
     assert_eq!([&ended["fee"]["amount"], &ended["refund"]["amount"]], [150_000, 300_000]);
     assert_eq!(smtp.mail("สมชาย@example.com", 3).await["stays"], stay("2027-02-03", "CANCELLED"));
-    let text = smtp.mail("o@example.com", 4).await["text"].as_str().unwrap().replace('\r', "");
+    let text = smtp.mail("o@example.com", 5).await["text"].as_str().unwrap().replace('\r', "");
     assert!(text.contains("Asked for by: the guest\n  Fee: THB\u{a0}1,500.00\n"), "{text}");
     // This node captures nothing.
     assert!(text.contains("Being charged to the card: THB\u{a0}4,500.00"), "{text}");

@@ -12,6 +12,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use crate::guest::cards::{GUEST, Till, amount, steps};
+use crate::guest::mail::add_owner;
 
 const OWNER: &str = "owner@example.com";
 const LAST: &str = "last@example.com";
@@ -19,12 +20,7 @@ const LAST: &str = "last@example.com";
 /// The hotel has an owner, whose first mail is the invitation.
 async fn open() -> Till {
     let mut till = Till::open(json!({})).await;
-    let invited = json!({"email": OWNER, "role": "owner"});
-    till.app.partner("chain").post("/v1/partner/invitations", "k", &invited).await.expect(201);
-    let invitation = till.smtp.mail(OWNER, 1).await;
-    let token = invitation["text"].as_str().unwrap().lines().find(|it| it.starts_with("hfi_"));
-    let path = format!("invitations/{}/accept", token.unwrap());
-    till.app.nobody().auth(&path, json!({"password": "mango and sticky rice"})).await.expect(200);
+    add_owner(&till.app, &mut till.smtp, OWNER).await;
     till
 }
 
@@ -70,6 +66,8 @@ async fn subjects(till: &mut Till) -> [Vec<String>; 2] {
     [(GUEST, 0), (OWNER, 1)].map(|(to, skipped)| {
         let texts = texts(till, to);
         let subjects = texts.iter().skip(skipped).map(|text| text.split(':').next().unwrap());
+        // The owner may have joined before the approval was read from the feed.
+        let subjects = subjects.filter(|it| *it != "Hotel approved");
         let mut subjects: Vec<_> =
             subjects.filter(|it| *it != "New booking").map(str::to_owned).collect();
         subjects.sort();

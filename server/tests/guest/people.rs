@@ -35,6 +35,11 @@ impl TestNode {
         self.device(self.nobody().auth("register", body).await.expect(201))
     }
 
+    pub async fn verify(&self, email: &str) {
+        let token = self.mailed(email, "hfv_");
+        self.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
+    }
+
     pub async fn sign_in(&self, email: &str, password: &str) -> Answer {
         self.nobody().auth("token", json!({"email": email, "password": password})).await
     }

@@ -24,11 +24,6 @@ async fn book(caller: &Caller, hotel: &Hotel, email: &str, day: u8) -> String {
     format!("/v1/bookings/{}", caller.post("/v1/bookings", &key, &body).await.expect(201).id())
 }
 
-async fn verify(app: &TestNode, email: &str) {
-    let token = app.mailed(email, "hfv_");
-    app.nobody().auth("email/verify", json!({"token": token})).await.expect(204);
-}
-
 /// The paths of the bookings in an export, sorted.
 async fn exported(caller: &Caller) -> Vec<String> {
     let export = caller.get("/v1/me/export").await.expect(200).body;
@@ -57,7 +52,7 @@ async fn a_verified_address_is_exported_and_erased_whoever_booked_and_facts_stay
     let bobs = book(&app.guest("bob"), &hotel, BOB, 12).await;
     assert_eq!(exported(&ann).await, sorted([&own, &for_bob]));
     assert_eq!(exported(&app.guest("bob")).await, sorted([&bobs]));
-    verify(&app, ANN).await;
+    app.verify(ANN).await;
     let all = sorted([&own, &by_desk, &for_bob]);
     assert_eq!(exported(&ann).await, all);
     let export = ann.get("/v1/me/export").await;
@@ -87,7 +82,7 @@ async fn a_verified_address_is_exported_and_erased_whoever_booked_and_facts_stay
     app.sign_in(ANN, PASSWORD).await.refuses(401, "auth.invalid_credentials");
     // Whoever has the address next inherits nothing.
     let next = app.register(ANN).await.caller;
-    verify(&app, ANN).await;
+    app.verify(ANN).await;
     assert_eq!(exported(&next).await, [""; 0]);
     app.close().await;
 }
@@ -97,7 +92,7 @@ async fn receipts_and_saved_searches_are_exported_and_lose_their_person() {
     let app = TestNode::open().await;
     let hotel = app.hotel("Paper", (1, 9), |_| {}).await;
     let (ann, desk) = (app.register(ANN).await.caller, app.partner("chain"));
-    verify(&app, ANN).await;
+    app.verify(ANN).await;
     let mut receipts = Vec::new();
     for (caller, key) in [(&ann, "own"), (&desk, "desk")] {
         let path = format!("{}/receipts", book(caller, &hotel, ANN, 12).await);
@@ -149,7 +144,7 @@ async fn an_erasure_waits_for_stays_and_payments_and_leaves_waitlists() {
     let app = TestNode::open().await;
     let hotel = app.hotel("Busy", (1, 1), |_| {}).await;
     let (ann, desk) = (app.register(ANN).await.caller, app.partner("chain"));
-    verify(&app, ANN).await;
+    app.verify(ANN).await;
     let hold = ann.holds("slow", &hotel.hold("2027-01-20", "2027-01-21", 1)).await;
     ann.post("/v1/bookings", "slow", &booking(&hold, "tok_timeout")).await.expect(504);
     ann.delete("/v1/me").await.refuses(409, "user.has_bookings");
@@ -179,7 +174,7 @@ async fn an_erasure_waits_for_a_refund_to_a_card_unless_an_operator_forces_it() 
     let app = TestNode::open().await;
     let hotel = app.hotel("Owing", (1, 9), |_| {}).await;
     let ann = app.register(ANN).await.caller;
-    verify(&app, ANN).await;
+    app.verify(ANN).await;
     let path = book(&ann, &hotel, ANN, 25).await;
     ann.delete(&path).await.expect(200);
     ann.delete("/v1/me").await.refuses(409, "user.has_open_money");
@@ -202,7 +197,7 @@ async fn the_last_owner_is_not_erased_and_invitations_end_with_their_sender_or_i
     ann.delete("/v1/me").await.refuses(409, "partner.last_owner");
 
     let eve = app.register("eve@example.com").await.caller;
-    verify(&app, "eve@example.com").await;
+    app.verify("eve@example.com").await;
     app.invite(&ann, "eve@example.com", "staff").await;
     assert_eq!(eve.get("/v1/me/export").await.body["invitations"][0]["partner_id"], partner);
     eve.delete("/v1/me").await.expect(204);

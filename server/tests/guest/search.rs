@@ -80,7 +80,8 @@ async fn areas_filters_and_orders_narrow_and_sort() {
         let around = ids(&nobody, &format!("destination={hotel}")).await;
         assert_eq!(around.iter().collect::<Vec<_>>(), [hotel, other]);
     }
-    let found = nobody.get(&format!("/v1/search?{STAY}&near=7.88,98.39")).await.expect(200);
+    let found =
+        nobody.get(&format!("/v1/search?{STAY}&near=7.88,98.39&sort=distance")).await.expect(200);
     assert_eq!(found.body["items"][0]["distance_km"], 0.0);
     let found = nobody.get(&format!("/v1/search?{STAY}&destination=prv_83")).await.expect(200);
     assert_eq!(found.body["items"][0]["distance_km"], Value::Null);

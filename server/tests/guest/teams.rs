@@ -3,6 +3,7 @@
 use futures_util::future::join;
 use holdfast_api_types::api_key::ApiKeyDraft;
 use holdfast_api_types::organisation::Rank;
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::Idempotency;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::accounts::limits::{API_KEYS_MAX, INVITATION_MS, INVITATIONS_MAX};
@@ -143,8 +144,8 @@ async fn invitations_do_not_return_with_their_senders_rights() {
 
     let caller = app.device(app.sign_in("one@example.com", PASSWORD).await).caller;
     let before_lock = app.invite(&caller, "b@example.com", "owner").await;
-    identity.set_locked(id, true).await.unwrap();
-    identity.set_locked(id, false).await.unwrap();
+    identity.set_locked(&Principal::operator(), id, true, None).await.unwrap();
+    identity.set_locked(&Principal::operator(), id, false, None).await.unwrap();
     app.nobody().auth(&before_lock, password).await.refuses(404, "invitation.not_found");
     app.close().await;
 }
@@ -276,7 +277,7 @@ async fn a_request_that_began_before_its_owner_was_removed_creates_no_key() {
     remove(&owner, &leaving).await.expect(204);
     let draft = ApiKeyDraft { name: String::new(), scopes: Vec::new(), expires_ms: None };
     let late =
-        identity.add_api_key(&admitted, &draft, Idempotency { key: 1, fingerprint: 1 }).await;
+        identity.add_api_key(&admitted, &draft, None, Idempotency { key: 1, fingerprint: 1 }).await;
     assert!(matches!(late, Err(Error::Revoked)));
     app.close().await;
 }

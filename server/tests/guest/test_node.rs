@@ -25,6 +25,7 @@ use holdfast_server::http::listen::Listener;
 use holdfast_server::payments::Payments;
 use holdfast_server::payments::lapsed::Lapsed;
 use holdfast_server::state::AppState;
+use http::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -158,7 +159,8 @@ impl TestNode {
         if is_upgraded {
             node.raise_versions().await;
         }
-        let pages = site.map(|url| holdfast_web::Settings { url: Some(url.to_owned()) });
+        let pages = site
+            .map(|url| holdfast_web::Settings { url: Some(url.to_owned()), ..Default::default() });
         let config = Config {
             data_dir: dir.path().to_owned(),
             limits: Shares::LOAD,
@@ -262,10 +264,7 @@ impl TestNode {
         change: impl FnOnce(&mut Value),
     ) -> Hotel {
         let partner = self.partner("chain");
-        let mut body = json!({
-            "name": {"th": format!("{name} ไทย"), "en": name}, "province": "TH-83",
-            "lat": 7.88, "lon": 98.39, "stars": 3, "check_in_time": "14:00",
-        });
+        let mut body = hotel_body(name);
         change(&mut body);
         let id = partner.post("/v1/hotels", name, &body).await.expect(201).id();
         let mut hotel = Hotel { id, kinds: Vec::new() };
@@ -333,6 +332,19 @@ impl Hotel {
     }
 }
 
+/// A partner's description of a hotel in Phuket.
+pub fn hotel_body(name: &str) -> Value {
+    json!({
+        "name": {"th": format!("{name} ไทย"), "en": name}, "province": "TH-83",
+        "lat": 7.88, "lon": 98.39, "stars": 3, "check_in_time": "14:00",
+    })
+}
+
+/// A body in which these fields are added or replaced.
+pub fn merged(body: &Value, fields: &Value) -> Value {
+    [body, fields].into_iter().flat_map(|it| it.as_object().unwrap().clone()).collect()
+}
+
 /// A booking of a hold with the mock provider's `token`.
 pub fn booking(hold: &str, token: &str) -> Value {
     json!({
@@ -363,6 +375,21 @@ impl Caller {
         self.send(Request::post(path).key(key).json(body)).await
     }
 
+    /// With a new idempotency key.
+    pub async fn post_once(&self, path: &str, body: &Value) -> Answer {
+        self.post(path, &holdfast_server::random::bits().to_string(), body).await
+    }
+
+    /// Replaces any version.
+    pub async fn put(&self, path: &str, body: &Value) -> Answer {
+        self.send(Request::put(path).if_match("*").json(body)).await
+    }
+
+    /// Changes any version.
+    pub async fn patch(&self, path: &str, body: &Value) -> Answer {
+        self.send(Request::new(Method::PATCH, path).if_match("*").json(body)).await
+    }
+
     pub async fn delete(&self, path: &str) -> Answer {
         self.send(Request::delete(path)).await
     }
@@ -376,6 +403,12 @@ impl Caller {
     pub async fn books(&self, key: &str, hold: &Value) -> Answer {
         let hold = self.holds(key, hold).await;
         self.post("/v1/bookings", key, &booking(&hold, "tok_ok")).await.expect(201)
+    }
+
+    /// The same with other fields in the booking, which may be refused.
+    pub async fn books_with(&self, hold: &Value, fields: &Value) -> Answer {
+        let hold = self.post_once("/v1/holds", hold).await.expect(201).id();
+        self.post_once("/v1/bookings", &merged(&booking(&hold, "tok_ok"), fields)).await
     }
 }
 
@@ -402,6 +435,25 @@ impl Answer {
 
     pub fn id(&self) -> String {
         self.body["id"].as_str().unwrap().to_owned()
+    }
+
+    /// The ids of a page's items.
+    pub fn ids(&self) -> Vec<String> {
+        let items = self.body["items"].as_array().unwrap_or_else(|| panic!("{}", self.body));
+        items.iter().map(|item| item["id"].as_str().unwrap().to_owned()).collect()
+    }
+
+    pub fn text(&self, field: &str) -> &str {
+        self.body[field].as_str().unwrap_or_else(|| panic!("{field} in {}", self.body))
+    }
+
+    /// Whether this text is anywhere in the body.
+    pub fn has(&self, text: &str) -> bool {
+        String::from_utf8_lossy(self.bytes()).contains(text)
+    }
+
+    pub fn location(&self) -> String {
+        self.header("location").unwrap().to_owned()
     }
 
     pub fn header(&self, name: &str) -> Option<&str> {

@@ -10,7 +10,7 @@ use holdfast_engine::booking::cause::{Cause, Initiator};
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::command::{
-    Act, Along, Cancel, CheckIn, CheckOut, Decide, Modify, NoShow, Pay, RecordStep, Transact,
+    Act, Along, Cancel, CheckIn, CheckOut, Decide, Modify, NoShow, Pay, RecordStep, Transact, Undo,
 };
 use holdfast_engine::ids::HotelIx;
 use holdfast_engine::money::Amount;
@@ -86,6 +86,19 @@ async fn the_views_add_up_to_the_ledgers_however_stays_end() {
         WHERE status = 'checked_out'
         AND (refund_minor, owed_minor) <> (owed_to_guest_minor, owed_by_guest_minor)";
     assert_eq!(rig.sql(misstated), "0");
+
+    let ended = || {
+        ["no_show", "checked_out"].map(|status| {
+            rig.sql(&format!("SELECT count(*) FROM bookings WHERE status = '{status}'"))
+        })
+    };
+    let before = ended();
+    send_for_each(&rig, |it| Verb::Undo(Undo { booking: it.id, principal: ADMIN, version: None }))
+        .await;
+    compare_with_memory(&rig, 6).await;
+    let after = ended();
+    assert!(before[0] != after[0] && before[1] != after[1], "{before:?} became {after:?}");
+    assert_eq!(rig.sql(unbalanced), "0");
     rig.stop().await;
 }
 

@@ -10,9 +10,9 @@ use crate::writes::cases::{Case, unknown};
 use crate::writes::test_cluster::Who;
 use crate::writes::world::{World, admin, hotel_body, partner, unique};
 
-const PASSWORD: &str = "mango and sticky rice";
+pub const PASSWORD: &str = "mango and sticky rice";
 
-fn address() -> String {
+pub fn address() -> String {
     format!("{}@example.com", unique("user"))
 }
 
@@ -24,8 +24,26 @@ impl World<'_> {
         (Who(Role::Guest, reply.field("access_token").unwrap()), reply.json().unwrap())
     }
 
-    fn mailed(&self, to: &str, prefix: &str) -> String {
+    pub fn mailed(&self, to: &str, prefix: &str) -> String {
         outbox::token(&self.app.nodes[&self.node].state.settings.data_dir, to, prefix)
+    }
+
+    /// A signed-in user of the partner, who has this role in a new hotel alone.
+    pub async fn limited_user(&self, role: &str) -> Who {
+        let email = address();
+        let hotel = self.draft_hotel().await;
+        let body = json!({"email": email, "role": role, "hotels": [hotel]});
+        self.posts(&partner(), "/v1/partner/invitations", &body).await;
+        let path = format!("/v1/auth/invitations/{}/accept", self.mailed(&email, "hfi_"));
+        let joined = self.posts(&admin(), &path, &json!({"password": PASSWORD})).await;
+        Who(Role::Partner, joined.field("access_token").unwrap())
+    }
+
+    /// The id of a new user of the partner.
+    async fn member(&self) -> String {
+        let (_, path) = self.invitation().await;
+        let joined = self.posts(&admin(), &path, &json!({"password": PASSWORD})).await;
+        joined.json::<Value>().unwrap()["user"]["id"].as_str().unwrap().to_owned()
     }
 
     /// The id of a new invitation, and the path that accepts it.
@@ -111,11 +129,10 @@ pub async fn of_organisations(world: &World<'_>, operation: &str) -> Case {
             own("", 201).says(body()).or(body())
         }
         "DELETE /v1/partner/invitations/{id}" => own(&world.invitation().await.0, 204),
-        "DELETE /v1/partner/users/{id}" => {
-            let (_, path) = world.invitation().await;
-            let joined = world.posts(&admin(), &path, &json!({"password": PASSWORD})).await;
-            own(joined.json::<Value>().unwrap()["user"]["id"].as_str().unwrap(), 204)
+        "PATCH /v1/partner/users/{id}" => {
+            own(&world.member().await, 200).says(json!({"role": "viewer", "hotels": [world.hotel]}))
         }
+        "DELETE /v1/partner/users/{id}" => own(&world.member().await, 204),
         "POST /v1/partner/api-keys" => own("", 201).says(key("ari:read")).or(key("ari:write")),
         "DELETE /v1/partner/api-keys/{id}" => {
             let made = world.posts(&partner(), "/v1/partner/api-keys", &key("ari:read")).await;
@@ -141,12 +158,22 @@ pub async fn of_oversight(world: &World<'_>, operation: &str) -> Case {
         let changed: Value = world.does(&partner(), put).await.json().unwrap();
         about(changed["change"]["id"].as_str().unwrap())
     };
+    let with_reason = |case: Case| case.says(json!({"reason": "A"})).or(json!({"reason": "B"}));
     match operation.trim_start_matches("POST /v1/admin/") {
         "partners/{id}/approve" | "partners/{id}/suspend" => about(&other),
         "hotels/{id}/transfer" => about(&world.draft_hotel().await).says(json!({"partner": other})),
         "changes/{id}/approve" => change().await,
-        "changes/{id}/return" => {
-            change().await.says(json!({"reason": "A"})).or(json!({"reason": "B"}))
+        "changes/{id}/return" => with_reason(change().await),
+        "hotels/{id}/return" => {
+            let hotel = world.whole_hotel().await;
+            world.submit(&hotel).await;
+            with_reason(about(&hotel))
+        }
+        "additions/{id}/approve" => about(&world.room_type(&world.hotel).await),
+        "additions/{id}/take-down" => with_reason(about(&world.room_type(&world.hotel).await)),
+        "users/{id}/lock" | "users/{id}/unlock" => {
+            let (_, tokens) = world.user(&address()).await;
+            about(tokens["user"]["id"].as_str().unwrap())
         }
         _ => unknown(operation),
     }

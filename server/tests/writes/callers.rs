@@ -150,12 +150,25 @@ async fn every_door_refuses_callers_without_permission() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn at_every_door_resources_of_others_look_like_missing_ones() {
     let app = TestCluster::alone().await;
+    let world = World::open(&app, 1).await;
+    let visit = app.send_with(1, None, &Request::post("/v1/auth/guest")).await;
+    let limited = [
+        ("visitor", Who(Role::Guest, visit.field("access_token").unwrap())),
+        ("clerk", world.limited_user("front_desk").await),
+        ("viewer", world.limited_user("viewer").await),
+    ];
     let mut asked = 0;
-    for (case, may) in every_case(&World::open(&app, 1).await).await {
+    for (case, may) in every_case(&world).await {
         // Whoever has the token of an invitation or an upload is no stranger.
         let Some(thing) = case.thing().filter(|it| !it.starts_with("hf")) else { continue };
         let nobodys = nobodys(&thing);
         let about_nobodys = case.about(&thing, &nobodys);
+        for (name, who) in &limited {
+            let theirs = seen(&app.send(1, who, &keyed(&case)).await, &thing, &nobodys);
+            let none = seen(&app.send(1, who, &keyed(&about_nobodys)).await, &thing, &nobodys);
+            assert_eq!(theirs, none, "{} {name}", case.operation);
+            assert!([403, 404].contains(&theirs.0), "{} {name}: {theirs:?}", case.operation);
+        }
         // Admins see everything.
         for stranger in may.into_iter().filter(|caller| *caller != Some(Role::Admin)) {
             let [theirs, none] = [&case, &about_nobodys].map(|case| ask(&app, stranger, case));

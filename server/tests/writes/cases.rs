@@ -10,6 +10,7 @@ use crate::writes::payments::of_payments;
 use crate::writes::photos::of_photos;
 use crate::writes::receipts::of_receipts;
 use crate::writes::test_cluster::Who;
+use crate::writes::totp::of_totp;
 use crate::writes::webhooks::of_webhooks;
 use crate::writes::world::{
     World, admin, booking_body, hotel_body, partner, rate_plan_body, room_type_body, unique,
@@ -17,13 +18,18 @@ use crate::writes::world::{
 
 /// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, their
 /// answer must not be stored, a retry changes nothing, or each item has a key.
-pub const KEYLESS_POSTS: [&str; 5] = [
+pub const KEYLESS_POSTS: [&str; 7] = [
     "POST /v1/ari",
     "POST /v1/auth/",
     "POST /v1/hotels/{id}/calendar/",
     "POST /v1/holds/batch",
     "POST /v1/bookings/batch",
+    "POST /v1/bookings/lookup",
+    "POST /v1/me/totp",
 ];
+
+/// It stores nothing, so a lagging node answers it at once.
+pub const BEGIN_VISIT: &str = "POST /v1/auth/guest";
 
 /// A request that succeeds with `status`.
 #[derive(Clone, Debug)]
@@ -147,6 +153,8 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
             of_receipts(world, operation, &guest).await
         }
         _ if path.contains("/photos") => of_photos(world, operation).await,
+        _ if path.contains("/totp") => of_totp(world, operation).await,
+        _ if operation == BEGIN_VISIT => Case::new(operation, &guest, path, 200),
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,
@@ -253,6 +261,25 @@ async fn of_bookings(world: &World<'_>, operation: &str, guest: &Who) -> Case {
         "POST /v1/bookings/{id}/check-out" => {
             let path = format!("/v1/bookings/{}/check-out", world.arrived(guest).await);
             Case::new(operation, &partner(), path, 200).says(none())
+        }
+        "POST /v1/bookings/{id}/undo" => {
+            let path = format!("/v1/bookings/{}/undo", world.arrived(guest).await);
+            Case::new(operation, &partner(), path, 200).says(none())
+        }
+        "POST /v1/bookings/lookup" => {
+            let body = json!({"reference": "7K2M9Q4TXB", "email": "nobody@example.com"});
+            Case::new(operation, guest, "/v1/bookings/lookup", 202).says(body)
+        }
+        "DELETE /v1/bookings/{id}/guest" => {
+            let hold = world.hold(&partner(), 0).await;
+            let body = json!({
+                "hold_id": hold, "guest": {"name": "Somchai"}, "payment": {"method": "at_hotel"},
+            });
+            let id = world.posts(&partner(), "/v1/bookings", &body).await.field("id").unwrap();
+            world
+                .posts(&partner(), &format!("/v1/bookings/{id}/no-show"), &json!({"fee": 0}))
+                .await;
+            Case::new(operation, &partner(), format!("/v1/bookings/{id}/guest"), 204)
         }
         "POST /v1/bookings/{id}/no-show" => {
             let path = format!("/v1/bookings/{}/no-show", world.booking(guest, 0).await);

@@ -11,7 +11,7 @@ use holdfast_server::client::{Reply, Request};
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::writes::cases::{Case, case, operations};
+use crate::writes::cases::{BEGIN_VISIT, Case, case, operations};
 use crate::writes::test_cluster::{TestCluster, Who};
 use crate::writes::world::{World, unique};
 
@@ -65,6 +65,7 @@ async fn a_lagging_node_refuses_no_write_because_of_missing_entries() {
     for operation in operations(&["POST", "PUT", "PATCH", "DELETE"]) {
         cases.push(case(&world, &operation).await);
     }
+    cases.retain(|case| case.operation != BEGIN_VISIT);
     app.nodes[&behind].gate.holds_one().await;
     wait_and_succeed(send(&app, behind, &cases), || closed.open()).await;
     app.close().await;

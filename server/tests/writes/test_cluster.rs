@@ -170,8 +170,8 @@ impl TestCluster {
 
     /// Sends a request to one node, without a position that the sender has seen.
     pub async fn send(&self, node: u64, who: &Who, request: &Request) -> Reply {
-        // A signed-in user goes by their access token.
-        if who.1.starts_with("eyJ") {
+        // A signed-in user or a visitor goes by their access token.
+        if who.1.starts_with("eyJ") || who.1.starts_with("hfg_") {
             return self.send_with(node, Some(&who.1), request).await;
         }
         let token = self.nodes[&node].state.accounts.keys().mint(who.0, &who.1, 3_600).unwrap();

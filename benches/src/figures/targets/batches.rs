@@ -21,8 +21,10 @@ use crate::report::{Includes, title};
 use crate::rounds::{Rounds, Sample};
 use crate::stopwatch::now;
 
-/// Twice what the client has in flight, so that its batches are full.
-const CALLERS: u64 = 2_048;
+/// As many as the deepest pipeline of Redis has in flight.
+const CALLERS: u64 = 4_096;
+/// With the client's default of four, the processors idle for a sixth of the time.
+const BATCHES_IN_FLIGHT: usize = 16;
 
 const BATCHES: &str = "batches";
 const FULL: &str = "full replies";
@@ -91,6 +93,7 @@ fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<R
                 let client = Client::builder([format!("http://{}", server.child.address)])
                     .token(server.token(Role::Agent, &format!("agent-{loads}"))?)
                     .minimal_replies(load == BATCHES)
+                    .batches_in_flight(BATCHES_IN_FLIGHT)
                     .build()?;
                 let send = || callers(client, &server.catalogue, work, loads, time);
                 let mut sample = Sample::of(server.child.id(), send)?;

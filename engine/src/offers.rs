@@ -52,7 +52,7 @@ impl Reader {
     #[must_use]
     pub fn products_of(&self, hotel: &Hotel) -> Vec<Product> {
         let room_types = hotel.room_types.iter().filter_map(|ix| self.room_type(*ix));
-        let room_types = room_types.filter(|it| !it.removed && !self.is_withheld(it.id.0));
+        let room_types = room_types.filter(|it| self.is_offered(it));
         let products = room_types.flat_map(|room_type| {
             let plans = room_type.rate_plans.iter().filter_map(|ix| self.rate_plan(*ix));
             let plans = plans.filter(|rate_plan| !rate_plan.removed);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::{Shared, Writer};
 use crate::civil::LogTimeMs;
 use crate::limits::FORGET_MAX;
-use crate::registry::{Key, Record, Value, Version};
+use crate::registry::{Key, Record, Value, Version, WITHHELD};
 use crate::storage::Table;
 use crate::sync::{Mutex, lock};
 
@@ -20,6 +20,8 @@ use crate::sync::{Mutex, lock};
 pub struct Registry {
     pub(crate) records: Table<Key, Arc<Record>, RandomState>,
     order: Mutex<Order>,
+    /// The ids of [`WITHHELD`]. Every hold asks, and so small a table stays in the processor's cache.
+    pub(crate) withheld: Table<u128, ()>,
 }
 
 /// Derived from the records.
@@ -68,6 +70,13 @@ impl Registry {
         for (key, record) in writes {
             let expiry = |record: &Record| record.value.expires_ms.map(|at| (at, key));
             let expires = record.as_ref().and_then(expiry);
+            if key.table == WITHHELD {
+                _ = if record.is_some() {
+                    self.withheld.insert(key.id, ())
+                } else {
+                    self.withheld.remove(&key.id)
+                };
+            }
             let ids = order.ids.entry(key.table).or_default();
             let before = if let Some(record) = record {
                 ids.insert(key.id);

@@ -393,7 +393,7 @@ impl Writer {
         let mut offerings = Vec::new();
         for &room_type in &hotel.room_types {
             let Some(room_type) = self.shared.room_types.get_full(room_type.0) else { continue };
-            if room_type.removed || self.shared.is_withheld(room_type.id.0) {
+            if !self.shared.is_offered(&room_type) {
                 continue;
             }
             for &rate_plan in &room_type.rate_plans {

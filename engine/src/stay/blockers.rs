@@ -36,7 +36,7 @@ pub fn check_lines(
         else {
             return Err(Code::NotFound.into());
         };
-        let gone = room_type.removed || rate_plan.removed || shared.is_withheld(room_type.id.0);
+        let gone = rate_plan.removed || !shared.is_offered(room_type);
         if gone || room_type.hotel != hotel.ix || rate_plan.room_type != room_type.ix {
             return Err(Code::NotFound.into());
         }

@@ -1,7 +1,7 @@
 //! Withhold: keeps a room type out of searches, offers and sales, or lets it back in. Its partner
 //! can still edit it, and its bookings stay.
 
-use crate::catalogue::Hotel;
+use crate::catalogue::{Hotel, RoomType};
 use crate::codec::{self, Decode, Encode};
 use crate::ids::RoomTypeIx;
 use crate::outcome::Outcome;
@@ -35,7 +35,13 @@ impl Shared {
     /// Whether an admin keeps what has this id from guests.
     #[must_use]
     pub fn is_withheld(&self, id: u128) -> bool {
-        self.registry().version(Key { table: WITHHELD, id }).is_some()
+        self.registry().withheld.contains(&id)
+    }
+
+    /// Whether guests may see and book the room type.
+    #[must_use]
+    pub fn is_offered(&self, room_type: &RoomType) -> bool {
+        !room_type.removed && !self.is_withheld(room_type.id.0)
     }
 
     /// The number of a hotel's rate plans that would be offered if nothing were withheld.

@@ -113,7 +113,7 @@ impl Listener {
             let room_types =
                 hotel.room_types.iter().filter_map(|ix| self.app.reader().room_type(*ix));
             let spans = room_types
-                .filter(|it| !it.removed && !self.app.reader().is_withheld(it.id.0))
+                .filter(|it| self.app.reader().is_offered(it))
                 .map(|it| Span::whole(it.id));
             let rooms = spans.filter_map(|span| self.rooms(span)).collect();
             return Ok(Some(Update { position, is_snapshot: true, rates: true, rooms }));
@@ -186,7 +186,7 @@ impl Listener {
         let from = cells.first()?.0;
         let mut available = vec![0; cells.len()];
         let plans = room_type.rate_plans.iter().filter_map(|ix| reader.rate_plan(*ix));
-        let is_offered = !room_type.removed && !reader.is_withheld(room_type.id.0);
+        let is_offered = reader.is_offered(&room_type);
         for plan in plans.filter(|plan| !plan.removed && is_offered) {
             for (night, rate) in reader.rates(plan.ix, from, to) {
                 let at = usize::from(night.0 - from.0);

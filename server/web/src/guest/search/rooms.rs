@@ -57,7 +57,7 @@ impl<'a> Rooms<'a> {
     pub fn of(ctx: &'a PageContext, hotel: &'a Hotel, trip: &'a Trip) -> Result<Self, Problem> {
         let page = ctx.param("page").and_then(|it| it.parse::<u16>().ok()).unwrap_or(1).max(1);
         let all = hotel.room_types.iter().filter_map(|ix| ctx.state.reader().room_type(*ix));
-        let all = all.filter(|it| !it.removed && !ctx.state.reader().is_withheld(it.id.0));
+        let all = all.filter(|it| ctx.state.reader().is_offered(it));
         let mut all = all.skip(usize::from(page - 1) * ROOM_TYPES_PER_PAGE);
         let mut by_quantity: BTreeMap<u16, Vec<Arc<RoomType>>> = BTreeMap::new();
         for room_type in all.by_ref().take(ROOM_TYPES_PER_PAGE) {
